@@ -6,7 +6,7 @@ import { idle, PHONE, useBrowser } from "./support/browser.mjs";
 import { edit, outcome, press, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
-const cards = readdirSync("cards").map((file) => file.replace(".json", ""));
+const cards = readdirSync("www/cards").map((file) => file.replace(".json", ""));
 
 async function choose(page, system) {
   await edit(page, "Lock service");

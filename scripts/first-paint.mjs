@@ -38,10 +38,11 @@ const run = (program, args) => {
 // The command line, built as the build around it: `trunk serve` wants it soon, and whoever builds
 // the published page has run the tests, which need the other profile.
 const profile = process.env.TRUNK_PROFILE === "release" ? "dev" : "serve";
-const messages = run("cargo", ["build", "--bin", "leaseline", "--profile", profile, "--message-format", "json-render-diagnostics"]);
+const messages = run("cargo", ["build", "--bin", "leaseline", "--bin", "first-lesson", "--profile", profile, "--message-format", "json-render-diagnostics"]);
 const artifacts = messages.trim().split("\n").map((line) => JSON.parse(line));
-const { executable } = artifacts.find((message) => message.executable) ?? stop("cargo built no program");
-const leaseline = (...args) => run(executable, args);
+const executable = (name) =>
+  artifacts.find((message) => message.executable && message.target.name === name)?.executable ?? stop(`cargo did not build ${name}`);
+const leaseline = (...args) => run(executable("leaseline"), args);
 
 // Two drawings, of which the style sheet shows the one that fits: on a narrow screen time runs down.
 const draw = (width) => {
@@ -53,7 +54,7 @@ const draw = (width) => {
 };
 put("first-paint", `<div class="ll-wide">${draw(1034)}</div><div class="ll-narrow">${draw(390)}</div>`);
 
-put("first-lesson", leaseline("first-lesson").trim());
+put("first-lesson", run(executable("first-lesson"), []).trim());
 
 const gallery = JSON.parse(leaseline("pictures", path.join(staging, "pictures")));
 const page = nameExplorer(nameGallery(html, gallery), staging);

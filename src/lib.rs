@@ -1,33 +1,8 @@
-//! Leaseline: leases, pauses and fencing tokens on a timeline.
+//! The Leaseline web app.
 //!
-//! The modules in reading order: [`time`] and [`id`] are the small types, [`order`] sorts, `copy` copies,
-//! [`setting`] describes settings; [`kernel`] is the simulation; [`protocol`] the words its processes speak;
-//! [`lease`], [`resource`] and [`client`] are the processes, and [`raft`] the replicas of a register;
-//! [`trace`] is what they leave behind; [`property`] finds what is wrong in it; [`scenario`] is the file
-//! format and the gallery; [`explore`] runs other schedules of a scenario.
+//! [`app`] holds the state and needs no browser, [`ui`] renders it with Yew, and [`web`] connects
+//! both to the URL, the session history and local storage.
 
 pub mod app;
-#[cfg(feature = "cli")]
-pub mod cli;
-pub mod client;
-mod copy;
-pub mod explore;
-pub mod id;
-pub mod kernel;
-pub mod lease;
-pub mod order;
-#[cfg(feature = "pictures")]
-pub mod pictures;
-pub mod property;
-pub mod protocol;
-pub mod raft;
-pub mod resource;
-pub mod scenario;
-pub mod setting;
-pub mod time;
-pub mod trace;
-#[cfg(feature = "draw")]
 pub mod ui;
-pub mod view;
-#[cfg(feature = "web")]
 pub mod web;

@@ -1,8 +1,8 @@
 //! Starts the page.
 
-use leaseline::app::{App, Shared};
-use leaseline::ui::{Page, PageProps, is_idle};
-use leaseline::web;
+use leaseline_web::app::{App, Shared};
+use leaseline_web::ui::{Page, PageProps, is_idle};
+use leaseline_web::web;
 
 fn main() {
     web::catch_failures();

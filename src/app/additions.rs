@@ -2,9 +2,9 @@
 
 use crate::app::edit::new_pause;
 use crate::app::{App, Edit, Path, Selection, ValueEdit, form, process_to_disturb};
-use crate::id::ProcessId;
-use crate::time::Instant;
-use crate::trace::words::capitalized;
+use leaseline::id::ProcessId;
+use leaseline::time::Instant;
+use leaseline::trace::words::capitalized;
 use serde_json::{Value, json};
 
 /// One thing that can be added.
@@ -144,7 +144,7 @@ fn among_replicas(app: &App, at: Instant, selected: ProcessId) -> Vec<Addition> 
 mod tests {
     use super::*;
     use crate::app::{Command, page};
-    use crate::scenario::gallery;
+    use leaseline::scenario::gallery;
 
     #[test]
     fn whatever_can_be_added_fits_into_every_scenario_of_the_gallery() {

@@ -1,9 +1,9 @@
 //! What the page's address says: which scenario, and how to show it.
 
 use crate::app::lesson::LessonPlace;
-use crate::scenario;
-use crate::setting::{Word, word_enums};
-use crate::time::Instant;
+use leaseline::scenario;
+use leaseline::setting::{Word, word_enums};
+use leaseline::time::Instant;
 
 word_enums! {
     /// The colors of the page.

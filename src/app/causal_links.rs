@@ -1,8 +1,8 @@
 //! Causes and effects of a record.
 
-use crate::id::{GrantNo, RecordNo};
-use crate::protocol::{Note, Payload};
-use crate::trace::{Record, Trace, What};
+use leaseline::id::{GrantNo, RecordNo};
+use leaseline::protocol::{Note, Payload};
+use leaseline::trace::{Record, Trace, What};
 
 /// The causes and effects of one record.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! The scenario as a check that can be kept: with what it comes to now as its expectation.
 
 use crate::app::Version;
-use crate::scenario::write_outcome;
+use leaseline::scenario::write_outcome;
 use serde_json::json;
 
 impl Version {
@@ -39,7 +39,7 @@ impl Version {
 #[cfg(test)]
 mod tests {
     use crate::app::{Command, page};
-    use crate::scenario::Document;
+    use leaseline::scenario::Document;
 
     #[test]
     fn a_protected_design_is_checked_for_staying_so() {

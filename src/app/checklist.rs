@@ -2,12 +2,12 @@
 
 use crate::app::run::Shown;
 use crate::app::words;
-use crate::client::OpKind;
-use crate::id::{ProcessId, RecordNo};
-use crate::protocol::{ClockKind, InFlight, LearnsOfLoss, LeaseSettings, OnLoss, Outcome};
-use crate::time::{Duration, Instant};
-use crate::trace::Role;
-use crate::trace::history::{Operation, PauseSpan};
+use leaseline::client::OpKind;
+use leaseline::id::{ProcessId, RecordNo};
+use leaseline::protocol::{ClockKind, InFlight, LearnsOfLoss, LeaseSettings, OnLoss, Outcome};
+use leaseline::time::{Duration, Instant};
+use leaseline::trace::Role;
+use leaseline::trace::history::{Operation, PauseSpan};
 
 /// A piece of advice, whether the scenario follows it, and what shows that.
 #[derive(Clone, Debug, PartialEq, Eq)]

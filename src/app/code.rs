@@ -3,14 +3,14 @@
 
 use crate::app::run::Run;
 use crate::app::words;
-use crate::client::{Op, OpKind, RenewedBy, TokenChoice};
-use crate::id::ProcessId;
-use crate::lease::{CodeLine, CodeValue};
-use crate::protocol::{MessageName, Note, Outcome, Reason, RequestKind};
-use crate::resource::Check;
-use crate::time::Instant;
-use crate::trace::history::Operation;
-use crate::trace::{Record, Role, What};
+use leaseline::client::{Op, OpKind, RenewedBy, TokenChoice};
+use leaseline::id::ProcessId;
+use leaseline::lease::{CodeLine, CodeValue};
+use leaseline::protocol::{MessageName, Note, Outcome, Reason, RequestKind};
+use leaseline::resource::Check;
+use leaseline::time::Instant;
+use leaseline::trace::history::Operation;
+use leaseline::trace::{Record, Role, What};
 
 /// So many lines of a client's program are shown at most.
 const MOST: usize = 14;

@@ -6,9 +6,9 @@ use crate::app::lesson::LessonCommand;
 use crate::app::panels::PanelState;
 use crate::app::playback::Speed;
 use crate::app::selection::Selection;
-use crate::id::RecordNo;
-use crate::time::{Duration, Instant, TimeRange};
-use crate::view::Folding;
+use leaseline::id::RecordNo;
+use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline_draw::view::Folding;
 
 /// A command to the page. Pointer, keys, menus, links and tests all use these.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,12 +1,13 @@
 //! The run that the one on display is compared with.
 
 use crate::app::panels::Compare;
-use crate::app::run::{Run, Shared};
+use crate::app::run::Run;
 use crate::app::state::App;
 use crate::app::version::Version;
-use crate::property::Report;
-use crate::trace::history::Operation;
-use crate::trace::words::capitalized;
+use leaseline::property::Report;
+use leaseline::trace::history::Operation;
+use leaseline::trace::words::capitalized;
+use leaseline_draw::Shared;
 
 /// Another run, drawn below the one on display and in outlines inside it.
 #[derive(Clone, Debug, PartialEq)]

@@ -6,7 +6,7 @@ use crate::app::command::Command;
 use crate::app::lesson::{LESSONS, LessonCommand, OpenLesson};
 use crate::app::state::App;
 use crate::app::version::Version;
-use crate::scenario::{self, Document, json};
+use leaseline::scenario::{self, Document, json};
 use serde_json::Value;
 use std::rc::Rc;
 

@@ -1,16 +1,16 @@
 //! What happened, as the steps of the playhead and the rows of the event table.
 
 use crate::app::words;
-use crate::id::{FencingToken, ProcessId, RecordNo};
-use crate::property::Report;
-use crate::protocol::{
+use leaseline::id::{FencingToken, ProcessId, RecordNo};
+use leaseline::property::Report;
+use leaseline::protocol::{
     BeliefEnd, MessageName, Note, Outcome, Payload, RaftMessage, RaftNote, RequestKind,
 };
-use crate::setting::word_enums;
-use crate::time::Instant;
-use crate::trace::words::EventWords;
-use crate::trace::{Record, RunInfo, Trace, What};
-use crate::view::{FoldedRow, Folding, Folds, Repeated};
+use leaseline::setting::word_enums;
+use leaseline::time::Instant;
+use leaseline::trace::words::EventWords;
+use leaseline::trace::{Record, RunInfo, Trace, What};
+use leaseline_draw::view::{FoldedRow, Folding, Folds, Repeated};
 use std::ops::Range;
 
 /// One thing that happened to one process, in words.
@@ -344,7 +344,7 @@ impl EventKind {
 mod tests {
     use super::*;
     use crate::app::{Address, App, Command, Direction, Filter, Run, page};
-    use crate::scenario::Document;
+    use leaseline::scenario::Document;
 
     fn shown(app: &App, filter: &Filter) -> Vec<String> {
         let rows = app.shown().run().events().rows.iter();

@@ -2,12 +2,12 @@
 
 use crate::app::run::{Run, Shown};
 use crate::app::{Edit, Path, ValueEdit};
-use crate::id::ProcessId;
-use crate::protocol::{ReadMode, RequestKind};
-use crate::scenario::Scenario;
-use crate::time::{Duration, HORIZON, Instant};
-use crate::trace::words;
-use crate::view::gesture::Speed;
+use leaseline::id::ProcessId;
+use leaseline::protocol::{ReadMode, RequestKind};
+use leaseline::scenario::Scenario;
+use leaseline::time::{Duration, HORIZON, Instant};
+use leaseline::trace::words;
+use leaseline_draw::view::gesture::Speed;
 use serde_json::Value;
 
 /// The run in each way to read; none without a group.
@@ -138,8 +138,8 @@ mod tests {
     use super::*;
     use crate::app::edit::new_pause;
     use crate::app::{App, Command, Edit, PauseEdit, PauseRef, Selection, process_to_disturb};
-    use crate::property::Verdict;
-    use crate::time::Instant;
+    use leaseline::property::Verdict;
+    use leaseline::time::Instant;
 
     fn page(text: &str) -> App {
         let mut app = crate::app::page("paused-holder");

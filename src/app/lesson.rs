@@ -2,14 +2,15 @@
 
 use crate::app::edit::PauseRef;
 use crate::app::lesson_field::TaskField;
-use crate::app::run::{Run, Shared, Shown};
+use crate::app::run::{Run, Shown};
 use crate::app::version::{Source, Version};
 use crate::app::{lesson_checks, words};
-use crate::id::ProcessId;
-use crate::property::{Expectation, compare};
-use crate::scenario::{Answer, LessonStep, Mark, Scenario, Span, print};
-use crate::time::Instant;
-use crate::view::gesture::{Part, TimelineItem};
+use leaseline::id::ProcessId;
+use leaseline::property::{Expectation, compare};
+use leaseline::scenario::{Answer, LessonStep, Mark, Scenario, Span, print};
+use leaseline::time::Instant;
+use leaseline_draw::Shared;
+use leaseline_draw::view::gesture::{Part, TimelineItem};
 use serde_json::Value;
 use std::rc::Rc;
 

@@ -2,11 +2,11 @@
 
 use crate::app::Run;
 use crate::app::words::{capitalized, count, duration, instant, list};
-use crate::property::{Bounds, Expectation, ExpectedGrant, ExpectedWrite, Metric};
-use crate::protocol::Outcome;
-use crate::scenario::Mark;
-use crate::time::{Duration, Instant};
-use crate::trace::history::Operation;
+use leaseline::property::{Bounds, Expectation, ExpectedGrant, ExpectedWrite, Metric};
+use leaseline::protocol::Outcome;
+use leaseline::scenario::Mark;
+use leaseline::time::{Duration, Instant};
+use leaseline::trace::history::Operation;
 
 /// Each thing that is expected, as a sentence without its period, and by itself.
 pub(super) fn checks(expect: &Expectation) -> Vec<(String, Expectation)> {

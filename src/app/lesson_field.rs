@@ -3,8 +3,8 @@
 use crate::app::edit::Path;
 use crate::app::form::{Filling, filling, keys};
 use crate::app::words::capitalized;
-use crate::scenario::{Scenario, parse_duration, print};
-use crate::time::Duration;
+use leaseline::scenario::{Scenario, parse_duration, print};
+use leaseline::time::Duration;
 
 /// A field for one value of the scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,7 +50,7 @@ impl TaskField {
         let value = match last {
             (_, "service") if kind == "fault" => {
                 let faults = scenario.service.system.faults();
-                let same = |it: &&crate::lease::ServiceFault| it.word.starts_with("restart");
+                let same = |it: &&leaseline::lease::ServiceFault| it.word.starts_with("restart");
                 let choices = faults.filter(same).map(|it| choice(it.word)).collect();
                 FieldValue::Choice(text, choices)
             }

@@ -2,8 +2,8 @@
 
 use crate::app::snippet::LinkTarget;
 use crate::app::version::Source;
-use crate::scenario::link::{self, LinkError};
-use crate::scenario::{Document, Lesson};
+use leaseline::scenario::link::{self, LinkError};
+use leaseline::scenario::{Document, Lesson};
 use serde_json::Value;
 
 impl Source {

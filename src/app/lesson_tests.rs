@@ -4,9 +4,9 @@ use crate::app::version::built_in;
 use crate::app::{
     Address, App, Command, Edit, FieldValue, Path, PauseEdit, PauseRef, ValueEdit, page,
 };
-use crate::protocol::Ttl;
-use crate::scenario::{gallery, link};
-use crate::time::{Duration, Instant};
+use leaseline::protocol::Ttl;
+use leaseline::scenario::{gallery, link};
+use leaseline::time::{Duration, Instant};
 
 fn at_step(name: &str, step: usize) -> App {
     App::new(&Address { lesson: Some((name.to_owned(), step)), ..Address::default() })

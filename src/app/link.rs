@@ -5,8 +5,8 @@ use crate::app::lesson::LessonCommand;
 use crate::app::snippet::LinkTarget;
 use crate::app::state::App;
 use crate::app::version::{Source, Version};
-use crate::scenario::link::{self, LinkError};
-use crate::scenario::{self, Document, Errors};
+use leaseline::scenario::link::{self, LinkError};
+use leaseline::scenario::{self, Document, Errors};
 use std::rc::Rc;
 
 impl Version {
@@ -134,7 +134,7 @@ mod tests {
     fn edited() -> App {
         let mut app = App::new(&Address::default());
         app.apply(Command::Edit(Edit::Fencing(false)));
-        app.apply(Command::Edit(Edit::Ttl(crate::protocol::Ttl::Never)));
+        app.apply(Command::Edit(Edit::Ttl(leaseline::protocol::Ttl::Never)));
         app
     }
 

@@ -30,8 +30,12 @@ mod other_runs;
 mod panels;
 mod playback;
 mod run;
+#[cfg(test)]
+mod run_tests;
 mod selection;
 pub mod snippet;
+#[cfg(test)]
+mod snippet_tests;
 mod source;
 mod state;
 #[cfg(test)]
@@ -53,6 +57,7 @@ pub use edit::{Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, ValueEdi
 pub use event::*;
 pub use group::*;
 pub use history::*;
+pub use leaseline_draw::Shared;
 pub use lesson::*;
 pub use lesson_field::*;
 pub use other_runs::*;

@@ -1,10 +1,11 @@
 //! Other runs of the scenario on display, which say more about it than one run can.
 
 use crate::app::edit::{Edit, Path, ValueEdit};
-use crate::app::run::{Run, Shared, Shown};
-use crate::scenario::Scenario;
-use crate::time::{HORIZON, Instant};
-use crate::trace::words;
+use crate::app::run::{Run, Shown};
+use leaseline::scenario::Scenario;
+use leaseline::time::{HORIZON, Instant};
+use leaseline::trace::words;
+use leaseline_draw::Shared;
 
 /// A run that ended too early.
 #[derive(Debug)]
@@ -48,7 +49,7 @@ impl Shown {
             let run = Run::of(&longer).ok()?;
             let writes = run.report.history.writes.iter().filter(|write| write.decided >= end);
             let mut clients: Vec<_> = writes.map(|write| write.client).collect();
-            crate::order::sort_by_key(&mut clients, |client| *client);
+            clients.sort_by_key(|client| *client);
             clients.dedup();
             let run_info = &run.plan.run_info;
             let unfinished = run_info.clients().zip(&self.run().report.history.clients);
@@ -71,10 +72,10 @@ impl Shown {
 mod tests {
     use super::*;
     use crate::app::{Address, App, Command, PauseEdit, PauseRef};
-    use crate::property::Verdict;
-    use crate::protocol::Ttl;
-    use crate::scenario::{Document, gallery};
-    use crate::time::Duration;
+    use leaseline::property::Verdict;
+    use leaseline::protocol::Ttl;
+    use leaseline::scenario::{Document, gallery};
+    use leaseline::time::Duration;
     use std::rc::Rc;
 
     fn page(scenario: &str, variant: Option<&str>) -> App {

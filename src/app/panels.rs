@@ -5,8 +5,8 @@ use crate::app::address::{Settings, Ui};
 use crate::app::command::Command;
 use crate::app::event::{EventKind, Row};
 use crate::app::snippet::Tool;
-use crate::id::ProcessId;
-use crate::setting::word_enums;
+use leaseline::id::ProcessId;
+use leaseline::setting::word_enums;
 
 /// Which panels are open, and their settings.
 #[derive(Clone, Debug, PartialEq, Eq)]

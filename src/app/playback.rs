@@ -1,6 +1,6 @@
 //! Playing a run: the playhead moves by itself.
 
-use crate::time::{Duration, Instant};
+use leaseline::time::{Duration, Instant};
 
 /// How fast simulated time passes compared with real time, in quarters: 4 is 1×.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

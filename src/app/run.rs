@@ -2,20 +2,15 @@
 
 use crate::app::event::Events;
 use crate::app::other_runs::CutOff;
-use crate::property::Report;
-use crate::protocol::Ttl;
-use crate::scenario::{self, Errors, Plan, Scenario};
-use crate::time::Instant;
-use crate::trace::Trace;
-use crate::view;
+use leaseline::property::Report;
+use leaseline::protocol::Ttl;
+use leaseline::scenario::{self, Errors, Plan, Scenario};
+use leaseline::time::Instant;
+use leaseline::trace::Trace;
+use leaseline_draw::Shared;
+use leaseline_draw::view;
 use std::cell::OnceCell;
-use std::ops::Deref;
 use std::rc::Rc;
-
-/// A shared value that is compared by identity. Comparing what the page draws in depth would be
-/// slow, and a new value always means a new drawing.
-#[derive(Debug)]
-pub struct Shared<T>(Rc<T>);
 
 /// One run of one scenario.
 #[derive(Debug)]
@@ -126,39 +121,5 @@ impl Shown {
     pub fn ttl(&self) -> Ttl {
         let service = &self.scenario.service;
         service.ttl.unwrap_or(service.system.ttl)
-    }
-}
-
-impl<T> Shared<T> {
-    /// Shares a value.
-    pub fn new(value: T) -> Self {
-        Self(Rc::new(value))
-    }
-}
-
-impl<T> From<Rc<T>> for Shared<T> {
-    fn from(value: Rc<T>) -> Self {
-        Self(value)
-    }
-}
-
-impl<T> Clone for Shared<T> {
-    fn clone(&self) -> Self {
-        Self(self.0.clone())
-    }
-}
-
-impl<T> PartialEq for Shared<T> {
-    fn eq(&self, other: &Self) -> bool {
-        Rc::ptr_eq(&self.0, &other.0)
-    }
-}
-
-impl<T> Eq for Shared<T> {}
-
-impl<T> Deref for Shared<T> {
-    type Target = T;
-    fn deref(&self) -> &T {
-        &self.0
     }
 }

@@ -2,12 +2,12 @@
 
 use crate::app::edit::{self, Edit, FaultEdit, MessageEdit, PauseEdit, PauseRef};
 use crate::app::{move_transfer, remove_transfer, set_speed};
-use crate::id::{ProcessId, StepNo};
-use crate::protocol::MessageName;
-use crate::scenario::{Fault, Scenario, Transfer};
-use crate::time::{Duration, Instant, TimeRange};
-use crate::trace::{Role, RunInfo};
-use crate::view::gesture::{Change, Part, TimelineItem};
+use leaseline::id::{ProcessId, StepNo};
+use leaseline::protocol::MessageName;
+use leaseline::scenario::{Fault, Scenario, Transfer};
+use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::trace::{Role, RunInfo};
+use leaseline_draw::view::gesture::{Change, Part, TimelineItem};
 
 /// One part of a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -198,7 +198,7 @@ pub fn item_span(
             let pause = PauseRef { client: process.index(), place };
             Some((at, pause.get(scenario)?.length))
         }
-        TimelineItem::Message(name) if edit::can_be_named(name) => {
+        TimelineItem::Message(name) if name.can_be_named() => {
             let delay = edit::faults(scenario, name).delay;
             Some((at - delay, delay))
         }
@@ -223,7 +223,7 @@ pub fn item_span(
 mod tests {
     use super::*;
     use crate::app::{App, Command, page};
-    use crate::protocol::{Outcome, RequestKind};
+    use leaseline::protocol::{Outcome, RequestKind};
 
     fn write_of(app: &App, client: u8) -> (Instant, Outcome) {
         let writes = &app.shown().run().report.history.writes;

@@ -3,8 +3,8 @@
 
 use crate::app::address::{Settings, Theme};
 use crate::app::lesson::LessonPlace;
-use crate::scenario::picture_name;
-use crate::setting::word_enums;
+use leaseline::scenario::picture_name;
+use leaseline::setting::word_enums;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use std::fmt::Write as _;
 

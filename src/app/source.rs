@@ -1,7 +1,6 @@
 //! A scenario as an edited text, with its errors and their places.
 
-use crate::order;
-use crate::scenario::{Document, Error};
+use leaseline::scenario::{Document, Error};
 use std::ops::Range;
 
 /// A text with its errors.
@@ -31,7 +30,7 @@ impl Source {
             Ok(_) => Vec::new(),
             Err(errors) => errors.0.iter().map(|error| problem(text, error)).collect(),
         };
-        order::sort_by_key(&mut problems, |problem| problem.range.start);
+        problems.sort_by_key(|problem| problem.range.start);
         Self { text: text.to_owned(), problems }
     }
 }
@@ -96,6 +95,6 @@ mod tests {
 
     #[test]
     fn a_scenario_has_no_problems() {
-        assert!(Source::new(crate::scenario::gallery()[0].json).problems.is_empty());
+        assert!(Source::new(leaseline::scenario::gallery()[0].json).problems.is_empty());
     }
 }

@@ -4,11 +4,11 @@ use crate::app::edit::{PauseEdit, PauseRef, default_pause};
 use crate::app::{
     Address, App, Command, Direction, Edit, LessonCommand, OpenLesson, Selection, Settings, Ui,
 };
-use crate::id::ResourceNo;
-use crate::property::Verdict;
-use crate::protocol::Ttl;
-use crate::resource::Check;
-use crate::time::{Duration, Instant, TimeRange};
+use leaseline::id::ResourceNo;
+use leaseline::property::Verdict;
+use leaseline::protocol::Ttl;
+use leaseline::resource::Check;
+use leaseline::time::{Duration, Instant, TimeRange};
 use proptest::prelude::*;
 
 const PAUSE: PauseRef = PauseRef { client: 0, place: 0 };

@@ -1,12 +1,13 @@
 //! The scenario on display with another lock service.
 
 use crate::app::edit::{Edit, hands_out_tokens};
-use crate::app::run::{Run, Shared};
+use crate::app::run::Run;
 use crate::app::state::App;
 use crate::app::words;
-use crate::lease::System;
-use crate::protocol::LeaseChoices;
-use crate::scenario::{Fault, Scenario};
+use leaseline::lease::System;
+use leaseline::protocol::LeaseChoices;
+use leaseline::scenario::{Fault, Scenario};
+use leaseline_draw::Shared;
 use std::rc::Rc;
 
 /// The same clients and pauses with one lock service.
@@ -153,9 +154,9 @@ fn lost_settings(before: &Scenario, now: &Scenario) -> Vec<&'static str> {
 mod tests {
     use super::*;
     use crate::app::{Command, page};
-    use crate::scenario::{Document, gallery};
-    use crate::setting::Value;
-    use crate::view::{FoldMark, Layout, Scene};
+    use leaseline::scenario::{Document, gallery};
+    use leaseline::setting::Value;
+    use leaseline_draw::view::{FoldMark, Layout, Scene};
 
     fn system(is_it: impl Fn(&Run) -> bool) -> System {
         let scenario = page("paused-holder").scenario().clone();

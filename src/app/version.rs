@@ -1,6 +1,6 @@
 //! What can be shown: an author's document, a variant of it, or an edited copy.
 
-use crate::scenario::{self, Document, Errors, Scenario};
+use leaseline::scenario::{self, Document, Errors, Scenario};
 use serde_json::Value;
 use std::rc::Rc;
 

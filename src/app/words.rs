@@ -1,13 +1,13 @@
 //! Numbers and names in the words of the page.
 
 use crate::app::edit::{MessageEdit, PauseEdit};
-use crate::kernel::Thread;
-use crate::resource::Check;
-use crate::scenario::PauseCause;
-use crate::setting::Value;
-use crate::time::{Duration, Instant, LocalTime};
+use leaseline::kernel::Thread;
+use leaseline::resource::Check;
+use leaseline::scenario::PauseCause;
+use leaseline::setting::Value;
+use leaseline::time::{Duration, Instant, LocalTime};
 
-pub use crate::trace::words::*;
+pub use leaseline::trace::words::*;
 
 /// What a clock shows, and how far that is from true time if it differs.
 pub fn reading(shows: LocalTime, at: Instant) -> (String, Option<String>) {
@@ -123,11 +123,6 @@ pub fn count(count: usize) -> String {
     const WORDS: [&str; 10] =
         ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
     WORDS.get(count).map_or_else(|| count.to_string(), |word| (*word).to_owned())
-}
-
-/// A sentence with typographic apostrophes.
-pub fn typeset(text: &str) -> String {
-    text.replace('\'', "’")
 }
 
 /// A sentence without the "At 4.2 s" in front, for places that show the instant beside it.

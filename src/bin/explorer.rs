@@ -2,7 +2,7 @@
 //! where the browser allows no worker. `www/explorer.js` starts it and carries the messages.
 
 use js_sys::{Array, Date, Function, Reflect};
-use leaseline::app::Explorer;
+use leaseline_web::app::Explorer;
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::prelude::*;

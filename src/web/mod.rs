@@ -9,9 +9,9 @@ mod address;
 pub use address::{home, is_settled};
 
 use crate::app::{Address, Arrival, BrowserRequest, Theme};
-use crate::scenario::{self, Scenario};
 use gloo_events::EventListener;
 use js_sys::{Function, Object, Promise, Reflect};
+use leaseline::scenario::{self, Scenario};
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::prelude::*;

@@ -63,11 +63,11 @@ mod tests {
     use super::*;
     use crate::app::version::built_in;
     use crate::app::{DesignState, Run};
-    use crate::explore::{Answer, Cell, MapOf};
-    use crate::property::Verdict;
-    use crate::scenario::{Document, Scenario};
-    use crate::time::Duration;
-    use crate::trace::words::plain;
+    use leaseline::explore::{Answer, Cell, MapOf};
+    use leaseline::property::Verdict;
+    use leaseline::scenario::{Document, Scenario};
+    use leaseline::time::Duration;
+    use leaseline::trace::words::plain;
     use std::rc::Rc;
 
     fn unfenced() -> Rc<Scenario> {

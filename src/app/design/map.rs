@@ -1,11 +1,11 @@
 //! The safety map as a question and its answer.
 
 use crate::app::design::state::read_scenario;
-use crate::explore::{Cell, MapOf, safety_map};
-use crate::kernel::Label;
-use crate::protocol::MessageName;
-use crate::scenario::{Scenario, print};
-use crate::time::{Duration, Instant};
+use leaseline::explore::{Cell, MapOf, safety_map};
+use leaseline::kernel::Label;
+use leaseline::protocol::MessageName;
+use leaseline::scenario::{Scenario, print};
+use leaseline::time::{Duration, Instant};
 use serde_json::{Value, json};
 use std::rc::Rc;
 

@@ -2,9 +2,9 @@
 
 use crate::app::design::state::read_scenario;
 use crate::app::design::{DesignState, MapQuestion};
-use crate::explore::Cell;
-use crate::scenario::{Scenario, json, print};
-use crate::setting::Word as _;
+use leaseline::explore::Cell;
+use leaseline::scenario::{Scenario, json, print};
+use leaseline::setting::Word as _;
 use serde_json::Value;
 use std::rc::Rc;
 

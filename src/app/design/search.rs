@@ -1,8 +1,10 @@
 //! Finds out in slices whether a design is protected, and what would protect it.
 
 use crate::app::design::{DesignState, Proposal};
-use crate::explore::{Answer, Bounds, Exploration, READS, Tested, Trial, grouped, sort_remedies};
-use crate::scenario::Scenario;
+use leaseline::explore::{
+    Answer, Bounds, Exploration, READS, Tested, Trial, grouped, sort_remedies,
+};
+use leaseline::scenario::Scenario;
 use std::rc::Rc;
 
 /// How many records the runs with one move may have, for the scenario and for each remedy. Where that
@@ -248,7 +250,7 @@ mod tests {
             "clients": [
               { "name": "A", "steps": [ { "acquire": {} }, { "read": {} }, { "check": "service" }, { "write": "a" } ] },
               { "name": "B", "starts": "1s", "steps": [ { "acquire": {} }, { "read": {} }, { "write": "b" } ] } ] }"#;
-        let scenario = &crate::scenario::Document::parse(text).expect("it is valid").scenario;
+        let scenario = &leaseline::scenario::Document::parse(text).expect("it is valid").scenario;
         let mut search = DesignSearch::new(scenario).expect("it can be run");
         while search.part != Part::Pairs && search.step(100_000) {}
         let state = search.state();
@@ -269,8 +271,8 @@ mod tests {
     /// The nearest harm of this scenario is found late: a smaller budget showed another one.
     #[test]
     fn the_budget_is_enough_for_every_single_move() {
-        let scenario = &crate::scenario::Document::parse(
-            crate::scenario::gallery_entry("stop-before-expiry").unwrap().json,
+        let scenario = &leaseline::scenario::Document::parse(
+            leaseline::scenario::gallery_entry("stop-before-expiry").unwrap().json,
         )
         .unwrap()
         .scenario;

@@ -3,13 +3,13 @@
 use crate::app::design::MapQuestion;
 use crate::app::edit::{MessageEdit, faults};
 use crate::app::{App, Edit, PauseEdit, PauseRef, Run, Selection, words};
-use crate::explore::MapOf;
-use crate::id::ProcessId;
-use crate::protocol::{MessageName, RequestKind, Ttl};
-use crate::scenario::{PauseStart, Scenario, compile};
-use crate::setting::word_enums;
-use crate::time::{Duration, Instant, TimeRange};
-use crate::trace::history::Message;
+use leaseline::explore::MapOf;
+use leaseline::id::ProcessId;
+use leaseline::protocol::{MessageName, RequestKind, Ttl};
+use leaseline::scenario::{PauseStart, Scenario, compile};
+use leaseline::setting::word_enums;
+use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::trace::history::Message;
 use std::rc::Rc;
 
 word_enums! {
@@ -289,7 +289,7 @@ fn share(of: Duration, whole: Duration) -> f64 {
 mod tests {
     use super::*;
     use crate::app::{Command, page};
-    use crate::property::Verdict;
+    use leaseline::property::Verdict;
 
     #[test]
     fn where_nothing_is_paused_the_map_is_about_late_writes() {

@@ -1,10 +1,10 @@
 //! What is known about a design, as the page shows it.
 
 use crate::app::edit::PauseRef;
-use crate::explore::Answer;
-use crate::scenario::{Document, Scenario, print};
-use crate::setting::Word as _;
-use crate::time::Duration;
+use leaseline::explore::Answer;
+use leaseline::scenario::{Document, Scenario, print};
+use leaseline::setting::Word as _;
+use leaseline::time::Duration;
 use serde_json::{Value, json};
 use std::rc::Rc;
 

@@ -2,8 +2,8 @@
 
 use crate::app::edit::pause::{in_horizon, long_enough};
 use crate::app::edit::{Refused, gone};
-use crate::scenario::{Fault, Scenario};
-use crate::time::{Duration, Instant, TimeRange};
+use leaseline::scenario::{Fault, Scenario};
+use leaseline::time::{Duration, Instant, TimeRange};
 
 /// What is changed about a fault that happens at an instant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

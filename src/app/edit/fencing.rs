@@ -3,8 +3,8 @@
 use crate::app::edit::hands_out_tokens;
 use crate::app::run::Shown;
 use crate::app::words;
-use crate::resource::{Check, Checks};
-use crate::scenario::Scenario;
+use leaseline::resource::{Check, Checks};
+use leaseline::scenario::Scenario;
 
 /// Whether the switch can change what a resource checks. It leaves alone what cannot check a
 /// token, and what its author protects in another way.
@@ -73,7 +73,7 @@ pub(super) fn set(scenario: &mut Scenario, on: bool) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::{Client, Resource};
+    use leaseline::scenario::{Client, Resource};
     use std::rc::Rc;
 
     fn with(checks: &[Check]) -> Scenario {

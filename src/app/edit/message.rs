@@ -1,9 +1,9 @@
 //! Edits of what the network does to one message.
 
 use crate::app::edit::Refused;
-use crate::protocol::{MessageName, RequestKind};
-use crate::scenario::{Fault, MAX_FAULTS, Scenario};
-use crate::time::{Duration, HORIZON};
+use leaseline::protocol::MessageName;
+use leaseline::scenario::{Fault, MAX_FAULTS, Scenario};
+use leaseline::time::{Duration, HORIZON};
 
 /// What the network does to one message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,15 +27,10 @@ pub struct MessageFaults {
     pub again: Option<Duration>,
 }
 
-/// Whether the format can name this message in a fault.
-pub const fn can_be_named(message: MessageName) -> bool {
-    !matches!(message.kind, RequestKind::Token | RequestKind::FenceOut | RequestKind::Event)
-}
-
 /// The message's name in the format's notation.
 pub(super) fn name(scenario: &Scenario, message: MessageName) -> Option<String> {
     let client = scenario.clients.get(message.client.index())?;
-    can_be_named(message).then(|| message.text(&client.name))
+    message.can_be_named().then(|| message.text(&client.name))
 }
 
 /// The faults of a message.
@@ -101,8 +96,9 @@ fn same(one: &str, other: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::id::ProcessId;
-    use crate::scenario::Client;
+    use leaseline::id::ProcessId;
+    use leaseline::protocol::RequestKind;
+    use leaseline::scenario::Client;
 
     const WRITE: MessageName = MessageName {
         client: ProcessId(0),

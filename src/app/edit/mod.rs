@@ -13,7 +13,7 @@ mod system;
 mod value;
 
 pub use fault::{FaultEdit, fault_time};
-pub use message::{MessageEdit, MessageFaults, can_be_named, faults};
+pub use message::{MessageEdit, MessageFaults, faults};
 pub use pause::{MIN_PAUSE, PauseEdit, PauseRef, default_pause, new_pause};
 pub use step::{WorkBefore, work_before};
 pub(crate) use system::hands_out_tokens;
@@ -21,12 +21,12 @@ pub use value::{Key, Path, ValueEdit};
 
 use crate::app::group::group_said;
 use crate::app::words;
-use crate::id::StepNo;
-use crate::lease::System;
-use crate::protocol::{MessageName, Ttl};
-use crate::resource::Check;
-use crate::scenario::{Fault, MAX_FAULTS, Pause, Scenario};
-use crate::time::Duration;
+use leaseline::id::StepNo;
+use leaseline::lease::System;
+use leaseline::protocol::{MessageName, Ttl};
+use leaseline::resource::Check;
+use leaseline::scenario::{Fault, MAX_FAULTS, Pause, Scenario};
+use leaseline::time::Duration;
 use std::rc::Rc;
 
 /// One edit of a scenario.

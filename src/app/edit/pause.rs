@@ -1,9 +1,9 @@
 //! Edits of one pause.
 
 use crate::app::edit::{Refused, gone};
-use crate::kernel::Thread;
-use crate::scenario::{Pause, PauseCause, PauseStart, Scenario};
-use crate::time::{Duration, HORIZON, Instant, TimeRange};
+use leaseline::kernel::Thread;
+use leaseline::scenario::{Pause, PauseCause, PauseStart, Scenario};
+use leaseline::time::{Duration, HORIZON, Instant, TimeRange};
 
 /// The shortest pause or fault that the page makes: a shorter one could not be dragged.
 pub const MIN_PAUSE: Duration = Duration::from_millis(10);

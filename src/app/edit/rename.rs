@@ -1,6 +1,6 @@
 //! Renaming a process, with everything that refers to it.
 
-use crate::scenario::{Action, Cut, Fault, Scenario, Step};
+use leaseline::scenario::{Action, Cut, Fault, Scenario, Step};
 
 /// Gives the client, node or resource called `old` another name, and changes every reference to it.
 pub(super) fn rename(scenario: &mut Scenario, old: &str, new: &str) {
@@ -67,7 +67,7 @@ fn steps(list: &mut [Step], swap: &impl Fn(&mut String)) {
 #[cfg(test)]
 mod tests {
     use crate::app::{Address, App, Command, Edit, Path, ValueEdit};
-    use crate::scenario::print;
+    use leaseline::scenario::print;
 
     const SCENARIO: &str = r#"{
         "leaseline": 1, "title": "t",

@@ -1,9 +1,9 @@
 //! Changing when a step begins, by the length of the work or wait before it.
 
 use crate::app::edit::{Refused, gone};
-use crate::id::StepNo;
-use crate::scenario::{Action, Client, MAX_STEPS, Scenario, Step, step_place};
-use crate::time::{Duration, HORIZON, Instant};
+use leaseline::id::StepNo;
+use leaseline::scenario::{Action, Client, MAX_STEPS, Scenario, Step, step_place};
+use leaseline::time::{Duration, HORIZON, Instant};
 
 /// What is directly before a step of a client's program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -85,7 +85,7 @@ pub(super) fn set_work_before(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::{Document, print};
+    use leaseline::scenario::{Document, print};
     use serde_json::json;
 
     fn program(steps: serde_json::Value) -> Scenario {

@@ -2,11 +2,11 @@
 
 use crate::app::edit::fencing;
 use crate::app::run::Run;
-use crate::lease::System;
-use crate::protocol::LeaseChoices;
-use crate::resource::Check;
-use crate::scenario::{Fault, Resource, Scenario, objection};
-use crate::setting::{Kind, Value};
+use leaseline::lease::System;
+use leaseline::protocol::LeaseChoices;
+use leaseline::resource::Check;
+use leaseline::scenario::{Fault, Resource, Scenario, objection};
+use leaseline::setting::{Kind, Value};
 
 /// Clients and pauses stay. What the new lock service does not have or refuses is left out. If it hands
 /// out no tokens, resources stop checking them: they would refuse everything.

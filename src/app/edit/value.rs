@@ -5,7 +5,7 @@
 
 use crate::app::edit::rename::rename;
 use crate::app::edit::{Refused, gone};
-use crate::scenario::{Document, Scenario, print};
+use leaseline::scenario::{Document, Scenario, print};
 use serde_json::{Map, Value};
 use std::fmt;
 
@@ -183,7 +183,7 @@ fn make_object<'a>(at: &'a mut Value, name: &str) -> Option<&'a mut Map<String, 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::{DEFAULT_SCENARIO, gallery_entry};
+    use leaseline::scenario::{DEFAULT_SCENARIO, gallery_entry};
     use serde_json::json;
 
     fn flagship() -> Scenario {

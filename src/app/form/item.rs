@@ -1,8 +1,8 @@
 //! Items of the format's lists: what a new one is, what a copy is, and how one is called.
 
 use crate::app::words;
-use crate::lease::{FaultEffect, System};
-use crate::scenario::json;
+use leaseline::lease::{FaultEffect, System};
+use leaseline::scenario::json;
 use serde_json::Value;
 
 /// The kind of an object that stands under the key of a step.
@@ -185,7 +185,7 @@ pub fn new_service_fault(what: &str) -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::{ACTIONS, Document, FAULTS};
+    use leaseline::scenario::{ACTIONS, Document, FAULTS};
     use serde_json::json;
 
     fn names() -> Vec<String> {
@@ -227,7 +227,7 @@ mod tests {
     #[test]
     fn new_items_fit_a_group_of_replicas() {
         let text = include_str!("../../../scenarios/leader-paused.json");
-        let whole: Value = crate::scenario::json::parse_any(text).expect("it is JSON");
+        let whole: Value = leaseline::scenario::json::parse_any(text).expect("it is JSON");
         let names = ["early-reader", "reader", "writer", "A", "B", "C"].map(str::to_owned);
         let new = |kind| new_item(kind, &names);
         for (list, item) in [

@@ -5,11 +5,11 @@
 
 mod item;
 
-use crate::lease::System;
-use crate::protocol::LeaseChoices;
-use crate::resource::Check;
-use crate::scenario::{self, Service, Word as _};
-use crate::setting::{Kind, Setting, Typed as _, Value};
+use leaseline::lease::System;
+use leaseline::protocol::LeaseChoices;
+use leaseline::resource::Check;
+use leaseline::scenario::{self, Service, Word as _};
+use leaseline::setting::{Kind, Setting, Typed as _, Value};
 
 pub use item::*;
 
@@ -90,8 +90,8 @@ fn setting(kind: &str, key: &str) -> Option<&'static Setting> {
 
 /// How a key of an object of that kind is filled in.
 pub fn filling(kind: &str, key: &str) -> Filling {
-    use crate::client as c;
     use Filling::{Fixed, Link, List, Number, Object, Process, Resource, Text, Time, Truth};
+    use leaseline::client as c;
     if let Some(setting) = setting(kind, key) {
         return match setting.kind {
             Kind::Duration { .. } => Time,
@@ -116,8 +116,8 @@ pub fn filling(kind: &str, key: &str) -> Filling {
         ("scenario", "service") => Object("service"),
         ("scenario", "group") => Object("group"),
         ("group", "replicas") => List("node"),
-        ("group", "reads") => Filling::Word(crate::protocol::ReadMode::words),
-        ("group", "without") => Filling::Words(crate::protocol::SafetyRule::words),
+        ("group", "reads") => Filling::Word(leaseline::protocol::ReadMode::words),
+        ("group", "without") => Filling::Words(leaseline::protocol::SafetyRule::words),
         ("group", "start") => Object("groupStart"),
         ("group", "transfers") => List("transfer"),
         ("groupStart", "followers") => List("followerStart"),
@@ -138,10 +138,10 @@ pub fn filling(kind: &str, key: &str) -> Filling {
         ("resource", "check") => Filling::Words(Check::words),
         (_, "system") => Filling::Word(System::words),
         ("service", "nodes") => Number,
-        (_, "kind") => Filling::Word(crate::resource::Kind::words),
+        (_, "kind") => Filling::Word(leaseline::resource::Kind::words),
         (_, "fence_on") => Filling::Word(|| vec!["writes", "reads-and-writes"]),
         (_, "cause") => Filling::Word(scenario::PauseCause::words),
-        (_, "scope") => Filling::Word(crate::kernel::Thread::words),
+        (_, "scope") => Filling::Word(leaseline::kernel::Thread::words),
         ("write", "else") => Filling::Word(c::WriteElse::words),
         (_, "else") => Filling::Word(c::Else::words),
         (_, "token") => Filling::Word(c::TokenChoice::words),

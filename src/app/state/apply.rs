@@ -4,14 +4,15 @@ use crate::app::command::{Command, Direction};
 use crate::app::edit::{Edit, PauseRef};
 use crate::app::history::History;
 use crate::app::playback::advance;
-use crate::app::run::{Shared, Shown};
+use crate::app::run::Shown;
 use crate::app::selection::Selection;
 use crate::app::source::Source as SourceText;
 use crate::app::state::{App, Notice};
 use crate::app::version::Version;
-use crate::scenario::Document;
-use crate::time::Instant;
-use crate::view::Folding;
+use leaseline::scenario::Document;
+use leaseline::time::Instant;
+use leaseline_draw::Shared;
+use leaseline_draw::view::Folding;
 use std::rc::Rc;
 
 /// The scenario that "New" shows.

@@ -3,12 +3,13 @@
 use crate::app::edit::{Edit, Path, PauseRef, ValueEdit};
 use crate::app::history::{History, MAX_UNDO};
 use crate::app::lesson::OpenLesson;
-use crate::app::run::{Shared, Shown};
+use crate::app::run::Shown;
 use crate::app::selection::Selection;
 use crate::app::state::{App, Preview, Refusal};
 use crate::app::version::{Source, Version};
-use crate::id::StepNo;
-use crate::scenario::{Document, Scenario};
+use leaseline::id::StepNo;
+use leaseline::scenario::{Document, Scenario};
+use leaseline_draw::Shared;
 use std::rc::Rc;
 
 impl App {

@@ -1,10 +1,11 @@
 //! Going through a lesson.
 
 use crate::app::lesson::{LESSONS, LessonCommand, OpenLesson, StepProgress};
-use crate::app::run::{Shared, Shown};
+use crate::app::run::Shown;
 use crate::app::selection::Selection;
 use crate::app::state::App;
 use crate::app::version::Version;
+use leaseline_draw::Shared;
 use std::rc::Rc;
 
 impl App {

@@ -12,14 +12,15 @@ use crate::app::history::History;
 use crate::app::lesson::{LessonCommand, OpenLesson};
 use crate::app::panels::PanelState;
 use crate::app::playback::Playback;
-use crate::app::run::{Shared, Shown};
+use crate::app::run::Shown;
 use crate::app::selection::Selection;
 use crate::app::source::Source as SourceText;
 use crate::app::version::{Version, built_in};
-use crate::id::RecordNo;
-use crate::scenario::{DEFAULT_SCENARIO, Scenario};
-use crate::time::{Instant, TimeRange};
-use crate::view::Folding;
+use leaseline::id::RecordNo;
+use leaseline::scenario::{DEFAULT_SCENARIO, Scenario};
+use leaseline::time::{Instant, TimeRange};
+use leaseline_draw::Shared;
+use leaseline_draw::view::Folding;
 use std::rc::Rc;
 
 /// A message that stays until it is dismissed.

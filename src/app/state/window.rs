@@ -1,8 +1,8 @@
 //! Zooming and panning.
 
 use crate::app::state::App;
-use crate::time::{Instant, TimeRange};
-use crate::view::{Px, TimeScale};
+use leaseline::time::{Instant, TimeRange};
+use leaseline_draw::view::{Px, TimeScale};
 
 impl App {
     /// Zooms in (above 1) or out around the playhead.

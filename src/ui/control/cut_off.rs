@@ -1,7 +1,7 @@
 //! A note on a run that ended too early.
 
 use crate::app::{Command, Shown};
-use crate::time::Instant;
+use leaseline::time::Instant;
 use yew::prelude::*;
 
 /// Says who would still write, with a button that lets the run go on to the end.

@@ -1,11 +1,11 @@
 //! The design in all other schedules: whether it is protected, and what would protect it.
 
 use crate::app::{Advice, App, Card, Command, DesignState, Edit, Proposal, Shared, Shown, words};
-use crate::explore::{Answer, READS, grouped};
-use crate::property::Verdict;
-use crate::scenario::Scenario;
 use crate::ui::panel::click;
-use crate::ui::part::part;
+use leaseline::explore::{Answer, READS, grouped};
+use leaseline::property::Verdict;
+use leaseline::scenario::Scenario;
+use leaseline_draw::part::part;
 use std::rc::Rc;
 use yew::prelude::*;
 

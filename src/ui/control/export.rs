@@ -4,12 +4,12 @@
 //! These styles are files made by the build, so that the program need not contain them.
 
 use crate::app::{App, Command, Run, Version};
-use crate::explore::Answer;
 use crate::ui::control::sheet;
-use crate::ui::draw::{TimelineProps, timeline};
 use crate::ui::panel::{Picture, icon};
-use crate::ui::part::part;
-use crate::view::{Layout, Scene};
+use leaseline::explore::Answer;
+use leaseline_draw::part::part;
+use leaseline_draw::render::{TimelineProps, timeline};
+use leaseline_draw::view::{Layout, Scene};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -66,7 +66,7 @@ pub fn export_card(
             <p class="about-check" data-testid="about-check">{ holds }{ " Keep the file beside your code and let CI run " }
                 <code>{ format!("leaseline check {name}-check.json") }</code>
                 { ". It watches the design, not your code. The program comes with Leaseline’s source: " }
-                <code>{ format!("cargo install --locked --git {address} leaseline") }</code>
+                <code>{ format!("cargo install --locked --git {address} leaseline-cli") }</code>
                 if REPOSITORY.is_empty() {
                     { ". ADDRESS is that of the repository with this page’s source: who gave you the page knows it" }
                 }

@@ -2,8 +2,8 @@
 
 use crate::app::words::{self, seconds_from_text, seconds_text};
 use crate::app::{Command, Edit};
-use crate::scenario::{parse_duration, parse_time_of_day, since_beginning};
-use crate::time::{Duration, HORIZON, Instant};
+use leaseline::scenario::{parse_duration, parse_time_of_day, since_beginning};
+use leaseline::time::{Duration, HORIZON, Instant};
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

@@ -1,11 +1,11 @@
 //! The filter of the event table.
 
 use crate::app::{Command, EventKind, Filter, PanelState};
-use crate::id::ProcessId;
-use crate::setting::Word as _;
-use crate::trace::RunInfo;
-use crate::trace::words;
 use crate::ui::control::{Choice, quiet_menu};
+use leaseline::id::ProcessId;
+use leaseline::setting::Word as _;
+use leaseline::trace::RunInfo;
+use leaseline::trace::words;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

@@ -4,15 +4,15 @@ use crate::app::{
     App, Command, Edit, PERCENT, Path, Run, Shared, Shown, ValueEdit, cost_of_reading, meaning,
     set_speed, ways_to_read, with_election_timeout, words,
 };
-use crate::lease::systems_that_read_by;
-use crate::protocol::ReadMode;
-use crate::setting::Word as _;
-use crate::time::Duration;
 use crate::ui::control::field::{TimeField, time_field};
 use crate::ui::control::word_menu;
 use crate::ui::panel::{click, other_run};
-use crate::ui::part::part;
-use crate::view::gesture::Speed;
+use leaseline::lease::systems_that_read_by;
+use leaseline::protocol::ReadMode;
+use leaseline::setting::Word as _;
+use leaseline::time::Duration;
+use leaseline_draw::part::part;
+use leaseline_draw::view::gesture::Speed;
 use std::rc::Rc;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

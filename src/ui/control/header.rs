@@ -1,10 +1,10 @@
 //! The top of the page: scenario menus, undo and redo, colors, files.
 
 use crate::app::{App, Card, Command, LESSONS, LessonCommand, Version, gallery_titles, words};
-use crate::scenario::gallery;
 use crate::ui::control::{Choice, compare_menu, quiet_menu};
 use crate::ui::lesson::lesson_menu;
 use crate::ui::panel::{Picture, click, icon, icon_button, logo};
+use leaseline::scenario::gallery;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 use yew::prelude::*;

@@ -4,11 +4,11 @@
 use crate::app::{
     App, Command, DesignState, MapAxes, MapQuestion, MapSpot, SafetyMap, Shared, words,
 };
-use crate::explore::{Answer, Cell, MapOf};
-use crate::property::Verdict;
-use crate::time::{Duration, Instant};
 use crate::ui::control::menu::{Choice, quiet_menu};
-use crate::ui::part::part;
+use leaseline::explore::{Answer, Cell, MapOf};
+use leaseline::property::Verdict;
+use leaseline::time::{Duration, Instant};
+use leaseline_draw::part::part;
 use std::rc::Rc;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};

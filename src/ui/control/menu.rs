@@ -1,7 +1,7 @@
 //! Menus.
 
-use crate::setting::Word;
 use crate::ui::panel::{Picture, icon};
+use leaseline::setting::Word;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 

@@ -2,12 +2,12 @@
 
 use crate::app::snippet::{HEIGHT, LESSON_HEIGHT, Snippet};
 use crate::app::{App, Command, Embed, OpenLesson, PanelState, Settings, Ui};
-use crate::scenario::Lesson;
-use crate::scenario::link::LONG_LINK;
-use crate::trace::words::capitalized;
 use crate::ui::control::{Choice, menu, sheet, word_menu};
 use crate::ui::pending::Pending;
 use js_sys::Reflect;
+use leaseline::scenario::Lesson;
+use leaseline::scenario::link::LONG_LINK;
+use leaseline::trace::words::capitalized;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::HtmlInputElement;

@@ -1,13 +1,13 @@
 //! The card of the lock service, and the same run with every lock service.
 
 use crate::app::{App, Card, Command, Edit, Replay, words};
-use crate::lease::System;
-use crate::property::Verdict;
 use crate::ui::control::sheet;
-use crate::ui::draw::{TimelineProps, timeline};
 use crate::ui::panel::{Picture, click, icon, verdict_glyph};
-use crate::ui::part::{keyed, part};
-use crate::view::{Density, Folding, Layers, Layout, Orientation, Scene};
+use leaseline::lease::System;
+use leaseline::property::Verdict;
+use leaseline_draw::part::{keyed, part};
+use leaseline_draw::render::{TimelineProps, timeline};
+use leaseline_draw::view::{Density, Folding, Layers, Layout, Orientation, Scene};
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -1,12 +1,12 @@
 //! Playback controls, and the event at the playhead.
 
 use crate::app::{App, Command, Direction, Run, Shared, Speed, words};
-use crate::id::RecordNo;
-use crate::time::Instant;
 use crate::ui::control::drop_down::drop_down;
 use crate::ui::control::{Choice, menu};
 use crate::ui::panel::{Picture, click, icon, icon_button};
-use crate::view::Folding;
+use leaseline::id::RecordNo;
+use leaseline::time::Instant;
+use leaseline_draw::view::Folding;
 use yew::prelude::*;
 
 /// What [`now`] shows.

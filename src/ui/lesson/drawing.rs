@@ -1,13 +1,13 @@
 //! What a lesson changes about the timeline: less is drawn, and what the text names has a number.
 
 use crate::app::{OpenLesson, Run, Shared, Shown, marked};
-use crate::id::ProcessId;
-use crate::protocol::MessageName;
-use crate::scenario::{Answer, Mark};
-use crate::time::{Instant, TimeRange};
-use crate::trace::RunInfo;
-use crate::view::gesture::{Part, TimelineItem};
-use crate::view::{Anchor, Folding, Lane, Layers, Layout, Px, Scene};
+use leaseline::id::ProcessId;
+use leaseline::protocol::MessageName;
+use leaseline::scenario::{Answer, Mark};
+use leaseline::time::{Instant, TimeRange};
+use leaseline::trace::RunInfo;
+use leaseline_draw::view::gesture::{Part, TimelineItem};
+use leaseline_draw::view::{Anchor, Folding, Lane, Layers, Layout, Px, Scene};
 use std::rc::Rc;
 
 /// What a lesson's step wants of the timeline.

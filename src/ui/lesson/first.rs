@@ -2,11 +2,11 @@
 //! the program is.
 
 use crate::app::{Address, App, LESSONS, OpenLesson};
-use crate::ui::draw::{TimelineProps, timeline};
 use crate::ui::lesson::LessonDrawing;
 use crate::ui::lesson::text::{Numbers, head, paragraphs};
-use crate::ui::part::part;
-use crate::view::Layout;
+use leaseline_draw::part::part;
+use leaseline_draw::render::{TimelineProps, timeline};
+use leaseline_draw::view::Layout;
 use std::rc::Rc;
 use yew::prelude::*;
 

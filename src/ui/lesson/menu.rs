@@ -4,7 +4,7 @@ use crate::app::{
     App, Card, Command, LESSONS, LessonCommand, OpenLesson, PanelState, gallery_titles,
 };
 use crate::ui::panel::{Picture, icon};
-use crate::ui::part::part;
+use leaseline_draw::part::part;
 use yew::prelude::*;
 
 #[derive(PartialEq)]

@@ -1,9 +1,9 @@
 //! Where the numbers stand that the text and the drawing share.
 
-use crate::scenario::Mark;
-use crate::trace::RunInfo;
 use crate::ui::lesson::drawing::process_named;
-use crate::view::{Area, Fate, Lane, LeaseBar, Point, Px, Scene};
+use leaseline::scenario::Mark;
+use leaseline::trace::RunInfo;
+use leaseline_draw::view::{Area, Fate, Lane, LeaseBar, Point, Px, Scene};
 
 /// Half the width of a number's disc, with some air.
 const REACH: Px = Px::whole(10);

@@ -2,12 +2,12 @@
 //! handles.
 
 use crate::app::{Command, LessonCommand, Run};
-use crate::scenario::Mark;
-use crate::trace::words;
 use crate::ui::lesson::LessonDrawing;
 use crate::ui::lesson::numbers::places;
-use crate::view::gesture::{Part, TimelineItem};
-use crate::view::{Anchor, Area, Label, Lane, Point, Px, Scene, Tone};
+use leaseline::scenario::Mark;
+use leaseline::trace::words;
+use leaseline_draw::view::gesture::{Part, TimelineItem};
+use leaseline_draw::view::{Anchor, Area, Label, Lane, Point, Px, Scene, Tone};
 use yew::prelude::*;
 
 impl LessonDrawing {

@@ -2,8 +2,8 @@
 
 use crate::app::words::typeset;
 use crate::app::{Command, LessonCommand, OpenLesson};
-use crate::scenario::{Answer, Span};
 use crate::ui::lesson::text::Numbers;
+use leaseline::scenario::{Answer, Span};
 use yew::prelude::*;
 
 /// The answers, each a button; replies stand below those that were given.

@@ -4,8 +4,8 @@ use crate::app::words::typeset;
 use crate::app::{
     App, Command, Edit, FieldValue, LessonCommand, OpenLesson, TaskField, TaskState, ValueEdit,
 };
-use crate::time::Duration;
 use crate::ui::control::{Choice, TimeField, menu, time_field};
+use leaseline::time::Duration;
 use yew::prelude::*;
 
 /// The step's task, below its text.

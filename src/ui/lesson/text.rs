@@ -2,7 +2,7 @@
 
 use crate::app::OpenLesson;
 use crate::app::words::{count, typeset};
-use crate::scenario::{LessonStep, Paragraph, Span};
+use leaseline::scenario::{LessonStep, Paragraph, Span};
 use yew::prelude::*;
 
 /// Counts the marks of a step, so that text and drawing number them alike.

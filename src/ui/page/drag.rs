@@ -1,12 +1,12 @@
 //! A drag by pointer or keys, from its beginning to its end.
 
 use crate::app::{Command, edit_of};
-use crate::time::Instant;
 use crate::ui::pending::Pending;
-use crate::view::gesture::{Change, Ended, Gesture, Grip, Part, Precision, TimelineItem};
-use crate::view::{Plane, Point, Px, TimeScale, fitting_tick, snap};
 use gloo_render::{AnimationFrame, request_animation_frame};
 use gloo_timers::callback::Timeout;
+use leaseline::time::Instant;
+use leaseline_draw::view::gesture::{Change, Ended, Gesture, Grip, Part, Precision, TimelineItem};
+use leaseline_draw::view::{Plane, Point, Px, TimeScale, fitting_tick, snap};
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::Callback;

@@ -1,8 +1,8 @@
 //! Asks the program that tries other schedules about the scenario on display.
 
 use crate::app::{Answered, App, DesignState, MapQuestion, MapSpot, Question, SafetyMap, Shared};
-use crate::scenario::Scenario;
 use js_sys::{Function, Reflect};
+use leaseline::scenario::Scenario;
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::prelude::*;

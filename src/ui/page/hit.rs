@@ -1,10 +1,10 @@
 //! Finding what a pointer or the focus is on.
 
-use crate::id::{ProcessId, StepNo};
-use crate::kernel::Label;
-use crate::protocol::MessageName;
-use crate::time::Duration;
-use crate::view::gesture::{Part, ScaleEnd, Speed, TimelineItem};
+use leaseline::id::{ProcessId, StepNo};
+use leaseline::kernel::Label;
+use leaseline::protocol::MessageName;
+use leaseline::time::Duration;
+use leaseline_draw::view::gesture::{Part, ScaleEnd, Speed, TimelineItem};
 use web_sys::Element;
 
 /// A part of the drawing that can be dragged.

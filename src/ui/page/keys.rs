@@ -1,8 +1,8 @@
 //! What keys do while the focus is inside the timeline.
 
 use crate::app::{Command, Direction};
-use crate::time::{Duration, Instant};
-use crate::view::gesture::{Change, Grip, Part, Precision};
+use leaseline::time::{Duration, Instant};
+use leaseline_draw::view::gesture::{Change, Grip, Part, Precision};
 use yew::prelude::KeyboardEvent;
 
 /// What a key does to an item of the timeline.
@@ -103,8 +103,8 @@ impl Key {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::id::ProcessId;
-    use crate::view::gesture::TimelineItem;
+    use leaseline::id::ProcessId;
+    use leaseline_draw::view::gesture::TimelineItem;
 
     const fn at(millis: u64) -> Instant {
         Instant::from_micros(millis * 1000)

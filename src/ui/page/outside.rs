@@ -2,10 +2,10 @@
 //! `docs/embedding.md` describes the messages.
 
 use crate::app::{App, Command, TaskState, Theme};
-use crate::setting::Word as _;
 use crate::ui::page::effects::use_settled;
 use gloo_events::EventListener;
 use js_sys::{Array, Object, Reflect};
+use leaseline::setting::Word as _;
 use wasm_bindgen::prelude::*;
 use web_sys::{Element, ResizeObserver, Window};
 use yew::prelude::*;

@@ -9,8 +9,8 @@ use crate::ui::panel::{
     EventTableProps, StateCardProps, WhyProps, click, code_cards, event_table, findings,
     notice_bar, outcome, state_card, verdict, why,
 };
-use crate::ui::part::part;
 use crate::ui::setup::{SetupProps, setup};
+use leaseline_draw::part::part;
 use yew::prelude::*;
 
 pub(super) fn switch(app: &App, context: &PageContext) -> Html {

@@ -1,9 +1,9 @@
 //! Moving the playhead while a run is played.
 
 use crate::app::{Command, Direction, Playback};
-use crate::time::{Duration, Instant};
 use gloo_render::request_animation_frame;
 use gloo_timers::callback::Timeout;
+use leaseline::time::{Duration, Instant};
 use yew::prelude::*;
 
 /// The most milliseconds that one frame advances, so that a tab that was hidden does not jump.

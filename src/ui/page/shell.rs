@@ -12,7 +12,7 @@ use crate::ui::page::panels::{
     Below, below, notices, said, selected, setup_card, stage, switch, text, the_event, the_verdict,
 };
 use crate::ui::panel::{click, group_legend, legend, logo};
-use crate::ui::part::part;
+use leaseline_draw::part::part;
 use std::rc::Rc;
 use yew::prelude::*;
 

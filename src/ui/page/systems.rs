@@ -2,10 +2,10 @@
 //! quick.
 
 use crate::app::{App, Card, Replay};
-use crate::lease::System;
-use crate::scenario::Scenario;
 use crate::ui::pending::Pending;
 use gloo_timers::callback::Timeout;
+use leaseline::lease::System;
+use leaseline::scenario::Scenario;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -1,9 +1,9 @@
 //! Buttons and what they do.
 
 use crate::app::Command;
-use crate::id::RecordNo;
-use crate::time::Instant;
 use crate::ui::panel::{Picture, icon};
+use leaseline::id::RecordNo;
+use leaseline::time::Instant;
 use yew::prelude::*;
 
 /// A click that gives a command.

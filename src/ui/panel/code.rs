@@ -2,7 +2,7 @@
 
 use crate::app::code::{Code, code};
 use crate::app::{Run, Shared};
-use crate::time::Instant;
+use leaseline::time::Instant;
 use yew::prelude::*;
 
 /// Each process in code, with the executing lines and their values.

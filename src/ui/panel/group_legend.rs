@@ -1,8 +1,8 @@
 //! What the marks mean in the drawing of a group of replicas.
 
-use crate::protocol::Outcome;
-use crate::ui::draw::sign_icon;
-use crate::view::Sign;
+use leaseline::protocol::Outcome;
+use leaseline_draw::render::sign_icon;
+use leaseline_draw::view::Sign;
 use yew::prelude::*;
 
 /// The marks and their meanings; with `writes_outside`, what a resource outside the group does, and else what

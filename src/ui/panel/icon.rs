@@ -1,6 +1,6 @@
 //! Icons. They are decoration: every control also has a name in words.
 
-use crate::property;
+use leaseline::property;
 use yew::prelude::*;
 
 /// An icon of 16 by 16: its outline, and its filled parts.

@@ -1,7 +1,7 @@
 //! What the marks of the drawing mean.
 
-use crate::protocol::Outcome;
-use crate::ui::draw::outcome_icon;
+use leaseline::protocol::Outcome;
+use leaseline_draw::render::outcome_icon;
 use yew::prelude::*;
 
 /// The marks and their meanings, except for those that have a label in the drawing.

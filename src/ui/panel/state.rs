@@ -1,14 +1,14 @@
 //! Who knows what at the playhead.
 
 use crate::app::{Command, PanelState, Run, Shared, words};
-use crate::id::{FencingToken, ProcessId};
-use crate::kernel::readings_at;
-use crate::protocol::{Outcome, Reason};
-use crate::time::{Instant, LocalTime};
-use crate::trace::history::NotFree;
-use crate::ui::draw::badge_icon;
 use crate::ui::panel::click;
-use crate::view::Look;
+use leaseline::id::{FencingToken, ProcessId};
+use leaseline::kernel::readings_at;
+use leaseline::protocol::{Outcome, Reason};
+use leaseline::time::{Instant, LocalTime};
+use leaseline::trace::history::NotFree;
+use leaseline_draw::render::badge_icon;
+use leaseline_draw::view::Look;
 use yew::prelude::*;
 
 /// Properties of [`state_card`].
@@ -222,12 +222,12 @@ fn resource(run: &Run, process: ProcessId, at: Instant) -> Html {
     part(process.index(), html! { words::heading(run_info, process) }, rows)
 }
 
-#[cfg(all(test, feature = "pictures"))]
+#[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lease::System;
-    use crate::scenario::Document;
-    use crate::ui::part::text_of;
+    use leaseline::lease::System;
+    use leaseline::scenario::Document;
+    use leaseline_draw::part::text_of;
 
     /// What the card says, without its markup.
     fn text_at(json: &str, micros: u64) -> String {
@@ -247,7 +247,11 @@ mod tests {
     }
 
     fn gallery(name: &str) -> &'static str {
-        crate::scenario::gallery().iter().find(|entry| entry.name == name).expect("it exists").json
+        leaseline::scenario::gallery()
+            .iter()
+            .find(|entry| entry.name == name)
+            .expect("it exists")
+            .json
     }
 
     #[test]

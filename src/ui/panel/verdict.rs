@@ -1,10 +1,10 @@
 //! The verdict, and the causal chain behind it.
 
 use crate::app::{Command, Run, Shared, Shown, words};
-use crate::property::Verdict;
-use crate::time::{Duration, Instant};
 use crate::ui::panel::button::show_record;
 use crate::ui::panel::verdict_glyph;
+use leaseline::property::Verdict;
+use leaseline::time::{Duration, Instant};
 use yew::prelude::*;
 
 /// What happened, in one sentence with its sign.

@@ -7,7 +7,7 @@ mod union;
 
 use crate::app::form::{Filling, filling, keys};
 use crate::app::{Command, Edit, Path, Refusal, ValueEdit};
-use crate::scenario::{self, Scenario, Service};
+use leaseline::scenario::{self, Scenario, Service};
 use serde_json::Value;
 use std::rc::Rc;
 use yew::prelude::*;

@@ -2,10 +2,10 @@
 
 use crate::app::form::{self, Filling, default_text, filling, keys};
 use crate::app::{Path, ValueEdit, words};
-use crate::resource::Check;
-use crate::scenario::json;
-use crate::setting::Word as _;
 use crate::ui::setup::{Sheet, field, fold, list};
+use leaseline::resource::Check;
+use leaseline::scenario::json;
+use leaseline::setting::Word as _;
 use serde_json::Value;
 use yew::prelude::*;
 

@@ -1,9 +1,9 @@
 //! Steps and faults: objects whose key says what they are.
 
 use crate::app::{Path, form};
-use crate::lease::FaultEffect;
-use crate::scenario::{ACTIONS, FAULTS};
 use crate::ui::setup::{Sheet, field, object};
+use leaseline::lease::FaultEffect;
+use leaseline::scenario::{ACTIONS, FAULTS};
 use serde_json::Value;
 use yew::prelude::*;
 

@@ -1,9 +1,9 @@
 //! The menu that adds pauses and faults at the playhead.
 
 use crate::app::{App, Command, additions, words};
-use crate::time::Instant;
 use crate::ui::control::{Choice, quiet_menu};
-use crate::view::{fitting_tick, snap};
+use leaseline::time::Instant;
+use leaseline_draw::view::{fitting_tick, snap};
 use yew::prelude::*;
 
 pub(super) fn menu(app: &App, act: &Callback<Command>) -> Html {

@@ -2,9 +2,9 @@
 
 use crate::app::edit::fault_time;
 use crate::app::{Command, Edit, FaultEdit, Shown};
-use crate::time::{Duration, Instant};
 use crate::ui::control::{TimeField, time_field};
 use crate::ui::panel::{Picture, click, icon_button};
+use leaseline::time::{Duration, Instant};
 use yew::prelude::*;
 
 pub(super) fn fields(shown: &Shown, act: &Callback<Command>, place: usize) -> Html {

@@ -1,12 +1,12 @@
 //! What the network does to the selected message.
 
-use crate::app::edit::{can_be_named, faults};
+use crate::app::edit::faults;
 use crate::app::{Command, Edit, MessageEdit, Shown};
-use crate::protocol::MessageName;
-use crate::time::Duration;
 use crate::ui::control::strip::toggle;
 use crate::ui::control::{TimeField, time_field};
 use crate::ui::panel::click;
+use leaseline::protocol::MessageName;
+use leaseline::time::Duration;
 use yew::prelude::*;
 
 /// How much later a copy of a message arrives.
@@ -14,7 +14,7 @@ const AGAIN: Duration = Duration::from_seconds(1);
 
 pub(super) fn fields(shown: &Shown, act: &Callback<Command>, message: MessageName) -> Html {
     let scenario = &shown.scenario;
-    if !can_be_named(message) {
+    if !message.can_be_named() {
         return Html::default();
     }
     let faults = faults(scenario, message);

@@ -2,11 +2,11 @@
 
 use crate::app::edit::MIN_PAUSE;
 use crate::app::{Command, Edit, PauseEdit, PauseRef, Shown, words};
-use crate::scenario::{PauseCause, PauseStart, step_names};
-use crate::time::{Duration, Instant};
 use crate::ui::control::drop_down::drop_down;
 use crate::ui::control::{Choice, TimeField, menu, time_field, word_menu};
 use crate::ui::panel::{Picture, click, icon_button};
+use leaseline::scenario::{PauseCause, PauseStart, step_names};
+use leaseline::time::{Duration, Instant};
 use yew::prelude::*;
 
 pub(super) fn fields(shown: &Shown, act: &Callback<Command>, at: PauseRef) -> Html {

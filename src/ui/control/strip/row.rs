@@ -2,10 +2,10 @@
 
 use crate::app::words;
 use crate::app::{Command, Edit, Path, Shown, ValueEdit, form};
-use crate::scenario::{parse_duration, print};
-use crate::setting::Value;
-use crate::time::Duration;
 use crate::ui::control::{TimeField, some_words_menu, time_field};
+use leaseline::scenario::{parse_duration, print};
+use leaseline::setting::Value;
+use leaseline::time::Duration;
 use yew::prelude::*;
 
 /// When a client starts, and how it handles its lease.

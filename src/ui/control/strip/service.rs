@@ -2,14 +2,14 @@
 
 use crate::app::words;
 use crate::app::{App, Command, Edit, Path, Shown, ValueEdit};
-use crate::lease::System;
-use crate::protocol::Ttl;
-use crate::scenario::Scenario;
-use crate::setting::{Kind, Setting, Typed as _, Value};
-use crate::time::Duration;
 use crate::ui::control::drop_down::drop_down;
 use crate::ui::control::{Choice, TimeField, menu, time_field, word_menu};
 use crate::ui::panel::click;
+use leaseline::lease::System;
+use leaseline::protocol::Ttl;
+use leaseline::scenario::Scenario;
+use leaseline::setting::{Kind, Setting, Typed as _, Value};
+use leaseline::time::Duration;
 use std::rc::Rc;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

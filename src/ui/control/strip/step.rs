@@ -2,10 +2,10 @@
 
 use crate::app::edit::{WorkBefore, work_before};
 use crate::app::{Command, Edit, Path, Shown, ValueEdit};
-use crate::id::StepNo;
-use crate::scenario::{Scenario, step_place};
 use crate::ui::control::{TimeField, time_field};
 use crate::ui::panel::{Picture, click, icon, icon_button};
+use leaseline::id::StepNo;
+use leaseline::scenario::{Scenario, step_place};
 use serde_json::json;
 use yew::prelude::*;
 

@@ -1,9 +1,9 @@
 //! The menu that says what is being edited: everything that can also be clicked in the timeline.
 
 use crate::app::{Command, Selection, Shown, words};
-use crate::id::ProcessId;
 use crate::ui::control::{Choice, quiet_menu};
-use crate::view::gesture::TimelineItem;
+use leaseline::id::ProcessId;
+use leaseline_draw::view::gesture::TimelineItem;
 use yew::prelude::*;
 
 /// The menu. What is selected but not in its list, such as a message, stands first.

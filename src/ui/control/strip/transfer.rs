@@ -1,9 +1,9 @@
 //! The selected handing over: when a leader tells another replica to take over.
 
 use crate::app::{Command, Selection, Shown, move_transfer, remove_transfer};
-use crate::time::{Duration, Instant};
 use crate::ui::control::{TimeField, time_field};
 use crate::ui::panel::{Picture, click, icon_button};
+use leaseline::time::{Duration, Instant};
 use yew::prelude::*;
 
 pub(super) fn fields(shown: &Shown, act: &Callback<Command>, place: usize) -> Html {

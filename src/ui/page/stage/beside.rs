@@ -1,12 +1,12 @@
 //! Another run, in outlines inside the drawing and as a drawing of its own below.
 
 use crate::app::{Compared, Run, Shared, Shown, differing};
-use crate::id::RecordNo;
-use crate::ui::draw::{TimelineProps, timeline};
 use crate::ui::page::stage::StageProps;
 use crate::ui::panel::verdict;
-use crate::ui::part::part;
-use crate::view::{Layout, OriginalOverlay, Scene};
+use leaseline::id::RecordNo;
+use leaseline_draw::part::part;
+use leaseline_draw::render::{TimelineProps, timeline};
+use leaseline_draw::view::{Layout, OriginalOverlay, Scene};
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -1,8 +1,7 @@
 //! Highlighting the causes and effects of a mark, and moving between marks.
 
 use crate::app::{CausalLinks, Run, Shared};
-use crate::id::RecordNo;
-use crate::order;
+use leaseline::id::RecordNo;
 use wasm_bindgen::JsCast as _;
 use web_sys::Element;
 use yew::prelude::*;
@@ -64,7 +63,7 @@ pub(super) fn next_mark(stage: &Element, forward: bool) -> Option<Element> {
     let marks = stage.query_selector_all(".handle").ok()?;
     let marks = (0..marks.length()).filter_map(|n| marks.item(n)?.dyn_into::<Element>().ok());
     let mut marks: Vec<_> = marks.map(|mark| (record_of(&mark), mark)).collect();
-    order::sort_by_key(&mut marks, |(record, _)| *record);
+    marks.sort_by_key(|(record, _)| *record);
     let active = stage.owner_document()?.active_element();
     let now = marks.iter().position(|(_, mark)| Some(mark) == active.as_ref());
     let next = match (now, forward) {

@@ -1,7 +1,7 @@
 //! When the focused or dragged element disappears.
 
 use super::pointer::StageState;
-use crate::view::Scene;
+use leaseline_draw::view::Scene;
 use std::cell::RefCell;
 use std::rc::Rc;
 use web_sys::{Element, HtmlElement};

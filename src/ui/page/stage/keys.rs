@@ -1,12 +1,12 @@
 //! What keys do while the focus is inside the drawing.
 
 use crate::app::{Command, Selection, process_to_disturb};
-use crate::id::ProcessId;
 use crate::ui::page::drag::Drag;
 use crate::ui::page::hit::Hit;
 use crate::ui::page::keys::{ItemKey, Key, item_key, playhead_key, timeline_key};
 use crate::ui::page::stage::pointer::StageState;
-use crate::view::Folding;
+use leaseline::id::ProcessId;
+use leaseline_draw::view::Folding;
 use yew::prelude::*;
 
 impl StageState {

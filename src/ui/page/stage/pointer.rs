@@ -2,18 +2,18 @@
 
 use crate::app::edit::new_pause;
 use crate::app::{Command, Edit, Selection, after_checks, item_span};
-use crate::id::ProcessId;
-use crate::time::{Duration, Instant, TimeRange};
-use crate::trace::Role;
 use crate::ui::lesson::LessonDrawing;
 use crate::ui::page::drag::{Drag, ScreenMap};
 use crate::ui::page::hit::{Hit, hit};
 use crate::ui::page::stage::StageProps;
 use crate::ui::page::stage::causal_links::{next_mark, record_of};
 use crate::ui::page::touch::is_held_by_touch;
-use crate::view::gesture::{Grip, Part, Precision, TimelineItem, usual_tick};
-use crate::view::{Bracket, Folding, Scene, fitting_tick, snap};
 use gloo_events::{EventListener, EventListenerOptions};
+use leaseline::id::ProcessId;
+use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::trace::Role;
+use leaseline_draw::view::gesture::{Grip, Part, Precision, TimelineItem, usual_tick};
+use leaseline_draw::view::{Bracket, Folding, Scene, fitting_tick, snap};
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::JsCast as _;

@@ -4,7 +4,7 @@ use super::StageProps;
 use super::beside::lay_out;
 use crate::app::{Selection, Shared, Shown};
 use crate::ui::lesson::LessonDrawing;
-use crate::view::{Layout, Scene};
+use leaseline_draw::view::{Layout, Scene};
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -1,0 +1,193 @@
+//! Many runs as a picture: a cell for each.
+
+use std::fmt::Write as _;
+
+use crate::sweep::{Cell, Grid, round_step};
+use leaseline::time::Duration;
+use leaseline_draw::pictures::{Theme, colored, escape};
+
+/// The size of the cells together.
+const PLOT: [f64; 2] = [560.0, 320.0];
+/// A row of cells of a map over one time.
+const ONE_ROW: f64 = 48.0;
+const LEFT: f64 = 72.0;
+const TOP: f64 = 56.0;
+/// Between the plot and the picture's right edge.
+const RIGHT: f64 = 32.0;
+/// Between two labels of an axis.
+const APART: [f64; 2] = [56.0, 28.0];
+
+/// Each kind of cell has a pattern of its own, so that nobody needs to see colors.
+const STYLE: &str = "\
+.sweep text { font: 400 11.5px var(--sans); fill: var(--ink2); font-variant-numeric: tabular-nums; }
+.sweep .title { font-weight: 600; font-size: 13px; fill: var(--ink); }
+.sweep .ground { fill: var(--surface); }
+.sweep .safe { fill: var(--safe); }
+.sweep .refused { fill: var(--fence-tint); }
+.sweep .degraded { fill: var(--pause); }
+.sweep .unsafe { fill: var(--bad-tint); }
+.sweep .pickets { stroke: var(--fence-line); stroke-width: 1.5; fill: none; }
+.sweep .dots { fill: var(--pause-b); }
+.sweep .hatch { stroke: var(--bad); stroke-width: 1.1; fill: none; }
+.sweep .frame { stroke: var(--line2); fill: none; }
+.sweep .own { stroke: var(--ink); stroke-width: 1.2; fill: none; }
+.sweep .spot { stroke: var(--ink); stroke-width: 2; fill: var(--surface); }";
+
+const PATTERNS: &str = "<defs>\
+<pattern id=\"sweep-refused\" width=\"6\" height=\"6\" patternUnits=\"userSpaceOnUse\">\
+<rect class=\"refused\" width=\"6\" height=\"6\"/><path class=\"pickets\" d=\"M3 0v6\"/></pattern>\
+<pattern id=\"sweep-degraded\" width=\"6\" height=\"6\" patternUnits=\"userSpaceOnUse\">\
+<rect class=\"degraded\" width=\"6\" height=\"6\"/><circle class=\"dots\" cx=\"3\" cy=\"3\" r=\"1\"/></pattern>\
+<pattern id=\"sweep-unsafe\" width=\"6\" height=\"6\" patternUnits=\"userSpaceOnUse\">\
+<rect class=\"unsafe\" width=\"6\" height=\"6\"/><path class=\"hatch\" d=\"M0 0L6 6M6 0L0 6\"/></pattern>\
+</defs>";
+
+impl Cell {
+    const fn fill(self) -> &'static str {
+        match self {
+            Self::Safe => "class=\"safe\"",
+            Self::Refused => "fill=\"url(#sweep-refused)\"",
+            Self::Degraded => "fill=\"url(#sweep-degraded)\"",
+            Self::Unsafe => "fill=\"url(#sweep-unsafe)\"",
+        }
+    }
+}
+
+/// One direction of the map.
+struct Scale<'a> {
+    name: &'a str,
+    values: &'a [Duration],
+    own: Option<Duration>,
+    length: f64,
+}
+
+impl Scale<'_> {
+    fn cell(&self) -> f64 {
+        self.length / self.values.len() as f64
+    }
+
+    /// The numbers of the values that have a label, if possible round ones.
+    fn labeled(&self, apart: f64) -> Vec<(usize, String)> {
+        let ends = self.values.first().zip(self.values.last());
+        let length = ends.map_or(0, |(first, last)| last.saturating_sub(*first).micros());
+        let round = round_step(length, (self.length / apart) as u64);
+        let all = || self.values.iter().enumerate().map(|(n, value)| (n, value.to_string()));
+        let is_round = |(n, _): &(usize, String)| self.values[*n].micros().is_multiple_of(round);
+        let labeled: Vec<_> = all().filter(is_round).collect();
+        if labeled.len() > 1 {
+            return labeled;
+        }
+        all().step_by((apart / self.cell()).ceil().max(1.0) as usize).collect()
+    }
+
+    /// Where the scenario itself is, if it is within the map.
+    fn own(&self) -> Option<f64> {
+        let (first, last, own) = (self.values.first()?, self.values.last()?, self.own?);
+        let step = self.values.get(1).map_or(1.0, |second| second.seconds() - first.seconds());
+        let place = (own.seconds() - first.seconds()) / step + 0.5;
+        (*first <= own && own <= *last).then_some(place * self.cell())
+    }
+}
+
+/// Draws the map. Longer times are farther right and farther up.
+pub(super) fn map(grid: &Grid, theme: Theme) -> String {
+    let has_rows = grid.names.len() > 1;
+    let height = if has_rows { PLOT[1] } else { ONE_ROW };
+    let scale = |n: usize, values, length| Scale {
+        name: grid.names.get(n).map_or("", String::as_str),
+        values,
+        own: grid.own.get(n).copied().flatten(),
+        length,
+    };
+    let (x, y) = (scale(0, &grid.columns, PLOT[0]), scale(1, &grid.rows, height));
+    let bottom = TOP + height;
+    let (width, full) =
+        (LEFT + PLOT[0] + RIGHT, bottom + 48.0 + 20.0 * grid.legend().count() as f64);
+    let mut svg = format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"sweep\" width=\"{width}\" \
+         height=\"{full}\" viewBox=\"0 0 {width} {full}\" role=\"img\"><title>"
+    );
+    escape(&grid.title, &mut svg);
+    let _ = write!(
+        svg,
+        "</title><style>{}</style>{PATTERNS}<rect class=\"ground\" width=\"100%\" height=\"100%\"/>",
+        colored(STYLE, theme)
+    );
+    text(&mut svg, "class=\"title\"", LEFT, 20.0, &grid.title);
+    cells(&mut svg, grid, &x, &y);
+    let _ = write!(
+        svg,
+        "<rect class=\"frame\" x=\"{LEFT}\" y=\"{TOP}\" width=\"{}\" height=\"{height}\"/>",
+        PLOT[0]
+    );
+    own(&mut svg, &x, &y);
+    for (n, label) in x.labeled(APART[0]) {
+        let middle = LEFT + (n as f64 + 0.5) * x.cell();
+        text(&mut svg, "text-anchor=\"middle\"", middle, bottom + 16.0, &label);
+    }
+    text(&mut svg, "text-anchor=\"end\"", LEFT + PLOT[0], bottom + 32.0, x.name);
+    if has_rows {
+        for (n, label) in y.labeled(APART[1]) {
+            let middle = bottom - (n as f64 + 0.5) * y.cell() + 4.0;
+            text(&mut svg, "text-anchor=\"end\"", LEFT - 8.0, middle, &label);
+        }
+        text(&mut svg, "", LEFT, TOP - 10.0, y.name);
+    }
+    for (line, (cell, about)) in grid.legend().enumerate() {
+        let top = bottom + 40.0 + 20.0 * line as f64;
+        for look in [cell.fill(), "class=\"frame\""] {
+            let _ =
+                write!(svg, "<rect {look} x=\"{LEFT}\" y=\"{top}\" width=\"14\" height=\"14\"/>");
+        }
+        text(&mut svg, "", LEFT + 22.0, top + 11.0, &about);
+    }
+    svg.push_str("</svg>\n");
+    svg
+}
+
+/// The cells; those of one kind side by side are one shape.
+fn cells(svg: &mut String, grid: &Grid, x: &Scale<'_>, y: &Scale<'_>) {
+    for row in 0..grid.rows.len() {
+        let top = TOP + y.length - (row + 1) as f64 * y.cell();
+        let mut from = 0;
+        while from < grid.columns.len() {
+            let cell = grid.cell(from, row);
+            let same = (from..grid.columns.len()).take_while(|it| grid.cell(*it, row) == cell);
+            let to = from + same.count();
+            let (left, wide) = (LEFT + from as f64 * x.cell(), (to - from) as f64 * x.cell());
+            let _ = write!(
+                svg,
+                "<rect {} x=\"{left:.1}\" y=\"{top:.1}\" width=\"{wide:.1}\" height=\"{:.1}\"/>",
+                cell.fill(),
+                y.cell() + 0.5
+            );
+            from = to;
+        }
+    }
+}
+
+/// A cross where the scenario itself is.
+fn own(svg: &mut String, x: &Scale<'_>, y: &Scale<'_>) {
+    let (across, up) = (x.own(), y.own());
+    let bottom = TOP + y.length;
+    if let Some(across) = across {
+        let _ = write!(svg, "<path class=\"own\" d=\"M{:.1} {TOP}V{bottom}\"/>", LEFT + across);
+    }
+    if let Some(up) = up {
+        let _ = write!(svg, "<path class=\"own\" d=\"M{LEFT} {:.1}h{}\"/>", bottom - up, x.length);
+    }
+    if let (Some(across), Some(up)) = (across, up) {
+        let (across, up) = (LEFT + across, bottom - up);
+        let _ = write!(
+            svg,
+            "<circle class=\"spot\" cx=\"{across:.1}\" cy=\"{up:.1}\" r=\"5\">\
+             <title>the scenario as it is</title></circle>"
+        );
+    }
+}
+
+fn text(svg: &mut String, attributes: &str, x: f64, y: f64, text: &str) {
+    let _ = write!(svg, "<text {attributes} x=\"{x:.1}\" y=\"{y:.1}\">");
+    escape(text, svg);
+    svg.push_str("</text>");
+}

@@ -1,0 +1,93 @@
+//! Many runs as text: a table to read, or lines for other programs.
+
+use std::fmt::Write as _;
+
+use crate::sweep::{Cell, Grid};
+use leaseline::property::{Metric, Metrics};
+use leaseline::time::Duration;
+
+impl Cell {
+    const fn mark(self) -> char {
+        match self {
+            Self::Safe => '.',
+            Self::Refused => 'r',
+            Self::Degraded => 'd',
+            Self::Unsafe => 'X',
+        }
+    }
+}
+
+/// A line for each value of one time; of two times a table with a mark for each run.
+pub(super) fn table(grid: &Grid) -> String {
+    let mut text = format!("{}\n", grid.title);
+    match grid.names.as_slice() {
+        [name] => lines(grid, name, &mut text),
+        names => marks(grid, names, &mut text),
+    }
+    text
+}
+
+fn lines(grid: &Grid, name: &str, text: &mut String) {
+    let _ = writeln!(text, "\n{name}");
+    let width = widest(&grid.columns);
+    for (value, outcome) in grid.columns.iter().zip(&grid.outcomes) {
+        let counts = Metric::ALL.into_iter().filter(|metric| !metric.is_duration());
+        let counts = counts.map(|metric| (metric.word(), outcome.metrics.get(metric)));
+        let counts: Vec<String> =
+            counts.filter(|(_, n)| *n > 0).map(|(word, n)| format!("{word} {n}")).collect();
+        let line = format!(
+            "{:>width$}  {:<8}  {}",
+            value.to_string(),
+            outcome.verdict.title(),
+            counts.join(", ")
+        );
+        let _ = writeln!(text, "{}", line.trim_end());
+    }
+}
+
+fn marks(grid: &Grid, names: &[String], text: &mut String) {
+    let _ = writeln!(text, "{} from left to right, {} from top to bottom\n", names[0], names[1]);
+    let (head, width) = (widest(&grid.rows), widest(&grid.columns));
+    let labels = grid.columns.iter().map(|value| format!(" {:>width$}", value.to_string()));
+    let _ = writeln!(text, "{:head$} {}", "", labels.collect::<String>());
+    for (row, value) in grid.rows.iter().enumerate() {
+        let columns = 0..grid.columns.len();
+        let marks = columns.map(|column| format!(" {:>width$}", grid.cell(column, row).mark()));
+        let _ = writeln!(text, "{:>head$} {}", value.to_string(), marks.collect::<String>());
+    }
+    text.push('\n');
+    for (cell, about) in grid.legend() {
+        let _ = writeln!(text, "{}  {about}", cell.mark());
+    }
+}
+
+fn widest(values: &[Duration]) -> usize {
+    values.iter().map(|value| value.to_string().len()).max().unwrap_or(0)
+}
+
+/// A line for each run. Times are in microseconds, as in `run --json`.
+pub(super) fn csv(grid: &Grid) -> String {
+    let unit = |metric: Metric| if metric.is_duration() { "_us" } else { "" };
+    let names = grid.names.iter().map(|name| field(&format!("{name}_us")));
+    let metrics = Metric::ALL.map(|metric| format!("{}{}", metric.word(), unit(metric)));
+    let names = names.chain(["verdict".to_owned()]).chain(metrics);
+    let mut text = format!("{}\n", names.collect::<Vec<_>>().join(","));
+    let runs = grid.rows.iter().flat_map(|row| grid.columns.iter().map(move |it| [it, row]));
+    for (times, outcome) in runs.zip(&grid.outcomes) {
+        let times = times.iter().take(grid.names.len()).map(|time| time.micros().to_string());
+        let values = |metrics: Metrics| Metric::ALL.map(|metric| metrics.get(metric).to_string());
+        let verdict = [outcome.verdict.word().to_owned()];
+        let fields: Vec<String> = times.chain(verdict).chain(values(outcome.metrics)).collect();
+        let _ = writeln!(text, "{}", fields.join(","));
+    }
+    text
+}
+
+/// A name may have a comma or a quotation mark in it.
+fn field(name: &str) -> String {
+    if name.contains([',', '"']) {
+        format!("\"{}\"", name.replace('"', "\"\""))
+    } else {
+        name.to_owned()
+    }
+}

@@ -1,0 +1,115 @@
+//! A report as text for a terminal.
+
+use std::fmt::Write as _;
+
+use crate::input::Ran;
+use leaseline::property::Heading;
+use leaseline::protocol::Outcome;
+use leaseline::time::Instant;
+use leaseline::trace::history::{Grant, Operation, RegisterOperation, RoleSpan};
+use leaseline::trace::words;
+
+/// The report of a run, section by section.
+pub(crate) fn report_text(ran: &Ran, heading: &Heading<'_>) -> String {
+    let report = &ran.report;
+    let mut text = String::new();
+    let variant = heading.variant.map_or(String::new(), |name| format!(" ({name})"));
+    let _ = writeln!(text, "{}{variant}", heading.title);
+    let _ = writeln!(text, "{}: {}", report.verdict.title(), report.sentence);
+    section(
+        &mut text,
+        "How it came to that",
+        report.chain.iter().map(|link| link.sentence.clone()),
+    );
+    if let Some(group) = &report.history.group {
+        section(&mut text, "Leaders", group.leaders().map(|leader| leader_line(ran, leader)));
+        let operations = group.operations.iter().map(|it| register_line(ran, it));
+        section(&mut text, "Register", operations);
+    }
+    section(&mut text, "Grants", report.history.grants.iter().map(|grant| grant_line(ran, grant)));
+    section(
+        &mut text,
+        "Writes",
+        report.history.writes.iter().map(|write| operation_line(ran, write)),
+    );
+    section(&mut text, "Reads", report.history.reads.iter().map(|read| operation_line(ran, read)));
+    let data = ran.run_info.resources().map(|resource| {
+        let values = report.history.data_at(resource, Instant::MAX);
+        let values: Vec<String> = values.iter().map(|value| words::quoted(value)).collect();
+        let values = if values.is_empty() { "nothing".to_owned() } else { values.join(", ") };
+        format!("{}: {values}", ran.run_info.name(resource))
+    });
+    section(&mut text, "Data at the end", data);
+    let findings =
+        report.findings.iter().map(|found| format!("{}: {}", found.id.word(), found.sentence));
+    section(&mut text, "Findings", findings);
+    text
+}
+
+fn section(text: &mut String, title: &str, lines: impl Iterator<Item = String>) {
+    let mut lines = lines.peekable();
+    if lines.peek().is_some() {
+        let _ = writeln!(text, "\n{title}");
+    }
+    for line in lines {
+        let _ = writeln!(text, "  {line}");
+    }
+}
+
+fn leader_line(ran: &Ran, leader: &RoleSpan) -> String {
+    let (from, to) = (words::hundredths(leader.range.from), words::hundredths(leader.range.to));
+    format!("term {}  {}  from {from} to {to}", leader.term, ran.run_info.name(leader.replica))
+}
+
+/// A read or write of the register, with what it cost.
+fn register_line(ran: &Ran, operation: &RegisterOperation) -> String {
+    let client = ran.run_info.name(operation.client);
+    let what = if operation.is_write { "writes" } else { "reads" };
+    let (at, value) = (words::hundredths(operation.sent), words::quoted(&operation.value));
+    let Some(answered) = operation.answered else {
+        let value = if operation.is_write { format!(" {value}") } else { String::new() };
+        return format!("{at:>8}  {client} {what}{value}: no answer");
+    };
+    let took = words::duration(answered.since(operation.sent));
+    let by = operation.by.map_or("", |by| ran.run_info.name(by));
+    let how = match (operation.is_write, operation.asked_majority) {
+        (true, _) | (false, true) => "a majority was asked",
+        (false, false) => "nobody was asked",
+    };
+    format!("{at:>8}  {client} {what} {value}: {by} answers, after {took}; {how}")
+}
+
+fn grant_line(ran: &Ran, grant: &Grant) -> String {
+    let token = grant.token.map_or("no token".to_owned(), |token| format!("token {token}"));
+    let end = match grant.ended {
+        Some((at, by)) => format!("to {}: {}", words::instant(at), words::grant_end(by)),
+        None => "to the end of the run".to_owned(),
+    };
+    let from = words::instant(grant.at);
+    format!("{token}  {}  from {from} {end}", ran.run_info.name(grant.client))
+}
+
+fn operation_line(ran: &Ran, operation: &Operation) -> String {
+    let token = match operation.token {
+        _ if !ran.run_info.sees_tokens(operation.resource) => String::new(),
+        Some(token) => format!(", token {token}"),
+        None => ", no token".to_owned(),
+    };
+    let outcome = match (operation.outcome, operation.reason) {
+        (Outcome::Rejected, Some(reason)) => format!("refused: {}", reason.word()),
+        (outcome, _) => outcome.word().to_owned(),
+    };
+    let marks = match (operation.stale, operation.late) {
+        (true, true) => " (stale, late)",
+        (true, false) => " (stale)",
+        (false, true) => " (late)",
+        (false, false) => "",
+    };
+    let at = words::instant(operation.decided);
+    let (client, resource) =
+        (ran.run_info.name(operation.client), ran.run_info.name(operation.resource));
+    if operation.sent_record.is_none() {
+        return format!("{at:>8}  {client}  its own copy of {resource}{marks}");
+    }
+    format!("{at:>8}  {client} to {resource}{token}: {outcome}{marks}")
+}

@@ -1,0 +1,4 @@
+//! End-to-end tests of the `leaseline` binary.
+
+mod commands;
+mod docs;

@@ -1,0 +1,207 @@
+//! Faults, and which of them cannot match anything.
+
+use crate::client::{OpKind, Settings};
+use crate::id::ProcessId;
+use crate::kernel::{FaultKind, FaultSetup, MessageFault};
+use crate::lease::{FaultEffect, ServiceFault};
+use crate::protocol::RequestKind;
+use crate::scenario::compile::Compiler;
+use crate::scenario::names::SERVICE;
+use crate::scenario::{Cut, Fault};
+use crate::time::{Duration, Instant, Offset};
+use crate::trace::{FaultInfo, Role};
+
+impl<'a> Compiler<'a> {
+    /// Translates every fault; `clients` are the programs whose messages they may name.
+    pub(super) fn faults(&mut self, clients: &[Settings]) {
+        for (i, fault) in self.scenario.faults.iter().enumerate() {
+            match fault {
+                Fault::Delay { message, by } => {
+                    self.on_message(i, "delay", message, MessageFault::Delay(*by), clients);
+                }
+                Fault::Drop { message } => {
+                    self.on_message(i, "drop", message, MessageFault::Drop, clients);
+                }
+                Fault::Duplicate { message, after } => {
+                    let fault = MessageFault::Duplicate(*after);
+                    self.on_message(i, "duplicate", message, fault, clients);
+                }
+                Fault::Partition { cut, at, length } => {
+                    let (links, text) = self.cut(cut);
+                    self.push(i, *at, *length, FaultKind::Cut(links), text);
+                }
+                Fault::Slow { between: [one, other], one_way, at, length } => {
+                    let links = self.both_ways(one, other);
+                    let text = format!("slow link between {one} and {other}, {one_way} one way");
+                    self.push(i, *at, *length, FaultKind::Slow(links, *one_way), text);
+                }
+                Fault::Crash { process, restart_after, at } => {
+                    let crashed = self.process(process);
+                    let kind = FaultKind::Crash(crashed, *restart_after);
+                    self.push(i, *at, None, kind, format!("crash of {process}"));
+                }
+                Fault::Service { fault, node, at, length, by } => {
+                    let node = node.as_deref().unwrap_or(SERVICE);
+                    let node = self.process(node);
+                    if let Some(fault) = self.scenario.service.system.fault(fault) {
+                        self.service_fault(i, fault, node, (*at, *length, by.unwrap_or_default()));
+                    }
+                }
+            }
+        }
+        self.kernel.message_faults.sort_by_key(|(label, _)| *label);
+    }
+
+    fn on_message(
+        &mut self,
+        i: usize,
+        kind: &str,
+        message: &str,
+        fault: MessageFault,
+        clients: &[Settings],
+    ) {
+        let Ok(name) = self.names.message(message) else { return };
+        let client = &clients[name.client.index()];
+        let whose = self.run_info.name(name.client).to_owned();
+        let sends = |op: &OpKind| match (name.kind, op) {
+            (RequestKind::Acquire, OpKind::Acquire { .. } | OpKind::TryAcquire { .. })
+            | (RequestKind::Check, OpKind::CheckService { .. })
+            | (RequestKind::Release, OpKind::Release)
+            | (RequestKind::Write, OpKind::Write(_)) => true,
+            (RequestKind::Read, OpKind::Read { own_copy, .. }) => !own_copy,
+            _ => false,
+        };
+        let never = match name.kind {
+            RequestKind::Renew => client.lease.renew_every.is_none(),
+            _ => !client.program.iter().any(|op| op.n == name.n && sends(&op.kind)),
+        };
+        if never {
+            let place = format!("faults[{i}].{kind}.message");
+            let why = if name.kind == RequestKind::Renew {
+                format!("{whose} never renews")
+            } else {
+                let kind = name.kind.word();
+                let n = client.program.iter().filter(|op| sends(&op.kind)).count();
+                format!(
+                    "{whose} has no {kind}#{} that sends a message ({n} {kind} steps do)",
+                    name.n
+                )
+            };
+            self.warn(&place, &format!("\"{message}\" matches nothing: {why}"));
+            return;
+        }
+        self.kernel.message_faults.push((name.label(), fault));
+    }
+
+    /// A fault of one node, which may be two to the kernel.
+    fn service_fault(
+        &mut self,
+        i: usize,
+        fault: &'static ServiceFault,
+        node: ProcessId,
+        (at, length, by): (Instant, Option<Duration>, Offset),
+    ) {
+        for setup in service_fault(fault, node, at, length, by) {
+            let text = match setup.kind {
+                FaultKind::ClockStep(_, by) => format!("{} by {by}", fault.title),
+                FaultKind::Crash(_, Some(length)) => {
+                    format!("{}, which takes {length}", fault.title)
+                }
+                _ => fault.title.to_owned(),
+            };
+            let is_told = matches!(setup.kind, FaultKind::Told(_));
+            if is_told {
+                self.service.faults.push((self.kernel.faults.len() as u16, fault.word));
+            }
+            self.push(i, at, setup.length, setup.kind, text);
+            if let Some(info) = self.run_info.faults.last_mut().filter(|_| is_told) {
+                info.forgets_tokens = fault.forgets_tokens;
+            }
+        }
+    }
+
+    fn push(
+        &mut self,
+        i: usize,
+        at: Instant,
+        length: Option<Duration>,
+        kind: FaultKind,
+        phrase: String,
+    ) {
+        if at >= self.kernel.until {
+            let message = format!("matches nothing: the run ends at {}", self.kernel.until);
+            self.warn(&format!("faults[{i}].at"), &message);
+        }
+        let (length_told, instant) = match kind {
+            FaultKind::Crash(_, restart_after) => (restart_after, false),
+            FaultKind::Told(_) | FaultKind::ClockStep(..) => (None, true),
+            _ => (length, false),
+        };
+        let is_client = |process| self.run_info.role(process) == Role::Client;
+        let crashes_client = matches!(kind, FaultKind::Crash(process, _) if is_client(process));
+        let cuts = match &kind {
+            FaultKind::Cut(links) => links.clone(),
+            _ => Vec::new(),
+        };
+        self.run_info.faults.push(FaultInfo {
+            cuts,
+            phrase,
+            place: i,
+            at,
+            length: length_told,
+            instant,
+            crashes_client,
+            forgets_tokens: false,
+        });
+        self.kernel.faults.push(FaultSetup { at, length, kind });
+    }
+
+    fn cut(&self, cut: &Cut) -> (Vec<(ProcessId, ProcessId)>, String) {
+        match cut {
+            Cut::Between([one, other]) => {
+                (self.both_ways(one, other), format!("partition between {one} and {other}"))
+            }
+            Cut::OneWay { from, to } => {
+                let links = self.links(from, to);
+                (links, format!("partition from {from} to {to}"))
+            }
+            Cut::All(name) => {
+                let inside = self.with_hosted(name);
+                let all = (0..self.run_info.names.len() as u8).map(ProcessId);
+                let outside: Vec<ProcessId> = all.filter(|p| !inside.contains(p)).collect();
+                let links = inside
+                    .iter()
+                    .flat_map(|a| outside.iter().flat_map(move |b| [(*a, *b), (*b, *a)]));
+                (links.collect(), format!("partition of {name} from all others"))
+            }
+        }
+    }
+
+    fn both_ways(&self, one: &str, other: &str) -> Vec<(ProcessId, ProcessId)> {
+        let links = self.links(one, other);
+        links.into_iter().flat_map(|(a, b)| [(a, b), (b, a)]).collect()
+    }
+
+    fn process(&self, name: &str) -> ProcessId {
+        self.names.process(name).unwrap_or(ProcessId(0))
+    }
+}
+
+/// What the kernel is told of a fault of one node of the lock service. A restart that takes time is
+/// a crash that ends, and what the node forgets it has forgotten from the beginning.
+pub fn service_fault(
+    fault: &ServiceFault,
+    node: ProcessId,
+    at: Instant,
+    length: Option<Duration>,
+    by: Offset,
+) -> impl Iterator<Item = FaultSetup> + use<> {
+    let (length, kind, lasts) = match fault.effect {
+        FaultEffect::Stall => (length, FaultKind::Stall(node), None),
+        FaultEffect::StepClock => (None, FaultKind::ClockStep(node, by), None),
+        FaultEffect::Restart | FaultEffect::Tell => (None, FaultKind::Told(node), length),
+    };
+    let down = lasts.map(|length| FaultKind::Crash(node, Some(length)));
+    let down = down.map(|kind| FaultSetup { at, length: None, kind });
+    [FaultSetup { at, length, kind }].into_iter().chain(down)
+}

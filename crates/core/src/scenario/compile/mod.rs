@@ -1,0 +1,181 @@
+//! From a scenario to a plan: names become numbers, repeats are written out, omitted settings
+//! take their defaults.
+
+mod client;
+pub(super) mod defaults;
+mod fault;
+mod group;
+mod network;
+mod until;
+
+pub use fault::service_fault;
+
+use crate::id::{FencingToken, ProcessId};
+use crate::kernel::ProcessSetup;
+use crate::lease;
+use crate::protocol::MessageName;
+use crate::resource::{self, Checks, Kind};
+use crate::scenario::compile::network::is_hosted;
+use crate::scenario::names::Names;
+use crate::scenario::{Began, Clock, Errors, FenceOn, Plan, Scenario, Word as _, rules};
+use crate::time::{Duration, HORIZON, Instant};
+use crate::trace::{RunInfo, Trace, What};
+use crate::{client as lease_client, kernel};
+
+/// A scenario ready to run.
+#[derive(Clone, Debug)]
+pub struct Compiled {
+    /// What is run.
+    pub plan: Plan,
+    /// What its author should know: faults that cannot match anything.
+    pub warnings: Vec<String>,
+}
+
+/// Makes a scenario ready to run, or tells everything that is wrong with it.
+pub fn compile(scenario: &Scenario) -> Result<Compiled, Errors> {
+    rules::judge(scenario).or(())?;
+    let until = until::until(scenario);
+    if until.since(Instant::ZERO) > HORIZON {
+        let message = "must be given: without it this run would last longer than 30 days";
+        return Err(Errors::one("until", message));
+    }
+    Ok(Compiler::new(scenario, until).compile())
+}
+
+/// One warning for each message fault that matched no message of a run.
+pub fn unmatched_faults(plan: &Plan, trace: &Trace) -> Vec<String> {
+    let mut faults: Vec<kernel::Label> =
+        plan.kernel.message_faults.iter().map(|(label, _)| *label).collect();
+    faults.dedup();
+    for record in &trace.records {
+        if let What::Sent { label, .. } = record.what {
+            faults.retain(|fault| *fault != label);
+        }
+    }
+    let unmatched = |label: kernel::Label| {
+        let name = MessageName::from_label(label);
+        let text = name.text(plan.run_info.name(name.client));
+        format!("the fault on {text} matches nothing: that message was never sent")
+    };
+    faults.into_iter().map(unmatched).collect()
+}
+
+/// What the passes over one scenario share.
+struct Compiler<'a> {
+    scenario: &'a Scenario,
+    names: Names<'a>,
+    run_info: RunInfo,
+    kernel: kernel::Setup,
+    service: lease::Settings,
+    warnings: Vec<String>,
+}
+
+impl<'a> Compiler<'a> {
+    fn new(scenario: &'a Scenario, until: Instant) -> Self {
+        let names = Names::of(scenario);
+        Self {
+            scenario,
+            names,
+            run_info: RunInfo {
+                names: names.processes().map(str::to_owned).collect(),
+                n_clients: scenario.clients.len(),
+                n_nodes: names.nodes().count(),
+                service: scenario.service.system.server,
+                errors: scenario.service.system.errors,
+                began: scenario.began.as_ref().map(Began::time),
+                ..RunInfo::default()
+            },
+            kernel: kernel::Setup { until, ..kernel::Setup::default() },
+            service: defaults::service(
+                &scenario.service,
+                ProcessId(scenario.clients.len() as u8),
+                names.nodes().count() as u8,
+            ),
+            warnings: Vec::new(),
+        }
+    }
+
+    fn compile(mut self) -> Compiled {
+        self.processes();
+        self.network();
+        let clients: Vec<lease_client::Settings> =
+            self.scenario.clients.iter().map(|client| self.client(client)).collect();
+        for (node, process) in self.scenario.nodes().iter().zip(self.run_info.nodes()) {
+            for (place, pause) in node.pauses.iter().enumerate() {
+                self.pause(process, place, pause);
+            }
+        }
+        self.faults(&clients);
+        let resources = self.resources();
+        let group = self.scenario.group.as_ref().map(|group| self.group(group));
+        Compiled {
+            plan: Plan {
+                // Nobody in a group asks for a lease.
+                ttl: longest_ttl(&clients).filter(|_| group.is_none()),
+                group,
+                run_info: self.run_info,
+                kernel: self.kernel,
+                service: self.service,
+                resources,
+                clients,
+            },
+            warnings: self.warnings,
+        }
+    }
+
+    fn processes(&mut self) {
+        let service = self.run_info.service();
+        let clients = self.scenario.clients.iter().map(|client| process(&client.clock));
+        let resources = self.scenario.resources.iter().map(|resource| ProcessSetup {
+            hosted_by: is_hosted(resource).then_some(service),
+            ..process(&resource.clock)
+        });
+        let nodes = self.scenario.nodes();
+        let nodes = (0..self.run_info.n_nodes).map(|n| match nodes.get(n) {
+            // A node without a clock of its own has that of the service.
+            Some(node) if node.clock != Clock::default() => process(&node.clock),
+            _ => process(&self.scenario.service.clock),
+        });
+        self.kernel.processes = clients.chain(nodes).chain(resources).collect();
+    }
+
+    fn resources(&mut self) -> Vec<resource::Settings> {
+        let settings = |resource: &crate::scenario::Resource| resource::Settings {
+            checks: resource.check.clone().unwrap_or_default(),
+            kind: resource.kind.unwrap_or(Kind::Log),
+            highest_token: FencingToken(resource.highest_token.unwrap_or(0)),
+            retention: resource.retention,
+            fence_on_reads: resource.fence_on == Some(FenceOn::ReadsAndWrites),
+        };
+        let resources: Vec<_> = self.scenario.resources.iter().map(settings).collect();
+        let words = |checks: &Checks| checks.as_slice().iter().map(|it| it.format_word()).collect();
+        self.run_info.checks = resources.iter().map(|it| words(&it.checks)).collect();
+        self.run_info.kinds = resources.iter().map(|r| r.kind.format_word()).collect();
+        resources
+    }
+
+    fn warn(&mut self, place: &str, message: &str) {
+        self.warnings.push(format!("{place}: {message}"));
+    }
+}
+
+fn process(clock: &Clock) -> ProcessSetup {
+    let mut clock_steps: Vec<_> = clock.steps.iter().map(|step| (step.at, step.by)).collect();
+    clock_steps.sort_by_key(|(at, _)| *at);
+    ProcessSetup {
+        rate_ppm: clock.rate_ppm.unwrap_or(0),
+        offset: clock.offset.unwrap_or_default(),
+        clock_steps,
+        hosted_by: None,
+    }
+}
+
+/// The longest TTL that any client asks for: the yardstick for "too long".
+fn longest_ttl(clients: &[lease_client::Settings]) -> Option<Duration> {
+    clients.iter().filter_map(|client| client.lease.ttl.length()).max()
+}
+
+#[cfg(test)]
+mod node_tests;
+#[cfg(test)]
+mod tests;

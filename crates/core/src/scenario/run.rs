@@ -1,0 +1,40 @@
+//! Running a scenario in one call.
+
+use crate::property::Report;
+use crate::scenario::{Compiled, Errors, Plan, Scenario, compile, simulate};
+use crate::trace::Trace;
+
+/// One simulated execution of a scenario.
+#[derive(Debug)]
+pub struct Run {
+    /// The compiled scenario.
+    pub plan: Plan,
+    /// Every event, in order.
+    pub trace: Trace,
+    /// The verdict, the findings and their explanation.
+    pub report: Report,
+    /// Likely mistakes that do not make the scenario invalid.
+    pub warnings: Vec<String>,
+}
+
+impl Scenario {
+    /// Simulates the scenario and checks the result. The same scenario always gives the same run.
+    ///
+    /// # Errors
+    ///
+    /// Returns every validation error, each with its path. A scenario that comes unchanged from
+    /// [`Document::parse`](crate::Document::parse) is always valid.
+    pub fn run(&self) -> Result<Run, Errors> {
+        let Compiled { plan, warnings, .. } = compile(self)?;
+        Ok(Run { warnings, ..plan.run() })
+    }
+}
+
+impl Plan {
+    /// Simulates the plan and checks the result.
+    pub fn run(self) -> Run {
+        let trace = simulate(&self);
+        let report = Report::new(&self.run_info, &self.config(), &trace);
+        Run { plan: self, trace, report, warnings: Vec::new() }
+    }
+}

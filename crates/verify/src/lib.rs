@@ -1,0 +1,14 @@
+//! Test support shared by the workspace: input generators and reference implementations.
+
+#![allow(missing_docs)]
+
+pub mod conformance;
+pub mod files;
+pub mod fingerprints;
+pub mod hostile_links;
+pub mod mutate;
+pub mod raft_schedules;
+pub mod random;
+pub mod slow_search;
+#[cfg(not(target_arch = "wasm32"))]
+pub mod strategy;

@@ -1,0 +1,247 @@
+//! Random schedules of a group of replicas, and what must hold in each of them: Raft's own promises,
+//! and that no read misses what somebody knew before it was sent.
+
+use leaseline::id::ProcessId;
+use leaseline::kernel::{MessageFault, Observer as _};
+use leaseline::property::{FindingId, Monitors, Report, is_linearizable};
+use leaseline::protocol::{
+    Command, LeaseChoices, LogEntry, MessageName, Note, RaftNote, ReadMode, ReplicaRole,
+    RequestKind, SafetyRule,
+};
+use leaseline::scenario::{
+    Action, Client, Clock, Cut, Fault, Group, GroupStart, Network, Node, Pause, PauseStart, Plan,
+    Scenario, Simulator, Step, Transfer, Write, compile,
+};
+use leaseline::time::{Duration, Instant};
+use leaseline::trace::{Trace, What};
+
+/// How much another clock may gain, as the leaders' leases allow for.
+const ALLOWANCE_PPM: usize = 100_000;
+
+/// What a lease rests on. Each part can be dropped.
+#[derive(Clone, Debug, Default)]
+pub struct Dropped {
+    /// Clocks differ by more than the allowance.
+    pub drift: bool,
+    /// A pause may stop the clock, as that of a virtual machine does.
+    pub running_clocks: bool,
+    pub rules: Vec<SafetyRule>,
+}
+
+/// A random number generator that never changes.
+pub struct Dice(u64);
+
+impl Dice {
+    pub fn new(seed: u64) -> Self {
+        Self(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1)
+    }
+
+    fn below(&mut self, n: usize) -> usize {
+        self.0 ^= self.0 << 13;
+        self.0 ^= self.0 >> 7;
+        self.0 ^= self.0 << 17;
+        ((self.0.wrapping_mul(0x2545_f491_4f6c_dd1d) >> 16) % n.max(1) as u64) as usize
+    }
+
+    fn millis(&mut self, least: u64, most: u64) -> Duration {
+        Duration::from_millis(least + self.below((most - least) as usize) as u64)
+    }
+
+    fn instant(&mut self) -> Instant {
+        Instant::ZERO + self.millis(0, END - 500)
+    }
+}
+
+/// When a schedule ends, in milliseconds.
+const END: u64 = 5000;
+
+const NAMES: [&str; 5] = ["A", "B", "C", "D", "E"];
+
+/// A schedule with pauses, crashes, cut and slow links, and clocks that differ.
+pub fn scenario(dice: &mut Dice, reads: ReadMode, dropped: &Dropped) -> Scenario {
+    let names = if dice.below(3) == 0 { &NAMES[..] } else { &NAMES[..3] };
+    let name = |dice: &mut Dice| names[dice.below(names.len())].to_owned();
+    let two = |dice: &mut Dice| {
+        let one = dice.below(names.len());
+        let other = (one + 1 + dice.below(names.len() - 1)) % names.len();
+        [names[one].to_owned(), names[other].to_owned()]
+    };
+    let rate = if dropped.drift { 4 * ALLOWANCE_PPM } else { ALLOWANCE_PPM };
+    let node = |dice: &mut Dice, name: &str| {
+        let rate_ppm = Some(dice.below(rate + 1) as i32).filter(|_| dice.below(2) == 0);
+        let pause = |dice: &mut Dice| Pause {
+            start: PauseStart::At(dice.instant()),
+            length: dice.millis(1, 2500),
+            stops_clock: Some(true).filter(|_| dropped.running_clocks && dice.below(2) == 0),
+            ..Pause::default()
+        };
+        let n_pauses = dice.below(5) / 2;
+        Node {
+            name: name.to_owned(),
+            clock: Clock { rate_ppm, ..Clock::default() },
+            pauses: (0..n_pauses).map(|_| pause(dice)).collect(),
+        }
+    };
+    let replicas = names.iter().map(|name| node(dice, name)).collect();
+    let leader = Some(names[0].to_owned()).filter(|_| dice.below(4) > 0);
+    let [from, to] = two(dice);
+    let transfer = Transfer { at: dice.instant(), from, to };
+    let group = Group {
+        replicas,
+        reads: Some(reads),
+        without: dropped.rules.clone(),
+        start: GroupStart { leader, ..GroupStart::default() },
+        transfers: (0..dice.below(2)).map(|_| transfer.clone()).collect(),
+        ..Group::default()
+    };
+    let mut faults = Vec::new();
+    for _ in 0..dice.below(4) {
+        let (at, length) = (dice.instant(), Some(dice.millis(1, 3000)));
+        faults.push(match dice.below(6) {
+            0 => Fault::Slow { between: two(dice), one_way: dice.millis(1, 700), at, length },
+            1 => {
+                let [from, to] = two(dice);
+                Fault::Partition { cut: Cut::OneWay { from, to }, at, length }
+            }
+            2 | 3 => Fault::Partition { cut: Cut::Between(two(dice)), at, length },
+            4 => Fault::Partition { cut: Cut::All(name(dice)), at, length },
+            _ => Fault::Crash { process: name(dice), restart_after: length, at },
+        });
+    }
+    let clients = ["P", "Q", "R"].map(|client| Client {
+        name: client.to_owned(),
+        connects_to: Some(name(dice)),
+        lease: LeaseChoices {
+            request_timeout: Some(Duration::from_millis(600)),
+            retries: Some(2),
+            ..LeaseChoices::default()
+        },
+        steps: steps(dice, client),
+        ..Client::default()
+    });
+    Scenario {
+        until: Some(Instant::ZERO + Duration::from_millis(END)),
+        seed: Some(dice.below(1 << 20) as u64),
+        group: Some(group),
+        network: Network { one_way: Some(dice.millis(1, 20)), ..Network::default() },
+        clients: clients.into(),
+        faults,
+        ..Scenario::default()
+    }
+}
+
+fn steps(dice: &mut Dice, client: &str) -> Vec<Step> {
+    let mut steps = Vec::new();
+    for n in 0..3 + dice.below(8) {
+        let write = || Write { value: format!("{client}{n}"), ..Write::default() };
+        let act = match dice.below(3) {
+            0 => Action::Write(write()),
+            _ => Action::Read { from: None, served_by: None },
+        };
+        for action in [Action::Wait(dice.millis(1, 900)), act] {
+            steps.push(Step { label: None, action });
+        }
+    }
+    steps
+}
+
+/// Its plan, with single messages among the replicas lost, delayed (so that others overtake them) and
+/// doubled. The format has no names for these.
+pub fn plan(dice: &mut Dice, reads: ReadMode, dropped: &Dropped) -> Plan {
+    let mut plan = compile(&scenario(dice, reads, dropped)).expect("it is valid").plan;
+    let first = plan.run_info.service().0;
+    for _ in 0..dice.below(60) {
+        let client = ProcessId(first + dice.below(plan.run_info.n_nodes) as u8);
+        let (kind, n) = (RequestKind::Peer, 1 + dice.below(250) as u16);
+        let label = MessageName { client, kind, n, attempt: 1, reply: false }.label();
+        let fault = match dice.below(3) {
+            0 => MessageFault::Drop,
+            1 => MessageFault::Delay(dice.millis(1, 1500)),
+            _ => MessageFault::Duplicate(dice.millis(1, 1500)),
+        };
+        plan.kernel.message_faults.push((label, fault));
+    }
+    plan.kernel.message_faults.sort_by_key(|(label, _)| *label);
+    plan
+}
+
+/// What came of one run.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Outcome {
+    pub n_answered: usize,
+    pub n_elections: usize,
+    pub stale_reads: u32,
+}
+
+/// Runs a plan and checks what Raft promises. Panics if it does not hold.
+pub fn checked(simulator: &mut Simulator, plan: &Plan) -> Outcome {
+    let mut trace = Trace::default();
+    simulator.run(plan, &mut trace);
+    let mut leaders: Vec<(u32, ProcessId)> = Vec::new();
+    let mut applied: Vec<LogEntry> = Vec::new();
+    let group = plan.group.as_ref().expect("it has a group");
+    if group.leader.is_some() {
+        // The leader's first entry was committed before the run.
+        applied.push(LogEntry { term: group.term, command: Command::Nothing });
+    }
+    for record in &trace.records {
+        let What::Note { note: Note::Raft(note), .. } = record.what else { continue };
+        match note {
+            RaftNote::Became { role: ReplicaRole::Leader, term } => {
+                let other = leaders.iter().find(|(known, _)| *known == term);
+                assert!(other.is_none(), "election safety: two leaders in term {term}");
+                leaders.push((term, record.process));
+            }
+            RaftNote::Applied { index, entry } => {
+                let place = index as usize - 1;
+                assert!(place <= applied.len(), "entries are applied in order");
+                match applied.get(place) {
+                    Some(known) => assert_eq!(*known, entry, "state machine safety at {index}"),
+                    None => applied.push(entry),
+                }
+            }
+            _ => {}
+        }
+    }
+    logs_match(simulator, plan, &applied, leaders.iter().max());
+    let report = Report::new(&plan.run_info, &plan.config(), &trace);
+    // Who runs many schedules asks the monitors instead.
+    let mut monitors = Monitors::new(&plan.run_info, &plan.config());
+    trace.records.iter().for_each(|record| monitors.observe(record));
+    monitors.finish();
+    assert_eq!(monitors.metrics().stale_reads, report.metrics.stale_reads, "monitors and report");
+    let group = report.history.group.as_ref().expect("it has a group");
+    let is_stale = report.findings.iter().any(|found| found.id == FindingId::StaleRead);
+    // Two writes at the same time may have an order for the clients that they do not have in the log.
+    assert!(
+        is_linearizable(group) || is_stale,
+        "no read is stale, but no order explains the reads"
+    );
+    Outcome {
+        n_answered: group.operations.iter().filter(|it| it.answered.is_some()).count(),
+        n_elections: leaders.len(),
+        stale_reads: report.metrics.stale_reads,
+    }
+}
+
+fn logs_match(
+    simulator: &Simulator,
+    plan: &Plan,
+    applied: &[LogEntry],
+    newest: Option<&(u32, ProcessId)>,
+) {
+    let replicas = &simulator.group().replicas()[..plan.run_info.n_nodes];
+    for (place, one) in replicas.iter().enumerate() {
+        for other in &replicas[place + 1..] {
+            let (one, other) = (one.log(), other.log());
+            let both = one.iter().zip(other);
+            if let Some(last) = both.clone().rposition(|(a, b)| a.term == b.term) {
+                assert_eq!(one[..=last], other[..=last], "log matching");
+            }
+        }
+    }
+    if let Some((_, leader)) = newest {
+        let log = replicas[leader.index() - plan.run_info.n_clients].log();
+        assert!(log.starts_with(applied), "leader completeness: the newest leader lacks entries");
+    }
+}

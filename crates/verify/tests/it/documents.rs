@@ -1,0 +1,199 @@
+//! The parts of the documentation that describe settings and lock services are written from the
+//! tables in the source. A test that finds a document out of date writes it anew and fails: look at
+//! the change, and commit it.
+
+use std::fs;
+
+use leaseline::lease::{Description, FaultEffect, System};
+use leaseline::protocol::{LeaseChoices, LeaseSettings};
+use leaseline::scenario::json::print_readable;
+use leaseline::setting::{self, Kind, Setting};
+use serde_json::{Value, json};
+
+use leaseline_verify::files;
+
+const SCHEMA: &str = "docs/scenario.schema.json";
+const FORMAT: &str = "docs/scenario-format.md";
+
+#[track_caller]
+pub(crate) fn assert_up_to_date(file: &str, text: &str) {
+    if files::read(file) != text {
+        let path = files::root().join(file);
+        fs::write(path, text).expect("the document can be written");
+        panic!("{file} was out of date and has been written anew: look at the change, commit it");
+    }
+}
+
+#[test]
+fn the_schema_has_every_setting_and_every_lock_service() {
+    let mut schema: Value = serde_json::from_str(&files::read(SCHEMA)).expect("JSON");
+    let definitions = &mut schema["$defs"];
+    let lease = LeaseChoices::SETTINGS.iter().map(property).collect();
+    definitions["lease"]["properties"] = Value::Object(lease);
+    let service = definitions["service"]["properties"].as_object_mut().expect("an object");
+    // Only the keys that every lock service has are written by hand.
+    service.retain(|key, _| ["system", "ttl", "first_token", "clock", "nodes"].contains(&&**key));
+    service["system"]["enum"] = System::ALL.iter().map(|system| system.word).collect();
+    for system in System::ALL {
+        for (setting, default) in system.settings {
+            let (key, mut rule) = property(setting);
+            let default = text(*default);
+            let about = format!("{}: {} (default {default})", system.name, setting.about.trim());
+            // A length of time has quotes of its own.
+            let about = about.replace("`\"", "`").replace("\"`", "`").replace('`', "\"");
+            rule["description"] = about.into();
+            service.insert(key, rule);
+        }
+    }
+    let mut faults: Vec<&str> = Vec::new();
+    for fault in System::ALL.iter().flat_map(|system| system.faults()) {
+        if !faults.contains(&fault.word) {
+            faults.push(fault.word);
+        }
+    }
+    definitions["fault"]["properties"]["service"]["enum"] = json!(faults);
+    // Which other keys a fault of the lock service may have depends on what it does.
+    let alternatives = definitions["fault"]["oneOf"].as_array_mut().expect("a list");
+    let of_service = alternatives.iter_mut().filter(|it| it["properties"]["service"].is_object());
+    let effects = [
+        &[FaultEffect::Stall, FaultEffect::Restart][..],
+        &[FaultEffect::StepClock],
+        &[FaultEffect::Tell],
+    ];
+    for (alternative, effects) in of_service.zip(effects) {
+        let has_effect = |word: &&&str| {
+            let fault = System::ALL.iter().find_map(|system| system.fault(word));
+            fault.is_some_and(|fault| effects.contains(&fault.effect))
+        };
+        let words: Vec<_> = faults.iter().filter(has_effect).collect();
+        alternative["properties"]["service"]["enum"] = json!(words);
+    }
+    assert_up_to_date(SCHEMA, &(print_readable(&schema, 0, 0) + "\n"));
+}
+
+/// A setting as a property of an object in the schema.
+fn property(setting: &Setting) -> (String, Value) {
+    let mut rule = match setting.kind {
+        Kind::Duration { never: true, .. } => json!({ "$ref": "#/$defs/durationOrNever" }),
+        Kind::Duration { .. } => json!({ "$ref": "#/$defs/duration" }),
+        Kind::Number(most) => json!({ "type": "integer", "minimum": 0, "maximum": most }),
+        Kind::Word(words) => json!({ "enum": words() }),
+    };
+    rule["description"] = format!("{}.", plain(setting)).into();
+    (setting.key.to_owned(), rule)
+}
+
+/// What a setting means, without the marks that only Markdown shows.
+fn plain(setting: &Setting) -> String {
+    setting.about.trim().replace('`', "\"")
+}
+
+#[test]
+fn the_format_describes_every_setting_and_every_lock_service() {
+    let text = files::read(FORMAT);
+    let text = with_part(&text, "lease", &lease_table());
+    let systems: Vec<String> = System::ALL.iter().map(|system| about(system)).collect();
+    let text = with_part(&text, "lock services", &systems.join("\n"));
+    let text = with_part(&text, "faults of the lock service", &fault_table());
+    assert_up_to_date(FORMAT, &text);
+}
+
+/// The text with what stands between two marks replaced.
+fn with_part(text: &str, name: &str, part: &str) -> String {
+    let marks = [format!("<!-- written from the source: {name} -->\n"), "<!-- end -->".to_owned()];
+    let (before, rest) = text.split_once(&marks[0]).unwrap_or_else(|| panic!("no {}", marks[0]));
+    let (_, after) = rest.split_once(&marks[1]).expect("an end");
+    format!("{before}{}\n{part}\n{}{after}", marks[0], marks[1])
+}
+
+fn row(cells: [&str; 3]) -> String {
+    format!("| {} |\n", cells.join(" | "))
+}
+
+fn lease_table() -> String {
+    let usual = usual_client(&System::default());
+    let mut table = row(["Key", "Meaning", "Default"]) + "|---|---|---|\n";
+    for setting in LeaseChoices::SETTINGS {
+        let default = match setting.key {
+            "ttl" => "the service's".to_owned(),
+            key => usual.get(key).map(text).unwrap_or_default(),
+        };
+        table += &row([&format!("`{}`", setting.key), setting.about.trim(), &default]);
+    }
+    table
+}
+
+fn usual_client(system: &Description) -> LeaseChoices {
+    (system.usual_client)(system.ttl).into()
+}
+
+fn text(value: setting::Value) -> String {
+    match value {
+        setting::Value::Duration(length) => format!("`\"{length}\"`"),
+        setting::Value::Never => "`\"never\"`".to_owned(),
+        setting::Value::Number(number) => number.to_string(),
+        setting::Value::Word(word) => format!("`{word}`"),
+    }
+}
+
+/// One lock service: what it does, and what only it has.
+fn about(system: &Description) -> String {
+    let mut text =
+        format!("#### {} (`{}`)\n\n{}\n", system.name, system.word, wrapped(system.about));
+    if !system.settings.is_empty() {
+        text += &format!("\n{}|---|---|---|\n", row(["Setting", "Meaning", "Default"]));
+        for (setting, default) in system.settings {
+            let default = self::text(*default);
+            text += &row([&format!("`{}`", setting.key), setting.about.trim(), &default]);
+        }
+    }
+    let plain: LeaseChoices = LeaseSettings::plain(system.ttl).into();
+    let usual = usual_client(system);
+    let differs = |setting: &&Setting| usual.get(setting.key) != plain.get(setting.key);
+    let others: Vec<String> = LeaseChoices::SETTINGS
+        .iter()
+        .filter(differs)
+        .filter_map(|setting| {
+            Some(format!("`{}` {}", setting.key, self::text(usual.get(setting.key)?)))
+        })
+        .collect();
+    if !others.is_empty() {
+        text +=
+            &format!("\n{}\n", wrapped(&format!("Its usual client has {}.", others.join(", "))));
+    }
+    text
+}
+
+fn fault_table() -> String {
+    let mut table = "| Fault | What happens | At |\n|---|---|---|\n".to_owned();
+    let mut told: Vec<&str> = Vec::new();
+    for fault in System::ALL.iter().flat_map(|system| system.faults()) {
+        if told.contains(&fault.word) {
+            continue;
+        }
+        told.push(fault.word);
+        let has_it = System::ALL.iter().filter(|system| system.fault(fault.word).is_some());
+        let names: Vec<&str> = has_it.map(|system| system.name).collect();
+        let at = if names.len() == System::ALL.len() { "all".to_owned() } else { names.join(", ") };
+        let by = if fault.effect == FaultEffect::StepClock { ", \"by\": \"1h\"" } else { "" };
+        let json = format!("`{{\"service\": \"{}\"{by}}}`", fault.word);
+        table += &row([&json, fault.about, &at]);
+    }
+    table
+}
+
+/// A paragraph in lines of at most 100 letters.
+fn wrapped(text: &str) -> String {
+    let mut lines = vec![String::new()];
+    for word in text.split_whitespace() {
+        let line = lines.last_mut().expect("a line");
+        if line.is_empty() {
+            line.push_str(word);
+        } else if line.chars().count() + 1 + word.chars().count() <= 100 {
+            *line += &format!(" {word}");
+        } else {
+            lines.push(word.to_owned());
+        }
+    }
+    lines.join("\n")
+}

@@ -1,0 +1,10 @@
+//! Prints the first step of the first lesson as HTML.
+//!
+//! The build inlines it in `index.html`, so visitors can read while the WebAssembly loads.
+
+use leaseline_draw::part::text_of;
+use leaseline_web::ui::lesson::first_step;
+
+fn main() {
+    println!("{}", text_of((), |()| first_step()));
+}
