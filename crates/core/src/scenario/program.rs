@@ -80,11 +80,15 @@ impl Action {
     }
 }
 
-/// How many steps a program has once its repeats are written out.
+/// Counts the steps of a program with its repeats unrolled.
+///
+/// An empty round counts as one step, so that the count also bounds the work of [`flatten`].
 pub(super) fn n_steps(steps: &[Step]) -> u64 {
     steps.iter().fold(0, |sum: u64, step| {
         sum.saturating_add(match &step.action {
-            Action::Repeat { times, steps, .. } => n_steps(steps).saturating_mul(u64::from(*times)),
+            Action::Repeat { times, steps, .. } => {
+                n_steps(steps).max(1).saturating_mul(u64::from(*times).max(1))
+            }
             _ => 1,
         })
     })
@@ -116,8 +120,7 @@ fn push<'a>(flat: &mut Vec<Flat<'a>>, step: &'a Step, source: u16, slot: u8) {
     if every.is_some() {
         flat.push(Flat { what: FlatKind::RoundsBegin { slot }, n: 0, source });
     }
-    // A repeat of nothing comes to nothing, however often.
-    for round in 0..if steps.is_empty() { 0 } else { *times } {
+    for round in 0..*times {
         if let Some(every) = every.filter(|_| round > 0) {
             let after = every.times(u64::from(round));
             flat.push(Flat { what: FlatKind::RoundDue { slot, after }, n: 0, source });
@@ -144,8 +147,7 @@ fn place(steps: &[Step], left: &mut usize) -> Option<Vec<usize>> {
             *left -= 1;
             continue;
         };
-        let rounds = if steps.is_empty() { 0 } else { *times };
-        for _ in 0..rounds {
+        for _ in 0..*times {
             // The first round's beginning and the later rounds' rhythm are steps, too.
             if every.is_some() {
                 *left = left.checked_sub(1)?;
@@ -154,9 +156,6 @@ fn place(steps: &[Step], left: &mut usize) -> Option<Vec<usize>> {
                 inner.insert(0, n);
                 return Some(inner);
             }
-        }
-        if every.is_some() && rounds == 0 {
-            *left = left.checked_sub(1)?;
         }
     }
     None

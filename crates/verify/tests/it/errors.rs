@@ -521,6 +521,54 @@ fn limits_are_errors_and_not_cut() {
 }
 
 #[test]
+fn empty_repeats_count_toward_the_step_limit() {
+    let repeat = |times: u32, steps| json!([{ "repeat": { "times": times, "steps": steps } }]);
+    for innermost in [json!([]), repeat(0, json!([{ "work": "1s" }]))] {
+        let steps = (0..6).fold(innermost, |steps, _| repeat(1000, steps));
+        assert!(errors(&with("/clients/1/steps", &steps)).contains("at most 1000 steps"));
+    }
+}
+
+#[test]
+fn timed_repeats_have_a_nesting_limit() {
+    let repeat = |steps, _| json!([{ "repeat": { "times": 1, "every": "1s", "steps": steps } }]);
+    let nested = |depth| (0..depth).fold(json!([{ "work": "1s" }]), repeat);
+    let error = "clients[1].steps: may nest a repeat with \"every\" at most 8 deep";
+    each(&[("/clients/1/steps", nested(8), "no error"), ("/clients/1/steps", nested(9), error)]);
+}
+
+#[test]
+fn a_group_rejects_lock_only_settings_and_unbounded_replicas() {
+    let throttled = json!({ "at": "1s", "for": "8h", "cause": "cpu-throttle" });
+    let file = json!({
+        "leaseline": 1,
+        "group": { "replicas": [
+            { "name": "A", "clock": { "rate_ppm": i32::MIN } },
+            { "name": "B", "pauses": [throttled, throttled] },
+            { "name": "service" },
+        ] },
+        "resources": [{ "name": "storage", "check": "lock-key" }],
+        "clients": [{ "name": "P", "steps": [
+            { "read": { "served_by": "own-copy" } },
+            { "write": { "value": "x", "token": "reread" } },
+        ] }],
+    });
+    let errors = Document::from_value(file).unwrap_err();
+    let paths: Vec<&str> = errors.0.iter().map(|error| error.place.as_str()).collect();
+    assert_eq!(
+        paths,
+        [
+            "group.replicas[0].clock.rate_ppm",
+            "group.replicas[1].pauses",
+            "group.replicas[2].name",
+            "resources[0].check",
+            "clients[0].steps[0].read.served_by",
+            "clients[0].steps[1].write.token"
+        ]
+    );
+}
+
+#[test]
 fn expectations() {
     let expecting = |expect: Value| with("/expect", &expect);
     for (expect, expected) in [

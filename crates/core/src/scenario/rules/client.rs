@@ -1,11 +1,12 @@
 //! Rules for clients, their programs and their pauses.
 
+use crate::client::{ROUND_SLOTS, TokenChoice};
 use crate::protocol::LeaseChoices;
 use crate::scenario::compile::defaults::{lease, slices};
 use crate::scenario::error::Place;
 use crate::scenario::program::{Flat, FlatKind, find, flatten};
-use crate::scenario::rules::{MAX_STEPS, Rules};
-use crate::scenario::{Action, Client, Pause, PauseStart, Scenario, Step, Write, quoted};
+use crate::scenario::rules::Rules;
+use crate::scenario::{Action, Client, Pause, PauseStart, Scenario, ServedBy, Step, Write, quoted};
 
 impl<'a> Rules<'a> {
     pub(super) fn client(&mut self, place: &Place<'_>, client: &'a Client) {
@@ -17,8 +18,12 @@ impl<'a> Rules<'a> {
             self.setting(&place.key("lease"), setting, client.lease.get(setting.key));
         }
         self.steps(&place.key("steps"), &client.steps);
-        // A program that is too long has been told of; it is not written out.
-        let program = if self.n_steps > MAX_STEPS { Vec::new() } else { flatten(client) };
+        let program = flatten(client);
+        let too_deep = |op: &Flat<'_>| matches!(op.what, FlatKind::RoundsBegin { slot } if usize::from(slot) >= ROUND_SLOTS);
+        if program.iter().any(too_deep) {
+            let message = format!("may nest a repeat with \"every\" at most {ROUND_SLOTS} deep");
+            self.errors.add(place.key("steps"), message);
+        }
         for (i, pause) in client.pauses.iter().enumerate() {
             self.pause(&place.key("pauses").item(i), pause, client, &program);
         }
@@ -50,9 +55,8 @@ impl<'a> Rules<'a> {
     }
 
     fn action(&mut self, place: &Place<'_>, action: &Action) {
-        if self.has_group && action.needs_lock_service() {
-            let message = "needs a lock service, and the scenario has a group of replicas instead";
-            self.errors.add(place, message);
+        if action.needs_lock_service() {
+            self.require_lock_service(place);
         }
         match action {
             Action::Acquire { retry_every, give_up_after } => {
@@ -61,7 +65,12 @@ impl<'a> Rules<'a> {
             }
             Action::Work(length) | Action::Wait(length) => self.length(place, Some(*length)),
             Action::WaitUntil(at) => self.instant(place, Some(*at)),
-            Action::Read { from, .. } => self.resource(place, "from", from.as_deref()),
+            Action::Read { from, served_by } => {
+                if *served_by == Some(ServedBy::OwnCopy) && from.is_none() {
+                    self.require_lock_service(&place.key("served_by"));
+                }
+                self.resource(place, "from", from.as_deref());
+            }
             Action::Write(write) => self.write(place, write),
             Action::FenceOut { client, from } => {
                 if self.names.client(client).is_none() {
@@ -92,6 +101,9 @@ impl<'a> Rules<'a> {
         if let Some(key) = &write.idempotency_key {
             self.text(&place.key("idempotency_key"), key);
         }
+        if write.token == Some(TokenChoice::Reread) {
+            self.require_lock_service(&place.key("token"));
+        }
         self.resource(place, "to", write.to.as_deref());
     }
 
@@ -119,9 +131,7 @@ impl<'a> Rules<'a> {
         self.pause_lengths(place, pause);
         match &pause.start {
             PauseStart::At(at) => self.instant(&place.key("at"), Some(*at)),
-            PauseStart::After(step)
-                if self.n_steps <= MAX_STEPS && find(program, step).is_none() =>
-            {
+            PauseStart::After(step) if find(program, step).is_none() => {
                 let place = place.key("after");
                 let steps = step_names(program);
                 let message = format!(
@@ -136,7 +146,7 @@ impl<'a> Rules<'a> {
     }
 
     /// Where throttling overlaps, the kernel walks the slices of all of it.
-    fn throttling(&mut self, place: &Place<'_>, pauses: &[Pause]) {
+    pub(super) fn throttling(&mut self, place: &Place<'_>, pauses: &[Pause]) {
         const MOST: u64 = 1_000_000;
         let lengths = pauses.iter().filter_map(|pause| Some((pause.length, slices(pause)?)));
         let counts = lengths.map(|(length, (run, stall))| {

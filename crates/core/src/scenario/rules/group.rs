@@ -7,7 +7,7 @@ use crate::scenario::rules::{MAX_RATE_PPM, Rules};
 use crate::scenario::{Group, Scenario, Service, quoted};
 
 /// How many replicas a group may have. With fewer than three, none may fail.
-const REPLICAS: std::ops::RangeInclusive<usize> = 3..=7;
+pub(super) const REPLICAS: std::ops::RangeInclusive<usize> = 3..=7;
 /// The highest term that a run may begin with: there must be room for elections.
 const MAX_TERM: u32 = 1_000_000;
 

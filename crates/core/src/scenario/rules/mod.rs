@@ -7,11 +7,11 @@ mod group;
 mod resource;
 mod service;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lease::System;
 use crate::scenario::error::Place;
-use crate::scenario::names::{Names, SERVICE};
+use crate::scenario::names::{NODE_NAMES, Names, SERVICE};
 use crate::scenario::program::n_steps;
 use crate::scenario::read::{listed, too_large};
 use crate::scenario::{Clock, Errors, Scenario, quoted};
@@ -26,7 +26,7 @@ pub const MAX_CLIENTS: usize = 64;
 pub const MAX_RESOURCES: usize = 8;
 /// The most steps, of all clients together, repeats written out.
 pub const MAX_STEPS: u64 = 1000;
-/// The most pauses, of all clients together.
+/// The maximum number of pauses, summed over all processes.
 pub const MAX_PAUSES: usize = 256;
 /// The most faults.
 pub const MAX_FAULTS: usize = 256;
@@ -45,10 +45,13 @@ pub(super) fn judge(scenario: &Scenario) -> Errors {
         names: Names::of(scenario),
         has_group: scenario.group.is_some(),
         system: scenario.service.system,
-        n_steps: all_steps(scenario),
         errors: Errors::default(),
     };
-    rules.scenario(scenario);
+    rules.limits(scenario);
+    // The other rules unroll repeats and compare items pairwise, which only the limits keep cheap.
+    if rules.errors.0.is_empty() {
+        rules.scenario(scenario);
+    }
     rules.errors
 }
 
@@ -61,8 +64,6 @@ struct Rules<'a> {
     /// Whether the nodes are replicas that keep a register, and no lock service.
     has_group: bool,
     system: System,
-    /// The steps of all clients together, with repeats written out.
-    n_steps: u64,
     errors: Errors,
 }
 
@@ -84,7 +85,6 @@ impl<'a> Rules<'a> {
         if let Some(group) = &scenario.group {
             self.group(&root.key("group"), group, scenario);
         }
-        self.limits(scenario);
         self.process_names(scenario);
         for (i, resource) in scenario.resources.iter().enumerate() {
             self.settings_of(&root.key("resources").item(i), resource);
@@ -105,8 +105,10 @@ impl<'a> Rules<'a> {
     }
 
     fn limits(&mut self, scenario: &Scenario) {
-        let steps = self.n_steps;
-        let pauses: usize = scenario.clients.iter().map(|client| client.pauses.len()).sum();
+        let steps = all_steps(scenario);
+        let n_nodes = scenario.nodes().len();
+        let processes = 0..scenario.clients.len() + n_nodes;
+        let pauses: usize = processes.map(|process| scenario.pauses(process).len()).sum();
         let mut limit = |key, n: u64, most: u64, what: &str| {
             if n > most {
                 // Nested repeats saturate.
@@ -120,6 +122,10 @@ impl<'a> Rules<'a> {
         limit("clients", steps, MAX_STEPS, "steps in all, with repeats written out");
         limit("clients", pauses as u64, MAX_PAUSES as u64, "pauses in all");
         limit("faults", scenario.faults.len() as u64, MAX_FAULTS as u64, "faults");
+        match scenario.group {
+            Some(_) => limit("group", n_nodes as u64, *group::REPLICAS.end() as u64, "replicas"),
+            None => limit("service", n_nodes as u64, NODE_NAMES.len() as u64, "nodes"),
+        }
     }
 
     fn process_names(&mut self, scenario: &'a Scenario) {
@@ -132,7 +138,8 @@ impl<'a> Rules<'a> {
         let places = places.chain((0..scenario.resources.len()).map(|i| keys[1].item(i)));
         let places = places.chain((0..scenario.nodes().len()).map(|i| nodes.item(i)));
         // A service of one node that has no name of its own is called as the service is.
-        let own_names = self.names.nodes().filter(|name| *name != SERVICE);
+        let own_names =
+            self.names.nodes().filter(|name| *name != SERVICE || scenario.group.is_some());
         let names = self.names.clients().chain(self.names.resources()).chain(own_names);
         let mut seen: BTreeMap<&str, Place<'_>> = BTreeMap::new();
         for (name, place) in names.zip(places) {
@@ -152,16 +159,13 @@ impl<'a> Rules<'a> {
         let network = Place::Root.key("network");
         self.length(&network.key("one_way"), scenario.network.one_way);
         let list = network.key("links");
-        let links = &scenario.network.links;
-        for (i, link) in links.iter().enumerate() {
+        let mut seen = BTreeSet::new();
+        for (i, link) in scenario.network.links.iter().enumerate() {
             let place = list.item(i);
             self.pair(&place.key("between"), &link.between);
             self.length(&place.key("one_way"), Some(link.one_way));
             let [one, other] = &link.between;
-            let same = |l: &&crate::scenario::Link| {
-                l.between == link.between || (l.between[0] == *other && l.between[1] == *one)
-            };
-            if links[..i].iter().any(|earlier| same(&earlier)) {
+            if !seen.insert((one.min(other), one.max(other))) {
                 let message = format!(
                     "must be a link of its own (found {} and {} a second time)",
                     quoted(one),
@@ -169,6 +173,14 @@ impl<'a> Rules<'a> {
                 );
                 self.errors.add(place.key("between"), message);
             }
+        }
+    }
+
+    /// Rejects a step or setting that has no meaning in a Raft group.
+    fn require_lock_service(&mut self, place: &Place<'_>) {
+        if self.has_group {
+            let message = "needs a lock service, and the scenario has a group of replicas instead";
+            self.errors.add(place, message);
         }
     }
 
@@ -203,7 +215,7 @@ impl<'a> Rules<'a> {
     }
 
     fn clock(&mut self, place: &Place<'_>, clock: &Clock) {
-        if let Some(rate) = clock.rate_ppm.filter(|rate| rate.abs() > MAX_RATE_PPM) {
+        if let Some(rate) = clock.rate_ppm.filter(|rate| rate.saturating_abs() > MAX_RATE_PPM) {
             let message = format!("must be from -{MAX_RATE_PPM} to {MAX_RATE_PPM} (found {rate})");
             self.errors.add(place.key("rate_ppm"), message);
         }

@@ -36,6 +36,7 @@ impl Rules<'_> {
         for (i, node) in nodes.iter().enumerate() {
             let place = place.item(i);
             self.clock(&place.key("clock"), &node.clock);
+            self.throttling(&place.key("pauses"), &node.pauses);
             for (n, pause) in node.pauses.iter().enumerate() {
                 let place = place.key("pauses");
                 let place = place.item(n);
