@@ -5,6 +5,7 @@ use crate::app::words;
 use leaseline::client::OpKind;
 use leaseline::id::{ProcessId, RecordNo};
 use leaseline::protocol::{ClockKind, InFlight, LearnsOfLoss, LeaseSettings, OnLoss, Outcome};
+use leaseline::resource::Check;
 use leaseline::time::{Duration, Instant};
 use leaseline::trace::Role;
 use leaseline::trace::history::{Operation, PauseSpan};
@@ -46,14 +47,14 @@ impl Shown {
             Outcome::Rejected => "refused",
             Outcome::Deduplicated => "recognized",
         };
-        let at = words::instant(write.decided);
+        let at = self.plan().run_info.time.instant(write.decided);
         words::capitalized(&format!("{resource} {did} {client}'s write at {at}"))
     }
 
     fn fenced(&self) -> Advice {
         let (run_info, history) = (&self.plan().run_info, &self.run().report.history);
         // A resource that compares versions refuses outdated writes, too.
-        let refuses = |it| run_info.compares_tokens(it) || run_info.has_check(it, "version");
+        let refuses = |it| run_info.compares_tokens(it) || run_info.has_check(it, Check::Version);
         let open = run_info.resources().find(|it| !refuses(*it) && !self.knows_repetitions(*it));
         let refused = history.writes.iter().find(|write| write.outcome == Outcome::Rejected);
         let shows = if open.is_some() { self.late() } else { refused };
@@ -84,7 +85,7 @@ impl Shown {
                 OpKind::Write(write) if Role::Resource(write.to) == role => Some(write),
                 _ => None,
             });
-        self.plan().run_info.has_check(resource, "idempotency-key")
+        self.plan().run_info.has_check(resource, Check::IdempotencyKey)
             && writes.all(|write| write.key.is_some())
     }
 

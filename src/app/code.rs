@@ -59,8 +59,9 @@ fn service(run: &Run, at: Instant) -> Code {
     let own = now(run, at).filter(|it| run_info.role(it.process) == Role::Service);
     for record in own {
         let What::Note { note, refers_to } = record.what else { continue };
-        let expires =
-            refers_to.map(|at| (CodeValue::Expires, format!("expires {}", words::instant(at))));
+        let expires = refers_to.map(|at| {
+            (CodeValue::Expires, format!("expires {}", run.plan.run_info.time.instant(at)))
+        });
         match note {
             Note::Granted { client, token, .. } => {
                 let token = token.map_or_else(String::new, |token| format!("token {token}, "));
@@ -101,7 +102,7 @@ fn held_by(run: &Run, at: Instant) -> Option<String> {
     let holding = run.report.history.holder_at(at)?;
     let until = run.report.history.service_at(at).expires.map_or_else(
         || "for ever".to_owned(),
-        |expires| format!("until {}", words::instant(expires)),
+        |expires| format!("until {}", run.plan.run_info.time.instant(expires)),
     );
     Some(format!("held by {} {until}", run.plan.run_info.name(holding.client)))
 }
@@ -167,7 +168,7 @@ fn statement(run: &Run, op: &Op) -> String {
         OpKind::TryAcquire { .. } => "let lease = lock.try_acquire()?;".to_owned(),
         OpKind::Work(length) => format!("work({});", words::duration(*length)),
         OpKind::Wait(length) => format!("sleep({});", words::duration(*length)),
-        OpKind::WaitUntil(at) => format!("sleep_until({});", words::instant(*at)),
+        OpKind::WaitUntil(at) => format!("sleep_until({});", run.plan.run_info.time.instant(*at)),
         OpKind::CheckLocal { .. } => "if my_clock() > lease.deadline { stop }".to_owned(),
         OpKind::CheckService { .. } => "if !lock.still_holds(lease) { stop }".to_owned(),
         OpKind::Read { own_copy: true, .. } => "let data = my_copy();".to_owned(),

@@ -83,8 +83,8 @@ pub struct Events {
 impl Events {
     /// Tells a run.
     pub fn new(run_info: &RunInfo, trace: &Trace, report: &Report) -> Self {
-        let _told = words::began_at(run_info.began);
-        let words = EventWords { run_info, history: &report.history, time: words::instant };
+        let words =
+            EventWords { run_info, history: &report.history, time: words::TimeFormat::instant };
         let groups = trace.records.chunk_by(|a, b| a.at == b.at && a.process == b.process);
         let skips = run_info.group.is_some();
         let groups = groups.filter(|group| !skips || !group.iter().all(is_heartbeat));

@@ -89,7 +89,7 @@ pub(super) fn group_said(scenario: &Scenario, path: &Path, value: &Value) -> Opt
         *path == here || *path == here.key("at")
     });
     if let Some((_, transfer)) = moved {
-        let at = words::instant(transfer.at);
+        let at = scenario.time_format().instant(transfer.at);
         return Some(format!("{} hands over to {} at {at}.", transfer.from, transfer.to));
     }
     let replicas = &group.replicas;

@@ -288,7 +288,7 @@ impl TaskState {
     /// What a run means for the task of a step, if it has one.
     pub fn new(step: &LessonStep, run: &Run) -> Option<Self> {
         let holds = |part: &Expectation| compare(part, &run.report, &run.plan.run_info).is_empty();
-        let checks = lesson_checks::checks(&step.task.as_ref()?.expect);
+        let checks = lesson_checks::checks(&step.task.as_ref()?.expect, run.plan.run_info.time);
         let marks = step.say.iter().flatten().filter_map(marked);
         let past_fence = marks.filter_map(|mark| lesson_checks::past_the_fence(mark, run)).next();
         // About the first thing that is missing.

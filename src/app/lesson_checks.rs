@@ -1,7 +1,7 @@
 //! What a task expects of the run, as a checklist in words.
 
 use crate::app::Run;
-use crate::app::words::{capitalized, count, duration, instant, list};
+use crate::app::words::{TimeFormat, capitalized, count, duration, list};
 use leaseline::property::{Bounds, Expectation, ExpectedGrant, ExpectedWrite, Metric};
 use leaseline::protocol::Outcome;
 use leaseline::scenario::Mark;
@@ -9,7 +9,7 @@ use leaseline::time::{Duration, Instant};
 use leaseline::trace::history::Operation;
 
 /// Each thing that is expected, as a sentence without its period, and by itself.
-pub(super) fn checks(expect: &Expectation) -> Vec<(String, Expectation)> {
+pub(super) fn checks(expect: &Expectation, time: TimeFormat) -> Vec<(String, Expectation)> {
     let mut checks = Vec::new();
     let only = Expectation::default;
     if let Some(verdict) = expect.verdict {
@@ -17,10 +17,16 @@ pub(super) fn checks(expect: &Expectation) -> Vec<(String, Expectation)> {
         checks.push((text, Expectation { verdict: Some(verdict), ..only() }));
     }
     if let Some(grants) = &expect.grants {
-        checks.push((grants_text(grants), Expectation { grants: Some(grants.clone()), ..only() }));
+        checks.push((
+            grants_text(grants, time),
+            Expectation { grants: Some(grants.clone()), ..only() },
+        ));
     }
     if let Some(writes) = &expect.writes {
-        checks.push((writes_text(writes), Expectation { writes: Some(writes.clone()), ..only() }));
+        checks.push((
+            writes_text(writes, time),
+            Expectation { writes: Some(writes.clone()), ..only() },
+        ));
     }
     for (name, data) in &expect.data {
         let text = format!("In the end, the {name} holds {}", list(data));
@@ -40,7 +46,7 @@ pub(super) fn checks(expect: &Expectation) -> Vec<(String, Expectation)> {
     }
     for (at, holder) in &expect.holder_at {
         let name = holder.as_deref().unwrap_or("nobody");
-        let text = format!("At {}, {name} holds the lock", instant(*at));
+        let text = format!("At {}, {name} holds the lock", time.instant(*at));
         checks.push((text, Expectation { holder_at: vec![(*at, holder.clone())], ..only() }));
     }
     checks
@@ -55,7 +61,7 @@ pub(super) fn past_the_fence(mark: &Mark, run: &Run) -> Option<String> {
     let passed = run_info.compares_tokens(write.resource) && write.outcome == Outcome::Accepted;
     passed.then(|| {
         let (resource, client) = (run_info.name(write.resource), run_info.name(write.client));
-        let (at, highest) = (instant(write.decided), write.highest_after);
+        let (at, highest) = (run.plan.run_info.time.instant(write.decided), write.highest_after);
         let accepted = format!("{resource} accepted {client}'s write at {at}");
         capitalized(&format!("{accepted}: it had seen no token above {highest}."))
     })
@@ -67,7 +73,9 @@ pub(super) fn instead(expected: &Expectation, run: &Run) -> Option<String> {
     let (history, run_info) = (&run.report.history, &run.plan.run_info);
     let late = |it: &&Operation| it.late && it.outcome == Outcome::Accepted;
     let metric = expected.metrics.first();
-    let at = |who, what: &str, at| format!("{}{what} at {}", run_info.name(who), instant(at));
+    let at = |who, what: &str, at| {
+        format!("{}{what} at {}", run_info.name(who), run.plan.run_info.time.instant(at))
+    };
     let mut all = match metric {
         None if expected.grants.is_some() => {
             let grants = history.grants.iter();
@@ -76,7 +84,7 @@ pub(super) fn instead(expected: &Expectation, run: &Run) -> Option<String> {
         Some((Metric::LateWritesAccepted, _)) => {
             let write = history.writes.iter().find(late)?;
             let ended = history.grant(write.grant?)?.held.last()?.to;
-            let ended = format!("its lease had ended at {}", instant(ended));
+            let ended = format!("its lease had ended at {}", run.plan.run_info.time.instant(ended));
             vec![at(write.client, "'s write was accepted", write.decided), ended]
         }
         Some((Metric::StaleReads, _)) => {
@@ -100,27 +108,31 @@ pub(super) fn instead(expected: &Expectation, run: &Run) -> Option<String> {
 fn writes(run: &Run) -> Vec<String> {
     let write = |write: &Operation| {
         let name = run.plan.run_info.name(write.client);
-        format!("{name}'s write was {} at {}", write.outcome.word(), instant(write.decided))
+        format!(
+            "{name}'s write was {} at {}",
+            write.outcome.word(),
+            run.plan.run_info.time.instant(write.decided)
+        )
     };
     run.report.history.writes.iter().map(write).collect()
 }
 
-fn grants_text(grants: &[ExpectedGrant]) -> String {
+fn grants_text(grants: &[ExpectedGrant], time: TimeFormat) -> String {
     let each = grants.iter().enumerate().map(|(n, grant)| {
         let name = grant.client.as_deref().unwrap_or("somebody");
         let what = if n == 0 { "the lock" } else { "it" };
-        format!("{name} gets {what}{}", when(grant.at))
+        format!("{name} gets {what}{}", when(grant.at, time))
     });
     sequence(each.collect(), "Nobody gets the lock")
 }
 
-fn writes_text(writes: &[ExpectedWrite]) -> String {
+fn writes_text(writes: &[ExpectedWrite], time: TimeFormat) -> String {
     if writes.len() > 1 && writes.iter().all(|write| *write == ExpectedWrite::default()) {
         return capitalized(&format!("{} writes arrive", count(writes.len())));
     }
     let each = writes.iter().map(|write| {
         let name = write.client.as_deref().unwrap_or("somebody");
-        let end = when(write.at);
+        let end = when(write.at, time);
         match write.outcome {
             None => format!("{name} writes{end}"),
             Some(Outcome::Accepted) => format!("{name}'s write is accepted{end}"),
@@ -135,8 +147,8 @@ fn sequence(each: Vec<String>, nothing: &str) -> String {
     if each.is_empty() { nothing.to_owned() } else { capitalized(&each.join(", then ")) }
 }
 
-fn when(at: Option<Bounds>) -> String {
-    let time = |micros| instant(Instant::from_micros(micros));
+fn when(at: Option<Bounds>, time: TimeFormat) -> String {
+    let time = |micros| time.instant(Instant::from_micros(micros));
     match at.map(|at| (at.min, at.max)) {
         Some((Some(min), Some(max))) if min == max => format!(" at {}", time(min)),
         Some((Some(min), Some(max))) => format!(" between {} and {}", time(min), time(max)),
@@ -201,7 +213,11 @@ mod tests {
             let source = built_in(name).source;
             let lesson = source.document.lesson.as_ref().expect("it is a lesson");
             let tasks = lesson.steps.iter().filter_map(|step| step.task.as_ref());
-            texts.extend(tasks.flat_map(|task| checks(&task.expect)).map(|(text, _)| text));
+            texts.extend(
+                tasks
+                    .flat_map(|task| checks(&task.expect, TimeFormat::default()))
+                    .map(|(text, _)| text),
+            );
         }
         texts.dedup();
         assert_eq!(

@@ -61,7 +61,7 @@ impl Shown {
                 }
                 _ => words::list(&names),
             };
-            let end = words::instant(end);
+            let end = self.plan().run_info.time.instant(end);
             let sentence = format!("The run was cut off at {end}, before {names} had finished.");
             (!clients.is_empty()).then_some(CutOff { sentence, edit })
         })

@@ -3,6 +3,7 @@
 
 use crate::app::{Decided, Run};
 use leaseline::id::ProcessId;
+use leaseline::kernel::Thread;
 use leaseline::protocol::Outcome;
 use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline::trace::history::{Doing, Operation};
@@ -32,7 +33,7 @@ fn can_work(run: &Run, client: ProcessId, at: Instant) -> bool {
     let (run_info, history) = (&run.plan.run_info, &run.report.history);
     let is_frozen = history.pauses_of(client).any(|pause| {
         let info = &run_info.pauses[usize::from(pause.pause)];
-        pause.range.contains(at) && info.slices.is_none() && info.scope != "renewer"
+        pause.range.contains(at) && info.slices.is_none() && info.scope != Thread::Renewer
     });
     let doing = history.activity_at(client, at).doing;
     !is_frozen && !matches!(doing, Doing::Down | Doing::Exited(_))

@@ -6,6 +6,7 @@ use crate::app::state::App;
 use crate::app::words;
 use leaseline::lease::System;
 use leaseline::protocol::LeaseChoices;
+use leaseline::resource::Check;
 use leaseline::scenario::{Fault, Scenario};
 use leaseline_draw::Shared;
 use std::rc::Rc;
@@ -77,7 +78,8 @@ fn what_else(before: &Scenario, now: &Scenario) -> String {
         }
         (false, true) => {
             let checks = &is.plan.run_info.checks;
-            let unchecked = now.resources.iter().zip(checks).find(|(_, it)| !it.contains(&"token"));
+            let unchecked =
+                now.resources.iter().zip(checks).find(|(_, it)| !it.contains(&Check::Token));
             said.push(match (unchecked, now.resources.first()) {
                 (Some((it, _)), _) => {
                     format!("{name} hands out tokens, but {} does not check them.", it.name)

@@ -126,8 +126,8 @@ pub fn count(count: usize) -> String {
 }
 
 /// A sentence without the "At 4.2 s" in front, for places that show the instant beside it.
-pub fn without_time(text: &str, at: Instant) -> String {
-    let lead = format!("At {} ", instant(at));
+pub fn without_time(text: &str, at: Instant, time: TimeFormat) -> String {
+    let lead = format!("At {} ", time.instant(at));
     capitalized(&typeset(text.strip_prefix(lead.as_str()).unwrap_or(text)))
 }
 
@@ -137,12 +137,12 @@ pub fn list_of_texts(texts: &[String]) -> String {
 }
 
 /// A pause edit as the status line says it.
-pub fn pause_edit(edit: &PauseEdit) -> String {
+pub fn pause_edit(edit: &PauseEdit, time: TimeFormat) -> String {
     match edit {
-        PauseEdit::Move(at) => format!("starts at {}", instant(*at)),
+        PauseEdit::Move(at) => format!("starts at {}", time.instant(*at)),
         PauseEdit::Length(length) => format!("lasts {}", duration(*length)),
         PauseEdit::Range(range) => {
-            format!("starts at {} and lasts {}", instant(range.from), duration(range.length()))
+            format!("starts at {} and lasts {}", time.instant(range.from), duration(range.length()))
         }
         PauseEdit::Pin(step) => format!("starts after {step}"),
         PauseEdit::Cause(why) => format!("is now: {}", cause(*why)),
@@ -177,9 +177,10 @@ mod tests {
     #[test]
     fn an_instant_that_stands_beside_a_sentence_is_not_said_in_it() {
         let at = Instant::from_micros(500_000);
-        let said = format!("At {} the lock service granted A’s wish.", instant(at));
-        assert_eq!(without_time(&said, at), "The lock service granted A’s wish.");
-        assert_eq!(without_time("A's wish was granted.", at), "A’s wish was granted.");
+        let time = TimeFormat::default();
+        let said = format!("At {} the lock service granted A’s wish.", time.instant(at));
+        assert_eq!(without_time(&said, at, time), "The lock service granted A’s wish.");
+        assert_eq!(without_time("A's wish was granted.", at, time), "A’s wish was granted.");
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use crate::text::report_text;
 use crate::{BadInput, Output, input};
 use leaseline::property::Heading;
-use leaseline::trace::words::{self, plain};
+use leaseline::trace::words::plain;
 use leaseline::trace::{ascii, listing};
 
 #[derive(Debug, clap::Args)]
@@ -37,7 +37,6 @@ pub(crate) fn run(arguments: &Arguments) -> Result<Output, BadInput> {
     let variant = arguments.variant.as_deref();
     let document = input::variant(name, input::document(name)?, variant)?;
     let ran = input::ran(name, &document.scenario)?;
-    let _told = words::began_at(ran.run_info.began);
     let heading = Heading { title: &document.scenario.title, variant, warnings: &ran.warnings };
     let form = &arguments.form;
     let mut remarks = String::new();

@@ -8,7 +8,6 @@ use crate::input::Ran;
 use crate::{BadInput, Output, input};
 use leaseline::scenario::{self, Scenario};
 use leaseline::time::{Duration, Instant};
-use leaseline::trace::words;
 use leaseline_draw::pictures::{self, Picture, Theme};
 use leaseline_draw::view::{GroupRun, Layout, Scene};
 
@@ -136,7 +135,6 @@ fn scene(name: &str, scenario: &Scenario, ran: &Ran, layout: &Layout) -> Result<
 }
 
 fn picture(ran: &Ran, scene: Scene, title: &str, theme: Theme, at: Option<Instant>) -> String {
-    let _told = words::began_at(ran.run_info.began);
     pictures::svg(&Picture {
         scene: Rc::new(scene),
         playhead: at,

@@ -57,7 +57,10 @@ fn section(text: &mut String, title: &str, lines: impl Iterator<Item = String>) 
 }
 
 fn leader_line(ran: &Ran, leader: &RoleSpan) -> String {
-    let (from, to) = (words::hundredths(leader.range.from), words::hundredths(leader.range.to));
+    let (from, to) = (
+        ran.run_info.time.hundredths(leader.range.from),
+        ran.run_info.time.hundredths(leader.range.to),
+    );
     format!("term {}  {}  from {from} to {to}", leader.term, ran.run_info.name(leader.replica))
 }
 
@@ -65,7 +68,8 @@ fn leader_line(ran: &Ran, leader: &RoleSpan) -> String {
 fn register_line(ran: &Ran, operation: &RegisterOperation) -> String {
     let client = ran.run_info.name(operation.client);
     let what = if operation.is_write { "writes" } else { "reads" };
-    let (at, value) = (words::hundredths(operation.sent), words::quoted(&operation.value));
+    let (at, value) =
+        (ran.run_info.time.hundredths(operation.sent), words::quoted(&operation.value));
     let Some(answered) = operation.answered else {
         let value = if operation.is_write { format!(" {value}") } else { String::new() };
         return format!("{at:>8}  {client} {what}{value}: no answer");
@@ -82,10 +86,10 @@ fn register_line(ran: &Ran, operation: &RegisterOperation) -> String {
 fn grant_line(ran: &Ran, grant: &Grant) -> String {
     let token = grant.token.map_or("no token".to_owned(), |token| format!("token {token}"));
     let end = match grant.ended {
-        Some((at, by)) => format!("to {}: {}", words::instant(at), words::grant_end(by)),
+        Some((at, by)) => format!("to {}: {}", ran.run_info.time.instant(at), words::grant_end(by)),
         None => "to the end of the run".to_owned(),
     };
-    let from = words::instant(grant.at);
+    let from = ran.run_info.time.instant(grant.at);
     format!("{token}  {}  from {from} {end}", ran.run_info.name(grant.client))
 }
 
@@ -105,7 +109,7 @@ fn operation_line(ran: &Ran, operation: &Operation) -> String {
         (false, true) => " (late)",
         (false, false) => "",
     };
-    let at = words::instant(operation.decided);
+    let at = ran.run_info.time.instant(operation.decided);
     let (client, resource) =
         (ran.run_info.name(operation.client), ran.run_info.name(operation.resource));
     if operation.sent_record.is_none() {

@@ -91,7 +91,7 @@ impl Changeable {
                         stops_clock,
                         slices,
                     });
-                    let (place, cause, scope, pinned) = (pauses.len(), "gc", "process", false);
+                    let (place, cause, scope, pinned) = (pauses.len(), "gc", Thread::Any, false);
                     pauses.push(PauseInfo {
                         process,
                         place,

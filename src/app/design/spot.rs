@@ -150,7 +150,7 @@ fn of_pause(app: &App, at: PauseRef, axes: MapAxes, choices: Vec<MapAxes>) -> Op
     let label = format!(
         "Pause of {}: starts at {}, lasts {}; the TTL is {}. Drag it or use the arrow keys.",
         scenario.clients[at.client].name,
-        words::instant(start),
+        app.shown().plan().run_info.time.instant(start),
         words::duration(pause.length),
         words::duration(ttl)
     );
@@ -261,7 +261,7 @@ fn of_writes(app: &App, late: LateWrites, choices: Vec<MapAxes>) -> Option<MapSp
     let label = format!(
         "{}, sent at {}, arrives {} late. Drag it or use the arrow keys.",
         write.text(&scenario.clients.get(write.client.index())?.name),
-        words::instant(sent),
+        app.shown().plan().run_info.time.instant(sent),
         words::duration(by)
     );
     let (names, sent): (Vec<_>, Vec<_>) = writes.into_iter().unzip();

@@ -136,7 +136,11 @@ impl Edit {
         };
         match self {
             Self::Pause(at, edit) => {
-                format!("The pause of {} {}.", client(at.client), words::pause_edit(edit))
+                format!(
+                    "The pause of {} {}.",
+                    client(at.client),
+                    words::pause_edit(edit, scenario.time_format())
+                )
             }
             Self::AddPause { client: at, .. } => format!("Added a pause to {}.", client(*at)),
             Self::RemovePause(at) => format!("Removed a pause of {}.", client(at.client)),
@@ -150,10 +154,12 @@ impl Edit {
             Self::Fault(place, _) => match scenario.faults.get(*place).and_then(fault_time) {
                 Some((at, Some(length))) => format!(
                     "The fault lasts from {} to {}.",
-                    words::instant(at),
-                    words::instant(at + length)
+                    scenario.time_format().instant(at),
+                    scenario.time_format().instant(at + length)
                 ),
-                Some((at, None)) => format!("The fault begins at {}.", words::instant(at)),
+                Some((at, None)) => {
+                    format!("The fault begins at {}.", scenario.time_format().instant(at))
+                }
                 None => String::new(),
             },
             Self::AddFault(_) => "Added a fault.".to_owned(),

@@ -22,8 +22,8 @@ pub struct TimeField {
     pub step: Duration,
     /// What an emptied field does; none: it keeps its value.
     pub clears: Option<Edit>,
-    /// Whether it is the time since the beginning: then it is a time of day where the run has one.
-    pub is_instant: bool,
+    /// The start of the run, if the value is shown as a time of day.
+    pub began: Option<Duration>,
 }
 
 impl TimeField {
@@ -33,9 +33,14 @@ impl TimeField {
     }
 
     /// A field for an instant.
-    pub fn of_instant(label: &'static str, testid: &'static str, value: Option<Instant>) -> Self {
+    pub fn of_instant(
+        label: &'static str,
+        testid: &'static str,
+        value: Option<Instant>,
+        time: words::TimeFormat,
+    ) -> Self {
         let value = value.map(|at| at.since(Instant::ZERO));
-        Self { is_instant: true, ..Self::new(label, testid, value) }
+        Self { began: time.began, ..Self::new(label, testid, value) }
     }
 }
 
@@ -49,7 +54,7 @@ impl Default for TimeField {
             min: Duration::ZERO,
             step: Duration::from_millis(100),
             clears: None,
-            is_instant: false,
+            began: None,
         }
     }
 }
@@ -62,9 +67,8 @@ pub fn time_field(
     onpreview: Callback<Duration>,
     act: &Callback<Command>,
 ) -> Html {
-    let TimeField { label, testid, value, placeholder, min, step, clears, is_instant } = field;
+    let TimeField { label, testid, value, placeholder, min, step, clears, began } = field;
     let typed = being_typed(testid);
-    let began = words::began().filter(|_| is_instant);
     let write = move |time: Duration| match began {
         Some(began) => words::time_of_day(began + time),
         None => seconds_text(time),

@@ -44,7 +44,7 @@ pub fn now(props: &NowProps) -> Html {
     let last = n_passed.checked_sub(1).map(|place| events.steps[place].at);
     html! {
         <p class="now">
-            <b class="time">{ words::instant(last.unwrap_or(at)) }</b>
+            <b class="time">{ props.run.plan.run_info.time.instant(last.unwrap_or(at)) }</b>
             <span class="what" data-testid="current-event">
                 { pointed.map_or_else(|| events.sentence(at), |row| words::capitalized(&row.text)) }
             </span>

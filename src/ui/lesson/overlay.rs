@@ -100,7 +100,7 @@ impl LessonDrawing {
             Area { x: from, w: to - from, ..bar.area }
         };
         let hue = bar.look.hue;
-        let text = format!("until {}", words::instant(expires));
+        let text = format!("until {}", self.whole.plan().run_info.time.instant(expires));
         let at = Point::new(x + w - Px::whole(8), y + h.half() + Px::whole(4));
         let label = Label::fixed(text, at, Anchor::End, Tone::Holder(hue));
         let fits = label.area().x > x + Px::whole(4) && expires <= self.whole.plan().until();

@@ -18,7 +18,7 @@ mod store;
 mod systems;
 mod touch;
 
-use crate::app::{App, BrowserRequest, Command, Shared, words};
+use crate::app::{App, BrowserRequest, Command, Shared};
 use crate::ui::lesson::{use_clicker, use_lesson_focus};
 use crate::ui::pending::Pending;
 use effects::{
@@ -63,7 +63,6 @@ pub fn Page(props: &PageProps) -> Html {
     };
     let change = changing.take();
     let app = &store.0;
-    words::began_at(app.shown().plan().run_info.began).stay();
     use_browser_requests(app, &props.onrequest);
     use_undo_keys(&act);
     use_regions();

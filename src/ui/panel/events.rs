@@ -41,7 +41,7 @@ pub fn event_table(props: &EventTableProps, controls: Html) -> Html {
         html! {
             <tr key={place} {onclick} class={classes!(here.then_some("current"))}
                 aria-current={here.then_some("step")}>
-                <td class="time">{ words::instant(row.at) }</td>
+                <td class="time">{ run.plan.run_info.time.instant(row.at) }</td>
                 <td>{ words::heading(&run.plan.run_info, row.process) }</td>
                 <td>{ words::capitalized(&row.text) }</td>
                 <td class="number">{ row.token.map(|token| token.to_string()) }</td>

@@ -14,7 +14,7 @@ pub fn findings((run, act): &(Shared<Run>, Callback<Command>)) -> Html {
                 data-finding={finding.id.word()}>
                 <button type="button" {onclick}>
                     <span class="mark" aria-hidden="true" />
-                    <span class="time">{ words::instant(finding.at) }</span>
+                    <span class="time">{ run.plan.run_info.time.instant(finding.at) }</span>
                     <span>{ words::capitalized(&words::typeset(&finding.sentence)) }</span>
                 </button>
             </li>

@@ -28,7 +28,7 @@ pub fn state_card(props: &StateCardProps) -> Html {
     let run_info = &run.plan.run_info;
     html! {
         <section class="card state-card" aria-labelledby="state-title" data-testid="state">
-            <h2 id="state-title">{ format!("State at {}", words::instant(props.at)) }</h2>
+            <h2 id="state-title">{ format!("State at {}", props.run.plan.run_info.time.instant(props.at)) }</h2>
             <div class="state-parts">
                 { service(run, props.at) }
                 { for run_info.clients().map(|it| client(run, it, props.at)) }
@@ -108,7 +108,7 @@ fn service(run: &Run, at: Instant) -> Html {
         Some(grant) => vec![("holder", name(run, grant.client)), ("token", token(grant.token))],
         None => vec![("holder", html! { <i>{ "nobody" }</i> }), ("newest token", token(newest))],
     };
-    rows.extend(history.not_free_at(at).map(|why| not_free(why, at)));
+    rows.extend(history.not_free_at(at).map(|why| not_free(run, why, at)));
     let line = history.waiters_at(at).filter(|waiter| waiter.in_line);
     let names = line.enumerate().map(|(place, waiter)| {
         let then = if place > 0 { ", then " } else { "" };
@@ -126,24 +126,26 @@ fn service(run: &Run, at: Instant) -> Html {
 }
 
 /// Until when the lock is not free, and why.
-fn not_free(why: NotFree, at: Instant) -> (&'static str, Html) {
+fn not_free(run: &Run, why: NotFree, at: Instant) -> (&'static str, Html) {
     match why {
         NotFree::Held { until: None, .. } => ("expires", html! { "never" }),
         NotFree::Held { until: Some(until), .. } => {
             let left = format!(" in {}", words::duration(until.since(at)));
-            ("expires", html! { <>{ words::instant(until) }<i>{ left }</i></> })
+            ("expires", html! { <>{ run.plan.run_info.time.instant(until) }<i>{ left }</i></> })
         }
         NotFree::Overdue { since, until, .. } => {
-            let until = until.map_or(String::new(), |at| format!(" until {}", words::instant(at)));
+            let until = until.map_or(String::new(), |at| {
+                format!(" until {}", run.plan.run_info.time.instant(at))
+            });
             let held = format!(", still held{until}");
             (
                 "TTL over",
-                html! { <>{ format!("since {}", words::instant(since)) }<i>{ held }</i></> },
+                html! { <>{ format!("since {}", run.plan.run_info.time.instant(since)) }<i>{ held }</i></> },
             )
         }
         NotFree::LockDelay { until } => (
             "free",
-            html! { <>{ format!("from {} on", words::instant(until)) }<i>{ " (lock-delay)" }</i></> },
+            html! { <>{ format!("from {} on", run.plan.run_info.time.instant(until)) }<i>{ " (lock-delay)" }</i></> },
         ),
     }
 }
@@ -155,7 +157,7 @@ fn client(run: &Run, client: ProcessId, at: Instant) -> Html {
             let truth = match history.wrong_since(belief, at) {
                 None => html! { <span class="right">{ " = truth" }</span> },
                 Some(since) => html! {
-                    <span class="wrong">{ format!(" ≠ truth since {}", words::instant(since)) }</span>
+                    <span class="wrong">{ format!(" ≠ truth since {}", run.plan.run_info.time.instant(since)) }</span>
                 },
             };
             vec![
@@ -187,7 +189,7 @@ fn resource(run: &Run, process: ProcessId, at: Instant) -> Html {
                 <>
                     { token(Some(fence.highest)) }
                     if fence.since > Instant::ZERO {
-                        <i>{ format!(" since {}", words::instant(fence.since)) }</i>
+                        <i>{ format!(" since {}", run.plan.run_info.time.instant(fence.since)) }</i>
                     }
                 </>
             },
@@ -214,7 +216,7 @@ fn resource(run: &Run, process: ProcessId, at: Instant) -> Html {
                 <>
                     if shown.is_some() { { token(shown) }{ " " } }
                     <span {class}>{ what }</span>
-                    if when != at { <i>{ format!(" at {}", words::instant(when)) }</i> }
+                    if when != at { <i>{ format!(" at {}", run.plan.run_info.time.instant(when)) }</i> }
                 </>
             },
         ));

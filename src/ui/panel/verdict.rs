@@ -80,8 +80,8 @@ pub fn why(props: &WhyProps) -> Html {
             <li key={place} class={classes!(current.then_some("current"))}>
                 <button type="button" {onclick} aria-current={current.then_some("step")}>
                     <span class="number">{ place + 1 }</span>
-                    <span class="time">{ words::instant(link.at) }</span>
-                    <span>{ words::without_time(&link.sentence, link.at) }</span>
+                    <span class="time">{ run.plan.run_info.time.instant(link.at) }</span>
+                    <span>{ words::without_time(&link.sentence, link.at, run.plan.run_info.time) }</span>
                 </button>
             </li>
         }

@@ -183,7 +183,7 @@ impl Base {
             process,
             place: plan.run_info.pauses.iter().filter(|it| it.process == process).count(),
             cause: "gc",
-            scope: "process",
+            scope: Thread::Any,
             pinned: at.is_none(),
             stops_clock,
             slices,

@@ -122,15 +122,15 @@ impl GroupMove {
         let length = words::duration(self.length().unwrap_or_default());
         match self {
             Self::Cut { between: [one, other], at, .. } => {
-                let (one, other, at) = (name(one), name(other), words::instant(at));
+                let (one, other, at) = (name(one), name(other), run_info.time.instant(at));
                 format!("cut the link between {one} and {other} for {length} at {at}")
             }
             Self::CutOff { replica, at, .. } => {
-                let (replica, at) = (name(replica), words::instant(at));
+                let (replica, at) = (name(replica), run_info.time.instant(at));
                 format!("cut {replica} off from the other replicas for {length} at {at}")
             }
             Self::Suspend { replica, at, .. } => {
-                let (replica, at) = (name(replica), words::instant(at));
+                let (replica, at) = (name(replica), run_info.time.instant(at));
                 format!("suspend {replica} and its clock for {length} at {at}")
             }
             Self::Drift { replica, rate_ppm, .. } => {
@@ -141,7 +141,12 @@ impl GroupMove {
                 format!("let {}'s clock run {percent} % {word}", name(replica))
             }
             Self::Transfer { at, from, to } => {
-                format!("have {} hand over to {} at {}", name(from), name(to), words::instant(at))
+                format!(
+                    "have {} hand over to {} at {}",
+                    name(from),
+                    name(to),
+                    run_info.time.instant(at)
+                )
             }
         }
     }

@@ -28,7 +28,6 @@ impl Words<'_> {
 
     /// The answer's reason.
     pub(super) fn sentence(&self, answer: Answer, nearest: Option<&Nearest>) -> String {
-        let _told = words::began_at(self.run_info().began);
         let tried = self.exploration.tried();
         match (answer, nearest) {
             (Answer::Unsafe, Some(nearest)) => self.cause(nearest),
@@ -162,7 +161,10 @@ impl Words<'_> {
         changes.extend(nearest.moves.iter().map(|one| self.change(one)));
         let harm = self.harm(&nearest.harm, nearest.moves.last());
         match changes.as_slice() {
-            [] => format!("Let it run on until {} and {harm}.", words::instant(nearest.harm.at)),
+            [] => format!(
+                "Let it run on until {} and {harm}.",
+                self.run_info().time.instant(nearest.harm.at)
+            ),
             [one] => format!("{} and {harm}.", words::capitalized(one)),
             more => format!("{}, and {harm}.", words::capitalized(&more.join(", "))),
         }
@@ -171,7 +173,7 @@ impl Words<'_> {
     /// A move as something that one can do.
     fn change(&self, one: &Move) -> String {
         let length = words::duration(one.length().unwrap_or_default());
-        let at = words::instant;
+        let at = |at| self.run_info().time.instant(at);
         match *one {
             Move::Resize { process, was, length, .. } => {
                 let word = if length > was { "longer" } else { "shorter" };

@@ -2,11 +2,13 @@
 
 use crate::id::{FencingToken, GrantNo, KeyId, ProcessId, RecordNo, ResourceNo, ValueId};
 use crate::kernel::Label;
+use crate::kernel::Thread;
 use crate::property::{Monitors, Report};
 use crate::protocol::{
     BeliefEnd, Decision, ErrorNames, GrantEnd, MessageName, Note, Outcome, Payload, Reason,
     RequestKind, WriteRequest,
 };
+use crate::resource::{Check, Kind};
 use crate::time::{Duration, Instant};
 use crate::trace::{MonitorConfig, PauseInfo, Record, RunInfo, Trace, What};
 
@@ -80,18 +82,18 @@ impl TraceBuilder {
             values: ["by A", "by B", "by C"].map(str::to_owned).to_vec(),
             keys: vec!["invoice-7".to_owned(), "invoice-8".to_owned()],
             pauses: vec![
-                pause("gc", "process", None),
-                pause("sigstop", "worker", None),
-                pause("gc", "renewer", None),
-                pause("cpu-throttle", "process", slices),
+                pause("gc", Thread::Any, None),
+                pause("sigstop", Thread::Worker, None),
+                pause("gc", Thread::Renewer, None),
+                pause("cpu-throttle", Thread::Any, slices),
             ],
             faults: Vec::new(),
             steps: vec![Vec::new(); 3],
-            checks: vec![vec!["token"]],
-            kinds: vec!["log"],
+            checks: vec![vec![Check::Token]],
+            kinds: vec![Kind::Log],
             service: None,
             errors: ErrorNames::NONE,
-            began: None,
+            time: Default::default(),
             group: None,
         };
         let config = MonitorConfig {

@@ -1,8 +1,9 @@
 //! Running a scenario in one call.
 
 use crate::property::Report;
-use crate::scenario::{Compiled, Errors, Plan, Scenario, compile, simulate};
+use crate::scenario::{Began, Compiled, Errors, Plan, Scenario, compile, simulate};
 use crate::trace::Trace;
+use crate::trace::words::TimeFormat;
 
 /// One simulated execution of a scenario.
 #[derive(Debug)]
@@ -18,6 +19,11 @@ pub struct Run {
 }
 
 impl Scenario {
+    /// Returns the format of instants in text about this scenario.
+    pub fn time_format(&self) -> TimeFormat {
+        TimeFormat { began: self.began.as_ref().map(Began::time) }
+    }
+
     /// Simulates the scenario and checks the result. The same scenario always gives the same run.
     ///
     /// # Errors

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use crate::time::Instant;
 use crate::trace::history::History;
-use crate::trace::words::{self, EventWords};
+use crate::trace::words::{EventWords, TimeFormat};
 use crate::trace::{Record, Role, RunInfo, Trace, What};
 
 /// How many columns a line may have.
@@ -23,7 +23,7 @@ pub fn listing(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
             text,
             "{:>digits$}  {:>9}  {:<width$}  {cause:>digits$}  {}",
             record.number,
-            words::exact(record.at),
+            run_info.time.exact(record.at),
             run_info.name(record.process),
             exactly(run_info, history, record)
         );
@@ -33,7 +33,7 @@ pub fn listing(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
 
 /// A record in words, with exact times and the names of messages.
 fn exactly(run_info: &RunInfo, history: &History, record: &Record) -> String {
-    let words = EventWords { run_info, history, time: words::exact };
+    let words = EventWords { run_info, history, time: TimeFormat::exact };
     let clause = words.clause(record, "");
     match words.details(record) {
         Some(details) => format!("{clause} ({details})"),
@@ -52,7 +52,8 @@ pub(super) fn events(
     let mut last: Option<Instant> = None;
     let arrives = |record: &&Record| matches!(record.what, What::Delivered { .. });
     for record in trace.records.iter().filter(|record| !arrives(record)) {
-        let time = if last == Some(record.at) { String::new() } else { words::exact(record.at) };
+        let time =
+            if last == Some(record.at) { String::new() } else { run_info.time.exact(record.at) };
         last = Some(record.at);
         let name: String = run_info.name(record.process).chars().take(LONGEST_NAME).collect();
         let lane = match run_info.role(record.process) {

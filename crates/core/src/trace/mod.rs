@@ -13,8 +13,9 @@ pub use ascii::ascii;
 pub use listing::listing;
 
 use crate::id::{KeyId, ProcessId, RecordNo, ResourceNo, ValueId};
-use crate::kernel::{self, Observer};
+use crate::kernel::{self, Observer, Thread};
 use crate::protocol::{ErrorNames, Note, Payload, ReadMode};
+use crate::resource::{Check, Kind};
 use crate::time::{Duration, Instant};
 
 /// A record of this program's runs.
@@ -42,16 +43,16 @@ pub struct RunInfo {
     pub faults: Vec<FaultInfo>,
     /// Every client's program, by client: what each step is, by [`crate::id::StepNo`].
     pub steps: Vec<Vec<StepInfo>>,
-    /// What each resource checks, in the format's words: "token", "none"; at least one.
-    pub checks: Vec<Vec<&'static str>>,
-    /// What each resource keeps: "register" (the last value) or "log" (all).
-    pub kinds: Vec<&'static str>,
+    /// The checks of each resource, in order. Each has at least one.
+    pub checks: Vec<Vec<Check>>,
+    /// The kind of each resource.
+    pub kinds: Vec<Kind>,
     /// What sentences call the lock service, if it has a name of its own.
     pub service: Option<&'static str>,
     /// What clients report when the lock service, or its own store, says no.
     pub errors: ErrorNames,
-    /// The time of day at which the run began. Then instants are written as times of day.
-    pub began: Option<Duration>,
+    /// The format of instants in text about this run.
+    pub time: words::TimeFormat,
     /// The nodes are not those of a lock service, but replicas that keep a register.
     pub group: Option<GroupInfo>,
 }
@@ -87,8 +88,8 @@ pub struct PauseInfo {
     pub place: usize,
     /// Its cause in the format's word: "gc".
     pub cause: &'static str,
-    /// What it freezes: "process", "worker" or "renewer".
-    pub scope: &'static str,
+    /// The thread that it freezes; [`Thread::Any`] is the whole process.
+    pub scope: Thread,
     /// Whether it is pinned to a step and moves with it.
     pub pinned: bool,
     /// Whether the process's monotonic clock stands still meanwhile.
@@ -194,39 +195,37 @@ impl RunInfo {
         resource.index() - self.n_clients - self.n_nodes
     }
 
-    /// What a resource checks, in the format's words and its own order.
-    pub fn checks(&self, resource: ProcessId) -> &[&'static str] {
+    /// Returns a resource's checks, in order.
+    pub fn checks(&self, resource: ProcessId) -> &[Check] {
         &self.checks[self.resource_place(resource)]
     }
 
     /// Whether a resource makes this check.
-    pub fn has_check(&self, resource: ProcessId, check: &str) -> bool {
+    pub fn has_check(&self, resource: ProcessId, check: Check) -> bool {
         self.checks(resource).contains(&check)
     }
 
     /// Whether a process is shown tokens; an outside API takes none.
     pub fn sees_tokens(&self, process: ProcessId) -> bool {
         match self.role(process) {
-            Role::Resource(_) => !self.has_check(process, "external"),
+            Role::Resource(_) => !self.has_check(process, Check::External),
             _ => true,
         }
     }
 
     /// Whether a resource holds only the value written last.
     pub fn keeps_one_value(&self, resource: ProcessId) -> bool {
-        self.kinds[self.resource_place(resource)] == "register"
+        self.kinds[self.resource_place(resource)] == Kind::Register
     }
 
     /// Whether a resource compares the tokens of writes.
     pub fn compares_tokens(&self, resource: ProcessId) -> bool {
-        let compares =
-            |check: &&str| matches!(*check, "token" | "token-one-writer" | "token-equal");
-        self.checks(resource).iter().any(compares)
+        self.checks(resource).iter().any(|check| check.compares_tokens())
     }
 
     /// Whether a resource recognizes a write by its idempotency key.
     pub fn checks_keys(&self, resource: ProcessId) -> bool {
-        self.has_check(resource, "idempotency-key")
+        self.has_check(resource, Check::IdempotencyKey)
     }
 
     /// A written text.

@@ -10,7 +10,7 @@ use crate::view::{
     Area, Fate, FaultBar, Lane, MessageMark, Plane, Point, Px, ScaleMark, Scene, StepMark,
 };
 use leaseline::time::Instant;
-use leaseline::trace::words;
+use leaseline::trace::words::TimeFormat;
 
 use super::svg::seconds;
 
@@ -20,10 +20,12 @@ const REACH: Px = Px::whole(9);
 const ENDS: Px = Px::whole(24);
 
 /// The handles of one lane.
-pub(super) fn handles((lane, plane, until): &(Shared<Lane>, Plane, Instant)) -> Html {
+pub(super) fn handles(
+    (lane, plane, until, time): &(Shared<Lane>, Plane, Instant, TimeFormat),
+) -> Html {
     html! {
         <>
-            { for lane.faults.iter().map(|it| fault(it, *plane, *until)) }
+            { for lane.faults.iter().map(|it| fault(it, *plane, *until, *time)) }
             { for lane.messages.iter().filter(|it| can_be_held(it)).map(message) }
             { for lane.steps.iter().map(|it| step(lane, it)) }
             { for lane.scale_end.iter().map(|it| scale_end(lane, it)) }
@@ -74,7 +76,7 @@ fn scale_end(lane: &Lane, mark: &ScaleMark) -> Html {
     }
 }
 
-fn fault(fault: &FaultBar, plane: Plane, until: Instant) -> Html {
+fn fault(fault: &FaultBar, plane: Plane, until: Instant, time: TimeFormat) -> Html {
     let (testid, of_fault, of_transfer) = match fault.item {
         TimelineItem::Transfer(place) => {
             (format!("transfer-{}", place + 1), None, Some(place.to_string()))
@@ -108,7 +110,7 @@ fn fault(fault: &FaultBar, plane: Plane, until: Instant) -> Html {
     html! {
         <g class="handle" role="slider" tabindex="0" aria-label={fault.name.clone()}
             aria-valuemin="0" aria-valuemax={seconds(until.max(fault.begins))}
-            aria-valuenow={seconds(fault.begins)} aria-valuetext={words::instant(fault.begins)}
+            aria-valuenow={seconds(fault.begins)} aria-valuetext={time.instant(fault.begins)}
             data-testid={testid} data-fault={of_fault} data-transfer={of_transfer} data-record={fault.record.to_string()}>
             <title>{ format!("{}. Drag it to another time, or its ends", fault.title) }</title>
             { part("body", area) }

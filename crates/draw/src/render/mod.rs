@@ -141,7 +141,7 @@ pub fn timeline(props: &TimelineProps) -> Html {
             { for differs(scene, differing) }
             if *editable {
                 if only.is_none() { { for held.as_ref().unwrap_or(scene).lanes.iter().map(|lane| {
-                    keyed(lane.process.0, (Shared::from(Rc::clone(lane)), scene.plane, scene.until), handles)
+                    keyed(lane.process.0, (Shared::from(Rc::clone(lane)), scene.plane, scene.until, scene.time), handles)
                 }) } }
                 { ring(scene, *selected) }
                 { all_grips(scene, *selected, only.as_ref()) }
@@ -172,7 +172,14 @@ fn all_grips(
             _ => None,
         };
         let (only, plane, until) = (only.cloned(), scene.plane, scene.until);
-        let props = GripsProps { lane: Rc::clone(lane).into(), selected, only, plane, until };
+        let props = GripsProps {
+            lane: Rc::clone(lane).into(),
+            selected,
+            only,
+            plane,
+            until,
+            time: scene.time,
+        };
         keyed(lane.process.0, props, grips)
     };
     scene.lanes.iter().map(of).collect()

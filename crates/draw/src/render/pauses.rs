@@ -93,6 +93,7 @@ pub(super) struct GripsProps {
     pub(super) only: Option<Rc<Vec<(TimelineItem, Part)>>>,
     pub(super) plane: Plane,
     pub(super) until: Instant,
+    pub(super) time: words::TimeFormat,
 }
 
 /// What can be held of one process's pauses.
@@ -115,7 +116,7 @@ fn grip(props: &GripsProps, pause: &PauseMark) -> Html {
     let thick = if props.plane.is_down() { area.w } else { area.h };
     let ring = area.grown(Px::whole(if thick < Px::whole(28) { 0 } else { 5 }));
     let (from, length) = (pause.range.from, pause.lasts);
-    let body = format!("starts {}, lasts {}", words::instant(from), words::duration(length));
+    let body = format!("starts {}, lasts {}", props.time.instant(from), words::duration(length));
     let orientation = props.plane.is_down().then_some("vertical");
     let item = TimelineItem::Pause { process: props.lane.process, place };
     let can = |part: Part| props.only.as_ref().is_none_or(|only| only.contains(&(item, part)));
@@ -155,7 +156,7 @@ fn handle(props: &GripsProps, pause: &PauseMark, id: &str, called: &str, start: 
             role="slider" tabindex="0" aria-label={format!("{called} {which}")}
             aria-orientation={props.plane.is_down().then_some("vertical")}
             aria-valuemin={seconds(least)} aria-valuemax={seconds(most)} aria-valuenow={seconds(value)}
-            aria-valuetext={words::instant(value)}>
+            aria-valuetext={props.time.instant(value)}>
             <rect class="hit" x={hit.x} y={hit.y} width={hit.w} height={hit.h} />
             <rect class="pill" x={pill.x} y={pill.y} width={pill.w} height={pill.h} rx="3" />
             <path class="pill-lines" d={lines} />

@@ -7,7 +7,6 @@ use yew::{AttrValue, Html, html};
 
 use crate::view::{Anchor, Area, Font, Label, Plane, Point, Px, Scene, Tone};
 use leaseline::time::Instant;
-use leaseline::trace::words;
 
 use super::svg::{corners, label, path, seconds};
 
@@ -85,7 +84,7 @@ pub(super) fn covers(scene: &Scene, at: Instant) -> Area {
 
 fn chip(scene: &Scene, at: Instant) -> (Area, Label) {
     let along = scene.scale.x_clamped(at);
-    let (mut text, font) = (words::instant(at), Font { bold: true, ..Font::SMALL });
+    let (mut text, font) = (scene.time.instant(at), Font { bold: true, ..Font::SMALL });
     let (w, h);
     let area = if scene.plane.is_down() {
         // Beside the axis there is room for the number only: the axis tells the unit.
@@ -122,7 +121,7 @@ pub(super) fn chip_handle((scene, at, editable): &(Rc<Scene>, Instant, bool)) ->
     d.push('Z');
     let ring = area.grown(Px::whole(3));
     let hit = area.grown(Px::whole(2));
-    let value = words::instant(*at);
+    let value = scene.time.instant(*at);
     html! {
         <g class="playhead" data-testid="playhead" data-grip="playhead"
             role={editable.then_some("slider")} tabindex={editable.then_some("0")} aria-label={editable.then_some("Playhead")}

@@ -2,7 +2,7 @@
 
 use crate::view::TimeScale;
 use leaseline::time::{Duration, Instant};
-use leaseline::trace::words;
+use leaseline::trace::words::{self, TimeFormat};
 
 /// One tick of the time axis.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,12 +21,12 @@ const STEPS: [u64; 22] = [
 const SECOND: u64 = 1_000_000;
 
 /// The ticks of an axis whose numbers are at least `apart` pixels from each other.
-pub fn ticks(scale: &TimeScale, apart: f64) -> Vec<Tick> {
+pub fn ticks(scale: &TimeScale, time: TimeFormat, apart: f64) -> Vec<Tick> {
     let step = step_of_at_least(scale.micros_in(apart));
     // Between two numbers stands one tick, where that is a whole number of microseconds.
     let small = if step.is_multiple_of(2) { step / 2 } else { step };
     // Times of day are round where the time since the beginning need not be.
-    let began = words::began();
+    let began = time.began;
     let shift = began.unwrap_or_default().micros();
     let (from, to) = (scale.range().from.micros() + shift, scale.range().to.micros() + shift);
     let span = Duration::from_micros(to - from);
@@ -123,9 +123,13 @@ mod tests {
     use leaseline::time::TimeRange;
 
     fn numbers(micros: u64, pixels: i32) -> Vec<String> {
+        labels(TimeFormat::default(), micros, pixels)
+    }
+
+    fn labels(time: TimeFormat, micros: u64, pixels: i32) -> Vec<String> {
         let range = TimeRange::new(Instant::ZERO, Instant::from_micros(micros));
         let scale = TimeScale::new(range, Px::ZERO, Px::whole(pixels));
-        ticks(&scale, 60.0).into_iter().filter_map(|tick| tick.text).collect()
+        ticks(&scale, time, 60.0).into_iter().filter_map(|tick| tick.text).collect()
     }
 
     #[test]
@@ -143,9 +147,9 @@ mod tests {
 
     #[test]
     fn the_axis_of_a_run_that_began_at_a_time_of_day_shows_round_ones() {
-        let _told = words::began_at(Some(Duration::from_millis(10_807_250)));
-        assert_eq!(numbers(22 * SECOND, 880)[..2], ["03:00:08", "03:00:10"]);
-        assert_eq!(numbers(2 * SECOND, 880)[..2], ["03:00:07.4", "03:00:07.6"]);
+        let time = TimeFormat { began: Some(Duration::from_millis(10_807_250)) };
+        assert_eq!(labels(time, 22 * SECOND, 880)[..2], ["03:00:08", "03:00:10"]);
+        assert_eq!(labels(time, 2 * SECOND, 880)[..2], ["03:00:07.4", "03:00:07.6"]);
     }
 
     #[test]

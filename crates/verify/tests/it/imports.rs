@@ -39,7 +39,11 @@ const RULES: [Rule; 14] = [
         &["kernel", "setting"],
         "the words spoken are plain data; of the kernel they name labels",
     ),
-    rule("trace", &["protocol"], "a trace is records of what the kernel did"),
+    rule(
+        "trace",
+        &["protocol", "resource"],
+        "a trace holds the kernel's records and describes each resource's checks",
+    ),
     rule("lease", &["protocol"], PROCESS),
     rule("resource", &["protocol"], PROCESS),
     rule("client", &["protocol"], PROCESS),

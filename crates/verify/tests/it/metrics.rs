@@ -88,8 +88,7 @@ proptest! {
     #[test]
     fn a_fence_never_accepts_a_lower_token_than_it_has_seen(scenario in scenarios()) {
         let (plan, _, report) = run(&scenario);
-        let is_fence = |check: &&str| matches!(*check, "token" | "token-one-writer");
-        let has_fence = |resource: &ProcessId| plan.run_info.checks(*resource).iter().any(is_fence);
+        let has_fence = |resource: &ProcessId| plan.run_info.checks(*resource).iter().any(|check| check.is_fence());
         for resource in plan.run_info.resources().filter(has_fence) {
             let mut highest = None;
             for write in report.history.writes.iter().filter(|write| write.resource == resource) {

@@ -4,8 +4,10 @@
 use std::collections::BTreeSet;
 
 use leaseline::id::{GrantNo, ProcessId, RecordNo};
+use leaseline::kernel::Thread;
 use leaseline::property::{Metrics, Verdict};
 use leaseline::protocol::{Decision, Note, Outcome};
+use leaseline::resource::{Check, Kind};
 use leaseline::time::{Duration, Instant};
 use leaseline::trace::{MonitorConfig, Record, RunInfo, Trace, What};
 
@@ -178,8 +180,8 @@ impl<'a> Run<'a> {
             return earlier(&|d| d.key == decision.key);
         }
         let place = self.run_info.resource_place(record.process);
-        if !self.run_info.has_check(record.process, "external")
-            || self.run_info.kinds[place] == "register"
+        if !self.run_info.has_check(record.process, Check::External)
+            || self.run_info.kinds[place] == Kind::Register
         {
             return false;
         }
@@ -344,7 +346,7 @@ impl<'a> Run<'a> {
     fn is_frozen(&self, client: ProcessId, at: Instant) -> bool {
         let freezes = |pause: u16| {
             let info = &self.run_info.pauses[pause as usize];
-            info.slices.is_none() && info.scope != "renewer"
+            info.slices.is_none() && info.scope != Thread::Renewer
         };
         let own = self.back_from(at).filter(|record| record.process == client);
         let depth: i32 = own

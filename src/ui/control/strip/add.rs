@@ -1,6 +1,6 @@
 //! The menu that adds pauses and faults at the playhead.
 
-use crate::app::{App, Command, additions, words};
+use crate::app::{App, Command, additions};
 use crate::ui::control::{Choice, quiet_menu};
 use leaseline::time::Instant;
 use leaseline_draw::view::{fitting_tick, snap};
@@ -20,7 +20,7 @@ pub(super) fn menu(app: &App, act: &Callback<Command>) -> Html {
     let choices = additions.iter().map(|it| {
         let choice = Choice::new(it.word.clone(), it.label.clone());
         if it.has_instant {
-            choice.in_group(format!("At {}", words::instant(start)))
+            choice.in_group(format!("At {}", app.shown().plan().run_info.time.instant(start)))
         } else {
             choice
         }

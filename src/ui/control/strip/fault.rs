@@ -16,7 +16,8 @@ pub(super) fn fields(shown: &Shown, act: &Callback<Command>, place: usize) -> Ht
     let preview = |make: fn(Duration) -> FaultEdit| {
         act.reform(move |value| Command::Preview(Edit::Fault(place, make(value))))
     };
-    let start = TimeField::of_instant("begins", "fault-start", Some(at));
+    let start =
+        TimeField::of_instant("begins", "fault-start", Some(at), shown.plan().run_info.time);
     let length = TimeField {
         placeholder: "to the end".to_owned(),
         ..TimeField::new("lasts", "fault-length", length)

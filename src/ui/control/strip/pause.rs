@@ -18,7 +18,10 @@ pub(super) fn fields(shown: &Shown, act: &Callback<Command>, at: PauseRef) -> Ht
     let preview = |make: fn(Duration) -> PauseEdit| {
         act.reform(move |value| Command::Preview(Edit::Pause(at, make(value))))
     };
-    let start = TimeField { placeholder, ..TimeField::of_instant("starts", "pause-start", start) };
+    let start = TimeField {
+        placeholder,
+        ..TimeField::of_instant("starts", "pause-start", start, shown.plan().run_info.time)
+    };
     let length = TimeField::new("lasts", "pause-length", Some(pause.length));
     let length = TimeField { min: MIN_PAUSE, ..length };
     let cause = pause.cause.unwrap_or(PauseCause::Gc);

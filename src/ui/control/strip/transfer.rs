@@ -11,7 +11,7 @@ pub(super) fn fields(shown: &Shown, act: &Callback<Command>, place: usize) -> Ht
     let Some(transfer) = transfer else { return Html::default() };
     let at = TimeField {
         step: Duration::from_millis(10),
-        ..TimeField::of_instant("at", "transfer-at", Some(transfer.at))
+        ..TimeField::of_instant("at", "transfer-at", Some(transfer.at), shown.plan().run_info.time)
     };
     let preview =
         act.reform(move |at: Duration| Command::Preview(move_transfer(place, Instant::ZERO + at)));

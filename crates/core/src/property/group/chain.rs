@@ -7,7 +7,7 @@ use crate::protocol::{Note, Outcome, Payload, RaftMessage, RaftNote, ReadMode, R
 use crate::time::Instant;
 use crate::trace::What;
 use crate::trace::history::{Promise, RegisterOperation, RoleSpan};
-use crate::trace::words::{duration, hundredths, list, pause_effect, quoted};
+use crate::trace::words::{duration, list, pause_effect, quoted};
 
 /// The most sentences that a reader wants.
 const MOST: usize = 7;
@@ -36,11 +36,15 @@ pub(super) fn chain(facts: &Facts<'_>) -> Vec<ChainLink> {
     chain
 }
 
-fn link(at: Instant, record: RecordNo, text: String) -> ChainLink {
-    ChainLink { at, record, sentence: format!("At {} {text}.", hundredths(at)) }
-}
-
 impl Facts<'_> {
+    fn link(&self, at: Instant, record: RecordNo, text: String) -> ChainLink {
+        ChainLink {
+            at,
+            record,
+            sentence: format!("At {} {text}.", self.run_info.time.hundredths(at)),
+        }
+    }
+
     fn name(&self, process: ProcessId) -> &str {
         self.run_info.name(process)
     }
@@ -60,13 +64,13 @@ impl Facts<'_> {
             ReadMode::Lease => {
                 let is_whole = self.until_over(leader, *lease).range == lease.range;
                 let ran = if is_whole { "ran" } else { "was to run" };
-                format!("; its lease {ran} until {}", hundredths(lease.range.to))
+                format!("; its lease {ran} until {}", self.run_info.time.hundredths(lease.range.to))
             }
             _ => String::new(),
         };
         let which = if is_replaced { "the last" } else { "a" };
         let text = format!("{who} sent {which} round that a majority answered{lease_end}");
-        chain.push(link(lease.range.from, lease.record, text));
+        chain.push(self.link(lease.range.from, lease.record, text));
     }
 
     /// Pauses, crashes and cut links before the election.
@@ -83,7 +87,7 @@ impl Facts<'_> {
             let check = if checked { ", just after it had found its lease valid" } else { "" };
             let effect = pause_effect(info, pause.ends.since(pause.range.from));
             let text = format!("{} was {effect}{check}", self.name(pause.process));
-            chain.push(link(pause.range.from, pause.began, text));
+            chain.push(self.link(pause.range.from, pause.began, text));
         }
         let handed_over = self.trace.records.iter().filter(|it| it.at <= until);
         for record in handed_over {
@@ -96,7 +100,7 @@ impl Facts<'_> {
                 };
                 let text =
                     format!("{} {did} {} to take over", self.name(record.process), self.name(to));
-                chain.push(link(record.at, record.number, text));
+                chain.push(self.link(record.at, record.number, text));
             }
         }
         for fault in self.history.faults.iter().filter(|it| it.at <= until) {
@@ -105,7 +109,7 @@ impl Facts<'_> {
                 Some(crashed) => format!("{crashed} crashed"),
                 None => format!("a {} began", info.phrase),
             };
-            chain.push(link(fault.at, fault.began, text));
+            chain.push(self.link(fault.at, fault.began, text));
         }
     }
 
@@ -128,7 +132,7 @@ impl Facts<'_> {
                  another leader",
                 duration(own)
             );
-            chain.push(link(promise.range.to, next.record, text));
+            chain.push(self.link(promise.range.to, next.record, text));
         }
         let voters: Vec<&str> = self.voters(next).map(|voter| self.name(voter)).collect();
         let votes = match voters.len() {
@@ -137,7 +141,7 @@ impl Facts<'_> {
             _ => format!(" with the votes of {}", list(&voters)),
         };
         let text = format!("{} was elected{votes}: term {}", self.name(next.replica), next.term);
-        chain.push(link(next.range.from, next.record, text));
+        chain.push(self.link(next.range.from, next.record, text));
     }
 
     /// Who voted for a leader, as far as that had arrived when it was elected.
@@ -165,7 +169,7 @@ impl Facts<'_> {
         let client = self.name(write.client);
         let text =
             format!("{by} had committed {} and confirmed it to {client}", quoted(&write.value));
-        chain.push(link(at, record, text));
+        chain.push(self.link(at, record, text));
     }
 
     /// What the resource outside decided.
@@ -185,7 +189,7 @@ impl Facts<'_> {
                 }
                 _ => format!("{resource} accepted a write of term {term}"),
             };
-            chain.push(link(write.decided, write.record, text));
+            chain.push(self.link(write.decided, write.record, text));
         }
     }
 
@@ -194,7 +198,11 @@ impl Facts<'_> {
         let What::Sent { to, .. } = self.trace.get(read.sent_record).what else { return };
         let asked = format!("{client} asked {} for the value", self.name(to));
         let (Some(by), Some(answer)) = (read.by, read.answer_record) else {
-            chain.push(link(read.sent, read.sent_record, format!("{asked}, and got no answer")));
+            chain.push(self.link(
+                read.sent,
+                read.sent_record,
+                format!("{asked}, and got no answer"),
+            ));
             return;
         };
         // The answer is told when it was sent: the replica's own note of it.
@@ -212,16 +220,16 @@ impl Facts<'_> {
         let (by, value) = (self.name(by), quoted(&read.value));
         // What follows at once is one sentence.
         if served.at.since(read.sent) < self.info.heartbeat {
-            let (to, at) = (self.name(to), hundredths(read.sent));
-            let text = if at == hundredths(served.at) {
+            let (to, at) = (self.name(to), self.run_info.time.hundredths(read.sent));
+            let text = if at == self.run_info.time.hundredths(served.at) {
                 format!("{client} asked {to}; {by} answered {value} {how}")
             } else {
                 format!("{by} answered {value} {how}; {client} had asked {to} at {at}")
             };
-            chain.push(link(served.at, served.number, text));
+            chain.push(self.link(served.at, served.number, text));
         } else {
-            chain.push(link(read.sent, read.sent_record, asked));
-            chain.push(link(served.at, served.number, format!("{by} answered {value} {how}")));
+            chain.push(self.link(read.sent, read.sent_record, asked));
+            chain.push(self.link(served.at, served.number, format!("{by} answered {value} {how}")));
         }
     }
 }

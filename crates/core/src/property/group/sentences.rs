@@ -6,7 +6,7 @@ use crate::property::{Finding, Severity};
 use crate::protocol::{Outcome, ReadMode, Reason};
 use crate::time::{Duration, TimeRange};
 use crate::trace::history::{Operation, RegisterOperation, RoleSpan};
-use crate::trace::words::{duration, hundredths, list, quoted};
+use crate::trace::words::{duration, list, quoted};
 
 /// Begins the last sentence of a finding, which is too long for a verdict.
 const TOGETHER: &str = "These cannot all be right, in any order:";
@@ -53,12 +53,12 @@ impl Words<'_> {
                     format!(
                         "{client}'s write of {}, confirmed at {}",
                         quoted(&it.value),
-                        hundredths(at)
+                        self.0.run_info.time.hundredths(at)
                     )
                 }
                 (true, None) => format!("{client}'s write of {}", quoted(&it.value)),
                 (false, _) => {
-                    let sent = hundredths(it.sent);
+                    let sent = self.0.run_info.time.hundredths(it.sent);
                     format!("{client}'s read, sent at {sent}, which returned {}", quoted(&it.value))
                 }
             }
@@ -88,7 +88,10 @@ impl Words<'_> {
     }
 
     pub(super) fn two_leaders(self, range: TimeRange, old: &RoleSpan, new: &RoleSpan) -> String {
-        let (from, to) = (hundredths(range.from), hundredths(range.to));
+        let (from, to) = (
+            self.0.run_info.time.hundredths(range.from),
+            self.0.run_info.time.hundredths(range.to),
+        );
         let leaders = [old, new].map(|it| format!("{} (term {})", self.name(it.replica), it.term));
         let what = if self.0.info.writes_outside { "written" } else { "answered reads" };
         format!(
@@ -107,8 +110,8 @@ impl Words<'_> {
         format!(
             "For {}, from {} to {}, no leader had an answer from a majority; {end}.",
             duration(range.length()),
-            hundredths(range.from),
-            hundredths(range.to)
+            self.0.run_info.time.hundredths(range.from),
+            self.0.run_info.time.hundredths(range.to)
         )
     }
 
@@ -178,7 +181,7 @@ impl Words<'_> {
             (false, Some(until)) => {
                 format!(
                     "{answered}, and nobody else could be elected before {}.",
-                    hundredths(until)
+                    self.0.run_info.time.hundredths(until)
                 )
             }
             (false, None) => format!("{answered}, and nobody knew of a newer value."),

@@ -4,6 +4,7 @@ use crate::copy::clone_in_place;
 use crate::id::{KeyId, RecordNo, ResourceNo, ValueId};
 use crate::property::{ClientSet, FindingId};
 use crate::protocol::{Decision, Outcome};
+use crate::resource::{Check, Kind};
 use crate::trace::RunInfo;
 
 /// The writes accepted so far, by what they did.
@@ -57,8 +58,8 @@ impl Effects {
         self.resources.clear();
         let kinds = run_info.resources().zip(&run_info.kinds);
         self.resources.extend(kinds.map(|(resource, kind)| ResourceKind {
-            keeps_all: *kind != "register",
-            is_external: run_info.has_check(resource, "external"),
+            keeps_all: *kind != Kind::Register,
+            is_external: run_info.has_check(resource, Check::External),
         }));
         self.by_key.clear();
         self.by_key.resize(self.resources.len() * self.n_keys, None);

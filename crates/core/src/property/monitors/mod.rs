@@ -18,6 +18,7 @@ mod truth;
 use crate::copy::clone_in_place;
 use crate::id::{GrantNo, RecordNo, ResourceNo};
 use crate::kernel::Observer;
+use crate::kernel::Thread;
 use crate::property::{FindingId, Metrics, Severity, Verdict};
 use crate::protocol::{Decision, MessageName, Note, Payload, RequestKind};
 use crate::time::{Duration, Instant, TimeRange};
@@ -122,7 +123,7 @@ impl Monitors {
         self.freezes.clear();
         let freezes = |pause: &PauseInfo| {
             let is_clients = pause.process.index() < run_info.n_clients;
-            is_clients && pause.slices.is_none() && pause.scope != "renewer"
+            is_clients && pause.slices.is_none() && pause.scope != Thread::Renewer
         };
         self.freezes.extend(run_info.pauses.iter().map(freezes));
         self.truth.reset(run_info.n_clients);

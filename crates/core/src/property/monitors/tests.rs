@@ -4,6 +4,7 @@ use crate::id::{FencingToken, ProcessId, RecordNo, ValueId};
 use crate::property::trace_builder::{A, B, C, SERVICE, TraceBuilder, grant, read, refused, write};
 use crate::property::{FindingId, Metrics, Verdict};
 use crate::protocol::{Decision, ExitCause, GrantEnd, MessageName, Note, Outcome, Reason};
+use crate::resource::{Check, Kind};
 use crate::time::{Duration, Instant};
 use crate::trace::What;
 
@@ -115,7 +116,7 @@ fn a_client_that_was_refused_the_lock_must_not_write_while_another_holds_it() {
 /// A was granted the lease first, then B.
 fn two_grants() -> TraceBuilder {
     let mut builder = TraceBuilder::new(200);
-    builder.run_info.kinds = vec!["register"];
+    builder.run_info.kinds = vec![Kind::Register];
     builder.grants(5, A);
     builder.ends(8, 1, GrantEnd::AdminRelease);
     builder.grants(9, B);
@@ -159,9 +160,9 @@ fn where_keys_are_checked_a_write_with_a_key_is_judged_by_its_effect() {
         metrics(&builder).stale_writes_accepted
     };
     let keyed = TraceBuilder::keyed(write(A, 1), 1);
-    assert_eq!(late("idempotency-key", keyed), 0);
-    assert_eq!(late("external", keyed), 1);
-    assert_eq!(late("idempotency-key", write(A, 1)), 1, "without a key, its order counts");
+    assert_eq!(late(Check::IdempotencyKey, keyed), 0);
+    assert_eq!(late(Check::External, keyed), 1);
+    assert_eq!(late(Check::IdempotencyKey, write(A, 1)), 1, "without a key, its order counts");
 }
 
 #[test]
@@ -242,14 +243,26 @@ fn at_an_outside_api_the_same_write_is_the_same_effect() {
         Decision { request, value: ValueId(0), ..write(client, 1) }
     };
     let nothing = Vec::<&str>::new();
-    for (check, found) in [("external", "duplicate-effect"), ("none", "repeated-write")] {
-        assert_eq!(again(check, "log", step(1, A), step(1, A)), [found], "tried again");
-        assert_eq!(again(check, "log", step(1, A), step(2, B)), [found], "another did the same");
-        assert_eq!(again(check, "log", step(1, A), step(2, A)), nothing, "its program says so");
-        assert_eq!(again(check, "log", step(1, A), write(B, 1)), nothing, "another value");
-        assert_eq!(again(check, "register", step(1, A), step(1, A)), nothing, "nothing changed");
+    for (check, found) in [(Check::External, "duplicate-effect"), (Check::None, "repeated-write")] {
+        assert_eq!(again(check, Kind::Log, step(1, A), step(1, A)), [found], "tried again");
+        assert_eq!(
+            again(check, Kind::Log, step(1, A), step(2, B)),
+            [found],
+            "another did the same"
+        );
+        assert_eq!(again(check, Kind::Log, step(1, A), step(2, A)), nothing, "its program says so");
+        assert_eq!(again(check, Kind::Log, step(1, A), write(B, 1)), nothing, "another value");
+        assert_eq!(
+            again(check, Kind::Register, step(1, A), step(1, A)),
+            nothing,
+            "nothing changed"
+        );
         let first_use = TraceBuilder::keyed(step(1, B), 0);
-        assert_eq!(again(check, "log", step(1, A), first_use), nothing, "the first use of a key");
+        assert_eq!(
+            again(check, Kind::Log, step(1, A), first_use),
+            nothing,
+            "the first use of a key"
+        );
     }
 }
 
@@ -274,7 +287,7 @@ fn a_holders_own_writes_may_overtake_each_other_without_harm() {
     };
     let reordered = |first: Decision, second: Decision, between: Option<Note>| {
         let mut builder = TraceBuilder::new(200);
-        builder.run_info.kinds = vec!["register"];
+        builder.run_info.kinds = vec![Kind::Register];
         builder.grants(5, A);
         builder.ends(6, 1, GrantEnd::Reacquired);
         builder.grants(6, A);

@@ -12,7 +12,6 @@ use crate::trace::{MonitorConfig, RunInfo, Trace, words};
 impl Report {
     /// The report of a stored run.
     pub fn new(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
-        let _told = words::began_at(run_info.began);
         let mut history = History::new(run_info, config, trace);
         if let Some(info) = &run_info.group {
             return group::report(run_info, info, trace, history);

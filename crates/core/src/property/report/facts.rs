@@ -1,8 +1,10 @@
 //! What the report's sentences look up: names, tokens, reasons, and who was frozen when.
 
 use crate::id::{GrantNo, ProcessId, RecordNo};
+use crate::kernel::Thread;
 use crate::property::{ClientSet, Found};
 use crate::protocol::{BeliefEnd, Note, Outcome, Reason};
+use crate::resource::Check;
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::{Belief, ClientNote, Grant, History, Operation, PauseSpan};
 use crate::trace::{MonitorConfig, PauseInfo, RunInfo, Trace, What, words};
@@ -98,7 +100,7 @@ impl<'a> Facts<'a> {
                 format!("it had changed since {client} last learned its version")
             }
             (Some(Reason::NotTheHolder), Some(token))
-                if self.run_info.has_check(operation.resource, "token-one-writer")
+                if self.run_info.has_check(operation.resource, Check::TokenOneWriter)
                     && token == highest =>
             {
                 format!("another client had already used token {token}")
@@ -120,23 +122,27 @@ impl<'a> Facts<'a> {
         }
         // The first check says most: it is made first.
         match (self.run_info.checks(operation.resource)[0], operation.token) {
-            ("none", _) => "it checks no token".to_owned(),
-            ("external", _) => "it cannot check tokens".to_owned(),
-            ("token-equal", Some(token)) => {
+            (Check::None, _) => "it checks no token".to_owned(),
+            (Check::External, _) => "it cannot check tokens".to_owned(),
+            (Check::TokenEqual, Some(token)) => {
                 format!("token {token} is the one it saw first, and that is all it compares")
             }
-            ("token" | "token-one-writer", Some(token)) if own != operation.token => {
+            (Check::Token | Check::TokenOneWriter, Some(token)) if own != operation.token => {
                 format!("it showed token {token}, asked for just before, instead of its own")
             }
-            ("token" | "token-one-writer", Some(token)) => match self.overtaker(operation) {
-                Some(read) if !read.is_write && read.token > operation.token => {
-                    format!("{}'s read had not raised the fence", self.name(read.client))
+            (Check::Token | Check::TokenOneWriter, Some(token)) => {
+                match self.overtaker(operation) {
+                    Some(read) if !read.is_write && read.token > operation.token => {
+                        format!("{}'s read had not raised the fence", self.name(read.client))
+                    }
+                    _ => format!("token {token} was not lower than any it had seen"),
                 }
-                _ => format!("token {token} was not lower than any it had seen"),
-            },
-            ("version", _) => "its version was still the one that the writer knew".to_owned(),
-            ("idempotency-key", _) => "it looks for keys that it knows, not for tokens".to_owned(),
-            ("lock-key", _) => {
+            }
+            (Check::Version, _) => "its version was still the one that the writer knew".to_owned(),
+            (Check::IdempotencyKey, _) => {
+                "it looks for keys that it knows, not for tokens".to_owned()
+            }
+            (Check::LockKey, _) => {
                 format!("{} had the writer as the holder", words::service(self.run_info))
             }
             _ => "its check let it pass".to_owned(),
@@ -251,11 +257,11 @@ impl<'a> Facts<'a> {
 impl Pause<'_> {
     /// When it began, whom it stopped and for how long, as the beginning of a sentence: "At 4.2 s
     /// A was frozen for 11.0 s (GC pause)".
-    pub(crate) fn clause(&self, name: &str) -> String {
+    pub(crate) fn clause(&self, time: words::TimeFormat, name: &str) -> String {
         let from = self.span.range.from;
         let subject = words::pause_subject(self.info, name);
         let effect = words::pause_effect(self.info, self.span.ends.since(from));
-        format!("At {} {subject} was {effect}", words::instant(from))
+        format!("At {} {subject} was {effect}", time.instant(from))
     }
 
     /// Whether the program does not run at all during it.
@@ -270,7 +276,7 @@ impl Pause<'_> {
 
     /// Whether it keeps the program from running.
     pub(crate) fn holds_up_worker(&self) -> bool {
-        self.info.scope != "renewer"
+        self.info.scope != Thread::Renewer
     }
 }
 

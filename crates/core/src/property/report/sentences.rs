@@ -20,7 +20,11 @@ pub(crate) struct FindingWords<'a> {
 impl<'a> FindingWords<'a> {
     /// " at 12.0 s", where instants are named.
     fn at(&self, at: Instant) -> String {
-        if self.with_times { format!(" at {}", words::instant(at)) } else { String::new() }
+        if self.with_times {
+            format!(" at {}", self.facts.run_info.time.instant(at))
+        } else {
+            String::new()
+        }
     }
 
     /// The same with a comma behind, to go on after it.
@@ -34,7 +38,11 @@ impl<'a> FindingWords<'a> {
         let length = words::duration(to.since(from));
         match self.with_times {
             true => {
-                format!("for {length}, from {} to {}", words::instant(from), words::instant(to))
+                format!(
+                    "for {length}, from {} to {}",
+                    self.facts.run_info.time.instant(from),
+                    self.facts.run_info.time.instant(to)
+                )
             }
             false => format!("for {length}"),
         }
@@ -116,7 +124,7 @@ impl<'a> FindingWords<'a> {
             (FindingId::RunCutShort, _) => format!(
                 "the run was cut short after {} records, at {}; what comes later is not known",
                 facts.trace.records.len(),
-                words::instant(found.at),
+                self.facts.run_info.time.instant(found.at),
             ),
             // A finding about an operation that is not in the trace: say at least what and when.
             (id, _) => format!("{}{}", id.word(), self.at(found.at)),
@@ -271,10 +279,10 @@ impl<'a> FindingWords<'a> {
         format!(
             "{client} still believed at the end of the run ({}) that it held the lease, which ended \
              at {} and went to {} at {}",
-            words::instant(found.at),
-            words::instant(over),
+            self.facts.run_info.time.instant(found.at),
+            self.facts.run_info.time.instant(over),
             facts.name(next.client),
-            words::instant(next.at),
+            self.facts.run_info.time.instant(next.at),
         )
     }
 
@@ -299,11 +307,11 @@ impl<'a> FindingWords<'a> {
             "{}'s grant at {} has {}, which is not greater than {}'s {} from {}: no resource can \
              tell which of the two is newer",
             facts.name(later.client),
-            words::instant(later.at),
+            self.facts.run_info.time.instant(later.at),
             facts.mark_of(later),
             facts.name(earlier.client),
             facts.mark_of(earlier),
-            words::instant(earlier.at),
+            self.facts.run_info.time.instant(earlier.at),
         )
     }
 }

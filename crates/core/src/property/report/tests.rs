@@ -4,6 +4,7 @@ use crate::id::ValueId;
 use crate::property::Report;
 use crate::property::trace_builder::{A, B, STORAGE, TraceBuilder, grant, refused, write};
 use crate::protocol::{Decision, ExitCause, GrantEnd, LossSign, Note, Outcome, Reason};
+use crate::resource::{Check, Kind};
 use crate::trace::What;
 
 /// Verdict, sentence, chain and findings, a line each.
@@ -38,7 +39,7 @@ fn a_register_keeps_the_last_value_and_a_log_all() {
     builder.decides(8, Decision { outcome: Outcome::Deduplicated, ..write(A, 1) });
     builder.decides(9, refused(write(A, 1), Reason::NoToken));
     assert_eq!(data(&builder), ["by A", "by B"]);
-    builder.run_info.kinds = vec!["register"];
+    builder.run_info.kinds = vec![Kind::Register];
     assert_eq!(data(&builder), ["by B"]);
 }
 
@@ -102,7 +103,7 @@ fn the_object_has_the_formats_keys_in_order() {
 #[test]
 fn a_late_write_of_the_holder_is_said_to_be_under_an_older_grant() {
     let mut builder = TraceBuilder::new(100);
-    builder.run_info.checks = vec![vec!["none"]];
+    builder.run_info.checks = vec![vec![Check::None]];
     builder.grants(1, A);
     builder.believes(2, A, 1);
     builder.ends(11, 1, GrantEnd::Reacquired);
@@ -118,7 +119,7 @@ fn a_client_that_learned_of_its_loss_is_not_said_to_have_been_told_nothing() {
     let learned = Note::LossLearned { grant: grant(1), how: LossSign::Deadline };
     for (at, pause) in [(95, None), (108, Some((120, 140))), (95, Some((60, 70)))] {
         let mut builder = TraceBuilder::new(200);
-        builder.run_info.checks = vec![vec!["none"]];
+        builder.run_info.checks = vec![vec![Check::None]];
         builder.grants(5, A);
         builder.believes(6, A, 1);
         if let Some((from, to)) = pause.filter(|(from, _)| *from < at) {
@@ -172,23 +173,23 @@ fn the_same_value_accepted_twice_may_be_the_same_effect() {
         builder.decides(120, same(B, 2));
         builder
     };
-    for check in ["none", "token"] {
+    for check in [Check::None, Check::Token] {
         let sentence = sentence(&run(check));
         assert!(sentence.contains("may be the same effect"), "{sentence}");
     }
     assert_eq!(
-        sentence(&run("external")),
+        sentence(&run(Check::External)),
         "violated: the effect “by A” took place twice at storage: by A, then by B."
     );
-    let mut register = run("none");
-    register.run_info.kinds = vec!["register"];
+    let mut register = run(Check::None);
+    register.run_info.kinds = vec![Kind::Register];
     assert!(!sentence(&register).contains("same effect"), "writing it again changes nothing");
 }
 
 #[test]
 fn an_outside_api_is_never_worded_as_if_it_saw_tokens() {
     let mut builder = TraceBuilder::flagship(write(A, 1));
-    builder.run_info.checks = vec![vec!["external"]];
+    builder.run_info.checks = vec![vec![Check::External]];
     let text = text_of(&builder.report());
     let about = text.lines().filter(|line| line.contains("storage") || line.contains("write"));
     for line in about {

@@ -104,7 +104,7 @@ pub(crate) fn sentence(
     if facts.history.is_cut_short {
         text.push_str(&format!(
             " (the run was cut short at {}; what comes later is not known)",
-            words::instant(facts.history.end)
+            facts.run_info.time.instant(facts.history.end)
         ));
     }
     text.push('.');

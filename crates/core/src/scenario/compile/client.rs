@@ -72,7 +72,7 @@ impl<'a> Compiler<'a> {
             process,
             place,
             cause: cause.word(),
-            scope: scope.format_word(),
+            scope,
             pinned: at.is_none(),
             stops_clock,
             slices,

@@ -14,10 +14,10 @@ use crate::id::{FencingToken, ProcessId};
 use crate::kernel::ProcessSetup;
 use crate::lease;
 use crate::protocol::MessageName;
-use crate::resource::{self, Checks, Kind};
+use crate::resource::{self, Kind};
 use crate::scenario::compile::network::is_hosted;
 use crate::scenario::names::Names;
-use crate::scenario::{Began, Clock, Errors, FenceOn, Plan, Scenario, Word as _, rules};
+use crate::scenario::{Clock, Errors, FenceOn, Plan, Scenario, rules};
 use crate::time::{Duration, HORIZON, Instant};
 use crate::trace::{RunInfo, Trace, What};
 use crate::{client as lease_client, kernel};
@@ -82,7 +82,7 @@ impl<'a> Compiler<'a> {
                 n_nodes: names.nodes().count(),
                 service: scenario.service.system.server,
                 errors: scenario.service.system.errors,
-                began: scenario.began.as_ref().map(Began::time),
+                time: scenario.time_format(),
                 ..RunInfo::default()
             },
             kernel: kernel::Setup { until, ..kernel::Setup::default() },
@@ -148,9 +148,8 @@ impl<'a> Compiler<'a> {
             fence_on_reads: resource.fence_on == Some(FenceOn::ReadsAndWrites),
         };
         let resources: Vec<_> = self.scenario.resources.iter().map(settings).collect();
-        let words = |checks: &Checks| checks.as_slice().iter().map(|it| it.format_word()).collect();
-        self.run_info.checks = resources.iter().map(|it| words(&it.checks)).collect();
-        self.run_info.kinds = resources.iter().map(|r| r.kind.format_word()).collect();
+        self.run_info.checks = resources.iter().map(|it| it.checks.as_slice().to_vec()).collect();
+        self.run_info.kinds = resources.iter().map(|r| r.kind).collect();
         resources
     }
 

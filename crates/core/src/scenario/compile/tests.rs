@@ -34,7 +34,7 @@ fn the_flagship_is_what_the_format_says() {
     assert!(warnings.is_empty());
     assert_eq!(plan.run_info.names, ["A", "B", "service", "storage"]);
     assert_eq!((plan.run_info.n_clients, plan.run_info.n_nodes), (2, 1));
-    assert_eq!(plan.run_info.checks, [["token"]]);
+    assert_eq!(plan.run_info.checks, [[crate::resource::Check::Token]]);
     assert_eq!(plan.until(), seconds(22));
     assert_eq!(plan.service.first_token.0, 33);
     assert_eq!(plan.clients[1].lease.retry_every, Duration::from_seconds(3));

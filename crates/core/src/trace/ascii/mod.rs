@@ -10,7 +10,8 @@ use crate::protocol::{Note, Outcome, RequestKind};
 use crate::time::{Duration, Instant, TimeRange};
 use crate::trace::history::{GroupHistory, History, PlaceInLine};
 use crate::trace::listing::{COLUMNS, LONGEST_NAME, events};
-use crate::trace::{RunInfo, Trace, words};
+use crate::trace::words::TimeFormat;
+use crate::trace::{RunInfo, Trace};
 
 const LEGEND: &str = "
   = believes and holds   ! believes, but its lease is over   . waits for the lease
@@ -27,7 +28,7 @@ pub fn ascii(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
     let label = names.max().unwrap_or(0).clamp(4, LONGEST_NAME) + 2;
     let scale = Scale { end: history.end, width: COLUMNS - label };
     let mut text = String::new();
-    for row in axis(&scale) {
+    for row in axis(&scale, run_info.time) {
         line(&mut text, "", label, &row);
     }
     if let Some(group) = &history.group {
@@ -190,13 +191,13 @@ fn line(text: &mut String, name: &str, label: usize, row: &Row) {
 }
 
 /// The numbers and the ticks.
-fn axis(scale: &Scale) -> [Row; 2] {
+fn axis(scale: &Scale, time: TimeFormat) -> [Row; 2] {
     let (mut numbers, mut ticks) = (Row::new(scale), Row::new(scale));
     ticks.0.fill('-');
     let step = scale.tick();
     let mut at = Instant::ZERO;
     while at <= scale.end {
-        let number = words::exact(at).replace('\u{a0}', "");
+        let number = time.exact(at).replace('\u{a0}', "");
         let column = scale.column(at);
         // A column before it stays empty, or two numbers would read as one.
         let before = column.saturating_sub(1);
@@ -361,7 +362,7 @@ mod tests {
     fn numbers_on_the_axis_never_touch() {
         for until in [40_000, 22_000_000, 100_000_000, 3_700_000_000, 36_000_000_000] {
             let scale = Scale { end: Instant::from_micros(until), width: 90 };
-            let [numbers, ticks] = axis(&scale);
+            let [numbers, ticks] = axis(&scale, TimeFormat::default());
             let at_ticks = numbers.0.iter().zip(&ticks.0).filter(|(_, tick)| **tick == '|');
             let shown = at_ticks.filter(|(number, _)| **number != ' ').count();
             let text: String = numbers.0.iter().collect();

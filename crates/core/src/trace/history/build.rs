@@ -3,6 +3,7 @@
 use crate::id::{FencingToken, GrantNo, ProcessId, RecordNo};
 use crate::kernel::LossCause;
 use crate::protocol::{Decision, GrantEnd, MessageName, Note, Outcome, RequestKind};
+use crate::resource::Kind;
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::activity::Progress;
 use crate::trace::history::{
@@ -20,7 +21,7 @@ impl History {
             _ => (config.until, false),
         };
         let resources = run_info.resources().zip(&run_info.kinds).map(|(process, kind)| {
-            ResourceHistory { process, keeps_all: *kind != "register", fences: Vec::new() }
+            ResourceHistory { process, keeps_all: *kind != Kind::Register, fences: Vec::new() }
         });
         let history = Self {
             end,

@@ -1,6 +1,7 @@
 //! Each record as a clause.
 
 use crate::id::{FencingToken, GrantNo, StepNo};
+use crate::kernel::Thread;
 use crate::protocol::{
     BeliefEnd, Decision, ErrorNames, GrantEnd, LockRecord, MessageName, Note, Outcome, Payload,
     Reason, Refusal, RequestKind, Ttl,
@@ -8,8 +9,8 @@ use crate::protocol::{
 use crate::time::Instant;
 use crate::trace::history::{History, Message, PauseSpan};
 use crate::trace::words::{
-    clock_step, duration, exit_cause, grant_end, group, loss_cause, loss_sign, pause_effect,
-    pause_subject, process, quoted, refusal,
+    TimeFormat, clock_step, duration, exit_cause, grant_end, group, loss_cause, loss_sign,
+    pause_effect, pause_subject, process, quoted, refusal,
 };
 use crate::trace::{Record, RunInfo, What};
 
@@ -19,7 +20,7 @@ pub struct EventWords<'a> {
     pub run_info: &'a RunInfo,
     pub history: &'a History,
     /// How instants and lengths are written: rounded for people, exactly for comparisons.
-    pub time: fn(Instant) -> String,
+    pub time: fn(TimeFormat, Instant) -> String,
 }
 
 /// What a request is called in a sentence: "A's renewal".
@@ -127,7 +128,9 @@ impl EventWords<'_> {
             }
         }
         match arrives {
-            Some(Some(at)) => text.push_str(&format!(", arrives at {}", (self.time)(*at))),
+            Some(Some(at)) => {
+                text.push_str(&format!(", arrives at {}", (self.time)(self.run_info.time, *at)))
+            }
             Some(None) => text.push_str(", lost"),
             None => {}
         }
@@ -142,7 +145,7 @@ impl EventWords<'_> {
     fn is_frozen(&self, record: &Record) -> bool {
         let freezes = |pause: &PauseSpan| {
             let info = self.run_info.pauses.get(usize::from(pause.pause));
-            let is_whole = info.is_some_and(|it| it.scope == "process" && it.slices.is_none());
+            let is_whole = info.is_some_and(|it| it.scope == Thread::Any && it.slices.is_none());
             is_whole && pause.process == record.process && pause.range.contains(record.at)
         };
         self.history.pauses.iter().any(freezes)
@@ -220,7 +223,7 @@ impl EventWords<'_> {
         let label = info.and_then(|info| info.label.as_deref());
         let label = label.map_or(String::new(), |label| format!(" “{label}”"));
         let late = match due < record.at {
-            true => format!(", due at {}", (self.time)(due)),
+            true => format!(", due at {}", (self.time)(self.run_info.time, due)),
             false => String::new(),
         };
         format!("{who} begins step {}: {kind}{label}{late}", step.index() + 1)
@@ -283,7 +286,7 @@ impl EventWords<'_> {
     ) -> String {
         let name = |client| self.run_info.name(client);
         let until = || match refers_to {
-            Some(at) => format!("until {}", (self.time)(at)),
+            Some(at) => format!("until {}", (self.time)(self.run_info.time, at)),
             None => "with no expiry".to_owned(),
         };
         match note {

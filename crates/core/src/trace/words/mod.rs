@@ -8,13 +8,13 @@ mod group;
 mod time;
 
 pub use event::{EventWords, belief_end, request, token_of};
-pub use time::{
-    Began, began, began_at, duration, exact, hundredths, instant, percent, time_of_day,
-};
+pub use time::{TimeFormat, duration, percent, time_of_day};
 
 use crate::id::ProcessId;
 use crate::kernel::LossCause;
+use crate::kernel::Thread;
 use crate::protocol::{ErrorNames, ExitCause, GrantEnd, LossSign, Refusal, SessionNames};
+use crate::resource::Check;
 use crate::time::{Duration, Offset};
 use crate::trace::history::{Activity, Doing, SessionState};
 use crate::trace::{PauseInfo, Role, RunInfo};
@@ -98,16 +98,16 @@ pub fn heading(run_info: &RunInfo, process: ProcessId) -> String {
 }
 
 /// What a resource checks, as the heading of its lane says it.
-pub fn resource_checks(checks: &[&str]) -> String {
-    let text = |check: &&str| match *check {
-        "token" => "fenced by token",
-        "token-equal" => "accepts only the first token it saw",
-        "token-one-writer" => "fenced by token, one writer for each",
-        "version" => "compare-and-set",
-        "idempotency-key" => "idempotency key",
-        "lock-key" => "guarded by the lock",
-        "external" => "cannot check",
-        _ => "checks nothing",
+pub fn resource_checks(checks: &[Check]) -> String {
+    let text = |check: &Check| match *check {
+        Check::Token => "fenced by token",
+        Check::TokenEqual => "accepts only the first token it saw",
+        Check::TokenOneWriter => "fenced by token, one writer for each",
+        Check::Version => "compare-and-set",
+        Check::IdempotencyKey => "idempotency key",
+        Check::LockKey => "guarded by the lock",
+        Check::External => "cannot check",
+        Check::None => "checks nothing",
     };
     checks.iter().map(text).collect::<Vec<_>>().join(", ")
 }
@@ -132,9 +132,9 @@ pub fn activity(run_info: &RunInfo, client: ProcessId, activity: Activity) -> St
     let Some(pause) = pause else { return doing };
     let cause = pause_cause(pause.cause);
     match (pause.slices, pause.scope) {
-        (_, "renewer") => format!("{doing}; renewal thread frozen: {cause}"),
+        (_, Thread::Renewer) => format!("{doing}; renewal thread frozen: {cause}"),
         (Some(_), _) => format!("{doing}, slowed down: {cause}"),
-        (None, "worker") => format!("worker frozen: {cause}"),
+        (None, Thread::Worker) => format!("worker frozen: {cause}"),
         (None, _) => format!("frozen: {cause}"),
     }
 }
@@ -157,10 +157,10 @@ pub fn pause_cause(cause: &str) -> &str {
 /// What a pause stops, as the subject of a sentence: "A", "A's worker".
 pub fn pause_subject(pause: &PauseInfo, name: &str) -> String {
     match (pause.scope, name) {
-        ("worker", "") => "its worker".to_owned(),
-        ("renewer", "") => "its renewal thread".to_owned(),
-        ("worker", name) => format!("{name}'s worker"),
-        ("renewer", name) => format!("{name}'s renewal thread"),
+        (Thread::Worker, "") => "its worker".to_owned(),
+        (Thread::Renewer, "") => "its renewal thread".to_owned(),
+        (Thread::Worker, name) => format!("{name}'s worker"),
+        (Thread::Renewer, name) => format!("{name}'s renewal thread"),
         (_, name) => name.to_owned(),
     }
 }

@@ -1,45 +1,42 @@
-//! One way to write instants and lengths of time.
-
-use std::cell::Cell;
+//! Formatting of instants and durations.
 
 use crate::time::{Duration, Instant};
 
 const SECOND: u64 = 1_000_000;
 const DAY: u64 = 86_400 * SECOND;
 
-thread_local! {
-    /// The time of day at which the run began that is being told; none: nobody knows.
-    ///
-    /// It is like a language: whoever tells a run sets it, and the many places that write an instant need
-    /// not hand it on.
-    static BEGAN: Cell<Option<Duration>> = const { Cell::new(None) };
+/// The format of a run's instants: times of day if the start is known, or else elapsed time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct TimeFormat {
+    /// The time of day at which the run began, measured from midnight.
+    pub began: Option<Duration>,
 }
 
-/// While it lives, instants are written for a run that began at some time of day.
-#[derive(Debug)]
-#[must_use = "what was set before comes back when it is dropped"]
-pub struct Began(Option<Duration>);
-
-/// Has instants written as times of day, if it is known when the run began.
-pub fn began_at(time: Option<Duration>) -> Began {
-    Began(BEGAN.replace(time))
-}
-
-impl Began {
-    /// Leaves it at that until somebody else sets it.
-    pub const fn stay(self) {
-        std::mem::forget(self);
+impl TimeFormat {
+    /// Formats an instant, rounded for display: "15.3 s", "2 min 5 s" or "03:00:15.3".
+    pub fn instant(self, at: Instant) -> String {
+        self.clock_time(at, SECOND / 10).unwrap_or_else(|| time(at.micros()))
     }
-}
 
-/// The time of day at which the run began that is being told, if it is known.
-pub fn began() -> Option<Duration> {
-    BEGAN.get()
-}
+    /// Formats an instant to a hundredth of a second: "1.15 s" or "03:00:01.15".
+    pub fn hundredths(self, at: Instant) -> String {
+        self.clock_time(at, SECOND / 100)
+            .unwrap_or_else(|| format!("{}\u{a0}s", decimal(at.micros(), SECOND, 2)))
+    }
 
-impl Drop for Began {
-    fn drop(&mut self) {
-        BEGAN.set(self.0);
+    /// Formats an instant without rounding: "15.301 s" or "03:00:15.301".
+    pub fn exact(self, at: Instant) -> String {
+        self.clock_time(at, 1).unwrap_or_else(|| {
+            let fraction = format!("{:06}", at.micros() % SECOND);
+            let digits = fraction.trim_end_matches('0').len().max(1);
+            format!("{}.{}\u{a0}s", at.micros() / SECOND, &fraction[..digits])
+        })
+    }
+
+    /// Returns the time of day, rounded to a multiple of `step` microseconds.
+    fn clock_time(self, at: Instant, step: u64) -> Option<String> {
+        let micros = self.began?.micros() + at.micros() % DAY;
+        Some(time_of_day(Duration::from_micros((micros + step / 2) / step * step)))
     }
 }
 
@@ -54,40 +51,9 @@ pub fn time_of_day(since_midnight: Duration) -> String {
     }
 }
 
-/// An instant, rounded to what matters: "15.3 s", "2 min 5 s".
-///
-/// Sentences, panels and drawings write times this way. Only where records are compared to the
-/// microsecond (`run --trace`, the ASCII timeline) they are written by [`exact`].
-pub fn instant(at: Instant) -> String {
-    match BEGAN.get() {
-        // A tenth of a second matters, and what is closer together than that is told apart by its order.
-        Some(began) => {
-            let tenths = ((began.micros() + at.micros()) * 10 + SECOND / 2) / SECOND;
-            time_of_day(Duration::from_micros(tenths * SECOND / 10))
-        }
-        None => time(at.micros()),
-    }
-}
-
 /// A length of time, rounded as an instant is: "4.1 s", "0.25 s", "12 ms".
 pub fn duration(length: Duration) -> String {
     time(length.micros())
-}
-
-/// An instant in hundredths of a second: "1.15 s". For runs in which tenths are too coarse.
-pub fn hundredths(at: Instant) -> String {
-    format!("{}\u{a0}s", decimal(at.micros(), SECOND, 2))
-}
-
-/// An instant in seconds with as many decimals as it has, and at least one: "15.301 s".
-pub fn exact(at: Instant) -> String {
-    if let Some(began) = BEGAN.get() {
-        return time_of_day(began + at.since(Instant::ZERO));
-    }
-    let micros = at.micros();
-    let fraction = format!("{:06}", micros % SECOND);
-    let kept = fraction.trim_end_matches('0').len().max(1);
-    format!("{}.{}\u{a0}s", micros / SECOND, &fraction[..kept])
 }
 
 fn time(micros: u64) -> String {
@@ -160,33 +126,29 @@ mod tests {
         ];
         for (micros, text) in times {
             assert_eq!(plain(&duration(Duration::from_micros(micros))), text);
-            assert_eq!(plain(&instant(Instant::from_micros(micros))), text);
+            assert_eq!(plain(&TimeFormat::default().instant(Instant::from_micros(micros))), text);
         }
     }
 
     #[test]
-    fn a_run_that_began_at_a_time_of_day_is_told_in_times_of_day() {
-        let at = Instant::from_micros(15_301_000);
-        {
-            let _told = began_at(Some(Duration::from_seconds(86_400 - 10)));
-            assert_eq!(
-                (instant(at), exact(at)),
-                ("00:00:05.3".to_owned(), "00:00:05.301".to_owned())
-            );
-        }
-        assert_eq!(plain(&instant(at)), "15.3 s");
+    fn times_of_day_wrap_at_midnight() {
+        let at = Instant::from_micros(15_316_000);
+        let time = TimeFormat { began: Some(Duration::from_seconds(86_400 - 10)) };
+        assert_eq!(time.instant(at), "00:00:05.3");
+        assert_eq!(time.hundredths(at), "00:00:05.32");
+        assert_eq!(time.exact(at), "00:00:05.316");
     }
 
     #[test]
     fn hundredths_are_rounded() {
-        let shown = |micros| plain(&hundredths(Instant::from_micros(micros)));
+        let shown = |micros| plain(&TimeFormat::default().hundredths(Instant::from_micros(micros)));
         assert_eq!((shown(0), shown(1_154_381)), ("0.00 s".to_owned(), "1.15 s".to_owned()));
         assert_eq!(shown(1_995_000), "2.00 s");
     }
 
     #[test]
     fn exact_instants_have_every_decimal() {
-        let shown = |micros| plain(&exact(Instant::from_micros(micros)));
+        let shown = |micros| plain(&TimeFormat::default().exact(Instant::from_micros(micros)));
         assert_eq!(shown(0), "0.0 s");
         assert_eq!(shown(15_301_000), "15.301 s");
         assert_eq!(shown(1_800_000_001), "1800.000001 s");

@@ -8,7 +8,7 @@ use leaseline::id::ProcessId;
 use leaseline::protocol::Outcome;
 use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::history::{RegisterOperation, StepBegun};
-use leaseline::trace::words::{duration, hundredths, quoted};
+use leaseline::trace::words::{duration, quoted};
 
 pub(super) fn draw(run: &Run<'_>, paint: &mut Paint, lanes: &mut [Lane]) {
     paint.begin_section();
@@ -44,7 +44,11 @@ fn requests(run: &Run<'_>, paint: &Paint, client: ProcessId, line: Px) -> Vec<St
             reach: Area::around(at, Px::whole(12)),
             sends: true,
             record: step.record,
-            title: format!("{} sends its {kind} at {}", run.name(client), hundredths(step.at)),
+            title: format!(
+                "{} sends its {kind} at {}",
+                run.name(client),
+                run.run_info.time.hundredths(step.at)
+            ),
         })
     };
     begun.filter_map(mark).collect()
@@ -95,7 +99,10 @@ fn confirmed(run: &Run<'_>, paint: &mut Paint) {
         let value = quoted(value);
         let texts = match place {
             0 => vec![value],
-            _ => vec![format!("{value}, confirmed at {}", hundredths(*from)), value],
+            _ => vec![
+                format!("{value}, confirmed at {}", run.run_info.time.hundredths(*from)),
+                value,
+            ],
         };
         let at = Point::new(paint.at(*from) + Px::whole(10), base);
         let room = paint.room(range) - Px::whole(26);

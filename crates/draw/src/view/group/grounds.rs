@@ -4,7 +4,7 @@ use crate::view::group::Run;
 use crate::view::group::paint::Paint;
 use crate::view::{Anchor, Point, Px, Tone};
 use leaseline::time::TimeRange;
-use leaseline::trace::words::{duration, hundredths};
+use leaseline::trace::words::duration;
 
 pub(super) fn draw(run: &Run<'_>, paint: &mut Paint) {
     let (top, end) = (run.bands.replicas, run.report.history.end);
@@ -40,7 +40,7 @@ pub(super) fn words(run: &Run<'_>, paint: &mut Paint) {
 
 /// How long nobody else can lead: for the first time, or again.
 fn alone(run: &Run<'_>, place: usize, range: TimeRange) -> [String; 2] {
-    let (replica, until) = (run.change.old.replica, hundredths(range.to));
+    let (replica, until) = (run.change.old.replica, run.run_info.time.hundredths(range.to));
     let mut outages = run.report.history.outages_of(replica).map(|it| it.range);
     if outages.any(|it| it.from < range.to && range.to <= it.to) {
         return [format!("nobody can lead before {until}"), format!("nobody before {until}")];

@@ -78,7 +78,13 @@ pub(super) fn cuts(run: &Run<'_>, paint: &mut Paint, replica: ProcessId, y: Px) 
             continue;
         }
         paint.line(Point::new(from, y), Point::new(to, y), "cut");
-        bars.push(fault_bar(fault, info, ends, paint.plane.area((from, to), (y, y))));
+        bars.push(fault_bar(
+            run.run_info.time,
+            fault,
+            info,
+            ends,
+            paint.plane.area((from, to), (y, y)),
+        ));
         // Where time runs down, there is room for the line alone.
         if !paint.plane.is_down() {
             let text = format!("{} is cut off from {}", run.name(replica), run.name(leader));

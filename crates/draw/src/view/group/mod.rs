@@ -30,6 +30,7 @@ use leaseline::property::{LeaderChange, Report};
 use leaseline::protocol::ReadMode;
 use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::history::GroupHistory;
+use leaseline::trace::words::TimeFormat;
 use leaseline::trace::{GroupInfo, RunInfo};
 
 use bands::Bands;
@@ -106,7 +107,8 @@ impl Scene {
             scale: paint.scale,
             plane: bands.plane,
             until: run.report.history.end,
-            axis: Rc::new(time_axis(&paint.scale, &bands, ends)),
+            time: run.run_info.time,
+            axis: Rc::new(time_axis(run.run_info.time, &paint.scale, &bands, ends)),
             lanes: lanes.into_iter().map(Rc::new).collect(),
             overlaps: Rc::default(),
             shapes: paint.sections.into_iter().map(Rc::new).collect(),
@@ -199,7 +201,7 @@ impl<'a> Run<'a> {
 }
 
 /// Lines at round times, and the axis with its numbers: below the drawing, or left of it.
-fn time_axis(scale: &TimeScale, bands: &Bands, ends: Px) -> Axis {
+fn time_axis(time: TimeFormat, scale: &TimeScale, bands: &Bands, ends: Px) -> Axis {
     let plane = bands.plane;
     let is_down = plane.is_down();
     let (line, first) = if is_down { (bands.edge, ends) } else { (ends, Px::whole(6)) };
@@ -213,7 +215,17 @@ fn time_axis(scale: &TimeScale, bands: &Bands, ends: Px) -> Axis {
         separators: Vec::new(),
         plot: plane.area(along, (bands.edge, ends)),
     };
-    for tick in ticks(scale, if is_down { 36.0 } else { 56.0 }) {
+    for tick in ticks(
+        scale,
+        time,
+        if is_down {
+            36.0
+        } else if time.began.is_some() {
+            80.0
+        } else {
+            56.0
+        },
+    ) {
         let at = scale.x_from_instant(tick.at);
         if !is_down {
             let reach = Px::whole(if tick.text.is_some() { 7 } else { 4 });

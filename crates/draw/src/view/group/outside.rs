@@ -14,7 +14,7 @@ use leaseline::property::FindingId;
 use leaseline::protocol::{Outcome, RequestKind};
 use leaseline::time::Instant;
 use leaseline::trace::history::{Operation, RoleSpan};
-use leaseline::trace::words::{capitalized, instant, resource_checks};
+use leaseline::trace::words::{capitalized, resource_checks};
 
 /// What the resource decided about a client's writes, in the client's row.
 pub(super) fn writes_of(run: &Run<'_>, paint: &mut Paint, client: ProcessId, y: Px) {
@@ -206,7 +206,7 @@ fn mark(run: &Run<'_>, write: &Operation, look: Look, at: Point) -> OperationMar
     let (client, term) = (run.name(write.client), write.token.unwrap_or_default());
     let message = write.sent_record.and_then(|sent| run.report.history.message(sent));
     let n = message.map_or(1, |it| it.name.n);
-    let (when, what) = (instant(write.decided), write.outcome.word());
+    let (when, what) = (run.run_info.time.instant(write.decided), write.outcome.word());
     OperationMark {
         id: format!("{client}-{n}"),
         kind: RequestKind::Write,

@@ -10,7 +10,7 @@ use leaseline::id::ProcessId;
 use leaseline::protocol::ReplicaRole;
 use leaseline::time::TimeRange;
 use leaseline::trace::history::{FaultSpan, RoleSpan};
-use leaseline::trace::words::{self, percent};
+use leaseline::trace::words::percent;
 
 pub(super) fn draw(run: &Run<'_>, paint: &mut Paint, lanes: &mut [Lane]) {
     let (bands, replicas) = (&run.bands, run.replicas());
@@ -190,7 +190,7 @@ fn hand_overs(run: &Run<'_>, paint: &mut Paint, replica: ProcessId, bar: Px) -> 
             begins: it.at,
             lasts: None,
             area: paint.plane.area((along, along), across),
-            title: format!("{leader} hands over to {to} at {}", words::instant(it.at)),
+            title: format!("{leader} hands over to {to} at {}", run.run_info.time.instant(it.at)),
         }));
     }
     bars
@@ -204,7 +204,7 @@ fn crashes(run: &Run<'_>, paint: &Paint, replica: ProcessId, bar: Px) -> Vec<Fau
         let is_crash = info.cuts.is_empty() && paint.scale.range().contains(info.at);
         let along = paint.at(info.at);
         let area = paint.plane.area((along, along), (bar, bar + run.bands.bar));
-        is_crash.then(|| fault_bar(fault, info, info.at, area))
+        is_crash.then(|| fault_bar(run.run_info.time, fault, info, info.at, area))
     };
     own.filter_map(crash).collect()
 }

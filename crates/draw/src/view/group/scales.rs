@@ -8,7 +8,7 @@ use leaseline::id::ProcessId;
 use leaseline::protocol::ReadMode;
 use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline::trace::history::{LeaseSpan, Promise};
-use leaseline::trace::words::{duration, hundredths};
+use leaseline::trace::words::duration;
 
 const MILLION: u64 = 1_000_000;
 
@@ -130,7 +130,11 @@ fn lease_words(
     ];
     // What is wrong with its end is said behind it.
     let ends_how = if is_given_up(run, lease) { "given up" } else { "ends" };
-    let end = if is_too_long { String::new() } else { format!("{ends_how} {}", hundredths(ends)) };
+    let end = if is_too_long {
+        String::new()
+    } else {
+        format!("{ends_how} {}", run.run_info.time.hundredths(ends))
+    };
     let within = TimeRange::new(lease.range.from, ends.min(run.report.history.end));
     // No letters on the hatch.
     let within = bare.map_or(within, |bare| {
@@ -145,7 +149,7 @@ fn lease_words(
     let Some(bare) = bare else { return };
     let says = if is_too_long {
         let late = duration(ends.since(alone_until));
-        [format!("ends {}: {late} too late", hundredths(ends)), late]
+        [format!("ends {}: {late} too late", run.run_info.time.hundredths(ends)), late]
     } else {
         let after = duration(bare.to.since(ends));
         [format!("used {after} after its end"), after]
@@ -185,7 +189,7 @@ pub(super) fn promise(run: &Run<'_>, paint: &mut Paint, replica: ProcessId, y: P
         }
     };
     let says = [says, vec![format!("{name} votes for nobody else")]].concat();
-    let end = format!("until {}", hundredths(range.to));
+    let end = format!("until {}", run.run_info.time.hundredths(range.to));
     scale_words(paint, range, y + thick - Px::whole(4), (&says, &end), Tone::Plain);
 }
 

@@ -7,12 +7,12 @@ use super::Axis;
 use super::stage::{DOWN_APART, Stage};
 
 /// Lays out the axis.
-pub(super) fn axis(stage: &Stage) -> Axis {
+pub(super) fn axis(stage: &Stage, time: words::TimeFormat) -> Axis {
     let plane = stage.plane;
-    let wide = if words::began().is_some() { 80.0 } else { 56.0 };
+    let wide = if time.began.is_some() { 80.0 } else { 56.0 };
     let (apart, short, long) = if plane.is_down() { (DOWN_APART, 0, 0) } else { (wide, 4, 7) };
     let (mut grid, mut marks, mut numbers) = (Vec::new(), Vec::new(), Vec::new());
-    for tick in ticks(&stage.scale, apart) {
+    for tick in ticks(&stage.scale, time, apart) {
         let x = stage.scale.x_from_instant(tick.at);
         let reach = Px::whole(if tick.text.is_some() { long } else { short });
         if reach > Px::ZERO {

@@ -2,6 +2,7 @@
 
 use crate::view::{Anchor, LabelRequest, Place, Point, Px, Tone};
 use leaseline::id::{ProcessId, StepNo};
+use leaseline::kernel::Thread;
 use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::StepInfo;
 use leaseline::trace::history::{Belief, StepBegun};
@@ -85,7 +86,7 @@ fn activity(context: &Context<'_>, client: ProcessId, track: ClientTrack) -> Vec
     let over = history.program_over.unwrap_or(until);
     let pauses = context.history.pauses_of(client);
     let mut gaps: Vec<TimeRange> = pauses
-        .filter(|it| context.run_info.pauses[usize::from(it.pause)].scope == "process")
+        .filter(|it| context.run_info.pauses[usize::from(it.pause)].scope == Thread::Any)
         .map(|it| it.range)
         .chain(context.history.outages_of(client).map(|outage| outage.range))
         .collect();
@@ -205,9 +206,9 @@ fn step_title(context: &Context<'_>, client: ProcessId, step: &StepBegun) -> Str
             title.push_str(&format!(" ({label})"));
         }
     }
-    title.push_str(&format!(", began at {}", words::instant(step.at)));
+    title.push_str(&format!(", began at {}", context.run_info.time.instant(step.at)));
     if step.due < step.at {
-        title.push_str(&format!("; it was due at {}", words::instant(step.due)));
+        title.push_str(&format!("; it was due at {}", context.run_info.time.instant(step.due)));
     }
     title
 }

@@ -154,7 +154,11 @@ fn wakes(
     let token = token.filter(|_| write.is_some_and(|it| context.shows_tokens(it.to)));
     let short = "wakes, writes".to_owned();
     let times = write.and_then(|it| {
-        Some(format!("sent {}, arrives {}", words::instant(it.sent), words::instant(it.arrives?)))
+        Some(format!(
+            "sent {}, arrives {}",
+            context.run_info.time.instant(it.sent),
+            context.run_info.time.instant(it.arrives?)
+        ))
     });
     let texts = match token {
         Some(token) => vec![format!("wakes and writes with token {token}"), short],

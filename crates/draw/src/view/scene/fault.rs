@@ -51,11 +51,12 @@ fn bar(context: &Context<'_>, fault: &FaultSpan, lane: Span) -> Option<FaultBar>
     } else {
         stage.area(TimeRange::new(info.at, ends), across)?
     };
-    Some(fault_bar(fault, info, ends, area))
+    Some(fault_bar(context.run_info.time, fault, info, ends, area))
 }
 
 /// A fault that is seen to end at an instant, drawn there.
 pub(in crate::view) fn fault_bar(
+    time: words::TimeFormat,
     fault: &FaultSpan,
     info: &FaultInfo,
     ends: Instant,
@@ -63,9 +64,9 @@ pub(in crate::view) fn fault_bar(
 ) -> FaultBar {
     let phrase = &info.phrase;
     let title = if info.instant {
-        format!("{} at {}", words::capitalized(phrase), words::instant(info.at))
+        format!("{} at {}", words::capitalized(phrase), time.instant(info.at))
     } else {
-        let (from, to) = (words::instant(info.at), words::instant(ends));
+        let (from, to) = (time.instant(info.at), time.instant(ends));
         format!("{}, from {from} to {to}", words::capitalized(phrase))
     };
     FaultBar {

@@ -26,7 +26,7 @@ pub(super) fn bar(
     let in_time = TimeRange::new(range.from, overtime.map_or(range.to, |over| over.from));
     let in_time = stage.area(in_time, stage.bar);
     let name = context.spoken(grant.client);
-    let ends = ending(grant, held.to, until);
+    let ends = ending(context, grant, held.to, until);
     let number = stage.layers.tokens.then(|| match grant.token {
         Some(token) => format!("#{token}"),
         None => format!("grant {}", grant.ordinal),
@@ -35,13 +35,16 @@ pub(super) fn bar(
         Some(token) => format!("Grant {}, token {token}", grant.ordinal),
         None => format!("Grant {}", grant.ordinal),
     };
-    title.push_str(&format!(": {name} holds the lease from {}", words::instant(held.from)));
+    title.push_str(&format!(
+        ": {name} holds the lease from {}",
+        context.run_info.time.instant(held.from)
+    ));
     if let Some(ends) = &ends {
         title.push_str(&format!(", {ends}"));
     }
     if let Some(over) = overtime {
         let length = words::duration(over.length());
-        let over = words::instant(over.from);
+        let over = context.run_info.time.instant(over.from);
         title.push_str(&format!(". Its TTL was over at {over}, {length} before"));
     }
     let mut bar = LeaseBar {
@@ -65,8 +68,9 @@ pub(super) fn bar(
     } else {
         // Where the end of the TTL can be seen, it says more than that of the lease.
         let over = overtime.filter(|_| bar.overtime.is_some_and(|it| it.w > Px::whole(60)));
-        let ends =
-            over.map_or(ends, |over| Some(format!("TTL over {}", words::instant(over.from))));
+        let ends = over.map_or(ends, |over| {
+            Some(format!("TTL over {}", context.run_info.time.instant(over.from)))
+        });
         if let Some(in_time) = in_time {
             let name = context.run_info.name(grant.client);
             write_on(&mut bar, in_time, number, name, ends, stage.density);
@@ -92,7 +96,8 @@ pub(super) fn clear(context: &Context<'_>, area: Area, apart: i32) -> Px {
 /// Says on the part of a bar after the end of the TTL that the lease holds.
 fn still_held(context: &Context<'_>, grant: &Grant, area: Area, lane: &mut Lane) {
     let ended = grant.ended.filter(|(at, _)| *at <= context.config.until);
-    let until = ended.map_or(String::new(), |(at, _)| format!(" until {}", words::instant(at)));
+    let until = ended
+        .map_or(String::new(), |(at, _)| format!(" until {}", context.run_info.time.instant(at)));
     let texts =
         [format!("TTL over, still held{until}"), format!("still held{until}"), "still held".into()];
     let tone = Tone::Holder(Look::of(grant.client).hue);
@@ -100,10 +105,10 @@ fn still_held(context: &Context<'_>, grant: &Grant, area: Area, lane: &mut Lane)
 }
 
 /// How a grant ended, for the bar's right end.
-fn ending(grant: &Grant, to: Instant, until: Instant) -> Option<String> {
+fn ending(context: &Context<'_>, grant: &Grant, to: Instant, until: Instant) -> Option<String> {
     match grant.ended {
         Some((at, by)) if at <= until && at == to => {
-            let at = words::instant(at);
+            let at = context.run_info.time.instant(at);
             Some(match by {
                 GrantEnd::Expiry => format!("expires {at}"),
                 GrantEnd::Release => format!("released {at}"),
@@ -116,7 +121,7 @@ fn ending(grant: &Grant, to: Instant, until: Instant) -> Option<String> {
                 GrantEnd::Disconnected => format!("disconnected {at}"),
             })
         }
-        _ => grant.expires.map(|at| format!("expires {}", words::instant(at))),
+        _ => grant.expires.map(|at| format!("expires {}", context.run_info.time.instant(at))),
     }
 }
 

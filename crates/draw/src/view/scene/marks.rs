@@ -3,6 +3,7 @@
 use crate::view::gesture::{ScaleEnd, TimelineItem};
 use crate::view::{Area, Bracket, Label, Plane, Point};
 use leaseline::id::{FencingToken, GrantNo, ProcessId, RecordNo, StepNo};
+use leaseline::kernel::Thread;
 use leaseline::protocol::{MessageName, Outcome, RequestKind};
 use leaseline::time::{Duration, Instant, TimeRange};
 
@@ -128,7 +129,7 @@ pub struct PauseMark {
     /// Whether it is pinned to a step and moves with it.
     pub pinned: bool,
     /// What it freezes: "process", "worker", "renewer".
-    pub scope: &'static str,
+    pub scope: Thread,
     pub throttled: bool,
     pub area: Area,
     /// Where its two handles are.

@@ -106,20 +106,24 @@ fn short_of(from: Point, to: Point, pixels: f64) -> Point {
 
 fn title(context: &Context<'_>, message: &Message, ends: Instant, fate: Fate) -> String {
     let (run_info, history) = (context.run_info, context.history);
-    let words = EventWords { run_info, history, time: words::instant };
+    let words = EventWords { run_info, history, time: words::TimeFormat::instant };
     let who = words::process(run_info, message.from);
     let what = if context.stage.layers.tokens {
         words.sent(message, who)
     } else {
         words.sent(&without_token(message), who)
     };
-    let ends = words::instant(ends);
+    let ends = context.run_info.time.instant(ends);
     let end = match fate {
         Fate::Arrived => format!("arrives {ends}"),
         Fate::Lost => format!("lost {ends}"),
         Fate::UnderWay => "still under way".to_owned(),
     };
-    format!("{} (sent {}, {end})", words::capitalized(&what), words::instant(message.sent))
+    format!(
+        "{} (sent {}, {end})",
+        words::capitalized(&what),
+        context.run_info.time.instant(message.sent)
+    )
 }
 
 fn without_token(message: &Message) -> Message {

@@ -59,6 +59,7 @@ pub struct Scene {
     /// Between (along, across) and (x, y).
     pub plane: Plane,
     pub until: Instant,
+    pub time: words::TimeFormat,
     pub axis: Rc<Axis>,
     /// Clients, the lock service, resources.
     pub lanes: Vec<Rc<Lane>>,
@@ -127,7 +128,6 @@ impl Scene {
         sized_by: &Report,
         layout: &Layout,
     ) -> Self {
-        let _told = words::began_at(run_info.began);
         if run_info.group.is_some() {
             return Self::of_group(GroupRun { run_info, report }, &[], layout);
         }
@@ -167,8 +167,8 @@ impl Scene {
         labels.place(&context, &mut lanes, &mut overlaps);
         let summary = format!(
             "Timeline from {} to {}: {} clients, {}, {}",
-            words::instant(stage.scale.range().from),
-            words::instant(stage.scale.range().to),
+            run_info.time.instant(stage.scale.range().from),
+            run_info.time.instant(stage.scale.range().to),
             run_info.n_clients,
             words::service(run_info),
             run_info.resources().map(|it| run_info.name(it)).collect::<Vec<_>>().join(", "),
@@ -179,7 +179,8 @@ impl Scene {
             scale: stage.scale,
             plane: stage.plane,
             until: config.until,
-            axis: Rc::new(axis::axis(stage)),
+            time: run_info.time,
+            axis: Rc::new(axis::axis(stage, run_info.time)),
             lanes: lanes.into_iter().map(Rc::new).collect(),
             overlaps: Rc::new(overlaps),
             shapes: Vec::new(),

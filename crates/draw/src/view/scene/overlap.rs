@@ -29,8 +29,8 @@ pub(super) fn overlaps(context: &Context<'_>) -> Vec<OverlapArea> {
             title: format!(
                 "{} believe they hold the lease, from {} to {}: {}",
                 names.join(" and "),
-                words::instant(overlap.range.from),
-                words::instant(overlap.range.to),
+                context.run_info.time.instant(overlap.range.from),
+                context.run_info.time.instant(overlap.range.to),
                 words::duration(lasts),
             ),
         });

@@ -2,6 +2,7 @@
 
 use crate::view::{Anchor, Font, Label, LabelRequest, Place, Point, Px, Tone};
 use leaseline::id::ProcessId;
+use leaseline::kernel::Thread;
 use leaseline::trace::history::PauseSpan;
 use leaseline::trace::words;
 
@@ -37,8 +38,8 @@ fn pause(
     // Threads share the lane: the worker above, the renewal thread below.
     let (from, to) = track.pause;
     let mut span = match info.scope {
-        "worker" => (from, track.line - Px::whole(1)),
-        "renewer" => (track.line + Px::whole(1), to),
+        Thread::Worker => (from, track.line - Px::whole(1)),
+        Thread::Renewer => (track.line + Px::whole(1), to),
         _ => track.pause,
     };
     // A pause inside another is drawn inside it.
@@ -66,7 +67,11 @@ fn pause(
             ));
             let program = &context.run_info.steps[client.index()];
             let kind = program.get(step.step.index()).map_or("step", |it| it.kind);
-            notes.push((along(step.due), kind.replace('_', " "), words::instant(step.due)));
+            notes.push((
+                along(step.due),
+                kind.replace('_', " "),
+                context.run_info.time.instant(step.due),
+            ));
         }
     }
     let mut mark = PauseMark {
@@ -109,8 +114,8 @@ fn title(
         "{} is {}, from {} to {}",
         words::capitalized(&subject),
         words::pause_effect(info, paused.ends.since(paused.range.from)),
-        words::instant(paused.range.from),
-        words::instant(paused.ends),
+        context.run_info.time.instant(paused.range.from),
+        context.run_info.time.instant(paused.ends),
     );
     for (_, kind, due) in notes {
         title.push_str(&format!("; its {kind} was due at {due}"));
@@ -123,7 +128,7 @@ fn write_on(
     mark: &mut PauseMark,
     cause: &str,
     length: &str,
-    scope: &str,
+    scope: Thread,
     notes: &[(Px, String, String)],
 ) {
     let area = mark.area;
@@ -133,8 +138,8 @@ fn write_on(
     let y = area.middle().y + Px::whole(4);
     let (left, right) = (area.x + Px::whole(12), area.right() - Px::whole(12));
     let whose = match scope {
-        "worker" => "worker: ",
-        "renewer" => "renewal thread: ",
+        Thread::Worker => "worker: ",
+        Thread::Renewer => "renewal thread: ",
         _ => "",
     };
     // The room for cause and length ends at the first step that was due.

@@ -37,7 +37,10 @@ fn draw(context: &Context<'_>, place: &PlaceInLine<'_>, area: Area, lane: &mut L
         1 => "behind 1 other".to_owned(),
         n => format!("behind {n} others"),
     };
-    let (from, to) = (words::instant(place.range.from), words::instant(place.range.to));
+    let (from, to) = (
+        context.run_info.time.instant(place.range.from),
+        context.run_info.time.instant(place.range.to),
+    );
     let title = format!("{who} in line, {turn}, from {from} to {to}");
     let is_down = context.stage.plane.is_down();
     let badge = Point::new(area.middle().x, area.y + Px::whole(8));

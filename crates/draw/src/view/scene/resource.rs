@@ -233,7 +233,7 @@ fn title(context: &Context<'_>, operation: &Operation) -> String {
     let token = token.map_or(String::new(), |token| format!(" with token {token}"));
     let mut title = format!(
         "{}: {}'s {}{token}: {}",
-        words::instant(operation.decided),
+        context.run_info.time.instant(operation.decided),
         context.run_info.name(operation.client),
         if operation.is_write { "write" } else { "read" },
         operation.outcome.word(),

@@ -3,6 +3,7 @@
 use crate::view::{Anchor, Density, Font, LabelRequest, Place, Point, Px, Tone};
 use leaseline::id::{FencingToken, ProcessId};
 use leaseline::protocol::{Outcome, Reason};
+use leaseline::resource::Check;
 use leaseline::trace::history::Operation;
 
 use super::resource::operations;
@@ -161,8 +162,8 @@ pub(super) fn fence_labels(
     let within = context.within(track.lane);
     if !chart.fenced {
         let texts: &[&str] = match context.run_info.checks(resource)[0] {
-            "none" => &["no fence: every write is applied", "no fence"],
-            "external" => &["no fence is possible: every write is applied", "no fence"],
+            Check::None => &["no fence: every write is applied", "no fence"],
+            Check::External => &["no fence is possible: every write is applied", "no fence"],
             _ => &[],
         };
         let texts = texts.iter().map(|&text| text.to_owned()).collect();

@@ -68,7 +68,7 @@ fn refusal(context: &Context<'_>, refused: &RefusedRequest) -> String {
     let holder = holder.map(|grant| context.run_info.name(grant.client));
     format!(
         "{}: {}'s {} is refused: {}",
-        words::instant(refused.at),
+        context.run_info.time.instant(refused.at),
         context.run_info.name(refused.client),
         words::request(refused.request),
         words::refusal(&context.run_info.errors, refused.why, holder),
@@ -85,14 +85,14 @@ fn delays(context: &Context<'_>, lane: &mut Lane, labels: &mut LabelRequests) {
         let range = TimeRange::new(delay.from, delay.to.min(next));
         let Some(area) = stage.area(range, stage.bar) else { continue };
         labels.placer.block(area);
-        let to = words::instant(range.to);
+        let to = context.run_info.time.instant(range.to);
         let texts = [
             format!("lock-delay: nobody gets it until {to}"),
             format!("lock-delay until {to}"),
             "lock-delay".to_owned(),
         ];
         bar_text::write(context, lane, area, Tone::Plain, texts, ["lock-", "delay"]);
-        let from = words::instant(range.from);
+        let from = context.run_info.time.instant(range.from);
         let title = format!("Lock-delay: nobody gets the lock from {from} to {to}");
         lane.delays.push(DelayBar { area, title });
     }

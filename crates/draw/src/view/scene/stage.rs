@@ -292,7 +292,7 @@ fn down(
     let suits = (seconds * 25.0).clamp(440.0, 900.0) as u32;
     let length = Px::whole(options.layout.length.unwrap_or(suits) as i32);
     let scale = TimeScale::new(range, HEADER, length).with_gaps(options.gaps);
-    let numbers = ticks(&scale, DOWN_APART).into_iter().filter_map(|tick| tick.text);
+    let numbers = ticks(&scale, run_info.time, DOWN_APART).into_iter().filter_map(|tick| tick.text);
     let widest = numbers.map(|it| Font::SMALL.width(it.split('\u{a0}').next().unwrap_or("")));
     let axis = widest.max().map_or(AXIS_DOWN, |it| AXIS_DOWN.max(it + Px::whole(12)));
     let width = options.layout.width as i32;

@@ -86,7 +86,7 @@ fn the_fence_rises_when_a_higher_token_is_accepted_and_the_late_write_lands_unde
 #[test]
 fn one_check_of_several_that_compares_tokens_makes_a_fence() {
     let mut run = flagship(true);
-    run.run_info.checks[0].insert(0, "idempotency-key");
+    run.run_info.checks[0].insert(0, leaseline::resource::Check::IdempotencyKey);
     let scene = scene(&run, Layout::full(1034));
     assert!(scene.lanes[3].chart.as_ref().unwrap().fenced);
     assert!(scene.lanes[3].summary.ends_with("idempotency key, fenced by token"));

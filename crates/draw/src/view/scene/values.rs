@@ -5,7 +5,6 @@ use leaseline::id::ProcessId;
 use leaseline::protocol::Outcome;
 use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::history::Operation;
-use leaseline::trace::words;
 
 use super::resource::operations;
 use super::stage::ResourceTrack;
@@ -38,7 +37,8 @@ pub(super) fn bands(
         let area = context.stage.area(range, across)?;
         let look = Look::of(write.client);
         let holds = format!("{} holds “{}”", context.run_info.name(resource), write.value);
-        let times = (words::instant(range.from), words::instant(range.to));
+        let times =
+            (context.run_info.time.instant(range.from), context.run_info.time.instant(range.to));
         Some(ValueBand {
             look,
             area,

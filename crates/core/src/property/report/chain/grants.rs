@@ -17,17 +17,21 @@ pub(crate) fn granted(facts: &Facts<'_>, chain: &mut Chain, weight: Weight, gran
             let renewed = grant.renewals.first().filter(|(at, _)| *at > first);
             // Some wait longer than they say.
             let when = renewed.map_or("later renewed".to_owned(), |(at, _)| {
-                format!("but let it go on, and renewed it at {}", words::instant(*at))
+                format!("but let it go on, and renewed it at {}", facts.run_info.time.instant(*at))
             });
-            format!(", until {}, {when} until {}", words::instant(first), words::instant(last))
+            format!(
+                ", until {}, {when} until {}",
+                facts.run_info.time.instant(first),
+                facts.run_info.time.instant(last)
+            )
         }
-        (first, last) => {
-            first.or(last).map_or(String::new(), |at| format!(", until {}", words::instant(at)))
-        }
+        (first, last) => first
+            .or(last)
+            .map_or(String::new(), |at| format!(", until {}", facts.run_info.time.instant(at))),
     };
     let sentence = format!(
         "At {} {} granted {} the lease{with}{until}.",
-        words::instant(grant.at),
+        facts.run_info.time.instant(grant.at),
         words::service(facts.run_info),
         facts.name(grant.client),
     );

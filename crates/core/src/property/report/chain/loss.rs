@@ -33,7 +33,7 @@ pub(crate) fn loss(facts: &Facts<'_>, chain: &mut Chain, grant: &Grant, operatio
     if let Some((at, how, record)) = learned {
         let sentence = format!(
             "At {} {} learned that its lease was gone ({}), and went on.",
-            words::instant(at),
+            facts.run_info.time.instant(at),
             facts.name(grant.client),
             words::loss_sign(how)
         );
@@ -61,7 +61,12 @@ pub(crate) fn ended(
 ) {
     if let (Some((at, by)), Some(record)) = (grant.ended, grant.end_record) {
         let what = end_of(facts, grant, at, by);
-        chain.add(weight, at, record, format!("At {} {what}{unnoticed}.", words::instant(at)));
+        chain.add(
+            weight,
+            at,
+            record,
+            format!("At {} {what}{unnoticed}.", facts.run_info.time.instant(at)),
+        );
     }
 }
 
@@ -90,7 +95,12 @@ fn under_way(facts: &Facts<'_>, chain: &mut Chain, operation: &Operation, over: 
     });
     if let Some(pause) = stalled {
         let at = pause.span.range.from;
-        chain.add(Weight::Needed, at, pause.span.began, format!("{}.", pause.clause(resource)));
+        chain.add(
+            Weight::Needed,
+            at,
+            pause.span.began,
+            format!("{}.", pause.clause(facts.run_info.time, resource)),
+        );
         return format!("; {resource} was frozen, and the {noun} waited there");
     }
     if operation.decided == over {
@@ -130,7 +140,8 @@ pub(crate) fn paused(
         noted.record < pause.span.began && matches!(noted.note, Note::Checked { holds: true, .. })
     });
     let after = if checked { ", just after its check had said that it held the lease" } else { "" };
-    let sentence = format!("{}{after}.", pause.clause(facts.name(grant.client)));
+    let sentence =
+        format!("{}{after}.", pause.clause(facts.run_info.time, facts.name(grant.client)));
     chain.add(weight, at, pause.span.began, sentence);
 }
 
@@ -158,7 +169,7 @@ fn clock_steps(facts: &Facts<'_>, chain: &mut Chain, grant: &Grant, until: Insta
     let steps = facts.history.clock_steps.iter().filter(|step| step.process == grant.client);
     for step in steps.filter(|step| grant.at <= step.at && step.at <= until) {
         any = true;
-        let at = words::instant(step.at);
+        let at = facts.run_info.time.instant(step.at);
         let sentence =
             format!("At {at} {name}'s wall clock was set {}.", words::clock_step(step.by));
         chain.add(Weight::Helpful, step.at, step.record, sentence);
@@ -182,7 +193,7 @@ fn renewal_trouble(
     let lost = lost.filter(|(arrival, _)| arrival.record > last && arrival.at <= over);
     let (arrival, why) = lost.min_by_key(|(arrival, _)| arrival.record)?;
     let why = words::loss_cause(why);
-    let (at, name) = (words::instant(arrival.at), facts.name(grant.client));
+    let (at, name) = (facts.run_info.time.instant(arrival.at), facts.name(grant.client));
     let sentence = format!("At {at} a message of {name}'s renewal was lost {why}.");
     Some((arrival.at, arrival.record, sentence))
 }
@@ -199,8 +210,9 @@ fn others_release(facts: &Facts<'_>, chain: &mut Chain, grant: &Grant, by: Grant
     let over = own.and_then(|own| own.ended).map(|(over, _)| over).filter(|over| *over < sent.at);
     let name = facts.name(sent.process);
     let although = over.map_or(String::new(), |over| {
-        format!(", although its own lease had ended at {}", words::instant(over))
+        format!(", although its own lease had ended at {}", facts.run_info.time.instant(over))
     });
-    let sentence = format!("At {} {name} sent its release{although}.", words::instant(sent.at));
+    let sentence =
+        format!("At {} {name} sent its release{although}.", facts.run_info.time.instant(sent.at));
     chain.add(Weight::Helpful, sent.at, sent.number, sentence);
 }

@@ -12,7 +12,6 @@ use crate::property::{ChainLink, FindingId};
 use crate::protocol::{GrantEnd, Outcome};
 use crate::time::Instant;
 use crate::trace::history::Grant;
-use crate::trace::words;
 
 /// The most sentences a chain has.
 const LONGEST: usize = 7;
@@ -121,7 +120,7 @@ fn first_write(facts: &Facts<'_>, chain: &mut Chain, grant: &Grant) {
     };
     let sentence = format!(
         "At {} {} accepted {name}'s {more}{}; {name} held the lease.",
-        words::instant(first.decided),
+        facts.run_info.time.instant(first.decided),
         facts.name(first.resource),
         facts.with_token(first),
     );

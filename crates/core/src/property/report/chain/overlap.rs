@@ -7,7 +7,6 @@ use crate::property::report::chain::{Chain, Weight};
 use crate::property::report::facts::Facts;
 use crate::property::report::sentences::both_believed;
 use crate::trace::history::Belief;
-use crate::trace::words;
 
 /// For each of them: its grant, what held it up, the end it missed, and when it stopped.
 pub(crate) fn about_overlap(facts: &Facts<'_>, chain: &mut Chain, found: &Found) {
@@ -38,7 +37,7 @@ pub(crate) fn about_overlap(facts: &Facts<'_>, chain: &mut Chain, found: &Found)
         if belief.range.from == found.at {
             let sentence = format!(
                 "At {} {name} heard of its grant: from then on, {}.",
-                words::instant(found.at),
+                facts.run_info.time.instant(found.at),
                 both_believed(facts, found)
             );
             chain.add(Weight::Helpful, found.at, belief.began, sentence);
@@ -54,7 +53,7 @@ pub(crate) fn stopped(facts: &Facts<'_>, chain: &mut Chain, weight: Weight, beli
     let Some(record) = belief.ended else { return };
     let sentence = format!(
         "At {} {} stopped believing: {}.",
-        words::instant(belief.range.to),
+        facts.run_info.time.instant(belief.range.to),
         facts.name(belief.client),
         facts.why_stopped_believing(record),
     );

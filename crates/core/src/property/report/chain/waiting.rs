@@ -10,7 +10,6 @@ use crate::property::{FindingId, Found};
 use crate::protocol::{Note, RequestKind};
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::Grant;
-use crate::trace::words;
 
 /// Who held, why it could not work, who waited since when, and how it ended.
 pub(crate) fn about_waiting(facts: &Facts<'_>, chain: &mut Chain, found: &Found) {
@@ -45,7 +44,7 @@ fn holders<'a>(facts: &Facts<'a>, range: TimeRange) -> impl Iterator<Item = &'a 
 /// The first pause that kept a client from working in the interval.
 fn frozen(facts: &Facts<'_>, chain: &mut Chain, client: ProcessId, range: TimeRange) {
     if let Some(pause) = facts.pause_within(client, range) {
-        let sentence = format!("{}.", pause.clause(facts.name(client)));
+        let sentence = format!("{}.", pause.clause(facts.run_info.time, facts.name(client)));
         chain.add(Weight::Needed, pause.span.range.from, pause.span.began, sentence);
     }
 }
@@ -55,8 +54,10 @@ fn gone(facts: &Facts<'_>, chain: &mut Chain, grant: &Grant, range: TimeRange) {
     let name = facts.name(grant.client);
     let deaths = facts.deaths(grant.client, grant.at, range.to);
     if let Some((record, at, how)) = deaths.min_by_key(|(record, ..)| *record) {
-        let sentence =
-            format!("At {} {name} {how}, and did not release the lease.", words::instant(at));
+        let sentence = format!(
+            "At {} {name} {how}, and did not release the lease.",
+            facts.run_info.time.instant(at)
+        );
         chain.add(Weight::Needed, at, record, sentence);
     }
 }
@@ -70,7 +71,7 @@ fn renewed(facts: &Facts<'_>, chain: &mut Chain, grant: &Grant, range: TimeRange
     let name = facts.name(grant.client);
     let sentence = format!(
         "From {} on, {name}'s renewal thread, which was still running, renewed the lease {times}.",
-        words::instant(first)
+        facts.run_info.time.instant(first)
     );
     chain.add(Weight::Helpful, first, record, sentence);
 }
@@ -88,7 +89,7 @@ fn unknowing(facts: &Facts<'_>, chain: &mut Chain, grant: &Grant, range: TimeRan
         matches!(noted.note, Note::TimedOut { request, .. } if request.kind == RequestKind::Acquire)
     });
     if let Some(noted) = given_up.last() {
-        let (at, name) = (words::instant(noted.at), facts.name(grant.client));
+        let (at, name) = (facts.run_info.time.instant(noted.at), facts.name(grant.client));
         let sentence = format!("At {at} {name} stopped waiting for the answer to its request.");
         chain.add(Weight::Needed, noted.at, noted.record, sentence);
     }
@@ -101,7 +102,7 @@ fn faults(facts: &Facts<'_>, chain: &mut Chain, range: TimeRange) {
         let crash = facts.history.outages_of(fault.process).any(|it| it.range.from == fault.at);
         let Some(info) = facts.run_info.faults.get(usize::from(fault.fault)) else { continue };
         if !crash {
-            let at = words::instant(fault.at);
+            let at = facts.run_info.time.instant(fault.at);
             let sentence = format!("At {at} a fault began: {}.", info.phrase);
             chain.add(Weight::Helpful, fault.at, fault.began, sentence);
         }
@@ -118,7 +119,8 @@ fn waiters(facts: &Facts<'_>, chain: &mut Chain, range: TimeRange) {
     if let Some((client, wait)) = meanwhile.min_by_key(|(_, wait)| wait.began) {
         let at = wait.range.from;
         let name = facts.name(client);
-        let sentence = format!("From {} on, {name} waited for the lock.", words::instant(at));
+        let sentence =
+            format!("From {} on, {name} waited for the lock.", facts.run_info.time.instant(at));
         chain.add(Weight::Needed, at, wait.began, sentence);
     }
 }
@@ -136,7 +138,7 @@ fn still_waiting(facts: &Facts<'_>, chain: &mut Chain, end: Instant) {
     let Some(last) = facts.trace.records.last() else { return };
     let sentence = format!(
         "When the run ended at {}, nobody else had been granted the lease.",
-        words::instant(end)
+        facts.run_info.time.instant(end)
     );
     chain.add(Weight::Helpful, end, last.number, sentence);
 }

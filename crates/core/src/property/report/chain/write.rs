@@ -6,6 +6,7 @@ use crate::property::report::chain::{Chain, Weight};
 use crate::property::report::facts::Facts;
 use crate::property::{FindingId, Found};
 use crate::protocol::{Note, Outcome, RequestKind};
+use crate::resource::Check;
 use crate::time::Instant;
 use crate::trace::history::{Operation, RefusedRequest};
 use crate::trace::words;
@@ -69,7 +70,7 @@ fn unlocked(facts: &Facts<'_>, chain: &mut Chain, found: Option<&Found>, operati
     });
     let before = |refused: &&RefusedRequest| Some(refused.record) < operation.sent_record;
     if let Some(refused) = refusals.clone().find(before) {
-        let (at, name) = (words::instant(refused.at), facts.name(operation.client));
+        let (at, name) = (facts.run_info.time.instant(refused.at), facts.name(operation.client));
         let service = words::service(facts.run_info);
         let sentence = format!("At {at} {service} refused {name} the lock, and {name} went on.");
         chain.add(Weight::Needed, refused.at, refused.record, sentence);
@@ -84,7 +85,7 @@ fn known(facts: &Facts<'_>, chain: &mut Chain, id: FindingId, operation: &Operat
     };
     let Some(known) = known else { return };
     let verb = if known.is_write { "wrote to" } else { "read" };
-    let (at, name) = (words::instant(known.decided), facts.name(operation.client));
+    let (at, name) = (facts.run_info.time.instant(known.decided), facts.name(operation.client));
     let sentence = format!("At {at} {name} {verb} {}; {what}.", facts.name(operation.resource));
     chain.add(Weight::Needed, known.decided, known.record, sentence);
 }
@@ -94,7 +95,7 @@ fn went_before(facts: &Facts<'_>, chain: &mut Chain, before: &Operation) {
     let resource = facts.name(before.resource);
     let raised = before.highest_after > before.highest_before;
     let fence = match before.token.filter(|_| raised) {
-        Some(token) if facts.run_info.has_check(before.resource, "token-equal") => {
+        Some(token) if facts.run_info.has_check(before.resource, Check::TokenEqual) => {
             format!("; from then on it accepts only token {token}")
         }
         Some(token) if facts.run_info.compares_tokens(before.resource) => {
@@ -104,7 +105,7 @@ fn went_before(facts: &Facts<'_>, chain: &mut Chain, before: &Operation) {
     };
     let sentence = format!(
         "At {} {resource} accepted {}'s {}{}{fence}.",
-        words::instant(before.decided),
+        facts.run_info.time.instant(before.decided),
         facts.name(before.client),
         facts.noun(before),
         facts.with_token(before),
@@ -143,7 +144,7 @@ fn sent(facts: &Facts<'_>, chain: &mut Chain, operation: &Operation) {
     };
     let sentence = format!(
         "At {} {name} {verb} its {}{}.",
-        words::instant(at),
+        facts.run_info.time.instant(at),
         facts.noun(operation),
         facts.with_token(operation)
     );
@@ -152,7 +153,7 @@ fn sent(facts: &Facts<'_>, chain: &mut Chain, operation: &Operation) {
 
 /// What the resource decided.
 fn decision(facts: &Facts<'_>, chain: &mut Chain, found: Option<&Found>, operation: &Operation) {
-    let at = words::instant(operation.decided);
+    let at = facts.run_info.time.instant(operation.decided);
     let (resource, name) = (facts.name(operation.resource), facts.name(operation.client));
     let noun = facts.noun(operation);
     let why = || facts.why_passed(operation);
