@@ -52,7 +52,7 @@ export function useBrowser(usual = {}) {
     const opened = await shared.browser.newContext({ viewport: DESKTOP, serviceWorkers: "block", storageState, ...context });
     const page = await opened.newPage();
     const complaints = watch(page, origin);
-    if (!searches) await page.addInitScript(searchNothing);
+    if (!searches) await opened.addInitScript(searchNothing);
     t.after(async () => {
       await opened.close();
       if (complains) assert.notDeepEqual(complaints, [], "the page was to complain");

@@ -1,7 +1,10 @@
 //! What can be added to a scenario at an instant: clients, pauses, faults.
 
 use crate::app::edit::new_pause;
-use crate::app::{App, Edit, Path, Selection, ValueEdit, form, process_to_disturb};
+use crate::app::{
+    App, Edit, Path, Selection, ValueEdit, editable_processes, form, process_name,
+    process_to_disturb,
+};
 use leaseline::id::ProcessId;
 use leaseline::time::Instant;
 use leaseline::trace::words::capitalized;
@@ -37,37 +40,32 @@ const REPLICA_FAULTS: [(&str, &str); 2] =
 /// faults of the lock service or of the group.
 pub fn additions(app: &App, at: Instant) -> Vec<Addition> {
     let scenario = app.scenario();
-    let run_info = &app.shown().plan().run_info;
     let selected = process_to_disturb(app.selection(), scenario);
-    let name = run_info.names.get(selected).map_or("", String::as_str);
-    let is_group = run_info.group.is_some();
-    let own_faults = match is_group && selected >= run_info.n_clients {
-        true => &REPLICA_FAULTS[..],
-        // A client of a group has no lock service, and does not come back from a crash.
-        false if is_group => &[],
-        false => &CLIENT_FAULTS,
+    let name = process_name(scenario, selected);
+    let process_fault = |(word, label): (&str, &str)| {
+        fault(app, at, word, format!("{name}: {label}"), form::new_fault(word, name))
     };
-    let fault = |word: &str, label: String, value| fault(app, at, word, label, value);
-    let replicas = run_info.nodes().filter(|_| is_group);
-    let pauses = run_info.clients().chain(replicas).map(|process| {
-        let name = run_info.name(process);
+    let mut all = vec![client(app)];
+    all.extend(editable_processes(scenario).map(|process| {
+        let name = process_name(scenario, process);
         Addition {
             word: format!("pause {name}"),
             label: format!("Pause of {name}"),
-            edit: Edit::AddPause { client: process.index(), pause: new_pause(scenario, at) },
+            edit: Edit::AddPause { client: process, pause: new_pause(scenario, at) },
             selects: None,
             has_instant: true,
         }
-    });
-    let of_client = own_faults
-        .iter()
-        .map(|(word, label)| fault(word, format!("{name}: {label}"), form::new_fault(word, name)));
-    let of_service = scenario.service.system.faults().filter(|_| !is_group);
-    let of_service = of_service
-        .map(|it| fault(it.word, capitalized(it.title), form::new_service_fault(it.word)));
-    let of_group = among_replicas(app, at, ProcessId(selected as u8));
-    let all = [client(app)].into_iter().chain(pauses).chain(of_client).chain(of_service);
-    all.chain(of_group).collect()
+    }));
+    if scenario.group.is_none() {
+        all.extend(CLIENT_FAULTS.map(process_fault));
+        all.extend(scenario.service.system.faults().map(|kind| {
+            fault(app, at, kind.word, capitalized(kind.title), form::new_service_fault(kind.word))
+        }));
+    } else if selected >= scenario.clients.len() {
+        all.extend(REPLICA_FAULTS.map(process_fault));
+    }
+    all.extend(among_replicas(app, at, ProcessId(selected as u8)));
+    all
 }
 
 fn client(app: &App) -> Addition {
@@ -83,7 +81,7 @@ fn client(app: &App) -> Addition {
         word: "client".to_owned(),
         label: "Another client".to_owned(),
         edit: Edit::Value(path, ValueEdit::Insert(form::new_item("client", &known))),
-        selects: Some(Selection::Client(n_clients)),
+        selects: Some(Selection::Process(n_clients)),
         has_instant: false,
     }
 }
@@ -153,7 +151,7 @@ mod tests {
             for one in additions(&app, Instant::from_micros(500_000)) {
                 let mut changed = app.clone();
                 changed.apply(Command::Edit(one.edit));
-                let said = changed.notice().map(|notice| notice.0.to_string());
+                let said = changed.panels.notice.as_ref();
                 assert_eq!(said, None, "{}: {}", entry.name, one.label);
                 assert!(changed.scenario() != app.scenario(), "{}: {}", entry.name, one.label);
             }
@@ -169,7 +167,7 @@ mod tests {
         let mut app = page("leader-paused");
         let of_leader = ["pause B", "pause C", "link B", "transfer B", "link C", "transfer C"];
         assert_eq!(words(&app), of_leader, "the pause of A is selected");
-        app.apply(Command::Select(Some(Selection::Replica(app.scenario().clients.len() + 2))));
+        app.apply(Command::Select(Some(Selection::Process(app.scenario().clients.len() + 2))));
         assert_eq!(words(&app), ["pause B", "pause C", "link C", "transfer C"]);
     }
 }

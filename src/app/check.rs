@@ -43,7 +43,7 @@ mod tests {
 
     #[test]
     fn a_protected_design_is_checked_for_staying_so() {
-        let version = page("paused-holder").version().clone();
+        let version = page("paused-holder").document.version().clone();
         let expect = |is_protected| {
             let text = version.as_check(is_protected).expect("it can be written");
             Document::parse(&text).expect("it is valid").expect.expect("it expects something")
@@ -55,7 +55,7 @@ mod tests {
     #[test]
     fn a_file_is_called_like_its_scenario() {
         let mut app = page("paused-holder");
-        assert_eq!(app.version().file_name(), "paused-holder");
+        assert_eq!(app.document.version().file_name(), "paused-holder");
         let named = |title: &str| {
             format!(r#"{{ "leaseline": 1, "title": "{title}", "clients": [{{ "name": "A" }}] }}"#)
         };
@@ -63,7 +63,7 @@ mod tests {
             [("Billing: charged twice (again)!", "billing-charged-twice-again"), ("…", "scenario")]
         {
             app.apply(Command::Load(named(title)));
-            assert_eq!(app.version().file_name(), name);
+            assert_eq!(app.document.version().file_name(), name);
         }
     }
 }

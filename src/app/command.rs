@@ -1,6 +1,7 @@
 //! Everything that can be done on the page.
 
 use crate::app::address::Theme;
+use crate::app::draft::Draft;
 use crate::app::edit::Edit;
 use crate::app::lesson::LessonCommand;
 use crate::app::panels::PanelState;
@@ -30,13 +31,13 @@ pub enum Command {
     /// Shows what a link holds.
     OpenLink(String),
     /// Shows a draft from the browser's history.
-    OpenDraft(String),
+    OpenDraft(Box<Draft>),
     /// Makes one edit, as one undo step.
     Edit(Edit),
     /// Shows the result of an edit while a gesture lasts. Each preview starts from the scenario
     /// that the gesture began with.
     Preview(Edit),
-    /// The same, of something that is dragged in the drawing.
+    /// Like `Preview`, for a pointer drag. Nothing is saved until the drag ends.
     Drag(Edit),
     /// Ends a gesture and keeps its last preview, as one undo step.
     Commit,

@@ -1,8 +1,8 @@
 //! The run that the one on display is compared with.
 
+use crate::app::document::OpenDocument;
 use crate::app::panels::Compare;
 use crate::app::run::Run;
-use crate::app::state::App;
 use crate::app::version::Version;
 use leaseline::property::Report;
 use leaseline::trace::history::Operation;
@@ -18,7 +18,7 @@ pub struct Compared {
     pub run: Shared<Run>,
 }
 
-impl App {
+impl OpenDocument {
     /// What the run on display can be compared with, with the menu's words for it.
     pub fn comparisons(&self) -> Vec<(Compare, String)> {
         let version = self.version();
@@ -44,8 +44,7 @@ impl App {
     }
 
     /// The run to draw below.
-    pub fn compared(&self) -> Option<Compared> {
-        let compare = &self.panels().compare;
+    pub fn compared(&self, compare: &Compare) -> Option<Compared> {
         let (_, title) = self.comparisons().into_iter().find(|(it, _)| it == compare)?;
         let scenario = match compare {
             Compare::Nothing => return None,
@@ -87,7 +86,7 @@ fn only_in(one: &[Operation], other: &[Operation]) -> Vec<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::{Address, Command, Edit, PanelState};
+    use crate::app::{Address, App, Command, Edit, PanelState};
 
     fn comparing(compare: Compare) -> App {
         let mut app = App::new(&Address::default());
@@ -98,7 +97,8 @@ mod tests {
     #[test]
     fn a_variant_differs_where_its_writes_went_another_way() {
         let app = comparing(Compare::Variant(Some("fencing off".to_owned())));
-        let other = app.compared().expect("there is such a variant");
+        let other =
+            app.document.compared(&app.panels.layout.compare).expect("there is such a variant");
         let (here, there) = differing(&app.shown().run().report, &other.run.report);
         let client = |report: &Report, place: usize| report.history.writes[place].client.0;
         assert_eq!((here.len(), there.len()), (1, 1));
@@ -109,20 +109,26 @@ mod tests {
     #[test]
     fn an_edited_run_is_compared_with_its_original() {
         let mut app = comparing(Compare::Variant(None));
-        assert_eq!(app.compared(), None, "it is what is shown");
+        assert_eq!(app.document.compared(&app.panels.layout.compare), None, "it is what is shown");
         app.apply(Command::Edit(Edit::Fencing(false)));
-        assert!(app.compared().is_some_and(|it| it.title == "The original"));
+        assert!(
+            app.document
+                .compared(&app.panels.layout.compare)
+                .is_some_and(|it| it.title == "The original")
+        );
     }
 
     #[test]
     fn what_was_shown_before_can_be_another_document() {
         let mut app = comparing(Compare::Before);
-        assert_eq!(app.compared(), None, "nothing came before");
+        assert_eq!(app.document.compared(&app.panels.layout.compare), None, "nothing came before");
         app.apply(Command::Edit(Edit::Fencing(false)));
-        let (here, _) =
-            differing(&app.shown().run().report, &app.compared().expect("before").run.report);
+        let (here, _) = differing(
+            &app.shown().run().report,
+            &app.document.compared(&app.panels.layout.compare).expect("before").run.report,
+        );
         assert_eq!(here.len(), 1);
         app.apply(Command::SelectScenario("tokens-33-34".to_owned()));
-        assert!(app.compared().is_some());
+        assert!(app.document.compared(&app.panels.layout.compare).is_some());
     }
 }

@@ -1,122 +1,284 @@
-//! The draft: what was shown last, for a reload and for the next visit. It holds the step of a lesson,
-//! or the scenario with the original behind it.
+//! Drafts: the part of the state that survives a reload.
 
 use crate::app::address::Address;
 use crate::app::command::Command;
+use crate::app::edit::Edit;
 use crate::app::lesson::{LESSONS, LessonCommand, OpenLesson};
 use crate::app::state::App;
 use crate::app::version::Version;
-use leaseline::scenario::{self, Document, json};
+use leaseline::scenario::{self, Document, Scenario};
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::rc::Rc;
 
-impl App {
-    /// The page for a visit: what the address names, or else what the last visit left, or else the
-    /// first lesson. `draft` is what the last visit left; none if there was none.
-    pub fn visit(address: &Address, draft: Option<&str>) -> Self {
-        if address.settings.embedded() {
-            return Self::new(address);
+/// A snapshot of the open scenario or lesson step.
+///
+/// The keys must stay stable: browsers hold drafts from earlier releases, and `index.html` reads
+/// them to choose its placeholder.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Draft {
+    #[serde(rename = "draft")]
+    format_version: u32,
+    /// The name of the gallery scenario, in the workbench.
+    #[serde(rename = "of")]
+    gallery: Option<String>,
+    /// The name of the gallery lesson, in a lesson.
+    lesson: Option<String>,
+    /// The original document, if it is not from the gallery.
+    base: Option<Value>,
+    variant: Option<String>,
+    /// The lesson step, starting at 1.
+    step: Option<usize>,
+    /// The edited scenario, if there are edits.
+    scenario: Option<Value>,
+}
+
+impl Draft {
+    /// Captures the state on display, including the edit in progress.
+    pub fn new(app: &App) -> Self {
+        let version = app.document.version();
+        let is_edited = version.edited || version.scenario != *app.scenario();
+        Self::with_edits(app, is_edited.then_some(app.scenario()))
+    }
+
+    /// Captures the state without the edit in progress.
+    pub fn committed(app: &App) -> Self {
+        let version = app.document.version();
+        Self::with_edits(app, version.edited.then_some(&version.scenario))
+    }
+
+    fn with_edits(app: &App, edited: Option<&Scenario>) -> Self {
+        let Version { source, variant, .. } = app.document.version();
+        let step = app.lesson().map(|lesson| lesson.place() + 1);
+        Self {
+            format_version: 1,
+            gallery: source.name.clone().filter(|_| step.is_none()),
+            lesson: source.name.clone().filter(|_| step.is_some()),
+            base: source.name.is_none().then(|| source.document.value.clone()),
+            variant: variant.clone().filter(|_| step.is_none()),
+            step,
+            scenario: edited.map(scenario::print),
         }
-        let Some(draft) = draft else {
-            let first = || (LESSONS[0].to_owned(), 1);
-            let lesson =
-                address.lesson.clone().or_else(|| (!address.names_something()).then(first));
-            return Self::new(&Address { lesson, ..address.clone() });
-        };
-        let mut app = Self::new(address);
-        if address.link.is_some() {
-            // A broken link opened nothing, and a notice says so.
-            if app.notice().is_none() {
-                app.resume(draft);
+    }
+
+    /// Opens the draft. Does nothing if its document is missing or invalid.
+    pub(super) fn open(&self, app: &mut App) {
+        let Some(version) = self.version() else { return };
+        let Some(step) = self.step else { return app.open(version) };
+        let index = step.saturating_sub(1);
+        let attempt = version.edited.then(|| version.scenario.clone());
+        if app.lesson().is_some_and(|lesson| lesson.source.document == version.source.document) {
+            // Reopening the lesson would discard its answers.
+            app.apply(Command::Lesson(LessonCommand::GoTo(index)));
+        } else {
+            if self.lesson.is_none() {
+                app.open(version);
             }
-        } else if !address.names_something() {
-            app.restore(draft);
+            app.apply(Command::Lesson(LessonCommand::Open(self.lesson.clone(), index)));
+        }
+        // An attempt that the lesson still remembers is at least as recent as the draft's.
+        if let Some(attempt) = attempt.filter(|_| !app.document.is_edited()) {
+            app.apply(Command::Edit(Edit::Whole(attempt, "Restored your changes".to_owned())));
+        }
+    }
+
+    fn version(&self) -> Option<Version> {
+        let parse = |value: &Option<Value>| Document::from_value(value.clone()?).ok();
+        let original = match self.gallery.as_ref().or(self.lesson.as_ref()) {
+            Some(name) => Version::gallery(name).ok()?,
+            None => Version::of_document(parse(&self.base)?).ok()?,
+        };
+        let original = Version::of(original.source, self.variant.clone()).ok()?;
+        Some(match parse(&self.scenario) {
+            Some(edited) => {
+                Version { edited: true, scenario: Rc::new(edited.scenario), ..original }
+            }
+            None => original,
+        })
+    }
+
+    /// Returns `true` if the draft holds the scenario that `app` opened from a link.
+    fn matches_link(&self, app: &App) -> bool {
+        let is_link_valid = app.panels.notice.is_none();
+        is_link_valid
+            && self.step.is_none()
+            && self.version().is_some_and(|version| version.scenario == *app.scenario())
+    }
+}
+
+impl App {
+    /// Creates the state for a page load from the first of these that exists:
+    ///
+    /// 1. `entry`, the draft of this history entry, which can be newer than the entry's URL.
+    /// 2. The target of the URL.
+    /// 3. `latest`, the most recent draft from any tab.
+    /// 4. The first lesson.
+    pub fn visit(address: &Address, entry: Option<&Draft>, latest: Option<&Draft>) -> Self {
+        let mut app = Self::new(address);
+        let draft = match (entry, latest) {
+            _ if address.settings.embedded() => None,
+            // If the URL is current, keep its playhead and its errors.
+            (Some(entry), _) => Some(entry).filter(|entry| **entry != Draft::new(&app)),
+            // Unlike the link, the draft includes the original that "Reset" returns to.
+            _ if address.link.is_some() => latest.filter(|latest| latest.matches_link(&app)),
+            _ if address.names_something() => None,
+            (None, Some(latest)) => Some(latest),
+            (None, None) => {
+                app.apply(Command::Lesson(LessonCommand::Open(Some(LESSONS[0].to_owned()), 0)));
+                None
+            }
+        };
+        if let Some(draft) = draft {
+            draft.open(&mut app);
+            app.resume_lesson();
+            app.document.clear_history();
         }
         app
     }
+}
 
-    /// The scenario and its original, as a text that [`App::restore`] reads.
-    pub fn draft(&self) -> String {
-        if let Some(lesson) = self.lesson() {
-            let (name, step) = lesson.address();
-            let base = name.is_none().then(|| lesson.source.document.value.clone());
-            let draft =
-                serde_json::json!({ "draft": 1, "lesson": name, "base": base, "step": step });
-            return draft.to_string();
+/// The effect of a state change on the browser's session history.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Navigation {
+    /// Another scenario, variant or lesson step was opened and gets a new entry.
+    Push,
+    /// The current entry was edited.
+    Replace,
+}
+
+impl Navigation {
+    /// Classifies a change. Returns `None` if there is nothing to save, or a drag is unfinished.
+    pub fn between(before: &App, after: &App) -> Option<Self> {
+        let step = |app: &App| app.lesson().map(OpenLesson::address);
+        let (old, new) = (before.document.version(), after.document.version());
+        if !old.is_of_same_document(new) || step(before) != step(after) {
+            return Some(Self::Push);
         }
-        let version = self.version();
-        let name = &version.source.name;
-        serde_json::json!({
-            "draft": 1,
-            "of": name,
-            "base": name.is_none().then(|| version.source.document.value.clone()),
-            "variant": version.variant,
-            "scenario": version.edited.then(|| scenario::print(&version.scenario)),
-        })
-        .to_string()
-    }
-
-    /// Shows what a draft holds, as one undo step. A draft that cannot be read changes nothing.
-    pub(crate) fn open_draft(&mut self, draft: &str) {
-        let step = read_step(draft);
-        let open =
-            |name, step: usize| Command::Lesson(LessonCommand::Open(name, step.saturating_sub(1)));
-        if let Some((Some(name), step)) = step {
-            self.apply(open(Some(name), step));
-        } else if let Some(version) = read(draft) {
-            let is_open = |lesson: &OpenLesson| lesson.source.document == version.source.document;
-            match step {
-                // Its answers are kept.
-                Some((_, step)) if self.lesson().is_some_and(is_open) => {
-                    self.apply(Command::Lesson(LessonCommand::GoTo(step.saturating_sub(1))));
-                }
-                Some((_, step)) => {
-                    self.go_to(version);
-                    self.apply(open(None, step));
-                }
-                None => self.go_to(version),
-            }
-        }
-    }
-
-    /// Shows a draft after a reload, with nothing to undo.
-    pub fn restore(&mut self, draft: &str) {
-        self.open_draft(draft);
-        self.resume_lesson();
-        self.forget_history();
-    }
-
-    /// After a reload that opened a link: shows the draft if it holds the same scenario, because
-    /// only the draft knows the original. The address knows the step of a lesson.
-    pub fn resume(&mut self, draft: &str) {
-        let same = |version: &Version| version.scenario == self.version().scenario;
-        if read_step(draft).is_none() && read(draft).is_some_and(|version| same(&version)) {
-            self.restore(draft);
-        }
+        let changed = old != new || before.shown() != after.shown();
+        (changed && !after.document.is_dragging()).then_some(Self::Replace)
     }
 }
 
-/// The lesson's name, if it is in the gallery, and its step.
-fn read_step(draft: &str) -> Option<(Option<String>, usize)> {
-    let draft: Value = json::parse_any(draft).ok()?;
-    let step = usize::try_from(draft.get("step")?.as_u64()?).ok()?;
-    Some((draft.get("lesson")?.as_str().map(str::to_owned), step))
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::app::{PauseEdit, PauseRef, page};
+    use leaseline::time::Duration;
 
-fn read(draft: &str) -> Option<Version> {
-    let draft: Value = json::parse_any(draft).ok()?;
-    let document = |key: &str| match draft.get(key)? {
-        Value::Null => None,
-        value => Document::from_value(value.clone()).ok(),
-    };
-    let word = |key: &str| draft.get(key).and_then(Value::as_str);
-    let base = match word("of") {
-        Some(name) => Version::gallery(name).ok()?,
-        None => Version::of_document(document("base")?).ok()?,
-    };
-    let base = Version::of(base.source, word("variant").map(str::to_owned)).ok()?;
-    Some(match document("scenario") {
-        Some(edited) => Version { edited: true, scenario: Rc::new(edited.scenario), ..base },
-        None => base,
-    })
+    fn pause_for(seconds: u64) -> Edit {
+        let length = PauseEdit::Length(Duration::from_seconds(seconds));
+        Edit::Pause(PauseRef { client: 0, place: 0 }, length)
+    }
+
+    fn after(command: Command) -> App {
+        let mut app = page("paused-holder");
+        app.apply(command);
+        app
+    }
+
+    fn load(json: &str) -> App {
+        let draft = serde_json::from_str(json).expect("valid draft");
+        App::visit(&Address::default(), None, Some(&draft))
+    }
+
+    fn round_trip(draft: &Draft) -> App {
+        load(&serde_json::to_string(draft).expect("serializable"))
+    }
+
+    #[test]
+    fn restores_edits_and_the_original() {
+        let edited = after(Command::Edit(pause_for(3)));
+        let mut app = round_trip(&Draft::new(&edited));
+        assert!(app.document.is_edited() && !app.document.can_undo());
+        assert_eq!(app.scenario(), edited.scenario());
+        app.apply(Command::Reset);
+        assert_eq!(app.scenario(), page("paused-holder").scenario());
+    }
+
+    #[test]
+    fn includes_the_edit_in_progress() {
+        let typing = after(Command::Preview(pause_for(3)));
+        assert_eq!(round_trip(&Draft::new(&typing)).scenario(), typing.scenario());
+        assert!(!round_trip(&Draft::committed(&typing)).document.is_edited());
+    }
+
+    #[test]
+    fn restores_an_attempt_at_a_task() {
+        let mut app = App::visit(&Address::default(), None, None);
+        let steps = app.lesson().expect("first lesson").steps();
+        let task = steps.iter().position(|step| step.task.is_some()).expect("has a task");
+        app.apply(Command::Lesson(LessonCommand::GoTo(task)));
+        app.apply(Command::Edit(pause_for(5)));
+        assert!(app.document.is_edited());
+        let restored = round_trip(&Draft::new(&app));
+        assert_eq!(restored.lesson().map(OpenLesson::place), Some(task));
+        assert_eq!(restored.scenario(), app.scenario());
+    }
+
+    #[test]
+    fn entry_overrides_a_stale_url_and_other_tabs() {
+        let [older, newer] = [3, 4].map(|seconds| after(Command::Edit(pause_for(seconds))));
+        for address in [
+            Address::default(),
+            Address { scenario: Some("paused-holder".to_owned()), ..Address::default() },
+            Address { link: older.document.version().link().ok(), ..Address::default() },
+        ] {
+            let app = App::visit(&address, Some(&Draft::new(&newer)), Some(&Draft::new(&older)));
+            assert_eq!(app.scenario(), newer.scenario(), "{address:?}");
+        }
+    }
+
+    #[test]
+    fn link_uses_the_latest_draft_only_if_it_matches() {
+        let [linked, other] = [3, 4].map(|seconds| after(Command::Edit(pause_for(seconds))));
+        let address = Address { link: linked.document.version().link().ok(), ..Address::default() };
+        for (latest, original) in [(&linked, Some("paused-holder")), (&other, None)] {
+            let app = App::visit(&address, None, Some(&Draft::new(latest)));
+            assert_eq!(app.scenario(), linked.scenario());
+            assert_eq!(app.document.version().source.name.as_deref(), original);
+        }
+    }
+
+    #[test]
+    fn loads_drafts_from_earlier_releases() {
+        let app = load(r#"{"draft":1,"lesson":"two-holders","base":null,"step":3}"#);
+        assert_eq!(app.lesson().map(OpenLesson::place), Some(2));
+        let app = load(
+            r#"{"draft":1,"of":"paused-holder","base":null,"variant":"fencing off","scenario":null}"#,
+        );
+        assert_eq!(app.document.version().variant.as_deref(), Some("fencing off"));
+        let mut app = load(
+            r#"{"draft":1,"of":null,"variant":null,
+                "base":{"leaseline":1,"title":"Original","clients":[{"name":"A"}]},
+                "scenario":{"leaseline":1,"title":"Edited","clients":[{"name":"A"}]}}"#,
+        );
+        assert_eq!(app.scenario().title, "Edited");
+        app.apply(Command::Reset);
+        assert_eq!(app.scenario().title, "Original");
+    }
+
+    #[test]
+    fn ignores_drafts_without_a_valid_document() {
+        for json in [r#"{"draft":1}"#, r#"{"draft":1,"of":"gone"}"#, r#"{"draft":1,"base":7}"#] {
+            assert_eq!(load(json).scenario(), page("paused-holder").scenario(), "{json}");
+        }
+    }
+
+    #[test]
+    fn every_edit_is_saved_except_mid_drag() {
+        let mut app = page("paused-holder");
+        for (command, expected) in [
+            (Command::Zoom(2.0), None),
+            (Command::Drag(pause_for(3)), None),
+            (Command::Commit, Some(Navigation::Replace)),
+            (Command::Preview(pause_for(4)), Some(Navigation::Replace)),
+            (Command::Cancel, Some(Navigation::Replace)),
+            (Command::Undo, Some(Navigation::Replace)),
+            (Command::SelectScenario("any-ttl".to_owned()), Some(Navigation::Push)),
+        ] {
+            let before = app.clone();
+            app.apply(command.clone());
+            assert_eq!(Navigation::between(&before, &app), expected, "{command:?}");
+        }
+    }
 }

@@ -413,7 +413,7 @@ mod tests {
             app.apply(Command::SetPlayhead(folded.steps[0].at));
             (1..).find(|_| {
                 app.apply(step(Direction::Forward));
-                app.playhead() >= folded.steps[folded.steps.len() - 1].at
+                app.viewport.playhead >= folded.steps[folded.steps.len() - 1].at
             })
         };
         assert_eq!(n_steps(&mut app, Command::StepEvent), Some(folded.steps.len() - 1));

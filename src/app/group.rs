@@ -183,7 +183,7 @@ mod tests {
             (Speed::Allowance, 20, "The lease allows for clocks that differ by 20 %."),
         ] {
             app.apply(Command::Edit(set_speed(speed, percent)));
-            assert_eq!(app.last_change(), said);
+            assert_eq!(app.document.last_change(), said);
         }
     }
 
@@ -203,7 +203,7 @@ mod tests {
         let follower = n_clients + 1;
         let pause = new_pause(app.scenario(), Instant::from_micros(500_000));
         app.apply(Command::Edit(Edit::AddPause { client: follower, pause }));
-        assert_eq!(app.last_change(), "Added a pause to B.");
+        assert_eq!(app.document.last_change(), "Added a pause to B.");
         let added = Selection::Pause(PauseRef { client: follower, place: 0 });
         assert_eq!(app.selection(), Some(added));
         assert_eq!(process_to_disturb(app.selection(), app.scenario()), follower);
@@ -212,7 +212,7 @@ mod tests {
         assert!(app.scenario().pauses(follower).is_empty());
         let pause = new_pause(app.scenario(), Instant::ZERO);
         app.apply(Command::Edit(Edit::AddPause { client: 99, pause }));
-        assert!(app.notice().is_some(), "nobody has that number");
+        assert!(app.panels.notice.is_some(), "nobody has that number");
     }
 
     /// That is when the pause of this scenario begins.
@@ -232,7 +232,7 @@ mod tests {
         let shorter = PauseEdit::Length(Duration::from_millis(900));
         app.apply(Command::Edit(Edit::Pause(pause, shorter)));
         assert_eq!(app.shown().run().report.verdict, Verdict::Safe);
-        assert_eq!(app.last_change(), "The pause of A lasts 0.9\u{a0}s.");
+        assert_eq!(app.document.last_change(), "The pause of A lasts 0.9\u{a0}s.");
         app.apply(Command::Undo);
         assert_eq!(app.shown().run().report.verdict, Verdict::Violated);
     }

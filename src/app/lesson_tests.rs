@@ -2,7 +2,7 @@ use crate::app::form::{new_item, new_object};
 use crate::app::lesson::{LESSONS, LessonCommand, TaskState};
 use crate::app::version::built_in;
 use crate::app::{
-    Address, App, Command, Edit, FieldValue, Path, PauseEdit, PauseRef, ValueEdit, page,
+    Address, App, Command, Draft, Edit, FieldValue, Path, PauseEdit, PauseRef, ValueEdit, page,
 };
 use leaseline::protocol::Ttl;
 use leaseline::scenario::{gallery, link};
@@ -70,10 +70,13 @@ fn an_answer_leads_on_and_the_truth_stands_above_the_next_text() {
 fn a_wrong_answer_with_a_variant_shows_the_run_in_which_it_fails() {
     let mut app = at_step("check-then-write", 3);
     go(&mut app, LessonCommand::Answer(1));
-    assert_eq!((place(&app), app.version().variant.as_deref()), (3, Some("checked twice")));
+    assert_eq!(
+        (place(&app), app.document.version().variant.as_deref()),
+        (3, Some("checked twice"))
+    );
     assert!(app.lesson().unwrap().replies_here() && app.lesson().unwrap().cut().is_none());
     go(&mut app, LessonCommand::Answer(0));
-    assert_eq!((place(&app), app.version().variant.as_deref()), (4, None));
+    assert_eq!((place(&app), app.document.version().variant.as_deref()), (4, None));
 }
 
 #[test]
@@ -82,7 +85,7 @@ fn a_task_allows_only_its_own_change_and_is_judged_at_every_move() {
     assert!(!task(&app).is_solved());
     app.apply(Command::Edit(Edit::Fencing(true)));
     app.apply(Command::Edit(Edit::RemovePause(PauseRef { client: 0, place: 0 })));
-    assert!(!app.edited(), "the rest is locked");
+    assert!(!app.document.is_edited(), "the rest is locked");
     app.apply(Command::Preview(pause_length(5)));
     assert!(task(&app).is_solved());
     app.apply(Command::Preview(pause_length(7)));
@@ -90,7 +93,7 @@ fn a_task_allows_only_its_own_change_and_is_judged_at_every_move() {
     app.apply(Command::Cancel);
     let mut reading = at_step("two-holders", 4);
     reading.apply(Command::Edit(pause_length(5)));
-    assert!(!reading.edited(), "without a task, all of it is");
+    assert!(!reading.document.is_edited(), "without a task, all of it is");
 }
 
 #[test]
@@ -98,11 +101,11 @@ fn what_was_changed_is_there_after_going_back_and_in_the_workbench() {
     let mut app = at_step("two-holders", 5);
     app.apply(Command::Edit(pause_length(5)));
     go(&mut app, LessonCommand::Back);
-    assert!(!app.edited() && !app.can_undo());
+    assert!(!app.document.is_edited() && !app.document.can_undo());
     go(&mut app, LessonCommand::Next);
     assert!(task(&app).is_solved());
     go(&mut app, LessonCommand::Leave);
-    assert!(app.lesson().is_none() && app.edited());
+    assert!(app.lesson().is_none() && app.document.is_edited());
     app.apply(Command::Edit(pause_length(9)));
     let place = app.left_lesson().expect("it can be gone back to").place();
     go(&mut app, LessonCommand::Open(Some("two-holders".to_owned()), place));
@@ -113,7 +116,10 @@ fn what_was_changed_is_there_after_going_back_and_in_the_workbench() {
 fn after_the_last_step_comes_the_next_lesson() {
     let mut app = at_step("two-holders", 5);
     go(&mut app, LessonCommand::Next);
-    assert_eq!((app.version().source.name.as_deref(), place(&app)), (Some("crashed-holder"), 1));
+    assert_eq!(
+        (app.document.version().source.name.as_deref(), place(&app)),
+        (Some("crashed-holder"), 1)
+    );
     let mut app = at_step("old-leader", 99);
     assert_eq!(place(&app), 8);
     go(&mut app, LessonCommand::Next);
@@ -142,15 +148,15 @@ fn every_task_has_a_handle_or_a_field() {
 #[test]
 fn the_browsers_history_leads_back_to_a_step() {
     let mut app = at_step("two-holders", 2);
-    let draft = app.draft();
+    let draft = Draft::new(&app);
     go(&mut app, LessonCommand::Next);
-    app.apply(Command::OpenDraft(draft.clone()));
+    app.apply(Command::OpenDraft(Box::new(draft.clone())));
     assert_eq!(place(&app), 2);
     go(&mut app, LessonCommand::Leave);
-    let workbench = app.draft();
-    app.apply(Command::OpenDraft(draft));
+    let workbench = Draft::new(&app);
+    app.apply(Command::OpenDraft(Box::new(draft)));
     assert_eq!(place(&app), 2);
-    app.apply(Command::OpenDraft(workbench));
+    app.apply(Command::OpenDraft(Box::new(workbench)));
     assert!(app.lesson().is_none());
 }
 
@@ -174,16 +180,23 @@ fn a_lesson_is_edited_key_by_key() {
     let step = Path::default().key("lesson").key("steps").item(0);
     let mut app = page("two-holders");
     edit_lesson(&mut app, &step.key("say"), ValueEdit::Put("[A asks](A.acquire#1).".into()));
-    let lesson = app.version().source.document.lesson.clone().expect("it is still there");
+    let lesson = app.document.version().source.document.lesson.clone().expect("it is still there");
     assert_eq!((lesson.steps[0].say.len(), lesson.steps.len()), (1, 5));
-    assert!(!app.edited() && app.version().source.name.is_none(), "it is somebody's own now");
-    let opened = link::decode(&app.version().link().unwrap()).unwrap();
+    assert!(
+        !app.document.is_edited() && app.document.version().source.name.is_none(),
+        "it is somebody's own now"
+    );
+    let opened = link::decode(&app.document.version().link().unwrap()).unwrap();
     assert_eq!(opened.lesson.as_ref(), Some(&lesson), "and links carry it");
     edit_lesson(&mut app, &step.key("say"), ValueEdit::Put("[B asks](B.pause#1).".into()));
-    let refusal = app.refusal().expect("B has no pause");
+    let refusal = app.panels.refusal.as_ref().expect("B has no pause");
     assert!(refusal.why.starts_with("lesson.steps[0].say: "), "{}", refusal.why);
     app.apply(Command::Undo);
-    assert_eq!(app.version().source.name.as_deref(), Some("two-holders"), "undone in one step");
+    assert_eq!(
+        app.document.version().source.name.as_deref(),
+        Some("two-holders"),
+        "undone in one step"
+    );
 }
 
 #[test]
@@ -192,10 +205,10 @@ fn a_scenario_without_a_lesson_gets_one_by_its_first_step() {
     let mut app = page("paused-holder");
     app.apply(Command::Edit(pause_length(5)));
     edit_lesson(&mut app, &steps.item(0), ValueEdit::Insert(new_item("lessonStep", &[])));
-    assert_eq!(app.notice(), None);
+    assert_eq!(app.panels.notice, None);
     let task = steps.item(0).key("task");
     edit_lesson(&mut app, &task, ValueEdit::Put(new_object("task").unwrap()));
-    assert_eq!(app.notice(), None);
+    assert_eq!(app.panels.notice, None);
     go(&mut app, LessonCommand::Open(None, 0));
     assert!(!app.lesson().unwrap().handles().is_empty(), "the pause can be dragged");
 }
@@ -204,14 +217,14 @@ fn a_scenario_without_a_lesson_gets_one_by_its_first_step() {
 fn an_edited_scenario_keeps_ones_own_lesson_as_long_as_it_fits() {
     let mut app = own_lesson();
     app.apply(Command::Edit(pause_length(5)));
-    assert_eq!(app.notice(), None);
+    assert_eq!(app.panels.notice, None);
     let shared = |app: &App| link::decode(&app.shared_link().unwrap()).unwrap();
     assert!(shared(&app).lesson.is_some() && shared(&app).scenario == **app.scenario());
     app.apply(Command::Edit(Edit::RemovePause(PauseRef { client: 0, place: 0 })));
-    let told = &app.notice().expect("the lesson names the pause").0;
+    let told = &app.panels.notice.as_ref().expect("the lesson names the pause");
     assert!(told.contains("lesson.steps[0].say"), "{told}");
     assert!(shared(&app).lesson.is_none());
-    assert!(app.version().text().contains("A freezes"), "the text still has it");
+    assert!(app.document.version().text().contains("A freezes"), "the text still has it");
 }
 
 #[test]
@@ -227,14 +240,18 @@ fn a_solution_is_shared_without_the_lesson() {
 
 #[test]
 fn the_address_of_ones_own_lesson_has_the_step() {
-    let link = own_lesson().version().link().unwrap();
+    let link = own_lesson().document.version().link().unwrap();
     let address = Address { link: Some(link), step: Some(2), ..Address::default() };
-    let mut app = App::visit(&address, None);
+    let mut app = App::visit(&address, None, None);
     assert_eq!(place(&app), 2);
-    let left = app.draft();
+    let left = Draft::new(&app);
     go(&mut app, LessonCommand::Back);
-    assert_eq!(place(&App::visit(&Address::default(), Some(&left))), 2);
-    assert_eq!(place(&App::visit(&address, Some(&app.draft()))), 2, "an address always wins");
+    assert_eq!(place(&App::visit(&Address::default(), None, Some(&left))), 2);
+    assert_eq!(
+        place(&App::visit(&address, None, Some(&Draft::new(&app)))),
+        2,
+        "an address always wins"
+    );
 }
 
 #[test]

@@ -5,6 +5,7 @@ use crate::app::lesson::LessonCommand;
 use crate::app::snippet::LinkTarget;
 use crate::app::state::App;
 use crate::app::version::{Source, Version};
+use crate::app::words;
 use leaseline::scenario::link::{self, LinkError};
 use leaseline::scenario::{self, Document, Errors};
 use std::rc::Rc;
@@ -66,14 +67,14 @@ impl App {
     /// Whether a shared link has somebody's own lesson in it; none if there is nothing to choose. What
     /// was changed after the lesson was left is a solution, and that is shared by itself.
     pub fn shares_lesson(&self) -> Option<bool> {
-        self.version().own_lesson()?;
-        let is_solution = self.edited() && self.left_lesson().is_some();
-        Some(self.panels().share_lesson.unwrap_or(!is_solution))
+        self.document.version().own_lesson()?;
+        let is_solution = self.document.is_edited() && self.left_lesson().is_some();
+        Some(self.panels.layout.share_lesson.unwrap_or(!is_solution))
     }
 
     /// The link that is shared.
     pub fn shared_link(&self) -> Result<String, LinkError> {
-        let version = self.version();
+        let version = self.document.version();
         match self.shares_lesson() {
             None => version.link(),
             Some(false) => link::encode(&version.scenario),
@@ -86,7 +87,7 @@ impl App {
     /// What an address must name to show this. It leads to a lesson's task as its author wrote it.
     pub fn link_target(&self) -> Result<LinkTarget, LinkError> {
         match self.lesson() {
-            None => self.version().link_target(),
+            None => self.document.version().link_target(),
             Some(lesson) => match lesson.address() {
                 (Some(name), step) => Ok(LinkTarget::Lesson((name, step))),
                 (None, _) => link::encode_lesson(&lesson.source.document).map(LinkTarget::Link),
@@ -99,22 +100,16 @@ impl App {
         match link::decode(link).and_then(|document| Ok(Version::linked(document)?)) {
             Ok(version) => {
                 let tells_lesson = version.source.document.lesson.is_some();
-                self.go_to(version);
-                if tells_lesson && self.version().source.name.is_none() {
+                self.open(version);
+                if tells_lesson && self.document.version().source.name.is_none() {
                     self.apply(Command::Lesson(LessonCommand::Open(None, 0)));
                 }
             }
-            Err(error) => self.refuse_link(&error),
+            Err(error) => {
+                let reason = words::capitalized(&error.to_string());
+                self.panels.notify(format!("This link could not be opened. {reason}."));
+            }
         }
-    }
-
-    /// Shows why a link could not be opened.
-    pub(crate) fn refuse_link(&mut self, error: &LinkError) {
-        let mut why = error.to_string();
-        if let Some(first) = why.get_mut(..1) {
-            first.make_ascii_uppercase();
-        }
-        self.show_notice(format!("This link could not be opened. {why}."));
     }
 }
 
@@ -141,23 +136,23 @@ mod tests {
     #[test]
     fn a_link_beats_the_scenario_that_the_address_names() {
         let edited = edited();
-        let link = edited.version().link().unwrap();
-        assert_eq!(edited.version().link_target(), Ok(LinkTarget::Link(link.clone())));
+        let link = edited.document.version().link().unwrap();
+        assert_eq!(edited.document.version().link_target(), Ok(LinkTarget::Link(link.clone())));
         let app = opened(&format!("#{link}"));
         assert_eq!(app.scenario(), edited.scenario());
-        assert_eq!(app.notice(), None);
-        assert!(!app.can_undo());
+        assert_eq!(app.panels.notice, None);
+        assert!(!app.document.can_undo());
     }
 
     #[test]
     fn the_gallerys_own_scenarios_are_recognized_with_their_variants() {
         let mut app = App::new(&Address::default());
-        let name = app.version().source.name.clone().unwrap();
-        let variant = app.version().source.document.variants[0].name.clone();
+        let name = app.document.version().source.name.clone().unwrap();
+        let variant = app.document.version().source.document.variants[0].name.clone();
         app.apply(Command::SelectVariant(Some(variant.clone())));
-        let app = opened(&app.version().link().unwrap());
+        let app = opened(&app.document.version().link().unwrap());
         assert_eq!(
-            app.version().link_target(),
+            app.document.version().link_target(),
             Ok(LinkTarget::Gallery { name, variant: Some(variant) })
         );
     }
@@ -168,15 +163,15 @@ mod tests {
             "steps": [ { "acquire": {} } ] } ], "lesson": { "steps": [ { "say": "[A](A) asks." } ] } }"#;
         let document = Document::parse(EXERCISE).unwrap();
         let app = opened(&link::encode_lesson(&document).unwrap());
-        assert_eq!(app.notice(), None);
+        assert_eq!(app.panels.notice, None);
         let lesson = app.lesson().expect("the lesson is open");
         assert_eq!(lesson.title(), "Wake A in time");
-        assert_eq!(app.version().link().unwrap(), link::encode_lesson(&document).unwrap());
+        assert_eq!(app.document.version().link().unwrap(), link::encode_lesson(&document).unwrap());
     }
 
     #[test]
     fn reset_leads_back_to_what_the_link_held() {
-        let link = edited().version().link().unwrap();
+        let link = edited().document.version().link().unwrap();
         let mut app = opened(&link);
         let held = app.scenario().clone();
         app.apply(Command::Edit(Edit::Fencing(true)));
@@ -186,30 +181,21 @@ mod tests {
     }
 
     #[test]
-    fn a_reload_knows_from_the_draft_whose_scenario_was_edited() {
-        let edited = edited();
-        let draft = edited.draft();
-        let mut app = opened(&edited.version().link().unwrap());
-        app.resume(&draft);
-        assert!(app.edited());
-        assert_eq!(app.version().source.name, edited.version().source.name);
-        let mut other = opened("#1.abc");
-        other.resume(&draft);
-        assert_eq!(other.version().source.name.as_deref(), Some("tokens-33-34"));
-    }
-
-    #[test]
     fn a_link_that_cannot_be_opened_is_told_and_changes_nothing() {
         for link in ["#1.abc", "#2.abc", "#hello", "#1.", &format!("#1.{}", "A".repeat(9_000))] {
             let app = opened(link);
-            assert_eq!(app.version().source.name.as_deref(), Some("tokens-33-34"), "{link}");
-            let notice = &app.notice().expect("a notice").0;
+            assert_eq!(
+                app.document.version().source.name.as_deref(),
+                Some("tokens-33-34"),
+                "{link}"
+            );
+            let notice = app.panels.notice.as_ref().expect("a notice");
             assert!(notice.starts_with("This link could not be opened. "), "{notice}");
             let mut app = edited();
             let before = app.scenario().clone();
             app.apply(Command::OpenLink(link.to_owned()));
             assert_eq!(app.scenario(), &before);
-            assert!(app.notice().is_some() && app.can_undo());
+            assert!(app.panels.notice.is_some() && app.document.can_undo());
         }
     }
 }

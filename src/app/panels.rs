@@ -1,12 +1,72 @@
-//! Which panels are open around the timeline. None of this is part of the scenario.
+//! The panels around the timeline. None of this is part of the scenario.
 
 use crate::app::MapAxes;
 use crate::app::address::{Settings, Ui};
 use crate::app::command::Command;
+use crate::app::edit::{Edit, Path, ValueEdit};
 use crate::app::event::{EventKind, Row};
 use crate::app::snippet::Tool;
+use crate::app::source::Source as SourceText;
+use crate::app::version::Version;
 use leaseline::id::ProcessId;
 use leaseline::setting::word_enums;
+
+/// The state of everything around the timeline.
+#[derive(Clone, Debug, Default)]
+pub struct Panels {
+    /// The open panels and their options.
+    pub layout: PanelState,
+    /// A message that stays until it is dismissed or the scenario changes.
+    pub notice: Option<String>,
+    /// The form value that was last rejected.
+    pub refusal: Option<Refusal>,
+    /// The contents of the text editor while it is open.
+    pub text: Option<SourceText>,
+    /// Text that was closed without being run, and the version it was based on.
+    stashed_text: Option<(SourceText, Version)>,
+}
+
+/// An invalid form value. It stays in its field, next to the error.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Refusal {
+    /// The path of the field.
+    pub path: Path,
+    /// The user's input.
+    pub text: String,
+    /// The error message.
+    pub why: String,
+}
+
+impl Panels {
+    pub(super) fn notify(&mut self, message: impl ToString) {
+        self.notice = Some(message.to_string());
+    }
+
+    /// Reports a failed edit in a notice and, if it came from the form, at its field.
+    pub(super) fn reject(&mut self, edit: &Edit, error: String) {
+        if let Edit::Value(path, ValueEdit::Put(value)) = edit {
+            let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+            self.refusal = Some(Refusal { path: path.clone(), text, why: error.clone() });
+        }
+        self.notice = Some(error);
+    }
+
+    pub(super) fn clear_errors(&mut self) {
+        (self.notice, self.refusal) = (None, None);
+    }
+
+    /// Opens the text editor, restoring any unapplied changes to the same version.
+    pub(super) fn open_text(&mut self, version: &Version) {
+        self.text = Some(match self.stashed_text.take() {
+            Some((text, base)) if base == *version => text,
+            _ => SourceText::new(&version.text()),
+        });
+    }
+
+    pub(super) fn close_text(&mut self, version: &Version) {
+        self.stashed_text = self.text.take().map(|text| (text, version.clone()));
+    }
+}
 
 /// Which panels are open, and their settings.
 #[derive(Clone, Debug, PartialEq, Eq)]

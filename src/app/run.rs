@@ -2,27 +2,19 @@
 
 use crate::app::event::Events;
 use crate::app::other_runs::CutOff;
-use leaseline::property::Report;
 use leaseline::protocol::Ttl;
 use leaseline::scenario::{self, Errors, Plan, Scenario};
 use leaseline::time::Instant;
-use leaseline::trace::Trace;
 use leaseline_draw::Shared;
 use leaseline_draw::view;
 use std::cell::OnceCell;
+use std::ops::Deref;
 use std::rc::Rc;
 
-/// One run of one scenario.
+/// A [`leaseline::Run`] with lazily computed views of it.
 #[derive(Debug)]
 pub struct Run {
-    /// What was run.
-    pub plan: Plan,
-    /// What happened.
-    pub trace: Trace,
-    /// What was found.
-    pub report: Report,
-    /// Warnings about the scenario, such as a fault that matches nothing.
-    pub warnings: Vec<String>,
+    inner: leaseline::Run,
     events: OnceCell<Events>,
     folded: OnceCell<Events>,
     has_gaps: OnceCell<bool>,
@@ -41,22 +33,21 @@ pub struct Shown {
     pub(super) cut_off: OnceCell<Option<CutOff>>,
 }
 
-impl Run {
-    /// Runs a plan.
-    pub fn new(plan: Plan, warnings: Vec<String>) -> Self {
-        let trace = scenario::simulate(&plan);
-        let report = Report::new(&plan.run_info, &plan.config(), &trace);
-        Self {
-            plan,
-            trace,
-            report,
-            warnings,
-            events: OnceCell::new(),
-            folded: OnceCell::new(),
-            has_gaps: OnceCell::new(),
-        }
+impl From<leaseline::Run> for Run {
+    fn from(inner: leaseline::Run) -> Self {
+        Self { inner, events: OnceCell::new(), folded: OnceCell::new(), has_gaps: OnceCell::new() }
     }
+}
 
+impl Deref for Run {
+    type Target = leaseline::Run;
+
+    fn deref(&self) -> &Self::Target {
+        &self.inner
+    }
+}
+
+impl Run {
     /// The events, in the steps in which the playhead moves; computed when first asked for.
     pub fn events(&self) -> &Events {
         self.events.get_or_init(|| Events::new(&self.plan.run_info, &self.trace, &self.report))
@@ -77,8 +68,7 @@ impl Run {
 
     /// Compiles and runs a scenario.
     pub fn of(scenario: &Scenario) -> Result<Self, Errors> {
-        let compiled = scenario::compile(scenario)?;
-        Ok(Self::new(compiled.plan, compiled.warnings))
+        scenario.run().map(Self::from)
     }
 }
 
@@ -114,7 +104,10 @@ impl Shown {
 
     /// Its run.
     pub fn run(&self) -> &Shared<Run> {
-        self.run.get_or_init(|| Shared::new(Run::new(self.plan.clone(), self.warnings.clone())))
+        self.run.get_or_init(|| {
+            let warnings = self.warnings.clone();
+            Shared::new(leaseline::Run { warnings, ..self.plan.clone().run() }.into())
+        })
     }
 
     /// The TTL of the lock service's leases.

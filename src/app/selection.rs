@@ -1,13 +1,14 @@
 //! The selected part of the scenario, which the fields below the timeline edit.
 
 use crate::app::edit::{self, Edit, FaultEdit, MessageEdit, PauseEdit, PauseRef};
-use crate::app::{move_transfer, remove_transfer, set_speed};
+use crate::app::{Shown, move_transfer, remove_transfer, set_speed};
 use leaseline::id::{ProcessId, StepNo};
 use leaseline::protocol::MessageName;
 use leaseline::scenario::{Fault, Scenario, Transfer};
 use leaseline::time::{Duration, Instant, TimeRange};
-use leaseline::trace::{Role, RunInfo};
+use leaseline::trace::Role;
 use leaseline_draw::view::gesture::{Change, Part, TimelineItem};
+use std::ops::Range;
 
 /// One part of a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,10 +28,8 @@ pub enum Selection {
     Fault(usize),
     /// A leader's handing over, by its place in the group's list.
     Transfer(usize),
-    /// A client, by its place in the scenario.
-    Client(usize),
-    /// A replica of a group, by the number of its process in a run.
-    Replica(usize),
+    /// A client or a replica, by process index.
+    Process(usize),
     /// The lock service.
     Service,
     /// A resource, by its place in the scenario.
@@ -48,11 +47,7 @@ impl Selection {
             }
             Self::Fault(place) => scenario.faults.get(place).and_then(edit::fault_time).is_some(),
             Self::Transfer(_) => self.transfer(scenario).is_some(),
-            Self::Client(client) => client < scenario.clients.len(),
-            Self::Replica(process) => {
-                let place = process.checked_sub(scenario.clients.len());
-                scenario.group.is_some() && place.is_some_and(|it| it < scenario.nodes().len())
-            }
+            Self::Process(process) => editable_processes(scenario).contains(&process),
             Self::Service => scenario.group.is_none(),
             Self::Resource(resource) => resource < scenario.resources.len(),
         }
@@ -72,26 +67,49 @@ impl Selection {
         scenario.group.as_ref()?.transfers.get(place)
     }
 
-    /// The client or replica that it belongs to, by the number of its process in a run.
-    pub fn client(self, scenario: &Scenario) -> Option<usize> {
+    /// Returns the index of the client or replica that the selection belongs to.
+    pub fn process(self, scenario: &Scenario) -> Option<usize> {
+        let find = |name: &str| {
+            editable_processes(scenario).find(|process| process_name(scenario, *process) == name)
+        };
         match self {
             Self::Pause(pause) => Some(pause.client),
             Self::Message(name) => Some(name.client.index()),
-            Self::Step { client, .. } | Self::Client(client) | Self::Replica(client) => {
-                Some(client)
-            }
-            Self::Fault(place) => match scenario.faults.get(place)? {
-                Fault::Crash { process, .. } => {
-                    scenario.clients.iter().position(|client| client.name == *process)
-                }
+            Self::Step { client: process, .. } | Self::Process(process) => Some(process),
+            Self::Fault(index) => match scenario.faults.get(index)? {
+                Fault::Crash { process, .. } => find(process),
                 _ => None,
             },
-            Self::Transfer(_) => {
-                let from = &self.transfer(scenario)?.from;
-                let replica = scenario.nodes().iter().position(|it| it.name == *from);
-                replica.map(|place| scenario.clients.len() + place)
-            }
+            Self::Transfer(_) => find(&self.transfer(scenario)?.from),
             Self::Service | Self::Resource(_) => None,
+        }
+    }
+
+    /// Returns the first pause of any client or replica.
+    pub(super) fn first_pause(scenario: &Scenario) -> Option<Self> {
+        editable_processes(scenario)
+            .map(|client| Self::Pause(PauseRef { client, place: 0 }))
+            .find(|pause| pause.is_in(scenario))
+    }
+
+    /// Updates a selection after an edit that added, removed or renumbered an item.
+    pub(super) fn after_edit(
+        selection: Option<Self>,
+        edit: &Edit,
+        before: &Scenario,
+        after: &Scenario,
+    ) -> Option<Self> {
+        match *edit {
+            Edit::AddPause { client, .. } => {
+                Some(Self::Pause(PauseRef { client, place: before.pauses(client).len() }))
+            }
+            Edit::RemoveFault(_) => None,
+            Edit::WorkBefore { client, step, .. } => {
+                let inserted =
+                    after.clients[client].steps.len() > before.clients[client].steps.len();
+                Some(Self::Step { client, step: StepNo(step.0 + u16::from(inserted)) })
+            }
+            _ => selection,
         }
     }
 
@@ -117,26 +135,41 @@ impl Selection {
             }
             Self::Fault(place) => TimelineItem::Fault(place),
             Self::Transfer(place) => TimelineItem::Transfer(place),
-            Self::Client(_) | Self::Replica(_) | Self::Service | Self::Resource(_) => return None,
+            Self::Process(_) | Self::Service | Self::Resource(_) => return None,
         })
     }
 
-    /// The row of a process.
-    pub fn row(run_info: &RunInfo, process: ProcessId) -> Self {
-        match run_info.role(process) {
-            Role::Client => Self::Client(process.index()),
-            Role::Service if run_info.group.is_some() => Self::Replica(process.index()),
-            Role::Service => Self::Service,
+    /// Returns the selection for a process's lane.
+    pub fn row(shown: &Shown, process: ProcessId) -> Self {
+        match shown.plan().run_info.role(process) {
             Role::Resource(resource) => Self::Resource(resource.index()),
+            _ if editable_processes(&shown.scenario).contains(&process.index()) => {
+                Self::Process(process.index())
+            }
+            _ => Self::Service,
         }
     }
+}
+
+/// Returns the indices of the processes that can be selected and paused: clients, then replicas.
+///
+/// The nodes of a lock service are edited together, as [`Selection::Service`].
+pub fn editable_processes(scenario: &Scenario) -> Range<usize> {
+    0..scenario.clients.len() + scenario.group.as_ref().map_or(0, |group| group.replicas.len())
+}
+
+/// Returns the name of a client or node, or an empty string if the index is out of range.
+pub fn process_name(scenario: &Scenario, process: usize) -> &str {
+    let clients = scenario.clients.iter().map(|client| client.name.as_str());
+    let nodes = scenario.nodes().iter().map(|node| node.name.as_str());
+    clients.chain(nodes).nth(process).unwrap_or_default()
 }
 
 /// The process that a new pause or fault is for: that of the selection, or else the first client; in a
 /// group, where pauses of replicas are what matters, the first replica.
 pub fn process_to_disturb(selected: Option<Selection>, scenario: &Scenario) -> usize {
     let first = if scenario.group.is_some() { scenario.clients.len() } else { 0 };
-    selected.and_then(|it| it.client(scenario)).unwrap_or(first)
+    selected.and_then(|selection| selection.process(scenario)).unwrap_or(first)
 }
 
 impl From<TimelineItem> for Selection {
@@ -149,7 +182,7 @@ impl From<TimelineItem> for Selection {
             TimelineItem::Step { process, step } => Self::Step { client: process.index(), step },
             TimelineItem::Fault(place) => Self::Fault(place),
             TimelineItem::Transfer(place) => Self::Transfer(place),
-            TimelineItem::ScaleEnd(end) => Self::Replica(end.process.index()),
+            TimelineItem::ScaleEnd(end) => Self::Process(end.process.index()),
         }
     }
 }
@@ -222,7 +255,7 @@ pub fn item_span(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::{App, Command, page};
+    use crate::app::{App, Command, additions, page};
     use leaseline::protocol::{Outcome, RequestKind};
 
     fn write_of(app: &App, client: u8) -> (Instant, Outcome) {
@@ -251,11 +284,24 @@ mod tests {
         app.apply(Command::Preview(edit_of(Part::End, change)));
         app.apply(Command::Commit);
         assert_eq!(write_of(&app, 0).0, arrives + by);
-        assert_eq!(app.last_change(), "A.write#1 is delayed by 2.0\u{a0}s.");
+        assert_eq!(app.document.last_change(), "A.write#1 is delayed by 2.0\u{a0}s.");
         let held = item_span(app.scenario(), TimelineItem::Message(WRITE), arrives + by);
         assert_eq!(held, Some((arrives, by)), "as before, and now with its delay");
         app.apply(Command::Undo);
         assert_eq!(write_of(&app, 0).0, arrives);
+    }
+
+    #[test]
+    fn a_crash_belongs_to_its_client_or_replica() {
+        for name in ["paused-holder", "leader-paused"] {
+            let mut app = page(name);
+            let process = editable_processes(app.scenario()).end - 1;
+            app.apply(Command::Select(Some(Selection::Process(process))));
+            let mut additions = additions(&app, Instant::from_micros(500_000)).into_iter();
+            let crash = additions.find(|addition| addition.word == "crash").expect("can crash");
+            app.apply(Command::Edit(crash.edit));
+            assert_eq!(process_to_disturb(crash.selects, app.scenario()), process, "{name}");
+        }
     }
 
     #[test]

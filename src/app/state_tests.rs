@@ -2,7 +2,8 @@
 
 use crate::app::edit::{PauseEdit, PauseRef, default_pause};
 use crate::app::{
-    Address, App, Command, Direction, Edit, LessonCommand, OpenLesson, Selection, Settings, Ui,
+    Address, App, Command, Direction, Draft, Edit, LessonCommand, OpenLesson, Selection, Settings,
+    Ui,
 };
 use leaseline::id::ResourceNo;
 use leaseline::property::Verdict;
@@ -40,18 +41,18 @@ fn shorten(millis: u64) -> Edit {
 #[test]
 fn the_page_opens_on_the_flagship_with_its_pause_in_hand() {
     let app = App::new(&Address::default());
-    assert_eq!(app.version().source.name.as_deref(), Some("paused-holder"));
+    assert_eq!(app.document.version().source.name.as_deref(), Some("paused-holder"));
     assert_eq!(app.selection(), Some(Selection::Pause(PAUSE)));
-    assert_eq!(app.playhead(), at(15_300), "where it is decided");
-    assert!(!app.edited() && !app.can_undo() && !app.can_redo());
+    assert_eq!(app.viewport.playhead, at(15_300), "where it is decided");
+    assert!(!app.document.is_edited() && !app.document.can_undo() && !app.document.can_redo());
 }
 
 #[test]
 fn what_the_address_names_and_cannot_be_had_is_told() {
     let address = Address { scenario: Some("no-such".to_owned()), ..Default::default() };
     let app = App::new(&address);
-    assert!(app.notice().expect("a notice").0.contains("no-such"));
-    assert_eq!(app.version().source.name.as_deref(), Some("paused-holder"));
+    assert!(app.panels.notice.as_ref().expect("a notice").contains("no-such"));
+    assert_eq!(app.document.version().source.name.as_deref(), Some("paused-holder"));
 }
 
 #[test]
@@ -63,7 +64,7 @@ fn the_address_names_variant_and_instant() {
         ..Address::default()
     });
     assert_eq!(verdict(&app), Verdict::Violated);
-    assert_eq!(app.playhead(), app.until(), "no later than the run");
+    assert_eq!(app.viewport.playhead, app.viewport.end, "no later than the run");
 }
 
 #[test]
@@ -82,13 +83,13 @@ fn a_shorter_pause_changes_what_is_written() {
 fn the_first_edit_makes_an_own_document_of_the_variant_shown() {
     let variant = Command::SelectVariant(Some("fencing off".to_owned()));
     let mut app = after([variant, Command::Edit(Edit::Ttl(Ttl::After(Duration::from_seconds(9))))]);
-    assert!(app.edited());
+    assert!(app.document.is_edited());
     assert_eq!(app.scenario().resources[0].check, Some(Check::None.into()), "the variant's patch");
     app.apply(Command::Reset);
-    assert!(!app.edited());
-    assert_eq!(app.version().variant.as_deref(), Some("fencing off"));
+    assert!(!app.document.is_edited());
+    assert_eq!(app.document.version().variant.as_deref(), Some("fencing off"));
     app.apply(Command::Undo);
-    assert!(app.edited(), "a reset can be undone too");
+    assert!(app.document.is_edited(), "a reset can be undone too");
 }
 
 #[test]
@@ -98,14 +99,14 @@ fn a_gesture_is_one_undo_step_however_long() {
     assert_eq!(app.scenario().clients[0].pauses[0].length, Duration::from_seconds(5));
     app.apply(Command::Undo);
     assert_eq!(app.scenario(), page().scenario());
-    assert!(!app.edited());
-    assert!(!app.can_undo());
+    assert!(!app.document.is_edited());
+    assert!(!app.document.can_undo());
 }
 
 #[test]
 fn a_cancelled_gesture_leaves_no_trace() {
     let app = after([Command::Preview(shorten(100)), Command::Cancel]);
-    assert!(!app.edited() && !app.can_undo() && !app.previewing());
+    assert!(!app.document.is_edited() && !app.document.can_undo() && !app.document.is_previewing());
     assert_eq!(app.scenario(), page().scenario());
 }
 
@@ -113,7 +114,7 @@ fn a_cancelled_gesture_leaves_no_trace() {
 fn a_gesture_that_ends_where_it_began_is_no_edit() {
     let app =
         after([Command::Preview(shorten(100)), Command::Preview(shorten(11_000)), Command::Commit]);
-    assert!(!app.edited() && !app.can_undo());
+    assert!(!app.document.is_edited() && !app.document.can_undo());
 }
 
 #[test]
@@ -122,7 +123,7 @@ fn a_gesture_on_something_else_ends_the_one_before() {
     let mut app = after([Command::Preview(shorten(100)), Command::Preview(ttl), Command::Commit]);
     app.apply(Command::Undo);
     assert_eq!(app.scenario().clients[0].pauses[0].length, Duration::from_millis(100));
-    assert!(app.can_undo());
+    assert!(app.document.can_undo());
 }
 
 #[test]
@@ -138,7 +139,7 @@ fn fencing_the_other_way_round_is_computed_beside() {
 fn an_edit_that_would_break_the_scenario_is_refused_with_the_reason() {
     let nowhere = Edit::Pause(PAUSE, PauseEdit::Pin("no such step".to_owned()));
     let app = after([Command::Edit(nowhere)]);
-    assert!(app.notice().is_some() && !app.edited());
+    assert!(app.panels.notice.is_some() && !app.document.is_edited());
     assert_eq!(app.scenario(), page().scenario());
 }
 
@@ -148,22 +149,22 @@ fn steps_go_through_all_events_and_back() {
     let n_steps = app.shown().run().events().steps.len();
     for passed in 1..=n_steps {
         app.apply(Command::StepEvent(Direction::Forward));
-        assert_eq!(app.shown().run().events().passed(app.playhead()), passed);
+        assert_eq!(app.shown().run().events().passed(app.viewport.playhead), passed);
     }
     for _ in 0..n_steps {
         app.apply(Command::StepEvent(Direction::Back));
     }
-    assert_eq!(app.playhead(), Instant::ZERO);
+    assert_eq!(app.viewport.playhead, Instant::ZERO);
 }
 
 #[test]
 fn playing_starts_at_the_beginning_until_somebody_moves_the_playhead() {
-    assert_eq!(after([Command::Play(true)]).playhead(), Instant::ZERO);
-    let decisive = page().playhead();
+    assert_eq!(after([Command::Play(true)]).viewport.playhead, Instant::ZERO);
+    let decisive = page().viewport.playhead;
     let app = after([Command::SetPlayhead(decisive), Command::Play(true)]);
-    assert_eq!(app.playhead(), decisive);
+    assert_eq!(app.viewport.playhead, decisive);
     let app = after([Command::StepEvent(Direction::Back), Command::Play(true)]);
-    assert!(app.playhead() > Instant::ZERO);
+    assert!(app.viewport.playhead > Instant::ZERO);
 }
 
 /// What lies behind the playhead is pale.
@@ -171,23 +172,26 @@ fn playing_starts_at_the_beginning_until_somebody_moves_the_playhead() {
 fn after_a_change_the_playhead_goes_to_the_outcome_unless_somebody_moved_it() {
     let longer = || Command::Edit(shorten(13_000));
     let app = after([longer()]);
-    assert_eq!(app.playhead(), app.shown().run().report.opens_at());
-    assert!(app.playhead() > page().playhead(), "the late write comes two seconds later");
-    assert_eq!(after([Command::SetPlayhead(at(3000)), longer()]).playhead(), at(3000));
+    assert_eq!(app.viewport.playhead, app.shown().run().report.opens_at());
+    assert!(
+        app.viewport.playhead > page().viewport.playhead,
+        "the late write comes two seconds later"
+    );
+    assert_eq!(after([Command::SetPlayhead(at(3000)), longer()]).viewport.playhead, at(3000));
 }
 
 #[test]
 fn playing_begins_again_at_the_end_and_stops_there() {
     let mut app = after([Command::SetPlayhead(at(99_000)), Command::Play(true)]);
-    assert_eq!(app.playhead(), Instant::ZERO);
+    assert_eq!(app.viewport.playhead, Instant::ZERO);
     app.apply(Command::Tick(Duration::from_seconds(60)));
-    assert_eq!((app.playhead(), app.playback().playing), (app.until(), false));
+    assert_eq!((app.viewport.playhead, app.viewport.playback.playing), (app.viewport.end, false));
 }
 
 #[test]
 fn a_text_that_is_no_scenario_is_told_and_changes_nothing() {
     let app = after([Command::Load("{ \"leaseline\": 1 ".to_owned())]);
-    assert!(app.notice().is_some() && !app.can_undo());
+    assert!(app.panels.notice.is_some() && !app.document.can_undo());
 }
 
 #[test]
@@ -195,12 +199,12 @@ fn a_text_that_was_closed_unfinished_is_there_again() {
     let text = "{ \"leaseline\": 1, \"clients\": [";
     let typed = [Command::OpenText, Command::CheckText(text.to_owned()), Command::CloseText];
     let mut app = after(typed.into_iter().chain([Command::OpenText]));
-    assert_eq!(app.text().expect("it is open").text, text);
+    assert_eq!(app.panels.text.as_ref().expect("it is open").text, text);
     app.apply(Command::CloseText);
     app.apply(Command::SelectScenario("any-ttl".to_owned()));
     app.apply(Command::OpenText);
     assert!(
-        app.text().expect("it is open").text.contains("No TTL is long enough"),
+        app.panels.text.as_ref().expect("it is open").text.contains("No TTL is long enough"),
         "that of another scenario"
     );
 }
@@ -208,44 +212,35 @@ fn a_text_that_was_closed_unfinished_is_there_again() {
 #[test]
 fn undo_says_when_there_is_nothing_left() {
     let mut app = after([Command::Edit(shorten(3000)), Command::Undo]);
-    assert_eq!(app.notice(), None);
+    assert_eq!(app.panels.notice, None);
     app.apply(Command::Undo);
-    assert!(app.notice().is_some());
-}
-
-#[test]
-fn a_draft_survives_a_reload() {
-    let app = after([Command::Edit(shorten(3000))]);
-    let draft = app.draft();
-    let mut again = App::new(&Address::default());
-    again.restore(&draft);
-    assert!(again.edited() && !again.can_undo());
-    assert_eq!(again.scenario(), app.scenario());
-    again.apply(Command::Reset);
-    assert_eq!(again.scenario(), page().scenario());
+    assert!(app.panels.notice.is_some());
 }
 
 #[test]
 fn a_visit_shows_what_the_address_names_or_what_was_left_or_the_first_lesson() {
     let step = |app: &App| app.lesson().map(OpenLesson::address);
     let bare = Address::default();
-    let mut first = App::visit(&bare, None);
+    let mut first = App::visit(&bare, None, None);
     assert_eq!(step(&first), Some((Some("two-holders".to_owned()), 1)));
     first.apply(Command::Lesson(LessonCommand::Next));
-    let later = App::visit(&bare, Some(&first.draft()));
+    let later = App::visit(&bare, None, Some(&Draft::new(&first)));
     assert_eq!(step(&later), Some((Some("two-holders".to_owned()), 2)));
     assert!(later.lesson().unwrap().is_resumed() && !first.lesson().unwrap().is_resumed());
     first.apply(Command::Lesson(LessonCommand::Leave));
-    let later = App::visit(&bare, Some(&first.draft()));
+    let later = App::visit(&bare, None, Some(&Draft::new(&first)));
     assert_eq!((step(&later), later.scenario()), (None, first.scenario()));
 
     let named = Address { scenario: Some("any-ttl".to_owned()), ..Address::default() };
-    for draft in [None, Some(&*first.draft())] {
-        let app = App::visit(&named, draft);
-        assert_eq!((step(&app), app.version().source.name.as_deref()), (None, Some("any-ttl")));
+    for draft in [None, Some(&Draft::new(&first))] {
+        let app = App::visit(&named, None, draft);
+        assert_eq!(
+            (step(&app), app.document.version().source.name.as_deref()),
+            (None, Some("any-ttl"))
+        );
     }
     let frame = Settings { ui: Ui::Min, ..Settings::default() };
-    let frame = App::visit(&Address { settings: frame, ..Address::default() }, None);
+    let frame = App::visit(&Address { settings: frame, ..Address::default() }, None, None);
     assert_eq!((step(&frame), frame.scenario()), (None, page().scenario()));
 }
 
@@ -253,17 +248,8 @@ fn a_visit_shows_what_the_address_names_or_what_was_left_or_the_first_lesson() {
 #[test]
 fn a_broken_link_is_told_whatever_the_last_visit_left() {
     let broken = Address { link: Some("#1.broken".to_owned()), ..Address::default() };
-    let app = App::visit(&broken, Some(&page().draft()));
-    assert!(app.notice().is_some());
-}
-
-#[test]
-fn a_draft_that_cannot_be_read_does_nothing() {
-    let mut app = page();
-    for draft in ["", "{}", "{\"draft\":1,\"of\":\"gone\"}", "[1,2]"] {
-        app.restore(draft);
-        assert_eq!(app.scenario(), page().scenario(), "{draft:?}");
-    }
+    let app = App::visit(&broken, None, Some(&Draft::new(&page())));
+    assert!(app.panels.notice.is_some());
 }
 
 fn edit() -> impl Strategy<Value = Edit> {
@@ -304,24 +290,24 @@ proptest! {
     #[test]
     fn undo_and_redo_are_identities(commands in prop::collection::vec(command(), 0..30)) {
         let mut app = page();
-        let first = app.version().clone();
+        let first = app.document.version().clone();
         for command in commands {
             app.apply(command);
         }
         app.apply(Command::Commit);
-        while app.can_redo() {
+        while app.document.can_redo() {
             app.apply(Command::Redo);
         }
-        let last = app.version().clone();
-        while app.can_undo() {
+        let last = app.document.version().clone();
+        while app.document.can_undo() {
             app.apply(Command::Undo);
         }
-        prop_assert_eq!(app.version(), &first);
+        prop_assert_eq!(app.document.version(), &first);
         prop_assert_eq!(app.scenario(), &first.scenario);
-        while app.can_redo() {
+        while app.document.can_redo() {
             app.apply(Command::Redo);
         }
-        prop_assert_eq!(app.version(), &last);
+        prop_assert_eq!(app.document.version(), &last);
         prop_assert_eq!(app.scenario(), &last.scenario);
     }
 }
@@ -329,25 +315,25 @@ proptest! {
 #[test]
 fn zooming_keeps_the_playhead_in_place_and_panning_stays_inside_the_run() {
     let mut app = after([Command::SetPlayhead(at(11_000)), Command::Zoom(2.0)]);
-    assert_eq!(app.window().map(TimeRange::length), Some(Duration::from_seconds(11)));
+    assert_eq!(app.viewport.window().map(TimeRange::length), Some(Duration::from_seconds(11)));
     app.apply(Command::Pan(9.0));
-    assert_eq!(app.window().map(|it| it.to), Some(app.until()));
+    assert_eq!(app.viewport.window().map(|it| it.to), Some(app.viewport.end));
     app.apply(Command::Zoom(0.1));
-    assert_eq!(app.window(), None, "the whole run");
+    assert_eq!(app.viewport.window(), None, "the whole run");
     app.apply(Command::Pan(0.5));
-    assert_eq!(app.window(), None);
+    assert_eq!(app.viewport.window(), None);
 }
 
 #[test]
 fn the_window_on_time_stays_inside_the_run_and_goes_with_the_scenario() {
     let window = TimeRange::new(at(10_000), at(60_000));
     let mut app = after([Command::SetWindow(Some(window))]);
-    assert_eq!(app.window(), Some(TimeRange::new(at(10_000), app.until())));
+    assert_eq!(app.viewport.window(), Some(TimeRange::new(at(10_000), app.viewport.end)));
     app.apply(Command::Edit(Edit::Ttl(Ttl::After(Duration::from_seconds(9)))));
-    assert!(app.window().is_some(), "an edit leaves it");
+    assert!(app.viewport.window().is_some(), "an edit leaves it");
     app.apply(Command::SetWindow(None));
-    assert_eq!(app.window(), None);
+    assert_eq!(app.viewport.window(), None);
     app.apply(Command::SetWindow(Some(window)));
     app.apply(Command::SelectScenario("tokens-33-34".to_owned()));
-    assert_eq!(app.window(), None);
+    assert_eq!(app.viewport.window(), None);
 }

@@ -1,8 +1,8 @@
 //! The scenario on display with another lock service.
 
+use crate::app::document::OpenDocument;
 use crate::app::edit::{Edit, hands_out_tokens};
 use crate::app::run::Run;
-use crate::app::state::App;
 use crate::app::words;
 use leaseline::lease::System;
 use leaseline::protocol::LeaseChoices;
@@ -35,7 +35,7 @@ impl Replay {
     }
 }
 
-impl App {
+impl OpenDocument {
     /// Has resources check tokens again that stopped only because the lock service before had none.
     pub(super) fn check_tokens_again(&self, scenario: &mut Scenario) {
         let has_tokens = |scenario: &Scenario| {
@@ -61,7 +61,7 @@ impl App {
         let (before, now) = (&self.history().before()?.scenario, &self.version().scenario);
         let is_change = before.service.system != now.service.system
             && before.clients.iter().map(|it| &it.steps).eq(now.clients.iter().map(|it| &it.steps));
-        (is_change && !self.previewing()).then(|| what_else(before, now))
+        (is_change && !self.is_previewing()).then(|| what_else(before, now))
     }
 }
 
@@ -173,12 +173,12 @@ mod tests {
     fn clients_and_pauses_stay_and_one_undo_takes_the_choice_back() {
         let mut app = page("paused-holder");
         let before = app.scenario().clone();
-        assert_eq!(app.changed_with_system(), None);
+        assert_eq!(app.document.changed_with_system(), None);
         app.apply(Command::Edit(Edit::System(system(|run| hands_out_tokens(run) == Some(true)))));
         let now = app.scenario();
         assert_eq!(now.clients, before.clients);
         assert_eq!(now.resources, before.resources);
-        assert!(app.changed_with_system().is_some());
+        assert!(app.document.changed_with_system().is_some());
         app.apply(Command::Undo);
         assert_eq!(*app.scenario(), before);
     }
@@ -187,7 +187,7 @@ mod tests {
     fn without_a_token_storage_has_nothing_to_check() {
         let mut app = page("paused-holder");
         app.apply(Command::Edit(Edit::System(system(|run| hands_out_tokens(run) == Some(false)))));
-        let said = app.changed_with_system().unwrap_or_default();
+        let said = app.document.changed_with_system().unwrap_or_default();
         assert!(said.contains(" has no token: storage has nothing to check."), "{said}");
         assert_eq!(app.shown().fencing(), None, "nothing to switch on");
         let why = app.shown().why_no_fencing().unwrap_or_default();
@@ -205,7 +205,7 @@ mod tests {
             app.apply(Command::Edit(Edit::System(without)));
             app.apply(Command::Edit(Edit::System(first)));
             assert_eq!(app.scenario().resources, before);
-            let said = app.changed_with_system().unwrap_or_default();
+            let said = app.document.changed_with_system().unwrap_or_default();
             assert!(said.contains("hands out tokens, ") && said.contains(says), "{said}");
         }
     }

@@ -1,5 +1,6 @@
 //! What can be shown: an author's document, a variant of it, or an edited copy.
 
+use crate::app::edit::{Path, ValueEdit};
 use leaseline::scenario::{self, Document, Errors, Scenario};
 use serde_json::Value;
 use std::rc::Rc;
@@ -81,8 +82,22 @@ impl Version {
 
     /// The lesson that is told of the scenario on display, as JSON.
     pub fn lesson_value(&self) -> Option<Value> {
-        let value = if self.edited { self.written() } else { self.source.document.value.clone() };
-        value.get("lesson").cloned()
+        self.lesson_document().get("lesson").cloned()
+    }
+
+    /// Returns a copy with an edited lesson. The copy no longer belongs to the gallery.
+    pub(super) fn with_lesson_edit(&self, path: &Path, edit: &ValueEdit) -> Result<Self, String> {
+        let mut value = self.lesson_document();
+        edit.change(path, &mut value).map_err(|error| error.to_string())?;
+        let variant = self.variant.clone().filter(|_| !self.edited);
+        Document::from_value(value)
+            .and_then(|document| Self::of(Rc::new(Source { name: None, document }), variant))
+            .map_err(|errors| errors.to_string())
+    }
+
+    /// Returns the JSON document that holds the lesson. Unedited variants share the original's.
+    fn lesson_document(&self) -> Value {
+        if self.edited { self.written() } else { self.source.document.value.clone() }
     }
 
     /// The document whose lesson is told of the scenario on display; none without a lesson, or if an

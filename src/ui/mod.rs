@@ -8,5 +8,5 @@ mod page;
 mod pending;
 pub mod setup;
 
-pub use page::{Page, PageProps};
+pub use page::Page;
 pub use pending::is_idle;

@@ -1,120 +1,44 @@
-//! What needs the browser outside the page's components: address, storage, colors, and the signals
-//! that tests wait for.
+//! Browser integration: the URL, saved drafts, the panic screen and hooks for tests.
 //!
-//! Anything here may be unavailable; storage, for example, fails in a sandboxed frame. Then it counts
-//! as empty.
+//! Any browser API may be unavailable. Storage, for example, throws in a sandboxed frame and is then
+//! treated as empty.
 
-mod address;
+mod panic;
+pub mod session;
+pub mod url;
 
-pub use address::{home, is_settled};
+pub use panic::install_panic_hook;
 
-use crate::app::{Address, Arrival, BrowserRequest, Theme};
-use gloo_events::EventListener;
 use js_sys::{Function, Object, Promise, Reflect};
-use leaseline::scenario::{self, Scenario};
-use std::cell::RefCell;
-use std::rc::Rc;
 use wasm_bindgen::prelude::*;
-use web_sys::{Document, HtmlElement, Location, Storage, UrlSearchParams, Window};
+use web_sys::{Document, Element, window};
 
-/// The key of the draft in the browser's storage. The first script of `index.html` reads it, too.
-const DRAFT: &str = "leaseline.draft.1";
-
-thread_local! {
-    /// The scenario on display, so that it can be saved if the page crashes.
-    static SHOWN: RefCell<Option<Rc<Scenario>>> = const { RefCell::new(None) };
-}
-
-fn window() -> Option<Window> {
-    web_sys::window()
-}
-
-fn document() -> Option<Document> {
+/// Returns the DOM document.
+pub fn document() -> Option<Document> {
     window()?.document()
 }
 
-fn root() -> Option<HtmlElement> {
-    document()?.document_element()?.dyn_into().ok()
+/// Returns the element that the page is mounted in.
+pub fn mount() -> Option<Element> {
+    document()?.get_element_by_id("app")
 }
 
-/// Carries out a request of the page.
-pub fn handle(request: BrowserRequest) {
-    match request {
-        BrowserRequest::Drawn => show_ready(),
-        BrowserRequest::Theme(theme) => set_theme(theme),
-        BrowserRequest::Changed(app, arrival) => {
-            SHOWN.set(Some(app.version().scenario.clone()));
-            if app.settings().embedded() {
-                return;
-            }
-            let draft = app.draft();
-            // Only opening a link must not overwrite the draft of the last visit.
-            if arrival != Arrival::First {
-                keep_draft(&draft);
-            }
-            let is_as_asked = arrival == Arrival::First && !app.edited();
-            let url = if is_as_asked { None } else { address::url(&app) };
-            address::follow(url, draft, arrival == Arrival::Chosen);
-        }
-    }
-}
-
-/// Reads the address.
-pub fn address() -> Address {
-    let location = window().map(|window| window.location());
-    let part = |of: fn(&Location) -> Result<String, JsValue>| {
-        location.as_ref().and_then(|location| of(location).ok()).unwrap_or_default()
+/// Sets or removes a `data-*` attribute of the `<html>` element.
+pub fn set_root_data(name: &str, value: Option<&str>) {
+    let Some(root) = document().and_then(|document| document.document_element()) else { return };
+    let name = format!("data-{name}");
+    let _ = match value {
+        Some(value) => root.set_attribute(&name, value),
+        None => root.remove_attribute(&name),
     };
-    let read = UrlSearchParams::new_with_str(&part(Location::search))
-        .map_or_else(|_| Address::default(), |query| Address::read(|name| query.get(name)));
-    let link = Some(part(Location::hash)).filter(|link| link.len() > 1);
-    Address { link, ..read }
 }
 
-/// Makes a pending change of the address when the page is left.
-pub fn write_address_on_leaving() {
-    if let Some(window) = window() {
-        EventListener::new(&window, "pagehide", |_| address::write()).forget();
+/// Removes the prerendered placeholder and signals to tests that the page is ready.
+pub fn show_ready() {
+    if let Some(placeholder) = document().and_then(|page| page.get_element_by_id("first-paint")) {
+        placeholder.remove();
     }
-}
-
-/// Sets the colors. Without the attribute, the style sheet follows the system.
-fn set_theme(theme: Theme) {
-    let Some(data) = root().map(|root| root.dataset()) else { return };
-    match theme {
-        Theme::Auto => data.delete("theme"),
-        theme => {
-            let _ = data.set("theme", theme.word());
-        }
-    }
-}
-
-/// Removes the placeholder that was shown until the page could draw, and tells tests that it is
-/// drawn.
-fn show_ready() {
-    if let Some(first) = document().and_then(|document| document.get_element_by_id("first-paint")) {
-        first.remove();
-    }
-    if let Some(root) = root() {
-        let _ = root.dataset().set("leaseline", "ready");
-    }
-}
-
-fn storage() -> Option<Storage> {
-    window()?.local_storage().ok().flatten()
-}
-
-/// The draft of this tab, if it is opened again, or else that of the last visit: another tab may have
-/// changed that since.
-pub fn kept_draft() -> Option<String> {
-    address::kept().or_else(|| storage()?.get_item(DRAFT).ok().flatten())
-}
-
-/// Stores a draft.
-fn keep_draft(draft: &str) {
-    if let Some(storage) = storage() {
-        let _ = storage.set_item(DRAFT, draft);
-    }
+    set_root_data("leaseline", Some("ready"));
 }
 
 /// Installs `window.leaseline.idle()` for tests. Its promise resolves when nothing is pending.
@@ -143,56 +67,4 @@ async fn next_frame() {
         }
     });
     let _ = wasm_bindgen_futures::JsFuture::from(frame).await;
-}
-
-/// If the program panics, shows a message with links to save the scenario and to start again. Only
-/// links, because no code of the page can be relied on any more.
-pub fn catch_failures() {
-    // Set through Yew, which would replace the standard library's hook by its own.
-    yew::set_custom_panic_hook(Box::new(|failure| {
-        let what = failure.to_string();
-        web_sys::console::error_1(&what.as_str().into());
-        // If even this message cannot be shown, nothing else can be done.
-        let _ = show_failure(&what);
-    }));
-}
-
-fn show_failure(what: &str) -> Option<()> {
-    let document = document()?;
-    let element = |tag: &str, class: &str, text: &str| {
-        let element = document.create_element(tag).ok()?;
-        element.set_class_name(class);
-        element.set_text_content(Some(text));
-        Some(element)
-    };
-    let card = element("section", "failure card", "")?;
-    card.set_attribute("role", "alert").ok()?;
-    card.append_child(&*element("h1", "", "Something in this page broke")?).ok()?;
-    let sorry = "This is a fault of Leaseline, not of your scenario. Nothing was sent anywhere.";
-    card.append_child(&*element("p", "", sorry)?).ok()?;
-    card.append_child(&*element("pre", "", what)?).ok()?;
-    if let Some(file) = SHOWN.with(|shown| shown.try_borrow().ok()?.as_deref().map(as_file)) {
-        let save = element("a", "button", "Save the scenario")?;
-        save.set_attribute("href", &file).ok()?;
-        save.set_attribute("download", "scenario.json").ok()?;
-        card.append_child(&save).ok()?;
-    }
-    for (href, text) in [("", "Load the page again"), ("?scenario=paused-holder", "Begin afresh")] {
-        let link = element("a", "button", text)?;
-        link.set_attribute("href", href).ok()?;
-        card.append_child(&link).ok()?;
-    }
-    document.body()?.prepend_with_node_1(&card).ok()?;
-    Some(())
-}
-
-/// A data address from which the scenario can be saved.
-fn as_file(scenario: &Scenario) -> String {
-    let text = format!("{:#}", scenario::print(scenario));
-    format!("data:application/json,{}", js_sys::encode_uri_component(&text))
-}
-
-/// The element that the page is mounted in.
-pub fn mount() -> Option<web_sys::Element> {
-    document()?.get_element_by_id("app")
 }

@@ -63,7 +63,7 @@ impl MapSpot {
             choices.extend([MapAxes::Start, MapAxes::Ttl]);
         }
         choices.extend(writer.is_some().then_some(MapAxes::Sent));
-        let wanted = app.panels().map_axes.filter(|it| choices.contains(it));
+        let wanted = app.panels.layout.map_axes.filter(|it| choices.contains(it));
         let axes = wanted.or(choices.first().copied())?;
         match axes {
             MapAxes::Start | MapAxes::Ttl => of_pause(app, pause?, axes, choices),
@@ -137,7 +137,7 @@ fn of_pause(app: &App, at: PauseRef, axes: MapAxes, choices: Vec<MapAxes>) -> Op
     let pause = at.get(scenario)?;
     let (start, ttl) = (pause.start.at()?, app.shown().ttl().length()?);
     let over_ttl = axes == MapAxes::Ttl;
-    let most = ranges(&app.version().scenario, at, over_ttl)?;
+    let most = ranges(&app.document.version().scenario, at, over_ttl)?;
     let x = if over_ttl { ttl } else { start.since(Instant::ZERO) };
     let mut others = Scenario::clone(scenario);
     let own = &mut others.clients[at.client].pauses[at.place];
@@ -213,7 +213,7 @@ fn is_write_of(client: ProcessId) -> impl Fn(&Message) -> bool {
 /// The selected client if it writes, or else the first one that does.
 fn writer(app: &App) -> Option<ProcessId> {
     let run = app.shown().run();
-    let selected = app.selection().and_then(|it| it.client(app.scenario()));
+    let selected = app.selection().and_then(|it| it.process(app.scenario()));
     let selected = selected.and_then(|client| u8::try_from(client).ok()).map(ProcessId);
     let mut clients = selected.into_iter().chain(run.plan.run_info.clients());
     clients.find(|client| run.report.history.messages.iter().any(is_write_of(*client)))
@@ -254,7 +254,7 @@ fn of_writes(app: &App, late: LateWrites, choices: Vec<MapAxes>) -> Option<MapSp
     let column = writes.iter().position(is_late).or_else(|| writes.iter().position(is_selected));
     let column = column.unwrap_or(writes.len() - 1);
     let (write, sent) = writes[column];
-    let before = &app.version().scenario;
+    let before = &app.document.version().scenario;
     let latest = writes.iter().map(|(write, _)| delay(before, *write)).max()?;
     let most = (Duration::ZERO, most_length(compile(before).ok()?.plan.ttl?, latest));
     let by = delay(scenario, write);
@@ -298,7 +298,12 @@ mod tests {
         assert_eq!((spot.axes, spot.question.size.0), (MapAxes::Sent, 11));
         assert_eq!(spot.share.1, 0.0, "{}", spot.label);
         app.apply(Command::Edit(spot.moved_to((0.99, 0.5))));
-        assert_eq!(app.shown().run().report.verdict, Verdict::Violated, "{}", app.last_change());
+        assert_eq!(
+            app.shown().run().report.verdict,
+            Verdict::Violated,
+            "{}",
+            app.document.last_change()
+        );
         let late = MapSpot::new(&app).expect("A still writes");
         assert!((late.share.1 - 0.5).abs() < 0.01, "{}", late.label);
         assert_eq!(late.question.scenario, spot.question.scenario, "the cells stay as they are");
@@ -319,7 +324,7 @@ mod tests {
         assert_eq!(spot.choices, MapAxes::ALL);
         app.apply(Command::Edit(spot.moved_by((0.0, -4.0))));
         assert!(MapSpot::new(&app).expect("it is still there").share.1 < spot.share.1);
-        let panels = app.panels().clone();
+        let panels = app.panels.layout.clone();
         app.apply(panels.arrange(|panels| panels.map_axes = Some(MapAxes::Ttl)));
         let spot = MapSpot::new(&app).expect("it is still there");
         let was = app.shown().ttl();

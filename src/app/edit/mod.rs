@@ -20,12 +20,12 @@ pub(crate) use system::hands_out_tokens;
 pub use value::{Key, Path, ValueEdit};
 
 use crate::app::group::group_said;
-use crate::app::words;
+use crate::app::{process_name, words};
 use leaseline::id::StepNo;
 use leaseline::lease::System;
 use leaseline::protocol::{MessageName, Ttl};
 use leaseline::resource::Check;
-use leaseline::scenario::{Fault, MAX_FAULTS, Pause, Scenario};
+use leaseline::scenario::{Pause, Scenario};
 use leaseline::time::Duration;
 use std::rc::Rc;
 
@@ -56,8 +56,6 @@ pub enum Edit {
     },
     /// Changes when a fault happens, by its place in the scenario.
     Fault(usize, FaultEdit),
-    /// Adds a fault.
-    AddFault(Fault),
     /// Removes a fault.
     RemoveFault(usize),
     /// Sets the lock service's TTL.
@@ -102,10 +100,6 @@ impl Edit {
                 step::set_work_before(scenario, *client, *step, *length)?;
             }
             Self::Fault(place, edit) => edit.apply(scenario, *place)?,
-            Self::AddFault(_) if scenario.faults.len() >= MAX_FAULTS => {
-                return Err(Refused(format!("there are {MAX_FAULTS} faults, and may not be more")));
-            }
-            Self::AddFault(fault) => scenario.faults.push(fault.clone()),
             Self::RemoveFault(place) => {
                 if *place >= scenario.faults.len() {
                     return Err(gone("fault"));
@@ -128,12 +122,7 @@ impl Edit {
 
     /// What the edit changed, as a sentence.
     pub fn describe(&self, scenario: &Scenario) -> String {
-        // Clients come first, then nodes, which can be paused, too.
-        let client = |process: usize| {
-            let clients = scenario.clients.iter().map(|client| client.name.as_str());
-            let nodes = scenario.nodes().iter().map(|node| node.name.as_str());
-            clients.chain(nodes).nth(process).unwrap_or_default()
-        };
+        let client = |process| process_name(scenario, process);
         match self {
             Self::Pause(at, edit) => {
                 format!(
@@ -162,7 +151,6 @@ impl Edit {
                 }
                 None => String::new(),
             },
-            Self::AddFault(_) => "Added a fault.".to_owned(),
             Self::RemoveFault(_) => "Removed a fault.".to_owned(),
             Self::Ttl(Ttl::After(ttl)) => format!("The TTL is {}.", words::duration(*ttl)),
             Self::Ttl(Ttl::Never) => "The lease never expires.".to_owned(),

@@ -104,12 +104,12 @@ mod tests {
     #[test]
     fn every_reference_follows_in_one_undo_step() {
         let (mut app, text) = renamed("clients", "worker");
-        assert_eq!(app.notice(), None);
+        assert_eq!(app.panels.notice, None);
         // What it writes is a value and no reference.
         assert_eq!(text.matches("\"A\"").count(), 1, "{text}");
         assert!(text.contains("worker.write#1"), "{text}");
         app.apply(Command::Undo);
-        assert!(!app.edited());
+        assert!(!app.document.is_edited());
         let (_, text) = renamed("resources", "disk");
         assert!(!text.contains("storage"), "{text}");
     }
@@ -117,6 +117,6 @@ mod tests {
     #[test]
     fn a_name_that_another_process_has_is_refused() {
         let (app, _) = renamed("clients", "B");
-        assert!(app.notice().is_some() && !app.edited());
+        assert!(app.panels.notice.is_some() && !app.document.is_edited());
     }
 }

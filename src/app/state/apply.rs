@@ -1,21 +1,17 @@
-//! Carrying out commands.
+//! Command dispatch.
 
-use crate::app::command::{Command, Direction};
-use crate::app::edit::{Edit, PauseRef};
-use crate::app::history::History;
-use crate::app::playback::advance;
-use crate::app::run::Shown;
+use crate::app::command::Command;
+use crate::app::document::OpenDocument;
+use crate::app::edit::{Edit, Path, ValueEdit};
+use crate::app::history::MAX_UNDO;
 use crate::app::selection::Selection;
 use crate::app::source::Source as SourceText;
-use crate::app::state::{App, Notice};
+use crate::app::state::App;
 use crate::app::version::Version;
-use leaseline::scenario::Document;
-use leaseline::time::Instant;
-use leaseline_draw::Shared;
-use leaseline_draw::view::Folding;
-use std::rc::Rc;
+use crate::app::viewport::Viewport;
+use leaseline::scenario::{Document, Scenario};
 
-/// The scenario that "New" shows.
+/// The scenario that "New" opens.
 const EMPTY: &str = r#"{
   "leaseline": 1,
   "title": "New scenario",
@@ -24,155 +20,187 @@ const EMPTY: &str = r#"{
 }"#;
 
 impl App {
-    /// Carries out a command. If it is not possible, a notice says why.
+    /// Executes a command. Failures are reported in a notice.
     pub fn apply(&mut self, command: Command) {
+        let Self { document, viewport, panels, .. } = self;
         match command {
             Command::SelectScenario(name) => match Version::gallery(&name) {
-                Ok(version) => self.go_to(version),
-                Err(why) => self.show_notice(why),
+                Ok(version) => self.open(version),
+                Err(error) => panels.notify(error),
             },
-            Command::SelectVariant(variant) => self.select_variant(variant),
+            Command::SelectVariant(variant) => self.open_variant(variant),
+            Command::Reset => self.open_variant(self.document.version().variant.clone()),
             Command::Load(text) => self.load(&text),
-            Command::OpenText => self.open_text(),
-            Command::CheckText(text) => self.text = Some(SourceText::new(&text)),
-            Command::CloseText => self.close_text(),
             Command::New => self.load(EMPTY),
             Command::OpenLink(link) => self.open_link(&link),
-            Command::OpenDraft(draft) => self.open_draft(&draft),
+            Command::OpenDraft(draft) => draft.open(self),
+            Command::Lesson(command) => self.teach(command),
+
             Command::Edit(Edit::Value(path, edit)) if path.is_in_lesson() => {
                 self.edit_lesson(path, edit);
             }
             Command::Edit(edit) => {
                 self.commit();
-                self.preview(edit);
+                self.preview(edit, false);
                 self.commit();
             }
-            Command::Preview(edit) => self.preview(edit),
-            Command::Drag(edit) => self.drag(edit),
+            Command::Preview(edit) => self.preview(edit, false),
+            Command::Drag(edit) => self.preview(edit, true),
             Command::Commit => self.commit(),
-            Command::Cancel => self.cancel(),
-            Command::Undo => self.undo(),
-            Command::Redo => self.undo_or_redo("Redone.", History::redo),
-            Command::Reset => self.select_variant(self.version.variant.clone()),
-            Command::SetPlayhead(at) => {
-                self.playback.playing = false;
-                self.playhead = at.min(self.until());
-                self.playhead_untouched = false;
+            Command::Cancel => {
+                if document.cancel() {
+                    self.sync_viewport();
+                }
             }
-            Command::StepEvent(direction) => self.step(direction, self.unfolds()),
-            Command::StepThrough(direction) => self.step(direction, true),
-            Command::Play(playing) => self.play(playing),
-            Command::Tick(watched) if self.playback.playing => {
-                let speed = self.playback.speed;
-                (self.playhead, self.playback.playing) =
-                    advance(self.playhead, speed, watched, self.until());
+            Command::Undo if document.can_undo() => self.traverse(OpenDocument::undo),
+            Command::Undo if document.history().is_cut() => panels.notify(format!(
+                "The last {MAX_UNDO} changes are undone; older ones are not kept."
+            )),
+            Command::Undo => panels.notify("There is nothing left to undo."),
+            Command::Redo => self.traverse(OpenDocument::redo),
+
+            Command::SetPlayhead(at) => viewport.seek(at),
+            Command::StepEvent(direction) => {
+                viewport.step(document.shown().run(), direction, false)
             }
-            Command::Tick(_) => {}
-            Command::SetSpeed(speed) => self.playback.speed = speed,
-            Command::Select(selection) => self.selection = selection,
-            Command::PointAt(record) => self.pointed = record,
-            Command::SetWindow(window) => self.window = window.filter(|it| it.from < it.to),
-            Command::Zoom(factor) => self.zoom(factor),
-            Command::Pan(share) => self.pan(share),
-            Command::CollapseGaps(on) => self.collapses_gaps = on,
-            Command::Fold(folding) => self.folding = folding,
-            Command::SetPanels(panels) => self.panels = panels,
+            Command::StepThrough(direction) => {
+                viewport.step(document.shown().run(), direction, true)
+            }
+            Command::Play(playing) => viewport.play(playing),
+            Command::Tick(elapsed) => viewport.tick(elapsed),
+            Command::SetSpeed(speed) => viewport.playback.speed = speed,
+            Command::Select(selection) => viewport.selection = selection,
+            Command::PointAt(record) => {
+                // During a drag, panels can still refer to records of an earlier run.
+                let records = &document.shown().run().trace.records;
+                viewport.highlighted = record.filter(|record| record.index() < records.len());
+            }
+            Command::SetWindow(window) => viewport.set_window(window),
+            Command::Zoom(factor) => viewport.zoom(factor),
+            Command::Pan(fraction) => viewport.pan(fraction),
+            Command::CollapseGaps(on) => viewport.collapses_gaps = on,
+            Command::Fold(folding) => viewport.folding = folding,
+
+            Command::OpenText => panels.open_text(document.version()),
+            Command::CheckText(text) => panels.text = Some(SourceText::new(&text)),
+            Command::CloseText => panels.close_text(document.version()),
+            Command::SetPanels(layout) => panels.layout = layout,
+            Command::ShowNotice(message) => panels.notify(message),
+            Command::DismissNotice => panels.notice = None,
             Command::SetTheme(theme) => self.settings.theme = theme,
-            Command::Lesson(command) => self.teach(command),
-            Command::ShowNotice(why) => self.show_notice(why),
-            Command::DismissNotice => self.notice = None,
         }
     }
 
-    pub(crate) fn show_notice(&mut self, why: String) {
-        self.notice = Some(Notice(why));
+    /// Opens a version in the workbench as one undo step.
+    pub(in crate::app) fn open(&mut self, version: Version) {
+        self.commit();
+        let description = version.name();
+        match self.document.replace(version, description) {
+            Ok(()) => {
+                self.leave_lesson();
+                self.reset_view();
+            }
+            Err(errors) => self.panels.notify(errors),
+        }
     }
 
-    /// Opens the scenario as a text, or what was written there before and not run.
-    fn open_text(&mut self) {
-        let unfinished = self.unfinished.take().filter(|(_, beside)| *beside == self.version);
-        let text = unfinished.map(|(text, _)| text);
-        self.text = Some(text.unwrap_or_else(|| SourceText::new(&self.version.text())));
+    fn open_variant(&mut self, variant: Option<String>) {
+        match Version::of(self.document.version().source.clone(), variant) {
+            Ok(version) => self.open(version),
+            Err(errors) => self.panels.notify(errors),
+        }
     }
 
-    fn close_text(&mut self) {
-        let own = self.version.text();
-        let changed = self.text.take().filter(|it| it.text != own);
-        self.unfinished = changed.map(|text| (text, self.version.clone()));
-    }
-
-    /// Shows a scenario given as JSON, or opens the text with its errors.
+    /// Opens a scenario from JSON. Invalid input opens in the text editor instead.
     fn load(&mut self, text: &str) {
         match Document::parse(text).and_then(Version::of_document) {
             Ok(version) => {
-                self.text = None;
-                self.go_to(version);
+                self.panels.text = None;
+                self.open(version);
             }
             Err(_) => {
-                self.show_notice("This text has errors, so it is not run.".to_owned());
-                self.text = Some(SourceText::new(text));
+                self.panels.notify("This text has errors, so it is not run.");
+                self.panels.text = Some(SourceText::new(text));
             }
         }
     }
 
-    /// Shows another version, as one undo step.
-    pub(crate) fn go_to(&mut self, version: Version) {
+    fn preview(&mut self, edit: Edit, is_drag: bool) {
+        if !self.document.is_continued_by(&edit) {
+            self.commit();
+        }
+        self.panels.refusal = None;
+        let committed = &self.document.version().scenario;
+        let mut scenario = Scenario::clone(committed);
+        if let Err(error) = edit.apply(&mut scenario) {
+            return self.panels.reject(&edit, error.to_string());
+        }
+        if matches!(edit, Edit::System(_)) {
+            self.document.check_tokens_again(&mut scenario);
+        }
+        if scenario == **self.scenario()
+            || self.lesson().is_some_and(|lesson| !lesson.allows(committed, &scenario))
+        {
+            return;
+        }
+        match self.document.preview(edit.clone(), scenario, is_drag) {
+            Ok(()) => {
+                self.viewport.fit(self.document.shown());
+                self.panels.notice = None;
+            }
+            Err(errors) => self.panels.reject(&edit, errors.to_string()),
+        }
+    }
+
+    pub(super) fn commit(&mut self) {
+        let before = self.document.version().scenario.clone();
+        let Some(edit) = self.document.commit() else { return };
+        let version = self.document.version();
+        let selection = &mut self.viewport.selection;
+        *selection = Selection::after_edit(*selection, &edit, &before, &version.scenario);
+        self.viewport.track_verdict(self.document.shown().run());
+        if self.lesson().is_none()
+            && version.lesson_value().is_some()
+            && let Err(errors) = Document::from_value(version.written())
+        {
+            self.panels.notify(format!(
+                "The lesson no longer fits the scenario, so it cannot be shared. {errors}"
+            ));
+        }
+    }
+
+    fn edit_lesson(&mut self, path: Path, edit: ValueEdit) {
         self.commit();
-        match Shown::new(version.scenario.clone()) {
-            Ok(shown) => {
-                let before = std::mem::replace(&mut self.version, version);
-                if before != self.version {
-                    Rc::make_mut(&mut self.history).record(before);
-                }
-                self.shown = Shared::new(shown);
-                self.leave_lesson();
-                (self.notice, self.refusal) = (None, None);
-                self.last_change = self.version.name();
-                self.reset_view();
+        let result = self.document.version().with_lesson_edit(&path, &edit).and_then(|version| {
+            let description = "The lesson was changed.".to_owned();
+            self.document.replace(version, description).map_err(|errors| errors.to_string())
+        });
+        match result {
+            Ok(()) => {
+                self.panels.clear_errors();
+                self.sync_viewport();
             }
-            Err(errors) => self.show_notice(errors.to_string()),
+            Err(error) => self.panels.reject(&Edit::Value(path, edit), error),
         }
     }
 
-    fn select_variant(&mut self, variant: Option<String>) {
-        match Version::of(self.version.source.clone(), variant) {
-            Ok(version) => self.go_to(version),
-            Err(why) => self.show_notice(why.to_string()),
+    /// Takes one step through the undo history.
+    fn traverse(&mut self, step: fn(&mut OpenDocument) -> bool) {
+        self.commit();
+        if step(&mut self.document) {
+            self.panels.notice = None;
+            self.sync_viewport();
         }
     }
 
-    /// After another scenario was opened: moves the playhead to the decisive moment, selects the
-    /// first pause, and shows the whole run.
+    fn sync_viewport(&mut self) {
+        self.viewport.fit(self.document.shown());
+        self.viewport.track_verdict(self.document.shown().run());
+    }
+
+    /// Discards the view state that belonged to the previous scenario.
     pub(super) fn reset_view(&mut self) {
-        self.playback.playing = false;
-        (self.window, self.collapses_gaps) = (None, false);
-        self.folding = Folding::Repeats;
-        self.playhead = self.shown.run().report.opens_at();
-        self.playhead_untouched = true;
-        let scenario = &self.version.scenario;
-        // Nodes of a lock service have no pauses that can be seen.
-        let n_replicas = scenario.group.as_ref().map_or(0, |group| group.replicas.len());
-        self.selection = (0..scenario.clients.len() + n_replicas)
-            .find(|process| !scenario.pauses(*process).is_empty())
-            .map(|client| Selection::Pause(PauseRef { client, place: 0 }));
-    }
-
-    fn step(&mut self, direction: Direction, unfolds: bool) {
-        self.playback.playing = false;
-        let events = self.shown.run().steps(unfolds);
-        let there = match direction {
-            Direction::Back => events.previous(self.playhead).unwrap_or(Instant::ZERO),
-            Direction::Forward => events.next(self.playhead).unwrap_or(self.until()),
-        };
-        self.playhead = there;
-        self.playhead_untouched = false;
-    }
-
-    fn play(&mut self, playing: bool) {
-        if playing && (self.playhead_untouched || self.playhead >= self.until()) {
-            self.playhead = Instant::ZERO;
-        }
-        self.playhead_untouched = false;
-        self.playback.playing = playing;
+        self.viewport = Viewport::new(self.shown(), self.viewport.playback.speed);
+        self.panels.clear_errors();
     }
 }

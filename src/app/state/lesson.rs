@@ -1,5 +1,6 @@
 //! Going through a lesson.
 
+use crate::app::document::OpenDocument;
 use crate::app::lesson::{LESSONS, LessonCommand, OpenLesson, StepProgress};
 use crate::app::run::Shown;
 use crate::app::selection::Selection;
@@ -16,7 +17,8 @@ impl App {
 
     /// The lesson that was left for the workbench, if the workbench shows the same document.
     pub fn left_lesson(&self) -> Option<&OpenLesson> {
-        let is_same = |lesson: &&OpenLesson| Rc::ptr_eq(&lesson.source, &self.version.source);
+        let is_same =
+            |lesson: &&OpenLesson| Rc::ptr_eq(&lesson.source, &self.document.version().source);
         self.lesson.as_ref().filter(|lesson| lesson.is_left).filter(is_same)
     }
 
@@ -41,7 +43,7 @@ impl App {
         self.commit();
         let Some(lesson) = self.lesson.as_mut().filter(|lesson| !lesson.is_left) else { return };
         if lesson.step().task.is_some() {
-            lesson.done[lesson.place].version = Some(self.version.clone());
+            lesson.done[lesson.place].version = Some(self.document.version().clone());
         }
         lesson.is_resumed = false;
         let last = lesson.steps().len() - 1;
@@ -89,36 +91,34 @@ impl App {
         }
         let source = match &name {
             Some(name) => Version::gallery(name).map(|version| version.source),
-            None => Ok(self.version.source.clone()),
+            None => Ok(self.document.version().source.clone()),
         };
         match source.map(|source| OpenLesson::new(source, place)) {
             Ok(Some(lesson)) => {
                 self.lesson = Some(lesson);
                 self.show_step();
             }
-            Ok(None) => self.show_notice("This scenario has no lesson.".to_owned()),
-            Err(why) => self.show_notice(why),
+            Ok(None) => self.panels.notify("This scenario has no lesson."),
+            Err(why) => self.panels.notify(why),
         }
     }
 
     /// Shows what the lesson's step is about. Undo does not lead to the step before.
     fn show_step(&mut self) {
         let Some(version) = self.lesson.as_ref().and_then(OpenLesson::version) else { return };
-        let Ok(shown) = Shown::new(version.scenario.clone()) else { return };
-        let is_same = version.scenario == self.version.scenario;
-        self.version = version;
-        self.shown = Shared::new(shown);
-        self.history = Rc::default();
-        (self.notice, self.refusal, self.text) = (None, None, None);
+        let is_same = version.scenario == self.document.version().scenario;
+        let Ok(document) = OpenDocument::new(version) else { return };
+        self.document = document;
+        self.panels.text = None;
         self.reset_view();
         let Some(lesson) = &mut self.lesson else { return };
-        let end = self.shown.plan().until();
+        let end = self.document.shown().plan().until();
         let until = lesson.until(end);
         let before = lesson.now().filter(|before| is_same && *before < until.unwrap_or(end));
         lesson.runs_from = before;
         let first = lesson.first_version().filter(|_| lesson.step().task.is_some());
         lesson.original = first.and_then(|first| Shown::new(first.scenario).ok().map(Shared::new));
-        lesson.cut = until.map(|until| Shared::new(self.shown.cut(until)));
-        self.selection = lesson.handles().first().map(|(item, _)| Selection::from(*item));
+        lesson.cut = until.map(|until| Shared::new(self.document.shown().cut(until)));
+        self.viewport.selection = lesson.handles().first().map(|(item, _)| Selection::from(*item));
     }
 }

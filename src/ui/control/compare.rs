@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 /// One menu for everything that a run can be compared with.
 pub fn compare_menu(app: &App, act: &Callback<Command>) -> Html {
-    let all = app.comparisons();
+    let all = app.document.comparisons();
     // Identified by position, because a variant may have any name.
     let choices = all.iter().enumerate().map(|(n, (compare, label))| {
         let nothing = *compare == Compare::Nothing;
@@ -14,8 +14,9 @@ pub fn compare_menu(app: &App, act: &Callback<Command>) -> Html {
         Choice::new(n.to_string(), label)
     });
     let choices = choices.collect();
-    let now = all.iter().position(|(compare, _)| *compare == app.panels().compare).unwrap_or(0);
-    let panels = app.panels().clone();
+    let now =
+        all.iter().position(|(compare, _)| *compare == app.panels.layout.compare).unwrap_or(0);
+    let panels = app.panels.layout.clone();
     let onchoose = act.reform(move |place: String| {
         let chosen = place.parse().ok().and_then(|place: usize| all.get(place));
         let compare = chosen.map_or(Compare::Nothing, |(compare, _)| compare.clone());

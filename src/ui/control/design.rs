@@ -1,10 +1,11 @@
 //! The design in all other schedules: whether it is protected, and what would protect it.
 
-use crate::app::{Advice, App, Card, Command, DesignState, Edit, Proposal, Shared, Shown, words};
+use crate::app::{Advice, App, Card, Command, DesignState, Edit, Proposal, Shown, words};
 use crate::ui::panel::click;
 use leaseline::explore::{Answer, READS, grouped};
 use leaseline::property::Verdict;
 use leaseline::scenario::Scenario;
+use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -77,7 +78,7 @@ fn answer(
 ) -> Html {
     // Where the run on display does harm, there may be nothing else to show. During a drag the page keeps
     // what it knew before: it must not grow or shrink under the pointer.
-    let before = &app.version().scenario;
+    let before = &app.document.version().scenario;
     let is_other = |nearest: &&Rc<Scenario>| {
         Scenario { until: before.until, ..Scenario::clone(nearest) } != **before
     };
@@ -90,11 +91,11 @@ fn answer(
         (some, all) if some == all => format!("All {} schedules do harm", grouped(all)),
         (some, all) => format!("{} of {} schedules do harm", grouped(some), grouped(all)),
     };
-    let check = app.panels().arrange(|panels| panels.card = Some(Card::Export));
+    let check = app.panels.layout.arrange(|panels| panels.card = Some(Card::Export));
     let answer = state.answer.or(again.map(|_| Answer::NotKnown));
     let still = again.map(|_| BROKEN_OFF).or(state.still.as_deref());
     html! {
-        <section class={classes!("design-answer", answer.map_or("searching", word), app.previewing().then_some("before"))}
+        <section class={classes!("design-answer", answer.map_or("searching", word), app.document.is_previewing().then_some("before"))}
             data-testid="answer" data-answer={answer.map_or("", word)}>
             { sign(answer, 32) }
             <div>

@@ -34,7 +34,7 @@ pub fn export_card(
 ) -> Html {
     let run = app.shown().run();
     let name = file.0.strip_suffix(".json").unwrap_or(&file.0).to_owned();
-    let check = app.version().as_check(answer == Some(Answer::Protected));
+    let check = app.document.version().as_check(answer == Some(Answer::Protected));
     let holds = match answer {
         Some(Answer::Protected) => {
             "The check also tries every single pause, delay, loss and crash again: the design must stay \
@@ -51,7 +51,7 @@ pub fn export_card(
     };
     let address = if REPOSITORY.is_empty() { "ADDRESS" } else { REPOSITORY };
     let children = html! {
-        <div data-export={name.clone()} data-title={title(app.version())} data-desc={run.report.description()}>
+        <div data-export={name.clone()} data-title={title(app.document.version())} data-desc={run.report.description()}>
             <p class="row">
                 <a class="button" data-testid="export-json" download={&file.0} href={&file.1}>{ "Scenario (JSON)" }</a>
                 { for check.map(|text| download(&text)).map(|href| html! {
@@ -83,7 +83,7 @@ pub fn export_card(
             <div class="preview picture">{ part(picture(run), timeline) }</div>
         </div>
     };
-    sheet("Export", "sheet", act, app.panels().arrange(|panels| panels.card = None), children)
+    sheet("Export", "sheet", act, app.panels.layout.arrange(|panels| panels.card = None), children)
 }
 
 /// The whole run, without handles.

@@ -2,6 +2,7 @@
 
 use crate::app::words::{self, seconds_from_text, seconds_text};
 use crate::app::{Command, Edit};
+use crate::web;
 use leaseline::scenario::{parse_duration, parse_time_of_day, since_beginning};
 use leaseline::time::{Duration, HORIZON, Instant};
 use wasm_bindgen::JsCast as _;
@@ -149,7 +150,7 @@ pub fn time_field(
 
 /// What is being typed into this field.
 fn being_typed(testid: &str) -> Option<String> {
-    let active = web_sys::window()?.document()?.active_element()?;
+    let active = web::document()?.active_element()?;
     let input = active.dyn_into::<HtmlInputElement>().ok()?;
     (input.get_attribute("data-testid").as_deref() == Some(testid)).then(|| input.value())
 }

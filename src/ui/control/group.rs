@@ -1,8 +1,8 @@
 //! A group of replicas: what can be changed with one hand, and other runs of the same schedule.
 
 use crate::app::{
-    App, Command, Edit, PERCENT, Path, Run, Shared, Shown, ValueEdit, cost_of_reading, meaning,
-    set_speed, ways_to_read, with_election_timeout, words,
+    App, Command, Edit, PERCENT, Path, Run, Shown, ValueEdit, cost_of_reading, meaning, set_speed,
+    ways_to_read, with_election_timeout, words,
 };
 use crate::ui::control::field::{TimeField, time_field};
 use crate::ui::control::word_menu;
@@ -11,6 +11,7 @@ use leaseline::lease::systems_that_read_by;
 use leaseline::protocol::ReadMode;
 use leaseline::setting::Word as _;
 use leaseline::time::Duration;
+use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::view::gesture::Speed;
 use std::rc::Rc;
@@ -19,7 +20,7 @@ use yew::prelude::*;
 
 /// How leaders answer reads, how fast each clock runs, and what the lease allows for.
 pub fn group_fields(app: &App, act: &Callback<Command>) -> Html {
-    let Some(group) = app.scenario().group.as_ref().filter(|_| app.settings().edit) else {
+    let Some(group) = app.scenario().group.as_ref().filter(|_| app.settings.edit) else {
         return Html::default();
     };
     let of_reads = Path::default().key("group").key("reads");

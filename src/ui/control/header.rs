@@ -4,6 +4,7 @@ use crate::app::{App, Card, Command, LESSONS, LessonCommand, Version, gallery_ti
 use crate::ui::control::{Choice, compare_menu, quiet_menu};
 use crate::ui::lesson::lesson_menu;
 use crate::ui::panel::{Picture, click, icon, icon_button, logo};
+use crate::web;
 use leaseline::scenario::gallery;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
@@ -23,19 +24,19 @@ const VARIANT: &str = " variant ";
 
 /// The page's first line. `onpick` gets the file that was picked; `menus` stand beside the name.
 pub fn header(app: &App, act: &Callback<Command>, onpick: Callback<Event>, menus: Html) -> Html {
-    let share = (app.panels().card != Some(Card::Share)).then_some(Card::Share);
-    let share = app.panels().arrange(|panels| (panels.card, panels.copied) = (share, None));
+    let share = (app.panels.layout.card != Some(Card::Share)).then_some(Card::Share);
+    let share = app.panels.layout.arrange(|panels| (panels.card, panels.copied) = (share, None));
     html! {
         <header class="top">
             <a class="brand" href="./" aria-label="Leaseline">{ logo() }<span>{ "Leaseline" }</span></a>
             { menus }
             { lesson_menu("Lessons".to_owned(), None, act) }
             <span class="grow" />
-            if app.settings().edit {
+            if app.settings.edit {
                 { icon_button("undo", "Undo", "Undo (Ctrl+Z)", Picture::UNDO,
-                    app.can_undo().then(|| click(act, Command::Undo))) }
+                    app.document.can_undo().then(|| click(act, Command::Undo))) }
                 { icon_button("redo", "Redo", "Redo (Ctrl+Shift+Z)", Picture::REDO,
-                    app.can_redo().then(|| click(act, Command::Redo))) }
+                    app.document.can_redo().then(|| click(act, Command::Redo))) }
             }
             { compare_menu(app, act) }
             <button type="button" class="button" data-testid="share" onclick={click(act, share)}>{ "Share" }</button>
@@ -46,7 +47,7 @@ pub fn header(app: &App, act: &Callback<Command>, onpick: Callback<Event>, menus
 
 /// Everything that is needed now and then. The browser opens and closes the menu.
 fn more_menu(app: &App, act: &Callback<Command>, onpick: Callback<Event>) -> Html {
-    let (panels, theme) = (app.panels(), app.settings().theme);
+    let (panels, theme) = (&app.panels.layout, app.settings.theme);
     let item = |testid: &'static str, label: String, picture: Picture, command: Command| {
         html! {
             <button type="button" class="plain" popovertarget="more-menu" data-testid={testid}
@@ -61,7 +62,7 @@ fn more_menu(app: &App, act: &Callback<Command>, onpick: Callback<Event>) -> Htm
                 { icon(Picture::MORE) }
             </button>
             <div id="more-menu" popover="auto" class="card more-menu">
-                if app.settings().edit {
+                if app.settings.edit {
                     { item("new", "New scenario".into(), Picture::PLUS, Command::New) }
                     <label class="plain">
                         { icon(Picture::OPEN) }{ "Open a file…" }
@@ -169,7 +170,7 @@ fn gallery_choices() -> Vec<Choice> {
 
 /// Opens the list of lessons, as the button beside the menu does.
 fn show_lessons() {
-    let document = web_sys::window().and_then(|window| window.document());
+    let document = web::document();
     let list = document.and_then(|document| document.get_element_by_id("lesson-list"));
     if let Some(list) = list.and_then(|list| list.dyn_into::<HtmlElement>().ok()) {
         let _ = list.show_popover();

@@ -1,13 +1,12 @@
 //! The safety map: which lengths of a pause do harm, by its beginning or by the TTL, or which delays of a
 //! write. Its cross-hair is the scenario.
 
-use crate::app::{
-    App, Command, DesignState, MapAxes, MapQuestion, MapSpot, SafetyMap, Shared, words,
-};
+use crate::app::{App, Command, DesignState, MapAxes, MapQuestion, MapSpot, SafetyMap, words};
 use crate::ui::control::menu::{Choice, quiet_menu};
 use leaseline::explore::{Answer, Cell, MapOf};
 use leaseline::property::Verdict;
 use leaseline::time::{Duration, Instant};
+use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use std::rc::Rc;
 use wasm_bindgen::JsCast as _;
@@ -36,7 +35,7 @@ pub fn safety_map(
     let press = drag(spot.clone(), act);
     let choices = spot.choices.iter();
     let choices = choices.map(|it| Choice::new(it.word(), words::capitalized(it.word())));
-    let panels = app.panels().clone();
+    let panels = app.panels.layout.clone();
     let choose = act.reform(move |word: String| {
         let axes = MapAxes::ALL.into_iter().find(|it| it.word() == word);
         panels.arrange(|panels| panels.map_axes = axes)
@@ -205,7 +204,7 @@ fn drag(spot: Rc<MapSpot>, act: &Callback<Command>) -> Callback<PointerEvent> {
         let zoom = (LEFT + PLOT.0 + 4.0) / area.width().max(1.0);
         let x = ((at.0 - area.left()) * zoom - LEFT) / PLOT.0;
         let y = 1.0 - (at.1 - area.top()) * zoom / PLOT.1;
-        act.emit(Command::Preview(spot.moved_to((x, y))));
+        act.emit(Command::Drag(spot.moved_to((x, y))));
     })
 }
 

@@ -29,10 +29,10 @@ pub fn share_card(app: &App, home: &str, act: &Callback<Command>) -> Html {
                 <>
                     <p>{ "Whoever opens this link sees what you see. Nothing is stored anywhere: \
                           the link is the scenario." }</p>
-                    { for app.shares_lesson().map(|with| with_lesson(app.panels(), with, act)) }
+                    { for app.shares_lesson().map(|with| with_lesson(&app.panels.layout, with, act)) }
                     <input type="text" readonly=true class="copy" aria-label="Link"
                         data-testid="share-link" value={address.clone()} onfocus={select()} />
-                    { copy_button(app.panels(), act, address, "share-copy") }
+                    { copy_button(&app.panels.layout, act, address, "share-copy") }
                     if n_characters > LONG_LINK {
                         <p>{ format!("It has {n_characters} characters. Some programs cut off \
                               links longer than {LONG_LINK}.") }</p>
@@ -41,7 +41,7 @@ pub fn share_card(app: &App, home: &str, act: &Callback<Command>) -> Html {
             }
         }
     };
-    sheet("Link to this scenario", "sheet", act, close(app.panels()), children)
+    sheet("Link to this scenario", "sheet", act, close(&app.panels.layout), children)
 }
 
 /// Chooses whether the link has the lesson in it.
@@ -57,21 +57,21 @@ fn with_lesson(panels: &PanelState, with: bool, act: &Callback<Command>) -> Html
 
 /// The card with texts that embed the scenario, or its lesson, in course notes.
 pub fn embed_card(app: &App, home: &str, act: &Callback<Command>) -> Html {
-    let Embed { tool, settings, step, answers, .. } = app.panels().embed;
+    let Embed { tool, settings, step, answers, .. } = app.panels.layout.embed;
     // What was changed in a task stays out of the notes.
     let source = match app.lesson() {
         Some(lesson) => Some(lesson.source.clone()),
-        None => app.version().lesson_source(),
+        None => app.document.version().lesson_source(),
     };
     let lesson = source.as_ref().and_then(|source| source.document.lesson.as_ref());
     let open = app.lesson().map_or(0, OpenLesson::place);
     let first = step.unwrap_or(open).min(lesson.map_or(0, |lesson| lesson.steps.len() - 1));
-    let shows_lesson = lesson.is_some() && app.panels().embed.lesson;
+    let shows_lesson = lesson.is_some() && app.panels.layout.embed.lesson;
     let target = match source.as_ref().filter(|_| shows_lesson) {
         Some(source) => source.lesson_target(first, answers),
-        None => app.version().link_target(),
+        None => app.document.version().link_target(),
     };
-    let fields = fields(app.panels(), lesson, first, act);
+    let fields = fields(&app.panels.layout, lesson, first, act);
     let children = match target {
         Ok(target) => {
             let title = app.scenario().title.clone();
@@ -88,7 +88,7 @@ pub fn embed_card(app: &App, home: &str, act: &Callback<Command>) -> Html {
                     { fields }
                     <textarea class="copy" readonly=true rows="7" aria-label="Text to paste"
                         data-testid="embed-text" value={text.clone()} />
-                    { copy_button(app.panels(), act, text, "embed-copy") }
+                    { copy_button(&app.panels.layout, act, text, "embed-copy") }
                     <iframe class="preview" title="Preview" data-testid="embed-preview"
                         height={height.to_string()} src={snippet.address()}></iframe>
                 </>
@@ -96,7 +96,7 @@ pub fn embed_card(app: &App, home: &str, act: &Callback<Command>) -> Html {
         }
         Err(error) => html! { <>{ fields }<p>{ capitalized(&error.to_string()) }{ "." }</p></> },
     };
-    sheet("Embed", "sheet", act, close(app.panels()), children)
+    sheet("Embed", "sheet", act, close(&app.panels.layout), children)
 }
 
 fn close(panels: &PanelState) -> Command {

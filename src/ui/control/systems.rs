@@ -14,12 +14,12 @@ use yew::prelude::*;
 /// What is to be known of the lock service on display. Its text is loaded when the card is there
 /// (`www/system-card.js`).
 pub fn about_system(app: &App, act: &Callback<Command>) -> Html {
-    if !app.panels().about_system {
+    if !app.panels.layout.about_system {
         return Html::default();
     }
     let system = app.scenario().service.system;
-    let close = app.panels().arrange(|panels| panels.about_system = false);
-    let all = app.panels().arrange(|panels| panels.card = Some(Card::Systems));
+    let close = app.panels.layout.arrange(|panels| panels.about_system = false);
+    let all = app.panels.layout.arrange(|panels| panels.card = Some(Card::Systems));
     html! {
         <section class="system" aria-labelledby="system-title" data-testid="system">
             <div class="card-head">
@@ -37,7 +37,7 @@ pub fn about_system(app: &App, act: &Callback<Command>) -> Html {
 
 /// The run on display with every lock service, as far as they have been run.
 pub fn every_system(app: &App, replays: &[Replay], act: &Callback<Command>) -> Html {
-    let close = app.panels().arrange(|panels| panels.card = None);
+    let close = app.panels.layout.arrange(|panels| panels.card = None);
     let now = app.scenario().service.system;
     let left = System::ALL.len() - replays.len();
     let pictures = replays.iter().map(|replay| {

@@ -3,6 +3,7 @@
 
 use crate::app::{Command, Problem, SourceText};
 use crate::ui::panel::click;
+use crate::web;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
@@ -54,7 +55,7 @@ fn problem(problem: &Problem) -> Html {
 }
 
 fn mark(from: u32, to: u32) {
-    let document = web_sys::window().and_then(|window| window.document());
+    let document = web::document();
     let field = document.and_then(|it| it.get_element_by_id(TEXT_FIELD));
     if let Some(field) = field.and_then(|it| it.dyn_into::<HtmlTextAreaElement>().ok()) {
         let _ = field.focus();

@@ -1,11 +1,12 @@
 //! Playback controls, and the event at the playhead.
 
-use crate::app::{App, Command, Direction, Run, Shared, Speed, words};
+use crate::app::{App, Command, Direction, Run, Speed, words};
 use crate::ui::control::drop_down::drop_down;
 use crate::ui::control::{Choice, menu};
 use crate::ui::panel::{Picture, click, icon, icon_button};
 use leaseline::id::RecordNo;
 use leaseline::time::Instant;
+use leaseline_draw::Shared;
 use leaseline_draw::view::Folding;
 use yew::prelude::*;
 
@@ -64,7 +65,7 @@ pub fn view_menu(app: &App, act: &Callback<Command>) -> Html {
                 onclick={click(act, command)}>{ sign }</button>
         }
     };
-    let (speed, collapse) = (app.playback().speed, app.collapses_gaps());
+    let (speed, collapse) = (app.viewport.playback.speed, app.viewport.collapses_gaps);
     let speeds: Vec<_> =
         Speed::ALL.into_iter().map(|speed| Choice::new(speed.label(), speed.label())).collect();
     let choose_speed = act.reform(|label: String| {
@@ -75,7 +76,7 @@ pub fn view_menu(app: &App, act: &Callback<Command>) -> Html {
         <div class="card view-buttons">
             { button("zoom-out", "Zoom out", "−", Command::Zoom(0.5)) }
             { button("zoom-in", "Zoom in", "+", Command::Zoom(2.0)) }
-            if app.window().is_some() {
+            if app.viewport.window().is_some() {
                 { button("pan-back", "Earlier", "‹", Command::Pan(-0.5)) }
                 { button("pan-forward", "Later", "›", Command::Pan(0.5)) }
                 { button("fit", "Show the whole run", "Fit", Command::SetWindow(None)) }
@@ -88,7 +89,7 @@ pub fn view_menu(app: &App, act: &Callback<Command>) -> Html {
                     { "Skip quiet time" }
                 </button>
             }
-            if app.unfolds() {
+            if app.viewport.unfolds() {
                 { button("fold", "Draw requests in a row as one", "Fold requests", Command::Fold(Folding::Repeats)) }
             }
             { menu("Speed", "speed", speed.label(), speeds, choose_speed) }

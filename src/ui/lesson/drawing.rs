@@ -1,11 +1,12 @@
 //! What a lesson changes about the timeline: less is drawn, and what the text names has a number.
 
-use crate::app::{OpenLesson, Run, Shared, Shown, marked};
+use crate::app::{OpenLesson, Run, Shown, marked};
 use leaseline::id::ProcessId;
 use leaseline::protocol::MessageName;
 use leaseline::scenario::{Answer, Mark};
 use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::RunInfo;
+use leaseline_draw::Shared;
 use leaseline_draw::view::gesture::{Part, TimelineItem};
 use leaseline_draw::view::{Anchor, Folding, Lane, Layers, Layout, Px, Scene};
 use std::rc::Rc;

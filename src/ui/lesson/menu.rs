@@ -67,7 +67,7 @@ fn for_teachers(panels: &PanelState, act: &Callback<Command>) -> Html {
 /// A button that opens the lesson of the scenario on display, where it has one, or leads back to the
 /// step at which it was left.
 pub fn lesson_link(app: &App, act: &Callback<Command>) -> Html {
-    let source = &app.version().source;
+    let source = &app.document.version().source;
     if source.document.lesson.is_none() {
         return Html::default();
     }

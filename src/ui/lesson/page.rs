@@ -5,6 +5,7 @@ use crate::ui::lesson::task::hint_button;
 use crate::ui::lesson::text::{Numbers, head, paragraphs};
 use crate::ui::lesson::{lesson_menu, question, task};
 use crate::ui::panel::logo;
+use crate::web;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
@@ -26,9 +27,9 @@ pub fn lesson_page(
         None => "Lesson".to_owned(),
     };
     let step = format!("Step {} of {n_steps}", place + 1);
-    let presenting = app.panels().presenting;
+    let presenting = app.panels.layout.presenting;
     let leave = if presenting {
-        app.panels().arrange(|panels| panels.presenting = false)
+        app.panels.layout.arrange(|panels| panels.presenting = false)
     } else {
         Command::Lesson(LessonCommand::Leave)
     };
@@ -43,7 +44,7 @@ pub fn lesson_page(
         <div class={classes!("lesson", (place == 0).then_some("is-first"), presenting.then_some("is-presented"))} {onkeydown} data-testid="lesson" data-step={(place + 1).to_string()}>
             <header class="lesson-top">
                 <a class="brand" href="./" aria-label="Leaseline">{ logo() }<span>{ "Leaseline" }</span></a>
-                { lesson_menu(where_it_is, Some(app.panels()), act) }
+                { lesson_menu(where_it_is, Some(&app.panels.layout), act) }
                 if lesson.is_resumed() {
                     <button type="button" class="quiet-button" data-testid="restart-lesson"
                         onclick={act.reform(|_: MouseEvent| Command::Lesson(LessonCommand::Restart))}>{ "Start again" }</button>
@@ -96,8 +97,7 @@ pub(super) fn buttons(app: &App, lesson: &OpenLesson, act: &Callback<Command>) -
         (_, true, _) => "To the workbench",
         _ => "Next",
     };
-    let leads_back =
-        if app.settings().embedded() { lesson.goes_back_in_frame() } else { place > 0 };
+    let leads_back = if app.settings.embedded() { lesson.goes_back_in_frame() } else { place > 0 };
     let back = html! {
         if leads_back {
             <button type="button" class="quiet-button" data-testid="lesson-back" onclick={go(LessonCommand::Back)}>{ "Back" }</button>
@@ -105,7 +105,7 @@ pub(super) fn buttons(app: &App, lesson: &OpenLesson, act: &Callback<Command>) -
     };
     let class = if is_open { "quiet-button" } else { "next" };
     // A frame shows one lesson, and the page around it goes on after that.
-    let leads_on = !(is_last && app.settings().embedded());
+    let leads_on = !(is_last && app.settings.embedded());
     let next = html! {
         if leads_on { <button type="button" {class} data-testid="lesson-next" onclick={go(LessonCommand::Next)}>
             { next }if !is_open { <span aria-hidden="true">{ " →" }</span> }
@@ -161,7 +161,7 @@ pub fn use_lesson_focus(app: &App) {
 }
 
 pub(super) fn focus_text() {
-    let document = web_sys::window().and_then(|window| window.document());
+    let document = web::document();
     let text = document.and_then(|document| document.get_element_by_id(TEXT));
     if let Some(text) = text.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
         let _ = text.focus();

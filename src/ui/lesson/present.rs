@@ -3,6 +3,7 @@
 use crate::app::{App, Command, LessonCommand, PanelState};
 use crate::ui::lesson::page::focus_text;
 use crate::ui::pending::Pending;
+use crate::web;
 use gloo_events::{EventListener, EventListenerOptions};
 use js_sys::{Function, Promise, Reflect};
 use wasm_bindgen::{JsCast as _, JsValue};
@@ -14,7 +15,7 @@ use yew::prelude::*;
 /// the space bar. Escape ends the presentation.
 #[hook]
 pub fn use_clicker(app: &App, act: &Callback<Command>) {
-    let panels = app.lesson().map(|_| app.panels().clone()).filter(|panels| panels.presenting);
+    let panels = app.lesson().map(|_| app.panels.layout.clone()).filter(|panels| panels.presenting);
     use_effect_with(panels.is_some(), |&presenting| {
         if presenting {
             focus_text();
@@ -28,7 +29,7 @@ pub fn use_clicker(app: &App, act: &Callback<Command>) {
     });
     let act = act.clone();
     use_effect_with(panels, move |panels| {
-        let document = web_sys::window().and_then(|window| window.document());
+        let document = web::document();
         let listeners = document.zip(panels.clone()).map(|(document, panels)| {
             let (on_leaving, stop, page) = (act.clone(), stopped(&panels), document.clone());
             let options = EventListenerOptions::enable_prevent_default();
@@ -82,7 +83,7 @@ fn stopped(panels: &PanelState) -> Command {
 /// Makes the page as large as the screen, or ends that. Where the browser does not allow it, the
 /// lesson fills the window.
 fn fill_screen(on: bool) -> Option<()> {
-    let document = web_sys::window()?.document()?;
+    let document = web::document()?;
     let (of, name): (JsValue, &str) = if on {
         (document.document_element()?.into(), "requestFullscreen")
     } else {

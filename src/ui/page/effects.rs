@@ -1,36 +1,42 @@
 //! Effects of state changes outside the drawing.
 
-use crate::app::{
-    App, Arrival, BrowserRequest, Command, OpenLesson, PanelState, Run, Shared, Shown, announcement,
-};
+use crate::app::{App, Command, PanelState, Run, Shown, Theme, announcement};
 use crate::ui::control::{CLOSE, TEXT_FIELD, download};
 use crate::ui::lesson::task_announcement;
 use crate::ui::pending::Pending;
+use crate::web;
 use gloo_events::EventListener;
 use gloo_timers::callback::Timeout;
+use leaseline_draw::Shared;
 use std::rc::Rc;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement, HtmlInputElement, KeyboardEvent};
 use yew::prelude::*;
 
-/// Sends requests to the browser when colors or scenario change.
+/// Applies the theme. Without the attribute, the style sheet follows the system setting.
 #[hook]
-pub(super) fn use_browser_requests(app: &App, onrequest: &Callback<BrowserRequest>) {
-    {
-        let (onrequest, theme) = (onrequest.clone(), app.settings().theme);
-        use_effect_with(theme, move |theme| onrequest.emit(BrowserRequest::Theme(*theme)));
-    }
-    {
-        let (onrequest, app, before) = (onrequest.clone(), app.clone(), use_mut_ref(|| None));
-        let step = app.lesson().map(OpenLesson::address);
-        use_effect_with((app.version().clone(), step), move |now| {
-            let before = before.replace(Some(now.clone()));
-            let arrival = Arrival::new(&app, before.as_ref());
-            onrequest.emit(BrowserRequest::Changed(Box::new(app), arrival));
+pub(super) fn use_theme(theme: Theme) {
+    use_effect_with(theme, |&theme| {
+        web::set_root_data("theme", (theme != Theme::Auto).then_some(theme.word()));
+    });
+}
+
+/// Follows Back and Forward, and opens links that are entered in the address bar.
+#[hook]
+pub(super) fn use_popstate(act: &Callback<Command>) {
+    let act = act.clone();
+    use_effect_with((), move |()| {
+        let listener = web_sys::window().map(|window| {
+            EventListener::new(&window, "popstate", move |_| {
+                if let Some(draft) = web::session::entry_draft() {
+                    act.emit(Command::OpenDraft(Box::new(draft)));
+                } else if let Some(link) = web::url::parse().link {
+                    act.emit(Command::OpenLink(link));
+                }
+            })
         });
-    }
-    let onrequest = onrequest.clone();
-    use_effect_with((), move |()| onrequest.emit(BrowserRequest::Drawn));
+        move || drop(listener)
+    });
 }
 
 /// The announcement of the newest change; unchanged while a gesture lasts.
@@ -38,14 +44,14 @@ pub(super) fn use_browser_requests(app: &App, onrequest: &Callback<BrowserReques
 pub(super) fn use_announcement(app: &App) -> String {
     let said = use_mut_ref(String::new);
     let before = use_mut_ref(|| app.shown().run().clone());
-    if !app.previewing() {
+    if !app.document.is_previewing() {
         let run = app.shown().run();
         let previous = before.replace(run.clone());
         if previous != *run {
             // In a lesson, what comes of the run is told by the text, and not before its time.
             said.replace(match app.lesson() {
                 Some(_) => task_announcement(app).unwrap_or_default(),
-                None => announcement(app.last_change(), &previous, run),
+                None => announcement(app.document.last_change(), &previous, run),
             });
         }
     }
@@ -56,7 +62,7 @@ pub(super) fn use_announcement(app: &App) -> String {
 #[hook]
 pub(super) fn use_settled(app: &App) -> Shared<Run> {
     let settled = use_mut_ref(|| app.shown().run().clone());
-    if !app.previewing() {
+    if !app.document.is_previewing() {
         settled.replace(app.shown().run().clone());
     }
     settled.borrow().clone()
@@ -73,17 +79,17 @@ pub(super) type Beside = [Shared<App>; 3];
 /// What the parts beside the drawing show. Nobody can read what changes with every frame, and they take half of
 /// a frame's time: so they follow a drag when it rests, and else now and then, never all of them in one frame.
 #[hook]
-pub(super) fn use_followed(app: &App) -> Beside {
+pub(super) fn use_followed(app: &Shared<App>) -> Beside {
     let (last, draw_again) = (use_mut_ref(|| Followed::new(app)), use_force_update());
     let mut followed = last.borrow_mut();
     // A drawing that brings no new run is the one that was waited for.
-    if app.drags() && followed.newest != *app.shown() {
+    if app.document.is_dragging() && followed.newest != *app.shown() {
         followed.newest = app.shown().clone();
         followed.n_changes += 1;
         let (turn, rest) = (followed.n_changes / EVERY, followed.n_changes % EVERY);
         if rest == 0 {
             let n_parts = followed.parts.len();
-            followed.parts[turn % n_parts] = Shared::new(app.clone());
+            followed.parts[turn % n_parts] = app.clone();
         }
         let timer = Timeout::new(REST, move || draw_again.force_update());
         followed.timer = Some((timer, Pending::begin()));
@@ -102,9 +108,9 @@ struct Followed {
 }
 
 impl Followed {
-    fn new(app: &App) -> Self {
-        let (newest, app) = (app.shown().clone(), Shared::new(app.clone()));
-        Self { parts: [app.clone(), app.clone(), app], newest, n_changes: 0, timer: None }
+    fn new(app: &Shared<App>) -> Self {
+        let newest = app.shown().clone();
+        Self { parts: std::array::from_fn(|_| app.clone()), newest, n_changes: 0, timer: None }
     }
 }
 
@@ -114,7 +120,7 @@ impl Followed {
 pub(super) fn use_undo_keys(act: &Callback<Command>) {
     let act = act.clone();
     use_effect_with((), move |()| {
-        let page = document();
+        let page = web::document();
         let listener = page.map(|document| {
             let options = gloo_events::EventListenerOptions::enable_prevent_default();
             EventListener::new_with_options(&document, "keydown", options, move |event| {
@@ -135,10 +141,6 @@ pub(super) fn use_undo_keys(act: &Callback<Command>) {
 
 /// Fields for times.
 const NUMBER: &str = "input[inputmode=decimal]";
-
-fn document() -> Option<web_sys::Document> {
-    web_sys::window()?.document()
-}
 
 fn undo_key(event: &KeyboardEvent) -> Option<Command> {
     if !(event.ctrl_key() || event.meta_key()) || event.alt_key() {
@@ -166,7 +168,7 @@ fn undo_key(event: &KeyboardEvent) -> Option<Command> {
 #[hook]
 pub(super) fn use_card_focus(panels: &PanelState, edits_text: bool) {
     use_effect_with(edits_text, |edits_text| {
-        let field = document().and_then(|it| it.get_element_by_id(TEXT_FIELD));
+        let field = web::document().and_then(|it| it.get_element_by_id(TEXT_FIELD));
         if let Some(field) =
             field.and_then(|it| it.dyn_into::<HtmlElement>().ok()).filter(|_| *edits_text)
         {
@@ -176,7 +178,7 @@ pub(super) fn use_card_focus(panels: &PanelState, edits_text: bool) {
     // What opened the card gets the focus back when it closes.
     let opener = use_mut_ref(|| None::<HtmlElement>);
     use_effect_with((panels.help, panels.card), move |_| {
-        let Some(page) = document() else { return };
+        let Some(page) = web::document() else { return };
         let mut opener = opener.borrow_mut();
         if let Some(button) = page.get_element_by_id(CLOSE) {
             let active = page.active_element().and_then(|it| it.dyn_into().ok());
@@ -207,7 +209,7 @@ pub(super) fn use_media(query: &'static str) -> bool {
 /// The scenario as a download: file name and address.
 #[hook]
 pub(super) fn use_file(app: &App) -> (AttrValue, AttrValue) {
-    let version = app.version().clone();
+    let version = app.document.version().clone();
     (*use_memo(version, |version| {
         let name = version.file_name();
         let href = download(&version.text());

@@ -1,8 +1,9 @@
 //! Asks the program that tries other schedules about the scenario on display.
 
-use crate::app::{Answered, App, DesignState, MapQuestion, MapSpot, Question, SafetyMap, Shared};
+use crate::app::{Answered, App, DesignState, MapQuestion, MapSpot, Question, SafetyMap};
 use js_sys::{Function, Reflect};
 use leaseline::scenario::Scenario;
+use leaseline_draw::Shared;
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::prelude::*;
@@ -45,10 +46,11 @@ pub(super) fn use_explorer(app: &App) -> Explored {
     let design = use_state(|| None::<Known>);
     let map = use_state(|| None::<Shared<SafetyMap>>);
     let failed = use_state(|| None::<Rc<Scenario>>);
-    let scenario = app.version().scenario.clone();
-    let is_shown = app.lesson().is_none() && !app.settings().embedded() && !app.panels().presenting;
+    let scenario = app.document.version().scenario.clone();
+    let is_shown =
+        app.lesson().is_none() && !app.settings.embedded() && !app.panels.layout.presenting;
     let wanted = is_shown.then(|| (scenario.clone(), MapSpot::new(app).map(|spot| spot.question)));
-    let rests = app.previewing() || app.playback().playing;
+    let rests = app.document.is_previewing() || app.viewport.playback.playing;
     // The other thread can begin while this one draws.
     asked.borrow_mut().ask(wanted.as_ref(), rests);
     let setters = Setters { design: design.setter(), map: map.setter(), failed: failed.setter() };

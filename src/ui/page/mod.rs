@@ -2,12 +2,12 @@
 
 mod drag;
 mod effects;
+mod embed;
 mod explorer;
 mod files;
 mod hit;
 mod keys;
 mod lesson;
-mod outside;
 mod panels;
 mod play;
 mod regions;
@@ -18,67 +18,47 @@ mod store;
 mod systems;
 mod touch;
 
-use crate::app::{App, BrowserRequest, Command, Shared};
 use crate::ui::lesson::{use_clicker, use_lesson_focus};
-use crate::ui::pending::Pending;
+use crate::web;
 use effects::{
-    use_announcement, use_browser_requests, use_card_focus, use_file, use_followed, use_media,
-    use_settled, use_undo_keys,
+    use_announcement, use_card_focus, use_file, use_followed, use_media, use_popstate, use_settled,
+    use_theme, use_undo_keys,
 };
+use embed::use_parent;
 use explorer::use_explorer;
 use files::use_drops;
-use outside::{use_links, use_parent};
 use play::use_playing;
 use regions::use_regions;
 use shell::{PageContext, frame, presentation, workbench};
-use store::Store;
+use store::use_store;
 use systems::use_replays;
 use yew::prelude::*;
 
 /// On such a screen, time runs down and panels are tabs.
 const PHONE: &str = "(max-width: 640px)";
 
-/// Properties of [`Page`].
-#[derive(Clone, PartialEq, Properties)]
-pub struct PageProps {
-    /// The initial state.
-    pub app: Shared<App>,
-    /// Handles requests to the browser.
-    pub onrequest: Callback<BrowserRequest>,
-    /// The address of the page's folder, for links.
-    pub home: AttrValue,
-}
-
-/// The page.
+/// The root component.
 #[component]
-pub fn Page(props: &PageProps) -> Html {
-    let store = use_reducer(|| Store(App::clone(&props.app)));
-    let changing = use_mut_ref(|| None);
-    let act = {
-        let changing = changing.clone();
-        use_callback(store.dispatcher(), move |command: Command, dispatcher| {
-            changing.replace(Some(Pending::begin()));
-            dispatcher.dispatch(command);
-        })
-    };
-    let change = changing.take();
-    let app = &store.0;
-    use_browser_requests(app, &props.onrequest);
+pub fn Page() -> Html {
+    let (app, act, change) = use_store();
+    let app = &app;
+    use_theme(app.settings.theme);
+    use_effect_with((), |()| web::show_ready());
     use_undo_keys(&act);
     use_regions();
-    use_links(&act);
+    use_popstate(&act);
     use_parent(app, &act);
-    use_drops(app.settings().edit && !app.settings().embedded(), &act);
-    use_card_focus(app.panels(), app.text().is_some());
-    use_playing(app.playback(), app.playhead(), app.until(), &act);
-    let comparison = (app.version().clone(), app.panels().compare.clone());
+    use_drops(app.settings.edit && !app.settings.embedded(), &act);
+    use_card_focus(&app.panels.layout, app.panels.text.is_some());
+    use_playing(app.viewport.playback, app.viewport.playhead, app.viewport.end, &act);
+    let comparison = (app.document.version().clone(), app.panels.layout.compare.clone());
     let context = PageContext {
-        compared: use_memo(comparison, |_| app.compared()),
+        compared: use_memo(comparison, |(_, compare)| app.document.compared(compare)),
         announcement: use_announcement(app),
         settled: use_settled(app),
         followed: use_followed(app),
         file: use_file(app),
-        home: props.home.clone(),
+        home: (*use_memo((), |()| AttrValue::from(web::url::home()))).clone(),
         phone: use_media(PHONE),
         explored: use_explorer(app),
         replays: use_replays(app),
@@ -88,7 +68,7 @@ pub fn Page(props: &PageProps) -> Html {
     use_clicker(app, &context.act);
     // The last effect: after a slow drawing, Yew lets the browser work before it runs them.
     use_effect(move || drop(change));
-    let body = match (app.settings().embedded(), app.panels().presenting) {
+    let body = match (app.settings.embedded(), app.panels.layout.presenting) {
         _ if let Some(open) = app.lesson() => lesson::lesson(app, open, &context),
         (true, _) => frame(app, &context),
         (_, true) => presentation(app, &context),

@@ -1,6 +1,6 @@
 //! The parts of the page, each with its share of the state.
 
-use crate::app::{App, Command, Detail, Run, Selection, Shared};
+use crate::app::{App, Command, Detail, Run, Selection};
 use crate::ui::control::{NowProps, cut_off, event_filter, fencing_switch, now, strip, text_card};
 use crate::ui::lesson::lesson_link;
 use crate::ui::page::shell::PageContext;
@@ -10,6 +10,7 @@ use crate::ui::panel::{
     notice_bar, outcome, state_card, verdict, why,
 };
 use crate::ui::setup::{SetupProps, setup};
+use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use yew::prelude::*;
 
@@ -24,8 +25,8 @@ pub(super) fn notices(app: &App, context: &PageContext) -> Html {
     let warnings = &app.shown().run().warnings;
     html! {
         <>
-            if let Some(notice) = app.notice() {
-                { notice_bar(&notice.0, Some(context.act.reform(|_| Command::DismissNotice))) }
+            if let Some(notice) = &app.panels.notice {
+                { notice_bar(notice, Some(context.act.reform(|_| Command::DismissNotice))) }
             }
             if !warnings.is_empty() { { notice_bar(&warnings.join("\n"), None) } }
         </>
@@ -33,7 +34,7 @@ pub(super) fn notices(app: &App, context: &PageContext) -> Html {
 }
 
 pub(super) fn text(app: &App, context: &PageContext) -> Html {
-    match app.text() {
+    match &app.panels.text {
         Some(text) => part((text.clone(), context.act.clone()), text_card),
         None => Html::default(),
     }
@@ -52,18 +53,19 @@ pub(super) fn said(app: &App, context: &PageContext) -> Html {
 }
 
 pub(super) fn stage(app: &App, context: &PageContext) -> Html {
-    let (shown, settings) = (app.shown(), app.settings());
+    let (shown, settings) = (app.shown(), app.settings);
     // While a gesture lasts, its starting point is drawn in outlines.
     let compared = (*context.compared).as_ref().map(|it| it.run.clone());
-    let help = app.panels().arrange(|panels| panels.help = true);
+    let help = app.panels.layout.arrange(|panels| panels.help = true);
     let limit = context.explored.design.as_ref().and_then(|design| design.limit(app.scenario()));
     let limit = limit.and_then(|(at, length)| Some((Selection::Pause(at).item()?, length)));
-    let outlined = compared.or_else(|| app.previewing().then(|| context.settled.clone()));
+    let outlined =
+        compared.or_else(|| app.document.is_previewing().then(|| context.settled.clone()));
     html! {
-        <Stage shown={shown.clone()} playhead={app.playhead()} selection={app.selection()}
+        <Stage shown={shown.clone()} playhead={app.viewport.playhead} selection={app.selection()}
             outlined={outlined} limit={limit}
-            compared={context.compared.clone()} pointed={app.pointed()} window={app.window()} collapse={app.collapses_gaps()} folding={app.folding()}
-            playing={app.playback().playing} previewing={app.previewing()} edit={settings.edit} shortcuts={app.panels().shortcuts}
+            compared={context.compared.clone()} pointed={app.viewport.highlighted} window={app.viewport.window()} collapse={app.viewport.collapses_gaps} folding={app.viewport.folding}
+            playing={app.viewport.playback.playing} previewing={app.document.is_previewing()} edit={settings.edit} shortcuts={app.panels.layout.shortcuts}
             embedded={settings.embedded()} act={context.act.clone()}
             onhelp={context.act.reform(move |()| help.clone())} />
     }
@@ -89,11 +91,11 @@ pub(super) fn the_event(app: &App, settled: &Shared<Run>) -> Html {
     let run = app.shown().run();
     let is_long = run.trace.records.len() > 500;
     let run = if is_long { settled.clone() } else { run.clone() };
-    part(NowProps { run, playhead: app.playhead(), pointed: app.pointed() }, now)
+    part(NowProps { run, playhead: app.viewport.playhead, pointed: app.viewport.highlighted }, now)
 }
 
 pub(super) fn selected((app, act): &(Shared<App>, Callback<Command>)) -> Html {
-    if !app.settings().edit {
+    if !app.settings.edit {
         return Html::default();
     }
     strip(app, act)
@@ -101,7 +103,7 @@ pub(super) fn selected((app, act): &(Shared<App>, Callback<Command>)) -> Html {
 
 /// The verdict, and beside it whether the run ended too early.
 pub(super) fn the_verdict(app: &App, context: &PageContext) -> Html {
-    if app.playback().playing {
+    if app.viewport.playback.playing {
         return html! {
             <div class="verdict-row">
                 <p class="verdict playing" data-testid="verdict-later">{ "What came of it is shown at the end." }</p>
@@ -110,23 +112,23 @@ pub(super) fn the_verdict(app: &App, context: &PageContext) -> Html {
     }
     html! {
         <div class="verdict-row">
-            { part(app.shown().run().clone(), if app.settings().embedded() || app.panels().presenting { verdict } else { outcome }) }
-            if !app.previewing() { { cut_off(app.shown(), &context.act) } }
+            { part(app.shown().run().clone(), if app.settings.embedded() || app.panels.layout.presenting { verdict } else { outcome }) }
+            if !app.document.is_previewing() { { cut_off(app.shown(), &context.act) } }
         </div>
     }
 }
 
 /// What the author wrote about the run; none of a changed one or of a variant, of which it need not be true.
 fn summary(app: &App) -> Option<&str> {
-    let (summary, version) = (&app.scenario().summary, app.version());
-    let is_changed = app.edited() || version.variant.is_some();
+    let (summary, version) = (&app.scenario().summary, app.document.version());
+    let is_changed = app.document.is_edited() || version.variant.is_some();
     let is_outdated = is_changed && version.source.document.scenario.summary == *summary;
     Some(summary.as_str()).filter(|it| !it.is_empty() && !is_outdated)
 }
 
 /// What a phone says above the verdict: its menu has room for the name of the scenario only.
 fn about(app: &App) -> Option<String> {
-    let version = app.version();
+    let version = app.document.version();
     let mut variants = version.source.document.variants.iter();
     let variant = variants.find(|it| Some(&it.name) == version.variant.as_ref());
     let title = variant.map(|it| it.title.as_ref().unwrap_or(&it.name).clone());
@@ -139,9 +141,9 @@ fn about(app: &App) -> Option<String> {
 }
 
 fn reasons(Below { app, act, .. }: &Below) -> Html {
-    let (shown, at, act) = (app.shown().clone(), app.playhead(), act.clone());
+    let (shown, at, act) = (app.shown().clone(), app.viewport.playhead, act.clone());
     let passed = shown.run().report.chain.iter().filter(|link| link.at <= at).count();
-    let playing = app.playback().playing;
+    let playing = app.viewport.playback.playing;
     let props = WhyProps { shown, current: passed.checked_sub(1), playing, act };
     html! {
         <section class="why" aria-labelledby="why-title">
@@ -153,7 +155,7 @@ fn reasons(Below { app, act, .. }: &Below) -> Html {
 }
 
 fn all_findings(Below { app, act, .. }: &Below) -> Html {
-    if app.playback().playing {
+    if app.viewport.playback.playing {
         return Html::default();
     }
     part((app.shown().run().clone(), act.clone()), findings)
@@ -162,8 +164,8 @@ fn all_findings(Below { app, act, .. }: &Below) -> Html {
 fn state(Below { app, act, .. }: &Below) -> Html {
     let props = StateCardProps {
         run: app.shown().run().clone(),
-        at: app.playhead(),
-        panels: app.panels().clone(),
+        at: app.viewport.playhead,
+        panels: app.panels.layout.clone(),
         act: act.clone(),
     };
     part(props, state_card)
@@ -172,10 +174,10 @@ fn state(Below { app, act, .. }: &Below) -> Html {
 fn events(Below { app, settled, act, .. }: &Below) -> Html {
     let props = EventTableProps {
         run: settled.clone(),
-        unfolds: app.unfolds(),
-        passed: settled.steps(app.unfolds()).passed(app.playhead()),
-        playing: app.playback().playing,
-        panels: app.panels().clone(),
+        unfolds: app.viewport.unfolds(),
+        passed: settled.steps(app.viewport.unfolds()).passed(app.viewport.playhead),
+        playing: app.viewport.playback.playing,
+        panels: app.panels.layout.clone(),
         act: act.clone(),
     };
     // The table and its filter are one part, so that a drag redraws neither.
@@ -190,10 +192,10 @@ fn details(below: &Below) -> Html {
     // A group has no lock service whose code and state could be shown.
     let is_group = app.scenario().group.is_some();
     let has = |detail: &Detail| !is_group || matches!(detail, Detail::Events | Detail::Findings);
-    let open = Some(app.panels().detail).filter(has).unwrap_or(Detail::Findings);
+    let open = Some(app.panels.layout.detail).filter(has).unwrap_or(Detail::Findings);
     let tabs = Detail::ALL.into_iter().filter(has).map(|detail| {
         let (word, is_open) = (detail.word(), detail == open);
-        let onclick = click(act, app.panels().arrange(|panels| panels.detail = detail));
+        let onclick = click(act, app.panels.layout.arrange(|panels| panels.detail = detail));
         html! {
             <button key={word} type="button" role="tab" class="plain" {onclick} aria-controls={format!("detail-{word}")}
                 aria-selected={if is_open { "true" } else { "false" }}
@@ -204,7 +206,7 @@ fn details(below: &Below) -> Html {
     let panels = Detail::ALL.into_iter().filter(has).map(|detail| {
         let inside = match detail {
             Detail::Code | Detail::State if detail != open => Html::default(),
-            Detail::Code => part((app.shown().run().clone(), app.playhead()), code_cards),
+            Detail::Code => part((app.shown().run().clone(), app.viewport.playhead), code_cards),
             Detail::State => state(below),
             Detail::Events => events(below),
             Detail::Findings => all_findings(below),
@@ -224,12 +226,12 @@ fn details(below: &Below) -> Html {
 
 /// The card with the form of every key, closed at first.
 pub(super) fn setup_card(app: &App, context: &PageContext) -> Html {
-    if !app.settings().edit {
+    if !app.settings.edit {
         return Html::default();
     }
-    let toggle = app.panels().arrange(|panels| panels.setup = !panels.setup);
+    let toggle = app.panels.layout.arrange(|panels| panels.setup = !panels.setup);
     let (title, onclick) = ("Setup: every part of the scenario", click(&context.act, toggle));
-    folded("setup", title, app.panels().setup, onclick, &|| form(app, context))
+    folded("setup", title, app.panels.layout.setup, onclick, &|| form(app, context))
 }
 
 /// A card that shows only its title until it is opened.
@@ -256,9 +258,9 @@ fn folded(
 
 pub(super) fn form(app: &App, context: &PageContext) -> Html {
     let props = SetupProps {
-        scenario: app.version().scenario.clone(),
-        lesson: app.version().lesson_value(),
-        refusal: app.refusal().cloned(),
+        scenario: app.document.version().scenario.clone(),
+        lesson: app.document.version().lesson_value(),
+        refusal: app.panels.refusal.clone(),
         act: context.act.clone(),
     };
     part(props, setup)

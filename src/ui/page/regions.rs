@@ -1,5 +1,6 @@
 //! F6 leads from one part of the page to the next, as it does in other programs with several.
 
+use crate::web;
 use gloo_events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast as _;
 use web_sys::{Document, Element, HtmlElement, KeyboardEvent};
@@ -24,7 +25,7 @@ const STOPS: &str = "a[href],button:not([disabled]),select,input,summary,[tabind
 #[hook]
 pub(super) fn use_regions() {
     use_effect_with((), |()| {
-        let page = web_sys::window().and_then(|window| window.document());
+        let page = web::document();
         let listener = page.map(|page| {
             let options = EventListenerOptions::enable_prevent_default();
             EventListener::new_with_options(&page.clone(), "keydown", options, move |event| {

@@ -1,6 +1,6 @@
 //! The page's layouts: for large screens, phones, frames and lectures.
 
-use crate::app::{App, Card, Command, Compared, Replay, Run, Shared, Ui};
+use crate::app::{App, Card, Command, Compared, Replay, Run, Ui};
 use crate::ui::control::{
     about_system, checklist, design, embed_card, every_system, export_card, group_fields, header,
     help, play_button, safety_map, scenario_menus, share_card, sheet, transport, ways,
@@ -12,6 +12,8 @@ use crate::ui::page::panels::{
     Below, below, notices, said, selected, setup_card, stage, switch, text, the_event, the_verdict,
 };
 use crate::ui::panel::{click, group_legend, legend, logo};
+use crate::web;
+use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -57,13 +59,13 @@ pub(super) fn workbench(app: &App, context: &PageContext) -> Html {
                     { said(app, context) }
                     <div class="timeline-box" id="timeline">
                         { stage(app, context) }
-                        if !context.phone { { transport(app.playback().playing, &context.act) } }
+                        if !context.phone { { transport(app.viewport.playback.playing, &context.act) } }
                     </div>
                     { part(calm.clone(), the_group) }
                     { part(calm.clone(), selected) }
                     <div class="below">{ part(below_it, below) }</div>
                 </section>
-                <aside class={classes!("design", app.panels().about_system.then_some("has-card"))} aria-label="The design">
+                <aside class={classes!("design", app.panels.layout.about_system.then_some("has-card"))} aria-label="The design">
                     { design(app, context.explored.design.as_deref(), context.explored.again.as_ref(), &context.act) }
                     if is_group {
                         { ways(aside.shown(), act) }
@@ -98,14 +100,14 @@ fn phone_bar(app: &App, context: &PageContext) -> Html {
     });
     html! {
         <footer>
-            <div class="playing">{ transport(app.playback().playing, &context.act) }{ the_event(below, &context.settled) }</div>
+            <div class="playing">{ transport(app.viewport.playback.playing, &context.act) }{ the_event(below, &context.settled) }</div>
             <nav class="parts" aria-label="Parts of the page">{ for links }</nav>
         </footer>
     }
 }
 
 fn scroll_to(selector: &str) {
-    let document = web_sys::window().and_then(|window| window.document());
+    let document = web::document();
     let part = document.and_then(|document| document.query_selector(selector).ok().flatten());
     if let Some(part) = part {
         part.scroll_into_view();
@@ -114,7 +116,7 @@ fn scroll_to(selector: &str) {
 
 /// The layout for frames in other pages: timeline, verdict, fencing switch and play button.
 pub(super) fn frame(app: &App, context: &PageContext) -> Html {
-    if app.settings().ui == Ui::Bare {
+    if app.settings.ui == Ui::Bare {
         return html! { <main class="app frame bare">{ stage(app, context) }</main> };
     }
     html! {
@@ -128,7 +130,7 @@ pub(super) fn frame(app: &App, context: &PageContext) -> Html {
             { stage(app, context) }
             <footer>
                 { the_verdict(app, context) }
-                { play_button(app.playback().playing, &context.act) }
+                { play_button(app.viewport.playback.playing, &context.act) }
                 <a class="open" href={full_address(app, context)} target="_blank" data-testid="open">
                     { logo() }{ "Open in Leaseline" }
                 </a>
@@ -139,7 +141,7 @@ pub(super) fn frame(app: &App, context: &PageContext) -> Html {
 
 /// The layout for lectures: the timeline alone, and large.
 pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
-    let leave = app.panels().arrange(|panels| panels.presenting = false);
+    let leave = app.panels.layout.arrange(|panels| panels.presenting = false);
     html! {
         <main class="app presenting" data-testid="presentation">
             <header>
@@ -152,7 +154,7 @@ pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
             { notices(app, context) }
             { the_verdict(app, context) }
             { stage(app, context) }
-            { transport(app.playback().playing, &context.act) }
+            { transport(app.viewport.playback.playing, &context.act) }
             { over(app, context) }
         </main>
     }
@@ -161,7 +163,7 @@ pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
 /// The address of the whole page with the lesson that is open, or with what was changed.
 pub(super) fn full_address(app: &App, context: &PageContext) -> String {
     let home = context.home.to_string();
-    let edited = app.edited().then(|| app.version().link_target());
+    let edited = app.document.is_edited().then(|| app.document.version().link_target());
     match edited.unwrap_or_else(|| app.link_target()) {
         Ok(target) => target.address(&home, &[]),
         Err(_) => home,
@@ -170,7 +172,7 @@ pub(super) fn full_address(app: &App, context: &PageContext) -> String {
 
 /// The card over the page, if one is open.
 pub(super) fn over(app: &App, context: &PageContext) -> Html {
-    let (panels, act) = (app.panels(), &context.act);
+    let (panels, act) = (&app.panels.layout, &context.act);
     let card = match panels.card {
         Some(Card::Share) => share_card(app, &context.home, act),
         Some(Card::Embed) => embed_card(app, &context.home, act),
@@ -195,7 +197,7 @@ pub(super) fn over(app: &App, context: &PageContext) -> Html {
 fn top((app, act): &(Shared<App>, Callback<Command>)) -> Html {
     let pick = act.clone();
     let onpick = Callback::from(move |event: Event| picked(&event, &pick));
-    let menus = part((app.version().clone(), act.clone()), scenario_menus);
+    let menus = part((app.document.version().clone(), act.clone()), scenario_menus);
     header(app, act, onpick, menus)
 }
 

@@ -1,7 +1,7 @@
 //! Measuring an element.
 
 use wasm_bindgen::prelude::*;
-use web_sys::{HtmlElement, ResizeObserver};
+use web_sys::{Element, ResizeObserver};
 use yew::prelude::*;
 
 /// A laptop's window, in which the reasons are to be seen below the timeline, too. `www/workbench.css` has
@@ -12,30 +12,42 @@ pub(super) const LOW: &str = "(min-width: 1101px) and (max-height: 720px)";
 #[hook]
 pub(super) fn use_width(node: &NodeRef) -> u32 {
     let width = use_state_eq(guess);
-    {
-        let (node, width) = (node.clone(), width.clone());
-        use_effect_with((), move |()| {
-            let measure = move |element: &HtmlElement| {
-                if let Ok(now @ 1..) = u32::try_from(element.client_width()) {
-                    width.set(now);
+    let (node, setter) = (node.clone(), width.setter());
+    use_effect_with((), move |()| {
+        let listener = node.cast::<Element>().and_then(|element| {
+            let target = element.clone();
+            let measure = move || {
+                if let Ok(width @ 1..) = u32::try_from(element.client_width()) {
+                    setter.set(width);
                 }
             };
-            let observed = node.cast::<HtmlElement>().and_then(|element| {
-                measure(&element);
-                let again = element.clone();
-                let observe = Closure::<dyn FnMut()>::new(move || measure(&again));
-                let observer = ResizeObserver::new(observe.as_ref().unchecked_ref()).ok()?;
-                observer.observe(&element);
-                Some((observer, observe))
-            });
-            move || {
-                if let Some((observer, _)) = observed {
-                    observer.disconnect();
-                }
-            }
+            measure();
+            ResizeListener::new(&target, measure)
         });
-    }
+        move || drop(listener)
+    });
     *width
+}
+
+/// Calls a function whenever an element is resized, until dropped.
+pub(super) struct ResizeListener {
+    observer: ResizeObserver,
+    _callback: Closure<dyn Fn()>,
+}
+
+impl ResizeListener {
+    pub(super) fn new(element: &Element, callback: impl Fn() + 'static) -> Option<Self> {
+        let callback = Closure::<dyn Fn()>::new(callback);
+        let observer = ResizeObserver::new(callback.as_ref().unchecked_ref()).ok()?;
+        observer.observe(element);
+        Some(Self { observer, _callback: callback })
+    }
+}
+
+impl Drop for ResizeListener {
+    fn drop(&mut self) {
+        self.observer.disconnect();
+    }
 }
 
 /// The width that the page's grid should leave for the timeline.

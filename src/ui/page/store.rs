@@ -1,18 +1,38 @@
-//! The page's state as a Yew reducer.
+//! Holds the application state and dispatches commands to it.
 
-use crate::app::{App, Command};
-use std::rc::Rc;
+use crate::app::{App, Command, Navigation};
+use crate::ui::pending::Pending;
+use crate::web::session;
+use leaseline_draw::Shared;
 use yew::prelude::*;
 
-/// The page's state.
-pub(super) struct Store(pub(super) App);
+/// Returns the current state, the callback that dispatches commands, and a guard to drop once this
+/// state has been rendered.
+#[hook]
+pub(super) fn use_store() -> (Shared<App>, Callback<Command>, Option<Pending>) {
+    let state = use_mut_ref(|| (session::open(), None));
+    let render = use_force_update();
+    let (app, pending) = {
+        let (app, pending) = &mut *state.borrow_mut();
+        (app.clone(), pending.take())
+    };
+    let dispatch = use_callback((), move |command: Command, ()| {
+        let before = state.borrow().0.clone();
+        state.replace((execute(&before, command), Some(Pending::begin())));
+        render.force_update();
+    });
+    (app, dispatch, pending)
+}
 
-impl Reducible for Store {
-    type Action = Command;
-
-    fn reduce(self: Rc<Self>, command: Command) -> Rc<Self> {
-        let mut app = self.0.clone();
-        app.apply(command);
-        Rc::new(Self(app))
+/// Applies a command and saves the result right away, because rendering can be delayed or panic.
+fn execute(before: &App, command: Command) -> Shared<App> {
+    // After Back or Forward, the browser is already on the right entry.
+    let traversal = matches!(command, Command::OpenDraft(_)).then_some(Navigation::Replace);
+    let mut app = before.clone();
+    app.apply(command);
+    let app = Shared::new(app);
+    if let Some(navigation) = traversal.or_else(|| Navigation::between(before, &app)) {
+        session::save(&app, navigation);
     }
+    app
 }

@@ -13,8 +13,8 @@ use yew::prelude::*;
 #[hook]
 pub(super) fn use_replays(app: &App) -> Vec<Replay> {
     let ready = use_state(|| (None::<Rc<Scenario>>, Vec::new()));
-    let is_open = app.panels().card == Some(Card::Systems);
-    let wanted = is_open.then(|| app.version().scenario.clone());
+    let is_open = app.panels.layout.card == Some(Card::Systems);
+    let wanted = is_open.then(|| app.document.version().scenario.clone());
     let replays = if ready.0 == wanted { ready.1.clone() } else { Vec::new() };
     let (done, setter) = (replays.clone(), ready.setter());
     use_effect_with((wanted, replays.len()), move |(wanted, n)| {

@@ -1,8 +1,9 @@
 //! The lock service, a client and the storage as pseudo-code.
 
+use crate::app::Run;
 use crate::app::code::{Code, code};
-use crate::app::{Run, Shared};
 use leaseline::time::Instant;
+use leaseline_draw::Shared;
 use yew::prelude::*;
 
 /// Each process in code, with the executing lines and their values.

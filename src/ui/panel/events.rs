@@ -1,7 +1,8 @@
 //! The run as a table: the same content as the picture.
 
-use crate::app::{Command, PanelState, Run, Shared, words};
+use crate::app::{Command, PanelState, Run, words};
 use crate::ui::panel::click;
+use leaseline_draw::Shared;
 use yew::prelude::*;
 
 /// The most rows that are drawn; below them stands how many are left out.

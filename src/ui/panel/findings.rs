@@ -1,7 +1,8 @@
 //! The list of findings.
 
-use crate::app::{Command, Run, Shared, words};
+use crate::app::{Command, Run, words};
 use crate::ui::panel::button::show_record;
+use leaseline_draw::Shared;
 use yew::prelude::*;
 
 /// The list of findings; each moves the playhead to where it was found.

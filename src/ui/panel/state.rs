@@ -1,12 +1,13 @@
 //! Who knows what at the playhead.
 
-use crate::app::{Command, PanelState, Run, Shared, words};
+use crate::app::{Command, PanelState, Run, words};
 use crate::ui::panel::click;
 use leaseline::id::{FencingToken, ProcessId};
 use leaseline::kernel::readings_at;
 use leaseline::protocol::{Outcome, Reason};
 use leaseline::time::{Instant, LocalTime};
 use leaseline::trace::history::NotFree;
+use leaseline_draw::Shared;
 use leaseline_draw::render::badge_icon;
 use leaseline_draw::view::Look;
 use yew::prelude::*;
@@ -287,7 +288,7 @@ mod tests {
                 system.word
             );
             let document = Document::parse(&json).expect("it is valid");
-            let history = Run::of(&document.scenario).expect("it runs").report.history;
+            let history = &Run::of(&document.scenario).expect("it runs").report.history;
             let says = |at: Instant, part: &str| {
                 let text = text_at(&json, at.micros());
                 assert!(text.contains(part), "{}: {text}", system.word);

@@ -1,10 +1,11 @@
 //! The verdict, and the causal chain behind it.
 
-use crate::app::{Command, Run, Shared, Shown, words};
+use crate::app::{Command, Run, Shown, words};
 use crate::ui::panel::button::show_record;
 use crate::ui::panel::verdict_glyph;
 use leaseline::property::Verdict;
 use leaseline::time::{Duration, Instant};
+use leaseline_draw::Shared;
 use yew::prelude::*;
 
 /// What happened, in one sentence with its sign.

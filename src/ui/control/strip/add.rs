@@ -8,10 +8,10 @@ use yew::prelude::*;
 
 pub(super) fn menu(app: &App, act: &Callback<Command>) -> Html {
     // Rounded, because a playhead that was stopped while playing can be anywhere.
-    let whole = app.until().since(Instant::ZERO);
+    let whole = app.viewport.end.since(Instant::ZERO);
     // At the end nothing can happen any more.
-    let at = if app.playhead() < app.until() {
-        app.playhead()
+    let at = if app.viewport.playhead < app.viewport.end {
+        app.viewport.playhead
     } else {
         Instant::ZERO + whole.divided_by(2)
     };

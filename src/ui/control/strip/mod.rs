@@ -24,13 +24,15 @@ pub fn strip(app: &App, act: &Callback<Command>) -> Html {
         Some(Selection::Step { client, step }) => step::fields(shown, act, client, step),
         Some(Selection::Fault(place)) => fault::fields(shown, act, place),
         Some(Selection::Transfer(place)) => transfer::fields(shown, act, place),
-        Some(Selection::Client(client)) => row::client(shown, act, client),
+        Some(Selection::Process(client)) if client < shown.scenario.clients.len() => {
+            row::client(shown, act, client)
+        }
         Some(Selection::Service) => service::fields(app, act),
         Some(Selection::Resource(resource)) => row::resource(shown, act, resource),
-        // The clocks of all replicas stand above.
-        Some(Selection::Replica(_)) | None => Html::default(),
+        // Replica settings are in the group's own bar.
+        Some(Selection::Process(_)) | None => Html::default(),
     };
-    let key = app.panels().arrange(|panels| {
+    let key = app.panels.layout.arrange(|panels| {
         panels.card = (panels.card != Some(Card::Key)).then_some(Card::Key);
     });
     html! {

@@ -23,7 +23,7 @@ pub(super) fn fields(app: &App, act: &Callback<Command>) -> Html {
     let shown = app.shown();
     let system = shown.scenario.service.system;
     let choose = act.reform(|system| Command::Edit(Edit::System(system)));
-    let panels = app.panels();
+    let panels = &app.panels.layout;
     let about = panels.arrange(|panels| panels.about_system = !panels.about_system);
     let more = html! {
         <div class="card">
@@ -44,7 +44,7 @@ pub(super) fn fields(app: &App, act: &Callback<Command>) -> Html {
 
 /// What the choice of the lock service has changed beside it.
 pub(super) fn changed(app: &App) -> Html {
-    app.changed_with_system().map_or_else(Html::default, |said| {
+    app.document.changed_with_system().map_or_else(Html::default, |said| {
         html! { <p class="changed" role="status" data-testid="changed">{ words::typeset(&said) }</p> }
     })
 }

@@ -1,9 +1,8 @@
 //! The menu that says what is being edited: everything that can also be clicked in the timeline.
 
-use crate::app::{Command, Selection, Shown, words};
+use crate::app::{Command, PauseRef, Selection, Shown, editable_processes, process_name, words};
 use crate::ui::control::{Choice, quiet_menu};
 use leaseline::id::ProcessId;
-use leaseline_draw::view::gesture::TimelineItem;
 use yew::prelude::*;
 
 /// The menu. What is selected but not in its list, such as a message, stands first.
@@ -29,18 +28,16 @@ pub(super) fn menu(shown: &Shown, selected: Option<Selection>, act: &Callback<Co
 
 /// Each row with its pauses, and the faults. Nodes of a lock service have no rows of their own.
 fn parts(shown: &Shown) -> Vec<(Selection, String)> {
-    let run_info = &shown.plan().run_info;
     let mut parts = Vec::new();
-    let replicas = run_info.nodes().filter(|_| run_info.group.is_some());
-    for process in run_info.clients().chain(replicas) {
-        parts.push(Selection::row(run_info, process));
-        let pause = |place| Selection::from(TimelineItem::Pause { process, place });
-        parts.extend((0..shown.scenario.pauses(process.index()).len()).map(pause));
+    for process in editable_processes(&shown.scenario) {
+        parts.push(Selection::Process(process));
+        let pause = |place| Selection::Pause(PauseRef { client: process, place });
+        parts.extend((0..shown.scenario.pauses(process).len()).map(pause));
     }
-    parts.extend(run_info.group.is_none().then_some(Selection::Service));
-    parts.extend(run_info.resources().map(|it| Selection::row(run_info, it)));
-    let faults = (0..shown.scenario.faults.len()).map(Selection::Fault);
-    parts.extend(faults.filter(|fault| fault.is_in(&shown.scenario)));
+    parts.push(Selection::Service);
+    parts.extend((0..shown.scenario.resources.len()).map(Selection::Resource));
+    parts.extend((0..shown.scenario.faults.len()).map(Selection::Fault));
+    parts.retain(|part| part.is_in(&shown.scenario));
     let transfers = shown.scenario.group.iter().flat_map(|group| 0..group.transfers.len());
     parts.extend(transfers.map(Selection::Transfer));
     parts.into_iter().map(|part| (part, name(shown, part))).collect()
@@ -49,19 +46,19 @@ fn parts(shown: &Shown) -> Vec<(Selection, String)> {
 /// What a part of the scenario is called.
 fn name(shown: &Shown, part: Selection) -> String {
     let (scenario, run_info) = (&shown.scenario, &shown.plan().run_info);
-    let client = |client: usize| scenario.clients.get(client).map_or("", |it| it.name.as_str());
+    let process = |index| process_name(scenario, index);
     match part {
         Selection::Pause(pause) => {
             let several = scenario.pauses(pause.client).len() > 1;
             let number =
                 if several { format!("Pause {}", pause.place + 1) } else { "Pause".into() };
-            format!("{number} of {}", run_info.name(ProcessId(pause.client as u8)))
+            format!("{number} of {}", process(pause.client))
         }
-        Selection::Message(message) => message.text(client(message.client.index())),
+        Selection::Message(message) => message.text(process(message.client.index())),
         Selection::Step { client: place, step } => {
             let infos = run_info.steps.get(place);
             let kind = infos.and_then(|steps| steps.get(step.index())).map_or("step", |it| it.kind);
-            format!("{}: {}, step {}", client(place), kind.replace('_', " "), step.0 + 1)
+            format!("{}: {}, step {}", process(place), kind.replace('_', " "), step.0 + 1)
         }
         Selection::Fault(place) => {
             let info = run_info.faults.iter().rfind(|info| info.place == place);
@@ -70,10 +67,10 @@ fn name(shown: &Shown, part: Selection) -> String {
         Selection::Transfer(_) => part.transfer(scenario).map_or_else(String::new, |transfer| {
             format!("{} hands over to {}", transfer.from, transfer.to)
         }),
-        Selection::Client(place) => words::heading(run_info, ProcessId(place as u8)),
-        Selection::Replica(place) => {
-            format!("Replica {}", run_info.name(ProcessId(place as u8)))
+        Selection::Process(index) if index < scenario.clients.len() => {
+            words::heading(run_info, ProcessId(index as u8))
         }
+        Selection::Process(index) => format!("Replica {}", process(index)),
         Selection::Service => "Lock service".to_owned(),
         Selection::Resource(place) => {
             words::capitalized(scenario.resources.get(place).map_or("", |it| it.name.as_str()))

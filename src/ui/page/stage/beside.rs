@@ -1,9 +1,10 @@
 //! Another run, in outlines inside the drawing and as a drawing of its own below.
 
-use crate::app::{Compared, Run, Shared, Shown, differing};
+use crate::app::{Compared, Run, Shown, differing};
 use crate::ui::page::stage::StageProps;
 use crate::ui::panel::verdict;
 use leaseline::id::RecordNo;
+use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
 use leaseline_draw::view::{Layout, OriginalOverlay, Scene};

@@ -1,7 +1,8 @@
 //! Highlighting the causes and effects of a mark, and moving between marks.
 
-use crate::app::{CausalLinks, Run, Shared};
+use crate::app::{CausalLinks, Run};
 use leaseline::id::RecordNo;
+use leaseline_draw::Shared;
 use wasm_bindgen::JsCast as _;
 use web_sys::Element;
 use yew::prelude::*;

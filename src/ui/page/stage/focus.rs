@@ -1,6 +1,7 @@
 //! When the focused or dragged element disappears.
 
 use super::pointer::StageState;
+use crate::web;
 use leaseline_draw::view::Scene;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -15,7 +16,7 @@ pub(super) fn use_kept_focus(node: &NodeRef, scene: &Rc<Scene>) -> Rc<RefCell<Op
     let (had, node) = (focused.clone(), node.clone());
     use_effect_with(scene.clone(), move |_| {
         let is_gone = had.borrow().as_ref().is_some_and(|it| !it.is_connected());
-        let document = web_sys::window().and_then(|window| window.document());
+        let document = web::document();
         let nothing_has_it = document.is_some_and(|document| {
             let body = document.body().map(Element::from);
             document.active_element().is_none_or(|active| Some(active) == body)

@@ -10,7 +10,7 @@ mod keys;
 mod pointer;
 mod scene;
 
-use crate::app::{Command, Compared, Run, Selection, Shared, Shown};
+use crate::app::{Command, Compared, Run, Selection, Shown};
 use crate::ui::lesson::LessonDrawing;
 use crate::ui::page::drag::Drag;
 use crate::ui::page::effects::use_media;
@@ -21,6 +21,7 @@ use causal_links::use_causal_links;
 use focus::{use_end_of_gesture, use_kept_focus};
 use leaseline::id::RecordNo;
 use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
 use leaseline_draw::view::gesture::TimelineItem;

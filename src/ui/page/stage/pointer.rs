@@ -11,7 +11,6 @@ use crate::ui::page::touch::is_held_by_touch;
 use gloo_events::{EventListener, EventListenerOptions};
 use leaseline::id::ProcessId;
 use leaseline::time::{Duration, Instant, TimeRange};
-use leaseline::trace::Role;
 use leaseline_draw::view::gesture::{Grip, Part, Precision, TimelineItem, usual_tick};
 use leaseline_draw::view::{Bracket, Folding, Scene, fitting_tick, snap};
 use std::cell::RefCell;
@@ -171,7 +170,7 @@ impl StageState {
     fn select_row(&self, held: &ScreenMap, event: &PointerEvent) {
         let there = held.point(f64::from(event.client_x()), f64::from(event.client_y()));
         if let Some(process) = self.scene.lane_at(there) {
-            let row = Selection::row(&self.props.shown.plan().run_info, process);
+            let row = Selection::row(&self.props.shown, process);
             self.props.act.emit(Command::Select(Some(row)));
         }
     }
@@ -240,12 +239,7 @@ impl StageState {
         let at = held.scale.instant_from_x(held.along(x, y));
         // The event's target is the stage, which has captured the pointer.
         let Some(process) = self.scene.lane_at(held.point(x, y)) else { return };
-        let run_info = &self.props.shown.plan().run_info;
-        let can_pause = match run_info.role(process) {
-            Role::Client => true,
-            Role::Service => run_info.group.is_some(),
-            Role::Resource(_) => false,
-        };
+        let can_pause = matches!(Selection::row(&self.props.shown, process), Selection::Process(_));
         if self.props.edit && can_pause && !on_a_pause(process, at) {
             self.add_pause(process, at);
         }

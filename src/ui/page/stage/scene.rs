@@ -2,8 +2,9 @@
 
 use super::StageProps;
 use super::beside::lay_out;
-use crate::app::{Selection, Shared, Shown};
+use crate::app::{Selection, Shown};
 use crate::ui::lesson::LessonDrawing;
+use leaseline_draw::Shared;
 use leaseline_draw::view::{Layout, Scene};
 use std::rc::Rc;
 use yew::prelude::*;

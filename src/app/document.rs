@@ -1,0 +1,169 @@
+//! The scenario being edited, with its undo history.
+
+use crate::app::edit::Edit;
+use crate::app::history::History;
+use crate::app::run::Shown;
+use crate::app::version::Version;
+use leaseline::scenario::{Errors, Scenario};
+use leaseline_draw::Shared;
+use std::rc::Rc;
+
+/// The open scenario: its committed version, its undo history and the edit in progress.
+///
+/// Every scenario in it compiles. Methods that return an error leave it unchanged.
+#[derive(Clone, Debug)]
+pub struct OpenDocument {
+    version: Version,
+    history: Rc<History<Version>>,
+    preview: Option<Preview>,
+    /// `version` with `preview` applied.
+    shown: Shared<Shown>,
+    last_change: String,
+}
+
+/// The latest edit of an unfinished gesture.
+#[derive(Clone, Debug)]
+struct Preview {
+    edit: Edit,
+    is_drag: bool,
+}
+
+impl OpenDocument {
+    /// Opens a version with an empty undo history.
+    pub(super) fn new(version: Version) -> Result<Self, Errors> {
+        let shown = Shared::new(Shown::new(version.scenario.clone())?);
+        let last_change = version.name();
+        Ok(Self { version, history: Rc::default(), preview: None, shown, last_change })
+    }
+
+    /// Returns the committed version, which excludes the edit in progress.
+    pub fn version(&self) -> &Version {
+        &self.version
+    }
+
+    /// Returns the scenario on display, which includes the edit in progress.
+    pub(super) fn shown(&self) -> &Shared<Shown> {
+        &self.shown
+    }
+
+    pub(super) fn history(&self) -> &History<Version> {
+        &self.history
+    }
+
+    /// Describes the latest change in one sentence.
+    pub fn last_change(&self) -> &str {
+        &self.last_change
+    }
+
+    /// Returns `true` if the committed version has been edited.
+    pub fn is_edited(&self) -> bool {
+        self.version.edited
+    }
+
+    /// Returns `true` if an edit is in progress.
+    pub fn is_previewing(&self) -> bool {
+        self.preview.is_some()
+    }
+
+    /// Returns `true` if the edit in progress is a pointer drag.
+    pub fn is_dragging(&self) -> bool {
+        self.preview.as_ref().is_some_and(|preview| preview.is_drag)
+    }
+
+    /// Returns `true` if `edit` belongs to the same gesture as the edit in progress.
+    pub(super) fn is_continued_by(&self, edit: &Edit) -> bool {
+        self.preview.as_ref().is_some_and(|preview| edit.continues(&preview.edit))
+    }
+
+    /// Returns `true` if there is a change to undo.
+    pub fn can_undo(&self) -> bool {
+        self.history.can_undo() || self.is_previewing()
+    }
+
+    /// Returns `true` if there is a change to redo.
+    pub fn can_redo(&self) -> bool {
+        self.history.can_redo()
+    }
+
+    /// Switches to another version as one undo step.
+    pub(super) fn replace(&mut self, version: Version, description: String) -> Result<(), Errors> {
+        self.shown = Shared::new(Shown::new(version.scenario.clone())?);
+        self.preview = None;
+        self.record(version, description);
+        Ok(())
+    }
+
+    /// Displays `scenario`, the result of `edit`, without committing it.
+    pub(super) fn preview(
+        &mut self,
+        edit: Edit,
+        scenario: Scenario,
+        is_drag: bool,
+    ) -> Result<(), Errors> {
+        self.shown = Shared::new(Shown::new(Rc::new(scenario))?);
+        self.preview = Some(Preview { edit, is_drag });
+        Ok(())
+    }
+
+    /// Commits the edit in progress as one undo step, and returns it if it changed anything.
+    pub(super) fn commit(&mut self) -> Option<Edit> {
+        let Preview { edit, .. } = self.preview.take()?;
+        let scenario = self.shown.scenario.clone();
+        if scenario == self.version.scenario {
+            return None;
+        }
+        let description = edit.describe(&scenario);
+        self.record(Version { edited: true, scenario, ..self.version.clone() }, description);
+        Some(edit)
+    }
+
+    /// Discards the edit in progress. Returns `false` if there is none.
+    pub(super) fn cancel(&mut self) -> bool {
+        let was_previewing = self.is_previewing();
+        if was_previewing {
+            self.show_version();
+        }
+        was_previewing
+    }
+
+    /// Undoes the latest committed change. Returns `false` if there is none.
+    pub(super) fn undo(&mut self) -> bool {
+        self.traverse(History::undo, "Undone.")
+    }
+
+    /// Redoes the latest undone change. Returns `false` if there is none.
+    pub(super) fn redo(&mut self) -> bool {
+        self.traverse(History::redo, "Redone.")
+    }
+
+    pub(super) fn clear_history(&mut self) {
+        self.history = Rc::default();
+    }
+
+    fn record(&mut self, version: Version, description: String) {
+        let before = std::mem::replace(&mut self.version, version);
+        if before != self.version {
+            Rc::make_mut(&mut self.history).record(before);
+        }
+        self.last_change = description;
+    }
+
+    fn traverse(
+        &mut self,
+        step: fn(&mut History<Version>, &mut Version) -> bool,
+        description: &str,
+    ) -> bool {
+        let moved = step(Rc::make_mut(&mut self.history), &mut self.version);
+        if moved {
+            description.clone_into(&mut self.last_change);
+            self.show_version();
+        }
+        moved
+    }
+
+    fn show_version(&mut self) {
+        let shown = Shown::new(self.version.scenario.clone());
+        self.shown = Shared::new(shown.expect("the version compiled when it was recorded"));
+        self.preview = None;
+    }
+}

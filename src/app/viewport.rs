@@ -1,0 +1,136 @@
+//! The user's view of a run: playhead, zoom and selection.
+
+use crate::app::command::Direction;
+use crate::app::playback::{Playback, Speed, advance};
+use crate::app::run::{Run, Shown};
+use crate::app::selection::Selection;
+use leaseline::id::RecordNo;
+use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline_draw::view::{Folding, Px, TimeScale};
+
+/// The state of the timeline. It is neither saved nor affected by undo.
+#[derive(Clone, Debug)]
+pub struct Viewport {
+    /// The end of the run.
+    pub end: Instant,
+    /// The playhead's position, never past `end`.
+    pub playhead: Instant,
+    /// The playback state.
+    pub playback: Playback,
+    /// The record that is highlighted along with its causes and effects.
+    pub highlighted: Option<RecordNo>,
+    /// Whether long idle periods are shortened.
+    pub collapses_gaps: bool,
+    /// The kinds of repeated requests that are drawn as one bracket.
+    pub folding: Folding,
+    /// May refer to a removed item, so that undoing the removal selects it again.
+    pub(super) selection: Option<Selection>,
+    window: Option<TimeRange>,
+    /// Until the user moves it, the playhead tracks the moment that decides the verdict.
+    tracks_verdict: bool,
+}
+
+impl Viewport {
+    /// Shows the whole run and selects its first pause.
+    pub(super) fn new(shown: &Shown, speed: Speed) -> Self {
+        Self {
+            end: shown.plan().until(),
+            playhead: shown.run().report.opens_at(),
+            playback: Playback { playing: false, speed },
+            highlighted: None,
+            collapses_gaps: false,
+            folding: Folding::Repeats,
+            selection: Selection::first_pause(&shown.scenario),
+            window: None,
+            tracks_verdict: true,
+        }
+    }
+
+    /// Returns the visible time range, or `None` if the whole run is visible.
+    pub fn window(&self) -> Option<TimeRange> {
+        let window = self.window.filter(|window| window.from < self.end)?;
+        Some(TimeRange::new(window.from, window.to.min(self.end)))
+    }
+
+    /// Returns `true` if some repeated requests are drawn individually.
+    pub fn unfolds(&self) -> bool {
+        self.folding != Folding::Repeats
+    }
+
+    /// Adapts to an edited scenario without simulating it.
+    pub(super) fn fit(&mut self, shown: &Shown) {
+        self.end = shown.plan().until();
+        self.playhead = self.playhead.min(self.end);
+        self.playback.playing = false;
+        self.highlighted = None;
+    }
+
+    /// Moves the playhead to the moment that decides the verdict, unless the user has placed it.
+    pub(super) fn track_verdict(&mut self, run: &Run) {
+        if self.tracks_verdict {
+            self.playhead = run.report.opens_at();
+        }
+    }
+
+    /// Stops playback and moves the playhead.
+    pub(super) fn seek(&mut self, at: Instant) {
+        self.playback.playing = false;
+        self.playhead = at.min(self.end);
+        self.tracks_verdict = false;
+    }
+
+    /// Seeks to the adjacent event. With `unfold`, it also stops inside brackets.
+    pub(super) fn step(&mut self, run: &Run, direction: Direction, unfold: bool) {
+        let events = run.steps(unfold || self.unfolds());
+        self.seek(match direction {
+            Direction::Back => events.previous(self.playhead).unwrap_or(Instant::ZERO),
+            Direction::Forward => events.next(self.playhead).unwrap_or(self.end),
+        });
+    }
+
+    /// Starts or stops playback. It starts over unless the user left the playhead mid-run.
+    pub(super) fn play(&mut self, playing: bool) {
+        if playing && (self.tracks_verdict || self.playhead >= self.end) {
+            self.playhead = Instant::ZERO;
+        }
+        self.tracks_verdict = false;
+        self.playback.playing = playing;
+    }
+
+    /// Advances playback by `elapsed` wall-clock time.
+    pub(super) fn tick(&mut self, elapsed: Duration) {
+        if self.playback.playing {
+            (self.playhead, self.playback.playing) =
+                advance(self.playhead, self.playback.speed, elapsed, self.end);
+        }
+    }
+
+    pub(super) fn set_window(&mut self, window: Option<TimeRange>) {
+        self.window = window.filter(|window| window.from < window.to && *window != self.whole());
+    }
+
+    /// Zooms around the playhead. A factor above 1 zooms in.
+    pub(super) fn zoom(&mut self, factor: f64) {
+        let scale = self.scale();
+        let center = scale.x_clamped(self.playhead).get();
+        self.set_window(Some(scale.zoomed(center, factor, self.whole())));
+    }
+
+    /// Shifts the window by a fraction of its length.
+    pub(super) fn pan(&mut self, fraction: f64) {
+        if self.window.is_some() {
+            let scale = self.scale();
+            let pixels = fraction * (scale.end() - scale.start()).get();
+            self.set_window(Some(scale.panned(pixels, self.whole())));
+        }
+    }
+
+    fn whole(&self) -> TimeRange {
+        TimeRange::new(Instant::ZERO, self.end)
+    }
+
+    /// Maps the window onto an axis of arbitrary length.
+    fn scale(&self) -> TimeScale {
+        TimeScale::new(self.window().unwrap_or(self.whole()), Px::ZERO, Px::whole(1000))
+    }
+}

@@ -1,0 +1,127 @@
+//! The `postMessage` protocol between a frame and its parent, as described in `docs/embedding.md`.
+
+use crate::app::{App, Command, TaskState, Theme};
+use crate::ui::page::effects::use_settled;
+use crate::ui::page::size::ResizeListener;
+use crate::web;
+use gloo_events::EventListener;
+use js_sys::{JSON, Object, Reflect};
+use leaseline::setting::Word as _;
+use serde::{Deserialize, Serialize};
+use web_sys::Window;
+use yew::prelude::*;
+
+const PROTOCOL_VERSION: u32 = 1;
+
+/// The wrapper that distinguishes these messages from those of other scripts.
+#[derive(Serialize, Deserialize)]
+struct Envelope<T> {
+    leaseline: Versioned<T>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Versioned<T> {
+    v: u32,
+    #[serde(flatten)]
+    message: T,
+}
+
+/// A message from the parent.
+#[derive(Deserialize)]
+#[serde(tag = "type", rename_all = "lowercase")]
+enum Incoming {
+    Ping,
+    Set { theme: String },
+}
+
+/// A message to the parent.
+#[derive(Clone, PartialEq, Serialize)]
+#[serde(tag = "type", rename_all = "lowercase")]
+enum Outgoing {
+    Ready,
+    Pong,
+    Resize {
+        height: f64,
+    },
+    Change {
+        verdict: &'static str,
+        findings: Vec<&'static str>,
+        /// Present only while a task is shown.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        solved: Option<bool>,
+    },
+}
+
+/// Handles messages from the parent and reports the outcome and the height to it.
+#[hook]
+pub(super) fn use_parent(app: &App, act: &Callback<Command>) {
+    let report = &app.shown().run().report;
+    // Dragging past a solution does not solve the task.
+    let settled = use_settled(app);
+    let task = app.lesson().and_then(|lesson| TaskState::new(lesson.step(), &settled));
+    let change = Outgoing::Change {
+        verdict: report.verdict.word(),
+        findings: report.findings.iter().map(|finding| finding.id.word()).collect(),
+        solved: task.map(|task| task.is_solved()),
+    };
+    let (act, latest) = (act.clone(), use_mut_ref(|| change.clone()));
+    latest.replace(change.clone());
+    use_effect_with((), move |()| {
+        let messages = parent().and(web_sys::window()).map(|window| {
+            EventListener::new(&window, "message", move |event| match receive(event) {
+                Some(Incoming::Ping) => {
+                    // The parent will resize the frame to fit the content (see `page.css`).
+                    web::set_root_data("height", Some("own"));
+                    post(&Outgoing::Pong);
+                    post_height();
+                    post(&latest.borrow());
+                }
+                Some(Incoming::Set { theme }) => {
+                    if let Some(theme) = Theme::from_format_word(&theme) {
+                        act.emit(Command::SetTheme(theme));
+                    }
+                }
+                None => {}
+            })
+        });
+        let resizes = parent().and_then(|_| ResizeListener::new(&web::mount()?, post_height));
+        post(&Outgoing::Ready);
+        move || drop((messages, resizes))
+    });
+    use_effect_with(change, post);
+}
+
+/// Returns the parent window if the page is in a frame.
+fn parent() -> Option<Window> {
+    let window = web_sys::window()?;
+    let parent = window.parent().ok()??;
+    (!Object::is(&parent, &window)).then_some(parent)
+}
+
+/// Parses a `message` event. Ignores other senders, protocols and versions.
+fn receive(event: &Event) -> Option<Incoming> {
+    let get = |name: &str| Reflect::get(event, &name.into()).ok();
+    if !Object::is(&get("source")?, parent()?.as_ref()) {
+        return None;
+    }
+    let json = JSON::stringify(&get("data")?).ok()?.as_string()?;
+    let Envelope { leaseline: Versioned { v, message } } = serde_json::from_str(&json).ok()?;
+    (v == PROTOCOL_VERSION).then_some(message)
+}
+
+/// Sends a message to the parent regardless of its origin. Messages contain nothing private.
+fn post(message: &Outgoing) {
+    let envelope = Envelope { leaseline: Versioned { v: PROTOCOL_VERSION, message } };
+    if let Some(parent) = parent()
+        && let Ok(json) = serde_json::to_string(&envelope)
+        && let Ok(value) = JSON::parse(&json)
+    {
+        let _ = parent.post_message(&value, "*");
+    }
+}
+
+fn post_height() {
+    if let Some(content) = web::mount() {
+        post(&Outgoing::Resize { height: content.get_bounding_client_rect().height() });
+    }
+}

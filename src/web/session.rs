@@ -1,0 +1,178 @@
+//! Saves drafts so that they survive a reload, a crash, a closed tab, and Back or Forward.
+//!
+//! Each history entry holds its own draft. Browsers rate-limit history updates, so edits first go to
+//! a write-ahead log in `sessionStorage`, keyed by entry. A log record overrides its entry and is
+//! removed once the entry has caught up. `localStorage` holds the latest draft from any tab, for the
+//! next visit.
+//!
+//! Both storage writes are synchronous. No edit depends on a timer or an unload event.
+
+use crate::app::{App, Draft, Navigation};
+use crate::web::url;
+use gloo_timers::callback::Timeout;
+use leaseline_draw::Shared;
+use serde::{Deserialize, Serialize};
+use std::cell::{Cell, RefCell};
+use wasm_bindgen::JsValue;
+use web_sys::{Storage, window};
+
+/// The `localStorage` key of the latest draft. `index.html` also reads it.
+const LATEST: &str = "leaseline.draft.1";
+
+/// The minimum time between updates of a history entry. Safari allows 100 updates in 10 seconds.
+const THROTTLE_MS: u32 = 200;
+
+/// The state of a history entry, stored as a JSON string.
+#[derive(Serialize, Deserialize)]
+struct Entry {
+    /// The entry's key in the log.
+    key: String,
+    draft: Draft,
+}
+
+thread_local! {
+    /// The log key and the state of an update that has not reached its history entry yet.
+    static PENDING: RefCell<Option<(String, Shared<App>)>> = const { RefCell::new(None) };
+    /// Runs for `THROTTLE_MS` after each update.
+    static THROTTLE: RefCell<Option<Timeout>> = const { RefCell::new(None) };
+    /// The most recently saved state.
+    static SAVED: RefCell<Option<Shared<App>>> = const { RefCell::new(None) };
+    static IS_CLOSED: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Restores the state for this page load.
+pub fn open() -> Shared<App> {
+    let latest = read(local_storage(), LATEST);
+    let app = Shared::new(App::visit(&url::parse(), entry_draft().as_ref(), latest.as_ref()));
+    SAVED.set(Some(app.clone()));
+    // Merely opening a page does not overwrite the latest draft or rewrite an accurate URL.
+    if !app.settings.embedded() {
+        let is_stale = app.document.is_edited() || read(session_storage(), &entry_key()).is_some();
+        write_entry(&app, Navigation::Replace, is_stale);
+    }
+    app
+}
+
+/// Returns the draft of the current history entry.
+pub fn entry_draft() -> Option<Draft> {
+    read(session_storage(), &entry_key())
+        .or_else(|| Some(entry()?.draft))
+        // Earlier releases stored the bare draft.
+        .or_else(|| serde_json::from_str(&history_state()?).ok())
+}
+
+/// Saves a change. Embedded pages store nothing.
+pub fn save(app: &Shared<App>, navigation: Navigation) {
+    if IS_CLOSED.get() {
+        return;
+    }
+    SAVED.set(Some(app.clone()));
+    if app.settings.embedded() {
+        return;
+    }
+    let draft = Draft::new(app);
+    write(local_storage(), LATEST, &draft);
+    // An entry without a draft was just created for a link that was pasted into the address bar.
+    if navigation == Navigation::Push && entry_draft().is_some_and(|current| current != draft) {
+        flush();
+        if write_entry(app, Navigation::Push, true) {
+            return;
+        }
+    }
+    let key = entry_key();
+    let is_logged = write(session_storage(), &key, &draft);
+    PENDING.set(Some((key, app.clone())));
+    if !is_logged || entry().is_none() || THROTTLE.with_borrow(Option::is_none) {
+        flush();
+    }
+}
+
+/// Stops saving after a panic, and returns the last saved state.
+///
+/// An edit in progress is rolled back. It probably caused the panic and would do so on every reload.
+pub(super) fn close() -> Option<Shared<App>> {
+    IS_CLOSED.set(true);
+    let app = SAVED.take()?;
+    if app.document.is_previewing() && !app.settings.embedded() {
+        PENDING.set(None);
+        let draft = Draft::committed(&app);
+        write(local_storage(), LATEST, &draft);
+        write(session_storage(), &entry_key(), &draft);
+    }
+    Some(app)
+}
+
+/// Returns `true` if the URL and the history entry are up to date.
+pub fn is_flushed() -> bool {
+    PENDING.with_borrow(Option::is_none)
+}
+
+/// Writes the pending update to its history entry.
+fn flush() {
+    THROTTLE.set(None);
+    // If the user has left the entry, its draft stays in the log until they return.
+    let Some((key, app)) = PENDING.take().filter(|(key, _)| *key == entry_key()) else { return };
+    // Retry when rate-limited, but not in a sandbox that never accepts an update.
+    if !write_entry(&app, Navigation::Replace, true) && entry().is_some() {
+        PENDING.set(Some((key, app)));
+    }
+    THROTTLE.set(Some(Timeout::new(THROTTLE_MS, flush)));
+}
+
+/// Adds or replaces a history entry. Returns `false` if the browser rejected it.
+fn write_entry(app: &App, navigation: Navigation, update_url: bool) -> bool {
+    let Some(history) = window().and_then(|window| window.history().ok()) else { return false };
+    let old_key = entry_key();
+    let key = match entry() {
+        Some(entry) if navigation == Navigation::Replace => entry.key,
+        _ => format!("leaseline.entry.{}", (js_sys::Math::random() * 1e15) as u64),
+    };
+    let Ok(json) = serde_json::to_string(&Entry { key, draft: Draft::new(app) }) else {
+        return false;
+    };
+    let (state, url) = (JsValue::from_str(&json), update_url.then(|| url::format(app)).flatten());
+    let _ = match navigation {
+        Navigation::Push => history.push_state_with_url(&state, "", url.as_deref()),
+        Navigation::Replace => history.replace_state_with_url(&state, "", url.as_deref()),
+    };
+    // Chromium drops rate-limited updates without throwing.
+    let is_written = history_state() == Some(json);
+    if is_written
+        && navigation == Navigation::Replace
+        && let Some(log) = session_storage()
+    {
+        let _ = log.remove_item(&old_key);
+    }
+    is_written
+}
+
+fn history_state() -> Option<String> {
+    window()?.history().ok()?.state().ok()?.as_string()
+}
+
+fn entry() -> Option<Entry> {
+    serde_json::from_str(&history_state()?).ok()
+}
+
+/// Returns the log key of the current entry. Until an entry is first written, its URL identifies it.
+fn entry_key() -> String {
+    entry().map_or_else(|| format!("leaseline.entry.{}", url::href()), |entry| entry.key)
+}
+
+fn local_storage() -> Option<Storage> {
+    window()?.local_storage().ok()?
+}
+
+fn session_storage() -> Option<Storage> {
+    window()?.session_storage().ok()?
+}
+
+fn read(storage: Option<Storage>, key: &str) -> Option<Draft> {
+    serde_json::from_str(&storage?.get_item(key).ok()??).ok()
+}
+
+/// Stores a draft. Returns `false` if the storage is unavailable or full.
+fn write(storage: Option<Storage>, key: &str, draft: &Draft) -> bool {
+    let json = serde_json::to_string(draft).ok();
+    storage.zip(json).is_some_and(|(storage, json)| storage.set_item(key, &json).is_ok())
+}
