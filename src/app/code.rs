@@ -53,7 +53,7 @@ fn lines(texts: &[&str]) -> Vec<Line> {
 /// The lock service's own pseudo-code, with the values of what it does now.
 fn service(run: &Run, at: Instant) -> Code {
     let run_info = &run.plan.run_info;
-    let system = run.plan.service.system;
+    let system = run.plan.coordinator.lock().map(|service| service.system).unwrap_or_default();
     let mut values: Vec<(CodeValue, String)> = Vec::new();
     let mut renews = false;
     let own = now(run, at).filter(|it| run_info.role(it.process) == Role::Service);

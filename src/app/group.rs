@@ -35,7 +35,7 @@ pub fn cost_of_reading(run: &Run) -> Option<String> {
 /// nobody waits for less than that.
 pub fn with_election_timeout(shown: &Shown, new: Duration) -> Scenario {
     let mut scenario = Scenario::clone(&shown.scenario);
-    let old = shown.plan().group.as_ref().map_or(new, |group| group.election_timeout);
+    let old = shown.plan().coordinator.raft().map_or(new, |group| group.election_timeout);
     if let Some(group) = &mut scenario.group {
         group.election_timeout = Some(new);
         for first in group.start.followers.iter_mut().filter_map(|it| it.first_timeout.as_mut()) {
@@ -110,7 +110,7 @@ pub(super) fn group_said(scenario: &Scenario, path: &Path, value: &Value) -> Opt
 /// When a replica would have just checked its lease for a read, and not yet answered, if nothing held it
 /// up. A pause that begins there is the one that can make an answer stale.
 pub fn after_checks(shown: &Shown, replica: ProcessId) -> Vec<Instant> {
-    let Some(group) = &shown.plan().group else { return Vec::new() };
+    let Some(group) = shown.plan().coordinator.raft() else { return Vec::new() };
     let messages = shown.run().report.history.messages.iter();
     let reads = messages
         .filter(|it| it.to == replica && it.name.kind == RequestKind::Read && !it.name.reply);

@@ -235,7 +235,8 @@ mod tests {
         };
         let (from, key, word) = System::ALL.iter().find_map(with_a_word).expect("there is one");
         let to = system(|run| {
-            hands_out_tokens(run) == Some(false) && !has_leaders(&run.plan.service.system)
+            hands_out_tokens(run) == Some(false)
+                && !has_leaders(&run.plan.coordinator.lock().unwrap().system)
         });
         let said = said(from, &format!(r#", "{key}": "{word}""#), "", to);
         let parts = [" has no token", "change of the lock service's leader", key];
@@ -273,7 +274,11 @@ mod tests {
                 Scene::new(&plan.run_info, &plan.config(), &run.trace, &run.report, &layout);
             for lane in &scene.lanes {
                 let apart = |pair: &[FoldMark]| !pair[0].pill.overlaps(pair[1].pill);
-                assert!(lane.folds.windows(2).all(apart), "{}", plan.service.system.name);
+                assert!(
+                    lane.folds.windows(2).all(apart),
+                    "{}",
+                    plan.coordinator.lock().unwrap().system.name
+                );
             }
             let storage = scene.lanes.last().and_then(|lane| lane.heading.first());
             assert_eq!(storage.map(|it| it.text.as_str()), Some("Storage"));

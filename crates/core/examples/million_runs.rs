@@ -55,13 +55,13 @@ fn harmful(mut plan: Plan, starts: impl Iterator<Item = u64>) -> u64 {
         seen.reset(&plan.run_info, &plan.config());
         beginning.begin(&plan, &mut seen);
         if let Some(before) = at.checked_sub(1) {
-            beginning.go_on(&plan, Instant::from_micros(before), None, &mut seen);
+            beginning.run_until(&plan, Instant::from_micros(before), None, &mut seen);
         }
         for length in 0..LENGTHS {
             plan.kernel.pauses[0].length = Duration::from_micros((length + 1) * 20_000);
             simulator.clone_from(&beginning);
             monitors.clone_from(&seen);
-            simulator.go_on(&plan, plan.until(), None, &mut monitors);
+            simulator.run_until(&plan, plan.until(), None, &mut monitors);
             monitors.finish();
             harmful += u64::from(monitors.harms().next().is_some());
         }

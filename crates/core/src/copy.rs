@@ -1,7 +1,9 @@
-//! Copies of what a run consists of, so that one beginning serves many runs.
+//! Cloning that reuses allocations.
 
-/// Implements `Clone` so that `clone_from` keeps the memory that the copy has already. What is derived
-/// throws it away, and a copy is made for each of a million runs.
+/// Implements `Clone` with a field-by-field `clone_from`.
+///
+/// The derived `clone_from` drops the target's buffers, which is too slow for a search that
+/// restores a snapshot before every run.
 macro_rules! clone_in_place {
     ($name:ident $(<$of:ident>)? { $($field:ident),* $(,)? }) => {
         impl $(<$of: Copy>)? Clone for $name $(<$of>)? {

@@ -179,7 +179,7 @@ pub fn checked(simulator: &mut Simulator, plan: &Plan) -> Outcome {
     simulator.run(plan, &mut trace);
     let mut leaders: Vec<(u32, ProcessId)> = Vec::new();
     let mut applied: Vec<LogEntry> = Vec::new();
-    let group = plan.group.as_ref().expect("it has a group");
+    let group = plan.coordinator.raft().expect("it has a group");
     if group.leader.is_some() {
         // The leader's first entry was committed before the run.
         applied.push(LogEntry { term: group.term, command: Command::Nothing });

@@ -33,7 +33,7 @@ pub fn group_fields(app: &App, act: &Callback<Command>) -> Html {
         slider(format!("clock of {}", replica.name), Speed::Clock(n), rate, act)
     });
     let shown = app.shown().clone();
-    let timeout = shown.plan().group.as_ref().map(|group| group.election_timeout);
+    let timeout = shown.plan().coordinator.raft().map(|group| group.election_timeout);
     let choose_timeout = act.reform(move |length: Duration| {
         let what = format!("The election timeout is {}", words::duration(length));
         Command::Preview(Edit::Whole(Rc::new(with_election_timeout(&shown, length)), what))

@@ -259,7 +259,7 @@ impl Client {
         attempts.clear();
         attempts.resize(settings.program.len(), 0);
         known.clear();
-        known.resize(n_resources, Known::default());
+        known.resize(n_resources + 1, Known::default());
         *self = Self { attempts, known, ..Self::default() };
     }
 

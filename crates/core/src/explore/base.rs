@@ -7,7 +7,7 @@ use crate::explore::{Move, Start};
 use crate::id::ProcessId;
 use crate::kernel::{FaultKind, FaultSetup, Label, MessageFault, PauseSetup, Thread};
 use crate::raft::ReplicaStart;
-use crate::scenario::{Errors, Plan, Rest, Scenario, compile, service_fault};
+use crate::scenario::{Coordinator, Errors, Plan, Rest, Scenario, compile, service_fault};
 use crate::time::{Duration, Instant};
 use crate::trace::PauseInfo;
 
@@ -54,7 +54,7 @@ impl Base {
             fault.at + restarts.or(fault.length).unwrap_or_default()
         });
         // What clients of a group have been told by then stays true.
-        let faults = faults.filter(|_| plan.group.is_none());
+        let faults = faults.filter(|_| plan.coordinator.lock().is_some());
         let last_fault = faults.max().unwrap_or_default();
         plan.kernel.until = everybody_is_done(&plan).max(plan.kernel.until).max(last_fault);
         let own = Own {
@@ -65,9 +65,9 @@ impl Base {
             message_faults: plan.kernel.message_faults.clone(),
             pins: plan.clients.iter().map(|client| client.pins.clone()).collect(),
             n_faults: plan.kernel.faults.len(),
-            n_service_faults: plan.service.faults.len(),
+            n_service_faults: plan.coordinator.lock().map_or(0, |service| service.faults.len()),
             rates_ppm: plan.kernel.processes.iter().map(|process| process.rate_ppm).collect(),
-            replicas: plan.group.as_ref().map_or_else(Vec::new, |group| group.replicas.clone()),
+            replicas: plan.coordinator.raft().map_or_else(Vec::new, |group| group.replicas.clone()),
             wants: wants(&plan),
         };
         let rest = Rest { last_fault, patience: patience(&plan) };
@@ -82,14 +82,16 @@ impl Base {
         plan.run_info.pauses.clone_from(&own.pause_infos);
         plan.kernel.message_faults.clone_from(&own.message_faults);
         plan.kernel.faults.truncate(own.n_faults);
-        plan.service.faults.truncate(own.n_service_faults);
         for (client, pins) in plan.clients.iter_mut().zip(&own.pins) {
             client.pins.clone_from(pins);
         }
-        if let Some(group) = &mut plan.group {
-            group.replicas.clone_from(&own.replicas);
-            for (process, rate) in plan.kernel.processes.iter_mut().zip(&own.rates_ppm) {
-                process.rate_ppm = *rate;
+        match &mut plan.coordinator {
+            Coordinator::Lock(service) => service.faults.truncate(own.n_service_faults),
+            Coordinator::Raft(group) => {
+                group.replicas.clone_from(&own.replicas);
+                for (process, rate) in plan.kernel.processes.iter_mut().zip(&own.rates_ppm) {
+                    process.rate_ppm = *rate;
+                }
             }
         }
         self.rest.last_fault = own.last_fault;
@@ -139,11 +141,13 @@ impl Base {
                 self.fault(FaultSetup { at, length: None, kind });
             }
             Move::Service { fault, node, at, length, by } => {
-                let Some(fault) = self.plan.service.system.fault(fault) else { return };
+                let Some(fault) = self.scenario.service.system.fault(fault) else { return };
                 for setup in service_fault(fault, node, at, length, by.unwrap_or_default()) {
-                    if let FaultKind::Told(_) = setup.kind {
+                    if let FaultKind::Told(_) = setup.kind
+                        && let Coordinator::Lock(service) = &mut self.plan.coordinator
+                    {
                         let number = self.plan.kernel.faults.len() as u16;
-                        self.plan.service.faults.push((number, fault.word));
+                        service.faults.push((number, fault.word));
                     }
                     self.fault(setup);
                 }
@@ -201,7 +205,7 @@ impl Base {
             FaultKind::Crash(_, restart_after) => restart_after,
             _ => setup.length,
         };
-        if self.plan.group.is_none() {
+        if self.plan.coordinator.lock().is_some() {
             let ends = setup.at + lasts.unwrap_or_default();
             self.rest.last_fault = self.rest.last_fault.max(ends);
         }
@@ -213,7 +217,7 @@ impl Base {
 /// on, or gives up.
 fn wants(plan: &Plan) -> Missing {
     let mut wants = Missing::default();
-    if plan.group.is_some() {
+    if plan.coordinator.raft().is_some() {
         return wants;
     }
     for (client, settings) in plan.run_info.clients().zip(&plan.clients) {
@@ -252,29 +256,19 @@ fn patience(plan: &Plan) -> Duration {
         });
         own.max().unwrap_or_default().max(client.lease.retry_every) + client.lease.request_timeout
     });
-    lock_is_free_after(plan, plan.ttl) + attempts.max().unwrap_or_default()
-}
-
-/// How long a client that is gone can keep the lock. In a group, how long it can take until somebody leads
-/// again.
-fn lock_is_free_after(plan: &Plan, ttl: Option<Duration>) -> Duration {
-    if let Some(group) = &plan.group {
-        return group.election_timeout.times(2);
-    }
-    let machine = (plan.service.system.machine)();
-    ttl.map_or(Duration::ZERO, |ttl| machine.frees_after(&plan.service, ttl))
+    plan.coordinator.failover_time(plan.ttl) + attempts.max().unwrap_or_default()
 }
 
 /// How long a client's program takes at most when nothing hinders it, with the end of its lease.
 fn work_of(plan: &Plan, client: ProcessId) -> Duration {
     let ttl = plan.clients.get(client.index()).and_then(|it| it.lease.ttl.length());
-    lock_is_free_after(plan, ttl) + steps_of(plan, client)
+    plan.coordinator.failover_time(ttl) + steps_of(plan, client)
 }
 
 /// The longest time from the freezing of a client that has the lock until another one has worked under it.
 pub(super) fn turn_after_freezing(plan: &Plan) -> Duration {
     let longest = plan.run_info.clients().map(|client| steps_of(plan, client)).max();
-    lock_is_free_after(plan, plan.ttl) + longest.unwrap_or_default()
+    plan.coordinator.failover_time(plan.ttl) + longest.unwrap_or_default()
 }
 
 /// How long a client's steps take at most when nothing hinders it.

@@ -47,7 +47,7 @@ impl Bounds {
             longest = longest.max(beyond(length));
         }
         let turn = turn_after_freezing(&plan);
-        if plan.group.is_none() && turn > longest {
+        if plan.coordinator.lock().is_some() && turn > longest {
             longest = Duration::from_seconds(turn.micros().div_ceil(1_000_000));
         }
         Ok(Self {
@@ -66,7 +66,7 @@ impl Clocks {
     /// What leases allow for, and whatever else the clocks of the scenario do.
     fn of(plan: &Plan) -> Self {
         const MILLION: i64 = 1_000_000;
-        let Some(group) = &plan.group else { return Self::default() };
+        let Some(group) = plan.coordinator.raft() else { return Self::default() };
         let nodes = || plan.run_info.nodes();
         let rates = || nodes().map(|it| i64::from(plan.kernel.processes[it.index()].rate_ppm));
         let (slowest, fastest) = (rates().min().unwrap_or(0), rates().max().unwrap_or(0));
@@ -82,5 +82,5 @@ impl Clocks {
 
 /// By which time one tells whether a pause is long: a TTL, or a group's election timeout.
 pub(super) fn yardstick(plan: &Plan) -> Option<Duration> {
-    plan.ttl.or(plan.group.as_ref().map(|group| group.election_timeout))
+    plan.ttl.or(plan.coordinator.raft().map(|group| group.election_timeout))
 }

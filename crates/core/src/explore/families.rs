@@ -44,7 +44,7 @@ pub(super) fn families(
             found.pause(client, Start::After(step), at);
         }
     }
-    let is_group = base.plan.group.is_some();
+    let is_group = base.plan.coordinator.raft().is_some();
     for &(client, at, _) in &occasions.of_clients {
         found.pause(client, Start::At(at), at);
         // Nobody in a group waits for a client.
@@ -60,7 +60,7 @@ pub(super) fn families(
     if is_group {
         found.group(&base.plan, &occasions, bounds.clocks);
     }
-    for fault in base.plan.service.system.faults().filter(|_| !is_group) {
+    for fault in base.scenario.service.system.faults().filter(|_| !is_group) {
         if bounds.resets_tokens || !fault.forgets_tokens {
             for &(node, at, _) in &occasions.of_service {
                 found.service(fault, node, at);

@@ -6,7 +6,9 @@ use crate::explore::{Clocks, Move};
 use crate::id::ProcessId;
 use crate::kernel::{FaultKind, FaultSetup};
 use crate::protocol::{MessageName, Note, RaftNote, RequestKind};
-use crate::scenario::{Cut, Fault, MAX_RATE_PPM, Pause, PauseStart, Plan, Scenario, Transfer};
+use crate::scenario::{
+    Coordinator, Cut, Fault, MAX_RATE_PPM, Pause, PauseStart, Plan, Scenario, Transfer,
+};
 use crate::time::{Duration, Instant};
 use crate::trace::{RunInfo, What, words};
 
@@ -170,7 +172,7 @@ impl Base {
                 self.plan.kernel.processes[replica.index()].rate_ppm = rate_ppm;
             }
             GroupMove::Transfer { at, from, to } => {
-                if let Some(group) = &mut self.plan.group {
+                if let Coordinator::Raft(group) = &mut self.plan.coordinator {
                     group.replicas[from.index() - first].hands_over = Some((at, to));
                 }
             }
@@ -200,7 +202,7 @@ pub(super) fn moves(
     leaders: &[(ProcessId, Instant)],
     clocks: Clocks,
 ) -> Vec<(Instant, Move)> {
-    let Some(group) = &plan.group else { return Vec::new() };
+    let Some(group) = plan.coordinator.raft() else { return Vec::new() };
     let (run_info, length) = (&plan.run_info, Duration::ZERO);
     let mut moves = Vec::new();
     for replica in run_info.nodes() {
@@ -253,7 +255,7 @@ mod tests {
     use crate::explore::Bounds;
     use crate::explore::families::families;
     use crate::explore::runner::Runner;
-    use crate::scenario::{Document, compile, simulate};
+    use crate::scenario::{Coordinator, Document, compile, simulate};
 
     #[test]
     fn a_move_on_the_plan_gives_the_same_run_as_the_edited_scenario() {

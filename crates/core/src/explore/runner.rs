@@ -101,7 +101,7 @@ impl Runner {
         self.watch.begin(base);
         self.simulator.begin(&base.plan, &mut self.watch);
         let (until, rest) = (Instant::from_micros(before), Some(base.rest));
-        *n_records = self.simulator.go_on(&base.plan, until, rest, &mut self.watch);
+        *n_records = self.simulator.run_until(&base.plan, until, rest, &mut self.watch);
         simulator.clone_from(&self.simulator);
         watch.clone_from(&self.watch);
         self.finish(base, 0)
@@ -115,7 +115,7 @@ impl Runner {
     /// Runs what is left of a run that had so many records before.
     fn finish(&mut self, base: &Base, n_records: u32) -> Ran {
         let (plan, rest) = (&base.plan, Some(base.rest));
-        let n = self.simulator.go_on(plan, plan.until(), rest, &mut self.watch);
+        let n = self.simulator.run_until(plan, plan.until(), rest, &mut self.watch);
         self.n_runs += 1;
         self.n_records += u64::from(n - n_records);
         self.watch.monitors.finish();
@@ -150,7 +150,7 @@ impl Runner {
         base.apply(moves);
         self.n_runs += 1;
         self.simulator.begin(&base.plan, observer);
-        let n = self.simulator.go_on(&base.plan, base.plan.until(), Some(base.rest), observer);
+        let n = self.simulator.run_until(&base.plan, base.plan.until(), Some(base.rest), observer);
         self.n_records += u64::from(n);
     }
 }

@@ -218,7 +218,7 @@ impl Exploration {
         let n_seeds = self.seeds.len();
         let place = *self.seen.entry(outcome).or_insert(n_seeds);
         // In a group, what happened just before a client asks does more harm than what is long over.
-        let is_group = self.bases[0].plan.group.is_some();
+        let is_group = self.bases[0].plan.coordinator.raft().is_some();
         match self.seeds.get_mut(place) {
             Some(known) if is_group && seed.from > known.from => *known = seed,
             Some(known) if !is_group && seed.from < known.from => *known = seed,

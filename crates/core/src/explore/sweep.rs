@@ -40,7 +40,7 @@ impl Sweep {
     ) -> Option<(Move, Ran)> {
         let length = self.next?;
         let longest = self.family.longest.unwrap_or(0);
-        if let Some(group) = &base.plan.group {
+        if let Some(group) = base.plan.coordinator.raft() {
             let step = group.heartbeat.micros() / 2;
             return self.next_of_group(runner, base, before, step.max(1));
         }

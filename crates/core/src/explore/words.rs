@@ -48,7 +48,7 @@ impl Words<'_> {
     /// Without a rule of safety, other reads than those of the scenario may come out wrong. Leaders that
     /// ask a majority need none of these rules.
     fn left_out(&self) -> String {
-        let group = self.exploration.bases[0].plan.group.as_ref();
+        let group = self.exploration.bases[0].plan.coordinator.raft();
         let asks = |mode| matches!(mode, ReadMode::ReadIndex | ReadMode::Log);
         let rules = group.filter(|it| !asks(it.reads)).map_or(&[][..], |group| &group.without);
         let rules: Vec<String> = rules.iter().map(|rule| words::lower_first(said(*rule))).collect();
@@ -213,7 +213,7 @@ impl Words<'_> {
                 format!("set {}'s clock {way} by {by} at {}", self.name(node), at(begin))
             }
             Move::Service { fault, at: begin, length: lasts, .. } => {
-                let system = self.exploration.bases[0].plan.service.system;
+                let system = self.exploration.bases[0].scenario.service.system;
                 let title = system.fault(fault).map_or(fault, |fault| fault.title);
                 let lasts = lasts.map_or(String::new(), |_| format!(" for {length}"));
                 format!("add a {title} at {}{lasts}", at(begin))

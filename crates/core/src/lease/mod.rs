@@ -85,7 +85,7 @@ clone_in_place!(Service { system, nodes, n_grants, ballots });
 
 impl Service {
     /// Makes ready for a run with these settings. Each node begins on its own.
-    pub fn prepare(&mut self, settings: &Settings) {
+    fn prepare(&mut self, settings: &Settings) {
         if self.system != settings.system {
             self.nodes.clear();
             self.system = settings.system;
@@ -98,6 +98,9 @@ impl Service {
 
     /// Begins the run of one node.
     pub fn begin(&mut self, settings: &Settings, me: ProcessId, now: Readings, out: &mut Effects) {
+        if me == settings.first_node {
+            self.prepare(settings);
+        }
         let node = Node { settings, me, now, n_grants: &self.n_grants, ballots: &self.ballots };
         self.nodes[place(settings, me)].begin(&node, out);
     }

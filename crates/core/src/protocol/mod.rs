@@ -16,3 +16,6 @@ pub use lease_settings::*;
 pub use note::*;
 pub use payload::*;
 pub use raft::*;
+
+/// The buffer in which a state machine returns its effects to the kernel.
+pub type Effects = Vec<crate::kernel::Effect<Payload, Note>>;

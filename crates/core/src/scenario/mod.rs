@@ -6,6 +6,7 @@
 
 mod began;
 mod compile;
+mod coordinator;
 mod document;
 mod error;
 mod format;
@@ -32,6 +33,7 @@ pub use crate::setting::Word;
 pub use began::{Began, since_beginning, time_of_day as parse_time_of_day};
 pub use compile::defaults::lease as lease_settings;
 pub use compile::{Compiled, compile, service_fault, unmatched_faults};
+pub use coordinator::Coordinator;
 pub use document::{Document, MAX_VARIANTS, Variant};
 pub use error::{Error, Errors};
 pub use gallery::{DEFAULT_SCENARIO, Entry, gallery, gallery_entry, picture_name};

@@ -1,35 +1,34 @@
-//! A scenario made ready to run: every name a number, every default filled in.
+//! The compiled form of a scenario.
 
+use crate::scenario::Coordinator;
 use crate::time::{Duration, Instant};
 use crate::trace::{MonitorConfig, RunInfo};
-use crate::{client, kernel, lease, raft, resource};
+use crate::{client, kernel, resource};
 
-/// Everything one run needs.
+/// The input of one run, with names resolved to ids and all defaults filled in.
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// Who takes part.
+    /// The names and roles of the processes.
     pub run_info: RunInfo,
     /// Processes, links, pauses, faults, and when the run ends.
     pub kernel: kernel::Setup,
-    /// The lock service, where nodes are not the replicas of a group.
-    pub service: lease::Settings,
-    /// The group of replicas that keep a register, if there is one.
-    pub group: Option<raft::Settings>,
-    /// The resources, by number.
+    /// The lock service or Raft group.
+    pub coordinator: Coordinator,
+    /// The resources, indexed by [`ResourceNo`](crate::id::ResourceNo).
     pub resources: Vec<resource::Settings>,
-    /// The clients, by process number.
+    /// The clients, indexed by [`ProcessId`](crate::id::ProcessId).
     pub clients: Vec<client::Settings>,
-    /// One TTL, the yardstick for "too long"; none where leases never expire.
+    /// The longest TTL that any client requests, or `None` if no lease expires.
     pub ttl: Option<Duration>,
 }
 
 impl Plan {
-    /// When the run ends.
+    /// Returns the end of the run.
     pub fn until(&self) -> Instant {
         self.kernel.until
     }
 
-    /// What observers of the run need to know.
+    /// Returns the configuration for the run's monitors.
     pub fn config(&self) -> MonitorConfig {
         MonitorConfig { ttl: self.ttl, until: self.kernel.until }
     }

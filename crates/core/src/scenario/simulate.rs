@@ -1,50 +1,55 @@
-//! Runs a plan: wakes each process when the kernel says so, and carries out what it wants.
+//! The driver that connects the kernel to the state machines of a plan.
 
 use crate::client::{Client, Wiring};
 use crate::copy::clone_in_place;
 use crate::id::ProcessId;
 use crate::kernel::{Effect, Kernel, Observer, Wake};
-use crate::lease::Service;
-use crate::protocol::{Note, Outcome, Payload};
+use crate::protocol::{Effects, Note, Outcome, Payload};
 use crate::raft::Group;
 use crate::resource::{Check, Resource};
 use crate::scenario::Plan;
+use crate::scenario::coordinator::Nodes;
 use crate::time::{Duration, Instant};
 use crate::trace::{Role, Trace};
 
-/// Runs plans, one after the other. It keeps its memory from run to run: a warm run whose
-/// observer allocates nothing allocates nothing.
+/// Runs plans, reusing its buffers: a warm run of a lock service does not allocate.
 ///
-/// A run can be stopped anywhere, and copies of it gone on with: plans that differ only in what comes later
-/// have the same beginning.
+/// A simulator can be cloned in the middle of a run, so plans that diverge late can share a prefix.
 #[derive(Debug, Default)]
 pub struct Simulator {
     kernel: Kernel<Payload>,
     clients: Vec<Client>,
-    service: Service,
-    group: Group,
+    nodes: Nodes,
     resources: Vec<Resource>,
-    effects: Vec<Effect<Payload, Note>>,
-    /// When a client last did something else than wait for the lock.
-    stirred: Instant,
-    /// Nothing new could happen any more.
-    rests: bool,
+    effects: Effects,
+    /// The last time a client was neither finished nor waiting for the lock.
+    last_activity: Instant,
+    /// Whether the run has stopped early; see [`Rest`].
+    is_stopped: bool,
 }
 
-clone_in_place!(Simulator { kernel, clients, service, group, resources, effects, stirred, rests });
+clone_in_place!(Simulator {
+    kernel,
+    clients,
+    nodes,
+    resources,
+    effects,
+    last_activity,
+    is_stopped
+});
 
-/// What it takes until nothing new can happen any more: for those who want to know what happens to the
-/// resources, however long that takes. Every client is at its end then, or has waited for the lock for
-/// longer than any lease would have lasted.
+/// The condition for stopping a run early because nothing more can happen to the resources.
+///
+/// It holds once every client has finished or has waited for the lock longer than any lease lasts.
 #[derive(Clone, Copy, Debug)]
 pub struct Rest {
-    /// After this instant no fault begins or ends.
+    /// The last instant at which a fault begins or ends.
     pub last_fault: Instant,
-    /// Who has waited for the lock for so long waits for ever.
+    /// The wait after which a client is assumed to be blocked forever.
     pub patience: Duration,
 }
 
-/// Runs a plan once and keeps all its records.
+/// Runs a plan once and returns all its records.
 pub fn simulate(plan: &Plan) -> Trace {
     let mut trace = Trace::default();
     Simulator::default().run(plan, &mut trace);
@@ -52,33 +57,34 @@ pub fn simulate(plan: &Plan) -> Trace {
 }
 
 impl Simulator {
-    /// The replicas as the last run left them, for those who check their logs.
+    /// Returns the Raft replicas as the last Raft run left them.
     pub fn group(&self) -> &Group {
-        &self.group
+        self.nodes.group()
     }
 
-    /// Runs a plan from the beginning to its end, and returns the number of records.
+    /// Runs a plan to its end and returns the number of records.
     pub fn run<O: Observer<Payload, Note>>(&mut self, plan: &Plan, observer: &mut O) -> u32 {
         self.begin(plan, observer);
-        self.go_on(plan, plan.until(), None, observer)
+        self.run_until(plan, plan.until(), None, observer)
     }
 
-    /// Goes on with a run that was begun, to that instant, or until it is at rest if that is asked for.
+    /// Continues the current run up to and including `until`, or until `rest` holds.
+    ///
     /// Returns the number of records so far.
-    pub fn go_on<O: Observer<Payload, Note>>(
+    pub fn run_until<O: Observer<Payload, Note>>(
         &mut self,
         plan: &Plan,
         until: Instant,
         rest: Option<Rest>,
         observer: &mut O,
     ) -> u32 {
-        while !self.rests
+        while !self.is_stopped
             && let Some((process, wake)) = self.kernel.next(&plan.kernel, until, observer)
         {
             self.wake(plan, process, wake);
             self.kernel.apply(&plan.kernel, process, &mut self.effects, observer);
             if let Some(rest) = rest {
-                self.rests = self.is_at_rest(plan, rest);
+                self.is_stopped = self.is_at_rest(plan, rest);
             }
         }
         self.kernel.n_records()
@@ -88,34 +94,29 @@ impl Simulator {
         let now = self.kernel.now();
         let clients = || self.clients.iter().zip(&plan.clients);
         if !clients().all(|(client, settings)| client.is_over(settings) || client.waits()) {
-            self.stirred = now;
+            self.last_activity = now;
             return false;
         }
-        let all_over = clients().all(|(client, settings)| client.is_over(settings));
-        let stirred = self.stirred.max(last_fault);
-        // A replica that wakes after all clients are done tells nobody anything, unless it writes elsewhere.
-        let tells_nobody = plan.group.as_ref().is_some_and(|group| group.writes_to.is_none());
-        now > if all_over { last_fault } else { stirred + patience }
-            && (self.kernel.is_idle() || all_over && tells_nobody)
+        let all_finished = clients().all(|(client, settings)| client.is_over(settings));
+        let last_activity = self.last_activity.max(last_fault);
+        // Once all clients are done, a paused replica matters only if it writes to a resource.
+        let is_self_contained =
+            plan.coordinator.raft().is_some_and(|group| group.writes_to.is_none());
+        now > if all_finished { last_fault } else { last_activity + patience }
+            && (self.kernel.is_idle() || all_finished && is_self_contained)
     }
 
-    /// Begins a run of this plan. Nothing has happened yet.
+    /// Resets the simulator to the start of `plan`.
     pub fn begin<O: Observer<Payload, Note>>(&mut self, plan: &Plan, observer: &mut O) {
         let n_resources = plan.resources.len();
-        (self.stirred, self.rests) = (Instant::ZERO, false);
+        (self.last_activity, self.is_stopped) = (Instant::ZERO, false);
         self.kernel.begin(&plan.kernel);
-        if plan.group.is_none() {
-            self.service.prepare(&plan.service);
-        }
         for node in plan.run_info.nodes() {
             let now = self.kernel.readings(node);
-            match &plan.group {
-                Some(group) => self.group.begin(group, node, now, &mut self.effects),
-                None => self.service.begin(&plan.service, node, now, &mut self.effects),
-            }
+            self.nodes.begin(&plan.coordinator, node, now, &mut self.effects);
             self.kernel.apply(&plan.kernel, node, &mut self.effects, observer);
         }
-        // Machines beyond this plan's number stay for the next one.
+        // Surplus machines are kept for later plans.
         if self.clients.len() < plan.clients.len() {
             self.clients.resize_with(plan.clients.len(), Client::default);
         }
@@ -126,9 +127,7 @@ impl Simulator {
             resource.begin(settings);
         }
         for (index, settings) in plan.clients.iter().enumerate() {
-            // A register counts as the last of them.
-            let n_known = n_resources + usize::from(plan.group.is_some());
-            self.clients[index].begin(settings, n_known);
+            self.clients[index].begin(settings, n_resources);
             self.kernel.start(ProcessId(index as u8), settings.starts);
         }
     }
@@ -150,27 +149,23 @@ impl Simulator {
                 let index = process.index();
                 self.clients[index].wake(&plan.clients[index], wiring, now, wake, out);
             }
-            Role::Service => match &plan.group {
-                Some(group) => self.group.wake(group, process, now, wake, out),
-                None => self.service.wake(&plan.service, process, now, wake, out),
-            },
+            Role::Service => self.nodes.wake(&plan.coordinator, process, now, wake, out),
             Role::Resource(number) => {
                 let index = number.index();
-                let (service, kernel) = (&self.service, &self.kernel);
                 let holds = |grant| {
-                    let now = kernel.readings(plan.service.first_node);
-                    plan.group.is_none() && service.holds(&plan.service, now, grant)
+                    let now = self.kernel.readings(plan.run_info.service());
+                    self.nodes.holds(&plan.coordinator, now, grant)
                 };
                 let settings = &plan.resources[index];
                 self.resources[index].wake(settings, now, wake, holds, out);
                 let is_write = |effect: &Effect<Payload, Note>| match effect {
-                    Effect::Note(Note::Decided(it)) => {
-                        it.is_write && it.outcome == Outcome::Accepted
+                    Effect::Note(Note::Decided(decision)) => {
+                        decision.is_write && decision.outcome == Outcome::Accepted
                     }
                     _ => false,
                 };
                 if settings.checks.has(Check::LockKey) && out.iter().any(is_write) {
-                    self.service.store_changed();
+                    self.nodes.store_changed();
                 }
             }
         }

@@ -68,7 +68,7 @@ impl Sweep {
     /// Runs the scenario with one time for each axis.
     pub fn run(&self, times: &[Duration]) -> Result<SweptRun, Errors> {
         let plan = self.plan(times)?;
-        if plan.group.is_some() {
+        if plan.coordinator.raft().is_some() {
             // What is wrong in a group is read off the stored trace.
             let report = Report::new(&plan.run_info, &plan.config(), &simulate(&plan));
             return Ok(SweptRun { verdict: report.verdict, metrics: report.metrics });

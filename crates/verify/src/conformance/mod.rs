@@ -94,11 +94,11 @@ pub fn of_model(scenario: &Value) -> Result<Vec<Answer>, String> {
         if plan.run_info.role(message.to) != Role::Client || !message.name.reply {
             continue;
         }
-        let is_vote =
-            plan.service.system.asks_all_nodes && plan.run_info.role(message.from) == Role::Service;
+        let is_vote = plan.coordinator.lock().is_some_and(|service| service.system.asks_all_nodes)
+            && plan.run_info.role(message.from) == Role::Service;
         let (answer, token) = match message.payload {
             Payload::Yes { .. } | Payload::Refused { .. } if is_vote => {
-                let n_nodes = usize::from(plan.service.n_nodes);
+                let n_nodes = plan.run_info.n_nodes;
                 let Some(answer) = votes.count(message.name, message.payload, n_nodes) else {
                     continue;
                 };

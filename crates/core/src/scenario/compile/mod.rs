@@ -17,7 +17,7 @@ use crate::protocol::MessageName;
 use crate::resource::{self, Kind};
 use crate::scenario::compile::network::is_hosted;
 use crate::scenario::names::Names;
-use crate::scenario::{Clock, Errors, FenceOn, Plan, Scenario, rules};
+use crate::scenario::{Clock, Coordinator, Errors, FenceOn, Plan, Scenario, rules};
 use crate::time::{Duration, HORIZON, Instant};
 use crate::trace::{RunInfo, Trace, What};
 use crate::{client as lease_client, kernel};
@@ -112,10 +112,9 @@ impl<'a> Compiler<'a> {
             plan: Plan {
                 // Nobody in a group asks for a lease.
                 ttl: longest_ttl(&clients).filter(|_| group.is_none()),
-                group,
+                coordinator: group.map_or(Coordinator::Lock(self.service), Coordinator::Raft),
                 run_info: self.run_info,
                 kernel: self.kernel,
-                service: self.service,
                 resources,
                 clients,
             },

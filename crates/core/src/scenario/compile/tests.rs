@@ -36,7 +36,7 @@ fn the_flagship_is_what_the_format_says() {
     assert_eq!((plan.run_info.n_clients, plan.run_info.n_nodes), (2, 1));
     assert_eq!(plan.run_info.checks, [[crate::resource::Check::Token]]);
     assert_eq!(plan.until(), seconds(22));
-    assert_eq!(plan.service.first_token.0, 33);
+    assert_eq!(plan.coordinator.lock().unwrap().first_token.0, 33);
     assert_eq!(plan.clients[1].lease.retry_every, Duration::from_seconds(3));
     assert_eq!(plan.clients[0].lease.ttl, Ttl::After(Duration::from_seconds(10)));
     let one_way = |from: usize, to: usize| plan.kernel.one_way[from * 4 + to];
@@ -225,7 +225,10 @@ fn faults_of_the_service_keep_their_numbers() {
     )
     .plan;
     let service = ProcessId(2);
-    assert_eq!(plan.service.faults, [(1, "evict"), (2, "restart-without-state")]);
+    assert_eq!(
+        plan.coordinator.lock().unwrap().faults,
+        [(1, "evict"), (2, "restart-without-state")]
+    );
     assert_eq!(plan.kernel.faults[1].kind, FaultKind::Told(service));
     assert_eq!(
         plan.kernel.faults[3].kind,

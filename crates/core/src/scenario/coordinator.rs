@@ -1,0 +1,102 @@
+//! The choice between a lock service and a Raft group.
+
+use crate::copy::clone_in_place;
+use crate::id::{GrantNo, ProcessId};
+use crate::kernel::{Readings, Wake};
+use crate::protocol::{Effects, Payload};
+use crate::time::Duration;
+use crate::{lease, raft};
+
+/// The system that decides which process may act.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Coordinator {
+    /// A lock service that grants leases to clients.
+    Lock(lease::Settings),
+    /// A Raft group that elects a leader and replicates a register.
+    Raft(raft::Settings),
+}
+
+impl Coordinator {
+    /// Returns the settings of the lock service, if this is one.
+    pub const fn lock(&self) -> Option<&lease::Settings> {
+        match self {
+            Self::Lock(service) => Some(service),
+            Self::Raft(_) => None,
+        }
+    }
+
+    /// Returns the settings of the Raft group, if this is one.
+    pub const fn raft(&self) -> Option<&raft::Settings> {
+        match self {
+            Self::Lock(_) => None,
+            Self::Raft(group) => Some(group),
+        }
+    }
+
+    /// Returns how long a silent holder or leader can delay its successor.
+    ///
+    /// A lock without a `ttl` never fails over, so there is nothing to wait for and this is zero.
+    pub fn failover_time(&self, ttl: Option<Duration>) -> Duration {
+        match self {
+            Self::Lock(service) => ttl
+                .map_or(Duration::ZERO, |ttl| (service.system.machine)().frees_after(service, ttl)),
+            Self::Raft(group) => group.election_timeout.times(2),
+        }
+    }
+}
+
+/// The state of a [`Coordinator`]'s nodes.
+///
+/// A run uses only one field. The other keeps its buffers for later plans.
+#[derive(Debug, Default)]
+pub(super) struct Nodes {
+    service: lease::Service,
+    group: raft::Group,
+}
+
+clone_in_place!(Nodes { service, group });
+
+impl Nodes {
+    /// Resets `node` for a new run. Nodes must begin in order.
+    pub(super) fn begin(
+        &mut self,
+        coordinator: &Coordinator,
+        node: ProcessId,
+        now: Readings,
+        out: &mut Effects,
+    ) {
+        match coordinator {
+            Coordinator::Lock(settings) => self.service.begin(settings, node, now, out),
+            Coordinator::Raft(settings) => self.group.begin(settings, node, now, out),
+        }
+    }
+
+    #[inline]
+    pub(super) fn wake(
+        &mut self,
+        coordinator: &Coordinator,
+        node: ProcessId,
+        now: Readings,
+        wake: Wake<Payload>,
+        out: &mut Effects,
+    ) {
+        match coordinator {
+            Coordinator::Lock(settings) => self.service.wake(settings, node, now, wake, out),
+            Coordinator::Raft(settings) => self.group.wake(settings, node, now, wake, out),
+        }
+    }
+
+    /// Returns whether `grant` is current when the first node's clocks read `now`.
+    pub(super) fn holds(&self, coordinator: &Coordinator, now: Readings, grant: GrantNo) -> bool {
+        coordinator.lock().is_some_and(|settings| self.service.holds(settings, now, grant))
+    }
+
+    /// Reports a write that was accepted because its grant [`holds`](Self::holds).
+    pub(super) fn store_changed(&mut self) {
+        self.service.store_changed();
+    }
+
+    pub(super) const fn group(&self) -> &raft::Group {
+        &self.group
+    }
+}
