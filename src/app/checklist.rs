@@ -130,9 +130,9 @@ impl Shown {
 
     fn stops_in_time(&self) -> Advice {
         let stops = |lease: &LeaseSettings| {
-            lease.learns_of_loss >= LearnsOfLoss::Deadline
-                && lease.safety_margin > Duration::ZERO
-                && lease.deadline_clock == ClockKind::Monotonic
+            lease.loss.detection >= LearnsOfLoss::Deadline
+                && lease.deadline.safety_margin > Duration::ZERO
+                && lease.deadline.clock == ClockKind::Monotonic
         };
         let followed = self.leases().all(stops);
         let why = match (followed, self.late()) {
@@ -150,7 +150,7 @@ impl Shown {
 
     fn cancels(&self) -> Advice {
         let cancels = |lease: &LeaseSettings| {
-            lease.on_loss != OnLoss::Ignore && lease.in_flight == InFlight::Cancel
+            lease.loss.action != OnLoss::Ignore && lease.loss.in_flight == InFlight::Cancel
         };
         let followed = self.leases().all(cancels);
         let why = if followed {

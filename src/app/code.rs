@@ -142,7 +142,7 @@ fn client(run: &Run, client: ProcessId, at: Instant) -> Code {
 fn keep_alive(run: &Run, client: ProcessId, at: Instant) -> Option<Line> {
     let lease = &run.plan.clients.get(client.index())?.lease;
     let every = words::duration(lease.renew_every?);
-    let text = match lease.renewed_by {
+    let text = match lease.renewal.sender {
         RenewedBy::Thread => {
             format!("spawn(|| loop {{ sleep({every}); lock.renew(lease) }});")
         }

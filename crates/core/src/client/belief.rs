@@ -13,22 +13,22 @@ use crate::time::{Duration, LocalTime};
 impl Context<'_> {
     /// Whether it wants to be told of a loss.
     pub(crate) fn watches(&self) -> bool {
-        self.settings.lease.learns_of_loss == LearnsOfLoss::Event
+        self.settings.lease.loss.detection == LearnsOfLoss::Event
     }
 
     /// The deadline of a lease that was asked for at `sent` and whose answer is handled now.
     pub(crate) fn deadline(&self, ttl: Option<Ttl>, sent: Readings) -> Option<LocalTime> {
         let lease = &self.settings.lease;
         let ttl = ttl.unwrap_or(lease.ttl).length();
-        let ttl = ttl.zip(lease.overtime);
-        let ttl = ttl.map(|(ttl, over)| ttl.saturating_sub(lease.safety_margin) + over);
+        let ttl = ttl.zip(lease.deadline.grace_period);
+        let ttl = ttl.map(|(ttl, over)| ttl.saturating_sub(lease.deadline.safety_margin) + over);
         // Where the deadline is not set before the next renewal, this is only what a check goes by.
-        let is_set_later = lease.counted_from == CountedFrom::Renewal;
-        let length = match (ttl, lease.renew_deadline.filter(|_| !is_set_later)) {
+        let is_set_later = lease.deadline.counted_from == CountedFrom::Renewal;
+        let length = match (ttl, lease.deadline.limit.filter(|_| !is_set_later)) {
             (Some(ttl), Some(renew_deadline)) => Some(ttl.min(renew_deadline)),
             (ttl, renew_deadline) => ttl.or(renew_deadline),
         };
-        let start = match lease.counted_from {
+        let start = match lease.deadline.counted_from {
             CountedFrom::Request | CountedFrom::FirstRequest => self.deadline_clock(sent),
             CountedFrom::Reply | CountedFrom::Renewal => self.deadline_clock(self.now),
         };
@@ -67,7 +67,7 @@ impl Client {
     /// The lease that it had before its process ended, if it has saved it and its deadline is still to
     /// come.
     pub(crate) fn saved_lease(&self, ctx: &Context<'_>) -> Option<Holding> {
-        let saves = ctx.settings.lease.after_restart == AfterRestart::Believe;
+        let saves = ctx.settings.lease.loss.after_restart == AfterRestart::Believe;
         let holding = self.holding.filter(|it| saves && !it.is_released && it.loss.is_none())?;
         (ctx.deadline_clock(ctx.now) < holding.deadline?).then_some(holding)
     }
@@ -95,11 +95,11 @@ impl Client {
     /// The lease is good again: its deadline is later, or is not set before the next renewal.
     fn move_deadline(&mut self, ctx: &Context<'_>, deadline: Option<LocalTime>, out: &mut Effects) {
         self.is_renewing = false;
-        if let Some(after) = ctx.settings.lease.doubts_after {
+        if let Some(after) = ctx.settings.lease.deadline.doubt_timeout {
             let when = When::Monotonic(ctx.now.monotonic + after);
             out.push(Effect::SetTimer { slot: slot::DOUBT, thread: Thread::Any, when });
         }
-        if ctx.settings.lease.counted_from == CountedFrom::Renewal {
+        if ctx.settings.lease.deadline.counted_from == CountedFrom::Renewal {
             out.push(Effect::CancelTimer { slot: slot::DEADLINE });
         } else {
             self.set_deadline(ctx, deadline, out);
@@ -113,11 +113,11 @@ impl Client {
         out: &mut Effects,
     ) {
         let lease = &ctx.settings.lease;
-        let Some(at) = deadline.filter(|_| lease.learns_of_loss >= LearnsOfLoss::Deadline) else {
+        let Some(at) = deadline.filter(|_| lease.loss.detection >= LearnsOfLoss::Deadline) else {
             return;
         };
-        let at = at.next_multiple(lease.looks_every);
-        let when = match lease.deadline_clock {
+        let at = at.next_multiple(lease.deadline.poll_interval);
+        let when = match lease.deadline.clock {
             ClockKind::Monotonic => When::Monotonic(at),
             ClockKind::Wall => When::Wall(at),
         };
@@ -130,7 +130,7 @@ impl Client {
             return;
         };
         out.push(Effect::Note(Note::Doubted { grant: holding.grant }));
-        if ctx.settings.lease.on_doubt == OnDoubt::Loss {
+        if ctx.settings.lease.deadline.on_doubt == OnDoubt::Loss {
             self.lose(ctx, LossSign::Silence, out);
         }
     }
@@ -147,7 +147,7 @@ impl Client {
 
     /// Learns from a reply that the lease is gone, if it learns from replies.
     pub(crate) fn lose_by_reply(&mut self, ctx: &Context<'_>, how: LossSign, out: &mut Effects) {
-        if ctx.settings.lease.learns_of_loss >= LearnsOfLoss::Reply {
+        if ctx.settings.lease.loss.detection >= LearnsOfLoss::Reply {
             self.lose(ctx, how, out);
         }
     }
@@ -165,11 +165,13 @@ impl Client {
             return;
         }
         let lease = &ctx.settings.lease;
-        match lease.on_loss {
+        match lease.loss.action {
             OnLoss::Ignore => {}
-            OnLoss::Stop if lease.stop_after == Duration::ZERO => self.stop_because(ctx, how, out),
+            OnLoss::Stop if lease.loss.stop_delay == Duration::ZERO => {
+                self.stop_because(ctx, how, out)
+            }
             OnLoss::Stop => {
-                let when = When::Monotonic(ctx.now.monotonic + lease.stop_after);
+                let when = When::Monotonic(ctx.now.monotonic + lease.loss.stop_delay);
                 let thread = Thread::Any;
                 out.push(Effect::SetTimer { slot: slot::STOP_AFTER, thread, when });
                 self.stop_keeping_alive(ctx, KeepAliveEnd::Exit, out);
@@ -213,7 +215,7 @@ impl Client {
     fn finishes_step(&self, ctx: &Context<'_>) -> bool {
         let asks_for_lock =
             matches!(self.op(ctx), Some(OpKind::Acquire { .. } | OpKind::TryAcquire { .. }));
-        self.is_busy && !asks_for_lock && ctx.settings.lease.in_flight == InFlight::Finish
+        self.is_busy && !asks_for_lock && ctx.settings.lease.loss.in_flight == InFlight::Finish
     }
 
     /// Begins the program again after a loss.

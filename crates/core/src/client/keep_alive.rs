@@ -10,7 +10,7 @@ use crate::time::{Duration, LocalTime};
 
 impl Context<'_> {
     fn renewing_thread(&self) -> Thread {
-        match self.settings.lease.renewed_by {
+        match self.settings.lease.renewal.sender {
             RenewedBy::Thread => Thread::Renewer,
             RenewedBy::Worker => Thread::Worker,
         }
@@ -23,7 +23,7 @@ impl Context<'_> {
             out.push(Effect::Send { to, thread, label: name.label(), payload });
         }
         let lease = &self.settings.lease;
-        let patience = lease.renew_retry.unwrap_or(lease.request_timeout);
+        let patience = lease.retry.renewal_timeout.unwrap_or(lease.retry.timeout);
         let when = When::Monotonic(self.now.monotonic + patience);
         out.push(Effect::SetTimer { slot: slot::RENEW_TIMEOUT, thread, when });
     }
@@ -51,7 +51,7 @@ impl Client {
         if !self.keeps_alive {
             return;
         }
-        if ctx.settings.lease.renewed_by == RenewedBy::Worker {
+        if ctx.settings.lease.renewal.sender == RenewedBy::Worker {
             self.next_renewal = Some(due);
             if self.phase == Phase::Running {
                 return;
@@ -104,7 +104,7 @@ impl Client {
         Some(Payload::Renew {
             identity,
             grant: holding.grant,
-            renew_as: ctx.settings.lease.renew_as,
+            renew_as: ctx.settings.lease.renewal.mode,
             ttl: ctx.settings.lease.ttl,
             watch: ctx.watches(),
             wall: ctx.now.wall,
@@ -115,8 +115,8 @@ impl Client {
     fn begin_renewing(&mut self, ctx: &Context<'_>, out: &mut Effects) {
         let lease = &ctx.settings.lease;
         let is_first = !std::mem::replace(&mut self.is_renewing, true);
-        if is_first && lease.counted_from == CountedFrom::Renewal {
-            let length = lease.renew_deadline.or(lease.ttl.length());
+        if is_first && lease.deadline.counted_from == CountedFrom::Renewal {
+            let length = lease.deadline.limit.or(lease.ttl.length());
             let deadline = length.map(|length| ctx.deadline_clock(ctx.now) + length);
             self.set_deadline(ctx, deadline, out);
         }
@@ -203,11 +203,15 @@ impl Client {
         }
         self.renewal = None;
         let lease = &ctx.settings.lease;
-        if lease.renews_for.is_some_and(|most| self.renewed + most < ctx.now.monotonic) {
+        if lease.retry.renewal_window.is_some_and(|most| self.renewed + most < ctx.now.monotonic) {
             self.keeps_alive = false;
             return;
         }
-        let every = lease.renew_retry.unwrap_or(lease.retry_every).max(Duration::from_micros(1));
+        let every = lease
+            .retry
+            .renewal_timeout
+            .unwrap_or(lease.retry.interval)
+            .max(Duration::from_micros(1));
         let due = (pending.sent.monotonic + every).max(ctx.now.monotonic);
         self.renew_at(ctx, due, out);
     }
@@ -219,7 +223,7 @@ impl Client {
         what_happened: KeepAliveEnd,
         out: &mut Effects,
     ) {
-        let goes_on = match ctx.settings.lease.renews_until {
+        let goes_on = match ctx.settings.lease.renewal.until {
             RenewsUntil::Release => false,
             RenewsUntil::Exit => what_happened < KeepAliveEnd::ReleaseOver,
             RenewsUntil::ForEver => true,

@@ -25,10 +25,11 @@ impl Client {
         let seen = seen.unwrap_or(Sighting { version: record.version, since: ctx.now.monotonic });
         self.sighting = Some(seen);
         let lease = &ctx.settings.lease;
-        let ttl = if lease.judges_by == JudgesBy::Own { lease.ttl } else { record.ttl };
+        let ttl =
+            if lease.ownership.takeover_ttl == JudgesBy::Own { lease.ttl } else { record.ttl };
         let lease_over = ttl.length().is_some_and(|ttl| seen.since + ttl <= asked.monotonic);
         let names_it = record.identity == Some(ctx.identity);
-        let is_own = names_it && lease.renew_as == RenewAs::Owner;
+        let is_own = names_it && lease.renewal.mode == RenewAs::Owner;
         record.identity.is_none() || lease_over || is_own
     }
 
@@ -74,7 +75,7 @@ impl Client {
         if holding.deadline.is_none_or(|deadline| clock < deadline) {
             return Some(self.write_record(ctx, Some(holding)));
         }
-        (ctx.settings.lease.renew_as == RenewAs::Owner).then(|| ctx.look())
+        (ctx.settings.lease.renewal.mode == RenewAs::Owner).then(|| ctx.look())
     }
 
     /// Hears that the record has changed, or what it says now, and goes on within the same renewal;
@@ -93,7 +94,7 @@ impl Client {
                 self.write_record(ctx, self.holding.as_ref().filter(|_| keeps))
             }
             Payload::Record(_) => return false,
-            _ if ctx.settings.lease.renew_as == RenewAs::Owner => ctx.look(),
+            _ if ctx.settings.lease.renewal.mode == RenewAs::Owner => ctx.look(),
             _ => {
                 self.keeps_alive = false;
                 self.lose_by_reply(ctx, LossSign::RenewalRefused, out);

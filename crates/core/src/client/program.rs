@@ -16,7 +16,7 @@ impl Client {
         if self.begin_pinned_pauses(ctx, out) {
             return;
         }
-        if ctx.settings.lease.renewed_by == RenewedBy::Worker {
+        if ctx.settings.lease.renewal.sender == RenewedBy::Worker {
             self.renew_between_steps(ctx, out);
         }
         let Some(op) = self.op(ctx) else {
@@ -161,7 +161,7 @@ impl Client {
             (RequestKind::Token, _) => Payload::AskNewestToken,
             (RequestKind::Check, _) => Payload::Check { identity, grant: grant? },
             (RequestKind::Release, _) => {
-                Payload::Release { identity, grant: grant?, checks: lease.release_checks }
+                Payload::Release { identity, grant: grant?, checks: lease.ownership.release_checks }
             }
             _ => return None,
         };
@@ -191,7 +191,7 @@ impl Client {
     /// Asks again when that is allowed: not before `retry_every` since the last sending.
     pub(crate) fn ask_again_later(&mut self, ctx: &Context<'_>, out: &mut Effects) {
         let Some(OpKind::Acquire { retry_every, .. }) = self.op(ctx) else { return };
-        let every = retry_every.unwrap_or(ctx.settings.lease.retry_every);
+        let every = retry_every.unwrap_or(ctx.settings.lease.retry.interval);
         let every = self.held_for.take().unwrap_or(every);
         let asked = self.request.take().map_or(ctx.now, |pending| pending.sent);
         // Who judges the lock's record itself sleeps once it has done so.
@@ -204,7 +204,7 @@ impl Client {
     /// By how much more it puts off its next attempt: any length up to the one set, from a hash of
     /// the scenario's seed and of which attempt it is.
     fn jitter(&self, ctx: &Context<'_>) -> Duration {
-        let most = ctx.settings.lease.retry_jitter;
+        let most = ctx.settings.lease.retry.jitter;
         if most == Duration::ZERO {
             return most;
         }

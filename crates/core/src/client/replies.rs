@@ -42,8 +42,8 @@ impl Client {
         // deadline counts from the request.
         let lease = &ctx.settings.lease;
         let is_any = name.kind == RequestKind::Renew
-            && lease.renew_retry.is_some()
-            && lease.counted_from == CountedFrom::Reply;
+            && lease.retry.renewal_timeout.is_some()
+            && lease.deadline.counted_from == CountedFrom::Reply;
         if let Some(pending) = self.renewal.as_mut().filter(|it| is_any || is_answer(it)) {
             if let Some(payload) = ctx.count(pending, payload) {
                 let pending = *pending;
@@ -90,7 +90,8 @@ impl Client {
             Payload::Granted { grant, token } | Payload::StillHeld { grant, token } => {
                 self.remember_write(ctx, pending);
                 self.end_waiting(out);
-                let counts_first = ctx.settings.lease.counted_from == CountedFrom::FirstRequest;
+                let counts_first =
+                    ctx.settings.lease.deadline.counted_from == CountedFrom::FirstRequest;
                 let sent = if counts_first { self.first_asked } else { pending.sent };
                 self.believe(ctx, sent, grant, token, out);
                 self.keep_alive(ctx, out);

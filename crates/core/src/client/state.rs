@@ -72,7 +72,7 @@ pub(crate) struct Context<'a> {
 impl Context<'_> {
     /// What the clock shows on which the deadline is counted.
     pub(crate) fn deadline_clock(&self, readings: Readings) -> LocalTime {
-        match self.settings.lease.deadline_clock {
+        match self.settings.lease.deadline.clock {
             ClockKind::Monotonic => readings.monotonic,
             ClockKind::Wall => readings.wall,
         }
@@ -80,7 +80,7 @@ impl Context<'_> {
 
     /// A request that is sent now and wants so many answers.
     pub(crate) fn pending(&self, name: MessageName, answers_left: u8) -> Pending {
-        let retries_left = self.settings.lease.retries;
+        let retries_left = self.settings.lease.retry.limit;
         Pending { name, sent: self.now, retries_left, answers_left, votes: Votes::default() }
     }
 
@@ -98,7 +98,7 @@ impl Context<'_> {
             1 => out.push(send(to)),
             _ => out.extend(self.receivers(to).map(send)),
         }
-        let when = When::Monotonic(self.now.monotonic + self.settings.lease.request_timeout);
+        let when = When::Monotonic(self.now.monotonic + self.settings.lease.retry.timeout);
         out.push(Effect::SetTimer { slot: slot::TIMEOUT, thread, when });
     }
 }
@@ -311,7 +311,7 @@ impl Client {
             Phase::Running | Phase::Stopping => false,
             Phase::Exited | Phase::Down => true,
             // It lives on. A loss may begin its program again.
-            Phase::Ended => settings.lease.on_loss != OnLoss::Restart,
+            Phase::Ended => settings.lease.loss.action != OnLoss::Restart,
         }
     }
 

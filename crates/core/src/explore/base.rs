@@ -254,7 +254,7 @@ fn patience(plan: &Plan) -> Duration {
             OpKind::Acquire { retry_every, .. } => retry_every,
             _ => None,
         });
-        own.max().unwrap_or_default().max(client.lease.retry_every) + client.lease.request_timeout
+        own.max().unwrap_or_default().max(client.lease.retry.interval) + client.lease.retry.timeout
     });
     plan.coordinator.failover_time(plan.ttl) + attempts.max().unwrap_or_default()
 }
@@ -286,7 +286,7 @@ fn steps_of(plan: &Plan, client: ProcessId) -> Duration {
             after.saturating_sub(std::mem::replace(&mut last_round, after))
         }
         OpKind::Acquire { retry_every, .. } => {
-            retry_every.unwrap_or(settings.lease.retry_every) + there_and_back
+            retry_every.unwrap_or(settings.lease.retry.interval) + there_and_back
         }
         _ => there_and_back,
     });

@@ -34,9 +34,10 @@ pub(super) const DESCRIPTION: Description = Description {
         write: "412 LeaseIdMismatchWithBlobOperation",
         ..ErrorNames::NONE
     },
-    usual_client: |ttl| LeaseSettings {
-        release_checks: ReleaseChecks::Grant,
-        ..LeaseSettings::plain(ttl)
+    usual_client: |ttl| {
+        let mut lease = LeaseSettings::plain(ttl);
+        lease.ownership.release_checks = ReleaseChecks::Grant;
+        lease
     },
     objection,
     settings: &[(

@@ -139,15 +139,14 @@ fn objection(lease: &LeaseSettings) -> Option<Objection> {
 }
 
 fn usual_client(ttl: Ttl) -> LeaseSettings {
-    LeaseSettings {
-        renew_every: ttl.length().map(|ttl| ttl.divided_by(2)),
-        // `RenewPeriodic` returns then.
-        renews_for: ttl.length(),
-        retry_every: Duration::from_seconds(5),
-        overtime: None,
-        learns_of_loss: LearnsOfLoss::Event,
-        ..LeaseSettings::plain(ttl)
-    }
+    let mut lease = LeaseSettings::plain(ttl);
+    lease.renew_every = ttl.length().map(|ttl| ttl.divided_by(2));
+    // `RenewPeriodic` returns then.
+    lease.retry.renewal_window = ttl.length();
+    lease.retry.interval = Duration::from_seconds(5);
+    lease.deadline.grace_period = None;
+    lease.loss.detection = LearnsOfLoss::Event;
+    lease
 }
 
 #[cfg(test)]

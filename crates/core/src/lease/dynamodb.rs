@@ -52,17 +52,16 @@ pub(super) const DESCRIPTION: Description = Description {
 };
 
 fn usual_client(ttl: Ttl) -> LeaseSettings {
-    LeaseSettings {
-        // A constant: with a lease of less than 10 s, the client refuses to start.
-        renew_every: Some(Duration::from_seconds(5)),
-        retry_every: Duration::from_seconds(1),
-        counted_from: CountedFrom::Request,
-        learns_of_loss: LearnsOfLoss::Never,
-        release_checks: ReleaseChecks::Grant,
-        renew_as: RenewAs::Grant,
-        renews_until: RenewsUntil::Release,
-        ..LeaseSettings::plain(ttl)
-    }
+    let mut lease = LeaseSettings::plain(ttl);
+    // A constant: with a lease of less than 10 s, the client refuses to start.
+    lease.renew_every = Some(Duration::from_seconds(5));
+    lease.retry.interval = Duration::from_seconds(1);
+    lease.deadline.counted_from = CountedFrom::Request;
+    lease.loss.detection = LearnsOfLoss::Never;
+    lease.ownership.release_checks = ReleaseChecks::Grant;
+    lease.renewal.mode = RenewAs::Grant;
+    lease.renewal.until = RenewsUntil::Release;
+    lease
 }
 
 /// What the constructor of `AmazonDynamoDBLockClient` refuses.

@@ -92,13 +92,12 @@ const RULES: Rules = Rules {
 };
 
 fn usual_client(ttl: Ttl) -> LeaseSettings {
-    LeaseSettings {
-        renew_every: ttl.length().map(|ttl| ttl.divided_by(3)),
-        renew_retry: Some(Duration::from_millis(500)),
-        looks_every: Duration::from_seconds(1),
-        learns_of_loss: LearnsOfLoss::Deadline,
-        ..LeaseSettings::plain(ttl)
-    }
+    let mut lease = LeaseSettings::plain(ttl);
+    lease.renew_every = ttl.length().map(|ttl| ttl.divided_by(3));
+    lease.retry.renewal_timeout = Some(Duration::from_millis(500));
+    lease.deadline.poll_interval = Duration::from_seconds(1);
+    lease.loss.detection = LearnsOfLoss::Deadline;
+    lease
 }
 
 #[cfg(test)]

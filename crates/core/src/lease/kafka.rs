@@ -32,9 +32,10 @@ pub(super) const DESCRIPTION: Description = Description {
         write: "InvalidProducerEpochException",
         ..ErrorNames::NONE
     },
-    usual_client: |ttl| LeaseSettings {
-        release_checks: ReleaseChecks::Grant,
-        ..LeaseSettings::plain(ttl)
+    usual_client: |ttl| {
+        let mut lease = LeaseSettings::plain(ttl);
+        lease.ownership.release_checks = ReleaseChecks::Grant;
+        lease
     },
     objection: |_| None,
     settings: &[],

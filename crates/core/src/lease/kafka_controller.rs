@@ -30,12 +30,13 @@ pub(super) const DESCRIPTION: Description = Description {
         write: "ControllerMovedException",
         ..ErrorNames::NONE
     },
-    usual_client: |ttl| LeaseSettings {
-        renew_every: ttl.length().map(|ttl| ttl.divided_by(3)),
+    usual_client: |ttl| {
+        let mut lease = LeaseSettings::plain(ttl);
+        lease.renew_every = ttl.length().map(|ttl| ttl.divided_by(3));
         // It resigns only when it hears that its session has expired.
-        overtime: None,
-        learns_of_loss: LearnsOfLoss::Event,
-        ..LeaseSettings::plain(ttl)
+        lease.deadline.grace_period = None;
+        lease.loss.detection = LearnsOfLoss::Event;
+        lease
     },
     objection: |_| None,
     settings: &[],

@@ -31,10 +31,11 @@ pub(super) const DESCRIPTION: Description = Description {
         write: "CommitFailedException",
         ..ErrorNames::NONE
     },
-    usual_client: |ttl| LeaseSettings {
-        renew_every: ttl.length().map(|ttl| ttl.divided_by(15)),
-        on_loss: OnLoss::Ignore,
-        ..LeaseSettings::plain(ttl)
+    usual_client: |ttl| {
+        let mut lease = LeaseSettings::plain(ttl);
+        lease.renew_every = ttl.length().map(|ttl| ttl.divided_by(15));
+        lease.loss.action = OnLoss::Ignore;
+        lease
     },
     objection,
     settings: &[],

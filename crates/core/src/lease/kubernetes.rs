@@ -77,21 +77,20 @@ pub(super) const DESCRIPTION: Description = Description {
 /// sets another lease duration has to set the others, too.
 fn usual_client(ttl: Ttl) -> LeaseSettings {
     const RETRY_PERIOD: Duration = Duration::from_seconds(2);
-    LeaseSettings {
-        renew_every: Some(RETRY_PERIOD),
-        retry_every: RETRY_PERIOD,
-        retry_jitter: Duration::from_micros(RETRY_PERIOD.micros() * 6 / 5),
-        request_timeout: Duration::from_seconds(5),
-        renew_deadline: Some(Duration::from_seconds(10)),
-        counted_from: CountedFrom::Renewal,
-        learns_of_loss: LearnsOfLoss::Deadline,
-        // A component that no longer leads ends its process.
-        in_flight: InFlight::Cancel,
-        release_checks: ReleaseChecks::Owner,
-        renew_as: RenewAs::Owner,
-        renews_until: RenewsUntil::Release,
-        ..LeaseSettings::plain(ttl)
-    }
+    let mut lease = LeaseSettings::plain(ttl);
+    lease.renew_every = Some(RETRY_PERIOD);
+    lease.retry.interval = RETRY_PERIOD;
+    lease.retry.jitter = Duration::from_micros(RETRY_PERIOD.micros() * 6 / 5);
+    lease.retry.timeout = Duration::from_seconds(5);
+    lease.deadline.limit = Some(Duration::from_seconds(10));
+    lease.deadline.counted_from = CountedFrom::Renewal;
+    lease.loss.detection = LearnsOfLoss::Deadline;
+    // A component that no longer leads ends its process.
+    lease.loss.in_flight = InFlight::Cancel;
+    lease.ownership.release_checks = ReleaseChecks::Owner;
+    lease.renewal.mode = RenewAs::Owner;
+    lease.renewal.until = RenewsUntil::Release;
+    lease
 }
 
 /// What `NewLeaderElector` refuses, and what the API server does.
@@ -101,7 +100,7 @@ fn objection(lease: &LeaseSettings) -> Option<Objection> {
             |length: Option<Duration>| length.map_or("never".to_owned(), |it| it.to_string());
         format!("{message} (found {} and {})", text(left), text(right))
     };
-    let (duration, deadline) = (lease.ttl.length(), lease.renew_deadline);
+    let (duration, deadline) = (lease.ttl.length(), lease.deadline.limit);
     let is_longer = |one: Option<Duration>, other: Option<Duration>| match (one, other) {
         (_, None) => false,
         (None, Some(_)) => true,
@@ -116,7 +115,7 @@ fn objection(lease: &LeaseSettings) -> Option<Objection> {
         let message = found(message, duration, deadline);
         return Some(Objection { settings: &["renew_deadline", "ttl"], message });
     }
-    let periods = [("retry_every", Some(lease.retry_every)), ("renew_every", lease.renew_every)];
+    let periods = [("retry_every", Some(lease.retry.interval)), ("renew_every", lease.renew_every)];
     let (_, period) = periods.into_iter().find(|(_, period)| {
         let with_jitter = period.map(|period| Duration::from_micros(period.micros() * 6 / 5));
         !is_longer(deadline, with_jitter)

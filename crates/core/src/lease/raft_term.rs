@@ -26,12 +26,13 @@ pub(super) const DESCRIPTION: Description = Description {
     hears_of_crashes: false,
     errors: ErrorNames { lost: "ErrLeadershipLost", write: "ErrNotLeader", ..ErrorNames::NONE },
     // A leader that no majority answers for an election timeout steps down (check quorum).
-    usual_client: |ttl| LeaseSettings {
-        renew_every: ttl.length().map(|ttl| Duration::from_micros(ttl.micros() / 5)),
-        retry_every: ttl.length().unwrap_or(ELECTION_TIMEOUT),
-        renew_deadline: ttl.length(),
-        learns_of_loss: LearnsOfLoss::Deadline,
-        ..LeaseSettings::plain(ttl)
+    usual_client: |ttl| {
+        let mut lease = LeaseSettings::plain(ttl);
+        lease.renew_every = ttl.length().map(|ttl| Duration::from_micros(ttl.micros() / 5));
+        lease.retry.interval = ttl.length().unwrap_or(ELECTION_TIMEOUT);
+        lease.deadline.limit = ttl.length();
+        lease.loss.detection = LearnsOfLoss::Deadline;
+        lease
     },
     objection: |_| None,
     settings: &[],

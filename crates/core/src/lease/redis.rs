@@ -26,9 +26,10 @@ pub(super) const DESCRIPTION: Description = Description {
     owner: Owner::Process,
     hears_of_crashes: false,
     errors: ErrorNames { held: "nil", lost: "0", ..ErrorNames::NONE },
-    usual_client: |ttl| LeaseSettings {
-        release_checks: ReleaseChecks::Grant,
-        ..LeaseSettings::plain(ttl)
+    usual_client: |ttl| {
+        let mut lease = LeaseSettings::plain(ttl);
+        lease.ownership.release_checks = ReleaseChecks::Grant;
+        lease
     },
     objection: |_| None,
     settings: &[TOKEN, APPENDONLY],

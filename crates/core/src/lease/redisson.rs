@@ -30,11 +30,12 @@ pub(super) const DESCRIPTION: Description = Description {
     owner: Owner::Process,
     hears_of_crashes: false,
     errors: ErrorNames { held: "false", lost: "IllegalMonitorStateException", ..ErrorNames::NONE },
-    usual_client: |ttl| LeaseSettings {
-        renew_every: (ttl == WATCHED).then_some(Duration::from_seconds(10)),
-        renew_as: RenewAs::Owner,
-        learns_of_loss: LearnsOfLoss::Never,
-        ..LeaseSettings::plain(ttl)
+    usual_client: |ttl| {
+        let mut lease = LeaseSettings::plain(ttl);
+        lease.renew_every = (ttl == WATCHED).then_some(Duration::from_seconds(10));
+        lease.renewal.mode = RenewAs::Owner;
+        lease.loss.detection = LearnsOfLoss::Never;
+        lease
     },
     objection: |_| None,
     settings: &[TOKEN, APPENDONLY],

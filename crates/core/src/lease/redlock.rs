@@ -31,15 +31,16 @@ pub(super) const DESCRIPTION: Description = Description {
     owner: Owner::Process,
     hears_of_crashes: false,
     errors: ErrorNames { held: "ExecutionError", lost: "ExecutionError", ..ErrorNames::NONE },
-    usual_client: |ttl| LeaseSettings {
+    usual_client: |ttl| {
+        let mut lease = LeaseSettings::plain(ttl);
         // A server that is down must not keep the client from trying again.
-        request_timeout: ttl.length().map_or(Duration::from_seconds(1), |ttl| share(ttl, 10)),
-        retry_every: Duration::from_millis(100),
-        retry_jitter: Duration::from_millis(200),
-        safety_margin: ttl.length().map_or(Duration::ZERO, |ttl| share(ttl, 100)),
-        counted_from: CountedFrom::Request,
-        release_checks: ReleaseChecks::Grant,
-        ..LeaseSettings::plain(ttl)
+        lease.retry.timeout = ttl.length().map_or(Duration::from_seconds(1), |ttl| share(ttl, 10));
+        lease.retry.interval = Duration::from_millis(100);
+        lease.retry.jitter = Duration::from_millis(200);
+        lease.deadline.safety_margin = ttl.length().map_or(Duration::ZERO, |ttl| share(ttl, 100));
+        lease.deadline.counted_from = CountedFrom::Request;
+        lease.ownership.release_checks = ReleaseChecks::Grant;
+        lease
     },
     objection: |_| None,
     settings: &[APPENDONLY],

@@ -124,15 +124,14 @@ fn adjust(settings: &Settings, rules: &mut Rules) {
 
 fn usual_client(ttl: Ttl) -> LeaseSettings {
     let third = ttl.length().map(|ttl| ttl.divided_by(3));
-    LeaseSettings {
-        renew_every: third.map(|third| third.min(Duration::from_seconds(10))),
-        renew_retry: third,
-        doubts_after: third.map(|third| third.times(2)),
-        on_doubt: OnDoubt::Loss,
-        overtime: third.or(Some(Duration::ZERO)),
-        learns_of_loss: LearnsOfLoss::Deadline,
-        ..LeaseSettings::plain(ttl)
-    }
+    let mut lease = LeaseSettings::plain(ttl);
+    lease.renew_every = third.map(|third| third.min(Duration::from_seconds(10)));
+    lease.retry.renewal_timeout = third;
+    lease.deadline.doubt_timeout = third.map(|third| third.times(2));
+    lease.deadline.on_doubt = OnDoubt::Loss;
+    lease.deadline.grace_period = third.or(Some(Duration::ZERO));
+    lease.loss.detection = LearnsOfLoss::Deadline;
+    lease
 }
 
 #[cfg(test)]

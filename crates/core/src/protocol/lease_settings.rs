@@ -33,15 +33,51 @@ impl Typed for Ttl {
     }
 }
 
-/// The table of the settings: each line is a field, a key of the format, and its documentation.
+/// Declares [`LeaseSettings`], its sections and [`LeaseChoices`] from one table.
+///
+/// A row of a section reads `file_key => field: Type = default, kind;`. Its doc comment is also the
+/// help text in the form and the schema. Scenario files list the keys flat, in the table's order.
 macro_rules! lease_settings {
-    ($($(#[doc = $about:literal])+ $key:ident: $type:ty, $kind:expr;)*) => {
-        /// How a client handles its lease, with nothing left open.
+    (
+        { $($(#[doc = $top_doc:literal])+ $top:ident: $top_type:ty, $top_kind:expr;)* }
+        $(#[doc = $section_doc:literal] $section:ident: $Section:ident {$(
+            $(#[doc = $doc:literal])+
+            $key:ident => $field:ident: $type:ty = $default:expr, $kind:expr;
+        )*})*
+    ) => {
+        /// A client's lease handling, with all defaults filled in.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub struct LeaseSettings {
-            $($(#[doc = $about])+ pub $key: $type,)*
+            $($(#[doc = $top_doc])+ pub $top: $top_type,)*
+            $(#[doc = $section_doc] pub $section: $Section,)*
         }
 
+        $(
+            #[doc = $section_doc]
+            #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+            pub struct $Section {
+                $($(#[doc = $doc])+ pub $field: $type,)*
+            }
+        )*
+
+        impl LeaseSettings {
+            /// Returns the settings of a minimal client, which never renews and detects a loss only
+            /// from a response.
+            pub const fn plain(ttl: Ttl) -> Self {
+                Self { ttl, renew_every: None, $($section: $Section { $($field: $default,)* },)* }
+            }
+        }
+
+        lease_choices! {
+            $($(#[doc = $top_doc])+ $top => $top: $top_type, $top_kind;)*
+            $($($(#[doc = $doc])+ $key => $section.$field: $type, $kind;)*)*
+        }
+    };
+}
+
+/// Declares [`LeaseChoices`], given each key's path in [`LeaseSettings`].
+macro_rules! lease_choices {
+    ($($(#[doc = $about:literal])+ $key:ident => $($path:ident).+: $type:ty, $kind:expr;)*) => {
         /// What a scenario says about how a client handles its lease. What it does not say (none)
         /// is as the lock service's usual client does it.
         #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -84,114 +120,108 @@ macro_rules! lease_settings {
 
             /// The choices, and where there is none, what is usual.
             pub fn or(&self, usual: &LeaseSettings) -> LeaseSettings {
-                LeaseSettings { $($key: self.$key.unwrap_or(usual.$key),)* }
+                let mut settings = *usual;
+                $(settings.$($path).+ = self.$key.unwrap_or(usual.$($path).+);)*
+                settings
             }
         }
 
         impl From<LeaseSettings> for LeaseChoices {
             fn from(settings: LeaseSettings) -> Self {
-                Self { $($key: Some(settings.$key),)* }
+                Self { $($key: Some(settings.$($path).+),)* }
             }
         }
     };
 }
 
 lease_settings! {
-    /// How long the lease it asks for lives, or `never`
-    ttl: Ttl, Kind::OR_NEVER;
-    /// How long after the last answer it renews, or `never`
-    renew_every: Option<Duration>, Kind::OR_NEVER;
-    /// Least time from one attempt to the next; never before the answer or its timeout
-    retry_every: Duration, Kind::POSITIVE;
-    /// At random, up to so much longer from one attempt to the next
-    retry_jitter: Duration, Kind::LENGTH;
-    /// How long it waits for any answer
-    request_timeout: Duration, Kind::POSITIVE;
-    /// How many more times it asks when no answer came
-    retries: u16, Kind::Number(1000);
-    /// How long after a renewal without an answer it sends the next one; `never`: not before it has
-    /// stopped waiting for the answer
-    renew_retry: Option<Duration>, Kind::OR_NEVER;
-    /// It never renews again once no renewal has been answered for so long; `never`: it goes on trying
-    renews_for: Option<Duration>, Kind::OR_NEVER;
-    /// It stops believing when no renewal has succeeded for so long. Implies `learns_of_loss`:
-    /// `deadline`
-    renew_deadline: Option<Duration>, Kind::OR_NEVER;
-    /// How long before the end of the TTL its deadline is. Implies `learns_of_loss`: `deadline`
-    safety_margin: Duration, Kind::LENGTH;
-    /// How long after the end of the TTL its deadline is; `never`: it has none
-    overtime: Option<Duration>, Kind::Duration { zero: true, never: true };
-    /// How often it looks whether its deadline has passed; `0s`: all the time
-    looks_every: Duration, Kind::LENGTH;
-    /// It is no longer sure of its lease when it has heard nothing for so long
-    doubts_after: Option<Duration>, Kind::OR_NEVER;
-    /// What it does when it is not sure: `ignore` that, or take it for a `loss`
-    on_doubt: OnDoubt, Kind::Word(OnDoubt::words);
-    /// The deadline counts from sending the `request`; from its `first-request` for the lock, also if
-    /// only a later one was granted; from handling the `reply`; or from when it next begins to try a
-    /// `renewal`: a client that wakes late then tries that long once more
-    counted_from: CountedFrom, Kind::Word(CountedFrom::words);
-    /// The deadline is read on its `monotonic` or its `wall` clock
-    deadline_clock: ClockKind, Kind::Word(ClockKind::words);
-    /// How it learns that the lease is gone: `never`; from a `reply` that says so; from its own
-    /// `deadline`; from the lock service's `event`. Each includes those before it
-    learns_of_loss: LearnsOfLoss, Kind::Word(LearnsOfLoss::words);
-    /// What it does then: `ignore` it, `stop` the program, or `restart` it
-    on_loss: OnLoss, Kind::Word(OnLoss::words);
-    /// After a restart of its process it will `forget` its lease, or `believe` in it until the deadline,
-    /// because it has saved both
-    after_restart: AfterRestart, Kind::Word(AfterRestart::words);
-    /// How long it works on after learning of the loss, before it stops
-    stop_after: Duration, Kind::LENGTH;
-    /// Whether it will `finish` or `cancel` what it began before the loss
-    in_flight: InFlight, Kind::Word(InFlight::words);
-    /// Where clients judge the lock's record themselves, a candidate waits for the lease duration in
-    /// the `record`, or for its `own`
-    judges_by: JudgesBy, Kind::Word(JudgesBy::words);
-    /// What its release must match: `none`, the `owner`, or the `grant`
-    release_checks: ReleaseChecks, Kind::Word(ReleaseChecks::words);
-    /// What its renewal extends: this `grant` only; whatever the `owner` holds; `reacquire`: it asks
-    /// for a new grant; `overwrite`: it writes its old grant back, whoever holds the lease
-    renew_as: RenewAs, Kind::Word(RenewAs::words);
-    /// Who renews: a `thread` of its own, or the `worker` between its steps
-    renewed_by: RenewedBy, Kind::Word(RenewedBy::words);
-    /// It renews until it sends its `release`; until the release is answered or its program `exit`s;
-    /// or `for-ever`, whatever the program does
-    renews_until: RenewsUntil, Kind::Word(RenewsUntil::words);
-}
+    {
+        /// How long the lease it asks for lives, or `never`
+        ttl: Ttl, Kind::OR_NEVER;
+        /// How long after the last answer it renews, or `never`
+        renew_every: Option<Duration>, Kind::OR_NEVER;
+    }
 
-impl LeaseSettings {
-    /// A client without a library of its own: it asks, works and releases, and learns of a loss only
-    /// from an answer that says so.
-    pub const fn plain(ttl: Ttl) -> Self {
-        Self {
-            ttl,
-            renew_every: None,
-            retry_every: Duration::from_millis(500),
-            retry_jitter: Duration::ZERO,
-            request_timeout: Duration::from_seconds(5),
-            retries: 0,
-            renew_retry: None,
-            renews_for: None,
-            renew_deadline: None,
-            safety_margin: Duration::ZERO,
-            overtime: Some(Duration::ZERO),
-            looks_every: Duration::ZERO,
-            doubts_after: None,
-            on_doubt: OnDoubt::Ignore,
-            counted_from: CountedFrom::Reply,
-            deadline_clock: ClockKind::Monotonic,
-            learns_of_loss: LearnsOfLoss::Reply,
-            on_loss: OnLoss::Stop,
-            after_restart: AfterRestart::Forget,
-            stop_after: Duration::ZERO,
-            in_flight: InFlight::Finish,
-            judges_by: JudgesBy::Record,
-            release_checks: ReleaseChecks::Owner,
-            renew_as: RenewAs::Grant,
-            renewed_by: RenewedBy::Thread,
-            renews_until: RenewsUntil::Exit,
-        }
+    /// Timeouts and retries of requests.
+    retry: Retry {
+        /// Least time from one attempt to the next; never before the answer or its timeout
+        retry_every => interval: Duration = Duration::from_millis(500), Kind::POSITIVE;
+        /// At random, up to so much longer from one attempt to the next
+        retry_jitter => jitter: Duration = Duration::ZERO, Kind::LENGTH;
+        /// How long it waits for any answer
+        request_timeout => timeout: Duration = Duration::from_seconds(5), Kind::POSITIVE;
+        /// How many more times it asks when no answer came
+        retries => limit: u16 = 0, Kind::Number(1000);
+        /// How long after a renewal without an answer it sends the next one; `never`: not before it has
+        /// stopped waiting for the answer
+        renew_retry => renewal_timeout: Option<Duration> = None, Kind::OR_NEVER;
+        /// It never renews again once no renewal has been answered for so long; `never`: it goes on trying
+        renews_for => renewal_window: Option<Duration> = None, Kind::OR_NEVER;
+    }
+
+    /// The client's own estimate of when its lease ends.
+    deadline: Deadline {
+        /// It stops believing when no renewal has succeeded for so long. Implies `learns_of_loss`:
+        /// `deadline`
+        renew_deadline => limit: Option<Duration> = None, Kind::OR_NEVER;
+        /// How long before the end of the TTL its deadline is. Implies `learns_of_loss`: `deadline`
+        safety_margin => safety_margin: Duration = Duration::ZERO, Kind::LENGTH;
+        /// How long after the end of the TTL its deadline is; `never`: it has none
+        overtime => grace_period: Option<Duration> = Some(Duration::ZERO),
+            Kind::Duration { zero: true, never: true };
+        /// How often it looks whether its deadline has passed; `0s`: all the time
+        looks_every => poll_interval: Duration = Duration::ZERO, Kind::LENGTH;
+        /// It is no longer sure of its lease when it has heard nothing for so long
+        doubts_after => doubt_timeout: Option<Duration> = None, Kind::OR_NEVER;
+        /// What it does when it is not sure: `ignore` that, or take it for a `loss`
+        on_doubt => on_doubt: OnDoubt = OnDoubt::Ignore, Kind::Word(OnDoubt::words);
+        /// The deadline counts from sending the `request`; from its `first-request` for the lock, also if
+        /// only a later one was granted; from handling the `reply`; or from when it next begins to try a
+        /// `renewal`: a client that wakes late then tries that long once more
+        counted_from => counted_from: CountedFrom = CountedFrom::Reply,
+            Kind::Word(CountedFrom::words);
+        /// The deadline is read on its `monotonic` or its `wall` clock
+        deadline_clock => clock: ClockKind = ClockKind::Monotonic, Kind::Word(ClockKind::words);
+    }
+
+    /// Detection of a lost lease, and the reaction to it.
+    loss: Loss {
+        /// How it learns that the lease is gone: `never`; from a `reply` that says so; from its own
+        /// `deadline`; from the lock service's `event`. Each includes those before it
+        learns_of_loss => detection: LearnsOfLoss = LearnsOfLoss::Reply,
+            Kind::Word(LearnsOfLoss::words);
+        /// What it does then: `ignore` it, `stop` the program, or `restart` it
+        on_loss => action: OnLoss = OnLoss::Stop, Kind::Word(OnLoss::words);
+        /// After a restart of its process it will `forget` its lease, or `believe` in it until the deadline,
+        /// because it has saved both
+        after_restart => after_restart: AfterRestart = AfterRestart::Forget,
+            Kind::Word(AfterRestart::words);
+        /// How long it works on after learning of the loss, before it stops
+        stop_after => stop_delay: Duration = Duration::ZERO, Kind::LENGTH;
+        /// Whether it will `finish` or `cancel` what it began before the loss
+        in_flight => in_flight: InFlight = InFlight::Finish, Kind::Word(InFlight::words);
+    }
+
+    /// The conditions for taking over and releasing the lock.
+    ownership: Ownership {
+        /// Where clients judge the lock's record themselves, a candidate waits for the lease duration in
+        /// the `record`, or for its `own`
+        judges_by => takeover_ttl: JudgesBy = JudgesBy::Record, Kind::Word(JudgesBy::words);
+        /// What its release must match: `none`, the `owner`, or the `grant`
+        release_checks => release_checks: ReleaseChecks = ReleaseChecks::Owner,
+            Kind::Word(ReleaseChecks::words);
+    }
+
+    /// The way renewals are sent.
+    renewal: Renewal {
+        /// What its renewal extends: this `grant` only; whatever the `owner` holds; `reacquire`: it asks
+        /// for a new grant; `overwrite`: it writes its old grant back, whoever holds the lease
+        renew_as => mode: RenewAs = RenewAs::Grant, Kind::Word(RenewAs::words);
+        /// Who renews: a `thread` of its own, or the `worker` between its steps
+        renewed_by => sender: RenewedBy = RenewedBy::Thread, Kind::Word(RenewedBy::words);
+        /// It renews until it sends its `release`; until the release is answered or its program `exit`s;
+        /// or `for-ever`, whatever the program does
+        renews_until => until: RenewsUntil = RenewsUntil::Exit, Kind::Word(RenewsUntil::words);
     }
 }
 

@@ -46,7 +46,7 @@ impl<'a> Compiler<'a> {
                 Owner::Name => false,
                 // Who saves its lease saves whose it is, too.
                 Owner::Process => {
-                    client.identity.is_none() && lease.after_restart == AfterRestart::Forget
+                    client.identity.is_none() && lease.loss.after_restart == AfterRestart::Forget
                 }
                 Owner::Session => true,
             },
@@ -88,9 +88,9 @@ impl<'a> Compiler<'a> {
         program: &[Op],
     ) {
         let looks = program.iter().any(|op| matches!(op.kind, OpKind::CheckLocal { .. }));
-        let ignores = lease.learns_of_loss < LearnsOfLoss::Deadline && !looks;
+        let ignores = lease.loss.detection < LearnsOfLoss::Deadline && !looks;
         if ignores && defaults::sets_deadline(chosen) {
-            let word = lease.learns_of_loss.format_word();
+            let word = lease.loss.detection.format_word();
             let place = format!("clients[{}].lease", client.index());
             let message = format!(
                 "renew_deadline and safety_margin have no effect with learns_of_loss \"{word}\""

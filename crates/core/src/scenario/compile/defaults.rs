@@ -65,7 +65,7 @@ pub fn lease(scenario: &Scenario, chosen: &LeaseChoices) -> LeaseSettings {
     let mut lease = chosen.or(&scenario.service.usual_client(ttl));
     // Whoever sets a deadline wants it to be kept.
     if chosen.learns_of_loss.is_none() && sets_deadline(chosen) {
-        lease.learns_of_loss = lease.learns_of_loss.max(LearnsOfLoss::Deadline);
+        lease.loss.detection = lease.loss.detection.max(LearnsOfLoss::Deadline);
     }
     lease
 }

@@ -37,7 +37,7 @@ fn the_flagship_is_what_the_format_says() {
     assert_eq!(plan.run_info.checks, [[crate::resource::Check::Token]]);
     assert_eq!(plan.until(), seconds(22));
     assert_eq!(plan.coordinator.lock().unwrap().first_token.0, 33);
-    assert_eq!(plan.clients[1].lease.retry_every, Duration::from_seconds(3));
+    assert_eq!(plan.clients[1].lease.retry.interval, Duration::from_seconds(3));
     assert_eq!(plan.clients[0].lease.ttl, Ttl::After(Duration::from_seconds(10)));
     let one_way = |from: usize, to: usize| plan.kernel.one_way[from * 4 + to];
     assert_eq!(one_way(0, 2), Duration::from_millis(100));
@@ -262,13 +262,13 @@ fn a_deadline_that_is_set_is_kept_and_one_that_is_ignored_is_a_warning() {
         compiled(&with_steps(r#"{ "acquire": {} }"#, &format!(r#", "lease": {{ {lease} }}"#)))
     };
     let set = with_lease(r#""safety_margin": "1s""#);
-    assert_eq!(set.plan.clients[0].lease.learns_of_loss, LearnsOfLoss::Deadline);
+    assert_eq!(set.plan.clients[0].lease.loss.detection, LearnsOfLoss::Deadline);
     assert_eq!(set.warnings, [""; 0]);
     let ignored = with_lease(r#""renew_deadline": "5s", "learns_of_loss": "reply""#);
-    assert_eq!(ignored.plan.clients[0].lease.learns_of_loss, LearnsOfLoss::Reply);
+    assert_eq!(ignored.plan.clients[0].lease.loss.detection, LearnsOfLoss::Reply);
     let warning = "clients[0].lease: renew_deadline and safety_margin have no effect with \
         learns_of_loss \"reply\"";
     assert_eq!(ignored.warnings, [warning]);
     let neither = with_lease(r#""safety_margin": "0s""#);
-    assert_eq!(neither.plan.clients[0].lease.learns_of_loss, LearnsOfLoss::Reply);
+    assert_eq!(neither.plan.clients[0].lease.loss.detection, LearnsOfLoss::Reply);
 }
