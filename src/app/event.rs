@@ -193,11 +193,12 @@ fn is_heartbeat(record: &Record) -> bool {
     match &record.what {
         What::Sent { payload: Payload::Raft(message), .. } => matches!(
             message,
-            RaftMessage::Append { entry: None, .. } | RaftMessage::Appended { fits: true, .. }
+            RaftMessage::AppendEntries { entry: None, .. }
+                | RaftMessage::AppendEntriesResponse { success: true, .. }
         ),
         What::Delivered { label, .. } => MessageName::from_label(*label).kind == RequestKind::Peer,
         What::Note { note: Note::Raft(note), .. } => {
-            matches!(note, RaftNote::Promised { .. } | RaftNote::RoundAnswered { .. })
+            matches!(note, RaftNote::Promised { .. } | RaftNote::RoundAcked { .. })
         }
         _ => false,
     }

@@ -182,12 +182,12 @@ pub fn checked(simulator: &mut Simulator, plan: &Plan) -> Outcome {
     let group = plan.coordinator.raft().expect("it has a group");
     if group.leader.is_some() {
         // The leader's first entry was committed before the run.
-        applied.push(LogEntry { term: group.term, command: Command::Nothing });
+        applied.push(LogEntry { term: group.term, command: Command::Noop });
     }
     for record in &trace.records {
         let What::Note { note: Note::Raft(note), .. } = record.what else { continue };
         match note {
-            RaftNote::Became { role: ReplicaRole::Leader, term } => {
+            RaftNote::RoleChanged { role: ReplicaRole::Leader, term } => {
                 let other = leaders.iter().find(|(known, _)| *known == term);
                 assert!(other.is_none(), "election safety: two leaders in term {term}");
                 leaders.push((term, record.process));

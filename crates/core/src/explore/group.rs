@@ -173,7 +173,7 @@ impl Base {
             }
             GroupMove::Transfer { at, from, to } => {
                 if let Coordinator::Raft(group) = &mut self.plan.coordinator {
-                    group.replicas[from.index() - first].hands_over = Some((at, to));
+                    group.replicas[from.index() - first].transfer = Some((at, to));
                 }
             }
         }
@@ -188,7 +188,7 @@ pub(super) fn is_routine(what: &What) -> bool {
             MessageName::from_label(*label).kind == RequestKind::Peer
         }
         What::Note { note: Note::Raft(note), .. } => {
-            matches!(note, RaftNote::Promised { .. } | RaftNote::RoundAnswered { .. })
+            matches!(note, RaftNote::Promised { .. } | RaftNote::RoundAcked { .. })
         }
         _ => false,
     }
@@ -225,7 +225,7 @@ pub(super) fn moves(
         }
         let leader = leaders.iter().rev().find(|(_, since)| *since <= at);
         let start = &group.replicas[replica.index() - run_info.n_clients];
-        if leader.is_some_and(|(it, _)| *it == replica) && start.hands_over.is_none() {
+        if leader.is_some_and(|(it, _)| *it == replica) && start.transfer.is_none() {
             let others = run_info.nodes().filter(|it| *it != replica);
             moves.extend(others.map(|to| (at, GroupMove::Transfer { at, from: replica, to })));
         }

@@ -95,7 +95,9 @@ impl Observer<Payload, Note> for Occasions {
         if self.is_group && group::is_routine(&record.what) {
             // Between two calls of a leader, nothing changes.
             match record.what {
-                What::Sent { payload: Payload::Raft(RaftMessage::Append { .. }), .. } => {
+                What::Sent {
+                    payload: Payload::Raft(RaftMessage::AppendEntries { .. }), ..
+                } => {
                     self.of_service.push((process, at, None));
                 }
                 What::Note { .. } => self.heard[process.index()] = Some(at),
@@ -118,11 +120,11 @@ impl Observer<Payload, Note> for Occasions {
             What::Note { note: Note::Refused { .. }, .. } => return,
             What::Note { note: Note::Raft(ref note), .. } => {
                 match note {
-                    RaftNote::Became { role: ReplicaRole::Leader, .. } => {
+                    RaftNote::RoleChanged { role: ReplicaRole::Leader, .. } => {
                         self.leaders.push((process, at));
                     }
                     // What the others have heard last says whether they vote.
-                    RaftNote::Became { role: ReplicaRole::Candidate, .. } => {
+                    RaftNote::RoleChanged { role: ReplicaRole::Candidate, .. } => {
                         let heard = (0..).map(ProcessId).zip(&mut self.heard);
                         let last = heard.filter_map(|(it, at)| Some((it, at.take()?, None)));
                         self.of_service.extend(last);

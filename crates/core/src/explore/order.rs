@@ -239,7 +239,7 @@ impl Observer<Payload, Note> for EventOrder {
 fn changes_roles(what: &What) -> bool {
     match what {
         What::Note { note: Note::Raft(note), .. } => {
-            matches!(note, RaftNote::Became { .. } | RaftNote::HandsOver { .. })
+            matches!(note, RaftNote::RoleChanged { .. } | RaftNote::TransferStarted { .. })
         }
         What::Crashed | What::Restarted | What::Note { note: Note::Decided(_), .. } => true,
         _ => false,

@@ -1,113 +1,195 @@
-//! The words of a group of replicas that keep one register with Raft: what they say to each other,
-//! and what they note about themselves.
+//! Raft messages and trace notes. See [`crate::raft`] for the sources cited.
 
 use crate::id::{ProcessId, ValueId};
 use crate::setting::word_enums;
 
 word_enums! {
-    /// How a leader makes sure that a read misses nothing.
+    /// The way a Raft group serves reads.
     #[derive(Default)]
     pub enum ReadMode {
-        /// It asks a majority whether it still leads, and then answers.
+        /// The leader confirms its leadership with a quorum before responding (thesis §6.4).
         #[default]
         ReadIndex = "read-index",
-        /// It asks nobody while its lease runs, which its own clock tells.
+        /// The leader responds locally while its clock says that its lease is valid (thesis
+        /// §6.4.1).
         Lease = "lease",
-        /// It asks nobody as long as it takes itself for the leader.
+        /// The leader responds locally until it steps down, like `LeaseBased` in raft-rs.
         LeaseWithoutClock = "lease-without-clock",
-        /// Whoever is asked answers from its own copy.
+        /// Any replica responds from its local state.
         Local = "local",
-        /// The read becomes an entry of the log, as a write does.
+        /// Reads go through the log, like writes.
         Log = "log",
     }
 }
 
 word_enums! {
-    /// A rule that makes leases safe, and that an implementation may have left out.
+    /// A rule that leader leases depend on, and that a scenario can disable.
     #[derive(Default)]
     pub enum SafetyRule {
-        /// Who has heard from a leader within an election timeout votes for nobody else.
+        /// A replica does not vote within an election timeout of hearing from a leader.
         #[default]
         VoteRefusal = "vote-refusal",
-        /// A replica that restarts votes for nobody within its first election timeout.
+        /// A replica does not vote within an election timeout of restarting.
         QuietRestart = "quiet-restart",
-        /// A leader that hands over its leadership first gives up its lease.
+        /// A leader gives up its lease before transferring leadership.
         LeaseEndsAtTransfer = "lease-ends-at-transfer",
-        /// The lease is checked for each read, after the read was taken.
+        /// The lease is checked after each read arrives, not once per batch.
         CheckForEachRead = "check-for-each-read",
-        /// Leases are measured with a clock that nobody sets.
+        /// Leases are measured on the monotonic clock.
         MonotonicClock = "monotonic-clock",
     }
 }
 
-/// What a replica is.
+/// The role of a replica (Raft §5.1).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ReplicaRole {
+    /// Responds to leaders and candidates.
     #[default]
     Follower,
+    /// Campaigns in a pre-vote or an election.
     Candidate,
+    /// Serves clients and replicates the log.
     Leader,
 }
 
-/// The place of an entry in the log, from 1, and the term in which it was proposed.
+/// The index and term that identify a log entry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LogPosition {
+    /// The index, starting at 1.
     pub index: u32,
+    /// The term in which the entry was proposed.
     pub term: u32,
 }
 
-/// One entry of the log.
+/// An entry of the replicated log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct LogEntry {
+    /// The term in which the entry was proposed.
     pub term: u32,
+    /// The command to apply.
     pub command: Command,
 }
 
-/// What an entry does.
+/// A command for the replicated register.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Command {
-    /// Nothing: the first entry of a new leader, which commits what earlier leaders left behind.
-    Nothing,
-    /// Sets the register. Client and number tell a repetition from a new write.
-    Write { client: ProcessId, n: u16, value: ValueId },
-    /// Changes nothing: a read that waits for its turn.
+    /// A new leader's first entry, which commits the entries of earlier terms (Raft §8).
+    Noop,
+    /// Sets the register.
+    Write {
+        /// The writer.
+        client: ProcessId,
+        /// The client's serial number, for deduplication.
+        n: u16,
+        /// The new value.
+        value: ValueId,
+    },
+    /// A read in [`ReadMode::Log`].
     Read,
 }
 
-/// What replicas say to each other.
+/// A message between replicas (Raft, Figure 2).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum RaftMessage {
-    /// Leader to follower: I still lead. With the entry that follows `previous`, if there is one.
-    /// `round` counts the times at which the leader has asked all others.
-    Append { term: u32, round: u32, previous: LogPosition, entry: Option<LogEntry>, commit: u32 },
-    /// Its answer: whether the entry fits, and up to where the logs agree (or may agree).
-    Appended { term: u32, round: u32, fits: bool, agreed: u32 },
-    /// Candidate to all: vote for me in this term. With `trial` it only asks who would. With
-    /// `handed_over` the leader has told it to.
-    AskVote { term: u32, trial: bool, handed_over: bool, last: LogPosition },
-    /// The answer to it.
-    Vote { term: u32, trial: bool, granted: bool },
-    /// Leader to follower: be a candidate now.
-    TakeOver { term: u32 },
+    /// Replicates an entry or serves as a heartbeat (Raft §5.3).
+    AppendEntries {
+        /// The leader's term.
+        term: u32,
+        /// The number of the leader's broadcast within its term.
+        round: u32,
+        /// The entry that precedes `entry`.
+        prev_log: LogPosition,
+        /// `None` for a heartbeat.
+        entry: Option<LogEntry>,
+        /// The leader's commit index.
+        leader_commit: u32,
+    },
+    /// The response to [`Self::AppendEntries`].
+    AppendEntriesResponse {
+        /// The follower's term.
+        term: u32,
+        /// The round of the request.
+        round: u32,
+        /// Whether the follower's log contained `prev_log`.
+        success: bool,
+        /// The last matching index, or an upper bound for it on failure.
+        match_index: u32,
+    },
+    /// Requests a vote (Raft §5.2).
+    RequestVote {
+        /// The term that the candidate campaigns for.
+        term: u32,
+        /// Whether this is a pre-vote, which changes no state (thesis §9.6).
+        pre_vote: bool,
+        /// Whether the leader asked for this campaign, which overrides promises.
+        is_transfer: bool,
+        /// The candidate's last entry (Raft §5.4.1).
+        last_log: LogPosition,
+    },
+    /// The response to [`Self::RequestVote`].
+    RequestVoteResponse {
+        /// The requested term if the vote is granted, otherwise the voter's.
+        term: u32,
+        /// Whether the request was a pre-vote.
+        pre_vote: bool,
+        /// Whether the candidate received the vote.
+        granted: bool,
+    },
+    /// Tells a follower to campaign immediately (thesis §3.10).
+    TimeoutNow {
+        /// The leader's term.
+        term: u32,
+    },
 }
 
-/// What a replica notes about itself.
+/// An event that a replica records in the trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum RaftNote {
-    /// It has become that.
-    Became { role: ReplicaRole, term: u32 },
-    /// It has heard from the leader, and votes for nobody else until the instant that the record
-    /// refers to.
-    Promised { leader: ProcessId },
-    /// A majority has answered that round. Its lease lasts until the instant that the record refers to;
-    /// without one, it has given up its lease.
-    RoundAnswered { term: u32, round: u32 },
-    /// It looked whether its lease runs.
-    LeaseChecked { runs: bool },
-    /// It has applied a committed entry.
-    Applied { index: u32, entry: LogEntry },
-    /// It answers a read of the register, after asking a majority or without.
-    ReadServed { client: ProcessId, n: u16, asked_majority: bool },
-    /// It hands its leadership over, and perhaps forgets that it still has a lease.
-    HandsOver { to: ProcessId, keeps_lease: bool },
+    /// The replica changed its role, term or leader.
+    RoleChanged {
+        /// The new role.
+        role: ReplicaRole,
+        /// The current term.
+        term: u32,
+    },
+    /// The replica will not vote before the record's `refers_to`.
+    Promised {
+        /// The leader that it heard from.
+        leader: ProcessId,
+    },
+    /// A quorum acknowledged a round. The record's `refers_to`, if any, is the end of the lease.
+    RoundAcked {
+        /// The leader's term.
+        term: u32,
+        /// The acknowledged round.
+        round: u32,
+    },
+    /// The leader checked its lease.
+    LeaseChecked {
+        /// Whether the lease was valid.
+        valid: bool,
+    },
+    /// The replica applied a committed entry.
+    Applied {
+        /// The log index.
+        index: u32,
+        /// The applied entry.
+        entry: LogEntry,
+    },
+    /// The replica served a read.
+    ReadServed {
+        /// The reader.
+        client: ProcessId,
+        /// The client's serial number for the read.
+        n: u16,
+        /// Whether a quorum confirmed the leadership first.
+        asked_majority: bool,
+    },
+    /// The leader started a leadership transfer.
+    TransferStarted {
+        /// The transferee.
+        to: ProcessId,
+        /// Whether the leader keeps using its lease, which is unsafe.
+        keeps_lease: bool,
+    },
 }

@@ -1,215 +1,232 @@
-//! Elections: who stands, who votes, and how a leader comes and goes.
+//! Leader election (Raft §5.2) and leadership transfer (thesis §3.10).
 
 use crate::id::ProcessId;
 use crate::protocol::{Command, LogPosition, RaftMessage, RaftNote, ReplicaRole, SafetyRule};
-use crate::raft::Replica;
-use crate::raft::replica::{Context, Lead, earlier, slot};
+use crate::raft::replica::{Context, LeaderState, earlier, slot};
+use crate::raft::{Replica, ReplicaStart};
 
 impl Replica {
-    /// It has heard from no leader for too long. First it asks who would vote for it, so that nobody
-    /// who is merely cut off raises the term.
-    pub(super) fn stand(&mut self, cx: &mut Context<'_>) {
-        if self.memory.role != ReplicaRole::Leader {
-            self.memory.leader = None;
-            self.memory.heard = cx.now;
-            self.memory.patience = self.draw(cx);
-            self.wait_for_leader(cx);
-            self.ask_for_votes(cx, true, false);
+    /// Starts a pre-vote, so that a partitioned replica does not raise the term (thesis §9.6).
+    pub(super) fn handle_election_timeout(&mut self, cx: &mut Context<'_>) {
+        if self.volatile.role != ReplicaRole::Leader {
+            self.volatile.leader = None;
+            self.volatile.election_start = cx.now;
+            self.volatile.randomized_election_timeout = self.next_election_timeout(cx);
+            self.reset_election_timer(cx);
+            self.campaign(cx, true, false);
         }
     }
 
-    /// Asks all others for their vote, or whether they would give it.
-    pub(super) fn ask_for_votes(&mut self, cx: &mut Context<'_>, trial: bool, handed_over: bool) {
-        if !trial {
+    /// Becomes a candidate and requests a vote or pre-vote from every peer.
+    pub(super) fn campaign(&mut self, cx: &mut Context<'_>, pre_vote: bool, is_transfer: bool) {
+        if !pre_vote {
             self.term += 1;
             self.voted_for = Some(cx.me);
         }
-        self.memory.is_trial = trial;
-        self.memory.votes = bit(cx, cx.me);
-        self.become_role(cx, ReplicaRole::Candidate);
-        let term = self.term + u32::from(trial);
-        let message = RaftMessage::AskVote { term, trial, handed_over, last: self.last() };
-        for other in cx.settings.others(cx.me) {
-            self.send(cx, other, message);
+        self.volatile.is_pre_vote = pre_vote;
+        self.volatile.votes = bit(cx, cx.me);
+        self.set_role(cx, ReplicaRole::Candidate);
+        let term = self.term + u32::from(pre_vote);
+        let message =
+            RaftMessage::RequestVote { term, pre_vote, is_transfer, last_log: self.last_log() };
+        for peer in cx.settings.peers(cx.me) {
+            self.send(cx, peer, message);
         }
     }
 
-    pub(super) fn asked_for_vote(
+    pub(super) fn handle_request_vote(
         &mut self,
         cx: &mut Context<'_>,
         from: ProcessId,
-        (term, trial, handed_over): (u32, bool, bool),
-        last: LogPosition,
+        (term, pre_vote, is_transfer): (u32, bool, bool),
+        last_log: LogPosition,
     ) {
-        if !handed_over && self.has_promised(cx) {
-            // As if it had not heard. A leader's lease rests on this.
+        if !is_transfer && self.has_promised(cx) {
+            // The request is ignored, including its term. Leader leases depend on this.
             return;
         }
-        if term > self.term && !trial {
-            self.follow(cx, term, None);
+        if term > self.term && !pre_vote {
+            self.become_follower(cx, term, None);
         }
-        let own = self.last();
-        let is_complete = (last.term, last.index) >= (own.term, own.index);
-        let is_free = match trial {
+        let own = self.last_log();
+        let is_up_to_date = (last_log.term, last_log.index) >= (own.term, own.index);
+        let can_vote = match pre_vote {
             true => term > self.term,
             false => term == self.term && self.voted_for.is_none_or(|voted| voted == from),
         };
-        let granted = is_complete && is_free;
-        if granted && !trial {
+        let granted = is_up_to_date && can_vote;
+        if granted && !pre_vote {
             self.voted_for = Some(from);
-            // Whose word it had has handed over.
-            self.memory.quiet_until = cx.now;
-            self.memory.heard = cx.now;
-            self.wait_for_leader(cx);
+            // A leader transfer cancels the promise.
+            self.volatile.promised_until = cx.now;
+            self.volatile.election_start = cx.now;
+            self.reset_election_timer(cx);
         }
         let term = if granted { term } else { self.term };
-        self.send(cx, from, RaftMessage::Vote { term, trial, granted });
+        self.send(cx, from, RaftMessage::RequestVoteResponse { term, pre_vote, granted });
     }
 
-    /// Whether it votes for nobody now: it leads, or has heard from a leader lately, or may have heard
-    /// from one before it crashed.
+    /// Returns whether vote requests are ignored because a leader may be alive (thesis §4.2.3).
     fn has_promised(&self, cx: &Context<'_>) -> bool {
-        let leads = self.memory.role == ReplicaRole::Leader;
-        (leads && cx.settings.keeps(SafetyRule::VoteRefusal)) || cx.now < self.memory.quiet_until
+        let is_leader = self.volatile.role == ReplicaRole::Leader;
+        (is_leader && cx.settings.keeps(SafetyRule::VoteRefusal))
+            || cx.now < self.volatile.promised_until
     }
 
-    pub(super) fn count_vote(
+    pub(super) fn handle_vote_response(
         &mut self,
         cx: &mut Context<'_>,
         from: ProcessId,
         term: u32,
-        trial: bool,
+        pre_vote: bool,
         granted: bool,
     ) {
         if !granted {
             if term > self.term {
-                self.follow(cx, term, None);
+                self.become_follower(cx, term, None);
             }
             return;
         }
-        let asked = self.term + u32::from(trial);
-        let is_candidate = self.memory.role == ReplicaRole::Candidate;
-        if !is_candidate || trial != self.memory.is_trial || term != asked {
+        let campaign_term = self.term + u32::from(pre_vote);
+        let is_candidate = self.volatile.role == ReplicaRole::Candidate;
+        if !is_candidate || pre_vote != self.volatile.is_pre_vote || term != campaign_term {
             return;
         }
-        self.memory.votes |= bit(cx, from);
-        if cx.settings.is_majority(self.memory.votes.count_ones() as usize) {
-            if trial { self.ask_for_votes(cx, false, false) } else { self.lead(cx) }
+        self.volatile.votes |= bit(cx, from);
+        if cx.settings.is_quorum(self.volatile.votes.count_ones() as usize) {
+            if pre_vote { self.campaign(cx, false, false) } else { self.become_leader(cx) }
         }
     }
 
-    /// It is elected. Its first entry says nothing, but commits what earlier leaders left behind.
-    fn lead(&mut self, cx: &mut Context<'_>) {
-        let next = self.log.len() as u32 + 1;
-        self.memory.lead = Lead { next: [next; _], first: next, ..Lead::default() };
-        self.take_office(cx);
-        self.propose(Command::Nothing);
+    /// Becomes the leader and appends a no-op, which commits entries of earlier terms (Raft §8).
+    fn become_leader(&mut self, cx: &mut Context<'_>) {
+        let next_index = self.log.len() as u32 + 1;
+        self.volatile.leader_state = LeaderState {
+            next_index: [next_index; _],
+            noop_index: next_index,
+            ..LeaderState::default()
+        };
+        self.start_leading(cx);
+        self.propose(Command::Noop);
         self.serve_waiting(cx);
-        self.beat(cx);
+        self.heartbeat(cx);
     }
 
-    /// Serves what clients have asked for meanwhile.
+    /// Serves the requests that arrived while no leader could take them.
     fn serve_waiting(&mut self, cx: &mut Context<'_>) {
-        for request in std::mem::take(&mut self.memory.waiting) {
+        for request in std::mem::take(&mut self.volatile.waiting) {
             self.serve(cx, request);
         }
     }
 
-    /// It leads since before the run began, and its followers have heard from it.
+    /// Starts the run as an established leader.
     pub(super) fn begin_as_leader(&mut self, cx: &mut Context<'_>) {
         let settings = cx.settings;
-        let mut lead = Lead { next: [2; _], agreed: [1; _], first: 1, ..Lead::default() };
-        let hear = |it: &&crate::raft::ReplicaStart| it.heard <= settings.heartbeat;
-        if settings.is_majority(settings.replicas.iter().filter(hear).count()) {
-            lead.lease_until = Some(earlier(cx.lease_clock, settings.heartbeat) + settings.lease());
+        let mut leader_state = LeaderState {
+            next_index: [2; _],
+            match_index: [1; _],
+            noop_index: 1,
+            ..LeaderState::default()
+        };
+        let is_recent = |start: &&ReplicaStart| start.since_heartbeat <= settings.heartbeat;
+        if settings.is_quorum(settings.replicas.iter().filter(is_recent).count()) {
+            leader_state.lease_until =
+                Some(earlier(cx.lease_clock, settings.heartbeat) + settings.lease());
         }
-        self.memory.lead = lead;
-        self.take_office(cx);
-        // They have answered just before.
-        self.memory.lead.contact = u8::MAX;
-        self.beat(cx);
+        self.volatile.leader_state = leader_state;
+        self.start_leading(cx);
+        // Every follower counts as having responded just before the run.
+        self.volatile.leader_state.recent_active = u8::MAX;
+        self.heartbeat(cx);
     }
 
-    fn take_office(&mut self, cx: &mut Context<'_>) {
-        self.memory.leader = Some(cx.me);
-        self.memory.lead.contact = bit(cx, cx.me);
-        self.become_role(cx, ReplicaRole::Leader);
+    fn start_leading(&mut self, cx: &mut Context<'_>) {
+        self.volatile.leader = Some(cx.me);
+        self.volatile.leader_state.recent_active = bit(cx, cx.me);
+        self.set_role(cx, ReplicaRole::Leader);
         cx.cancel_timer(slot::ELECTION);
-        cx.set_timer(slot::QUORUM, cx.now + cx.settings.election_timeout);
+        cx.set_timer(slot::CHECK_QUORUM, cx.now + cx.settings.election_timeout);
     }
 
-    /// Once in an election timeout a leader looks whether a majority has answered since. If not, it
-    /// steps down, and votes as everybody does.
+    /// Steps down unless a quorum responded within the last election timeout (thesis §6.2).
     pub(super) fn check_quorum(&mut self, cx: &mut Context<'_>) {
-        let lead = &mut self.memory.lead;
-        if !cx.settings.is_majority(lead.contact.count_ones() as usize) {
-            self.follow(cx, self.term, None);
+        let leader_state = &mut self.volatile.leader_state;
+        if !cx.settings.is_quorum(leader_state.recent_active.count_ones() as usize) {
+            self.become_follower(cx, self.term, None);
             return;
         }
-        lead.contact = bit(cx, cx.me);
-        cx.set_timer(slot::QUORUM, cx.now + cx.settings.election_timeout);
-        // Its successor has not come: it goes on.
-        if std::mem::take(&mut lead.is_leaving) {
-            lead.hands_over_to = None;
+        leader_state.recent_active = bit(cx, cx.me);
+        cx.set_timer(slot::CHECK_QUORUM, cx.now + cx.settings.election_timeout);
+        // Abort a transfer that has timed out.
+        if std::mem::take(&mut leader_state.is_transferring) {
+            leader_state.transferee = None;
             self.serve_waiting(cx);
         }
     }
 
-    /// Becomes a follower in that term; of whom, it may not know yet.
-    pub(super) fn follow(&mut self, cx: &mut Context<'_>, term: u32, leader: Option<ProcessId>) {
+    /// Becomes a follower in `term`. `leader` is `None` if it is not known yet.
+    pub(super) fn become_follower(
+        &mut self,
+        cx: &mut Context<'_>,
+        term: u32,
+        leader: Option<ProcessId>,
+    ) {
         if term > self.term {
             (self.term, self.voted_for) = (term, None);
         }
-        let has_led = self.memory.role == ReplicaRole::Leader;
-        self.memory.leader = leader;
-        self.become_role(cx, ReplicaRole::Follower);
-        if has_led {
+        let was_leader = self.volatile.role == ReplicaRole::Leader;
+        self.volatile.leader = leader;
+        self.set_role(cx, ReplicaRole::Follower);
+        if was_leader {
             cx.cancel_timer(slot::HEARTBEAT);
-            cx.cancel_timer(slot::QUORUM);
-            // What it could not finish is for the next leader. A write that was applied after all is
-            // known by its number.
-            let Lead { proposed, asking, .. } = std::mem::take(&mut self.memory.lead);
-            self.memory.waiting.extend(proposed.into_iter().chain(asking).map(|(_, it)| it));
-            self.memory.heard = cx.now;
-            self.memory.patience = self.draw(cx);
-            self.wait_for_leader(cx);
+            cx.cancel_timer(slot::CHECK_QUORUM);
+            // Unfinished requests are redirected to the next leader, which deduplicates writes.
+            let LeaderState { proposals, pending_reads, .. } =
+                std::mem::take(&mut self.volatile.leader_state);
+            self.volatile
+                .waiting
+                .extend(proposals.into_iter().chain(pending_reads).map(|(_, request)| request));
+            self.volatile.election_start = cx.now;
+            self.volatile.randomized_election_timeout = self.next_election_timeout(cx);
+            self.reset_election_timer(cx);
         }
     }
 
-    fn become_role(&mut self, cx: &mut Context<'_>, role: ReplicaRole) {
-        self.memory.role = role;
-        cx.note(RaftNote::Became { role, term: self.term });
+    fn set_role(&mut self, cx: &mut Context<'_>, role: ReplicaRole) {
+        self.volatile.role = role;
+        cx.note(RaftNote::RoleChanged { role, term: self.term });
     }
 
-    /// Somebody wants another leader. The lease ends first: the next leader need not wait for it.
-    pub(super) fn hand_over(&mut self, cx: &mut Context<'_>) {
-        let start = &cx.settings.replicas[cx.settings.place(cx.me)];
-        let Some((_, to)) = start.hands_over else { return };
-        if self.memory.role != ReplicaRole::Leader {
+    /// Starts the scheduled transfer. The lease must end first, because the transferee does not
+    /// wait for it to expire (thesis §6.4.1).
+    pub(super) fn transfer_leader(&mut self, cx: &mut Context<'_>) {
+        let start = &cx.settings.replicas[cx.settings.index_of(cx.me)];
+        let Some((_, to)) = start.transfer else { return };
+        if self.volatile.role != ReplicaRole::Leader {
             return;
         }
         let keeps_lease = !cx.settings.keeps(SafetyRule::LeaseEndsAtTransfer);
-        self.memory.lead.has_lease &= keeps_lease;
-        cx.note(RaftNote::HandsOver { to, keeps_lease });
-        self.memory.lead.hands_over_to = Some(to);
-        self.memory.lead.is_leaving = true;
-        // Its successor has a whole election timeout to come.
-        cx.set_timer(slot::QUORUM, cx.now + cx.settings.election_timeout);
-        self.tell_to_take_over(cx);
+        self.volatile.leader_state.may_use_lease &= keeps_lease;
+        cx.note(RaftNote::TransferStarted { to, keeps_lease });
+        self.volatile.leader_state.transferee = Some(to);
+        self.volatile.leader_state.is_transferring = true;
+        // The transferee gets a full election timeout.
+        cx.set_timer(slot::CHECK_QUORUM, cx.now + cx.settings.election_timeout);
+        self.maybe_send_timeout_now(cx);
     }
 
-    /// Tells its successor to stand, once that one has the whole log.
-    pub(super) fn tell_to_take_over(&mut self, cx: &mut Context<'_>) {
-        let lead = &mut self.memory.lead;
-        let Some(to) = lead.hands_over_to else { return };
-        if lead.agreed[cx.settings.place(to)] == self.log.len() as u32 {
-            lead.hands_over_to = None;
-            self.send(cx, to, RaftMessage::TakeOver { term: self.term });
+    /// Sends `TimeoutNow` once the transferee's log is up to date.
+    pub(super) fn maybe_send_timeout_now(&mut self, cx: &mut Context<'_>) {
+        let leader_state = &mut self.volatile.leader_state;
+        let Some(to) = leader_state.transferee else { return };
+        if leader_state.match_index[cx.settings.index_of(to)] == self.log.len() as u32 {
+            leader_state.transferee = None;
+            self.send(cx, to, RaftMessage::TimeoutNow { term: self.term });
         }
     }
 }
 
-/// A replica's bit among votes and answers.
+/// Returns the mask of `replica` in a bit set of replicas.
 pub(super) fn bit(cx: &Context<'_>, replica: ProcessId) -> u8 {
-    1 << cx.settings.place(replica)
+    1 << cx.settings.index_of(replica)
 }

@@ -1,4 +1,4 @@
-//! The log: how a leader brings it to its followers, and when an entry counts as committed.
+//! Log replication and commitment (Raft §5.3 and §5.4).
 
 use crate::id::ProcessId;
 use crate::protocol::{
@@ -9,186 +9,203 @@ use crate::raft::election::bit;
 use crate::raft::replica::{Context, slot};
 use crate::raft::serve::Request;
 
-/// The most entries that go to one follower at a time.
-const AT_ONCE: usize = 8;
+/// The maximum number of entries sent to a follower in one batch.
+const MAX_BATCH: usize = 8;
 
 impl Replica {
-    /// Puts a command into the log. The next round brings it to the others.
+    /// Appends a command to the leader's log and returns its index. The next round replicates it.
     pub(super) fn propose(&mut self, command: Command) -> u32 {
         self.log.push(LogEntry { term: self.term, command });
         self.log.len() as u32
     }
 
-    /// The leader's next round is due.
-    pub(super) fn beat(&mut self, cx: &mut Context<'_>) {
-        if self.memory.role == ReplicaRole::Leader {
+    /// Sends a heartbeat and schedules the next one.
+    pub(super) fn heartbeat(&mut self, cx: &mut Context<'_>) {
+        if self.volatile.role == ReplicaRole::Leader {
             cx.set_timer(slot::HEARTBEAT, cx.now + cx.settings.heartbeat);
-            self.begin_round(cx);
+            self.broadcast_append(cx);
         }
     }
 
-    /// Asks all others whether it still leads, and sends what they lack.
-    pub(super) fn begin_round(&mut self, cx: &mut Context<'_>) {
-        let lead = &mut self.memory.lead;
-        lead.round += 1;
-        let place = lead.round as usize % lead.sent.len();
-        lead.sent[place] = cx.lease_clock;
-        for other in cx.settings.others(cx.me) {
-            self.send_entries(cx, other);
+    /// Starts a new round by sending `AppendEntries` to every peer.
+    pub(super) fn broadcast_append(&mut self, cx: &mut Context<'_>) {
+        let leader_state = &mut self.volatile.leader_state;
+        leader_state.round += 1;
+        let ring_index = leader_state.round as usize % leader_state.sent_at.len();
+        leader_state.sent_at[ring_index] = cx.lease_clock;
+        for peer in cx.settings.peers(cx.me) {
+            self.send_append(cx, peer);
         }
     }
 
-    /// Sends the entries that a follower lacks, one a message; without any, only the question.
-    fn send_entries(&mut self, cx: &mut Context<'_>, to: ProcessId) {
-        let place = cx.settings.place(to);
-        for n in 0..AT_ONCE {
-            let next = self.memory.lead.next[place];
-            let entry = self.log.get(next as usize - 1).copied();
+    /// Sends a follower its missing entries, one per message, or an empty heartbeat.
+    fn send_append(&mut self, cx: &mut Context<'_>, to: ProcessId) {
+        let peer = cx.settings.index_of(to);
+        for n in 0..MAX_BATCH {
+            let next_index = self.volatile.leader_state.next_index[peer];
+            let entry = self.log.get(next_index as usize - 1).copied();
             if entry.is_none() && n > 0 {
                 break;
             }
-            let previous = self.position(next - 1);
-            let (term, round, commit) = (self.term, self.memory.lead.round, self.memory.commit);
-            self.send(cx, to, RaftMessage::Append { term, round, previous, entry, commit });
-            self.memory.lead.next[place] += u32::from(entry.is_some());
+            let prev_log = self.position(next_index - 1);
+            let (term, round, leader_commit) =
+                (self.term, self.volatile.leader_state.round, self.volatile.commit_index);
+            self.send(
+                cx,
+                to,
+                RaftMessage::AppendEntries { term, round, prev_log, entry, leader_commit },
+            );
+            self.volatile.leader_state.next_index[peer] += u32::from(entry.is_some());
         }
     }
 
-    pub(super) fn append(
+    pub(super) fn handle_append_entries(
         &mut self,
         cx: &mut Context<'_>,
         from: ProcessId,
         (term, round): (u32, u32),
-        previous: LogPosition,
+        prev_log: LogPosition,
         entry: Option<LogEntry>,
-        commit: u32,
+        leader_commit: u32,
     ) {
         if term < self.term {
-            let message = RaftMessage::Appended { term: self.term, round, fits: false, agreed: 0 };
+            let message = RaftMessage::AppendEntriesResponse {
+                term: self.term,
+                round,
+                success: false,
+                match_index: 0,
+            };
             self.send(cx, from, message);
             return;
         }
-        let memory = &self.memory;
-        if term > self.term || memory.role != ReplicaRole::Follower || memory.leader != Some(from) {
-            self.follow(cx, term, Some(from));
+        let volatile = &self.volatile;
+        if term > self.term
+            || volatile.role != ReplicaRole::Follower
+            || volatile.leader != Some(from)
+        {
+            self.become_follower(cx, term, Some(from));
         }
-        self.memory.heard = cx.now;
+        self.volatile.election_start = cx.now;
         self.promise(cx, from);
-        self.wait_for_leader(cx);
-        self.send_clients_on(cx);
+        self.reset_election_timer(cx);
+        self.redirect_waiting(cx);
 
-        let own_length = self.log.len() as u32;
-        let fits = previous.index <= own_length && self.position(previous.index) == previous;
-        let agreed = if fits {
-            self.take_entry(previous.index, entry)
+        let last_index = self.log.len() as u32;
+        let success = prev_log.index <= last_index && self.position(prev_log.index) == prev_log;
+        let match_index = if success {
+            self.append_entry(prev_log.index, entry)
         } else {
-            // The leader goes back from there until the logs agree.
-            own_length.min(previous.index.saturating_sub(1))
+            // A hint from which the leader backtracks until the logs match.
+            last_index.min(prev_log.index.saturating_sub(1))
         };
-        if fits {
-            self.commit_to(cx, commit.min(agreed));
+        if success {
+            self.commit_to(cx, leader_commit.min(match_index));
         }
-        self.send(cx, from, RaftMessage::Appended { term, round, fits, agreed });
+        self.send(
+            cx,
+            from,
+            RaftMessage::AppendEntriesResponse { term, round, success, match_index },
+        );
     }
 
-    /// Puts an entry behind that index, instead of what another leader left there. Returns up to where
-    /// the log is now the leader's.
-    fn take_entry(&mut self, behind: u32, entry: Option<LogEntry>) -> u32 {
-        let Some(entry) = entry else { return behind };
-        let place = behind as usize;
-        if self.log.get(place).is_none_or(|old| old.term != entry.term) {
-            self.log.truncate(place);
+    /// Stores `entry` after `prev_index`, truncating any conflicting suffix. Returns the match
+    /// index.
+    fn append_entry(&mut self, prev_index: u32, entry: Option<LogEntry>) -> u32 {
+        let Some(entry) = entry else { return prev_index };
+        let index = prev_index as usize;
+        if self.log.get(index).is_none_or(|old| old.term != entry.term) {
+            self.log.truncate(index);
             self.log.push(entry);
         }
-        behind + 1
+        prev_index + 1
     }
 
-    pub(super) fn appended(
+    pub(super) fn handle_append_response(
         &mut self,
         cx: &mut Context<'_>,
         from: ProcessId,
         (term, round): (u32, u32),
-        fits: bool,
-        agreed: u32,
+        success: bool,
+        match_index: u32,
     ) {
         if term > self.term {
-            self.follow(cx, term, None);
+            self.become_follower(cx, term, None);
             return;
         }
-        if self.memory.role != ReplicaRole::Leader || term < self.term {
+        if self.volatile.role != ReplicaRole::Leader || term < self.term {
             return;
         }
-        let place = cx.settings.place(from);
-        let contact = bit(cx, from);
-        let lead = &mut self.memory.lead;
-        lead.contact |= contact;
-        lead.answered[place] = lead.answered[place].max(round);
-        if fits {
-            lead.agreed[place] = lead.agreed[place].max(agreed);
-            lead.next[place] = lead.next[place].max(agreed + 1);
-            self.count_commit(cx);
-            self.tell_to_take_over(cx);
+        let peer = cx.settings.index_of(from);
+        let recent_active = bit(cx, from);
+        let leader_state = &mut self.volatile.leader_state;
+        leader_state.recent_active |= recent_active;
+        leader_state.acked[peer] = leader_state.acked[peer].max(round);
+        if success {
+            leader_state.match_index[peer] = leader_state.match_index[peer].max(match_index);
+            leader_state.next_index[peer] = leader_state.next_index[peer].max(match_index + 1);
+            self.maybe_commit(cx);
+            self.maybe_send_timeout_now(cx);
         } else {
-            lead.next[place] = agreed.max(lead.agreed[place]) + 1;
-            self.send_entries(cx, from);
+            leader_state.next_index[peer] = match_index.max(leader_state.match_index[peer]) + 1;
+            self.send_append(cx, from);
         }
-        self.count_round(cx, round);
+        self.maybe_confirm_round(cx, round);
     }
 
-    /// An entry is committed once a majority has it. Earlier leaders' entries are so only together with
-    /// one of its own term: until then, another leader could still replace them.
-    fn count_commit(&mut self, cx: &mut Context<'_>) {
+    /// Commits the highest entry stored on a quorum, if it is from the current term (Raft §5.4.2).
+    fn maybe_commit(&mut self, cx: &mut Context<'_>) {
         let n = cx.settings.replicas.len();
-        let mut agreed = self.memory.lead.agreed;
-        agreed[cx.settings.place(cx.me)] = self.log.len() as u32;
-        agreed[..n].sort_unstable();
-        // From this place on, it is a majority.
-        let index = agreed[(n - 1) / 2];
-        if index > self.memory.commit && self.position(index).term == self.term {
+        let mut match_index = self.volatile.leader_state.match_index;
+        match_index[cx.settings.index_of(cx.me)] = self.log.len() as u32;
+        match_index[..n].sort_unstable();
+        // A quorum has matched at least the median.
+        let index = match_index[(n - 1) / 2];
+        if index > self.volatile.commit_index && self.position(index).term == self.term {
             self.commit_to(cx, index);
         }
     }
 
-    /// Applies what is committed, in order.
+    /// Advances the commit index and applies the newly committed entries.
     fn commit_to(&mut self, cx: &mut Context<'_>, index: u32) {
-        while self.memory.commit < index {
-            let entry = self.log[self.memory.commit as usize];
-            self.memory.commit += 1;
-            let index = self.memory.commit;
+        while self.volatile.commit_index < index {
+            let entry = self.log[self.volatile.commit_index as usize];
+            self.volatile.commit_index += 1;
+            let index = self.volatile.commit_index;
             cx.note(RaftNote::Applied { index, entry });
             let version = match entry.command {
                 Command::Write { client, n, .. } => self.apply_write(client, n),
-                Command::Nothing | Command::Read => self.memory.version,
+                Command::Noop | Command::Read => self.volatile.version,
             };
-            self.answer_proposed(cx, version);
+            self.respond_to_proposals(cx, version);
         }
     }
 
-    /// Applies a write, unless it is a repetition. Returns the entry that wrote it first.
+    /// Applies a write unless it is a duplicate (Raft §8). Returns the index of the client's latest
+    /// applied write.
     fn apply_write(&mut self, client: ProcessId, n: u16) -> u32 {
-        let memory = &mut self.memory;
-        if memory.written.len() <= client.index() {
-            memory.written.resize(client.index() + 1, (0, 0));
+        let volatile = &mut self.volatile;
+        if volatile.sessions.len() <= client.index() {
+            volatile.sessions.resize(client.index() + 1, (0, 0));
         }
-        let last = &mut memory.written[client.index()];
-        if n > last.0 {
-            *last = (n, memory.commit);
-            memory.version = memory.commit;
+        let session = &mut volatile.sessions[client.index()];
+        if n > session.0 {
+            *session = (n, volatile.commit_index);
+            volatile.version = volatile.commit_index;
         }
-        last.1
+        session.1
     }
 
-    /// Answers whoever waits for the entry that was just applied.
-    fn answer_proposed(&mut self, cx: &mut Context<'_>, version: u32) {
-        let index = self.memory.commit;
-        let is_it = |it: &(u32, Request)| it.0 == index;
-        while let Some(place) = self.memory.lead.proposed.iter().position(is_it) {
-            let (_, request) = self.memory.lead.proposed.remove(place);
+    /// Responds to the requests that were waiting for the entry just applied.
+    fn respond_to_proposals(&mut self, cx: &mut Context<'_>, version: u32) {
+        let index = self.volatile.commit_index;
+        let is_applied = |(proposed_at, _): &(u32, Request)| *proposed_at == index;
+        while let Some(index) = self.volatile.leader_state.proposals.iter().position(is_applied) {
+            let (_, request) = self.volatile.leader_state.proposals.remove(index);
             if request.is_read() {
-                self.answer_read(cx, request, true);
+                self.serve_read(cx, request, true);
             } else {
                 let (outcome, reason) = (Outcome::Accepted, None);
-                request.answer(Payload::WriteAnswer { outcome, reason, version }, cx);
+                request.respond(Payload::WriteAnswer { outcome, reason, version }, cx);
             }
         }
     }

@@ -1,11 +1,11 @@
-//! A group of replicas that keep one register with Raft: elections, replication, and the ways in
-//! which a leader may answer reads.
+//! A register replicated with Raft, with several ways to serve reads.
 //!
-//! A replica is a state machine as clients and resources are: it is woken with its clocks'
-//! readings and says what it wants done. It never sees true time or another replica's state.
-
-// Fields and values that speak for themselves have no comment.
-#![allow(missing_docs)]
+//! Like every process, a replica is a state machine that sees only its messages and its own clocks.
+//! Snapshots and membership changes are not modeled.
+//!
+//! Names follow raft-rs. "Raft §" refers to Ongaro and Ousterhout, *In Search of an Understandable
+//! Consensus Algorithm (Extended Version)*, and "thesis §" to Ongaro, *Consensus: Bridging Theory
+//! and Practice* (both 2014).
 
 mod election;
 mod log;
@@ -17,31 +17,28 @@ pub use replica::Replica;
 pub use settings::{ReplicaStart, Settings};
 
 use crate::id::ProcessId;
-use crate::kernel::{Effect, Readings, Wake};
-use crate::protocol::{Note, Payload};
+use crate::kernel::{Readings, Wake};
+use crate::protocol::{Effects, Payload};
 
 use replica::Context;
 
-/// What a replica wants done.
-pub type Effects = Vec<Effect<Payload, Note>>;
-
-/// The replicas of a run. One value serves many runs and keeps its memory.
+/// The replicas of a run. Can be reused across runs.
 #[derive(Clone, Debug, Default)]
 pub struct Group {
     replicas: Vec<Replica>,
 }
 
 impl Group {
-    /// Begins the run of one replica.
+    /// Resets replica `me` for a new run.
     pub fn begin(&mut self, settings: &Settings, me: ProcessId, now: Readings, out: &mut Effects) {
-        let place = settings.place(me);
-        if self.replicas.len() <= place {
-            self.replicas.resize_with(place + 1, Replica::default);
+        let index = settings.index_of(me);
+        if self.replicas.len() <= index {
+            self.replicas.resize_with(index + 1, Replica::default);
         }
-        self.replicas[place].begin(&mut Context::new(settings, me, now, out));
+        self.replicas[index].begin(&mut Context::new(settings, me, now, out));
     }
 
-    /// Handles what woke a replica.
+    /// Handles an event at replica `me`.
     pub fn wake(
         &mut self,
         settings: &Settings,
@@ -50,11 +47,11 @@ impl Group {
         wake: Wake<Payload>,
         out: &mut Effects,
     ) {
-        let replica = &mut self.replicas[settings.place(me)];
+        let replica = &mut self.replicas[settings.index_of(me)];
         replica.wake(&mut Context::new(settings, me, now, out), wake);
     }
 
-    /// The replicas, in order.
+    /// Returns the replicas in order, followed by any left over from a larger group.
     pub fn replicas(&self) -> &[Replica] {
         &self.replicas
     }

@@ -1,40 +1,36 @@
-//! A replica's state, what of it survives a crash, and what wakes it.
+//! Replica state (Raft, Figure 2) and event dispatch.
 
 use crate::id::ProcessId;
 use crate::kernel::{Effect, Readings, Thread, Wake, When};
 use crate::protocol::{
-    Command, LogEntry, LogPosition, MessageName, Note, Payload, RaftMessage, RaftNote, ReplicaRole,
-    RequestKind, SafetyRule,
+    Command, Effects, LogEntry, LogPosition, MessageName, Note, Payload, RaftMessage, RaftNote,
+    ReplicaRole, RequestKind, SafetyRule,
 };
+use crate::raft::Settings;
 use crate::raft::serve::Request;
-use crate::raft::{Effects, Settings};
 use crate::time::{Duration, LocalTime};
 
-/// The timers a replica has; each is one slot in the kernel.
+/// The kernel timer slots of a replica.
 pub(super) mod slot {
-    /// It has waited for its leader, or for votes, for long enough.
     pub(crate) const ELECTION: u8 = 0;
-    /// The leader's next round is due.
     pub(crate) const HEARTBEAT: u8 = 1;
-    /// The leader looks whether a majority still answers.
-    pub(crate) const QUORUM: u8 = 2;
-    /// The answers to the reads that were taken are ready.
-    pub(crate) const ANSWER: u8 = 3;
-    /// It is to hand its leadership over.
-    pub(crate) const HAND_OVER: u8 = 4;
+    pub(crate) const CHECK_QUORUM: u8 = 2;
+    /// The current batch of reads has been processed.
+    pub(crate) const BATCH: u8 = 3;
+    pub(crate) const TRANSFER: u8 = 4;
 }
 
-/// The most replicas that a group may have.
-pub(super) const MOST: usize = 7;
-/// Of how many rounds a leader remembers when it sent them. An answer to an older one renews nothing.
-const ROUNDS: usize = 64;
+pub(super) const MAX_REPLICAS: usize = 7;
+/// The number of rounds whose send time is kept. Acknowledging an older one does not extend the
+/// lease.
+const ROUND_HISTORY: usize = 64;
 
-/// A replica at the moment at which it is woken.
+/// The inputs and the effect buffer for handling one event.
 pub(super) struct Context<'a> {
     pub(super) settings: &'a Settings,
     pub(super) me: ProcessId,
     pub(super) now: LocalTime,
-    /// What the clock shows by which leases are measured.
+    /// The reading of the clock that measures leases.
     pub(super) lease_clock: LocalTime,
     pub(super) out: &'a mut Effects,
 }
@@ -57,12 +53,12 @@ impl<'a> Context<'a> {
         self.out.push(Effect::Note(Note::Raft(note)));
     }
 
-    /// Notes something that lasts until this replica's clock shows `until`.
+    /// Records a note that holds until the monotonic clock reads `until`.
     pub(super) fn note_until(&mut self, note: RaftNote, until: LocalTime) {
         self.out.push(Effect::NoteUntil(Note::Raft(note), When::Monotonic(until)));
     }
 
-    /// Notes something that lasts as long as a lease.
+    /// Records a note that holds until the lease clock reads `until`.
     pub(super) fn note_lease(&mut self, note: RaftNote, until: LocalTime) {
         let when = match self.settings.keeps(SafetyRule::MonotonicClock) {
             true => When::Monotonic(until),
@@ -81,235 +77,223 @@ impl<'a> Context<'a> {
     }
 }
 
-/// One replica.
+/// A member of a Raft group.
 #[derive(Clone, Debug, Default)]
 pub struct Replica {
-    // These three are written to disk before it answers anybody, and survive a crash.
+    // Persistent state, which survives a crash.
     pub(super) term: u32,
     pub(super) voted_for: Option<ProcessId>,
     pub(super) log: Vec<LogEntry>,
-    /// Everything else is lost.
-    pub(super) memory: Memory,
-    /// How often it has drawn a timeout, and how many messages it has sent. Only so that chance and
-    /// the names of messages go on after a crash.
+    pub(super) volatile: Volatile,
+    /// Counters for random timeouts and message names, which must not repeat after a crash.
     pub(super) n_draws: u32,
     pub(super) n_messages: u16,
 }
 
-/// What a replica forgets in a crash.
+/// State that is lost in a crash.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Memory {
+pub(super) struct Volatile {
     pub(super) role: ReplicaRole,
     pub(super) leader: Option<ProcessId>,
-    /// When it last heard from its leader, or gave somebody its vote.
-    pub(super) heard: LocalTime,
-    /// Before this it votes for nobody: it has promised so to a leader, or may have done so before it
-    /// crashed. It keeps its word also when it hears of a newer term: the leader's lease still runs.
-    pub(super) quiet_until: LocalTime,
-    /// How long it waits for its leader.
-    pub(super) patience: Duration,
-    /// How far the log is known to be committed, and all of that is applied.
-    pub(super) commit: u32,
-    /// The entry that wrote the register last; 0: none.
+    /// The start of the current election timeout, usually the last message from the leader.
+    pub(super) election_start: LocalTime,
+    /// Vote requests are ignored until this time. The promise outlives news of a higher term,
+    /// because the old leader's lease may still be valid.
+    pub(super) promised_until: LocalTime,
+    pub(super) randomized_election_timeout: Duration,
+    /// Also the last applied index: entries are applied as soon as they commit.
+    pub(super) commit_index: u32,
+    /// The index of the entry that last wrote the register, or 0.
     pub(super) version: u32,
-    /// By client: the number of its last write that was applied, and that write's entry.
-    pub(super) written: Vec<(u16, u32)>,
-    /// Candidate: whether it only asks who would vote for it, and who has agreed, one bit each.
-    pub(super) is_trial: bool,
+    /// The serial number and log index of each client's last applied write.
+    pub(super) sessions: Vec<(u16, u32)>,
+    pub(super) is_pre_vote: bool,
+    /// The votes received in the current campaign, as a bit set.
     pub(super) votes: u8,
-    pub(super) lead: Lead,
-    /// Requests that wait until it knows who leads.
+    pub(super) leader_state: LeaderState,
+    /// Requests waiting for a leader.
     pub(super) waiting: Vec<Request>,
-    /// Reads that were taken and are being answered.
-    pub(super) taken: Vec<Request>,
-    /// Whether the lease ran when the first of them was taken.
-    pub(super) lease_ran: bool,
-    /// What others have sent while it was busy with them.
-    pub(super) unread: Vec<(ProcessId, RaftMessage)>,
+    /// The reads being processed.
+    pub(super) batch: Vec<Request>,
+    /// Whether the lease was valid when the batch started.
+    pub(super) batch_has_lease: bool,
+    /// Peer messages that arrived during the batch.
+    pub(super) inbox: Vec<(ProcessId, RaftMessage)>,
 }
 
-/// What a leader keeps.
+/// Volatile state of a leader. Per-replica arrays are indexed by [`Settings::index_of`].
 #[derive(Clone, Debug)]
-pub(super) struct Lead {
-    /// By replica: the next entry to be sent, and up to where its log agrees.
-    pub(super) next: [u32; MOST],
-    pub(super) agreed: [u32; MOST],
-    /// By replica: the last round that it has answered.
-    pub(super) answered: [u32; MOST],
+pub(super) struct LeaderState {
+    pub(super) next_index: [u32; MAX_REPLICAS],
+    pub(super) match_index: [u32; MAX_REPLICAS],
+    /// The latest round that each replica has acknowledged.
+    pub(super) acked: [u32; MAX_REPLICAS],
     pub(super) round: u32,
-    /// When the last rounds were sent by the clock for leases, by the lower bits of their number.
-    pub(super) sent: [LocalTime; ROUNDS],
-    /// The last round that a majority has answered.
+    /// A ring buffer of the send times of recent rounds, on the lease clock.
+    pub(super) sent_at: [LocalTime; ROUND_HISTORY],
+    /// The latest round that a quorum has acknowledged.
     pub(super) confirmed: u32,
-    /// Who has answered since it last looked, one bit each.
-    pub(super) contact: u8,
+    /// The replicas that have responded since the last quorum check, as a bit set.
+    pub(super) recent_active: u8,
     pub(super) lease_until: Option<LocalTime>,
-    /// It has begun to hand over, and does not use a lease again in this term: its word to take over
-    /// may still be under way.
-    pub(super) has_lease: bool,
-    pub(super) hands_over_to: Option<ProcessId>,
-    /// It takes no new entries until its successor stands, or has let an election timeout pass.
-    pub(super) is_leaving: bool,
-    /// Its own first entry. Before that is committed it does not know what else is.
-    pub(super) first: u32,
-    /// Requests whose entry is not committed yet, with its place.
-    pub(super) proposed: Vec<(u32, Request)>,
-    /// Reads that wait for a majority to answer a round.
-    pub(super) asking: Vec<(u32, Request)>,
+    /// Cleared for the rest of the term by a transfer, even an aborted one: its `TimeoutNow` may
+    /// still be in flight.
+    pub(super) may_use_lease: bool,
+    pub(super) transferee: Option<ProcessId>,
+    /// Proposals are held back while this is set.
+    pub(super) is_transferring: bool,
+    /// The index of this term's no-op. Until it commits, the commit index may be stale.
+    pub(super) noop_index: u32,
+    /// Requests waiting for a log index to commit.
+    pub(super) proposals: Vec<(u32, Request)>,
+    /// Reads waiting for a quorum to acknowledge a round.
+    pub(super) pending_reads: Vec<(u32, Request)>,
 }
 
-impl Default for Lead {
+impl Default for LeaderState {
     fn default() -> Self {
         Self {
-            next: [1; MOST],
-            agreed: [0; MOST],
-            answered: [0; MOST],
+            next_index: [1; MAX_REPLICAS],
+            match_index: [0; MAX_REPLICAS],
+            acked: [0; MAX_REPLICAS],
             round: 0,
-            sent: [LocalTime::default(); ROUNDS],
+            sent_at: [LocalTime::default(); ROUND_HISTORY],
             confirmed: 0,
-            contact: 0,
+            recent_active: 0,
             lease_until: None,
-            has_lease: true,
-            hands_over_to: None,
-            is_leaving: false,
-            first: 0,
-            proposed: Vec::new(),
-            asking: Vec::new(),
+            may_use_lease: true,
+            transferee: None,
+            is_transferring: false,
+            noop_index: 0,
+            proposals: Vec::new(),
+            pending_reads: Vec::new(),
         }
     }
 }
 
 impl Replica {
-    /// What it has on disk.
+    /// Returns the log. The entry with index 1 comes first.
     pub fn log(&self) -> &[LogEntry] {
         &self.log
     }
 
-    /// How many entries it knows to be committed.
-    pub fn commit(&self) -> u32 {
-        self.memory.commit
-    }
-
-    /// Begins a run, in the middle of a leader's term if the settings name one.
+    /// Resets the replica. If the settings name a leader, the run starts in the middle of its term.
     pub(super) fn begin(&mut self, cx: &mut Context<'_>) {
         let settings = cx.settings;
-        let start = &settings.replicas[settings.place(cx.me)];
+        let start = &settings.replicas[settings.index_of(cx.me)];
         (self.term, self.voted_for) = (settings.term, settings.leader);
         self.log.clear();
         (self.n_draws, self.n_messages) = (0, 0);
-        self.memory = Memory { heard: cx.now, ..Memory::default() };
+        self.volatile = Volatile { election_start: cx.now, ..Volatile::default() };
         if let Some(leader) = settings.leader {
-            // The leader's first entry is long committed.
-            let entry = LogEntry { term: self.term, command: Command::Nothing };
+            // The leader's no-op was committed before the run.
+            let entry = LogEntry { term: self.term, command: Command::Noop };
             self.log.push(entry);
-            self.memory.commit = 1;
-            self.memory.leader = Some(leader);
-            self.memory.heard = earlier(cx.now, start.heard);
+            self.volatile.commit_index = 1;
+            self.volatile.leader = Some(leader);
+            self.volatile.election_start = earlier(cx.now, start.since_heartbeat);
         }
-        Self::plan_to_hand_over(cx);
+        Self::schedule_transfer(cx);
         if settings.leader == Some(cx.me) {
             self.begin_as_leader(cx);
             return;
         }
-        self.memory.patience = self.draw(cx);
-        let note = RaftNote::Became { role: ReplicaRole::Follower, term: self.term };
+        self.volatile.randomized_election_timeout = self.next_election_timeout(cx);
+        let note = RaftNote::RoleChanged { role: ReplicaRole::Follower, term: self.term };
         cx.note(note);
         if let Some(leader) = settings.leader {
             self.promise(cx, leader);
         }
-        self.wait_for_leader(cx);
+        self.reset_election_timer(cx);
     }
 
-    /// It votes for nobody else for an election timeout after it has heard from its leader, if this group
-    /// keeps that rule.
+    /// Promises not to vote for one election timeout after hearing from `leader` (thesis §4.2.3).
     pub(super) fn promise(&mut self, cx: &mut Context<'_>, leader: ProcessId) {
         if cx.settings.keeps(SafetyRule::VoteRefusal) {
-            let until = self.memory.heard + cx.settings.election_timeout;
-            self.memory.quiet_until = self.memory.quiet_until.max(until);
+            let until = self.volatile.election_start + cx.settings.election_timeout;
+            self.volatile.promised_until = self.volatile.promised_until.max(until);
             cx.note_until(RaftNote::Promised { leader }, until);
         }
     }
 
-    /// Handles what woke it.
     pub(super) fn wake(&mut self, cx: &mut Context<'_>, wake: Wake<Payload>) {
         match wake {
             Wake::Message { from, payload: Payload::Raft(message), .. } => {
-                // One thing after the other: the reads that it has taken come first.
-                if self.memory.taken.is_empty() {
-                    self.hear(cx, from, message);
+                // A replica is single-threaded, so it finishes its batch of reads first.
+                if self.volatile.batch.is_empty() {
+                    self.step(cx, from, message);
                 } else {
-                    self.memory.unread.push((from, message));
+                    self.volatile.inbox.push((from, message));
                 }
             }
             Wake::Message { from, thread, label, payload } => {
-                self.hear_client(cx, from, thread, label, payload);
+                self.handle_client(cx, from, thread, label, payload);
             }
-            Wake::Timer { slot: slot::ELECTION } => self.stand(cx),
-            Wake::Timer { slot: slot::HEARTBEAT } => self.beat(cx),
-            Wake::Timer { slot: slot::QUORUM } => self.check_quorum(cx),
-            Wake::Timer { slot: slot::ANSWER } => self.answer_taken(cx),
-            Wake::Timer { .. } => self.hand_over(cx),
+            Wake::Timer { slot: slot::ELECTION } => self.handle_election_timeout(cx),
+            Wake::Timer { slot: slot::HEARTBEAT } => self.heartbeat(cx),
+            Wake::Timer { slot: slot::CHECK_QUORUM } => self.check_quorum(cx),
+            Wake::Timer { slot: slot::BATCH } => self.finish_batch(cx),
+            Wake::Timer { .. } => self.transfer_leader(cx),
             Wake::Restarted => self.restart(cx),
-            Wake::Crashed => self.memory = Memory::default(),
+            Wake::Crashed => self.volatile = Volatile::default(),
             Wake::Alarm | Wake::Step { .. } | Wake::ClockStepped | Wake::Told { .. } => {}
         }
     }
 
-    pub(super) fn hear(&mut self, cx: &mut Context<'_>, from: ProcessId, message: RaftMessage) {
+    pub(super) fn step(&mut self, cx: &mut Context<'_>, from: ProcessId, message: RaftMessage) {
         match message {
-            RaftMessage::Append { term, round, previous, entry, commit } => {
-                self.append(cx, from, (term, round), previous, entry, commit);
+            RaftMessage::AppendEntries { term, round, prev_log, entry, leader_commit } => {
+                self.handle_append_entries(cx, from, (term, round), prev_log, entry, leader_commit);
             }
-            RaftMessage::Appended { term, round, fits, agreed } => {
-                self.appended(cx, from, (term, round), fits, agreed);
+            RaftMessage::AppendEntriesResponse { term, round, success, match_index } => {
+                self.handle_append_response(cx, from, (term, round), success, match_index);
             }
-            RaftMessage::AskVote { term, trial, handed_over, last } => {
-                self.asked_for_vote(cx, from, (term, trial, handed_over), last);
+            RaftMessage::RequestVote { term, pre_vote, is_transfer, last_log } => {
+                self.handle_request_vote(cx, from, (term, pre_vote, is_transfer), last_log);
             }
-            RaftMessage::Vote { term, trial, granted } => {
-                self.count_vote(cx, from, term, trial, granted);
+            RaftMessage::RequestVoteResponse { term, pre_vote, granted } => {
+                self.handle_vote_response(cx, from, term, pre_vote, granted);
             }
-            RaftMessage::TakeOver { term } => {
-                if term == self.term && self.memory.role == ReplicaRole::Follower {
-                    self.memory.leader = None;
-                    self.ask_for_votes(cx, false, true);
+            RaftMessage::TimeoutNow { term } => {
+                if term == self.term && self.volatile.role == ReplicaRole::Follower {
+                    self.volatile.leader = None;
+                    self.campaign(cx, false, true);
                 }
             }
         }
     }
 
-    fn plan_to_hand_over(cx: &mut Context<'_>) {
-        if let Some((at, _)) = cx.settings.replicas[cx.settings.place(cx.me)].hands_over {
-            let (slot, thread, when) = (slot::HAND_OVER, Thread::Any, When::True(at));
+    fn schedule_transfer(cx: &mut Context<'_>) {
+        if let Some((at, _)) = cx.settings.replicas[cx.settings.index_of(cx.me)].transfer {
+            let (slot, thread, when) = (slot::TRANSFER, Thread::Any, When::True(at));
             cx.out.push(Effect::SetTimer { slot, thread, when });
         }
     }
 
-    /// It knows its term, its vote and its log, and nothing else. It may have told a leader just before
-    /// the crash that it would vote for nobody else.
+    /// Recovers from a crash. The replica may have forgotten a promise, so it does not vote for one
+    /// election timeout.
     fn restart(&mut self, cx: &mut Context<'_>) {
         let quiet = cx.settings.keeps(SafetyRule::QuietRestart);
         let until = cx.now + cx.settings.election_timeout;
-        self.memory = Memory {
-            heard: cx.now,
-            quiet_until: if quiet { until } else { cx.now },
-            patience: self.draw(cx),
-            ..Memory::default()
+        self.volatile = Volatile {
+            election_start: cx.now,
+            promised_until: if quiet { until } else { cx.now },
+            randomized_election_timeout: self.next_election_timeout(cx),
+            ..Volatile::default()
         };
-        cx.note(RaftNote::Became { role: ReplicaRole::Follower, term: self.term });
-        self.wait_for_leader(cx);
-        Self::plan_to_hand_over(cx);
+        cx.note(RaftNote::RoleChanged { role: ReplicaRole::Follower, term: self.term });
+        self.reset_election_timer(cx);
+        Self::schedule_transfer(cx);
     }
 
-    /// The last entry of its log.
-    pub(super) fn last(&self) -> LogPosition {
+    pub(super) fn last_log(&self) -> LogPosition {
         self.position(self.log.len() as u32)
     }
 
-    /// The entry at that place, which must be in the log; 0 is before the first.
+    /// Returns the index and term of an entry. Index 0 precedes the log and has term 0.
     pub(super) fn position(&self, index: u32) -> LogPosition {
-        let term = index.checked_sub(1).and_then(|place| self.log.get(place as usize));
-        LogPosition { index, term: term.map_or(0, |entry| entry.term) }
+        let entry = index.checked_sub(1).and_then(|index| self.log.get(index as usize));
+        LogPosition { index, term: entry.map_or(0, |entry| entry.term) }
     }
 
     pub(super) fn send(&mut self, cx: &mut Context<'_>, to: ProcessId, message: RaftMessage) {
@@ -320,16 +304,18 @@ impl Replica {
         cx.out.push(Effect::Send { to, thread: Thread::Any, label, payload });
     }
 
-    pub(super) fn draw(&mut self, cx: &Context<'_>) -> Duration {
-        let first = cx.settings.replicas[cx.settings.place(cx.me)].first_timeout;
+    pub(super) fn next_election_timeout(&mut self, cx: &Context<'_>) -> Duration {
+        let first = cx.settings.replicas[cx.settings.index_of(cx.me)].first_timeout;
         self.n_draws += 1;
         let first = first.filter(|_| self.n_draws == 1);
-        first.unwrap_or_else(|| cx.settings.timeout(cx.me, self.n_draws))
+        first.unwrap_or_else(|| cx.settings.randomized_election_timeout(cx.me, self.n_draws))
     }
 
-    /// Sets the timer for an election, from when it last heard from its leader.
-    pub(super) fn wait_for_leader(&mut self, cx: &mut Context<'_>) {
-        cx.set_timer(slot::ELECTION, self.memory.heard + self.memory.patience);
+    pub(super) fn reset_election_timer(&mut self, cx: &mut Context<'_>) {
+        cx.set_timer(
+            slot::ELECTION,
+            self.volatile.election_start + self.volatile.randomized_election_timeout,
+        );
     }
 }
 

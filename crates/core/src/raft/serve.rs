@@ -1,4 +1,4 @@
-//! What a replica does with the requests of clients.
+//! Client requests: proposals, redirects, ReadIndex and lease reads (thesis §6.2 to §6.4).
 
 use crate::id::{FencingToken, ProcessId};
 use crate::kernel::{Effect, Label, Thread, When};
@@ -8,13 +8,13 @@ use crate::protocol::{
 use crate::raft::Replica;
 use crate::raft::replica::{Context, slot};
 
-/// A client's request, and whom to answer under which name.
+/// A client request and its return address.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Request {
     client: ProcessId,
     thread: Thread,
     label: Label,
-    /// What it writes; none: it reads.
+    /// `None` for a read.
     write: Option<WriteRequest>,
 }
 
@@ -23,14 +23,14 @@ impl Request {
         self.write.is_none()
     }
 
-    pub(super) fn answer(self, payload: Payload, cx: &mut Context<'_>) {
+    pub(super) fn respond(self, payload: Payload, cx: &mut Context<'_>) {
         let label = MessageName::from_label(self.label).answer().label();
         cx.out.push(Effect::Send { to: self.client, thread: self.thread, label, payload });
     }
 }
 
 impl Replica {
-    pub(super) fn hear_client(
+    pub(super) fn handle_client(
         &mut self,
         cx: &mut Context<'_>,
         from: ProcessId,
@@ -41,7 +41,7 @@ impl Replica {
         let write = match payload {
             Payload::Write(write) => Some(write),
             Payload::Read { .. } => None,
-            // The resource outside has answered a write that this replica passed on.
+            // Relay the external resource's response to a forwarded write.
             Payload::WriteAnswer { .. } => {
                 let to = MessageName::from_label(label).client;
                 cx.out.push(Effect::Send { to, thread, label, payload });
@@ -52,14 +52,14 @@ impl Replica {
         self.serve(cx, Request { client: from, thread, label, write });
     }
 
-    /// Serves a request, or keeps it until it knows who can.
+    /// Serves a request, redirects it, or queues it until a leader is known.
     pub(super) fn serve(&mut self, cx: &mut Context<'_>, request: Request) {
-        let anybody = request.is_read() && cx.settings.reads == ReadMode::Local;
-        if self.memory.role != ReplicaRole::Leader && !anybody {
-            self.memory.waiting.push(request);
-            // A leader that was heard a moment ago still leads, most likely.
-            if cx.now.since(self.memory.heard) < cx.settings.heartbeat.times(2) {
-                self.send_clients_on(cx);
+        let is_local_read = request.is_read() && cx.settings.reads == ReadMode::Local;
+        if self.volatile.role != ReplicaRole::Leader && !is_local_read {
+            self.volatile.waiting.push(request);
+            // Redirect only to a leader that was heard from recently.
+            if cx.now.since(self.volatile.election_start) < cx.settings.heartbeat.times(2) {
+                self.redirect_waiting(cx);
             }
             return;
         }
@@ -67,109 +67,110 @@ impl Replica {
             Some(_) => cx.settings.writes_to.is_none(),
             None => cx.settings.reads == ReadMode::Log,
         };
-        if needs_entry && self.memory.lead.is_leaving {
-            self.memory.waiting.push(request);
+        if needs_entry && self.volatile.leader_state.is_transferring {
+            self.volatile.waiting.push(request);
             return;
         }
         match request.write {
             Some(write) if cx.settings.writes_to.is_none() => {
                 let MessageName { client, n, .. } = MessageName::from_label(request.label);
                 let index = self.propose(Command::Write { client, n, value: write.value });
-                self.memory.lead.proposed.push((index, request));
-                // In its very first moment, the entry goes out with the leader's own.
-                if self.memory.lead.round > 0 {
-                    self.begin_round(cx);
+                self.volatile.leader_state.proposals.push((index, request));
+                // Before the first round, the entry goes out together with the no-op.
+                if self.volatile.leader_state.round > 0 {
+                    self.broadcast_append(cx);
                 }
             }
-            _ => self.take(cx, request),
+            _ => self.add_to_batch(cx, request),
         }
     }
 
-    /// Tells the clients that wait here who leads, if it knows.
-    pub(super) fn send_clients_on(&mut self, cx: &mut Context<'_>) {
-        let Some(node) = self.memory.leader.filter(|leader| *leader != cx.me) else { return };
-        for request in std::mem::take(&mut self.memory.waiting) {
-            request.answer(Payload::AskInstead { node }, cx);
+    /// Redirects queued requests to the leader, if it is known.
+    pub(super) fn redirect_waiting(&mut self, cx: &mut Context<'_>) {
+        let Some(node) = self.volatile.leader.filter(|leader| *leader != cx.me) else { return };
+        for request in std::mem::take(&mut self.volatile.waiting) {
+            request.respond(Payload::AskInstead { node }, cx);
         }
     }
 
-    /// Takes a request whose answer needs no entry in the log. It works on all that wait together.
-    fn take(&mut self, cx: &mut Context<'_>, request: Request) {
-        if self.memory.taken.is_empty() {
+    /// Adds a read or an external write to the current batch, starting one if necessary.
+    fn add_to_batch(&mut self, cx: &mut Context<'_>, request: Request) {
+        if self.volatile.batch.is_empty() {
             let checks_once = !cx.settings.keeps(SafetyRule::CheckForEachRead);
-            self.memory.lease_ran = checks_once && self.lease_runs(cx);
-            let when = When::Running(cx.settings.answers_in);
-            cx.out.push(Effect::SetTimer { slot: slot::ANSWER, thread: Thread::Any, when });
+            self.volatile.batch_has_lease = checks_once && self.can_read_locally(cx);
+            let when = When::Running(cx.settings.read_time);
+            cx.out.push(Effect::SetTimer { slot: slot::BATCH, thread: Thread::Any, when });
         }
-        self.memory.taken.push(request);
+        self.volatile.batch.push(request);
     }
 
-    /// Whether it may answer without asking, as far as it can know.
-    fn lease_runs(&self, cx: &mut Context<'_>) -> bool {
-        let (memory, lead) = (&self.memory, &self.memory.lead);
-        let leads = memory.role == ReplicaRole::Leader && memory.commit >= lead.first;
+    /// Returns whether the read mode allows a response without contacting a quorum.
+    fn can_read_locally(&self, cx: &mut Context<'_>) -> bool {
+        let (volatile, leader_state) = (&self.volatile, &self.volatile.leader_state);
+        let is_leader = volatile.role == ReplicaRole::Leader
+            && volatile.commit_index >= leader_state.noop_index;
         match cx.settings.reads {
             ReadMode::Lease => {
-                let in_time = lead.lease_until.is_some_and(|until| cx.lease_clock < until);
-                let runs = leads && lead.has_lease && in_time;
-                cx.note(RaftNote::LeaseChecked { runs });
-                runs
+                let in_time = leader_state.lease_until.is_some_and(|until| cx.lease_clock < until);
+                let valid = is_leader && leader_state.may_use_lease && in_time;
+                cx.note(RaftNote::LeaseChecked { valid });
+                valid
             }
-            ReadMode::LeaseWithoutClock => leads,
+            ReadMode::LeaseWithoutClock => is_leader,
             ReadMode::Local => true,
             ReadMode::ReadIndex | ReadMode::Log => false,
         }
     }
 
-    /// The work on what it has taken is done. What others have sent meanwhile comes after that.
-    pub(super) fn answer_taken(&mut self, cx: &mut Context<'_>) {
-        let mut may_answer = self.memory.lease_ran;
-        let mut asks = false;
-        for request in std::mem::take(&mut self.memory.taken) {
+    /// Serves the batch, then handles the peer messages that arrived in the meantime.
+    pub(super) fn finish_batch(&mut self, cx: &mut Context<'_>) {
+        let mut is_local = self.volatile.batch_has_lease;
+        let mut needs_round = false;
+        for request in std::mem::take(&mut self.volatile.batch) {
             if cx.settings.keeps(SafetyRule::CheckForEachRead) {
-                may_answer = self.lease_runs(cx);
+                is_local = self.can_read_locally(cx);
             }
-            if may_answer {
-                self.answer_read(cx, request, false);
-            } else if self.memory.role != ReplicaRole::Leader {
-                self.memory.waiting.push(request);
+            if is_local {
+                self.serve_read(cx, request, false);
+            } else if self.volatile.role != ReplicaRole::Leader {
+                self.volatile.waiting.push(request);
             } else if cx.settings.reads == ReadMode::Log && request.is_read() {
                 let index = self.propose(Command::Read);
-                self.memory.lead.proposed.push((index, request));
-                asks = true;
+                self.volatile.leader_state.proposals.push((index, request));
+                needs_round = true;
             } else {
-                let round = self.memory.lead.round + 1;
-                self.memory.lead.asking.push((round, request));
-                asks = true;
+                let round = self.volatile.leader_state.round + 1;
+                self.volatile.leader_state.pending_reads.push((round, request));
+                needs_round = true;
             }
         }
-        if asks {
-            self.begin_round(cx);
+        if needs_round {
+            self.broadcast_append(cx);
         }
-        for (from, message) in std::mem::take(&mut self.memory.unread) {
-            self.hear(cx, from, message);
+        for (from, message) in std::mem::take(&mut self.volatile.inbox) {
+            self.step(cx, from, message);
         }
     }
 
-    /// A follower has answered a round. Once a majority has, nobody else led when it was sent: that is
-    /// what a lease and a read rest on.
-    pub(super) fn count_round(&mut self, cx: &mut Context<'_>, round: u32) {
-        let lead = &mut self.memory.lead;
-        if round > lead.confirmed {
-            let others = cx.settings.others(cx.me).map(|other| cx.settings.place(other));
-            let answered = others.filter(|place| lead.answered[*place] >= round).count();
-            if !cx.settings.is_majority(answered + 1) {
+    /// Extends the lease and serves pending reads once a quorum has acknowledged `round`. That
+    /// proves that there was no newer leader when the round was sent (thesis §6.4).
+    pub(super) fn maybe_confirm_round(&mut self, cx: &mut Context<'_>, round: u32) {
+        let leader_state = &mut self.volatile.leader_state;
+        if round > leader_state.confirmed {
+            let peers = cx.settings.peers(cx.me).map(|peer| cx.settings.index_of(peer));
+            let acked = peers.filter(|index| leader_state.acked[*index] >= round).count();
+            if !cx.settings.is_quorum(acked + 1) {
                 return;
             }
-            lead.confirmed = round;
-            let note = RaftNote::RoundAnswered { term: self.term, round };
-            if !lead.has_lease {
+            leader_state.confirmed = round;
+            let note = RaftNote::RoundAcked { term: self.term, round };
+            if !leader_state.may_use_lease {
                 cx.note(note);
-            } else if lead.round - round < lead.sent.len() as u32 {
-                let sent = lead.sent[round as usize % lead.sent.len()];
-                let until = sent + cx.settings.lease();
-                lead.lease_until = Some(until);
-                // An answer that came too late gives no lease.
+            } else if leader_state.round - round < leader_state.sent_at.len() as u32 {
+                let sent_at = leader_state.sent_at[round as usize % leader_state.sent_at.len()];
+                let until = sent_at + cx.settings.lease();
+                leader_state.lease_until = Some(until);
+                // The lease counts from the send time, so it may already have expired.
                 if cx.lease_clock < until {
                     cx.note_lease(note, until);
                 } else {
@@ -177,19 +178,25 @@ impl Replica {
                 }
             }
         }
-        // Before its own first entry is committed, it may not know of the last writes.
-        if self.memory.commit < self.memory.lead.first {
+        // Until its no-op commits, the leader may not have applied the latest writes.
+        if self.volatile.commit_index < self.volatile.leader_state.noop_index {
             return;
         }
-        let confirmed = self.memory.lead.confirmed;
-        while let Some(place) = self.memory.lead.asking.iter().position(|it| it.0 <= confirmed) {
-            let (_, request) = self.memory.lead.asking.remove(place);
-            self.answer_read(cx, request, true);
+        let confirmed = self.volatile.leader_state.confirmed;
+        while let Some(index) = self
+            .volatile
+            .leader_state
+            .pending_reads
+            .iter()
+            .position(|(round, _)| *round <= confirmed)
+        {
+            let (_, request) = self.volatile.leader_state.pending_reads.remove(index);
+            self.serve_read(cx, request, true);
         }
     }
 
-    /// Answers from its own copy, or passes a write on to the resource outside.
-    pub(super) fn answer_read(
+    /// Serves a read from local state, or forwards a write to the external resource.
+    pub(super) fn serve_read(
         &mut self,
         cx: &mut Context<'_>,
         request: Request,
@@ -205,8 +212,8 @@ impl Replica {
             }
             _ => {
                 cx.note(RaftNote::ReadServed { client, n, asked_majority });
-                let version = self.memory.version;
-                request.answer(Payload::ReadAnswer { refused: None, version }, cx);
+                let version = self.volatile.version;
+                request.respond(Payload::ReadAnswer { refused: None, version }, cx);
             }
         }
     }

@@ -1,87 +1,89 @@
-//! What the replicas are told before a run, with every name turned into a number.
+//! The configuration of a Raft group.
 
 use crate::id::ProcessId;
 use crate::protocol::{ReadMode, SafetyRule};
 use crate::time::{Duration, Instant};
 
-/// The settings of a group.
+/// The settings of a Raft group, with names resolved to ids.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Settings {
-    /// Its first replica; the others follow.
+    /// The first replica. The others have consecutive ids.
     pub first: ProcessId,
-    /// How long a follower waits for its leader at least, and for how long it votes for nobody else.
+    /// The minimum election timeout, which is also how long a follower promises not to vote.
     pub election_timeout: Duration,
+    /// The interval between heartbeats.
     pub heartbeat: Duration,
-    /// How much faster another clock may run than the leader's, in parts per million, before its lease
-    /// is no longer safe.
+    /// The clock drift that the lease tolerates, in parts per million.
     pub drift_allowance_ppm: u32,
-    /// How long a replica works on its answer to a read.
-    pub answers_in: Duration,
+    /// The CPU time needed to process a batch of reads.
+    pub read_time: Duration,
+    /// The way reads are served.
     pub reads: ReadMode,
-    /// Safety rules that this group leaves out.
+    /// The safety rules that are disabled.
     pub without: Vec<SafetyRule>,
-    /// Writes go to this resource instead of the register, with the leader's term as their token.
+    /// An external resource that receives the writes, with the leader's term as the fencing token.
     pub writes_to: Option<ProcessId>,
-    /// Whoever leads when the run begins, and the term.
+    /// The initial leader.
     pub leader: Option<ProcessId>,
+    /// The initial term.
     pub term: u32,
+    /// The seed for randomized election timeouts.
     pub seed: u64,
-    /// What differs between the replicas, in their order.
+    /// The per-replica settings, in order.
     pub replicas: Vec<ReplicaStart>,
 }
 
-/// How one replica begins.
+/// The initial state of one replica.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ReplicaStart {
-    /// How long before the run it last heard from its leader.
-    pub heard: Duration,
-    /// How long it first waits for its leader; none: chance says so.
+    /// The time since the last message from the leader.
+    pub since_heartbeat: Duration,
+    /// Overrides the first randomized election timeout.
     pub first_timeout: Option<Duration>,
-    /// When it hands its leadership over, if it leads then, and to whom.
-    pub hands_over: Option<(Instant, ProcessId)>,
+    /// The time and target of a leadership transfer. Ignored unless the replica is the leader then.
+    pub transfer: Option<(Instant, ProcessId)>,
 }
 
 impl Settings {
-    /// The place of a replica in tables.
-    pub fn place(&self, replica: ProcessId) -> usize {
+    /// Returns the zero-based index of a replica within the group.
+    pub(super) fn index_of(&self, replica: ProcessId) -> usize {
         replica.index() - self.first.index()
     }
 
-    /// All replicas but one.
-    pub(super) fn others(&self, than: ProcessId) -> impl Iterator<Item = ProcessId> + use<> {
+    pub(super) fn peers(&self, me: ProcessId) -> impl Iterator<Item = ProcessId> + use<> {
         let (first, n) = (self.first.0, self.replicas.len() as u8);
-        (first..first + n).map(ProcessId).filter(move |it| *it != than)
+        (first..first + n).map(ProcessId).filter(move |peer| *peer != me)
     }
 
-    /// Whether so many replicas are more than half.
-    pub(super) fn is_majority(&self, n: usize) -> bool {
+    pub(super) fn is_quorum(&self, n: usize) -> bool {
         2 * n > self.replicas.len()
     }
 
-    /// Whether the group keeps a rule. Libraries that read without a clock let a replica vote right after
-    /// its restart: it knows of no leader then.
+    /// Returns whether `rule` is enabled.
+    ///
+    /// [`ReadMode::LeaseWithoutClock`] disables [`SafetyRule::QuietRestart`]: as in raft-rs, a
+    /// restarted replica knows of no leader and may vote immediately.
     pub fn keeps(&self, rule: SafetyRule) -> bool {
-        let is_unknown =
+        let is_unsupported =
             rule == SafetyRule::QuietRestart && self.reads == ReadMode::LeaseWithoutClock;
-        !is_unknown && !self.without.contains(&rule)
+        !is_unsupported && !self.without.contains(&rule)
     }
 
-    /// How long a lease lasts, from the sending of the round that a majority answered.
+    /// Returns the lease duration: the election timeout divided by the drift bound (thesis §6.4.1).
     pub fn lease(&self) -> Duration {
         const MILLION: u64 = 1_000_000;
         let rate = MILLION + u64::from(self.drift_allowance_ppm);
         Duration::from_micros(self.election_timeout.micros() * MILLION / rate)
     }
 
-    /// How long a replica waits for its leader: from one to two election timeouts, by a hash of the
-    /// seed (splitmix64), the replica and the number of the draw.
-    pub(super) fn timeout(&self, replica: ProcessId, draw: u32) -> Duration {
+    /// Returns a pseudorandom duration between one and two election timeouts (Raft §5.2).
+    pub(super) fn randomized_election_timeout(&self, replica: ProcessId, draw: u32) -> Duration {
         let which = (u64::from(replica.0) << 32) + u64::from(draw) + 1;
         let mut hash = self.seed.wrapping_add(which.wrapping_mul(0x9e37_79b9_7f4a_7c15));
         hash = (hash ^ hash >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         hash = (hash ^ hash >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
         hash ^= hash >> 31;
-        let least = self.election_timeout;
-        least + Duration::from_micros(hash % least.micros().max(1))
+        let min = self.election_timeout;
+        min + Duration::from_micros(hash % min.micros().max(1))
     }
 }

@@ -92,7 +92,7 @@ impl Facts<'_> {
         let handed_over = self.trace.records.iter().filter(|it| it.at <= until);
         for record in handed_over {
             let What::Note { note: Note::Raft(note), .. } = record.what else { continue };
-            if let RaftNote::HandsOver { to, keeps_lease } = note {
+            if let RaftNote::TransferStarted { to, keeps_lease } = note {
                 let did = match (self.info.reads, keeps_lease) {
                     (ReadMode::Lease, true) => "kept its lease and told",
                     (ReadMode::Lease, false) => "gave up its lease and told",
@@ -148,7 +148,7 @@ impl Facts<'_> {
     fn voters(&self, leader: &RoleSpan) -> impl Iterator<Item = ProcessId> {
         let (term, to) = (leader.term, leader.replica);
         self.history.messages.iter().filter_map(move |message| {
-            let vote = RaftMessage::Vote { term, trial: false, granted: true };
+            let vote = RaftMessage::RequestVoteResponse { term, pre_vote: false, granted: true };
             let arrived = message.arrival.as_ref().is_some_and(|it| it.record < leader.record);
             let is_vote = message.payload == Payload::Raft(vote) && message.to == to;
             (is_vote && arrived).then_some(message.from)

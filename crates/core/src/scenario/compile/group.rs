@@ -20,7 +20,7 @@ impl Compiler<'_> {
             election_timeout: group.election_timeout.unwrap_or(defaults::ELECTION_TIMEOUT),
             heartbeat,
             drift_allowance_ppm: group.drift_allowance_ppm.unwrap_or(defaults::DRIFT_ALLOWANCE_PPM),
-            answers_in: group.answers_in.unwrap_or(defaults::ANSWERS_IN),
+            read_time: group.answers_in.unwrap_or(defaults::ANSWERS_IN),
             reads: group.reads.unwrap_or_default(),
             without: group.without.clone(),
             writes_to: outside,
@@ -51,11 +51,11 @@ impl Compiler<'_> {
         let transfer = group.transfers.iter().find(|it| it.from == name);
         let to = |name: &str| self.names.node(name).unwrap_or(ProcessId(0));
         ReplicaStart {
-            heard: start
+            since_heartbeat: start
                 .and_then(|start| start.heard)
                 .unwrap_or(group.heartbeat.unwrap_or(defaults::HEARTBEAT)),
             first_timeout: start.and_then(|start| start.first_timeout),
-            hands_over: transfer.map(|transfer| (transfer.at, to(&transfer.to))),
+            transfer: transfer.map(|transfer| (transfer.at, to(&transfer.to))),
         }
     }
 }

@@ -161,7 +161,9 @@ impl Reader<'_> {
     fn read(&mut self, record: &Record) {
         let at = record.at;
         match record.what {
-            What::Sent { payload: Payload::Raft(RaftMessage::Append { round, .. }), .. } => {
+            What::Sent {
+                payload: Payload::Raft(RaftMessage::AppendEntries { round, .. }), ..
+            } => {
                 let rounds = &mut self.rounds[record.process.index()];
                 if rounds.last().is_none_or(|(last, _)| *last != round) {
                     rounds.push((round, at));
@@ -169,7 +171,12 @@ impl Reader<'_> {
             }
             // It votes before its promise ends only for whom its leader has named.
             What::Sent {
-                payload: Payload::Raft(RaftMessage::Vote { trial: false, granted: true, .. }),
+                payload:
+                    Payload::Raft(RaftMessage::RequestVoteResponse {
+                        pre_vote: false,
+                        granted: true,
+                        ..
+                    }),
                 ..
             } => self.end_promises(record.process, at),
             What::Sent { to, label, payload, .. } => self.asked(record, to, label, payload),
@@ -226,7 +233,7 @@ impl Reader<'_> {
         let (replica, at) = (record.process, record.at);
         let until = refers_to.unwrap_or(at);
         match *note {
-            RaftNote::Became { role, term } => {
+            RaftNote::RoleChanged { role, term } => {
                 self.end_role(replica, at);
                 // Who was told to take over stands before its promise ends.
                 if role == ReplicaRole::Candidate {
@@ -241,7 +248,7 @@ impl Reader<'_> {
                 let is_released = false;
                 self.group.promises.push(Promise { replica, leader, range, is_released });
             }
-            RaftNote::RoundAnswered { term, round } => {
+            RaftNote::RoundAcked { term, round } => {
                 self.group.answered.push(at);
                 if refers_to.is_none() {
                     return;
@@ -252,7 +259,7 @@ impl Reader<'_> {
                 let (leader, record) = (replica, record.number);
                 self.group.leases.push(LeaseSpan { leader, term, range, answered: at, record });
             }
-            RaftNote::LeaseChecked { runs } => self.group.checks.push((replica, at, runs)),
+            RaftNote::LeaseChecked { valid } => self.group.checks.push((replica, at, valid)),
             RaftNote::Applied { index, entry } => {
                 let Command::Write { client, n, value } = entry.command else { return };
                 // The others apply it later, and a repetition changes nothing.
@@ -271,7 +278,7 @@ impl Reader<'_> {
                     operation.asked_majority = asked_majority;
                 }
             }
-            RaftNote::HandsOver { to, keeps_lease } => {
+            RaftNote::TransferStarted { to, keeps_lease } => {
                 let (leader, record) = (replica, record.number);
                 self.group.hand_overs.push(HandOver { leader, to, at, keeps_lease, record });
             }

@@ -8,27 +8,33 @@ use crate::trace::words::quoted;
 /// What one replica says to another, after "A to B:".
 pub(super) fn said(message: &RaftMessage) -> String {
     match *message {
-        RaftMessage::Append { term, entry, .. } => {
+        RaftMessage::AppendEntries { term, entry, .. } => {
             let what = match entry.map(|entry| entry.command) {
                 None => "I lead",
-                Some(Command::Nothing) => "I lead, and begin with an empty entry",
+                Some(Command::Noop) => "I lead, and begin with an empty entry",
                 Some(Command::Write { .. }) => "I lead, and here is a write",
                 Some(Command::Read) => "I lead, and here is a read",
             };
             format!("{what}, term {term}")
         }
-        RaftMessage::Appended { term, fits: true, .. } => format!("yes, term {term}"),
-        RaftMessage::Appended { term, .. } => format!("that does not fit, term {term}"),
-        RaftMessage::AskVote { term, trial: true, .. } => {
+        RaftMessage::AppendEntriesResponse { term, success: true, .. } => {
+            format!("yes, term {term}")
+        }
+        RaftMessage::AppendEntriesResponse { term, .. } => {
+            format!("that does not fit, term {term}")
+        }
+        RaftMessage::RequestVote { term, pre_vote: true, .. } => {
             format!("would you vote for me in term {term}?")
         }
-        RaftMessage::AskVote { term, .. } => format!("vote for me in term {term}"),
-        RaftMessage::Vote { trial: true, granted: true, .. } => "I would".to_owned(),
-        RaftMessage::Vote { term, granted: true, .. } => {
+        RaftMessage::RequestVote { term, .. } => format!("vote for me in term {term}"),
+        RaftMessage::RequestVoteResponse { pre_vote: true, granted: true, .. } => {
+            "I would".to_owned()
+        }
+        RaftMessage::RequestVoteResponse { term, granted: true, .. } => {
             format!("you have my vote in term {term}")
         }
-        RaftMessage::Vote { term, .. } => format!("no, term {term}"),
-        RaftMessage::TakeOver { term } => format!("take over from me, term {term}"),
+        RaftMessage::RequestVoteResponse { term, .. } => format!("no, term {term}"),
+        RaftMessage::TimeoutNow { term } => format!("take over from me, term {term}"),
     }
 }
 
@@ -41,7 +47,7 @@ pub(super) fn noted(
     until: impl Fn() -> String,
 ) -> String {
     match *note {
-        RaftNote::Became { role, term } => match role {
+        RaftNote::RoleChanged { role, term } => match role {
             ReplicaRole::Follower => format!("{who} follows in term {term}"),
             ReplicaRole::Candidate => format!("{who} wants to lead; its term is {term}"),
             ReplicaRole::Leader => format!("{who} leads in term {term}"),
@@ -49,20 +55,20 @@ pub(super) fn noted(
         RaftNote::Promised { leader } => {
             format!("{who} votes for nobody but {} {}", run_info.name(leader), until())
         }
-        RaftNote::RoundAnswered { round, .. } => {
+        RaftNote::RoundAcked { round, .. } => {
             let lease = match has_end {
                 true => format!("its lease runs {}", until()),
                 false => "that gives it no lease".to_owned(),
             };
             format!("{who} has a majority's answer to round {round}; {lease}")
         }
-        RaftNote::LeaseChecked { runs: true } => {
+        RaftNote::LeaseChecked { valid: true } => {
             format!("{who} looks at its clock: its lease runs")
         }
         RaftNote::LeaseChecked { .. } => format!("{who} looks at its clock: it has no lease"),
         RaftNote::Applied { index, entry } => {
             let what = match entry.command {
-                Command::Nothing => "which is empty".to_owned(),
+                Command::Noop => "which is empty".to_owned(),
                 Command::Read => "a read".to_owned(),
                 Command::Write { client, value: ValueId(value), .. } => {
                     let value = run_info.values.get(usize::from(value)).map_or("", |it| it);
@@ -75,7 +81,7 @@ pub(super) fn noted(
             let how = if asked_majority { "a majority has agreed" } else { "it asks nobody" };
             format!("{who} answers {}'s read from its copy: {how}", run_info.name(client))
         }
-        RaftNote::HandsOver { to, keeps_lease } => {
+        RaftNote::TransferStarted { to, keeps_lease } => {
             let lease = if keeps_lease { "keeps" } else { "gives up" };
             format!("{who} {lease} its lease and hands over to {}", run_info.name(to))
         }

@@ -40,7 +40,7 @@ pub(super) fn heartbeats(run: &Run<'_>, paint: &mut Paint, replicas: &[ProcessId
 }
 
 const fn is_heartbeat(message: &Message) -> bool {
-    matches!(message.payload, Payload::Raft(RaftMessage::Append { .. }))
+    matches!(message.payload, Payload::Raft(RaftMessage::AppendEntries { .. }))
 }
 
 /// From its sending to its arrival, in the free room on the sender's side of the receiver.
