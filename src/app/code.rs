@@ -3,10 +3,10 @@
 
 use crate::app::run::Run;
 use crate::app::words;
-use leaseline::client::{Op, OpKind, RenewedBy, TokenChoice};
+use leaseline::client::{Op, OpKind, TokenChoice};
 use leaseline::id::ProcessId;
 use leaseline::lease::{CodeLine, CodeValue};
-use leaseline::protocol::{MessageName, Note, Outcome, Reason, RequestKind};
+use leaseline::protocol::{MessageName, Note, Outcome, Reason, RenewedBy, RequestKind};
 use leaseline::resource::Check;
 use leaseline::time::Instant;
 use leaseline::trace::history::Operation;

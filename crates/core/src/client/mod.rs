@@ -1,21 +1,221 @@
-//! The lease holder: a program of steps, a thread that keeps the lease alive, and the ways in
-//! which it learns that the lease is gone.
+//! The client: a program that acquires a lease, works under it, and may lose it.
 //!
-//! A client is a state machine without input or output of its own: it is woken with its clocks'
-//! readings and says what it wants done. It never sees true time or another process's state.
+//! A client is a state machine that sees only its messages and its own clocks. It has four parts,
+//! each with private state: the `program`, the `acquisition` of the lock, the `lease` as the client
+//! sees it, and its `renewal`. This module, `steps` and `responses` route events between them.
 
-mod belief;
-mod keep_alive;
-mod observation;
+mod acquisition;
+mod context;
+mod lease;
 mod program;
-mod quorum;
-mod replies;
+mod renewal;
+mod request;
+mod responses;
 mod settings;
-mod state;
+mod steps;
 
-pub use crate::protocol::{
-    ClockKind, CountedFrom, InFlight, LearnsOfLoss, LeaseSettings, OnDoubt, OnLoss, RenewedBy,
-    RenewsUntil,
+pub(crate) use context::Wiring;
+pub use settings::{Else, Op, OpKind, Settings, TokenChoice, WriteElse, WriteOp};
+
+use crate::copy::clone_in_place;
+use crate::id::IdentityId;
+use crate::kernel::{Readings, Thread, Wake};
+use crate::protocol::{
+    BeliefEnd, Effects, ExitCause, LearnsOfLoss, LossSign, MessageName, OnDoubt, OnLoss, Payload,
+    RenewsUntil, RequestKind,
 };
-pub use settings::*;
-pub use state::*;
+use crate::time::Duration;
+
+use acquisition::Acquisition;
+use context::{Context, slot};
+use lease::Lease;
+use program::{Phase, Program};
+use renewal::Renewal;
+
+/// The state machine of one client.
+#[derive(Debug, Default)]
+pub(crate) struct Client {
+    program: Program,
+    acquisition: Acquisition,
+    lease: Lease,
+    renewal: Renewal,
+    n_restarts: u16,
+    n_disconnects: u16,
+}
+
+clone_in_place!(Client { program, acquisition, lease, renewal, n_restarts, n_disconnects });
+
+impl Client {
+    /// Resets the client for a new run, keeping its buffers.
+    pub(crate) fn begin(&mut self, settings: &Settings, n_resources: usize) {
+        self.program.reset(settings, n_resources);
+        self.acquisition = Acquisition::default();
+        self.lease = Lease::default();
+        self.renewal = Renewal::default();
+        (self.n_restarts, self.n_disconnects) = (0, 0);
+    }
+
+    /// Handles one event.
+    pub(crate) fn wake(
+        &mut self,
+        settings: &Settings,
+        wiring: Wiring,
+        now: Readings,
+        wake: Wake<Payload>,
+        out: &mut Effects,
+    ) {
+        let life = if settings.is_new_after_restart { self.n_restarts } else { 0 };
+        let identity = IdentityId { life, ..settings.identity };
+        let cx = &mut Context { settings, wiring, now, identity, out };
+        let was_alive = self.program.is_alive();
+        match wake {
+            Wake::Step { due } => self.step(cx, due),
+            Wake::Message { label, payload, .. } => {
+                self.handle_message(cx, MessageName::from_label(label), payload)
+            }
+            Wake::Timer { slot } => self.handle_timer(cx, slot),
+            Wake::Crashed => self.crash(cx),
+            Wake::Restarted => self.recover(cx),
+            Wake::Alarm | Wake::ClockStepped | Wake::Told { .. } => {}
+        }
+        if settings.is_connected && was_alive && !self.program.is_alive() {
+            // The operating system closes the connections of a dead process.
+            self.n_disconnects = self.n_disconnects.saturating_add(1);
+            let name = MessageName::new(wiring.me, RequestKind::Event, self.n_disconnects);
+            cx.send(wiring.service, Thread::Any, name, Payload::Disconnected);
+        }
+    }
+
+    /// Returns whether the client will take no more steps, unless a fault restarts it.
+    pub(crate) fn is_finished(&self, settings: &Settings) -> bool {
+        match self.program.phase() {
+            Phase::Running | Phase::Stopping => false,
+            Phase::Exited | Phase::Crashed => true,
+            Phase::Idle => settings.lease.loss.action != OnLoss::Restart,
+        }
+    }
+
+    /// Returns whether the client is blocked on the lock.
+    pub(crate) const fn is_waiting(&self) -> bool {
+        self.acquisition.is_waiting()
+    }
+
+    fn handle_timer(&mut self, cx: &mut Context<'_>, slot: u8) {
+        match slot {
+            slot::STEP => self.resume_step(cx),
+            slot::REQUEST_TIMEOUT => self.handle_timeout(cx),
+            slot::GIVE_UP => {
+                self.acquisition.withdraw(cx, &mut self.program);
+                self.exit(cx, ExitCause::GaveUp);
+            }
+            slot::RENEW => self.renew(cx),
+            slot::RENEW_TIMEOUT => {
+                self.renewal.handle_timeout(cx, self.renewal_payload(cx), &self.program)
+            }
+            slot::DEADLINE => self.handle_loss(cx, LossSign::Deadline),
+            slot::STOP => {
+                if let Some(sign) = self.lease.loss() {
+                    self.stop(cx, sign);
+                }
+            }
+            slot::DOUBT => {
+                let is_in_doubt = self.lease.doubt(cx);
+                if is_in_doubt && cx.lease().deadline.on_doubt == OnDoubt::Loss {
+                    self.handle_loss(cx, LossSign::Silence);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn renew(&mut self, cx: &mut Context<'_>) {
+        self.renewal.renew(cx, self.renewal_payload(cx), &mut self.lease);
+    }
+
+    /// Returns the request that keeps the queue entry or lease alive, if there is either.
+    fn renewal_payload(&self, cx: &Context<'_>) -> Option<Payload> {
+        if self.acquisition.is_queued() {
+            return Some(Payload::KeepPlace { identity: cx.identity });
+        }
+        self.lease.renewal_payload(cx)
+    }
+
+    /// Handles a response that implies a lost lease, unless the client ignores such responses.
+    fn handle_reported_loss(&mut self, cx: &mut Context<'_>, sign: LossSign) {
+        if cx.lease().loss.detection >= LearnsOfLoss::Reply {
+            self.handle_loss(cx, sign);
+        }
+    }
+
+    fn handle_loss(&mut self, cx: &mut Context<'_>, sign: LossSign) {
+        let is_new = self.lease.mark_lost(cx, sign);
+        if !is_new || !matches!(self.program.phase(), Phase::Running | Phase::Idle) {
+            return;
+        }
+        let loss = &cx.lease().loss;
+        match loss.action {
+            OnLoss::Ignore => {}
+            OnLoss::Stop if loss.stop_delay == Duration::ZERO => self.stop(cx, sign),
+            OnLoss::Stop => {
+                cx.set_timeout(slot::STOP, Thread::Any, loss.stop_delay);
+                self.renewal.stop_at(cx, RenewsUntil::Exit);
+            }
+            OnLoss::Restart => {
+                self.abandon_lease(cx, BeliefEnd::Lost(sign));
+                if self.program.must_finish_step(cx) {
+                    self.program.restart_after_step();
+                } else {
+                    self.cancel_step(cx);
+                    self.program.restart(cx);
+                }
+            }
+        }
+    }
+
+    /// Stops the program because the lease was lost.
+    fn stop(&mut self, cx: &mut Context<'_>, sign: LossSign) {
+        self.abandon_lease(cx, BeliefEnd::Lost(sign));
+        match self.program.phase() {
+            Phase::Running if self.program.must_finish_step(cx) => self.program.stop_after_step(),
+            Phase::Running | Phase::Idle => {
+                self.cancel_step(cx);
+                self.program.exit(cx, ExitCause::Loss);
+            }
+            Phase::Stopping | Phase::Exited | Phase::Crashed => {}
+        }
+    }
+
+    /// Ends the program early, without releasing the lock.
+    fn exit(&mut self, cx: &mut Context<'_>, cause: ExitCause) {
+        self.cancel_step(cx);
+        self.abandon_lease(cx, BeliefEnd::Exited);
+        self.program.exit(cx, cause);
+    }
+
+    fn cancel_step(&mut self, cx: &mut Context<'_>) {
+        self.program.cancel_step(cx);
+        self.acquisition.stop_waiting(cx);
+    }
+
+    fn abandon_lease(&mut self, cx: &mut Context<'_>, reason: BeliefEnd) {
+        self.renewal.stop_at(cx, RenewsUntil::Exit);
+        self.lease.end_belief(cx, reason);
+    }
+
+    fn crash(&mut self, cx: &mut Context<'_>) {
+        self.acquisition.stop_waiting(cx);
+        self.lease.end_belief(cx, BeliefEnd::Crashed);
+        self.program.crash();
+        self.renewal.clear();
+    }
+
+    /// Starts over after a crash. Message counters continue, so that names stay unique.
+    fn recover(&mut self, cx: &mut Context<'_>) {
+        self.n_restarts = self.n_restarts.saturating_add(1);
+        self.program.recover();
+        if self.lease.recover(cx) {
+            self.renewal.start(cx, &self.program);
+        }
+        self.program.start(cx);
+    }
+}

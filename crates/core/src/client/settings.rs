@@ -1,118 +1,157 @@
-//! What a client is told before a run, with every name turned into a number.
-
-// Fields are named after the terms that the variants' docs use.
-#![allow(missing_docs)]
+//! The configuration of a client, with names resolved to ids.
 
 use crate::id::{IdentityId, KeyId, ProcessId, ResourceNo, ValueId};
 use crate::protocol::LeaseSettings;
 use crate::setting::word_enums;
 use crate::time::{Duration, Instant};
 
-/// One client's settings and program.
+/// The settings and program of one client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Settings {
-    /// Who the lock service takes it for.
+    /// The identity presented to the lock service.
     pub identity: IdentityId,
-    /// Whether the lock service takes it for somebody else after a restart.
+    /// Whether the client gets a new identity when it restarts.
     pub is_new_after_restart: bool,
-    /// Which node of the lock service it talks to.
+    /// The lock service node or Raft replica that the client connects to.
     pub node: ProcessId,
+    /// The time of the first step.
     pub starts: Instant,
-    /// What its chance comes from.
+    /// The seed for retry jitter.
     pub seed: u64,
+    /// The way the client handles its lease.
     pub lease: LeaseSettings,
-    /// How many of the lock service's nodes it asks; a majority decides.
+    /// The number of lock service nodes that receive each request. A majority decides.
     pub n_asked: u8,
-    /// Whether the lock service hears when the process dies and its connection closes.
+    /// Whether the lock service sees the connection close when the process dies.
     pub is_connected: bool,
-    /// Its program, repeats written out.
+    /// The program, with repeats unrolled.
     pub program: Vec<Op>,
-    /// Pauses that begin after a step: (place in `program` of that step, number of the pause).
+    /// Pauses that begin after a step, as sorted `(index in program, pause index)` pairs.
     pub pins: Vec<(u16, u16)>,
 }
 
 /// One operation of a program.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Op {
+    /// The action to perform.
     pub kind: OpKind,
-    /// Which operation of its kind of request this is, from 1, for message names; 0 where it
-    /// sends nothing.
+    /// The 1-based number in its message names (`write#2`), or 0 if it sends nothing.
     pub n: u16,
-    /// The place of the step in the scenario's own `steps` (of the outermost list), from 0.
+    /// The index of the top-level scenario step that it was compiled from.
     pub source: u16,
 }
 
-/// What one operation does.
+/// The action of an [`Op`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum OpKind {
-    /// Ask for the lock until granted.
-    Acquire { retry_every: Option<Duration>, give_up_after: Option<Duration> },
-    /// Ask for the lock once.
-    TryAcquire { or: Else },
-    /// Use the processor so long.
+    /// Requests the lock until it is granted.
+    Acquire {
+        /// Overrides the client's retry interval.
+        retry_every: Option<Duration>,
+        /// The time after which the client exits. `None` waits forever.
+        give_up_after: Option<Duration>,
+    },
+    /// Requests the lock once.
+    TryAcquire {
+        /// The reaction to a denial or timeout.
+        or: Else,
+    },
+    /// Computes for the given duration. Paused time does not count.
     Work(Duration),
-    /// Let so much time pass on the monotonic clock.
+    /// Sleeps for the given duration on the monotonic clock.
     Wait(Duration),
-    /// Wait for an instant of true time.
+    /// Sleeps until an instant of true time.
     WaitUntil(Instant),
-    /// Compare the own clock with the deadline.
-    CheckLocal { or: Else },
-    /// Ask the lock service.
-    CheckService { or: Else },
-    /// Read a resource, or the own copy of it.
-    Read { from: ResourceNo, own_copy: bool },
-    /// Write to a resource.
+    /// Compares the client's clock with its deadline.
+    CheckLocal {
+        /// The reaction to a failed check.
+        or: Else,
+    },
+    /// Asks the lock service whether the client still holds the lock.
+    CheckService {
+        /// The reaction to a failed check or timeout.
+        or: Else,
+    },
+    /// Reads a resource.
+    Read {
+        /// The resource to read.
+        from: ResourceNo,
+        /// Whether to use the client's cached copy instead of sending a request.
+        own_copy: bool,
+    },
+    /// Writes to a resource.
     Write(WriteOp),
-    /// Tell resources (none: all) to refuse a client.
-    FenceOut { client: ProcessId, from: Option<ResourceNo> },
-    /// Give the lease back.
+    /// Tells resources to reject a client from now on.
+    FenceOut {
+        /// The client to reject.
+        client: ProcessId,
+        /// The resource to tell, or `None` for all.
+        from: Option<ResourceNo>,
+    },
+    /// Releases the lock.
     Release,
-    /// End the program.
+    /// Ends the program without releasing the lock.
     Exit,
-    /// Remember now as the beginning of a repeat, in that slot. Not a step of its own.
-    RoundsBegin { slot: u8 },
-    /// Wait until so long after the beginning in that slot. Not a step of its own.
-    RoundDue { slot: u8, after: Duration },
+    /// Marks the start of a periodic repeat. Does not appear in the trace.
+    RoundsBegin {
+        /// The nesting depth of the repeat.
+        slot: u8,
+    },
+    /// Waits for the next round of a periodic repeat. Does not appear in the trace.
+    RoundDue {
+        /// The nesting depth of the repeat.
+        slot: u8,
+        /// The offset from the start of the repeat.
+        after: Duration,
+    },
 }
 
-/// A write.
+/// The parameters of a write.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WriteOp {
+    /// The resource to write to.
     pub to: ResourceNo,
+    /// The value to write.
     pub value: ValueId,
+    /// The idempotency key.
     pub key: Option<KeyId>,
+    /// The fencing token to send.
     pub token: TokenChoice,
     /// Whether the value was computed from the last read.
     pub depends_on_read: bool,
-    /// What to do when it is refused.
+    /// The reaction to a rejection.
     pub or: WriteElse,
-    /// Where the program continues for [`WriteElse::Again`]: the read it depends on, or itself.
+    /// The jump target for [`WriteElse::Again`]: the read that the write depends on, or the write
+    /// itself.
     pub again_from: u16,
 }
 
 word_enums! {
-    /// What to do when the answer is no.
+    /// The reaction to a failed check or a denied lock request.
     pub enum Else {
-        /// End the program; nothing is released.
+        /// Ends the program without releasing the lock.
         Exit = "exit",
-        /// Go on as if nothing had happened.
+        /// Ignores the failure.
         Continue = "continue",
     }
 
-    /// What to do when a write is refused.
+    /// The reaction to a rejected write.
     pub enum WriteElse {
+        /// Ignores the rejection.
         Continue = "continue",
+        /// Ends the program without releasing the lock.
         Exit = "exit",
-        /// Read again and write again.
+        /// Repeats the read and the write.
         Again = "again",
     }
 
-    /// Which token a write shows.
+    /// The fencing token that a write carries.
     pub enum TokenChoice {
-        /// That of its own grant.
+        /// The token of the client's own grant.
         Own = "own",
-        /// The newest one, asked of the lock service just before: the mistake that undoes fencing.
+        /// The newest token, fetched just before the write. This mistake defeats fencing.
         Reread = "reread",
+        /// No token.
         Absent = "none",
     }
 }

@@ -9,6 +9,7 @@ mod effect;
 mod network;
 mod process;
 mod queue;
+mod random;
 mod readings;
 mod record;
 mod setup;
@@ -17,6 +18,7 @@ mod throttle;
 
 pub use effect::*;
 pub use process::{Readings, TIMER_SLOTS, When};
+pub(crate) use random::splitmix64;
 pub use readings::readings_at;
 pub use record::*;
 pub use setup::*;

@@ -1,8 +1,9 @@
 //! How a client handles its lease, as plain data. It stands here since two speak of it: the client,
 //! which does it, and each lock service, whose description says what its usual client does.
 
+use crate::kernel::{Readings, When};
 use crate::setting::{Kind, Setting, Typed, Value, Word as _, word_enums};
-use crate::time::Duration;
+use crate::time::{Duration, LocalTime};
 
 /// How long a lease lives after it is granted or renewed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -312,6 +313,24 @@ word_enums! {
         Nothing = "none",
         Owner = "owner",
         Grant = "grant",
+    }
+}
+
+impl ClockKind {
+    /// Returns this clock's reading.
+    pub(crate) const fn read(self, readings: Readings) -> LocalTime {
+        match self {
+            Self::Monotonic => readings.monotonic,
+            Self::Wall => readings.wall,
+        }
+    }
+
+    /// Returns the condition that this clock has reached `time`.
+    pub(crate) const fn at(self, time: LocalTime) -> When {
+        match self {
+            Self::Monotonic => When::Monotonic(time),
+            Self::Wall => When::Wall(time),
+        }
     }
 }
 

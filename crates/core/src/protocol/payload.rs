@@ -300,6 +300,11 @@ impl RequestKind {
 }
 
 impl MessageName {
+    /// Returns the name of the first attempt of a request.
+    pub const fn new(client: ProcessId, kind: RequestKind, n: u16) -> Self {
+        Self { client, kind, n, attempt: 1, reply: false }
+    }
+
     /// Returns whether a fault in a scenario file can refer to this message.
     pub const fn can_be_named(self) -> bool {
         !matches!(self.kind, RequestKind::Token | RequestKind::FenceOut | RequestKind::Event)

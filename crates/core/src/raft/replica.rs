@@ -298,8 +298,7 @@ impl Replica {
 
     pub(super) fn send(&mut self, cx: &mut Context<'_>, to: ProcessId, message: RaftMessage) {
         self.n_messages = self.n_messages.wrapping_add(1);
-        let (client, kind, n) = (cx.me, RequestKind::Peer, self.n_messages);
-        let label = MessageName { client, kind, n, attempt: 1, reply: false }.label();
+        let label = MessageName::new(cx.me, RequestKind::Peer, self.n_messages).label();
         let payload = Payload::Raft(message);
         cx.out.push(Effect::Send { to, thread: Thread::Any, label, payload });
     }

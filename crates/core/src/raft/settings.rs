@@ -1,6 +1,7 @@
 //! The configuration of a Raft group.
 
 use crate::id::ProcessId;
+use crate::kernel::splitmix64;
 use crate::protocol::{ReadMode, SafetyRule};
 use crate::time::{Duration, Instant};
 
@@ -78,11 +79,7 @@ impl Settings {
 
     /// Returns a pseudorandom duration between one and two election timeouts (Raft §5.2).
     pub(super) fn randomized_election_timeout(&self, replica: ProcessId, draw: u32) -> Duration {
-        let which = (u64::from(replica.0) << 32) + u64::from(draw) + 1;
-        let mut hash = self.seed.wrapping_add(which.wrapping_mul(0x9e37_79b9_7f4a_7c15));
-        hash = (hash ^ hash >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        hash = (hash ^ hash >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
-        hash ^= hash >> 31;
+        let hash = splitmix64(self.seed, u64::from(replica.0) << 32 | u64::from(draw));
         let min = self.election_timeout;
         min + Duration::from_micros(hash % min.micros().max(1))
     }

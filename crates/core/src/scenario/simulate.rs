@@ -93,11 +93,12 @@ impl Simulator {
     fn is_at_rest(&mut self, plan: &Plan, Rest { last_fault, patience }: Rest) -> bool {
         let now = self.kernel.now();
         let clients = || self.clients.iter().zip(&plan.clients);
-        if !clients().all(|(client, settings)| client.is_over(settings) || client.waits()) {
+        if !clients().all(|(client, settings)| client.is_finished(settings) || client.is_waiting())
+        {
             self.last_activity = now;
             return false;
         }
-        let all_finished = clients().all(|(client, settings)| client.is_over(settings));
+        let all_finished = clients().all(|(client, settings)| client.is_finished(settings));
         let last_activity = self.last_activity.max(last_fault);
         // Once all clients are done, a paused replica matters only if it writes to a resource.
         let is_self_contained =

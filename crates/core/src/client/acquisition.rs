@@ -1,0 +1,143 @@
+//! Acquiring the lock: waiting, queueing and backing off.
+
+use crate::client::context::{Context, MIN_INTERVAL, slot};
+use crate::client::program::Program;
+use crate::client::request::Request;
+use crate::kernel::{Readings, Thread, When, splitmix64};
+use crate::protocol::{CountedFrom, MessageName, Note, Payload, RequestKind};
+use crate::time::Duration;
+
+/// The state of the client's entry in the lock service's queue.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum QueueEntry {
+    Waiting,
+    /// The service has told the client to retry.
+    Notified,
+}
+
+/// The progress of the current or last attempt to acquire the lock.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Acquisition {
+    started: Readings,
+    is_waiting: bool,
+    was_denied: bool,
+    queue_entry: Option<QueueEntry>,
+    /// The holder's remaining TTL, if the service reported it. Replaces the next retry interval.
+    retry_after: Option<Duration>,
+}
+
+impl Acquisition {
+    pub(super) const fn is_waiting(&self) -> bool {
+        self.is_waiting
+    }
+
+    pub(super) const fn is_queued(&self) -> bool {
+        self.queue_entry.is_some()
+    }
+
+    /// Returns whether the last attempt was denied or timed out.
+    pub(super) const fn was_denied(&self) -> bool {
+        self.was_denied
+    }
+
+    /// Starts a single attempt.
+    pub(super) fn start(&mut self, cx: &Context<'_>) {
+        self.started = cx.now;
+    }
+
+    /// Starts a blocking acquire.
+    pub(super) fn start_waiting(&mut self, cx: &mut Context<'_>, timeout: Option<Duration>) {
+        self.start(cx);
+        self.is_waiting = true;
+        cx.note(Note::WaitBegan);
+        if let Some(timeout) = timeout {
+            cx.set_timeout(slot::GIVE_UP, Thread::Worker, timeout);
+        }
+    }
+
+    pub(super) fn stop_waiting(&mut self, cx: &mut Context<'_>) {
+        if self.is_waiting {
+            self.is_waiting = false;
+            self.dequeue();
+            cx.note(Note::WaitEnded);
+            cx.cancel_timer(slot::GIVE_UP);
+        }
+    }
+
+    /// Returns the send time to count the lease from, given the `request` that was granted.
+    pub(super) fn requested_at(&self, cx: &Context<'_>, request: &Request) -> Readings {
+        match cx.lease().deadline.counted_from {
+            CountedFrom::FirstRequest => self.started,
+            _ => request.sent,
+        }
+    }
+
+    pub(super) fn succeed(&mut self) {
+        self.was_denied = false;
+    }
+
+    /// Records a failed attempt and releases any independent nodes that accepted it.
+    pub(super) fn fail(&mut self, cx: &mut Context<'_>, request: &Request) {
+        self.was_denied = true;
+        if cx.settings.n_asked > 1 {
+            let name = MessageName { kind: RequestKind::Event, ..request.name };
+            let payload = Payload::TakeBack { attempt: request.name.label() };
+            cx.send(cx.wiring.service, Thread::Worker, name, payload);
+        }
+    }
+
+    pub(super) fn set_retry_after(&mut self, delay: Duration) {
+        self.retry_after = Some(delay);
+    }
+
+    /// Sleeps until one retry interval, plus jitter, after `since`.
+    pub(super) fn back_off(
+        &mut self,
+        cx: &mut Context<'_>,
+        program: &Program,
+        since: Readings,
+        interval: Option<Duration>,
+    ) {
+        let interval = self.retry_after.take().or(interval).unwrap_or(cx.lease().retry.interval);
+        let due = since.monotonic + interval.max(MIN_INTERVAL) + jitter(cx, program);
+        cx.sleep_until(When::Monotonic(due.max(cx.now.monotonic)));
+    }
+
+    pub(super) fn enqueue(&mut self) {
+        self.queue_entry = Some(QueueEntry::Waiting);
+    }
+
+    pub(super) fn dequeue(&mut self) {
+        self.queue_entry = None;
+    }
+
+    /// Handles a hint that the lock is free, and returns whether to retry immediately.
+    pub(super) fn notify(&mut self, is_backing_off: bool) -> bool {
+        let should_retry =
+            self.is_waiting && (is_backing_off || self.queue_entry == Some(QueueEntry::Waiting));
+        if should_retry && self.is_queued() {
+            self.queue_entry = Some(QueueEntry::Notified);
+        }
+        should_retry
+    }
+
+    /// Leaves the queue without waiting for a response.
+    pub(super) fn withdraw(&self, cx: &mut Context<'_>, program: &mut Program) {
+        if self.is_queued() {
+            let name = program.next_name(cx, RequestKind::Acquire);
+            let payload = Payload::Withdraw { identity: cx.identity };
+            cx.send(cx.wiring.service, Thread::Worker, name, payload);
+        }
+    }
+}
+
+/// Returns a delay below the configured jitter, determined by the seed, client and attempt.
+fn jitter(cx: &Context<'_>, program: &Program) -> Duration {
+    let max = cx.lease().retry.jitter;
+    if max == Duration::ZERO {
+        return max;
+    }
+    let attempt = u64::from(cx.wiring.me.0) << 48 | program.attempt_id();
+    let fraction = splitmix64(cx.settings.seed ^ attempt, 0) >> 32;
+    Duration::from_micros(((u128::from(max.micros()) * u128::from(fraction)) >> 32) as u64)
+}

@@ -1,0 +1,111 @@
+//! A client's view of the outside world while it handles one event.
+
+use crate::client::Settings;
+use crate::id::{IdentityId, ProcessId, ResourceNo};
+use crate::kernel::{Effect, Readings, Thread, When};
+use crate::protocol::{Effects, LearnsOfLoss, LeaseSettings, MessageName, Note, Payload};
+use crate::time::{Duration, LocalTime};
+
+/// The shortest interval between attempts. With zero, simulated time would stop advancing.
+pub(super) const MIN_INTERVAL: Duration = Duration::from_micros(1);
+
+/// The kernel timer slots of a client.
+pub(super) mod slot {
+    /// The end of work, a wait or a retry delay.
+    pub(crate) const STEP: u8 = 0;
+    pub(crate) const REQUEST_TIMEOUT: u8 = 1;
+    pub(crate) const GIVE_UP: u8 = 2;
+    pub(crate) const RENEW: u8 = 3;
+    pub(crate) const RENEW_TIMEOUT: u8 = 4;
+    pub(crate) const DEADLINE: u8 = 5;
+    /// The end of the delay between detecting a loss and stopping.
+    pub(crate) const STOP: u8 = 6;
+    pub(crate) const DOUBT: u8 = 7;
+}
+
+/// The addresses that a client needs.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Wiring {
+    pub(crate) me: ProcessId,
+    /// The lock service node or Raft replica that the client connects to.
+    pub(crate) service: ProcessId,
+    /// The other resources have consecutive ids.
+    pub(crate) first_resource: ProcessId,
+    pub(crate) n_resources: u8,
+}
+
+impl Wiring {
+    /// Returns the address of a resource. The number after the last one denotes the Raft register.
+    pub(super) fn resource(&self, resource: ResourceNo) -> ProcessId {
+        if resource.0 == self.n_resources {
+            return self.service;
+        }
+        ProcessId(self.first_resource.0 + resource.0)
+    }
+}
+
+/// The inputs and the effect buffer for handling one event.
+pub(super) struct Context<'a> {
+    pub(super) settings: &'a Settings,
+    pub(super) wiring: Wiring,
+    pub(super) now: Readings,
+    pub(super) identity: IdentityId,
+    pub(super) out: &'a mut Effects,
+}
+
+impl<'a> Context<'a> {
+    pub(super) const fn lease(&self) -> &'a LeaseSettings {
+        &self.settings.lease
+    }
+
+    /// Returns whether the client subscribes to loss events.
+    pub(super) fn watches(&self) -> bool {
+        self.lease().loss.detection == LearnsOfLoss::Event
+    }
+
+    /// Returns whether the deadline clock has yet to reach `deadline`. `None` is never reached.
+    pub(super) fn is_before(&self, deadline: Option<LocalTime>) -> bool {
+        deadline.is_none_or(|deadline| self.lease().deadline.clock.read(self.now) < deadline)
+    }
+
+    #[inline]
+    pub(super) fn note(&mut self, note: Note) {
+        self.out.push(Effect::Note(note));
+    }
+
+    /// Sends a message. If the lock service has independent nodes, a message to it goes to all.
+    #[inline]
+    pub(super) fn send(
+        &mut self,
+        to: ProcessId,
+        thread: Thread,
+        name: MessageName,
+        payload: Payload,
+    ) {
+        let n = if to == self.wiring.service { self.settings.n_asked } else { 1 };
+        for to in (to.0..to.0 + n).map(ProcessId) {
+            self.out.push(Effect::Send { to, thread, label: name.label(), payload });
+        }
+    }
+
+    #[inline]
+    pub(super) fn set_timer(&mut self, slot: u8, thread: Thread, when: When) {
+        self.out.push(Effect::SetTimer { slot, thread, when });
+    }
+
+    /// Sets a timer that fires after `delay` on the monotonic clock.
+    #[inline]
+    pub(super) fn set_timeout(&mut self, slot: u8, thread: Thread, delay: Duration) {
+        self.set_timer(slot, thread, When::Monotonic(self.now.monotonic + delay));
+    }
+
+    /// Blocks the current step until `when`.
+    pub(super) fn sleep_until(&mut self, when: When) {
+        self.set_timer(slot::STEP, Thread::Worker, when);
+    }
+
+    #[inline]
+    pub(super) fn cancel_timer(&mut self, slot: u8) {
+        self.out.push(Effect::CancelTimer { slot });
+    }
+}

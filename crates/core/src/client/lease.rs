@@ -1,0 +1,270 @@
+//! The lease as the client sees it, which may differ from the lock service's view.
+//!
+//! Some services (Kubernetes, DynamoDB) only store a lock record and leave expiry to their clients.
+//! A client takes such a lock over once it has seen the same record for a full TTL.
+
+use std::mem;
+
+use crate::client::context::{Context, slot};
+use crate::client::request::Request;
+use crate::id::{FencingToken, GrantNo};
+use crate::kernel::{Label, Readings, Thread};
+use crate::protocol::{
+    AfterRestart, BeliefEnd, CountedFrom, JudgesBy, LearnsOfLoss, LockRecord, LossSign, Note,
+    Payload, RecordWrite, RenewAs, Ttl,
+};
+use crate::time::LocalTime;
+
+/// The latest grant. It outlives the client's belief in it, because late requests still carry it.
+#[derive(Clone, Copy, Debug)]
+struct Held {
+    grant: GrantNo,
+    token: Option<FencingToken>,
+    /// On the deadline clock. `None` if the lease never expires.
+    deadline: Option<LocalTime>,
+    is_believed: bool,
+    /// Whether the service has confirmed the release.
+    is_released: bool,
+    loss: Option<LossSign>,
+}
+
+/// The last version of the lock record that the client saw.
+#[derive(Clone, Copy, Debug)]
+struct ObservedRecord {
+    version: Option<Label>,
+    /// The monotonic time at which this version was first seen.
+    since: LocalTime,
+}
+
+/// Everything the client knows about the lease.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Lease {
+    held: Option<Held>,
+    observed: Option<ObservedRecord>,
+    /// The TTL that the service chose, if it differs from the requested one.
+    negotiated_ttl: Option<Ttl>,
+    /// Whether a renewal has been attempted since the deadline was last extended.
+    is_renewing: bool,
+    /// Whether the lease was restored after a crash and no acquire step has used it yet.
+    is_restored: bool,
+}
+
+impl Lease {
+    pub(super) fn grant(&self) -> Option<GrantNo> {
+        self.held.map(|held| held.grant)
+    }
+
+    pub(super) fn token(&self) -> Option<FencingToken> {
+        self.held?.token
+    }
+
+    pub(super) fn loss(&self) -> Option<LossSign> {
+        self.held?.loss
+    }
+
+    /// Returns whether there is a grant whose deadline has not passed.
+    pub(super) fn is_unexpired(&self, cx: &Context<'_>) -> bool {
+        self.held.is_some_and(|held| cx.is_before(held.deadline))
+    }
+
+    pub(super) fn set_ttl(&mut self, ttl: Ttl) {
+        self.negotiated_ttl = Some(ttl);
+    }
+
+    /// Adopts a grant that was requested at `sent`.
+    pub(super) fn adopt(
+        &mut self,
+        cx: &mut Context<'_>,
+        sent: Readings,
+        grant: GrantNo,
+        token: Option<FencingToken>,
+    ) {
+        self.end_belief(cx, BeliefEnd::Replaced);
+        if self.loss().is_some() {
+            cx.cancel_timer(slot::STOP);
+        }
+        let deadline = deadline(cx, self.negotiated_ttl, sent);
+        self.held = Some(Held {
+            grant,
+            token,
+            deadline,
+            is_believed: true,
+            is_released: false,
+            loss: None,
+        });
+        cx.note(Note::Believed { grant, token });
+        self.reset_timers(cx, deadline);
+    }
+
+    /// Extends the deadline after a renewal that was requested at `sent`.
+    pub(super) fn extend(&mut self, cx: &mut Context<'_>, sent: Readings) {
+        let Some(held) = &mut self.held else { return };
+        let deadline = deadline(cx, self.negotiated_ttl, sent);
+        held.deadline = deadline;
+        cx.note(Note::RenewalHeard { grant: held.grant });
+        if held.is_believed {
+            self.reset_timers(cx, deadline);
+        }
+    }
+
+    fn reset_timers(&mut self, cx: &mut Context<'_>, deadline: Option<LocalTime>) {
+        self.is_renewing = false;
+        if let Some(timeout) = cx.lease().deadline.doubt_timeout {
+            cx.set_timeout(slot::DOUBT, Thread::Any, timeout);
+        }
+        match cx.lease().deadline.counted_from {
+            CountedFrom::Renewal => cx.cancel_timer(slot::DEADLINE),
+            _ => set_deadline_timer(cx, deadline),
+        }
+    }
+
+    /// Starts the deadline timer, if it counts from the first attempt to renew.
+    pub(super) fn begin_renewal(&mut self, cx: &mut Context<'_>) {
+        let settings = &cx.lease().deadline;
+        let is_first = !mem::replace(&mut self.is_renewing, true);
+        if is_first && settings.counted_from == CountedFrom::Renewal {
+            let length = settings.limit.or(cx.lease().ttl.length());
+            set_deadline_timer(cx, length.map(|length| settings.clock.read(cx.now) + length));
+        }
+    }
+
+    /// Records that the service has been silent too long. Returns whether a lease is at stake.
+    pub(super) fn doubt(&self, cx: &mut Context<'_>) -> bool {
+        let Some(Held { grant, is_believed: true, loss: None, .. }) = self.held else {
+            return false;
+        };
+        cx.note(Note::Doubted { grant });
+        true
+    }
+
+    /// Records a loss. Returns `false` if there was nothing left to lose.
+    pub(super) fn mark_lost(&mut self, cx: &mut Context<'_>, how: LossSign) -> bool {
+        let Some(held @ Held { is_released: false, loss: None, .. }) = &mut self.held else {
+            return false;
+        };
+        held.loss = Some(how);
+        cx.note(Note::LossLearned { grant: held.grant, how });
+        true
+    }
+
+    pub(super) fn mark_released(&mut self) {
+        if let Some(held) = &mut self.held {
+            held.is_released = true;
+        }
+    }
+
+    pub(super) fn end_belief(&mut self, cx: &mut Context<'_>, why: BeliefEnd) {
+        if let Some(held) = self.held.as_mut().filter(|held| held.is_believed) {
+            held.is_believed = false;
+            cx.note(Note::BeliefEnded { grant: held.grant, why });
+            cx.cancel_timer(slot::DEADLINE);
+        }
+    }
+
+    /// Forgets everything except a persisted, unexpired lease. Returns whether there is one.
+    pub(super) fn recover(&mut self, cx: &mut Context<'_>) -> bool {
+        let is_persisted = cx.lease().loss.after_restart == AfterRestart::Believe;
+        self.held = self.held.filter(|held| {
+            let is_unexpired = held.deadline.is_some() && cx.is_before(held.deadline);
+            is_persisted && is_unexpired && !held.is_released && held.loss.is_none()
+        });
+        (self.observed, self.negotiated_ttl) = (None, None);
+        if let Some(held) = &mut self.held {
+            held.is_believed = true;
+            cx.note(Note::Believed { grant: held.grant, token: held.token });
+            set_deadline_timer(cx, held.deadline);
+        }
+        self.is_restored = self.held.is_some();
+        self.is_restored
+    }
+
+    /// Returns `true` once if a restored lease makes an acquire unnecessary.
+    pub(super) fn take_restored(&mut self) -> bool {
+        mem::take(&mut self.is_restored) && self.held.is_some_and(|held| held.is_believed)
+    }
+
+    /// Returns the request that renews the lease, or `None` if it cannot be renewed.
+    pub(super) fn renewal_payload(&self, cx: &Context<'_>) -> Option<Payload> {
+        let grant = self.grant()?;
+        if !self.uses_record() {
+            let (identity, wall, watch) = (cx.identity, cx.now.wall, cx.watches());
+            let (ttl, renew_as) = (cx.lease().ttl, cx.lease().renewal.mode);
+            Some(Payload::Renew { identity, grant, renew_as, ttl, watch, wall })
+        } else if self.is_unexpired(cx) {
+            Some(self.write_record(cx, Some(grant)))
+        } else {
+            reread_record(cx)
+        }
+    }
+
+    /// Returns whether the service has turned out to store only a lock record.
+    pub(super) const fn uses_record(&self) -> bool {
+        self.observed.is_some()
+    }
+
+    /// Remembers the record that `request` read, and returns whether the client may overwrite it.
+    pub(super) fn observe(
+        &mut self,
+        cx: &Context<'_>,
+        request: &Request,
+        record: LockRecord,
+    ) -> bool {
+        let unchanged = self.observed.filter(|observed| observed.version == record.version);
+        let since = unchanged.map_or(cx.now.monotonic, |observed| observed.since);
+        self.observed = Some(ObservedRecord { version: record.version, since });
+        let ttl = match cx.lease().ownership.takeover_ttl {
+            JudgesBy::Own => cx.lease().ttl,
+            JudgesBy::Record => record.ttl,
+        };
+        let is_expired = ttl.length().is_some_and(|ttl| since + ttl <= request.sent.monotonic);
+        let is_own =
+            record.identity == Some(cx.identity) && cx.lease().renewal.mode == RenewAs::Owner;
+        record.identity.is_none() || is_expired || is_own
+    }
+
+    /// Remembers the version of the record that `request` wrote.
+    pub(super) fn observe_write(&mut self, cx: &Context<'_>, request: &Request) {
+        if let Some(observed) = &mut self.observed {
+            *observed =
+                ObservedRecord { version: Some(request.name.label()), since: cx.now.monotonic };
+        }
+    }
+
+    /// Returns a compare-and-swap against the last observed version.
+    pub(super) fn write_record(&self, cx: &Context<'_>, renews: Option<GrantNo>) -> Payload {
+        let (identity, ttl) = (cx.identity, cx.lease().ttl);
+        let replaces = self.observed.and_then(|observed| observed.version);
+        Payload::WriteRecord(RecordWrite { identity, replaces, renews, ttl })
+    }
+}
+
+/// Returns a request for the lock record, if the client renews whatever the record says it owns.
+pub(super) fn reread_record(cx: &Context<'_>) -> Option<Payload> {
+    let (identity, ttl, wall) = (cx.identity, cx.lease().ttl, cx.now.wall);
+    let read = Payload::Acquire { identity, ttl, watch: false, waits: false, wall };
+    (cx.lease().renewal.mode == RenewAs::Owner).then_some(read)
+}
+
+/// Returns the deadline of a lease that was requested at `sent` and is confirmed now.
+pub(super) fn deadline(cx: &Context<'_>, ttl: Option<Ttl>, sent: Readings) -> Option<LocalTime> {
+    let settings = &cx.lease().deadline;
+    let ttl = ttl.unwrap_or(cx.lease().ttl).length().zip(settings.grace_period);
+    let ttl = ttl.map(|(ttl, grace)| ttl.saturating_sub(settings.safety_margin) + grace);
+    let (start, limit) = match settings.counted_from {
+        CountedFrom::Request | CountedFrom::FirstRequest => (sent, settings.limit),
+        CountedFrom::Reply => (cx.now, settings.limit),
+        // The limit applies from the next renewal on; see `Lease::begin_renewal`.
+        CountedFrom::Renewal => (cx.now, None),
+    };
+    Some(settings.clock.read(start) + ttl.into_iter().chain(limit).min()?)
+}
+
+fn set_deadline_timer(cx: &mut Context<'_>, deadline: Option<LocalTime>) {
+    let settings = cx.lease();
+    if let Some(deadline) = deadline
+        && settings.loss.detection >= LearnsOfLoss::Deadline
+    {
+        let noticed_at = deadline.next_multiple(settings.deadline.poll_interval);
+        cx.set_timer(slot::DEADLINE, Thread::Any, settings.deadline.clock.at(noticed_at));
+    }
+}

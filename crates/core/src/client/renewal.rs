@@ -1,0 +1,157 @@
+//! The keep-alive loop, run by a background thread or by the worker between steps.
+
+use crate::client::context::{Context, MIN_INTERVAL, slot};
+use crate::client::lease::Lease;
+use crate::client::program::{Phase, Program};
+use crate::client::request::Request;
+use crate::kernel::{Thread, When};
+use crate::protocol::{CountedFrom, MessageName, Payload, RenewedBy, RenewsUntil, RequestKind};
+use crate::time::LocalTime;
+
+/// The schedule of renewals and the outstanding one. Times are on the monotonic clock.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Renewal {
+    is_active: bool,
+    request: Option<Request>,
+    last_response: LocalTime,
+    /// The time of the next renewal, if the worker sends it.
+    worker_due: Option<LocalTime>,
+    n_sent: u16,
+}
+
+impl Renewal {
+    /// Starts renewing a new grant or queue entry.
+    pub(super) fn start(&mut self, cx: &mut Context<'_>, program: &Program) {
+        self.complete(cx);
+        self.is_active = cx.lease().renew_every.is_some();
+        self.schedule_next(cx, program);
+    }
+
+    /// Stops renewing, unless the client is configured to continue past `milestone`.
+    pub(super) fn stop_at(&mut self, cx: &mut Context<'_>, milestone: RenewsUntil) {
+        if self.is_active && cx.lease().renewal.until <= milestone {
+            self.clear();
+            cx.cancel_timer(slot::RENEW);
+            cx.cancel_timer(slot::RENEW_TIMEOUT);
+        }
+    }
+
+    /// Stops renewing unconditionally. Timers that are still set will have no effect.
+    pub(super) fn clear(&mut self) {
+        (self.is_active, self.request, self.worker_due) = (false, None, None);
+    }
+
+    /// Schedules a renewal one interval from now.
+    pub(super) fn schedule_next(&mut self, cx: &mut Context<'_>, program: &Program) {
+        if let Some(interval) = cx.lease().renew_every {
+            self.schedule(cx, program, cx.now.monotonic + interval.max(MIN_INTERVAL));
+        }
+    }
+
+    fn schedule(&mut self, cx: &mut Context<'_>, program: &Program, due: LocalTime) {
+        if !self.is_active {
+            return;
+        }
+        if thread(cx) == Thread::Worker {
+            self.worker_due = Some(due);
+            if program.phase() == Phase::Running {
+                return;
+            }
+        }
+        cx.set_timer(slot::RENEW, thread(cx), When::Monotonic(due));
+    }
+
+    /// Returns whether the worker should renew before its next step.
+    pub(super) fn is_due(&self, cx: &Context<'_>) -> bool {
+        self.worker_due.is_some_and(|due| due <= cx.now.monotonic)
+    }
+
+    /// Switches a worker that has run out of steps to a timer.
+    pub(super) fn handle_idle(&self, cx: &mut Context<'_>) {
+        if let Some(due) = self.worker_due {
+            cx.set_timer(slot::RENEW, Thread::Worker, When::Monotonic(due.max(cx.now.monotonic)));
+        }
+    }
+
+    /// Sends a renewal unless one is outstanding. Without a `payload`, the loop ends.
+    pub(super) fn renew(
+        &mut self,
+        cx: &mut Context<'_>,
+        payload: Option<Payload>,
+        lease: &mut Lease,
+    ) {
+        if !self.is_active || self.request.is_some() {
+            return;
+        }
+        let Some(payload) = payload else { return self.clear() };
+        self.worker_due = None;
+        lease.begin_renewal(cx);
+        self.n_sent = self.n_sent.saturating_add(1);
+        let name = MessageName::new(cx.wiring.me, RequestKind::Renew, self.n_sent);
+        self.send(cx, Request::new(cx, name), payload);
+    }
+
+    /// Sends `payload` as the next attempt of `request`.
+    pub(super) fn resend(&mut self, cx: &mut Context<'_>, mut request: Request, payload: Payload) {
+        request.name.attempt += 1;
+        request.sent = cx.now;
+        self.send(cx, request, payload);
+    }
+
+    fn send(&mut self, cx: &mut Context<'_>, request: Request, payload: Payload) {
+        self.request = Some(request);
+        cx.send(cx.wiring.service, thread(cx), request.name, payload);
+        let retry = &cx.lease().retry;
+        let timeout = retry.renewal_timeout.unwrap_or(retry.timeout);
+        cx.set_timeout(slot::RENEW_TIMEOUT, thread(cx), timeout);
+    }
+
+    /// Returns the outstanding renewal, if `response` counts as its response.
+    pub(super) fn request_for(
+        &mut self,
+        cx: &Context<'_>,
+        response: MessageName,
+    ) -> Option<&mut Request> {
+        let request = self.request.as_mut()?;
+        // With pipelined renewals any response will do, unless the send time matters.
+        let accepts_any = response.kind == RequestKind::Renew
+            && cx.lease().retry.renewal_timeout.is_some()
+            && cx.lease().deadline.counted_from == CountedFrom::Reply;
+        (accepts_any || request.name.answer() == response).then_some(request)
+    }
+
+    /// Stops waiting for a response, because the service has been heard from.
+    pub(super) fn complete(&mut self, cx: &mut Context<'_>) {
+        self.request = None;
+        self.last_response = cx.now.monotonic;
+        cx.cancel_timer(slot::RENEW_TIMEOUT);
+    }
+
+    /// Retries with `payload`, schedules a new renewal, or gives up.
+    pub(super) fn handle_timeout(
+        &mut self,
+        cx: &mut Context<'_>,
+        payload: Option<Payload>,
+        program: &Program,
+    ) {
+        let Some(mut request) = self.request.take() else { return };
+        let (retry, now) = (&cx.lease().retry, cx.now.monotonic);
+        if request.retry(cx)
+            && let Some(payload) = payload
+        {
+            self.resend(cx, request, payload);
+        } else if retry.renewal_window.is_some_and(|window| self.last_response + window < now) {
+            self.clear();
+        } else {
+            let interval = retry.renewal_timeout.unwrap_or(retry.interval).max(MIN_INTERVAL);
+            self.schedule(cx, program, (request.sent.monotonic + interval).max(now));
+        }
+    }
+}
+
+fn thread(cx: &Context<'_>) -> Thread {
+    match cx.lease().renewal.sender {
+        RenewedBy::Thread => Thread::Renewer,
+        RenewedBy::Worker => Thread::Worker,
+    }
+}

@@ -1,0 +1,80 @@
+//! Outstanding requests: retries and quorum counting.
+
+use crate::client::context::Context;
+use crate::client::lease::deadline;
+use crate::id::GrantNo;
+use crate::kernel::Readings;
+use crate::protocol::{MessageName, Note, Payload, Refusal, RequestKind};
+
+/// A request that is waiting for its response.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Request {
+    pub(super) name: MessageName,
+    /// The time of the latest attempt.
+    pub(super) sent: Readings,
+    /// Greater than one only for a request to several resources.
+    pub(super) responses_left: u8,
+    retries_left: u16,
+    votes: Votes,
+}
+
+/// The responses of independent nodes to one attempt.
+#[derive(Clone, Copy, Debug, Default)]
+struct Votes {
+    n_yes: u8,
+    n_no: u8,
+    /// Carried by the vote that completes the quorum, and by all later ones.
+    grant: Option<GrantNo>,
+}
+
+impl Request {
+    pub(super) fn new(cx: &Context<'_>, name: MessageName) -> Self {
+        let retries_left = cx.lease().retry.limit;
+        Self { name, sent: cx.now, responses_left: 1, retries_left, votes: Votes::default() }
+    }
+
+    /// Records a timeout. If a retry remains, uses it up and returns `true`.
+    pub(super) fn retry(&mut self, cx: &mut Context<'_>) -> bool {
+        let last = self.retries_left == 0;
+        cx.note(Note::TimedOut { request: self.name, last });
+        if !last {
+            self.retries_left -= 1;
+            self.sent = cx.now;
+            self.votes = Votes::default();
+        }
+        !last
+    }
+
+    /// Counts a vote and returns the combined response once the outcome is certain.
+    ///
+    /// A response that is not a vote is returned unchanged.
+    #[inline]
+    pub(super) fn tally(&mut self, cx: &Context<'_>, response: Payload) -> Option<Payload> {
+        let (n_nodes, votes) = (cx.settings.n_asked, &mut self.votes);
+        let quorum = n_nodes / 2 + 1;
+        match response {
+            Payload::Yes { grant } => {
+                votes.n_yes += 1;
+                votes.grant = votes.grant.or(grant);
+                let grant = votes.grant.filter(|_| votes.n_yes == quorum)?;
+                Some(match self.name.kind {
+                    RequestKind::Acquire if cx.is_before(deadline(cx, None, self.sent)) => {
+                        Payload::Granted { grant, token: None }
+                    }
+                    RequestKind::Acquire => Payload::Refused { why: Refusal::Expired },
+                    RequestKind::Renew => Payload::Renewed { grant },
+                    RequestKind::Check => Payload::CheckAnswer { holds: true },
+                    _ => Payload::Released { grant },
+                })
+            }
+            Payload::Refused { .. } if n_nodes > 1 => {
+                votes.n_no += 1;
+                (votes.n_no == n_nodes - quorum + 1).then_some(match self.name.kind {
+                    RequestKind::Check => Payload::CheckAnswer { holds: false },
+                    _ => response,
+                })
+            }
+            _ => Some(response),
+        }
+    }
+}

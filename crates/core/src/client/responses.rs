@@ -1,0 +1,248 @@
+//! Handling responses, timeouts and notifications.
+
+use crate::client::context::{Context, slot};
+use crate::client::lease::reread_record;
+use crate::client::request::Request;
+use crate::client::{Client, OpKind, WriteElse};
+use crate::protocol::{
+    ExitCause, LossSign, MessageName, Note, Outcome, Payload, Reason, RenewsUntil, RequestKind,
+};
+
+impl Client {
+    pub(super) fn handle_message(
+        &mut self,
+        cx: &mut Context<'_>,
+        name: MessageName,
+        payload: Payload,
+    ) {
+        let is_watched = |grant| cx.watches() && self.lease.grant() == Some(grant);
+        match payload {
+            Payload::LeaseLost { grant } if is_watched(grant) => {
+                self.handle_loss(cx, LossSign::Event)
+            }
+            Payload::WatchFailed { grant } if is_watched(grant) => {
+                self.handle_loss(cx, LossSign::WatchFailed)
+            }
+            Payload::LockFree if name.kind == RequestKind::Event => self.handle_lock_free(cx),
+            Payload::TtlGiven { ttl } => self.lease.set_ttl(ttl),
+            _ => self.route_response(cx, name, payload),
+        }
+    }
+
+    /// Matches a response to its request. Late responses are dropped, even grants.
+    fn route_response(&mut self, cx: &mut Context<'_>, name: MessageName, response: Payload) {
+        if let Some(request) = self.renewal.request_for(cx, name) {
+            let Some(response) = request.tally(cx, response) else { return };
+            let request = *request;
+            self.renewal.complete(cx);
+            if self.acquisition.is_queued() {
+                self.handle_queue_response(cx, request, response);
+            } else {
+                self.handle_renewal_response(cx, request, response);
+            }
+        } else if let Some(request) = self.program.request()
+            && request.name.answer() == name
+        {
+            match request.tally(cx, response) {
+                Some(Payload::Queued) => {
+                    // The request stays open until it is granted, without a timeout.
+                    cx.cancel_timer(slot::REQUEST_TIMEOUT);
+                    if !self.acquisition.is_queued() {
+                        self.renewal.start(cx, &self.program);
+                    }
+                    self.acquisition.enqueue();
+                }
+                Some(Payload::AskInstead { node }) => {
+                    let request = *request;
+                    self.resend(cx, request, Some(node));
+                }
+                Some(_) if request.responses_left > 1 => request.responses_left -= 1,
+                Some(response) => {
+                    let request = *request;
+                    self.handle_response(cx, request, response);
+                }
+                None => {}
+            }
+        }
+    }
+
+    /// Handles the final response to the current step's request.
+    fn handle_response(&mut self, cx: &mut Context<'_>, request: Request, response: Payload) {
+        cx.cancel_timer(slot::REQUEST_TIMEOUT);
+        match response {
+            Payload::Record(record) if self.lease.observe(cx, &request, record) => {
+                let name = self.program.next_name(cx, RequestKind::Acquire);
+                let payload = self.lease.write_record(cx, None);
+                self.program.send(cx, cx.wiring.service, Request::new(cx, name), payload);
+            }
+            Payload::Granted { grant, token } | Payload::StillHeld { grant, token } => {
+                self.acquisition.stop_waiting(cx);
+                self.acquisition.succeed();
+                self.lease.observe_write(cx, &request);
+                self.lease.adopt(cx, self.acquisition.requested_at(cx, &request), grant, token);
+                self.renewal.start(cx, &self.program);
+                self.program.complete_step(cx);
+            }
+            Payload::CheckAnswer { holds } => {
+                cx.note(Note::Checked { at_service: true, holds });
+                if !holds {
+                    self.handle_reported_loss(cx, LossSign::CheckFailed);
+                }
+                self.finish_step(cx, holds);
+            }
+            Payload::NewestToken { token } => {
+                self.program.store_token(token);
+                self.request(cx, RequestKind::Write);
+            }
+            Payload::Released { .. } => {
+                self.lease.mark_released();
+                self.renewal.stop_at(cx, RenewsUntil::Exit);
+                self.program.complete_step(cx);
+            }
+            Payload::ReadAnswer { refused: None, version }
+            | Payload::WriteAnswer { outcome: Outcome::Accepted, version, .. } => {
+                self.program.store_version(cx, version);
+                self.finish_step(cx, true);
+            }
+            Payload::ReadAnswer { refused: reason, .. } | Payload::WriteAnswer { reason, .. } => {
+                if reason.is_some_and(Reason::tells_of_loss) {
+                    self.handle_reported_loss(cx, LossSign::WriteRefused);
+                }
+                self.finish_step(cx, reason.is_none());
+            }
+            Payload::FencedOut { .. } => self.program.complete_step(cx),
+            Payload::HeldFor { left } => {
+                self.acquisition.set_retry_after(left);
+                self.handle_denial(cx, request);
+            }
+            _ if request.name.kind == RequestKind::Release => {
+                self.renewal.stop_at(cx, RenewsUntil::Exit);
+                self.handle_reported_loss(cx, LossSign::ReleaseRefused);
+                self.finish_step(cx, false);
+            }
+            _ => self.handle_denial(cx, request),
+        }
+    }
+
+    /// Retries the current step's request, or continues without a response.
+    pub(super) fn handle_timeout(&mut self, cx: &mut Context<'_>) {
+        let Some(mut request) = self.program.request().copied() else { return };
+        if request.retry(cx) {
+            return self.resend(cx, request, None);
+        }
+        match request.name.kind {
+            RequestKind::Acquire => self.handle_denial(cx, request),
+            RequestKind::Check => {
+                cx.note(Note::Checked { at_service: true, holds: false });
+                self.program.forget_request();
+                self.finish_step(cx, false);
+            }
+            RequestKind::Token => self.request(cx, RequestKind::Write),
+            RequestKind::Release => {
+                self.renewal.stop_at(cx, RenewsUntil::Exit);
+                self.program.complete_step(cx);
+            }
+            _ => self.program.complete_step(cx),
+        }
+    }
+
+    /// Completes the current step, or takes its `else` branch if it failed.
+    fn finish_step(&mut self, cx: &mut Context<'_>, succeeded: bool) {
+        if !self.program.is_busy() {
+            // The response revealed a loss, which canceled the step.
+            return;
+        }
+        match self.program.op(cx) {
+            Some(OpKind::CheckService { or }) if !succeeded && !self.program.is_interrupted() => {
+                self.fail_step(cx, *or, ExitCause::CheckFailed);
+            }
+            Some(OpKind::Write(write)) if !succeeded => match write.or {
+                WriteElse::Continue => self.program.complete_step(cx),
+                WriteElse::Exit => self.exit(cx, ExitCause::WriteRefused),
+                WriteElse::Again => self.program.jump(cx, write.again_from),
+            },
+            _ => self.program.complete_step(cx),
+        }
+    }
+
+    fn handle_denial(&mut self, cx: &mut Context<'_>, request: Request) {
+        self.acquisition.fail(cx, &request);
+        match self.program.op(cx) {
+            Some(OpKind::TryAcquire { or }) => self.fail_step(cx, *or, ExitCause::NotGranted),
+            Some(OpKind::Acquire { retry_every, .. }) => {
+                self.program.forget_request();
+                // Clients that poll a lock record sleep for a full interval after each response.
+                let since = if self.lease.uses_record() { cx.now } else { request.sent };
+                self.acquisition.back_off(cx, &self.program, since, *retry_every);
+            }
+            _ => {}
+        }
+    }
+
+    fn handle_lock_free(&mut self, cx: &mut Context<'_>) {
+        if self.acquisition.notify(self.program.request().is_none()) {
+            self.retry_acquire_now(cx);
+        }
+    }
+
+    fn retry_acquire_now(&mut self, cx: &mut Context<'_>) {
+        cx.cancel_timer(slot::STEP);
+        self.request(cx, RequestKind::Acquire);
+    }
+
+    /// Handles the response to a keep-alive for the client's queue entry.
+    fn handle_queue_response(&mut self, cx: &mut Context<'_>, request: Request, response: Payload) {
+        match response {
+            Payload::Queued => {}
+            Payload::LockFree => self.handle_lock_free(cx),
+            // The original grant message was lost.
+            Payload::Granted { .. } => return self.handle_response(cx, request, response),
+            // The queue entry has expired.
+            _ => {
+                self.acquisition.dequeue();
+                self.renewal.clear();
+                self.retry_acquire_now(cx);
+            }
+        }
+        self.renewal.schedule_next(cx, &self.program);
+    }
+
+    fn handle_renewal_response(
+        &mut self,
+        cx: &mut Context<'_>,
+        request: Request,
+        response: Payload,
+    ) {
+        match response {
+            Payload::Renewed { .. } => {
+                self.lease.observe_write(cx, &request);
+                self.lease.extend(cx, request.sent);
+            }
+            // The renewal reacquired the lock.
+            Payload::Granted { grant, token } => {
+                self.acquisition.succeed();
+                self.lease.observe_write(cx, &request);
+                self.lease.adopt(cx, request.sent, grant, token);
+            }
+            _ if !self.lease.uses_record() => {
+                self.handle_reported_loss(cx, LossSign::RenewalRefused)
+            }
+            Payload::Record(record) => {
+                if self.lease.observe(cx, &request, record) {
+                    let is_own = record.identity == Some(cx.identity) || record.version.is_none();
+                    let write = self.lease.write_record(cx, self.lease.grant().filter(|_| is_own));
+                    return self.renewal.resend(cx, request, write);
+                }
+            }
+            // The compare-and-swap failed.
+            _ => {
+                if let Some(read) = reread_record(cx) {
+                    return self.renewal.resend(cx, request, read);
+                }
+                self.renewal.clear();
+                self.handle_reported_loss(cx, LossSign::RenewalRefused);
+            }
+        }
+        self.renewal.schedule_next(cx, &self.program);
+    }
+}

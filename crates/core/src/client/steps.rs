@@ -1,0 +1,180 @@
+//! Starting each kind of step and building its requests.
+
+use crate::client::context::Context;
+use crate::client::request::Request;
+use crate::client::{Client, Else, OpKind, TokenChoice};
+use crate::id::{ProcessId, ResourceNo};
+use crate::kernel::When;
+use crate::protocol::{
+    BeliefEnd, ExitCause, Note, Payload, RenewsUntil, RequestKind, WriteRequest,
+};
+use crate::time::Instant;
+
+impl Client {
+    /// Begins the next step, which was scheduled for `due`.
+    pub(super) fn step(&mut self, cx: &mut Context<'_>, due: Instant) {
+        if !self.program.prepare_step(cx) {
+            return;
+        }
+        if self.renewal.is_due(cx) {
+            self.renew(cx);
+        }
+        match self.program.begin_step(cx, due) {
+            Some(op) => self.execute(cx, op),
+            None => self.renewal.handle_idle(cx),
+        }
+    }
+
+    fn execute(&mut self, cx: &mut Context<'_>, op: &OpKind) {
+        match *op {
+            OpKind::Acquire { .. } | OpKind::TryAcquire { .. } if self.lease.take_restored() => {
+                self.program.complete_step(cx);
+            }
+            OpKind::Acquire { give_up_after, .. } => {
+                self.acquisition.start_waiting(cx, give_up_after);
+                self.request(cx, RequestKind::Acquire);
+            }
+            OpKind::TryAcquire { .. } => {
+                self.acquisition.start(cx);
+                self.request(cx, RequestKind::Acquire);
+            }
+            OpKind::Work(duration) => cx.sleep_until(When::Running(duration)),
+            OpKind::Wait(duration) => cx.sleep_until(When::Monotonic(cx.now.monotonic + duration)),
+            OpKind::WaitUntil(at) => cx.sleep_until(When::True(at)),
+            OpKind::CheckService { .. } if self.lease.grant().is_some() => {
+                self.request(cx, RequestKind::Check);
+            }
+            OpKind::CheckLocal { or } | OpKind::CheckService { or } => {
+                let holds = self.lease.is_unexpired(cx);
+                cx.note(Note::Checked { at_service: false, holds });
+                if holds {
+                    self.program.complete_step(cx);
+                } else {
+                    self.fail_step(cx, or, ExitCause::CheckFailed);
+                }
+            }
+            OpKind::Read { from, own_copy: true } => {
+                let version = self.program.versions(from).latest;
+                cx.note(Note::OwnCopyRead { resource: from, version });
+                self.program.complete_step(cx);
+            }
+            OpKind::Read { own_copy: false, .. } => self.request(cx, RequestKind::Read),
+            OpKind::Write(ref write) if write.token == TokenChoice::Reread => {
+                self.request(cx, RequestKind::Token);
+            }
+            OpKind::Write(_) => self.request(cx, RequestKind::Write),
+            OpKind::FenceOut { client, from } => {
+                let name = self.program.next_name(cx, RequestKind::FenceOut);
+                self.fence_out(cx, Request::new(cx, name), client, from);
+            }
+            OpKind::Release if self.lease.grant().is_none() => self.program.complete_step(cx),
+            OpKind::Release => {
+                self.renewal.stop_at(cx, RenewsUntil::Release);
+                self.lease.end_belief(cx, BeliefEnd::Released);
+                self.request(cx, RequestKind::Release);
+            }
+            OpKind::Exit => self.exit(cx, ExitCause::Step),
+            OpKind::RoundsBegin { slot } => self.program.begin_repeat(cx, slot),
+            OpKind::RoundDue { slot, after } => self.program.await_round(cx, slot, after),
+        }
+    }
+
+    /// Continues the current step after a sleep.
+    pub(super) fn resume_step(&mut self, cx: &mut Context<'_>) {
+        match self.program.op(cx) {
+            Some(OpKind::Acquire { .. }) => self.request(cx, RequestKind::Acquire),
+            Some(_) => self.program.complete_step(cx),
+            None => {}
+        }
+    }
+
+    pub(super) fn fail_step(&mut self, cx: &mut Context<'_>, action: Else, cause: ExitCause) {
+        match action {
+            Else::Continue => self.program.complete_step(cx),
+            Else::Exit => self.exit(cx, cause),
+        }
+    }
+
+    /// Sends a new request for the current step.
+    pub(super) fn request(&mut self, cx: &mut Context<'_>, kind: RequestKind) {
+        let name = self.program.next_name(cx, kind);
+        if let Some((to, payload)) = self.build_request(cx, kind) {
+            self.program.send(cx, to, Request::new(cx, name), payload);
+        }
+    }
+
+    /// Sends another attempt of `request`, to `redirect` if given.
+    pub(super) fn resend(
+        &mut self,
+        cx: &mut Context<'_>,
+        mut request: Request,
+        redirect: Option<ProcessId>,
+    ) {
+        let kind = request.name.kind;
+        request.name = self.program.next_name(cx, kind);
+        if let Some(&OpKind::FenceOut { client, from }) = self.program.op(cx) {
+            // These retries are numbered 3, 5, and so on. Trace fingerprints depend on that.
+            request.name = self.program.next_name(cx, kind);
+            self.fence_out(cx, request, client, from);
+        } else if let Some((to, payload)) = self.build_request(cx, kind) {
+            self.program.send(cx, redirect.unwrap_or(to), request, payload);
+        }
+    }
+
+    /// Returns the destination and payload of the current step's request.
+    fn build_request(&self, cx: &Context<'_>, kind: RequestKind) -> Option<(ProcessId, Payload)> {
+        let (identity, grant, token) = (cx.identity, self.lease.grant(), self.lease.token());
+        let payload = match (kind, self.program.op(cx)?) {
+            (RequestKind::Read, OpKind::Read { from, .. }) => {
+                return Some((cx.wiring.resource(*from), Payload::Read { grant, token }));
+            }
+            (RequestKind::Write, OpKind::Write(write)) => {
+                let versions = self.program.versions(write.to);
+                let request = WriteRequest {
+                    grant,
+                    token: self.program.token(write.token, token),
+                    value: write.value,
+                    version: versions.latest,
+                    key: write.key,
+                    lock_refused: self.acquisition.was_denied(),
+                    computed_from: write.depends_on_read.then_some(versions.read),
+                };
+                return Some((cx.wiring.resource(write.to), Payload::Write(request)));
+            }
+            (RequestKind::Acquire, op) => Payload::Acquire {
+                identity,
+                ttl: cx.lease().ttl,
+                watch: cx.watches(),
+                waits: matches!(op, OpKind::Acquire { .. }),
+                wall: cx.now.wall,
+            },
+            (RequestKind::Token, _) => Payload::AskNewestToken,
+            (RequestKind::Check, _) => Payload::Check { identity, grant: grant? },
+            (RequestKind::Release, _) => {
+                let checks = cx.lease().ownership.release_checks;
+                Payload::Release { identity, grant: grant?, checks }
+            }
+            _ => return None,
+        };
+        Some((cx.wiring.service, payload))
+    }
+
+    /// Tells one resource, or all of them, to reject `client`, and waits for every response.
+    fn fence_out(
+        &mut self,
+        cx: &mut Context<'_>,
+        mut request: Request,
+        client: ProcessId,
+        only: Option<ResourceNo>,
+    ) {
+        let resources = only.map_or(0..cx.wiring.n_resources, |only| only.0..only.0 + 1);
+        if resources.is_empty() {
+            self.program.complete_step(cx);
+        }
+        request.responses_left = resources.len() as u8;
+        for resource in resources {
+            let to = cx.wiring.resource(ResourceNo(resource));
+            self.program.send(cx, to, request, Payload::FenceOut { client });
+        }
+    }
+}
