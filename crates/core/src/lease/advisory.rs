@@ -1,10 +1,11 @@
-//! The advisory lock of a SQL database: it belongs to a connection, and ends with it.
+//! A SQL advisory lock, such as PostgreSQL's `pg_advisory_lock`, which lasts as long as its
+//! connection.
 
 use crate::id::{FencingToken, GrantNo, ProcessId};
 use crate::kernel::{Effect, Wake};
 use crate::lease::record::ADMIN_RELEASE;
 use crate::lease::{
-    Asker, CodeLine, CodeValue, Description, Effects, Machine, Node, Owner, tell_client,
+    CodeLine, CodeValue, Description, Effects, Machine, Node, Owner, Requester, notify_client,
 };
 use crate::protocol::{
     ErrorNames, GrantEnd, LeaseSettings, Note, Payload, Refusal, RequestKind, Ttl,
@@ -49,11 +50,11 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("SELECT pg_try_advisory_lock(1);", Some(CodeValue::HeldBy)),
     ],
     renew_code: &[],
-    machine: || Box::new(Sessions::default()),
+    machine: || Box::new(AdvisoryLock::default()),
 };
 
 #[derive(Clone, Debug, Default)]
-struct Sessions {
+struct AdvisoryLock {
     holder: Option<Holder>,
     queue: Vec<Waiter>,
     next_token: FencingToken,
@@ -65,18 +66,18 @@ struct Holder {
     client: ProcessId,
     grant: GrantNo,
     token: Option<FencingToken>,
-    /// How often it has locked without unlocking.
+    /// The reentrancy count.
     depth: u32,
     watch: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Waiter {
-    asker: Asker,
+    requester: Requester,
     watch: bool,
 }
 
-impl Machine for Sessions {
+impl Machine for AdvisoryLock {
     fn begin(&mut self, node: &Node<'_>, _: &mut Effects) {
         self.holder = None;
         self.queue.clear();
@@ -87,7 +88,7 @@ impl Machine for Sessions {
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
         match wake {
             Wake::Message { from, thread, label, payload } => {
-                self.hear(node, Asker { client: from, thread, label }, payload, out);
+                self.handle_request(node, Requester { client: from, thread, label }, payload, out);
             }
             Wake::Told { fault } if node.settings.fault(fault) == ADMIN_RELEASE.word => {
                 self.close_holder(GrantEnd::AdminRelease, out);
@@ -97,7 +98,7 @@ impl Machine for Sessions {
             Wake::Told { .. } | Wake::Crashed => {
                 self.close_holder(GrantEnd::Disconnected, out);
                 for waiter in self.queue.drain(..) {
-                    waiter.asker.refuse(RequestKind::Acquire, Refusal::Disconnected, out);
+                    waiter.requester.deny(RequestKind::Acquire, Refusal::Disconnected, out);
                 }
             }
             _ => {}
@@ -109,39 +110,45 @@ impl Machine for Sessions {
     }
 }
 
-impl Sessions {
-    fn hear(&mut self, node: &Node<'_>, asker: Asker, payload: Payload, out: &mut Effects) {
-        let client = asker.client;
+impl AdvisoryLock {
+    fn handle_request(
+        &mut self,
+        node: &Node<'_>,
+        requester: Requester,
+        payload: Payload,
+        out: &mut Effects,
+    ) {
+        let client = requester.client;
         let own = self.holder.as_mut().filter(|holder| holder.client == client);
         match payload {
             Payload::Acquire { watch, waits, .. } => {
-                // A connection does one thing at a time: whoever asks anew no longer waits.
-                leave(&mut self.queue, client, out);
+                // A connection runs one statement at a time, so a new request cancels the old one.
+                dequeue(&mut self.queue, client, out);
                 if let Some(own) = own {
                     own.depth += 1;
-                    asker.answer(Payload::Granted { grant: own.grant, token: own.token }, out);
+                    requester.respond(Payload::Granted { grant: own.grant, token: own.token }, out);
                 } else if self.holder.is_none() {
-                    self.grant(node, Waiter { asker, watch }, out);
+                    self.grant(node, Waiter { requester, watch }, out);
                 } else if waits {
-                    self.queue.push(Waiter { asker, watch });
+                    self.queue.push(Waiter { requester, watch });
                     out.push(Effect::Note(Note::Queued { client, token: None, in_line: true }));
-                    asker.answer(Payload::Queued, out);
+                    requester.respond(Payload::Queued, out);
                 } else {
-                    asker.refuse(RequestKind::Acquire, Refusal::Held, out);
+                    requester.deny(RequestKind::Acquire, Refusal::Held, out);
                 }
             }
             Payload::Release { grant, .. } => {
                 let Some(own) = own else {
-                    asker.refuse(RequestKind::Release, Refusal::NotHolder, out);
+                    requester.deny(RequestKind::Release, Refusal::NotHolder, out);
                     return;
                 };
                 own.depth -= 1;
                 if own.depth > 0 {
                     let (grant, token) = (own.grant, own.token);
-                    asker.answer(Payload::StillHeld { grant, token }, out);
+                    requester.respond(Payload::StillHeld { grant, token }, out);
                     return;
                 }
-                asker.answer(Payload::Released { grant }, out);
+                requester.respond(Payload::Released { grant }, out);
                 self.end(GrantEnd::Release, out);
                 self.serve_next(node, out);
             }
@@ -149,20 +156,20 @@ impl Sessions {
             Payload::Renew { grant, .. } => match own {
                 Some(_) => {
                     out.push(Effect::Note(Note::Renewed { grant }));
-                    asker.answer(Payload::Renewed { grant }, out);
+                    requester.respond(Payload::Renewed { grant }, out);
                 }
-                None => asker.refuse(RequestKind::Renew, Refusal::NotHolder, out),
+                None => requester.deny(RequestKind::Renew, Refusal::NotHolder, out),
             },
             Payload::Check { .. } => {
                 let holds = own.is_some();
                 out.push(Effect::Note(Note::CheckAnswered { client, holds }));
-                asker.answer(Payload::CheckAnswer { holds }, out);
+                requester.respond(Payload::CheckAnswer { holds }, out);
             }
             Payload::AskNewestToken => {
-                asker.answer(Payload::NewestToken { token: self.newest_token }, out);
+                requester.respond(Payload::NewestToken { token: self.newest_token }, out);
             }
             Payload::Disconnected => {
-                leave(&mut self.queue, client, out);
+                dequeue(&mut self.queue, client, out);
                 if own.is_some() {
                     self.end(GrantEnd::Disconnected, out);
                     self.serve_next(node, out);
@@ -172,14 +179,14 @@ impl Sessions {
         }
     }
 
-    fn grant(&mut self, node: &Node<'_>, Waiter { asker, watch }: Waiter, out: &mut Effects) {
+    fn grant(&mut self, node: &Node<'_>, Waiter { requester, watch }: Waiter, out: &mut Effects) {
         let token = Some(self.next_token).filter(|_| node.settings.is("sequence", "yes"));
         self.newest_token = token;
         self.next_token = FencingToken(self.next_token.0.saturating_add(1));
-        let (grant, client) = (node.next_grant(), asker.client);
+        let (grant, client) = (node.next_grant(), requester.client);
         self.holder = Some(Holder { client, grant, token, depth: 1, watch });
         out.push(Effect::Note(Note::Granted { grant, client, token }));
-        asker.answer(Payload::Granted { grant, token }, out);
+        requester.respond(Payload::Granted { grant, token }, out);
     }
 
     fn serve_next(&mut self, node: &Node<'_>, out: &mut Effects) {
@@ -195,18 +202,18 @@ impl Sessions {
         Some(holder)
     }
 
-    /// Closes the holder's connection, which a driver that looks at it notices.
+    /// Closes the holder's connection. A client that monitors it notices.
     fn close_holder(&mut self, by: GrantEnd, out: &mut Effects) {
-        if let Some(Holder { client, grant, .. }) = self.end(by, out).filter(|it| it.watch) {
-            tell_client(client, grant.0.get() as u16, Payload::LeaseLost { grant }, out);
+        if let Some(Holder { client, grant, .. }) = self.end(by, out).filter(|holder| holder.watch)
+        {
+            notify_client(client, grant.0.get() as u16, Payload::LeaseLost { grant }, out);
         }
     }
 }
 
-/// Takes a client out of the queue.
-fn leave(queue: &mut Vec<Waiter>, client: ProcessId, out: &mut Effects) {
-    if let Some(place) = queue.iter().position(|waiter| waiter.asker.client == client) {
-        queue.remove(place);
+fn dequeue(queue: &mut Vec<Waiter>, client: ProcessId, out: &mut Effects) {
+    if let Some(index) = queue.iter().position(|waiter| waiter.requester.client == client) {
+        queue.remove(index);
         out.push(Effect::Note(Note::Unqueued { client }));
     }
 }
@@ -215,45 +222,45 @@ fn leave(queue: &mut Vec<Waiter>, client: ProcessId, out: &mut Effects) {
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::lease::tests::{holder, story};
+    use crate::lease::tests::{decisions, holder};
 
-    fn told(clients: Value, faults: Value) -> Vec<String> {
-        story(json!({
+    fn log(clients: Value, faults: Value) -> Vec<String> {
+        decisions(json!({
             "service": { "system": "advisory-lock", "sequence": "yes" },
             "clients": clients,
             "faults": faults,
         }))
     }
 
-    fn two(faults: Value) -> Vec<String> {
+    fn two_clients(faults: Value) -> Vec<String> {
         let mut a = holder("A", "0s", "10s");
         a["steps"].as_array_mut().expect("steps").push(json!({ "release": {} }));
         a["pauses"] = json!([{ "at": "5s", "for": "100s", "cause": "sigstop" }]);
-        told(json!([a, holder("B", "1s", "1s")]), faults)
+        log(json!([a, holder("B", "1s", "1s")]), faults)
     }
 
     #[test]
     fn a_frozen_client_keeps_the_lock_and_the_next_one_waits_in_a_queue() {
         let expected =
             ["0.1 grants A #1", "1.1 queues B", "110.3 ends A: release", "110.3 grants B #2"];
-        assert_eq!(two(json!([])), expected);
+        assert_eq!(two_clients(json!([])), expected);
     }
 
     #[test]
     fn the_lock_ends_with_the_connection_if_the_server_hears_of_that() {
         let crash = json!({ "at": "20s", "crash": { "process": "A" } });
-        let told = two(json!([crash]));
-        assert_eq!(told[2..], ["20.1 ends A: disconnected", "20.1 grants B #2"]);
+        let log = two_clients(json!([crash]));
+        assert_eq!(log[2..], ["20.1 ends A: disconnected", "20.1 grants B #2"]);
         let cut = json!({ "at": "19s", "for": "5s", "partition": "A" });
-        assert_eq!(two(json!([cut, crash])).len(), 2, "nobody tells the server");
+        assert_eq!(two_clients(json!([cut, crash])).len(), 2, "nobody tells the server");
     }
 
     #[test]
     fn a_restart_closes_all_connections_and_tokens_go_on() {
         let restart = json!([{ "at": "20s", "service": "restart" }]);
-        let told = two(restart);
+        let log = two_clients(restart);
         let expected = ["20.0 ends A: disconnected", "20.0 refuses B acquire", "20.2 grants B #2"];
-        assert_eq!(told[2..5], expected);
+        assert_eq!(log[2..5], expected);
     }
 
     #[test]
@@ -262,7 +269,7 @@ mod tests {
             let (a, mut b) = (holder("A", "0s", "10s"), holder("B", "1s", "10s"));
             b["connects_to"] = json!(node);
             let service = json!({ "system": "advisory-lock", "nodes": 2 });
-            story(json!({ "until": "5s", "service": service, "clients": [a, b] }))
+            decisions(json!({ "until": "5s", "service": service, "clients": [a, b] }))
         };
         assert_eq!(both("node-2"), ["0.1 grants A", "1.1 grants B"]);
         assert_eq!(both("node-1"), ["0.1 grants A", "1.1 queues B"]);
@@ -274,7 +281,7 @@ mod tests {
             { "acquire": {} }, { "acquire": {} }, { "release": {} }, { "wait": "1s" },
             { "release": {} }, { "release": {} },
         ]);
-        let told = told(json!([{ "name": "A", "steps": steps }]), json!([]));
-        assert_eq!(told, ["0.1 grants A #1", "1.7 ends A: release", "1.9 refuses A release"]);
+        let log = log(json!([{ "name": "A", "steps": steps }]), json!([]));
+        assert_eq!(log, ["0.1 grants A #1", "1.7 ends A: release", "1.9 refuses A release"]);
     }
 }

@@ -1,14 +1,26 @@
-//! A lease on a blob in Azure Storage. The blob itself checks the id of the lease, so this is a lock
-//! service with a guard of its own.
+//! A lease on an Azure Storage blob (the Lease Blob operation). The blob checks the lease id on
+//! every write.
 
-use crate::lease::record::{AtExpiry, BREAK_LEASE, BREAK_PERIOD, Record, Rules};
-use crate::lease::{CodeLine, CodeValue, Description, Objection, Owner};
+use crate::lease::record::{AtExpiry, Hooks, Record, Rules};
+use crate::lease::{
+    CodeLine, CodeValue, Description, Effects, FaultEffect, Node, Objection, Owner, ServiceFault,
+};
 use crate::protocol::{ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
 
-const SHORTEST: Duration = Duration::from_seconds(15);
-const LONGEST: Duration = Duration::from_seconds(60);
+const MIN_TTL: Duration = Duration::from_seconds(15);
+const MAX_TTL: Duration = Duration::from_seconds(60);
+
+const BREAK_PERIOD: &str = "break_period";
+const BREAK_LEASE: ServiceFault = ServiceFault {
+    word: "break-lease",
+    title: "break of the lease",
+    about: "an administrator breaks the lease: it cannot be renewed, and nobody else gets it before \
+        the break period is over",
+    effect: FaultEffect::Tell,
+    forgets_tokens: false,
+};
 
 pub(super) const DESCRIPTION: Description = Description {
     word: "azure-blob",
@@ -22,7 +34,7 @@ pub(super) const DESCRIPTION: Description = Description {
         end a lease can still be renewed, as long as nobody has leased the blob again or written to \
         it. A client that asks again with the lease's id gets a new lease. An administrator breaks a \
         lease; then it lasts for the break period.",
-    ttl: Ttl::After(LONGEST),
+    ttl: Ttl::After(MAX_TTL),
     first_token: 1,
     asks_all_nodes: false,
     guards_own_store: true,
@@ -63,18 +75,39 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     machine: || {
         Record::machine(|_| Rules {
-            names_grant: true,
+            identifies_grant: true,
             has_tokens: false,
-            at_expiry: AtExpiry::CanComeBack,
+            at_expiry: AtExpiry::Revivable,
+            hooks: &Blob,
             ..Rules::PLAIN
         })
     },
 };
 
+#[derive(Debug)]
+struct Blob;
+
+impl Hooks for Blob {
+    /// A broken lease lasts until its expiry or the end of the break period, whichever is first.
+    fn on_fault(&self, record: &mut Record, node: &Node<'_>, fault: &str, out: &mut Effects) {
+        if fault != BREAK_LEASE.word {
+            return;
+        }
+        record.lease = record.live(node.now).copied();
+        let Some(lease) = &mut record.lease else { return };
+        let now = node.now.monotonic;
+        let period_end = node.settings.duration(BREAK_PERIOD).map(|period| now + period);
+        let expires = period_end.into_iter().chain(lease.expires).min().or(Some(now));
+        (lease.expires, lease.is_broken) = (expires, true);
+        record.set_alarm(expires, out);
+        record.note_expiry(node.now, out);
+    }
+}
+
 fn objection(lease: &LeaseSettings) -> Option<Objection> {
-    let found = lease.ttl.length().filter(|ttl| !(SHORTEST..=LONGEST).contains(ttl))?;
+    let found = lease.ttl.length().filter(|ttl| !(MIN_TTL..=MAX_TTL).contains(ttl))?;
     let message = format!(
-        "must be from {SHORTEST} to {LONGEST}, or \"never\": status 400, InvalidHeaderValue (found \
+        "must be from {MIN_TTL} to {MAX_TTL}, or \"never\": status 400, InvalidHeaderValue (found \
          \"{found}\")"
     );
     Some(Objection { settings: &["ttl"], message })
@@ -84,11 +117,11 @@ fn objection(lease: &LeaseSettings) -> Option<Objection> {
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::lease::tests::{holder, story};
+    use crate::lease::tests::{decisions, holder};
     use crate::scenario::Document;
 
-    /// A leases the blob for 15 s, sleeps from 10 s to 40 s, and renews when it wakes.
-    fn sleeper(others: Vec<Value>, more: Value) -> Vec<String> {
+    /// A leases the blob for 15 s, pauses from 10 s to 40 s, and then renews.
+    fn sleeper(others: Vec<Value>, overrides: Value) -> Vec<String> {
         let mut a = holder("A", "0s", "11s");
         a["steps"].as_array_mut().expect("steps").push(json!({ "write": "late" }));
         a["lease"] = json!({ "renew_every": "12s", "on_loss": "ignore" });
@@ -100,36 +133,36 @@ mod tests {
             "resources": [{ "name": "blob", "check": "lock-key" }],
             "clients": clients,
         });
-        for (key, value) in more.as_object().expect("an object") {
+        for (key, value) in overrides.as_object().expect("an object") {
             scenario[key] = value.clone();
         }
-        story(scenario)
+        decisions(scenario)
     }
 
     #[test]
     fn an_expired_lease_can_be_renewed_until_somebody_else_has_one() {
-        let told = sleeper(Vec::new(), json!({}));
+        let log = sleeper(Vec::new(), json!({}));
         let expected = ["0.1 grants A", "15.1 ends A: expiry", "40.1 revives A"];
-        assert_eq!(told[..3], expected);
-        let told = sleeper(vec![holder("B", "30s", "1s")], json!({}));
-        assert_eq!(told[2..4], ["30.1 grants B", "40.1 refuses A renew"]);
-        assert!(told.iter().any(|line| line.ends_with("storage rejected A")), "{told:?}");
+        assert_eq!(log[..3], expected);
+        let log = sleeper(vec![holder("B", "30s", "1s")], json!({}));
+        assert_eq!(log[2..4], ["30.1 grants B", "40.1 refuses A renew"]);
+        assert!(log.iter().any(|line| line.ends_with("storage rejected A")), "{log:?}");
     }
 
     #[test]
     fn a_broken_lease_lasts_for_the_break_period_and_cannot_be_renewed() {
-        let told = |period: &str| {
+        let log = |period: &str| {
             let service = json!({ "system": "azure-blob", "ttl": "30s", "break_period": period });
             let broken = json!({ "at": "5s", "service": "break-lease" });
-            let more = json!({ "service": service, "faults": [broken] });
-            let mut told = sleeper(vec![holder("B", "1s", "1s")], more);
-            told.retain(|line| !line.contains("refuses B"));
-            told.truncate(3);
-            told
+            let overrides = json!({ "service": service, "faults": [broken] });
+            let mut log = sleeper(vec![holder("B", "1s", "1s")], overrides);
+            log.retain(|line| !line.contains("refuses B"));
+            log.truncate(3);
+            log
         };
-        assert_eq!(told("3s"), ["0.1 grants A", "8.0 ends A: admin-release", "8.1 grants B"]);
-        assert_eq!(told("0s")[1], "5.0 ends A: admin-release");
-        assert_eq!(told("never")[1], "30.1 ends A: admin-release", "it lasts to its own end");
+        assert_eq!(log("3s"), ["0.1 grants A", "8.0 ends A: admin-release", "8.1 grants B"]);
+        assert_eq!(log("0s")[1], "5.0 ends A: admin-release");
+        assert_eq!(log("never")[1], "30.1 ends A: admin-release", "it lasts to its own end");
     }
 
     #[test]
@@ -142,8 +175,8 @@ mod tests {
             errors.map(|errors| errors.to_string()).unwrap_or_default()
         };
         assert_eq!([errors("15s"), errors("1m"), errors("never")], ["", "", ""]);
-        let told = "service.ttl: must be from 15s to 1m, or \"never\": status 400, \
+        let log = "service.ttl: must be from 15s to 1m, or \"never\": status 400, \
             InvalidHeaderValue (found \"10s\")";
-        assert_eq!(errors("10s"), told);
+        assert_eq!(errors("10s"), log);
     }
 }

@@ -1,24 +1,26 @@
-//! What independent nodes have granted together. Each of them knows only its own key; that a majority
-//! holds for one client is what observers see.
+//! Quorum tracking across independent nodes.
+//!
+//! No real node knows whether a client has a majority. This shared state exists so that the trace
+//! can show when a grant begins and ends.
 
 use crate::id::{GrantNo, ProcessId};
 use crate::kernel::{Effect, Label, When};
-use crate::lease::{Effects, Node};
+use crate::lease::{Effects, Node, note_until};
 use crate::protocol::{GrantEnd, Note};
 
-/// One attempt to get the lock: what the nodes have said to it.
+/// The votes for one attempt to acquire the lock.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Ballot {
     attempt: Label,
-    /// How many nodes have ever said yes.
+    /// The number of nodes that ever accepted the attempt.
     n_yes: u32,
-    /// The nodes that hold for it now, one bit each.
+    /// The nodes that still have the key, as a bit set.
     held_by: u32,
-    /// Its grant, once a majority has said yes.
+    /// Set once a majority has accepted.
     grant: Option<GrantNo>,
-    /// Whether a majority holds for it now.
+    /// Whether a majority still has the key.
     holds: bool,
-    /// The last renewal, and how many nodes have followed it.
+    /// The latest renewal and the number of nodes that applied it.
     renewal: (Label, u32),
 }
 
@@ -31,8 +33,8 @@ impl Node<'_> {
         1 << (self.me.0 - self.settings.first_node.0)
     }
 
-    /// This node says yes to an attempt, until then. Gives the grant, if there is one now.
-    pub(super) fn says_yes(
+    /// Records that this node accepted `attempt`. Returns the grant if a majority has.
+    pub(super) fn record_vote(
         &self,
         attempt: Label,
         client: ProcessId,
@@ -40,28 +42,28 @@ impl Node<'_> {
         out: &mut Effects,
     ) -> Option<GrantNo> {
         let mut ballots = self.ballots.borrow_mut();
-        let place = ballots.iter().position(|ballot| ballot.attempt == attempt);
-        let place = place.unwrap_or_else(|| {
+        let index = ballots.iter().position(|ballot| ballot.attempt == attempt);
+        let index = index.unwrap_or_else(|| {
             let renewal = (attempt, 0);
             let (n_yes, held_by, grant, holds) = (0, 0, None, false);
             ballots.push(Ballot { attempt, n_yes, held_by, grant, holds, renewal });
             ballots.len() - 1
         });
-        let ballot = &mut ballots[place];
+        let ballot = &mut ballots[index];
         ballot.n_yes += 1;
         ballot.held_by |= self.bit();
         if ballot.grant.is_none() && ballot.n_yes >= self.majority() {
             let grant = self.next_grant();
             (ballot.grant, ballot.holds) = (Some(grant), true);
             note_until(Note::Granted { grant, client, token: None }, until, out);
-            // A node that said yes first may have lost its key already.
-            self.count(ballot, GrantEnd::Expiry, out);
+            // The key may already have expired on an earlier node.
+            self.check_quorum(ballot, GrantEnd::Expiry, out);
         }
         ballot.grant
     }
 
-    /// This node has renewed its key.
-    pub(super) fn renews(
+    /// Records that this node extended its key.
+    pub(super) fn record_renewal(
         &self,
         attempt: Label,
         renewal: Label,
@@ -69,7 +71,9 @@ impl Node<'_> {
         out: &mut Effects,
     ) {
         let mut ballots = self.ballots.borrow_mut();
-        let Some(ballot) = ballots.iter_mut().find(|it| it.attempt == attempt) else { return };
+        let Some(ballot) = ballots.iter_mut().find(|ballot| ballot.attempt == attempt) else {
+            return;
+        };
         if ballot.renewal.0 != renewal {
             ballot.renewal = (renewal, 0);
         }
@@ -79,20 +83,21 @@ impl Node<'_> {
         }
     }
 
-    /// This node no longer holds for an attempt.
-    pub(super) fn ends(&self, attempt: Label, by: GrantEnd, out: &mut Effects) {
+    /// Records that this node no longer has the key of `attempt`.
+    pub(super) fn record_removal(&self, attempt: Label, by: GrantEnd, out: &mut Effects) {
         let mut ballots = self.ballots.borrow_mut();
-        let Some(ballot) = ballots.iter_mut().find(|it| it.attempt == attempt) else { return };
+        let Some(ballot) = ballots.iter_mut().find(|ballot| ballot.attempt == attempt) else {
+            return;
+        };
         ballot.held_by &= !self.bit();
-        self.count(ballot, by, out);
+        self.check_quorum(ballot, by, out);
     }
 
-    /// The grant of an attempt.
     pub(super) fn grant_of(&self, attempt: Label) -> Option<GrantNo> {
-        self.ballots.borrow().iter().find(|it| it.attempt == attempt)?.grant
+        self.ballots.borrow().iter().find(|ballot| ballot.attempt == attempt)?.grant
     }
 
-    fn count(&self, ballot: &mut Ballot, by: GrantEnd, out: &mut Effects) {
+    fn check_quorum(&self, ballot: &mut Ballot, by: GrantEnd, out: &mut Effects) {
         if let Some(grant) = ballot.grant.filter(|_| ballot.holds)
             && ballot.held_by.count_ones() < self.majority()
         {
@@ -100,11 +105,4 @@ impl Node<'_> {
             out.push(Effect::Note(Note::GrantEnded { grant, by }));
         }
     }
-}
-
-fn note_until(note: Note, until: Option<When>, out: &mut Effects) {
-    out.push(match until {
-        Some(when) => Effect::NoteUntil(note, when),
-        None => Effect::Note(note),
-    });
 }

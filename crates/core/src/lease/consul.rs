@@ -1,10 +1,13 @@
-//! Consul, and the lock of its Go client: a key that a session can acquire, and a session that ends
-//! much later than its TTL.
+//! Consul with the Go client's lock: a session acquires a key.
+//!
+//! Sources: `session_ttl.go` and `kvs_endpoint.go` in `agent/consul`.
 
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD};
-use crate::lease::sessions::{LEADER_CHANGE, Rules, Sessions, Tokens};
-use crate::lease::{CodeLine, CodeValue, Description, Objection, Owner, Settings};
-use crate::protocol::{ErrorNames, LearnsOfLoss, LeaseSettings, Ttl};
+use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Session, Sessions, Tokens};
+use crate::lease::{
+    CodeLine, CodeValue, Description, Effects, Node, Objection, Owner, Requester, Settings,
+};
+use crate::protocol::{ErrorNames, LearnsOfLoss, LeaseSettings, Payload, Ttl};
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
 
@@ -46,7 +49,7 @@ pub(super) const DESCRIPTION: Description = Description {
                 about: "How long nobody gets the lock after its holder's session has ended, at most \
                     1 minute",
             },
-            Value::Duration(RULES.lock_delay),
+            Value::Duration(Duration::from_seconds(15)),
         ),
         (
             Setting {
@@ -55,7 +58,8 @@ pub(super) const DESCRIPTION: Description = Description {
                 about: "How long most servers need to write that a session has ended. A request for \
                     the lock that comes meanwhile gets past the `lock_delay`",
             },
-            Value::Duration(RULES.writes_for),
+            // Measured on one machine with a local disk.
+            Value::Duration(Duration::from_millis(5)),
         ),
         (
             Setting {
@@ -93,55 +97,68 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("    session.ends = now + 2 * ttl;", Some(CodeValue::Expires)),
         CodeLine("}", None),
     ],
-    machine: || Sessions::machine(&RULES, adjust),
+    machine: || Sessions::machine(rules),
 };
 
-const RULES: Rules = Rules {
-    ttl: [Duration::from_seconds(10), Duration::from_seconds(86_400)],
-    unit: Duration::from_micros(1),
-    lasts: 2,
-    looks_every: Duration::ZERO,
-    looks_again: None,
-    extra: Duration::ZERO,
-    renews_after_ttl: true,
-    says_yes_too_late: true,
-    in_line: false,
-    lock_delay: Duration::from_seconds(15),
-    // On one machine with its own disk; `crates/conformance/probes/consul/asks_often.py` shows what follows.
-    writes_for: Duration::from_millis(5),
-    tokens: Tokens::OfLock,
-    deletes_counter: false,
-    tidies_every: Duration::ZERO,
-    counts_holds: false,
-    watches_fail: true,
-    counts_sessions: false,
-    has_epochs: false,
-};
+const MIN_TTL: Duration = Duration::from_seconds(10);
+const MAX_TTL: Duration = Duration::from_seconds(86_400);
+const MAX_LOCK_DELAY: Duration = Duration::from_seconds(60);
 
-fn adjust(settings: &Settings, rules: &mut Rules) {
-    if let Some(Value::Duration(delay)) = settings.value("lock_delay") {
-        rules.lock_delay = delay.min(Duration::from_seconds(60));
+fn rules(settings: &Settings) -> Rules {
+    Rules {
+        min_ttl: MIN_TTL,
+        max_ttl: MAX_TTL,
+        ttl_unit: Duration::from_micros(1),
+        ttl_multiplier: 2,
+        commit_time: settings.duration("commit_time").unwrap_or_default(),
+        lock_delay: settings.duration("lock_delay").unwrap_or_default().min(MAX_LOCK_DELAY),
+        renews_after_ttl: true,
+        is_fair: false,
+        tokens: if settings.is("index", "modify") { Tokens::Revision } else { Tokens::Counter },
+        hooks: &Consul,
+        ..Rules::PLAIN
     }
-    if let Some(Value::Duration(time)) = settings.value("commit_time") {
-        rules.writes_for = time;
+}
+
+#[derive(Debug)]
+struct Consul;
+
+impl Hooks for Consul {
+    /// The session exists until its invalidation commits, so the renewal appears to succeed.
+    fn on_late_renewal(&self, _: &mut Session, _: Requester) -> bool {
+        true
     }
-    rules.deletes_counter = settings.is("behavior", "delete");
-    if settings.is("index", "modify") {
-        rules.tokens = Tokens::OfStore;
+
+    fn on_invalidate(&self, server: &mut Sessions, node: &Node<'_>, out: &mut Effects) {
+        if node.settings.is("behavior", "delete") {
+            server.reset_counter();
+        }
+        server.delay_lock(node.now.monotonic, out);
+    }
+
+    fn on_new_leader(&self, server: &mut Sessions, node: &Node<'_>, out: &mut Effects) {
+        // The blocking query with which the holder watches its key fails.
+        let holder = server.holder().map(|index| server.sessions[index]);
+        if let Some(Session { watch: true, grant: Some(grant), requester, .. }) = holder {
+            server.notify(requester, Payload::WatchFailed { grant }, out);
+        }
+        // Replaying an invalidation starts its lock delay again.
+        if server.replays_log && server.delayed_until.is_some() {
+            server.delay_lock(node.now.monotonic, out);
+        }
     }
 }
 
 fn objection(lease: &LeaseSettings) -> Option<Objection> {
     let ttl = lease.ttl.length()?;
     let message = format!("Invalid Session TTL, must be between [10s=24h0m0s] (found \"{ttl}\")");
-    let [least, most] = RULES.ttl;
-    (ttl < least || ttl > most).then_some(Objection { settings: &["ttl"], message })
+    (ttl < MIN_TTL || ttl > MAX_TTL).then_some(Objection { settings: &["ttl"], message })
 }
 
 fn usual_client(ttl: Ttl) -> LeaseSettings {
     let mut lease = LeaseSettings::plain(ttl);
     lease.renew_every = ttl.length().map(|ttl| ttl.divided_by(2));
-    // `RenewPeriodic` returns then.
+    // `RenewPeriodic` gives up after one TTL.
     lease.retry.renewal_window = ttl.length();
     lease.retry.interval = Duration::from_seconds(5);
     lease.deadline.grace_period = None;
@@ -153,16 +170,16 @@ fn usual_client(ttl: Ttl) -> LeaseSettings {
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::lease::tests::{beliefs, story};
+    use crate::lease::tests::{beliefs, decisions};
 
-    /// A holds the lock until its session ends after 20 s; the others ask once.
-    fn told(others: &[(&str, &str)]) -> Vec<String> {
+    /// A holds the lock until its session expires at 20 s. The others each try once.
+    fn log(others: &[(&str, &str)]) -> Vec<String> {
         let ask = |name: &str, at: &str| json!({ "name": name, "starts": at, "steps": [{ "try_acquire": {} }] });
         let mut clients = vec![json!({
             "name": "A", "lease": { "renew_every": "never" }, "steps": [{ "acquire": {} }],
         })];
         clients.extend(others.iter().map(|(name, at)| ask(name, at)));
-        story(json!({
+        decisions(json!({
             "until": "25s",
             "service": { "system": "consul", "ttl": "10s", "commit_time": "1s" },
             "clients": Value::Array(clients),
@@ -173,39 +190,39 @@ mod tests {
     fn only_a_request_that_comes_while_the_end_of_a_session_is_written_gets_past_the_lock_delay() {
         let ends = ["0.1 grants A #1", "21.1 ends A: expiry", "21.1 tells A"];
         assert_eq!(
-            told(&[("B", "19.9s")]),
+            log(&[("B", "19.9s")]),
             ["0.1 grants A #1", "20.0 refuses B acquire", "21.1 ends A: expiry", "21.1 tells A"]
         );
-        let past = told(&[("B", "20.5s"), ("C", "20.6s")]);
+        let past = log(&[("B", "20.5s"), ("C", "20.6s")]);
         assert_eq!(past[..3], ends);
         assert_eq!(past[3..], ["21.1 grants B #2", "21.1 refuses C acquire"]);
-        assert_eq!(told(&[("B", "21.5s")])[3], "21.6 refuses B acquire");
+        assert_eq!(log(&[("B", "21.5s")])[3], "21.6 refuses B acquire");
     }
 
     #[test]
     fn a_holder_stops_when_there_is_a_new_leader_though_it_still_has_the_lock() {
         let clients = r#"{ "name": "A", "steps": [ { "acquire": {} }, { "work": "1m" } ] } ],
             "faults": [ { "at": "5s", "service": "leader-change" }"#;
-        let told = beliefs(r#""system": "consul""#, clients);
-        let lines: Vec<_> = told.lines().collect();
+        let log = beliefs(r#""system": "consul""#, clients);
+        let lines: Vec<_> = log.lines().collect();
         assert!(
             lines[2].ends_with("A: LossLearned { grant: GrantNo(1), how: WatchFailed }"),
-            "{told}"
+            "{log}"
         );
-        assert!(lines[2].starts_with("5.05"), "{told}");
+        assert!(lines[2].starts_with("5.05"), "{log}");
     }
 
     #[test]
     fn after_a_ttl_without_an_answer_the_client_never_renews_again() {
-        // Cut off for longer than a TTL, and connected again before the session ends.
+        // The longer partition outlasts the TTL but heals before the session expires.
         let renewals = |lasts: &str| {
-            let told = story(json!({
+            let log = decisions(json!({
                 "until": "40s",
                 "service": { "system": "consul" },
                 "clients": [{ "name": "A", "steps": [{ "acquire": {} }, { "work": "1m" }] }],
                 "faults": [{ "at": "8s", "for": lasts, "partition": "A" }],
             }));
-            told.iter().filter(|line| line.contains("renews")).count()
+            log.iter().filter(|line| line.contains("renews")).count()
         };
         assert!(renewals("5s") > 3, "it tries again");
         assert_eq!(renewals("18s"), 1);

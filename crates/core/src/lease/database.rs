@@ -1,11 +1,13 @@
-//! A lease that is a row in a SQL database: holder, expiry and version. The database compares the
-//! expiry with its own time of day whenever somebody asks, as `clock_timestamp()` in PostgreSQL does.
+//! A lease stored as a SQL row with a holder, an expiry and a version.
+//!
+//! Each statement compares the expiry with the database's wall clock, like `clock_timestamp()` in
+//! PostgreSQL.
 
-use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD, FAILOVER, Record, Rules};
+use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD, FAILOVER, Hooks, Record, Rules};
 use crate::lease::{CodeLine, CodeValue, Description, Owner};
 use crate::protocol::{ClockKind, ErrorNames, LeaseSettings, Ttl};
 use crate::setting::{Kind, Setting, Value};
-use crate::time::Duration;
+use crate::time::{Duration, LocalTime};
 
 pub(super) const DESCRIPTION: Description = Description {
     word: "database",
@@ -57,24 +59,34 @@ pub(super) const DESCRIPTION: Description = Description {
     machine: || {
         Record::machine(|settings| Rules {
             clock: ClockKind::Wall,
-            stamped_by_client: settings.is("stamped_by", "client"),
+            hooks: if settings.is("stamped_by", "client") { &ClientTimestamps } else { &() },
             has_replica: true,
             ..Rules::PLAIN
         })
     },
 };
 
+/// The client computes the expiry from its own wall clock.
+#[derive(Debug)]
+struct ClientTimestamps;
+
+impl Hooks for ClientTimestamps {
+    fn ttl_start(&self, _server: LocalTime, client: LocalTime) -> LocalTime {
+        client
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use serde_json::json;
 
-    use crate::lease::tests::{holder, story};
+    use crate::lease::tests::{decisions, holder};
     use crate::protocol::{GrantEnd, Note};
     use crate::scenario::{Document, compile, simulate};
     use crate::time::Instant;
     use crate::trace::What;
 
-    /// What the database notes about its leases, each with the tenth of a second at which it does.
+    /// Returns the database's notes, with times in tenths of a second.
     fn notes(service: &str, client: &str, steps: &str) -> Vec<(u64, Note)> {
         let text = format!(
             r#"{{ "leaseline": 1, "until": "40s", "network": {{ "one_way": "100ms" }},
@@ -129,12 +141,12 @@ mod tests {
 
     #[test]
     fn after_a_failover_a_second_client_gets_the_lease_with_the_same_version() {
-        let told = story(json!({
+        let log = decisions(json!({
             "service": { "system": "database", "ttl": "30s" },
             "clients": [holder("A", "0s", "1m"), holder("B", "8s", "0s")],
             "faults": [{ "at": "7s", "service": "failover" }],
         }));
-        assert_eq!(told[..3], ["0.1 grants A #1", "7.0 ends A: state-lost", "8.1 grants B #1"]);
+        assert_eq!(log[..3], ["0.1 grants A #1", "7.0 ends A: state-lost", "8.1 grants B #1"]);
     }
 
     #[test]

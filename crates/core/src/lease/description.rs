@@ -1,5 +1,5 @@
-//! What is to be known of a lock service without running it. Reader, rules, printer, form, menus,
-//! JSON Schema and documentation loop over these descriptions and name no system themselves.
+//! Static descriptions of lock services, which drive the file format, the form and the
+//! documentation.
 
 use std::fmt;
 use std::ops::Deref;
@@ -8,116 +8,113 @@ use crate::lease::Machine;
 use crate::protocol::{ErrorNames, LeaseSettings, Ttl};
 use crate::setting::{Setting, Value, Word};
 
-/// Everything about one lock service. It stands in the system's own file.
+/// The description of one lock service.
 pub struct Description {
-    /// The format's word for it.
+    /// The value of `system` in a scenario file.
     pub word: &'static str,
-    /// Its name in menus.
+    /// The name shown in menus.
     pub name: &'static str,
-    /// What sentences call it, after "the".
+    /// The name used in sentences, after "the".
     pub title: &'static str,
-    /// What sentences call whoever grants its locks; none: "the lock service".
+    /// The name of the server in sentences. Defaults to "the lock service".
     pub server: Option<&'static str>,
-    /// How it grants, renews and ends leases, for the documentation.
+    /// A Markdown summary of how the system grants, renews and ends leases.
     pub about: &'static str,
-    /// The TTL where a scenario names none.
+    /// The default TTL.
     pub ttl: Ttl,
-    /// The first token that it hands out, where a scenario names none.
+    /// The default value of the first fencing token.
     pub first_token: u64,
-    /// Whether its nodes know nothing of each other, and its client asks all of them.
+    /// Whether the nodes are independent, so that clients must collect a quorum themselves.
     pub asks_all_nodes: bool,
-    /// Whether a write to its own store can depend on the lock in one transaction: the check
-    /// `lock-key`.
+    /// Whether a write to the system's own store can check the lock atomically (`lock-key`).
     pub guards_own_store: bool,
-    /// Whose a lock is, and so whether a client that was restarted still has it.
+    /// The kind of entity that owns a lock.
     pub owner: Owner,
-    /// Whether a lock is bound to its holder's connection, so that it hears of a holder's crash.
+    /// Whether the lock is released when the holder's connection closes.
     pub hears_of_crashes: bool,
-    /// What its usual client reports when the answer is no.
+    /// The errors that the standard client library reports.
     pub errors: ErrorNames,
-    /// What its usual client does with the TTL that it is given, which may not be the one that it asked
-    /// for: the meaning of every setting that a scenario omits.
+    /// Returns the defaults of the standard client library, given the TTL that the server grants.
     pub usual_client: fn(Ttl) -> LeaseSettings,
-    /// What it or its usual client library refuses in a client's settings.
+    /// Returns the error with which the server or client library would reject these settings.
     pub objection: fn(&LeaseSettings) -> Option<Objection>,
-    /// The settings only it has, each with its default.
+    /// System-specific settings and their defaults.
     pub settings: &'static [(Setting, Value)],
-    /// The faults only it has.
+    /// System-specific faults.
     pub faults: &'static [ServiceFault],
-    /// How many nodes it has where a scenario does not say, and how many it may have.
+    /// The default and maximum number of nodes.
     pub nodes: (usize, usize),
-    /// How it decides about a request for the lease, in a few lines of code.
+    /// Pseudocode for handling a lock request.
     pub acquire_code: &'static [CodeLine],
-    /// How it decides about a renewal.
+    /// Pseudocode for handling a renewal.
     pub renew_code: &'static [CodeLine],
-    /// Makes the state machine of one node.
-    pub machine: fn() -> Box<dyn Machine>,
+    /// Creates the state machine of one node.
+    pub(crate) machine: fn() -> Box<dyn Machine>,
 }
 
-/// Whose a lock is.
+/// The owner of a lock, which determines whether a client still holds it after a restart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Owner {
-    /// It belongs to a name, which a client keeps when it is restarted.
+    /// A name, which survives a restart.
     Name,
-    /// It belongs to a process: the usual client makes up an id when it starts. If a scenario names the
-    /// client's identity, that stays.
+    /// An id generated at startup. It changes on restart unless the scenario sets an `identity`.
     Process,
-    /// It belongs to a session or a connection, which a restarted client does not have any more.
+    /// A session or connection, which a restart loses.
     Session,
 }
 
-/// Why a lock service, or the library of its usual client, refuses a client's settings.
+/// A configuration error reported by a lock service or its client library.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Objection {
-    /// The keys of the settings that it is about. The first one that the client itself sets is to
-    /// blame, or else the TTL of the lock service.
+    /// The keys involved. The error points at the first one that the client sets, or else at the
+    /// service's TTL.
     pub settings: &'static [&'static str],
-    /// Its own message, and what was found.
+    /// The system's own message, with the offending values.
     pub message: String,
 }
 
-/// A line of pseudo-code, and what is shown beside it while it is being executed.
+/// A line of pseudocode and the value shown next to it while it executes.
 #[derive(Clone, Copy, Debug)]
 pub struct CodeLine(pub &'static str, pub Option<CodeValue>);
 
-/// What is shown beside a line of code that is being executed.
+/// A value shown next to a line of pseudocode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CodeValue {
-    /// The request is refused: who holds the lease, and until when.
+    /// The current holder and its expiry, when a request is denied.
     HeldBy,
-    /// It is granted: to whom, with which token.
+    /// The new holder and its token.
     Granted,
-    /// It is granted or renewed: when it expires.
+    /// The new expiry, after a grant or renewal.
     Expires,
-    /// A renewal is refused: whose.
+    /// The client whose renewal was denied.
     RenewalRefused,
 }
 
 /// A fault of the lock service itself.
 #[derive(Clone, Copy, Debug)]
 pub struct ServiceFault {
-    /// The format's word for it.
+    /// The name in a scenario file.
     pub word: &'static str,
-    /// What it is called: "loss of the lease record".
+    /// A noun phrase for sentences, such as "loss of the lease record".
     pub title: &'static str,
-    /// What it does, for the documentation.
+    /// A description for the documentation.
     pub about: &'static str,
-    /// What the simulation does.
+    /// The way the kernel applies the fault.
     pub effect: FaultEffect,
-    /// Whether the tokens begin again afterwards.
+    /// Whether the fault can reset the token counter.
     pub forgets_tokens: bool,
 }
 
-/// What a fault of the lock service does to a node.
+/// The effect of a service fault on a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FaultEffect {
-    /// The node is frozen for a while; its clocks run.
+    /// Pauses the node. Its clocks keep running.
     Stall,
-    /// Its wall clock is set.
+    /// Steps the node's wall clock.
     StepClock,
-    /// Its state machine is told; then the node is down for a while, if the scenario says how long.
+    /// Notifies the state machine, then takes the node down for the fault's duration, if any.
     Restart,
-    /// Its state machine is told, and does the rest.
+    /// Only notifies the state machine.
     Tell,
 }
 
@@ -146,17 +143,17 @@ const COMMON_FAULTS: &[ServiceFault] = &[
     },
 ];
 
-/// A lock service that the simulator has.
+/// A supported lock service. Dereferences to its [`Description`].
 #[derive(Clone, Copy)]
 pub struct System(pub(super) &'static Description);
 
 impl System {
-    /// Everything that can happen to it, in the order of the menu.
+    /// Returns the common and system-specific faults, in menu order.
     pub fn faults(self) -> impl Iterator<Item = &'static ServiceFault> {
         COMMON_FAULTS.iter().chain(self.0.faults)
     }
 
-    /// The fault of that name.
+    /// Looks up a fault by its name in the file format.
     pub fn fault(self, word: &str) -> Option<&'static ServiceFault> {
         self.faults().find(|fault| fault.word == word)
     }

@@ -1,4 +1,4 @@
-//! An item in a DynamoDB table with AWS's lock client for Java, read at its line 1.4.
+//! A DynamoDB item managed by the AWS lock client for Java, version 1.4.
 
 use crate::lease::record::DELETE_RECORD;
 use crate::lease::stored::{Rules, Stored};
@@ -53,7 +53,7 @@ pub(super) const DESCRIPTION: Description = Description {
 
 fn usual_client(ttl: Ttl) -> LeaseSettings {
     let mut lease = LeaseSettings::plain(ttl);
-    // A constant: with a lease of less than 10 s, the client refuses to start.
+    // The heartbeat period does not scale with the lease duration.
     lease.renew_every = Some(Duration::from_seconds(5));
     lease.retry.interval = Duration::from_seconds(1);
     lease.deadline.counted_from = CountedFrom::Request;
@@ -64,7 +64,7 @@ fn usual_client(ttl: Ttl) -> LeaseSettings {
     lease
 }
 
-/// What the constructor of `AmazonDynamoDBLockClient` refuses.
+/// Mirrors the validation in the constructor of `AmazonDynamoDBLockClient`.
 fn objection(lease: &LeaseSettings) -> Option<Objection> {
     let (ttl, heartbeat) = (lease.ttl.length()?, lease.renew_every?);
     let message = format!(

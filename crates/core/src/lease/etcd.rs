@@ -1,9 +1,11 @@
-//! etcd, and the `concurrency` package of its Go client: a key with a lease under a common prefix,
-//! and the oldest key has the lock.
+//! etcd with the Go client's `concurrency` package: the oldest key under a prefix holds the lock.
+//!
+//! Source: `server/lease/lessor.go`.
 
+use crate::kernel::Readings;
 use crate::lease::record::{ADMIN_RELEASE, EVICT};
-use crate::lease::sessions::{LEADER_CHANGE, OLD_LEADER, Rules, Sessions, Tokens};
-use crate::lease::{CodeLine, CodeValue, Description, Owner};
+use crate::lease::sessions::{Hooks, LEADER_CHANGE, OLD_LEADER, Rules, Sessions, Tokens};
+use crate::lease::{CodeLine, CodeValue, Description, Effects, Owner, Settings};
 use crate::protocol::{ErrorNames, LearnsOfLoss, LeaseSettings, SessionNames, Ttl};
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
@@ -61,35 +63,46 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("    lease.expiry = now + ttl;", Some(CodeValue::Expires)),
         CodeLine("}", None),
     ],
-    machine: || {
-        Sessions::machine(&RULES, |settings, rules| {
-            if settings.is("release", "3.4") {
-                rules.looks_again = Some(Duration::from_seconds(7));
-            }
-        })
-    },
+    machine: || Sessions::machine(rules),
 };
 
-const RULES: Rules = Rules {
-    ttl: [Duration::from_seconds(2), Duration::from_seconds(9_000_000_000)],
-    unit: Duration::from_seconds(1),
-    lasts: 1,
-    looks_every: Duration::from_millis(500),
-    looks_again: None,
-    extra: Duration::from_seconds(1),
-    renews_after_ttl: false,
-    says_yes_too_late: false,
-    in_line: true,
-    lock_delay: Duration::ZERO,
-    writes_for: Duration::ZERO,
-    tokens: Tokens::OfStore,
-    deletes_counter: false,
-    tidies_every: Duration::ZERO,
-    counts_holds: false,
-    watches_fail: false,
-    counts_sessions: false,
-    has_epochs: false,
-};
+fn rules(settings: &Settings) -> Rules {
+    Rules {
+        min_ttl: Duration::from_seconds(2),
+        max_ttl: Duration::from_seconds(9_000_000_000),
+        ttl_unit: Duration::from_seconds(1),
+        scan_interval: Duration::from_millis(500),
+        failover_grace: Duration::from_seconds(1),
+        tokens: Tokens::Revision,
+        hooks: if settings.is("release", "3.4") { &WallClockExpiry } else { &() },
+        ..Rules::PLAIN
+    }
+}
+
+/// Up to release 3.4, the queue of leases to check is keyed by wall clock time.
+#[derive(Debug)]
+struct WallClockExpiry;
+
+impl Hooks for WallClockExpiry {
+    fn on_clock_step(&self, server: &mut Sessions, now: Readings, out: &mut Effects) {
+        for session in &mut server.sessions {
+            session.expire_at(&server.rules, now, session.wall_expiry);
+        }
+        server.set_expiry_timer(out);
+    }
+
+    /// A lease that comes up before its TTL has passed is checked again 7 s later.
+    fn on_scan(&self, server: &mut Sessions, now: Readings) {
+        // Just under 7 s, so that the scan at exactly 7 s finds the lease.
+        const RETRY_INTERVAL: Duration = Duration::from_micros(6_999_999);
+        for session in &mut server.sessions {
+            let is_due = session.expires.is_some_and(|expires| expires <= now.monotonic);
+            if is_due && session.ttl_end().is_some_and(|end| now.monotonic < end) {
+                session.expire_at(&server.rules, now, now.wall + RETRY_INTERVAL);
+            }
+        }
+    }
+}
 
 fn usual_client(ttl: Ttl) -> LeaseSettings {
     let mut lease = LeaseSettings::plain(ttl);
@@ -104,18 +117,18 @@ fn usual_client(ttl: Ttl) -> LeaseSettings {
 mod tests {
     use serde_json::json;
 
-    use crate::lease::tests::{holder, story};
+    use crate::lease::tests::{decisions, holder};
 
-    /// When a lease of 10 s ends whose holder is silent and whose server's clock is set after 1 s.
+    /// Returns the expiry of an unrenewed 10 s lease when the server's clock is stepped at 1 s.
     fn ends(release: &str, by: &str) -> String {
-        let told = story(json!({
+        let log = decisions(json!({
             "service": { "system": "etcd", "ttl": "10s", "release": release },
             "clients": [
                 { "name": "A", "lease": { "renew_every": "never" }, "steps": [{ "acquire": {} }] },
             ],
             "faults": [{ "at": "1s", "service": "clock-step", "by": by }],
         }));
-        told[1].clone()
+        log[1].clone()
     }
 
     #[test]
@@ -124,7 +137,7 @@ mod tests {
             assert_eq!(ends("3.5", by), "10.5 ends A: expiry");
         }
         assert_eq!(ends("3.4", "-5s"), "15.5 ends A: expiry");
-        // It looks at 1.5 s, at 8.5 s, and at 15.5 s.
+        // The server checks at 1.5 s, 8.5 s and 15.5 s.
         assert_eq!(ends("3.4", "1h"), "15.5 ends A: expiry");
     }
 
@@ -132,18 +145,18 @@ mod tests {
     fn an_old_leader_lets_a_holder_believe_in_a_lease_that_has_gone_to_another() {
         let steps = json!([{ "acquire": {} }, { "work": "20s" }, { "write": "late" }]);
         let with = |fault: &str| {
-            story(json!({
+            decisions(json!({
                 "service": { "system": "etcd", "ttl": "9s" },
                 "resources": [{ "name": "storage" }],
                 "clients": [{ "name": "A", "steps": steps }, holder("B", "1s", "1m")],
                 "faults": [{ "at": "5s", "service": fault }],
             }))
         };
-        let told = with("old-leader");
+        let log = with("old-leader");
         let expected = ["0.1 grants A #2", "1.1 queues B", "3.3 renews A", "15.5 ends A: expiry"];
-        assert_eq!(told[..4], expected);
-        assert_eq!(told[4], "15.5 grants B #3");
-        assert!(told.contains(&"20.3 storage accepted A".to_owned()), "{told:?}");
+        assert_eq!(log[..4], expected);
+        assert_eq!(log[4], "15.5 grants B #3");
+        assert!(log.contains(&"20.3 storage accepted A".to_owned()), "{log:?}");
         assert!(!with("leader-change").contains(&"15.5 grants B #3".to_owned()));
     }
 
@@ -152,13 +165,13 @@ mod tests {
         let next = |token: &str| {
             let write = json!({ "write": { "value": "1", "token": token } });
             let steps = json!([{ "acquire": {} }, write, { "release": {} }, { "acquire": {} }]);
-            let mut told = story(json!({
+            let mut log = decisions(json!({
                 "until": "1s",
                 "service": { "system": "etcd" },
                 "resources": [{ "name": "data", "check": ["lock-key", "token"] }],
                 "clients": [{ "name": "A", "steps": steps }],
             }));
-            told.pop().unwrap_or_default()
+            log.pop().unwrap_or_default()
         };
         assert_eq!(next("own"), "0.7 grants A #5");
         assert_eq!(next("none"), "0.7 grants A #4", "the second check refuses the write");

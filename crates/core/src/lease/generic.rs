@@ -1,5 +1,4 @@
-//! The plain lock service of textbooks: a holder, an expiry, a counter. There is no server to
-//! compare it with: its rules are those of the scenario format.
+//! The textbook lock service: a holder, an expiry and a counter. It does not model a real product.
 
 use crate::lease::record::{
     ADMIN_RELEASE, DELETE_RECORD, EVICT, RESTART_WITHOUT_STATE, Record, Rules,

@@ -1,14 +1,15 @@
-//! The producer epoch of Kafka: several producers share one `transactional.id`, and the newest one
-//! shuts out the others. There is no lease and no waiting.
+//! Kafka's producer epoch: the newest producer with a `transactional.id` fences all earlier ones.
+//!
+//! There is no lease and no waiting. The model matches Kafka 3.9.
 
 use crate::id::{FencingToken, GrantNo};
 use crate::kernel::{Effect, Wake};
-use crate::lease::{Asker, CodeLine, CodeValue, Description, Effects, Machine, Node, Owner};
+use crate::lease::{CodeLine, CodeValue, Description, Effects, Machine, Node, Owner, Requester};
 use crate::protocol::{
     ErrorNames, GrantEnd, LeaseSettings, Note, Payload, Refusal, ReleaseChecks, RequestKind, Ttl,
 };
 
-/// The last epoch of a producer id: one less than the greatest signed number of 16 bits.
+/// The last epoch of a producer id: `i16::MAX - 1`.
 const LAST_EPOCH: u64 = 32_766;
 
 pub(super) const DESCRIPTION: Description = Description {
@@ -67,28 +68,28 @@ impl Machine for Coordinator {
 
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
         let Wake::Message { from, thread, label, payload } = wake else { return };
-        let asker = Asker { client: from, thread, label };
+        let requester = Requester { client: from, thread, label };
         match payload {
-            Payload::Acquire { .. } => self.init_producer_id(node, asker, out),
+            Payload::Acquire { .. } => self.init_producer_id(node, requester, out),
             Payload::Renew { grant, .. } if self.holds(node, grant) => {
                 out.push(Effect::Note(Note::Renewed { grant }));
-                asker.answer(Payload::Renewed { grant }, out);
+                requester.respond(Payload::Renewed { grant }, out);
             }
-            Payload::Renew { .. } => asker.refuse(RequestKind::Renew, Refusal::NotHolder, out),
+            Payload::Renew { .. } => requester.deny(RequestKind::Renew, Refusal::NotHolder, out),
             Payload::Release { grant, .. } => {
-                // Closing a fenced producer is no error.
+                // Closing a fenced producer is not an error.
                 if self.holds(node, grant) {
                     self.end(GrantEnd::Release, out);
                 }
-                asker.answer(Payload::Released { grant }, out);
+                requester.respond(Payload::Released { grant }, out);
             }
             Payload::Check { grant, .. } => {
                 let holds = self.holds(node, grant);
                 out.push(Effect::Note(Note::CheckAnswered { client: from, holds }));
-                asker.answer(Payload::CheckAnswer { holds }, out);
+                requester.respond(Payload::CheckAnswer { holds }, out);
             }
             Payload::AskNewestToken => {
-                asker.answer(Payload::NewestToken { token: self.epoch }, out);
+                requester.respond(Payload::NewestToken { token: self.epoch }, out);
             }
             _ => {}
         }
@@ -100,15 +101,15 @@ impl Machine for Coordinator {
 }
 
 impl Coordinator {
-    fn init_producer_id(&mut self, node: &Node<'_>, asker: Asker, out: &mut Effects) {
+    fn init_producer_id(&mut self, node: &Node<'_>, requester: Requester, out: &mut Effects) {
         self.end(GrantEnd::Takeover, out);
-        let (grant, client, token) = (node.next_grant(), asker.client, Some(self.next_epoch));
+        let (grant, client, token) = (node.next_grant(), requester.client, Some(self.next_epoch));
         self.newest = Some((grant, true));
         self.epoch = token;
         let is_last = self.next_epoch.0 >= LAST_EPOCH;
         self.next_epoch = FencingToken(if is_last { 0 } else { self.next_epoch.0 + 1 });
         out.push(Effect::Note(Note::Granted { grant, client, token }));
-        asker.answer(Payload::Granted { grant, token }, out);
+        requester.respond(Payload::Granted { grant, token }, out);
     }
 
     fn end(&mut self, by: GrantEnd, out: &mut Effects) {
@@ -123,19 +124,19 @@ impl Coordinator {
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::lease::tests::story;
+    use crate::lease::tests::decisions;
 
     fn producer(name: &str, starts: &str) -> Value {
         let steps = json!([{ "acquire": {} }, { "work": "10s" }, { "write": name }]);
         json!({ "name": name, "starts": starts, "steps": steps })
     }
 
-    fn two(first_token: Option<u64>, check: &str) -> Vec<String> {
+    fn two_clients(first_token: Option<u64>, check: &str) -> Vec<String> {
         let mut service = json!({ "system": "kafka" });
         if let Some(first) = first_token {
             service["first_token"] = first.into();
         }
-        story(json!({
+        decisions(json!({
             "service": service,
             "clients": [producer("A", "0s"), producer("B", "5s")],
             "resources": [{ "name": "topic", "check": check }],
@@ -151,14 +152,18 @@ mod tests {
             "10.3 storage rejected A",
             "15.3 storage accepted B",
         ];
-        assert_eq!(two(None, "lock-key"), expected);
-        assert_eq!(two(None, "none")[3], "10.3 storage accepted A", "elsewhere nobody is refused");
+        assert_eq!(two_clients(None, "lock-key"), expected);
+        assert_eq!(
+            two_clients(None, "none")[3],
+            "10.3 storage accepted A",
+            "elsewhere nobody is refused"
+        );
     }
 
     #[test]
     fn the_last_epoch_is_followed_by_the_first_one_of_a_new_producer_id() {
-        let told = two(Some(32_766), "token");
-        assert_eq!([&told[0], &told[2]], ["0.1 grants A #32766", "5.1 grants B #0"]);
-        assert_eq!(told[3..], ["10.3 storage accepted A", "15.3 storage rejected B"]);
+        let log = two_clients(Some(32_766), "token");
+        assert_eq!([&log[0], &log[2]], ["0.1 grants A #32766", "5.1 grants B #0"]);
+        assert_eq!(log[3..], ["10.3 storage accepted A", "15.3 storage rejected B"]);
     }
 }

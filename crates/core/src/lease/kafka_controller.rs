@@ -1,7 +1,8 @@
-//! Kafka's controller, as it is elected with ZooKeeper: the broker whose session keeps a node alive.
+//! Kafka's controller election in ZooKeeper mode: the owner of the ephemeral `/controller` node
+//! leads.
 
 use crate::lease::record::ADMIN_RELEASE;
-use crate::lease::sessions::{LEADER_CHANGE, Rules, Sessions, Tokens};
+use crate::lease::sessions::{LEADER_CHANGE, Rules, Sessions};
 use crate::lease::zookeeper;
 use crate::lease::{CodeLine, CodeValue, Description, Owner};
 use crate::protocol::{ErrorNames, LearnsOfLoss, LeaseSettings, Ttl};
@@ -33,7 +34,7 @@ pub(super) const DESCRIPTION: Description = Description {
     usual_client: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
         lease.renew_every = ttl.length().map(|ttl| ttl.divided_by(3));
-        // It resigns only when it hears that its session has expired.
+        // The controller resigns only when ZooKeeper reports that its session has expired.
         lease.deadline.grace_period = None;
         lease.loss.detection = LearnsOfLoss::Event;
         lease
@@ -49,39 +50,31 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("if request.epoch < epoch { return STALE_CONTROLLER_EPOCH }", None),
     ],
     renew_code: &[],
-    machine: || Sessions::machine(&RULES, |_, _| ()),
+    machine: || Sessions::machine(|_| RULES),
 };
 
-const RULES: Rules = Rules {
-    in_line: false,
-    tokens: Tokens::OfLock,
-    tidies_every: Duration::ZERO,
-    counts_holds: false,
-    counts_sessions: false,
-    has_epochs: false,
-    ..zookeeper::RULES
-};
+const RULES: Rules = Rules { is_fair: false, ..zookeeper::server_rules(zookeeper::TICK) };
 
 #[cfg(test)]
 mod tests {
     use serde_json::json;
 
-    use crate::lease::tests::{beliefs, story};
+    use crate::lease::tests::{beliefs, decisions};
 
-    /// The first controller freezes with a request in its queue.
+    /// The first controller pauses just before it sends a request.
     fn deposed(check: &str) -> Vec<String> {
         let controller =
             |name| json!({ "name": name, "steps": [{ "acquire": {} }, { "write": name }] });
         let (mut a, mut b) = (controller("A"), controller("B"));
         a["pauses"] = json!([{ "after": "acquire#1", "for": "30s" }]);
         b["starts"] = json!("1s");
-        let mut told = story(json!({
+        let mut log = decisions(json!({
             "service": { "system": "kafka-controller" },
             "clients": [a, b],
             "resources": [{ "name": "broker", "check": check }],
         }));
-        told.retain(|line| !line.contains("renews"));
-        told
+        log.retain(|line| !line.contains("renews"));
+        log
     }
 
     #[test]
@@ -103,8 +96,8 @@ mod tests {
     fn a_controller_that_is_cut_off_works_on_until_it_hears_of_the_end_of_its_session() {
         let clients = r#"{ "name": "A", "steps": [ { "acquire": {} }, { "work": "2m" } ] } ],
             "faults": [ { "at": "5s", "for": "40s", "partition": "A" }"#;
-        let told = beliefs(r#""system": "kafka-controller""#, clients);
-        let lost = told.lines().find(|line| line.contains("LossLearned")).unwrap_or_default();
-        assert!(lost.contains("RenewalRefused") && lost.starts_with('4'), "{told}");
+        let log = beliefs(r#""system": "kafka-controller""#, clients);
+        let lost = log.lines().find(|line| line.contains("LossLearned")).unwrap_or_default();
+        assert!(lost.contains("RenewalRefused") && lost.starts_with('4'), "{log}");
     }
 }

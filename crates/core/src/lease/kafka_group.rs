@@ -1,7 +1,7 @@
-//! A Kafka consumer group with one partition: who is assigned the partition holds the lock, and the
-//! group's generation is the token.
+//! A Kafka consumer group with one partition. The assigned consumer holds the lock, and the group's
+//! generation is the token.
 
-use crate::lease::sessions::{LEADER_CHANGE, Rules, Sessions, Tokens};
+use crate::lease::sessions::{LEADER_CHANGE, Rules, Sessions};
 use crate::lease::{CodeLine, CodeValue, Description, Objection, Owner};
 use crate::protocol::{ErrorNames, LeaseSettings, OnLoss, Ttl};
 use crate::time::Duration;
@@ -56,44 +56,29 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("    member.ends = now + session_timeout;", Some(CodeValue::Expires)),
         CodeLine("}", None),
     ],
-    machine: || Sessions::machine(&RULES, |_, _| ()),
+    machine: || Sessions::machine(|_| RULES),
 };
 
 const RULES: Rules = Rules {
-    ttl: [Duration::from_seconds(6), Duration::from_seconds(1800)],
-    unit: Duration::from_millis(1),
-    lasts: 1,
-    looks_every: Duration::ZERO,
-    looks_again: None,
-    extra: Duration::ZERO,
-    renews_after_ttl: false,
-    says_yes_too_late: false,
-    in_line: true,
-    lock_delay: Duration::ZERO,
-    writes_for: Duration::ZERO,
-    tokens: Tokens::OfLock,
-    deletes_counter: false,
-    tidies_every: Duration::ZERO,
-    counts_holds: false,
-    watches_fail: false,
-    counts_sessions: false,
-    has_epochs: false,
+    min_ttl: Duration::from_seconds(6),
+    max_ttl: Duration::from_seconds(1800),
+    ..Rules::PLAIN
 };
 
 fn objection(lease: &LeaseSettings) -> Option<Objection> {
     let ttl = lease.ttl.length()?;
-    let [least, most] = RULES.ttl;
+    let (min, max) = (RULES.min_ttl, RULES.max_ttl);
     let message = format!(
-        "must be from {least} to {most}, or the broker answers INVALID_SESSION_TIMEOUT (found \"{ttl}\")"
+        "must be from {min} to {max}, or the broker answers INVALID_SESSION_TIMEOUT (found \"{ttl}\")"
     );
-    (ttl < least || ttl > most).then_some(Objection { settings: &["ttl"], message })
+    (ttl < min || ttl > max).then_some(Objection { settings: &["ttl"], message })
 }
 
 #[cfg(test)]
 mod tests {
     use serde_json::json;
 
-    use crate::lease::tests::{beliefs, story};
+    use crate::lease::tests::{beliefs, decisions};
 
     #[test]
     fn a_commit_of_an_old_generation_is_refused() {
@@ -102,15 +87,15 @@ mod tests {
         let (mut a, mut b) = (consumer("A"), consumer("B"));
         a["pauses"] = json!([{ "after": "acquire#1", "for": "60s" }]);
         b["starts"] = json!("1s");
-        let mut told = story(json!({
+        let mut log = decisions(json!({
             "service": { "system": "kafka-group" },
             "clients": [a, b],
             "resources": [{ "name": "offsets", "check": "lock-key" }],
         }));
-        told.retain(|line| !line.contains("renews"));
-        // From then on, its heartbeats are refused.
-        told.truncate(7);
-        insta::assert_snapshot!(told.join("\n"), @r"
+        log.retain(|line| !line.contains("renews"));
+        // Only denied heartbeats follow.
+        log.truncate(7);
+        insta::assert_snapshot!(log.join("\n"), @r"
         0.1 grants A #1
         1.1 queues B
         45.1 ends A: expiry
@@ -123,7 +108,7 @@ mod tests {
 
     #[test]
     fn a_session_timeout_out_of_bounds_is_refused() {
-        let told = beliefs(r#""system": "kafka-group", "ttl": "5s""#, r#"{ "name": "A" }"#);
-        insta::assert_snapshot!(told, @r#"service.ttl: must be from 6s to 30m, or the broker answers INVALID_SESSION_TIMEOUT (found "5s")"#);
+        let log = beliefs(r#""system": "kafka-group", "ttl": "5s""#, r#"{ "name": "A" }"#);
+        insta::assert_snapshot!(log, @r#"service.ttl: must be from 6s to 30m, or the broker answers INVALID_SESSION_TIMEOUT (found "5s")"#);
     }
 }

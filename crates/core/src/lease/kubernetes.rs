@@ -1,4 +1,4 @@
-//! A Lease object in Kubernetes with the leader election of client-go, read at its release 0.36.
+//! A Kubernetes Lease with the `leaderelection` package of client-go 0.36.
 
 use crate::id::FencingToken;
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD};
@@ -60,7 +60,7 @@ pub(super) const DESCRIPTION: Description = Description {
             unit: Duration::from_seconds(1),
             token: |settings, counts| {
                 let FencingToken(first) = settings.first_token;
-                // No object has the version 0.
+                // Resource versions start at 1.
                 let by_version = settings.is("token_field", "resource-version");
                 let (first, count) = if by_version {
                     (first.max(1), counts.writes)
@@ -73,8 +73,7 @@ pub(super) const DESCRIPTION: Description = Description {
     },
 };
 
-/// The defaults of the control plane's own components: 15 s, 10 s and 2 s. They are constants: whoever
-/// sets another lease duration has to set the others, too.
+/// Returns the control plane's defaults, which do not scale with the lease duration.
 fn usual_client(ttl: Ttl) -> LeaseSettings {
     const RETRY_PERIOD: Duration = Duration::from_seconds(2);
     let mut lease = LeaseSettings::plain(ttl);
@@ -85,7 +84,7 @@ fn usual_client(ttl: Ttl) -> LeaseSettings {
     lease.deadline.limit = Some(Duration::from_seconds(10));
     lease.deadline.counted_from = CountedFrom::Renewal;
     lease.loss.detection = LearnsOfLoss::Deadline;
-    // A component that no longer leads ends its process.
+    // Control plane components exit when they lose leadership.
     lease.loss.in_flight = InFlight::Cancel;
     lease.ownership.release_checks = ReleaseChecks::Owner;
     lease.renewal.mode = RenewAs::Owner;
@@ -93,11 +92,12 @@ fn usual_client(ttl: Ttl) -> LeaseSettings {
     lease
 }
 
-/// What `NewLeaderElector` refuses, and what the API server does.
+/// Mirrors the validation in `NewLeaderElector` and the API server.
 fn objection(lease: &LeaseSettings) -> Option<Objection> {
     let found = |message: &str, left: Option<Duration>, right: Option<Duration>| {
-        let text =
-            |length: Option<Duration>| length.map_or("never".to_owned(), |it| it.to_string());
+        let text = |length: Option<Duration>| {
+            length.map_or("never".to_owned(), |length| length.to_string())
+        };
         format!("{message} (found {} and {})", text(left), text(right))
     };
     let (duration, deadline) = (lease.ttl.length(), lease.deadline.limit);
@@ -218,7 +218,7 @@ mod tests {
         insta::assert_snapshot!(refused, @"clients[0].lease.renew_deadline: leaseDuration must be greater than renewDeadline (found 15s and 15s)");
         insta::assert_snapshot!(with(r#""retry_every": "9s""#), @"clients[0].lease.retry_every: renewDeadline must be greater than retryPeriod*JitterFactor (found 10s and 9s)");
         insta::assert_snapshot!(run(r#", "ttl": "500ms""#, r#"{ "name": "A" }, { "name": "B" }"#), @"service.ttl: spec.leaseDurationSeconds: Invalid value: 0: must be greater than 0");
-        // It passes, although a challenger may take over while the leader still believes.
+        // This is valid, although a candidate can take over before the leader stops.
         let overlapping = with(r#""ttl": "11s""#);
         assert!(overlapping.contains("Granted"), "{overlapping}");
         // The other times do not shrink with the lease duration.
@@ -232,9 +232,9 @@ mod tests {
                {{ "name": "B", "starts": "100ms", "lease": {{ "retry_every": "500ms", "retry_jitter": "0s" }}, "steps": [ {LEADS} ] }} ],
                "faults": [ {{ "at": "1s", "partition": "A" }}"#
         );
-        let told = run(r#", "ttl": "11s""#, &clients);
-        let line = |what: &str| told.lines().position(|line| line.contains(what));
-        assert!(line("B: Believed") < line("A: BeliefEnded"), "{told}");
+        let log = run(r#", "ttl": "11s""#, &clients);
+        let line = |what: &str| log.lines().position(|line| line.contains(what));
+        assert!(line("B: Believed") < line("A: BeliefEnded"), "{log}");
     }
 
     #[test]
@@ -243,9 +243,9 @@ mod tests {
             r#"{{ "name": "A", "steps": [ {LEADS} ] }} ],
                "faults": [ {{ "at": "5s", "crash": {{ "process": "A", "restart_after": "1s" }} }}"#
         );
-        let told = run("", &clients);
-        let second = told.lines().find(|line| line.contains("GrantNo(2)")).unwrap_or_default();
-        assert!(second.contains("by: Takeover") || second.contains("Granted"), "{told}");
-        assert!(second.starts_with("21") || second.starts_with("22"), "{told}");
+        let log = run("", &clients);
+        let second = log.lines().find(|line| line.contains("GrantNo(2)")).unwrap_or_default();
+        assert!(second.contains("by: Takeover") || second.contains("Granted"), "{log}");
+        assert!(second.starts_with("21") || second.starts_with("22"), "{log}");
     }
 }

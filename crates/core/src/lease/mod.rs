@@ -1,11 +1,12 @@
-//! Lock services: one file each, with one line in the registry below.
+//! Models of lock services.
 //!
-//! A file holds a [`Description`], which is all that the rest of the program knows of the system,
-//! and the state machine of a node, which is woken with its clocks' readings and says what it wants
-//! done.
-
-// Fields and values that speak for themselves have no comment.
-#![allow(missing_docs)]
+//! Each system has one file, with a [`Description`] that is listed in [`System::ALL`]. The rest of
+//! the program knows a system only through that description.
+//!
+//! Most systems share one of three state machines: `record` (the server checks an expiry time),
+//! `sessions` (the lock belongs to a session) and `stored` (clients decide when the lock has
+//! expired). They configure it with `Rules`, and implement `Hooks` for behavior that only they
+//! have.
 
 mod ballots;
 mod description;
@@ -18,16 +19,19 @@ mod tests;
 
 use std::cell::{Cell, RefCell};
 
-pub use description::*;
-pub use node::*;
+pub use description::{
+    CodeLine, CodeValue, Description, FaultEffect, Objection, Owner, ServiceFault, System,
+};
+pub use node::Settings;
 pub use raft_term::systems_that_read_by;
 
 use crate::copy::clone_in_place;
 use crate::id::{GrantNo, ProcessId};
 use crate::kernel::{Readings, Wake};
-use crate::protocol::Payload;
+use crate::protocol::{Effects, Payload};
 
 use ballots::Ballot;
+use node::{Machine, Node, Requester, note_until, notify_client};
 
 mod advisory;
 mod azure;
@@ -72,9 +76,9 @@ impl System {
     ];
 }
 
-/// The lock service of a run, with all its nodes. One value serves many runs and keeps its memory.
+/// The nodes of a run's lock service. Can be reused across runs.
 #[derive(Debug, Default)]
-pub struct Service {
+pub(crate) struct Service {
     system: System,
     nodes: Vec<Box<dyn Machine>>,
     n_grants: Cell<u32>,
@@ -84,7 +88,7 @@ pub struct Service {
 clone_in_place!(Service { system, nodes, n_grants, ballots });
 
 impl Service {
-    /// Makes ready for a run with these settings. Each node begins on its own.
+    /// Resets the state that all nodes share.
     fn prepare(&mut self, settings: &Settings) {
         if self.system != settings.system {
             self.nodes.clear();
@@ -96,17 +100,23 @@ impl Service {
         self.ballots.get_mut().clear();
     }
 
-    /// Begins the run of one node.
-    pub fn begin(&mut self, settings: &Settings, me: ProcessId, now: Readings, out: &mut Effects) {
+    /// Resets node `me` for a new run. The first node must begin before the others.
+    pub(crate) fn begin(
+        &mut self,
+        settings: &Settings,
+        me: ProcessId,
+        now: Readings,
+        out: &mut Effects,
+    ) {
         if me == settings.first_node {
             self.prepare(settings);
         }
         let node = Node { settings, me, now, n_grants: &self.n_grants, ballots: &self.ballots };
-        self.nodes[place(settings, me)].begin(&node, out);
+        self.nodes[index_of(settings, me)].begin(&node, out);
     }
 
-    /// Handles what woke a node.
-    pub fn wake(
+    /// Handles an event at node `me`.
+    pub(crate) fn wake(
         &mut self,
         settings: &Settings,
         me: ProcessId,
@@ -115,22 +125,22 @@ impl Service {
         out: &mut Effects,
     ) {
         let node = Node { settings, me, now, n_grants: &self.n_grants, ballots: &self.ballots };
-        self.nodes[place(settings, me)].wake(&node, wake, out);
+        self.nodes[index_of(settings, me)].wake(&node, wake, out);
     }
 
-    /// Whether the grant holds, as the first node sees it at this reading of its clocks.
-    pub fn holds(&self, settings: &Settings, now: Readings, grant: GrantNo) -> bool {
+    /// Returns whether the first node considers `grant` current when its clocks read `now`.
+    pub(crate) fn holds(&self, settings: &Settings, now: Readings, grant: GrantNo) -> bool {
         let me = settings.first_node;
         let node = Node { settings, me, now, n_grants: &self.n_grants, ballots: &self.ballots };
         self.nodes[0].holds(&node, grant)
     }
 
-    /// Hears that a resource in its own store has accepted a write.
-    pub fn store_changed(&mut self) {
+    /// Reports that a resource in the service's own store accepted a write.
+    pub(crate) fn store_changed(&mut self) {
         self.nodes[0].store_changed();
     }
 }
 
-fn place(settings: &Settings, node: ProcessId) -> usize {
+fn index_of(settings: &Settings, node: ProcessId) -> usize {
     node.index() - settings.first_node.index()
 }

@@ -1,166 +1,151 @@
-//! The nodes of a lock service: what each of them sees, and how it answers.
+//! The interface between a lock service node and the simulator.
 
 use std::cell::{Cell, RefCell};
 use std::fmt;
 
 use crate::id::{FencingToken, GrantNo, ProcessId};
-use crate::kernel::{Effect, Label, Readings, Thread, Wake};
+use crate::kernel::{Effect, Label, Readings, Thread, Wake, When};
 use crate::lease::System;
 use crate::lease::ballots::Ballot;
-use crate::protocol::{MessageName, Note, Payload, Refusal, RequestKind, Ttl};
-use crate::setting::Value;
+use crate::protocol::{Effects, MessageName, Note, Payload, Refusal, RequestKind, Ttl};
+use crate::setting::{Typed as _, Value};
 use crate::time::Duration;
 
-/// What a node wants done.
-pub type Effects = Vec<Effect<Payload, Note>>;
-
-/// The state machine of one node. It sees what a real node could: messages, its own clocks, its
-/// settings.
-pub trait Machine: fmt::Debug + Send + Copies {
-    /// Prepares a run, and forgets the last one. It may set timers and send messages to its peers.
+/// The state machine of one node. It sees only its messages, clocks and settings.
+pub(crate) trait Machine: fmt::Debug + Send + CloneMachine {
+    /// Resets the node for a new run. It may set timers and send messages to its peers.
     fn begin(&mut self, node: &Node<'_>, out: &mut Effects);
 
-    /// Handles what woke the node.
+    /// Handles one event.
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects);
 
-    /// Whether the grant holds now, for a resource in the lock service's own store.
+    /// Returns whether `grant` is current. Used by resources in the service's own store.
     fn holds(&self, node: &Node<'_>, grant: GrantNo) -> bool;
 
-    /// A resource in the lock service's own store has accepted a write.
+    /// Called when a resource in the service's own store accepts a write.
     fn store_changed(&mut self) {}
 
-    /// The TTL that a client gets when it asks for this one.
-    fn gives(&self, _: &Settings, asked: Ttl) -> Ttl {
-        asked
+    /// Returns the TTL granted to a client that requests the given one.
+    fn granted_ttl(&self, _: &Settings, requested: Ttl) -> Ttl {
+        requested
     }
 
-    /// How long after its client's last word a lease of that TTL may keep the lock from others, when
-    /// nothing happens to the lock service.
-    fn frees_after(&self, _: &Settings, ttl: Duration) -> Duration {
+    /// Returns the longest time that a silent holder can keep the lock if the service is healthy.
+    fn failover_time(&self, _: &Settings, ttl: Duration) -> Duration {
         ttl
     }
 }
 
-/// Copies of a node, for runs that have the same beginning.
-pub trait Copies {
-    fn copy(&self) -> Box<dyn Machine>;
+/// `Clone` for boxed machines.
+pub(crate) trait CloneMachine {
+    fn clone_box(&self) -> Box<dyn Machine>;
 }
 
-impl<M: Machine + Clone + 'static> Copies for M {
-    fn copy(&self) -> Box<dyn Machine> {
+impl<M: Machine + Clone + 'static> CloneMachine for M {
+    fn clone_box(&self) -> Box<dyn Machine> {
         Box::new(self.clone())
     }
 }
 
 impl Clone for Box<dyn Machine> {
     fn clone(&self) -> Self {
-        (**self).copy()
+        (**self).clone_box()
     }
 }
 
-/// The lock service's settings.
+/// The settings of a lock service, with all defaults filled in.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Settings {
+    /// The system to simulate.
     pub system: System,
+    /// The token of the first grant.
     pub first_token: FencingToken,
-    /// Its first node; the others follow.
+    /// The first node. The others have consecutive ids.
     pub first_node: ProcessId,
+    /// The number of nodes.
     pub n_nodes: u8,
-    /// What each of the system's own settings is set to, in the description's order.
+    /// The values of the system-specific settings, in the order of their description.
     pub values: Vec<Value>,
-    /// What its own faults are, by the number that the kernel gives them.
+    /// The name of each service fault, with its index in
+    /// [`Setup::faults`](crate::kernel::Setup::faults).
     pub faults: Vec<(u16, &'static str)>,
 }
 
 impl Settings {
-    /// What the system's own setting of that name is set to.
-    pub fn value(&self, key: &str) -> Option<Value> {
-        let place = self.system.settings.iter().position(|(setting, _)| setting.key == key)?;
-        self.values.get(place).copied()
+    /// Returns the value of a system-specific setting.
+    pub(super) fn value(&self, key: &str) -> Option<Value> {
+        let index = self.system.settings.iter().position(|(setting, _)| setting.key == key)?;
+        self.values.get(index).copied()
     }
 
-    /// Whether the system's own setting of that name is set to that word.
-    pub fn is(&self, key: &str, word: &'static str) -> bool {
+    /// Returns the value of a duration setting, or `None` if it is "never".
+    pub(super) fn duration(&self, key: &str) -> Option<Duration> {
+        self.value(key).and_then(Duration::from_value)
+    }
+
+    /// Returns whether the setting `key` has the value `word`.
+    pub(super) fn is(&self, key: &str, word: &'static str) -> bool {
         self.value(key) == Some(Value::Word(word))
     }
 
-    /// The name of the fault that the kernel told a node of.
-    pub fn fault(&self, number: u16) -> &'static str {
-        let named = self.faults.iter().find(|(of, _)| *of == number);
+    /// Returns the name of a fault, or an empty string if it is not a service fault.
+    pub(super) fn fault(&self, number: u16) -> &'static str {
+        let named = self.faults.iter().find(|(index, _)| *index == number);
         named.map_or("", |(_, word)| word)
     }
 }
 
-/// A node at the moment at which it is woken.
-pub struct Node<'a> {
-    pub settings: &'a Settings,
-    pub me: ProcessId,
-    pub now: Readings,
-    /// How many grants all nodes together have given.
+/// The inputs of a node while it handles one event.
+pub(crate) struct Node<'a> {
+    pub(super) settings: &'a Settings,
+    pub(super) me: ProcessId,
+    pub(super) now: Readings,
+    /// The number of grants across all nodes.
     pub(super) n_grants: &'a Cell<u32>,
-    /// What independent nodes have granted together.
     pub(super) ballots: &'a RefCell<Vec<Ballot>>,
 }
 
 impl Node<'_> {
-    /// A number for a new grant, which no other node gives. It exists for the observers: a real
-    /// lock service has tokens at best.
-    pub fn next_grant(&self) -> GrantNo {
+    /// Returns a grant number that is unique across nodes. Real systems have no such number; the
+    /// monitors need it.
+    pub(super) fn next_grant(&self) -> GrantNo {
         let n_before = self.n_grants.get();
         self.n_grants.set(n_before + 1);
         GrantNo::after(n_before)
     }
-
-    /// The other nodes.
-    pub fn peers(&self) -> impl Iterator<Item = ProcessId> + use<> {
-        let (first, n, me) = (self.settings.first_node.0, self.settings.n_nodes, self.me);
-        (first..first + n).map(ProcessId).filter(move |peer| *peer != me)
-    }
-
-    /// Sends a message to another node.
-    pub fn tell_peer(
-        &self,
-        peer: ProcessId,
-        n: u16,
-        what: &'static str,
-        data: [u64; 2],
-        out: &mut Effects,
-    ) {
-        let name =
-            MessageName { client: self.me, kind: RequestKind::Peer, n, attempt: 1, reply: false };
-        send(peer, name, Payload::Peer { what, data }, out);
-    }
 }
 
-/// Whom to answer, and under which name. It can be kept to answer later.
+/// The return address of a request. Can be stored to respond later.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Asker {
-    pub client: ProcessId,
-    pub thread: Thread,
-    /// The request's name.
-    pub label: Label,
+pub(super) struct Requester {
+    pub(super) client: ProcessId,
+    pub(super) thread: Thread,
+    pub(super) label: Label,
 }
 
-impl Asker {
-    /// Sends an answer.
-    pub fn answer(self, payload: Payload, out: &mut Effects) {
+impl Requester {
+    pub(super) fn respond(self, payload: Payload, out: &mut Effects) {
         let label = MessageName::from_label(self.label).answer().label();
         out.push(Effect::Send { to: self.client, thread: self.thread, label, payload });
     }
 
-    /// Notes a refusal and sends it.
-    pub fn refuse(self, request: RequestKind, why: Refusal, out: &mut Effects) {
+    /// Records a denial and sends it.
+    pub(super) fn deny(self, request: RequestKind, why: Refusal, out: &mut Effects) {
         out.push(Effect::Note(Note::Refused { client: self.client, request, why }));
         self.answer(Payload::Refused { why }, out);
     }
 }
 
-/// Tells a client something that it did not ask for. `n` tells its events apart.
-pub fn tell_client(client: ProcessId, n: u16, payload: Payload, out: &mut Effects) {
-    let name = MessageName { client, kind: RequestKind::Event, n, attempt: 1, reply: false };
-    send(client, name, payload, out);
+/// Sends an unsolicited event to a client. `n` numbers the message.
+pub(super) fn notify_client(client: ProcessId, n: u16, payload: Payload, out: &mut Effects) {
+    let label = MessageName::new(client, RequestKind::Event, n).label();
+    out.push(Effect::Send { to: client, thread: Thread::Any, label, payload });
 }
 
-fn send(to: ProcessId, name: MessageName, payload: Payload, out: &mut Effects) {
-    out.push(Effect::Send { to, thread: Thread::Any, label: name.label(), payload });
+/// Records a note that holds until the given time, or indefinitely.
+pub(super) fn note_until(note: Note, until: Option<When>, out: &mut Effects) {
+    out.push(match until {
+        Some(when) => Effect::NoteUntil(note, when),
+        None => Effect::Note(note),
+    });
 }

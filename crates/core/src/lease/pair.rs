@@ -1,11 +1,12 @@
-//! A lock service for tests, which uses all that a state machine may do: two nodes that each keep a
-//! lock of their own, queue who comes later, and end a lease when they lose sight of each other.
+//! A test-only lock service that exercises timers, queues, events and peer messages.
+//!
+//! Each of its two nodes has a separate lock, and revokes it when the other node goes silent.
 
 use crate::id::{FencingToken, GrantNo, ProcessId};
 use crate::kernel::{Effect, Thread, Wake, When};
-use crate::lease::{Asker, Description, Effects, Machine, Node, Owner, tell_client};
+use crate::lease::{Description, Effects, Machine, Node, Owner, Requester, notify_client};
 use crate::protocol::{
-    ErrorNames, GrantEnd, LeaseSettings, Note, Payload, Refusal, RequestKind, Ttl,
+    ErrorNames, GrantEnd, LeaseSettings, MessageName, Note, Payload, Refusal, RequestKind, Ttl,
 };
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
@@ -49,7 +50,7 @@ pub(super) const DESCRIPTION: Description = Description {
 #[derive(Clone, Debug, Default)]
 struct Pair {
     holder: Option<(ProcessId, GrantNo)>,
-    queue: Vec<Asker>,
+    queue: Vec<Requester>,
     refused: Vec<ProcessId>,
     heard_from_peer: bool,
     n_ticks: u16,
@@ -65,27 +66,27 @@ impl Machine for Pair {
         match wake {
             Wake::Timer { .. } => self.tick(node, out),
             Wake::Message { from, thread, label, payload } => {
-                let asker = Asker { client: from, thread, label };
+                let requester = Requester { client: from, thread, label };
                 match payload {
                     Payload::Peer { .. } => self.heard_from_peer = true,
                     Payload::Acquire { .. } if self.holder.is_none() => {
-                        self.grant(node, asker, out)
+                        self.grant(node, requester, out)
                     }
                     Payload::Acquire { waits: true, .. } if node.settings.is("queue", "yes") => {
-                        self.queue.push(asker);
+                        self.queue.push(requester);
                         out.push(Effect::Note(Note::Queued {
                             client: from,
                             token: None,
                             in_line: true,
                         }));
-                        asker.answer(Payload::Queued, out);
+                        requester.respond(Payload::Queued, out);
                     }
                     Payload::Acquire { .. } => {
                         self.refused.push(from);
-                        asker.refuse(RequestKind::Acquire, Refusal::Held, out);
+                        requester.deny(RequestKind::Acquire, Refusal::Held, out);
                     }
                     Payload::Release { grant, .. } => {
-                        asker.answer(Payload::Released { grant }, out);
+                        requester.respond(Payload::Released { grant }, out);
                         self.free(node, GrantEnd::Release, out);
                     }
                     _ => {}
@@ -101,30 +102,32 @@ impl Machine for Pair {
 }
 
 impl Pair {
-    /// Says hello to the other node; without a hello from there the session of the holder ends.
+    /// Sends a heartbeat, and revokes the lease if none has arrived since the last tick.
     fn tick(&mut self, node: &Node<'_>, out: &mut Effects) {
         self.n_ticks += 1;
-        for peer in node.peers() {
-            node.tell_peer(peer, self.n_ticks, "says hello", [0, 0], out);
-        }
+        let first = node.settings.first_node;
+        let to = if node.me == first { ProcessId(first.0 + 1) } else { first };
+        let label = MessageName::new(node.me, RequestKind::Peer, self.n_ticks).label();
+        let payload = Payload::Peer { what: "says hello", data: [0, 0] };
+        out.push(Effect::Send { to, thread: Thread::Any, label, payload });
         if !std::mem::take(&mut self.heard_from_peer)
             && let Some((client, grant)) = self.holder
         {
-            tell_client(client, self.n_ticks, Payload::LeaseLost { grant }, out);
+            notify_client(client, self.n_ticks, Payload::LeaseLost { grant }, out);
             self.free(node, GrantEnd::StateLost, out);
         }
         set_timer(node, out);
     }
 
-    fn grant(&mut self, node: &Node<'_>, asker: Asker, out: &mut Effects) {
-        let (grant, client) = (node.next_grant(), asker.client);
+    fn grant(&mut self, node: &Node<'_>, requester: Requester, out: &mut Effects) {
+        let (grant, client) = (node.next_grant(), requester.client);
         let token = Some(FencingToken(grant.0.get().into()));
         self.holder = Some((client, grant));
         out.push(Effect::Note(Note::Granted { grant, client, token }));
-        asker.answer(Payload::Granted { grant, token }, out);
+        requester.respond(Payload::Granted { grant, token }, out);
     }
 
-    /// Ends the lease, and gives it to the next in the queue or wakes those who were refused.
+    /// Ends the lease, grants it to the next waiter, and notifies the clients that were denied.
     fn free(&mut self, node: &Node<'_>, by: GrantEnd, out: &mut Effects) {
         let Some((_, grant)) = self.holder.take() else {
             return;
@@ -135,7 +138,7 @@ impl Pair {
             self.grant(node, next, out);
         }
         for client in self.refused.drain(..) {
-            tell_client(client, self.n_ticks, Payload::LockFree, out);
+            notify_client(client, self.n_ticks, Payload::LockFree, out);
         }
     }
 }

@@ -1,5 +1,5 @@
-//! A Raft group as a lock service: who is its leader holds the lock, and the term is the token. One
-//! node stands for the whole group.
+//! Raft leadership as a lock, with the term as the token. One node represents the whole group;
+//! [`crate::raft`] models the individual replicas.
 
 use crate::lease::record::{ADMIN_RELEASE, AtExpiry, Record, Rules};
 use crate::lease::{CodeLine, CodeValue, Description, Owner};
@@ -25,7 +25,7 @@ pub(super) const DESCRIPTION: Description = Description {
     owner: Owner::Name,
     hears_of_crashes: false,
     errors: ErrorNames { lost: "ErrLeadershipLost", write: "ErrNotLeader", ..ErrorNames::NONE },
-    // A leader that no majority answers for an election timeout steps down (check quorum).
+    // With check quorum, a leader steps down after an election timeout without a quorum.
     usual_client: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
         lease.renew_every = ttl.length().map(|ttl| Duration::from_micros(ttl.micros() / 5));
@@ -51,10 +51,10 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("    heard_from_leader = now; return Yes", Some(CodeValue::Expires)),
         CodeLine("}", None),
     ],
-    machine: || Record::machine(|_| Rules { at_expiry: AtExpiry::CanBeTaken, ..Rules::PLAIN }),
+    machine: || Record::machine(|_| Rules { at_expiry: AtExpiry::Preemptible, ..Rules::PLAIN }),
 };
 
-/// Which real systems have leaders that read in this way.
+/// Returns examples of real systems that use `mode`, as text for display.
 pub fn systems_that_read_by(mode: ReadMode) -> &'static str {
     match mode {
         ReadMode::ReadIndex => "etcd; raft-rs, if not told otherwise",
@@ -71,9 +71,9 @@ pub fn systems_that_read_by(mode: ReadMode) -> &'static str {
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::lease::tests::{holder, story};
+    use crate::lease::tests::{decisions, holder};
 
-    /// A leads, and its heartbeats stop for five seconds; the other client is there from `starts` on.
+    /// Leader A pauses for five seconds. B starts at `starts`.
     fn pause(starts: &str) -> Vec<String> {
         let mut a = holder("A", "0s", "20s");
         a["lease"] = json!({ "learns_of_loss": "reply" });
@@ -81,17 +81,17 @@ mod tests {
         let clients: Value = json!([a, holder("B", starts, "20s")]);
         let scenario =
             json!({ "service": { "system": "raft-term" }, "until": "10s", "clients": clients });
-        let mut told = story(scenario);
-        told.retain(|line| !line.contains("renews") && !line.contains("refuses B"));
-        told
+        let mut log = decisions(scenario);
+        log.retain(|line| !line.contains("renews") && !line.contains("refuses B"));
+        log
     }
 
     #[test]
     fn a_leader_stays_until_somebody_else_is_elected() {
         assert_eq!(pause("9s"), ["0.1 grants A #1"]);
         let deposed = ["0.1 grants A #1", "3.1 ends A: takeover", "3.1 grants B #2"];
-        let told = pause("3s");
-        assert_eq!(told[..3], deposed);
-        assert_eq!(told[3], "7.3 refuses A renew", "it hears of the higher term when it wakes");
+        let log = pause("3s");
+        assert_eq!(log[..3], deposed);
+        assert_eq!(log[3], "7.3 refuses A renew", "it hears of the higher term when it wakes");
     }
 }

@@ -1,19 +1,20 @@
-//! One lease record with a holder, an expiry and a counter, judged when somebody asks: what the
-//! simplest lock services are, and what a row in a database or a key in a store is.
+//! The state machine for a single lease record with a holder, an expiry and a token counter.
 //!
-//! Nothing happens at the expiry until somebody asks. What else differs from system to system is in
-//! the [`Rules`].
+//! This models a database row or a key in a store. Expiry is lazy: the server notices it on the
+//! next request. An alarm records the true time of expiry in the trace.
+
+use std::fmt;
 
 use crate::id::{FencingToken, GrantNo, IdentityId, ProcessId};
-use crate::kernel::{Effect, Readings, Wake, When};
+use crate::kernel::{Effect, Readings, Wake};
 use crate::lease::{
-    Asker, Effects, FaultEffect, Machine, Node, ServiceFault, Settings, tell_client,
+    Effects, FaultEffect, Machine, Node, Requester, ServiceFault, Settings, note_until,
+    notify_client,
 };
 use crate::protocol::{
     ClockKind, GrantEnd, Note, Payload, Refusal, ReleaseChecks, RenewAs, RequestKind, Ttl,
 };
-use crate::setting::Value;
-use crate::time::{Duration, LocalTime};
+use crate::time::LocalTime;
 
 pub(super) const RESTART_WITHOUT_STATE: ServiceFault = ServiceFault {
     word: "restart-without-state",
@@ -51,110 +52,110 @@ pub(super) const FAILOVER: ServiceFault = ServiceFault {
     effect: FaultEffect::Tell,
     forgets_tokens: true,
 };
-pub(super) const BREAK_LEASE: ServiceFault = ServiceFault {
-    word: "break-lease",
-    title: "break of the lease",
-    about: "an administrator breaks the lease: it cannot be renewed, and nobody else gets it before \
-        the break period is over",
-    effect: FaultEffect::Tell,
-    forgets_tokens: false,
-};
-/// The setting that says how long a lease lasts that an administrator breaks.
-pub(super) const BREAK_PERIOD: &str = "break_period";
 
-/// How a system judges its record.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// The parameters of one system.
+#[derive(Clone, Copy, Debug)]
 pub(super) struct Rules {
-    /// By which of the node's clocks a lease expires.
+    /// The server clock that expiry times are compared with.
     pub(super) clock: ClockKind,
-    /// Whether the client writes the expiry, by its own wall clock.
-    pub(super) stamped_by_client: bool,
-    /// Whether a holder that asks again is granted a new lease. If not, it is refused like others.
-    pub(super) is_reentrant: bool,
-    /// Whether a holder that was granted the lock several times must release it as often.
-    pub(super) counts_holds: bool,
-    /// Whether its record names the grant, by a value made up for it, and not the holder.
-    pub(super) names_grant: bool,
-    /// Whether a token comes with a grant.
+    /// Whether the record identifies the grant, by a random value, instead of the holder.
+    pub(super) identifies_grant: bool,
     pub(super) has_tokens: bool,
-    /// What becomes of a lease at its expiry.
     pub(super) at_expiry: AtExpiry,
-    /// Whether the record is lost when the node crashes.
+    /// Whether a crash loses the record.
     pub(super) is_in_memory: bool,
-    /// Whether a replica can take over, which may lack the last write.
+    /// Whether the system can fail over to an asynchronous replica.
     pub(super) has_replica: bool,
-    /// Whether those who wait are told when the lease is released. Then they need not ask before its
-    /// end.
-    pub(super) tells_waiters: bool,
+    pub(super) hooks: &'static dyn Hooks,
 }
 
 impl Rules {
-    /// A record on a disk, with a counter, judged by a clock that is never set.
+    /// A durable record with a token counter, checked against the monotonic clock.
     pub(super) const PLAIN: Self = Self {
         clock: ClockKind::Monotonic,
-        stamped_by_client: false,
-        is_reentrant: true,
-        counts_holds: false,
-        names_grant: false,
+        identifies_grant: false,
         has_tokens: true,
         at_expiry: AtExpiry::Ends,
         is_in_memory: false,
         has_replica: false,
-        tells_waiters: false,
+        hooks: &(),
     };
 }
 
-/// What becomes of a lease at its expiry.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum AtExpiry {
-    /// It is over. The record stays, so a clock that is set back lets it hold again.
-    Ends,
-    /// It is over, and the record is deleted.
-    Vanishes,
-    /// It is over, and holds again if its holder renews it before somebody else gets one.
-    CanComeBack,
-    /// Others may take it. Until somebody does, it holds.
-    CanBeTaken,
+/// Behavior that only one system has. `()` has none.
+pub(super) trait Hooks: fmt::Debug + Sync {
+    /// Returns the time from which a TTL counts, given both parties' clocks.
+    fn ttl_start(&self, server: LocalTime, _client: LocalTime) -> LocalTime {
+        server
+    }
+
+    /// Returns the new hold count when the holder acquires again, or `None` to deny the request.
+    fn on_reentry(&self, _n_holds: u32) -> Option<u32> {
+        Some(1)
+    }
+
+    /// Returns the response to a client that finds the lock held.
+    fn on_contention(&self, _: &mut Record, _now: Readings, _client: ProcessId) -> Payload {
+        Payload::Refused { why: Refusal::Held }
+    }
+
+    /// Called for a fault that the shared state machine does not handle.
+    fn on_fault(&self, _: &mut Record, _: &Node<'_>, _fault: &str, _: &mut Effects) {}
 }
 
-/// The last lease granted.
+impl Hooks for () {}
+
+/// The fate of a lease at its expiry time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Lease {
+pub(super) enum AtExpiry {
+    /// The lease ends but its record remains, so setting the clock back revives it.
+    Ends,
+    /// The lease ends and its record is deleted.
+    Deleted,
+    /// The lease ends, but its holder can renew it until another client acquires it.
+    Revivable,
+    /// The lease remains valid until another client takes it over.
+    Preemptible,
+}
+
+/// The contents of the record.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Lease {
     grant: GrantNo,
     identity: IdentityId,
     client: ProcessId,
     ttl: Ttl,
-    /// On the clock that judges it; none: never.
-    expires: Option<LocalTime>,
-    /// How often its holder was granted the lock without releasing it.
+    /// On the clock named by [`Rules::clock`]. `None` if the lease never expires.
+    pub(super) expires: Option<LocalTime>,
+    /// The reentrancy count.
     n_holds: u32,
     watch: bool,
-    /// Its end is in the trace already.
-    is_over: bool,
-    /// An administrator has ended it: it lasts for a while and cannot be renewed.
-    is_broken: bool,
+    /// Whether the end of the lease has been recorded in the trace.
+    has_ended: bool,
+    /// Whether an administrator has broken the lease, which prevents renewal.
+    pub(super) is_broken: bool,
 }
 
 impl Lease {
     fn new(grant: GrantNo, request: Request) -> Self {
-        let Request { asker, identity, ttl, expires, watch, .. } = request;
+        let Request { requester, identity, ttl, expires, watch, .. } = request;
         Self {
             grant,
             identity,
-            client: asker.client,
+            client: requester.client,
             ttl,
             expires,
             n_holds: 1,
             watch,
-            is_over: false,
+            has_ended: false,
             is_broken: false,
         }
     }
 }
 
-/// What a replica has of it.
+/// The state that is replicated.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Copied {
+struct Snapshot {
     lease: Option<Lease>,
     next_token: FencingToken,
     newest_token: Option<FencingToken>,
@@ -163,24 +164,24 @@ struct Copied {
 /// The state machine of a node that keeps one record.
 #[derive(Clone, Debug)]
 pub(super) struct Record {
-    rules_of: fn(&Settings) -> Rules,
+    make_rules: fn(&Settings) -> Rules,
     rules: Rules,
-    /// The last lease granted, if its record still exists. It stays after expiry.
-    lease: Option<Lease>,
+    /// The latest lease, even if it has expired, unless its record was deleted.
+    pub(super) lease: Option<Lease>,
     next_token: FencingToken,
     newest_token: Option<FencingToken>,
-    /// Whom to tell when the lease is released.
-    waiting: Vec<ProcessId>,
-    /// What it was before the last write.
-    before: Copied,
-    /// When it was last shut down in order, with its record saved.
-    saved: Option<LocalTime>,
+    /// The clients to notify of a release.
+    pub(super) subscribers: Vec<ProcessId>,
+    /// The state before the last write, which a failover restores.
+    replica: Snapshot,
+    /// The time of the last clean shutdown, which saves the record to disk.
+    saved_at: Option<LocalTime>,
 }
 
-/// One request to acquire or to renew.
+/// An acquire or renew request.
 #[derive(Clone, Copy)]
 struct Request {
-    asker: Asker,
+    requester: Requester,
     kind: RequestKind,
     identity: IdentityId,
     ttl: Ttl,
@@ -190,35 +191,35 @@ struct Request {
 
 impl Machine for Record {
     fn begin(&mut self, node: &Node<'_>, _: &mut Effects) {
-        self.rules = (self.rules_of)(node.settings);
+        self.rules = (self.make_rules)(node.settings);
         self.lease = None;
         self.next_token = node.settings.first_token;
         self.newest_token = None;
-        self.waiting.clear();
-        self.before = self.copied();
-        self.saved = None;
+        self.subscribers.clear();
+        self.replica = self.snapshot();
+        self.saved_at = None;
     }
 
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
         match wake {
             Wake::Message { from, thread, label, payload } => {
-                let asker = Asker { client: from, thread, label };
+                let requester = Requester { client: from, thread, label };
                 if self.rules.has_replica {
-                    let before = self.copied();
-                    self.hear(node, asker, payload, out);
-                    if before != self.copied() {
-                        self.before = before;
+                    let before = self.snapshot();
+                    self.handle_request(node, requester, payload, out);
+                    if before != self.snapshot() {
+                        self.replica = before;
                     }
                 } else {
-                    self.hear(node, asker, payload, out);
+                    self.handle_request(node, requester, payload, out);
                 }
             }
             Wake::Alarm => self.note_expiry(node.now, out),
-            Wake::ClockStepped => self.judge_anew(node.now, out),
+            Wake::ClockStepped => self.handle_clock_step(node.now, out),
             Wake::Told { fault } => self.apply_fault(node, fault, out),
             Wake::Crashed => {
-                if self.rules.is_in_memory && self.saved != Some(node.now.monotonic) {
-                    self.forget(node.settings, GrantEnd::StateLost, out);
+                if self.rules.is_in_memory && self.saved_at != Some(node.now.monotonic) {
+                    self.delete(node.settings, GrantEnd::StateLost, out);
                 }
             }
             Wake::Restarted | Wake::Timer { .. } | Wake::Step { .. } => {}
@@ -231,185 +232,163 @@ impl Machine for Record {
 }
 
 impl Record {
-    pub(super) fn machine(rules_of: fn(&Settings) -> Rules) -> Box<dyn Machine> {
+    pub(super) fn machine(make_rules: fn(&Settings) -> Rules) -> Box<dyn Machine> {
         Box::new(Self {
-            rules_of,
+            make_rules,
             rules: Rules::PLAIN,
             lease: None,
             next_token: FencingToken::default(),
             newest_token: None,
-            waiting: Vec::new(),
-            before: Copied::default(),
-            saved: None,
+            subscribers: Vec::new(),
+            replica: Snapshot::default(),
+            saved_at: None,
         })
     }
 
-    /// What is written. That a lease ran out is not.
-    fn copied(&self) -> Copied {
-        let lease = self.lease.map(|lease| Lease { is_over: false, ..lease });
-        Copied { lease, next_token: self.next_token, newest_token: self.newest_token }
+    /// Returns the stored state. Expiry is not a write, so it is left out.
+    fn snapshot(&self) -> Snapshot {
+        let lease = self.lease.map(|lease| Lease { has_ended: false, ..lease });
+        Snapshot { lease, next_token: self.next_token, newest_token: self.newest_token }
     }
 
-    /// What the clock shows by which leases expire.
-    fn clock(&self, now: Readings) -> LocalTime {
-        match self.rules.clock {
-            ClockKind::Monotonic => now.monotonic,
-            ClockKind::Wall => now.wall,
-        }
+    /// Returns the lease if it is still valid.
+    pub(super) fn live(&self, now: Readings) -> Option<&Lease> {
+        let outlives_ttl = self.rules.at_expiry == AtExpiry::Preemptible;
+        self.lease
+            .as_ref()
+            .filter(|lease| !lease.has_ended && (outlives_ttl || self.is_unexpired(now, lease)))
     }
 
-    fn when(&self, at: LocalTime) -> When {
-        match self.rules.clock {
-            ClockKind::Monotonic => When::Monotonic(at),
-            ClockKind::Wall => When::Wall(at),
-        }
+    fn is_unexpired(&self, now: Readings, lease: &Lease) -> bool {
+        lease.expires.is_none_or(|expires| self.rules.clock.read(now) < expires)
     }
 
-    /// The lease, unless it is over.
-    fn live(&self, now: Readings) -> Option<&Lease> {
-        let lasts = self.rules.at_expiry == AtExpiry::CanBeTaken;
-        self.lease.as_ref().filter(|it| !it.is_over && (lasts || self.is_in_time(now, it)))
-    }
-
-    fn is_in_time(&self, now: Readings, lease: &Lease) -> bool {
-        lease.expires.is_none_or(|expires| self.clock(now) < expires)
-    }
-
-    /// When a lease ends that is granted or renewed now; `wall` is what its client's clock shows.
+    /// Returns the expiry of a lease that starts now. `wall` is the client's wall clock.
     fn expiry(&self, now: Readings, ttl: Ttl, wall: LocalTime) -> Option<LocalTime> {
-        let from = if self.rules.stamped_by_client { wall } else { self.clock(now) };
+        let from = self.rules.hooks.ttl_start(self.rules.clock.read(now), wall);
         ttl.length().map(|ttl| from + ttl)
     }
 
-    fn hear(&mut self, node: &Node<'_>, asker: Asker, payload: Payload, out: &mut Effects) {
+    fn handle_request(
+        &mut self,
+        node: &Node<'_>,
+        requester: Requester,
+        payload: Payload,
+        out: &mut Effects,
+    ) {
         let now = node.now;
         match payload {
             Payload::Acquire { identity, ttl, watch, wall, .. } => {
                 let expires = self.expiry(now, ttl, wall);
                 let kind = RequestKind::Acquire;
-                self.acquire(node, Request { asker, kind, identity, ttl, expires, watch }, out);
+                self.acquire(node, Request { requester, kind, identity, ttl, expires, watch }, out);
             }
             Payload::Renew { identity, grant, renew_as, ttl, watch, wall } => {
                 let expires = self.expiry(now, ttl, wall);
                 let kind = RequestKind::Renew;
-                let request = Request { asker, kind, identity, ttl, expires, watch };
+                let request = Request { requester, kind, identity, ttl, expires, watch };
                 match renew_as {
                     RenewAs::Reacquire => self.acquire(node, request, out),
                     RenewAs::Overwrite => self.overwrite(now, request, grant, out),
-                    RenewAs::Grant => self.renew(now, request, |it| it.grant == grant, out),
-                    RenewAs::Owner => self.renew(now, request, |it| it.identity == identity, out),
+                    RenewAs::Grant => self.renew(now, request, |lease| lease.grant == grant, out),
+                    RenewAs::Owner => {
+                        self.renew(now, request, |lease| lease.identity == identity, out)
+                    }
                 }
             }
             Payload::Release { identity, grant, checks } => {
-                let is_named =
+                let is_match =
                     |lease: &Lease| checks.allow(lease.identity == identity, lease.grant == grant);
                 if let Some(lease) =
-                    self.live(now).copied().filter(|it| is_named(it) && it.n_holds > 1)
+                    self.live(now).copied().filter(|lease| is_match(lease) && lease.n_holds > 1)
                 {
-                    self.release_one_hold(now, lease, asker, out);
-                } else if self.release(now, asker, is_named, checks, out) {
-                    asker.answer(Payload::Released { grant }, out);
+                    self.release_one_hold(now, lease, requester, out);
+                } else if self.release(now, requester, is_match, checks, out) {
+                    requester.respond(Payload::Released { grant }, out);
                 }
             }
             Payload::Check { identity, grant } => {
-                let is_named = |lease: &Lease| match self.rules.names_grant {
+                let is_match = |lease: &Lease| match self.rules.identifies_grant {
                     true => lease.grant == grant,
                     false => lease.identity == identity,
                 };
-                let holds = self.live(now).is_some_and(is_named);
-                let client = asker.client;
+                let holds = self.live(now).is_some_and(is_match);
+                let client = requester.client;
                 out.push(Effect::Note(Note::CheckAnswered { client, holds }));
-                asker.answer(Payload::CheckAnswer { holds }, out);
+                requester.respond(Payload::CheckAnswer { holds }, out);
             }
             Payload::AskNewestToken => {
-                asker.answer(Payload::NewestToken { token: self.newest_token }, out);
+                requester.respond(Payload::NewestToken { token: self.newest_token }, out);
             }
             _ => {}
         }
     }
 
     fn acquire(&mut self, node: &Node<'_>, request: Request, out: &mut Effects) {
-        let Request { asker, kind, identity, expires, .. } = request;
+        let Request { requester, kind, identity, expires, .. } = request;
         let mut n_holds = 1;
         if let Some(lease) = self.live(node.now) {
-            let is_own = self.rules.is_reentrant && lease.identity == identity && !lease.is_broken;
-            if !is_own && self.is_in_time(node.now, lease) {
-                self.refuse(node.now, asker, kind, lease.expires, out);
+            let is_own = lease.identity == identity && !lease.is_broken;
+            if is_own && let Some(count) = self.rules.hooks.on_reentry(lease.n_holds) {
+                n_holds = count;
+                self.end(GrantEnd::Reacquired, out);
+            } else if self.is_unexpired(node.now, lease) {
+                let (client, why) = (requester.client, Refusal::Held);
+                out.push(Effect::Note(Note::Refused { client, request: kind, why }));
+                requester.respond(self.rules.hooks.on_contention(self, node.now, client), out);
                 return;
+            } else {
+                self.end(GrantEnd::Takeover, out);
             }
-            n_holds += if is_own && self.rules.counts_holds { lease.n_holds } else { 0 };
-            self.end(if is_own { GrantEnd::Reacquired } else { GrantEnd::Takeover }, out);
         } else {
-            // Somebody asks: only now does the service notice that a lease ran out.
             self.note_expiry(node.now, out);
         }
-        if let Some(lease) = self.lease.as_ref().filter(|lease| lease.client != asker.client) {
-            tell_of_loss(lease, out);
+        if let Some(lease) = self.lease.as_ref().filter(|lease| lease.client != requester.client) {
+            notify_loss(lease, out);
         }
         let grant = node.next_grant();
         let token = Some(self.next_token).filter(|_| self.rules.has_tokens);
         self.newest_token = token;
         self.next_token = FencingToken(self.next_token.0.saturating_add(1));
-        let client = asker.client;
+        let client = requester.client;
         self.lease = Some(Lease { n_holds, ..Lease::new(grant, request) });
         self.note_until(Note::Granted { grant, client, token }, expires, out);
-        asker.answer(Payload::Granted { grant, token }, out);
-    }
-
-    /// Somebody else holds the lease.
-    fn refuse(
-        &mut self,
-        now: Readings,
-        asker: Asker,
-        request: RequestKind,
-        expires: Option<LocalTime>,
-        out: &mut Effects,
-    ) {
-        let (client, why) = (asker.client, Refusal::Held);
-        let Some(expires) = expires.filter(|_| self.rules.tells_waiters) else {
-            asker.refuse(request, why, out);
-            return;
-        };
-        if !self.waiting.contains(&client) {
-            self.waiting.push(client);
-        }
-        out.push(Effect::Note(Note::Refused { client, request, why }));
-        let left = (expires.micros() - self.clock(now).micros()).max(0) as u64;
-        asker.answer(Payload::HeldFor { left: Duration::from_micros(left) }, out);
+        requester.respond(Payload::Granted { grant, token }, out);
     }
 
     fn renew(
         &mut self,
         now: Readings,
         request: Request,
-        is_named: impl Fn(&Lease) -> bool,
+        is_match: impl Fn(&Lease) -> bool,
         out: &mut Effects,
     ) {
-        let comes_back = self.rules.at_expiry == AtExpiry::CanComeBack;
+        let is_revivable = self.rules.at_expiry == AtExpiry::Revivable;
         let was_live = self.live(now).is_some();
-        let renewable = |it: &Lease| is_named(it) && !it.is_broken && (was_live || comes_back);
+        let renewable =
+            |lease: &Lease| is_match(lease) && !lease.is_broken && (was_live || is_revivable);
         let Some(lease) = self.lease.filter(renewable) else {
-            request.asker.refuse(request.kind, self.why_not(is_named), out);
+            request.requester.deny(request.kind, self.denial_reason(is_match), out);
             return;
         };
         let grant = lease.grant;
         self.note_expiry(now, out);
-        self.lease = Some(Lease { expires: request.expires, is_over: false, ..lease });
+        self.lease = Some(Lease { expires: request.expires, has_ended: false, ..lease });
         let note = if was_live { Note::Renewed { grant } } else { Note::GrantRevived { grant } };
         self.note_until(note, request.expires, out);
-        request.asker.answer(Payload::Renewed { grant }, out);
+        request.requester.respond(Payload::Renewed { grant }, out);
     }
 
-    /// Writes the record without looking who holds it: the old grant holds again.
+    /// Writes the record unconditionally, which revives the old grant.
     fn overwrite(&mut self, now: Readings, request: Request, grant: GrantNo, out: &mut Effects) {
-        let Request { asker, expires, .. } = request;
+        let Request { requester, expires, .. } = request;
         let was_live = self.live(now).copied();
         let note = if was_live.is_some_and(|lease| lease.grant == grant) {
             Note::Renewed { grant }
         } else {
             if let Some(lease) = was_live {
                 self.end(GrantEnd::Takeover, out);
-                tell_of_loss(&lease, out);
+                notify_loss(&lease, out);
             } else {
                 self.note_expiry(now, out);
             }
@@ -417,78 +396,84 @@ impl Record {
         };
         self.lease = Some(Lease::new(grant, request));
         self.note_until(note, expires, out);
-        asker.answer(Payload::Renewed { grant }, out);
+        requester.respond(Payload::Renewed { grant }, out);
     }
 
-    /// Its holder was granted the lock several times, and releases it once. That counts as a renewal.
-    fn release_one_hold(&mut self, now: Readings, lease: Lease, asker: Asker, out: &mut Effects) {
+    /// Decrements the reentrancy count, which also renews the lease.
+    fn release_one_hold(
+        &mut self,
+        now: Readings,
+        lease: Lease,
+        requester: Requester,
+        out: &mut Effects,
+    ) {
         let (grant, token) = (lease.grant, self.newest_token);
-        let expires = lease.ttl.length().map(|ttl| self.clock(now) + ttl);
+        let expires = lease.ttl.length().map(|ttl| self.rules.clock.read(now) + ttl);
         self.lease = Some(Lease { expires, n_holds: lease.n_holds - 1, ..lease });
         self.note_until(Note::Renewed { grant }, expires, out);
-        asker.answer(Payload::StillHeld { grant, token }, out);
+        requester.respond(Payload::StillHeld { grant, token }, out);
     }
 
-    /// Frees the lock, if the one who asks may; false if not, which is told.
+    /// Releases the lock, or sends a denial and returns `false`.
     fn release(
         &mut self,
         now: Readings,
-        asker: Asker,
-        is_named: impl Fn(&Lease) -> bool,
+        requester: Requester,
+        is_match: impl Fn(&Lease) -> bool,
         checks: ReleaseChecks,
         out: &mut Effects,
     ) -> bool {
-        if let Some(lease) = self.live(now).copied().filter(&is_named) {
+        if let Some(lease) = self.live(now).copied().filter(&is_match) {
             self.end(GrantEnd::Release, out);
-            // Nobody is to be told of its loss later.
+            // Delete the record, so that the next grant does not report a loss.
             self.lease = None;
-            for client in self.waiting.drain(..) {
-                tell_client(client, lease.grant.0.get() as u16, Payload::LockFree, out);
+            for client in self.subscribers.drain(..) {
+                notify_client(client, lease.grant.0.get() as u16, Payload::LockFree, out);
             }
-            if lease.client != asker.client {
-                tell_of_loss(&lease, out);
+            if lease.client != requester.client {
+                notify_loss(&lease, out);
             }
-        } else if self.rules.at_expiry == AtExpiry::CanComeBack
-            && self.lease.is_some_and(|it| is_named(&it))
+        } else if self.rules.at_expiry == AtExpiry::Revivable
+            && self.lease.is_some_and(|lease| is_match(&lease))
         {
-            // It is over, and now it cannot come back.
+            // Releasing an expired lease prevents its revival.
             self.lease = None;
         } else if checks != ReleaseChecks::Nothing {
-            asker.refuse(RequestKind::Release, self.why_not(is_named), out);
+            requester.deny(RequestKind::Release, self.denial_reason(is_match), out);
             return false;
         }
-        // Where nothing is compared, freeing what is free needs no permission.
+        // An unconditional release succeeds even if the lock is free.
         true
     }
 
-    /// Why a request is refused that names no live lease.
-    fn why_not(&self, is_named: impl Fn(&Lease) -> bool) -> Refusal {
-        let is_expired = self.lease.as_ref().is_some_and(is_named);
+    /// Returns the reason for denying a request that does not match a valid lease.
+    fn denial_reason(&self, is_match: impl Fn(&Lease) -> bool) -> Refusal {
+        let is_expired = self.lease.as_ref().is_some_and(is_match);
         if is_expired { Refusal::Expired } else { Refusal::NotHolder }
     }
 
-    /// Notes that the lease is over, if its time is up and that was not noted before.
-    fn note_expiry(&mut self, now: Readings, out: &mut Effects) {
+    /// Records the end of the lease, once, if it has expired.
+    pub(super) fn note_expiry(&mut self, now: Readings, out: &mut Effects) {
         if self.live(now).is_none() {
             let is_broken = self.lease.is_some_and(|lease| lease.is_broken);
             self.end(if is_broken { GrantEnd::AdminRelease } else { GrantEnd::Expiry }, out);
         }
     }
 
-    /// After the wall clock was set, a lease may be over early, or an expired one may hold again.
-    fn judge_anew(&mut self, now: Readings, out: &mut Effects) {
+    /// Reevaluates the lease, which a clock step can expire early or revive.
+    fn handle_clock_step(&mut self, now: Readings, out: &mut Effects) {
         let Some(mut lease) = self.lease.filter(|_| self.rules.clock == ClockKind::Wall) else {
             return;
         };
-        if lease.is_over && self.rules.at_expiry == AtExpiry::Vanishes {
+        if lease.has_ended && self.rules.at_expiry == AtExpiry::Deleted {
             return;
         }
-        let is_early = lease.expires.is_none_or(|expires| now.wall < expires);
-        match (lease.is_over, is_early) {
+        let is_unexpired = lease.expires.is_none_or(|expires| now.wall < expires);
+        match (lease.has_ended, is_unexpired) {
             (false, false) => self.end(GrantEnd::Expiry, out),
-            (false, true) => self.watch_for(lease.expires, out),
+            (false, true) => self.set_alarm(lease.expires, out),
             (true, true) => {
-                lease.is_over = false;
+                lease.has_ended = false;
                 self.lease = Some(lease);
                 self.note_until(Note::GrantRevived { grant: lease.grant }, lease.expires, out);
             }
@@ -496,10 +481,10 @@ impl Record {
         }
     }
 
-    /// Ends the lease, if it is not over already. Its record stays.
+    /// Ends the lease but keeps its record.
     fn end(&mut self, by: GrantEnd, out: &mut Effects) {
-        if let Some(lease) = self.lease.as_mut().filter(|lease| !lease.is_over) {
-            lease.is_over = true;
+        if let Some(lease) = self.lease.as_mut().filter(|lease| !lease.has_ended) {
+            lease.has_ended = true;
             out.push(Effect::Note(Note::GrantEnded { grant: lease.grant, by }));
             out.push(Effect::CancelAlarm);
         }
@@ -512,50 +497,49 @@ impl Record {
             word if word == ADMIN_RELEASE.word => GrantEnd::AdminRelease,
             word if word == DELETE_RECORD.word => GrantEnd::RecordDeleted,
             word if word == FAILOVER.word => return self.fail_over(node.now, out),
-            word if word == BREAK_LEASE.word => return self.break_lease(node, out),
-            // A plain restart changes nothing: the record is on disk.
-            _ => {
-                self.saved = Some(node.now.monotonic);
+            "restart" => {
+                self.saved_at = Some(node.now.monotonic);
                 return;
             }
+            word => return self.rules.hooks.on_fault(self, node, word, out),
         };
-        self.forget(node.settings, by, out);
+        self.delete(node.settings, by, out);
     }
 
-    /// Loses the record, and with some faults the counter.
-    fn forget(&mut self, settings: &Settings, by: GrantEnd, out: &mut Effects) {
-        let before = self.lease.filter(|lease| !lease.is_over);
+    /// Deletes the record and, depending on the cause, resets the token counter.
+    fn delete(&mut self, settings: &Settings, by: GrantEnd, out: &mut Effects) {
+        let before = self.lease.filter(|lease| !lease.has_ended);
         self.end(by, out);
         self.lease = None;
         if matches!(by, GrantEnd::StateLost | GrantEnd::RecordDeleted) {
             self.next_token = settings.first_token;
             self.newest_token = None;
         }
-        // What is lost silently is told to nobody.
+        // Only deliberate deletions trigger a notification.
         if matches!(by, GrantEnd::AdminRelease | GrantEnd::RecordDeleted)
             && let Some(lease) = before
         {
-            tell_of_loss(&lease, out);
+            notify_loss(&lease, out);
         }
     }
 
-    /// A replica takes over that does not have the last write.
+    /// Promotes a replica that missed the last write.
     fn fail_over(&mut self, now: Readings, out: &mut Effects) {
         self.note_expiry(now, out);
-        let was = self.live(now).copied();
-        let Copied { lease, next_token, newest_token } = self.before;
-        let is_same = |lease: &Lease| was.is_some_and(|was| was.grant == lease.grant);
+        let current = self.live(now).copied();
+        let Snapshot { lease, next_token, newest_token } = self.replica;
+        let is_same = |lease: &Lease| current.is_some_and(|current| current.grant == lease.grant);
         if !lease.as_ref().is_some_and(is_same) {
             self.end(GrantEnd::StateLost, out);
         }
         (self.next_token, self.newest_token) = (next_token, newest_token);
-        // The end of an older lease was noted before the next one was granted.
-        self.lease = lease.map(|lease| Lease { is_over: !is_same(&lease), ..lease });
-        match lease.filter(|lease| self.is_in_time(now, lease)) {
+        // An older lease already ended in the trace.
+        self.lease = lease.map(|lease| Lease { has_ended: !is_same(&lease), ..lease });
+        match lease.filter(|lease| self.is_unexpired(now, lease)) {
             Some(lease) if is_same(&lease) => {
-                self.watch_for(lease.expires, out);
+                self.set_alarm(lease.expires, out);
             }
-            // Its release, or what came after it, is forgotten.
+            // The write that ended this lease was lost.
             Some(lease) => {
                 self.lease = Some(lease);
                 self.note_until(Note::GrantRevived { grant: lease.grant }, lease.expires, out);
@@ -564,45 +548,25 @@ impl Record {
         }
     }
 
-    /// An administrator ends the lease, which takes as long as the system's settings say.
-    fn break_lease(&mut self, node: &Node<'_>, out: &mut Effects) {
-        let Some(lease) = self.live(node.now) else {
-            self.lease = None;
-            return;
-        };
-        let period = match node.settings.value(BREAK_PERIOD) {
-            Some(Value::Duration(period)) => Some(self.clock(node.now) + period),
-            _ => None,
-        };
-        let ends = [period, lease.expires].into_iter().flatten().min();
-        let expires = ends.or(Some(self.clock(node.now)));
-        self.lease = Some(Lease { expires, is_broken: true, ..*lease });
-        self.watch_for(expires, out);
-        self.note_expiry(node.now, out);
-    }
-
-    /// Notes a grant with its expiry, and has that noted too when it comes.
+    /// Records a note that holds until `expires`, and sets the alarm for that time.
     fn note_until(&self, note: Note, expires: Option<LocalTime>, out: &mut Effects) {
-        let expires = expires.filter(|_| self.rules.at_expiry != AtExpiry::CanBeTaken);
-        out.push(match expires {
-            Some(at) => Effect::NoteUntil(note, self.when(at)),
-            None => Effect::Note(note),
-        });
-        self.watch_for(expires, out);
+        let expires = expires.filter(|_| self.rules.at_expiry != AtExpiry::Preemptible);
+        note_until(note, expires.map(|at| self.rules.clock.at(at)), out);
+        self.set_alarm(expires, out);
     }
 
-    fn watch_for(&self, expires: Option<LocalTime>, out: &mut Effects) {
+    pub(super) fn set_alarm(&self, expires: Option<LocalTime>, out: &mut Effects) {
         out.push(match expires {
-            Some(at) => Effect::SetAlarm { when: self.when(at) },
+            Some(at) => Effect::SetAlarm { when: self.rules.clock.at(at) },
             None => Effect::CancelAlarm,
         });
     }
 }
 
-/// Tells the client of a lease that is over, if it wants to know.
-fn tell_of_loss(lease: &Lease, out: &mut Effects) {
+/// Notifies the holder of a lost lease, if it subscribed.
+fn notify_loss(lease: &Lease, out: &mut Effects) {
     if lease.watch {
         let (n, payload) = (lease.grant.0.get() as u16, Payload::LeaseLost { grant: lease.grant });
-        tell_client(lease.client, n, payload, out);
+        notify_client(lease.client, n, payload, out);
     }
 }

@@ -1,8 +1,10 @@
-//! A key in one Redis server: `SET key random NX PX ttl`. The key holds a random value, by which its
-//! owner is known; a script compares it before it deletes the key or prolongs it.
+//! A lock on a single Redis server: `SET key random NX PX ttl`.
+//!
+//! The random value identifies the grant. Scripts compare it before they extend or delete the key.
 
 use crate::lease::record::{
-    ADMIN_RELEASE, AtExpiry, DELETE_RECORD, EVICT, FAILOVER, RESTART_WITHOUT_STATE, Record, Rules,
+    ADMIN_RELEASE, AtExpiry, DELETE_RECORD, EVICT, FAILOVER, Hooks, RESTART_WITHOUT_STATE, Record,
+    Rules,
 };
 use crate::lease::{CodeLine, CodeValue, Description, Owner, Settings};
 use crate::protocol::{ClockKind, ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
@@ -47,8 +49,8 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     machine: || {
         Record::machine(|settings| Rules {
-            is_reentrant: false,
-            names_grant: true,
+            hooks: &SetNx,
+            identifies_grant: true,
             ..rules(settings)
         })
     },
@@ -73,15 +75,25 @@ pub(super) const APPENDONLY: (Setting, Value) = (
     Value::Word("no"),
 );
 
-/// How a server judges its key.
+/// Returns the rules of a Redis server, which are the same for every client library.
 pub(super) fn rules(settings: &Settings) -> Rules {
     Rules {
         clock: ClockKind::Wall,
         has_tokens: settings.is("token", "counter"),
-        at_expiry: AtExpiry::Vanishes,
+        at_expiry: AtExpiry::Deleted,
         is_in_memory: settings.is("appendonly", "no"),
         has_replica: true,
         ..Rules::PLAIN
+    }
+}
+
+#[derive(Debug)]
+struct SetNx;
+
+impl Hooks for SetNx {
+    /// `SET NX` fails even for the holder.
+    fn on_reentry(&self, _n_holds: u32) -> Option<u32> {
+        None
     }
 }
 
@@ -89,33 +101,34 @@ pub(super) fn rules(settings: &Settings) -> Rules {
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::lease::tests::{holder, story};
+    use crate::lease::tests::{decisions, holder};
 
-    /// A holds the lock from 0.1 s to 30.1 s, and B asks every ten seconds.
-    fn two(service: Value, faults: Value) -> Vec<String> {
+    /// A holds the lock from 0.1 s to 30.1 s while B retries every ten seconds.
+    fn two_clients(service: Value, faults: Value) -> Vec<String> {
         let mut b = holder("B", "5s", "0s");
         b["lease"] = json!({ "retry_every": "10s" });
         let clients = json!([holder("A", "0s", "1m"), b]);
-        let mut told = story(json!({ "service": service, "clients": clients, "faults": faults }));
-        told.retain(|line| !line.contains("refuses"));
-        told
+        let mut log =
+            decisions(json!({ "service": service, "clients": clients, "faults": faults }));
+        log.retain(|line| !line.contains("refuses"));
+        log
     }
 
     #[test]
     fn a_key_expires_by_the_wall_clock_and_comes_with_no_token() {
         let redis = json!({ "system": "redis" });
-        let told = two(redis, json!([]));
-        assert_eq!(told[..3], ["0.1 grants A", "30.1 ends A: expiry", "35.1 grants B"]);
+        let log = two_clients(redis, json!([]));
+        assert_eq!(log[..3], ["0.1 grants A", "30.1 ends A: expiry", "35.1 grants B"]);
         let ahead = json!([{ "at": "10s", "service": "clock-step", "by": "40s" }]);
-        let told = two(json!({ "system": "redis" }), ahead);
-        assert_eq!(told[..3], ["0.1 grants A", "10.0 ends A: expiry", "15.1 grants B"]);
+        let log = two_clients(json!({ "system": "redis" }), ahead);
+        assert_eq!(log[..3], ["0.1 grants A", "10.0 ends A: expiry", "15.1 grants B"]);
     }
 
     #[test]
     fn an_expired_key_does_not_come_back_when_the_clock_is_set_back() {
         let back = json!([{ "at": "32s", "service": "clock-step", "by": "-20s" }]);
-        let told = two(json!({ "system": "redis" }), back);
-        assert_eq!(told[1..3], ["30.1 ends A: expiry", "35.1 grants B"]);
+        let log = two_clients(json!({ "system": "redis" }), back);
+        assert_eq!(log[1..3], ["30.1 ends A: expiry", "35.1 grants B"]);
     }
 
     #[test]
@@ -123,47 +136,47 @@ mod tests {
         let crash =
             json!([{ "at": "7s", "crash": { "process": "service", "restart_after": "1s" } }]);
         let with = |log: &str| json!({ "system": "redis", "token": "counter", "appendonly": log });
-        let told = two(with("no"), crash.clone());
-        assert_eq!(told[..3], ["0.1 grants A #1", "7.0 ends A: state-lost", "15.1 grants B #1"]);
-        let told = two(with("yes"), crash);
-        assert_eq!(told[1..3], ["30.1 ends A: expiry", "35.1 grants B #2"]);
+        let log = two_clients(with("no"), crash.clone());
+        assert_eq!(log[..3], ["0.1 grants A #1", "7.0 ends A: state-lost", "15.1 grants B #1"]);
+        let log = two_clients(with("yes"), crash);
+        assert_eq!(log[1..3], ["30.1 ends A: expiry", "35.1 grants B #2"]);
         let restart = json!([{ "at": "7s", "service": "restart", "for": "1s" }]);
-        let told = two(with("no"), restart);
-        assert_eq!(told[1..3], ["30.1 ends A: expiry", "35.1 grants B #2"], "it saves its data");
+        let log = two_clients(with("no"), restart);
+        assert_eq!(log[1..3], ["30.1 ends A: expiry", "35.1 grants B #2"], "it saves its data");
     }
 
     #[test]
     fn after_a_failover_a_second_client_gets_the_lock_with_the_same_token() {
         let failover = json!([{ "at": "7s", "service": "failover" }]);
-        let told = two(json!({ "system": "redis", "token": "counter" }), failover);
-        assert_eq!(told[..3], ["0.1 grants A #1", "7.0 ends A: state-lost", "15.1 grants B #1"]);
+        let log = two_clients(json!({ "system": "redis", "token": "counter" }), failover);
+        assert_eq!(log[..3], ["0.1 grants A #1", "7.0 ends A: state-lost", "15.1 grants B #1"]);
     }
 
     #[test]
     fn a_failover_that_loses_a_release_brings_the_lock_back() {
         let steps = json!([{ "acquire": {} }, { "release": {} }]);
-        let told = story(json!({
+        let log = decisions(json!({
             "service": { "system": "redis" },
             "clients": [{ "name": "A", "steps": steps }],
             "faults": [{ "at": "5s", "service": "failover" }],
         }));
         let expected =
             ["0.1 grants A", "0.3 ends A: release", "5.0 revives A", "30.1 ends A: expiry"];
-        assert_eq!(told, expected);
+        assert_eq!(log, expected);
     }
 
     #[test]
     fn its_owner_is_refused_while_its_own_key_is_there() {
         let steps = json!([{ "acquire": {} }, { "try_acquire": {} }]);
         let client = json!({ "name": "A", "steps": steps });
-        let told = story(json!({ "service": { "system": "redis" }, "clients": [client.clone()] }));
-        assert_eq!(told[..2], ["0.1 grants A", "0.3 refuses A acquire"]);
-        let told = story(json!({ "service": { "system": "redisson" }, "clients": [client] }));
-        assert_eq!(told[..3], ["0.1 grants A", "0.3 ends A: reacquired", "0.3 grants A"]);
+        let log =
+            decisions(json!({ "service": { "system": "redis" }, "clients": [client.clone()] }));
+        assert_eq!(log[..2], ["0.1 grants A", "0.3 refuses A acquire"]);
+        let log = decisions(json!({ "service": { "system": "redisson" }, "clients": [client] }));
+        assert_eq!(log[..3], ["0.1 grants A", "0.3 ends A: reacquired", "0.3 grants A"]);
     }
 
-    /// What a client is told that asks whether it holds the lock, after another client of the same
-    /// identity has taken it.
+    /// A checks the lock after another client with the same identity has acquired it.
     #[test]
     fn a_check_compares_the_random_value_and_not_the_client() {
         let mut a = holder("A", "0s", "35s");
@@ -173,42 +186,42 @@ mod tests {
         ]);
         let mut b = holder("B", "31s", "1m");
         (a["identity"], b["identity"]) = (json!("job"), json!("job"));
-        let told = story(json!({
+        let log = decisions(json!({
             "service": { "system": "redis" },
             "resources": [{ "name": "storage" }],
             "clients": [a, b],
         }));
-        assert!(told.iter().all(|line| !line.contains("storage")), "{told:?}");
+        assert!(log.iter().all(|line| !line.contains("storage")), "{log:?}");
     }
 
     #[test]
     fn a_lease_that_had_expired_before_a_failover_does_not_expire_again() {
         let failover = json!([{ "at": "36s", "service": "failover" }]);
-        let told = two(json!({ "system": "redis" }), failover);
+        let log = two_clients(json!({ "system": "redis" }), failover);
         let expected =
             ["0.1 grants A", "30.1 ends A: expiry", "35.1 grants B", "36.0 ends B: state-lost"];
-        assert_eq!(told[..4], expected);
-        assert_eq!(told.iter().filter(|line| line.contains("ends A")).count(), 1, "{told:?}");
+        assert_eq!(log[..4], expected);
+        assert_eq!(log.iter().filter(|line| line.contains("ends A")).count(), 1, "{log:?}");
     }
 
     #[test]
     fn a_token_that_the_server_has_lost_is_told_to_nobody() {
-        // B writes with token 2, the server forgets that, and then A asks for the newest token.
-        let told = |fault: &str| {
+        // B writes with token 2, the server loses the counter, and A then fetches the newest token.
+        let log = |fault: &str| {
             let (mut a, mut b) = (holder("A", "0s", "40s"), holder("B", "31s", "0s"));
             let late = json!({ "write": { "value": "late", "token": "reread" } });
             a["steps"].as_array_mut().expect("steps").push(late);
             b["steps"].as_array_mut().expect("steps").push(json!({ "write": "from B" }));
-            let told = story(json!({
+            let log = decisions(json!({
                 "service": { "system": "redis", "token": "counter" },
                 "resources": [{ "name": "storage", "check": "token" }],
                 "clients": [a, b],
                 "faults": [{ "at": "36s", "service": fault }],
             }));
-            told.into_iter().filter(|line| line.contains("storage")).collect::<Vec<_>>()
+            log.into_iter().filter(|line| line.contains("storage")).collect::<Vec<_>>()
         };
         let expected = ["31.3 storage accepted B", "40.5 storage rejected A"];
-        assert_eq!(told("failover"), expected);
-        assert_eq!(told("delete-record"), expected);
+        assert_eq!(log("failover"), expected);
+        assert_eq!(log("delete-record"), expected);
     }
 }

@@ -1,15 +1,17 @@
-//! The lock of Redisson, a Java client of Redis: the same key, kept alive by a watchdog.
+//! Redisson's `RLock` and `RFencedLock`: a reentrant Redis lock that a watchdog thread renews.
 
+use crate::id::ProcessId;
+use crate::kernel::Readings;
 use crate::lease::record::{
-    ADMIN_RELEASE, DELETE_RECORD, EVICT, FAILOVER, RESTART_WITHOUT_STATE, Record, Rules,
+    ADMIN_RELEASE, DELETE_RECORD, EVICT, FAILOVER, Hooks, RESTART_WITHOUT_STATE, Record, Rules,
 };
 use crate::lease::redis::{APPENDONLY, TOKEN, rules};
 use crate::lease::{CodeLine, CodeValue, Description, Owner};
-use crate::protocol::{ErrorNames, LearnsOfLoss, LeaseSettings, RenewAs, Ttl};
+use crate::protocol::{ErrorNames, LearnsOfLoss, LeaseSettings, Payload, Refusal, RenewAs, Ttl};
 use crate::time::Duration;
 
-/// `lockWatchdogTimeout`: how long a lock lasts that was taken without a `leaseTime`.
-const WATCHED: Ttl = Ttl::After(Duration::from_seconds(30));
+/// `lockWatchdogTimeout`, the TTL of a lock acquired without a `leaseTime`.
+const WATCHDOG_TTL: Ttl = Ttl::After(Duration::from_seconds(30));
 
 pub(super) const DESCRIPTION: Description = Description {
     word: "redisson",
@@ -23,7 +25,7 @@ pub(super) const DESCRIPTION: Description = Description {
         throws. Whoever waits is told of an unlock, and otherwise asks again when the lock would \
         expire. The owner may lock again, and must then unlock as often. Its fenced lock takes a \
         token from a counter.",
-    ttl: WATCHED,
+    ttl: WATCHDOG_TTL,
     first_token: 1,
     asks_all_nodes: false,
     guards_own_store: true,
@@ -32,7 +34,7 @@ pub(super) const DESCRIPTION: Description = Description {
     errors: ErrorNames { held: "false", lost: "IllegalMonitorStateException", ..ErrorNames::NONE },
     usual_client: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
-        lease.renew_every = (ttl == WATCHED).then_some(Duration::from_seconds(10));
+        lease.renew_every = (ttl == WATCHDOG_TTL).then_some(Duration::from_seconds(10));
         lease.renewal.mode = RenewAs::Owner;
         lease.loss.detection = LearnsOfLoss::Never;
         lease
@@ -53,39 +55,53 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("    redis.call('pexpire', lock, ttl); return 1 end", Some(CodeValue::Expires)),
         CodeLine("return 0", Some(CodeValue::RenewalRefused)),
     ],
-    machine: || {
-        Record::machine(|settings| Rules {
-            counts_holds: true,
-            tells_waiters: true,
-            ..rules(settings)
-        })
-    },
+    machine: || Record::machine(|settings| Rules { hooks: &Redisson, ..rules(settings) }),
 };
+
+#[derive(Debug)]
+struct Redisson;
+
+impl Hooks for Redisson {
+    fn on_reentry(&self, n_holds: u32) -> Option<u32> {
+        Some(n_holds + 1)
+    }
+
+    /// The lock script returns the remaining TTL, and the client subscribes to unlock messages.
+    fn on_contention(&self, record: &mut Record, now: Readings, client: ProcessId) -> Payload {
+        let Some(expires) = record.lease.and_then(|lease| lease.expires) else {
+            return Payload::Refused { why: Refusal::Held };
+        };
+        if !record.subscribers.contains(&client) {
+            record.subscribers.push(client);
+        }
+        Payload::HeldFor { left: expires.since(now.wall) }
+    }
+}
 
 #[cfg(test)]
 mod tests {
     use serde_json::json;
 
-    use crate::lease::tests::{holder, story};
+    use crate::lease::tests::{decisions, holder};
 
     #[test]
     fn whoever_waits_is_told_of_an_unlock_and_otherwise_asks_at_the_expiry() {
         let mut a = holder("A", "0s", "5s");
-        let told = |a| {
+        let log = |a| {
             let clients = json!([a, holder("B", "1s", "0s")]);
-            story(json!({ "service": { "system": "redisson" }, "clients": clients,
+            decisions(json!({ "service": { "system": "redisson" }, "clients": clients,
                 "faults": [{ "at": "8s", "crash": { "process": "A" } }] }))
         };
         let crashed = ["0.1 grants A", "1.1 refuses B acquire", "30.1 ends A: expiry"];
-        assert_eq!(told(a.clone())[..3], crashed);
-        assert_eq!(told(a.clone())[3], "30.1 grants B");
+        assert_eq!(log(a.clone())[..3], crashed);
+        assert_eq!(log(a.clone())[3], "30.1 grants B");
         a["steps"].as_array_mut().expect("steps").push(json!({ "release": {} }));
-        assert_eq!(told(a)[2..4], ["5.3 ends A: release", "5.5 grants B"]);
+        assert_eq!(log(a)[2..4], ["5.3 ends A: release", "5.5 grants B"]);
     }
 
     #[test]
     fn the_watchdog_renews_every_ten_seconds_and_says_nothing_of_a_loss() {
-        let told = story(json!({
+        let log = decisions(json!({
             "service": { "system": "redisson" },
             "until": "1m",
             "clients": [holder("A", "0s", "50s")],
@@ -98,34 +114,34 @@ mod tests {
             "25.0 ends A: evict",
             "30.7 refuses A renew",
         ];
-        assert_eq!(told[..5], expected);
+        assert_eq!(log[..5], expected);
     }
 
     #[test]
     fn a_lock_with_a_time_of_its_own_has_no_watchdog() {
-        let told = story(json!({
+        let log = decisions(json!({
             "service": { "system": "redisson", "ttl": "10s" },
             "until": "20s",
             "clients": [holder("A", "0s", "15s")],
         }));
-        assert_eq!(told, ["0.1 grants A", "10.1 ends A: expiry"]);
+        assert_eq!(log, ["0.1 grants A", "10.1 ends A: expiry"]);
     }
 
     #[test]
     fn a_restarted_process_waits_for_the_end_of_its_old_lock_unless_its_identity_is_given() {
-        let told = |identity: Option<&str>| {
+        let log = |identity: Option<&str>| {
             let mut a = holder("A", "0s", "1m");
             if let Some(identity) = identity {
                 a["identity"] = json!(identity);
             }
             let crash = json!({ "process": "A", "restart_after": "1s" });
-            story(json!({ "service": { "system": "redisson" }, "until": "35s", "clients": [a],
+            decisions(json!({ "service": { "system": "redisson" }, "until": "35s", "clients": [a],
                 "faults": [{ "at": "5s", "crash": crash }] }))
         };
         let expected =
             ["0.1 grants A", "6.1 refuses A acquire", "30.1 ends A: expiry", "30.1 grants A"];
-        assert_eq!(told(None), expected);
-        assert_eq!(told(Some("worker-7"))[1..3], ["6.1 ends A: reacquired", "6.1 grants A"]);
+        assert_eq!(log(None), expected);
+        assert_eq!(log(Some("worker-7"))[1..3], ["6.1 ends A: reacquired", "6.1 grants A"]);
     }
 
     #[test]
@@ -133,13 +149,13 @@ mod tests {
         let steps = json!([
             { "acquire": {} }, { "acquire": {} }, { "release": {} }, { "work": "35s" }, { "release": {} },
         ]);
-        let mut told = story(json!({
+        let mut log = decisions(json!({
             "service": { "system": "redisson" },
             "clients": [{ "name": "A", "steps": steps }],
         }));
-        told.retain(|line| !line.contains("renews"));
+        log.retain(|line| !line.contains("renews"));
         let expected =
             ["0.1 grants A", "0.3 ends A: reacquired", "0.3 grants A", "35.7 ends A: release"];
-        assert_eq!(told, expected);
+        assert_eq!(log, expected);
     }
 }

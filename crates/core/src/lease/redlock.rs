@@ -1,11 +1,13 @@
-//! Redlock: the same key in several Redis servers that know nothing of each other. The client asks all
-//! of them, and holds the lock if a majority says yes in time.
+//! Redlock: a client holds the lock if it sets the same key on a majority of independent Redis
+//! servers before the TTL runs out.
+//!
+//! The 1% drift allowance is that of node-redlock and redsync.
 
 use crate::id::GrantNo;
 use crate::kernel::{Effect, Label, Wake, When};
 use crate::lease::record::{EVICT, RESTART_WITHOUT_STATE};
 use crate::lease::redis::APPENDONLY;
-use crate::lease::{Asker, CodeLine, CodeValue, Description, Effects, Machine, Node, Owner};
+use crate::lease::{CodeLine, CodeValue, Description, Effects, Machine, Node, Owner, Requester};
 use crate::protocol::{
     CountedFrom, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, Refusal, ReleaseChecks,
     RequestKind, Ttl,
@@ -34,10 +36,12 @@ pub(super) const DESCRIPTION: Description = Description {
     usual_client: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
         // A server that is down must not keep the client from trying again.
-        lease.retry.timeout = ttl.length().map_or(Duration::from_seconds(1), |ttl| share(ttl, 10));
+        lease.retry.timeout =
+            ttl.length().map_or(Duration::from_seconds(1), |ttl| ttl.divided_by(10));
         lease.retry.interval = Duration::from_millis(100);
         lease.retry.jitter = Duration::from_millis(200);
-        lease.deadline.safety_margin = ttl.length().map_or(Duration::ZERO, |ttl| share(ttl, 100));
+        lease.deadline.safety_margin =
+            ttl.length().map_or(Duration::ZERO, |ttl| ttl.divided_by(100));
         lease.deadline.counted_from = CountedFrom::Request;
         lease.ownership.release_checks = ReleaseChecks::Grant;
         lease
@@ -60,23 +64,19 @@ pub(super) const DESCRIPTION: Description = Description {
     machine: || Box::new(Server::default()),
 };
 
-const fn share(ttl: Duration, of: u64) -> Duration {
-    Duration::from_micros(ttl.micros() / of)
-}
-
 /// One of the servers.
 #[derive(Clone, Debug, Default)]
 struct Server {
     key: Option<Key>,
-    /// When it was last shut down in order, with its key saved.
-    saved: Option<LocalTime>,
+    /// The time of the last clean shutdown, which saves the key to disk.
+    saved_at: Option<LocalTime>,
 }
 
-/// The lock's key. The attempt that wrote it stands for the random value.
+/// The lock key. The label of the attempt that wrote it serves as the random value.
 #[derive(Clone, Copy, Debug)]
 struct Key {
     attempt: Label,
-    /// On its wall clock; none: never.
+    /// On the server's wall clock. `None` if the key never expires.
     expires: Option<LocalTime>,
 }
 
@@ -89,27 +89,27 @@ impl Machine for Server {
         self.note_expiry(node, out);
         match wake {
             Wake::Message { from, thread, label, payload } => {
-                self.hear(node, Asker { client: from, thread, label }, payload, out);
+                self.handle_request(node, Requester { client: from, thread, label }, payload, out);
             }
-            Wake::ClockStepped => self.watch(out),
+            Wake::ClockStepped => self.set_alarm(out),
             Wake::Told { fault } => match node.settings.fault(fault) {
                 word if word == RESTART_WITHOUT_STATE.word => {
-                    self.lose(node, GrantEnd::StateLost, out);
+                    self.delete_key(node, GrantEnd::StateLost, out);
                 }
-                word if word == EVICT.word => self.lose(node, GrantEnd::Evicted, out),
-                _ => self.saved = Some(node.now.monotonic),
+                word if word == EVICT.word => self.delete_key(node, GrantEnd::Evicted, out),
+                _ => self.saved_at = Some(node.now.monotonic),
             },
             Wake::Crashed
                 if node.settings.is("appendonly", "no")
-                    && self.saved != Some(node.now.monotonic) =>
+                    && self.saved_at != Some(node.now.monotonic) =>
             {
-                self.lose(node, GrantEnd::StateLost, out);
+                self.delete_key(node, GrantEnd::StateLost, out);
             }
             _ => {}
         }
     }
 
-    /// What a script in the first server sees.
+    /// Models a script that runs on the first server.
     fn holds(&self, node: &Node<'_>, grant: GrantNo) -> bool {
         let key = self.key.filter(|key| key.expires.is_none_or(|at| node.now.wall < at));
         key.is_some_and(|key| node.grant_of(key.attempt) == Some(grant))
@@ -117,68 +117,75 @@ impl Machine for Server {
 }
 
 impl Server {
-    fn hear(&mut self, node: &Node<'_>, asker: Asker, payload: Payload, out: &mut Effects) {
+    fn handle_request(
+        &mut self,
+        node: &Node<'_>,
+        requester: Requester,
+        payload: Payload,
+        out: &mut Effects,
+    ) {
         let expiry = |ttl: Ttl| ttl.length().map(|ttl| node.now.wall + ttl);
         let own = |grant| self.key.filter(|key| node.grant_of(key.attempt) == Some(grant));
         match payload {
             Payload::Acquire { .. } if self.key.is_some() => {
-                asker.refuse(RequestKind::Acquire, Refusal::Held, out);
+                requester.deny(RequestKind::Acquire, Refusal::Held, out);
             }
             Payload::Acquire { ttl, .. } => {
-                let (attempt, expires) = (asker.label, expiry(ttl));
+                let (attempt, expires) = (requester.label, expiry(ttl));
                 self.key = Some(Key { attempt, expires });
                 let until = expires.map(When::Wall);
-                let grant = node.says_yes(attempt, asker.client, until, out);
-                self.watch(out);
-                asker.answer(Payload::Yes { grant }, out);
+                let grant = node.record_vote(attempt, requester.client, until, out);
+                self.set_alarm(out);
+                requester.respond(Payload::Yes { grant }, out);
             }
             Payload::Renew { grant, ttl, .. } => {
                 let Some(key) = own(grant) else {
-                    asker.refuse(RequestKind::Renew, Refusal::NotHolder, out);
+                    requester.deny(RequestKind::Renew, Refusal::NotHolder, out);
                     return;
                 };
                 let expires = expiry(ttl);
                 self.key = Some(Key { expires, ..key });
-                node.renews(key.attempt, asker.label, expires.map(When::Wall), out);
-                self.watch(out);
-                asker.answer(Payload::Yes { grant: Some(grant) }, out);
+                node.record_renewal(key.attempt, requester.label, expires.map(When::Wall), out);
+                self.set_alarm(out);
+                requester.respond(Payload::Yes { grant: Some(grant) }, out);
             }
             Payload::Release { grant, .. } => {
                 if own(grant).is_none() {
-                    asker.refuse(RequestKind::Release, Refusal::NotHolder, out);
+                    requester.deny(RequestKind::Release, Refusal::NotHolder, out);
                     return;
                 }
-                self.lose(node, GrantEnd::Release, out);
-                asker.answer(Payload::Yes { grant: Some(grant) }, out);
+                self.delete_key(node, GrantEnd::Release, out);
+                requester.respond(Payload::Yes { grant: Some(grant) }, out);
             }
-            Payload::TakeBack { attempt } if self.key.is_some_and(|it| it.attempt == attempt) => {
-                self.lose(node, GrantEnd::Release, out);
+            Payload::TakeBack { attempt } if self.key.is_some_and(|key| key.attempt == attempt) => {
+                self.delete_key(node, GrantEnd::Release, out);
             }
             Payload::Check { grant, .. } => {
                 let holds = own(grant).is_some();
-                out.push(Effect::Note(Note::CheckAnswered { client: asker.client, holds }));
+                out.push(Effect::Note(Note::CheckAnswered { client: requester.client, holds }));
                 let no = Payload::Refused { why: Refusal::NotHolder };
-                asker.answer(if holds { Payload::Yes { grant: Some(grant) } } else { no }, out);
+                requester
+                    .respond(if holds { Payload::Yes { grant: Some(grant) } } else { no }, out);
             }
-            Payload::AskNewestToken => asker.answer(Payload::NewestToken { token: None }, out),
+            Payload::AskNewestToken => requester.respond(Payload::NewestToken { token: None }, out),
             _ => {}
         }
     }
 
-    fn lose(&mut self, node: &Node<'_>, by: GrantEnd, out: &mut Effects) {
+    fn delete_key(&mut self, node: &Node<'_>, by: GrantEnd, out: &mut Effects) {
         if let Some(key) = self.key.take() {
             out.push(Effect::CancelAlarm);
-            node.ends(key.attempt, by, out);
+            node.record_removal(key.attempt, by, out);
         }
     }
 
     fn note_expiry(&mut self, node: &Node<'_>, out: &mut Effects) {
         if self.key.and_then(|key| key.expires).is_some_and(|at| node.now.wall >= at) {
-            self.lose(node, GrantEnd::Expiry, out);
+            self.delete_key(node, GrantEnd::Expiry, out);
         }
     }
 
-    fn watch(&self, out: &mut Effects) {
+    fn set_alarm(&self, out: &mut Effects) {
         if let Some(at) = self.key.and_then(|key| key.expires) {
             out.push(Effect::SetAlarm { when: When::Wall(at) });
         }
@@ -189,30 +196,30 @@ impl Server {
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::lease::tests::{holder, story};
+    use crate::lease::tests::{beliefs, decisions, holder};
 
-    /// A holds the lock for ten seconds; B asks every second.
-    fn two(more: Value) -> Vec<String> {
+    /// A holds the lock for ten seconds while B retries every second.
+    fn two_clients(overrides: Value) -> Vec<String> {
         let mut b = holder("B", "1500ms", "0s");
         b["lease"] = json!({ "retry_every": "1s", "retry_jitter": "0s" });
         let mut scenario =
             json!({ "service": { "system": "redlock" }, "clients": [holder("A", "0s", "20s"), b] });
-        for (key, value) in more.as_object().expect("an object") {
+        for (key, value) in overrides.as_object().expect("an object") {
             scenario[key] = value.clone();
         }
-        let mut told = story(scenario);
-        told.retain(|line| !line.contains("refuses"));
-        told
+        let mut log = decisions(scenario);
+        log.retain(|line| !line.contains("refuses"));
+        log
     }
 
     #[test]
     fn a_majority_of_servers_decides_and_each_judges_its_key_by_its_own_clock() {
-        let told = two(json!({}));
-        assert_eq!(told[..3], ["0.1 grants A", "10.1 ends A: expiry", "10.6 grants B"]);
+        let log = two_clients(json!({}));
+        assert_eq!(log[..3], ["0.1 grants A", "10.1 ends A: expiry", "10.6 grants B"]);
         let ahead = |nodes: &[&str]| {
             let step =
                 |node| json!({ "at": "5s", "service": "clock-step", "by": "1h", "node": node });
-            two(json!({ "faults": nodes.iter().map(step).collect::<Vec<_>>() }))
+            two_clients(json!({ "faults": nodes.iter().map(step).collect::<Vec<_>>() }))
         };
         assert_eq!(ahead(&["node-1", "node-2"])[1], "10.1 ends A: expiry");
         let three = ahead(&["node-1", "node-2", "node-3"]);
@@ -223,7 +230,7 @@ mod tests {
     fn it_works_while_a_majority_is_there() {
         let crashes = |n: usize| {
             let crash = |n| json!({ "at": "0s", "crash": { "process": format!("node-{n}") } });
-            two(json!({ "until": "5s", "faults": (1..=n).map(crash).collect::<Vec<_>>() }))
+            two_clients(json!({ "until": "5s", "faults": (1..=n).map(crash).collect::<Vec<_>>() }))
         };
         assert_eq!(crashes(2), ["0.1 grants A"]);
         assert_eq!(crashes(3), Vec::<String>::new());
@@ -232,7 +239,7 @@ mod tests {
     #[test]
     fn two_clients_that_split_the_servers_both_take_back_what_they_got() {
         let near = |client, node| json!({ "between": [client, node], "one_way": "10ms" });
-        let mut told = two(json!({
+        let mut log = two_clients(json!({
             "until": "8s",
             "service": { "system": "redlock", "nodes": 4 },
             "network": { "one_way": "100ms", "links": [
@@ -240,8 +247,8 @@ mod tests {
             ] },
             "clients": [holder("A", "0s", "1s"), holder("B", "0s", "1s")],
         }));
-        told.truncate(1);
-        assert_ne!(told, ["0.1 grants A"], "neither has three of four");
+        log.truncate(1);
+        assert_ne!(log, ["0.1 grants A"], "neither has three of four");
     }
 
     #[test]
@@ -251,36 +258,42 @@ mod tests {
             json!({ "at": "0s", "for": "1h", "partition": between })
         };
         let crash = json!({ "process": "node-3", "restart_after": "1s" });
-        let told = two(json!({ "faults": [
+        let log = two_clients(json!({ "faults": [
             cut("A", "node-4"), cut("A", "node-5"), { "at": "2s", "crash": crash },
         ] }));
-        assert_eq!(told[..3], ["0.1 grants A", "2.0 ends A: state-lost", "3.6 grants B"]);
+        assert_eq!(log[..3], ["0.1 grants A", "2.0 ends A: state-lost", "3.6 grants B"]);
     }
 
     #[test]
-    fn a_grant_that_comes_when_the_lease_is_over_is_no_grant() {
-        let told = two(json!({
-            "until": "5s",
-            "service": { "system": "redlock", "ttl": "150ms" },
-            "clients": [holder("A", "0s", "1s")],
-        }));
-        assert!(told.len() > 4, "it asks again and again: {told:?}");
+    fn client_discards_a_quorum_that_arrives_after_the_ttl() {
+        // A round trip takes 100 ms. With the default timeout the votes would never be counted.
+        let client = json!({
+            "name": "A",
+            "lease": { "request_timeout": "1s", "retry_every": "50s" },
+            "steps": [{ "acquire": {} }],
+        });
+        let run =
+            |ttl| beliefs(&format!(r#""system": "redlock", "ttl": "{ttl}""#), &client.to_string());
+        let late = run("80ms");
+        assert_eq!(late.matches("Granted").count(), 3, "every attempt gets a quorum: {late}");
+        assert!(!late.contains("Believed"), "{late}");
+        assert!(run("120ms").contains("A: Believed"));
     }
 
     #[test]
     fn nobody_stops_a_program_that_does_not_look_whether_its_lock_is_still_valid() {
-        let told = |check: Value| {
+        let log = |check: Value| {
             let mut a = holder("A", "0s", "15s");
             let steps = a["steps"].as_array_mut().expect("steps");
             steps.extend([check, json!({ "write": "late" })]);
-            let told = story(json!({
+            let log = decisions(json!({
                 "service": { "system": "redlock" },
                 "resources": [{ "name": "storage" }],
                 "clients": [a],
             }));
-            told.into_iter().filter(|line| line.contains("storage")).collect::<Vec<_>>()
+            log.into_iter().filter(|line| line.contains("storage")).collect::<Vec<_>>()
         };
-        assert_eq!(told(json!({ "wait": "0s" })), ["15.3 storage accepted A"]);
-        assert_eq!(told(json!({ "check": "local" })), Vec::<String>::new());
+        assert_eq!(log(json!({ "wait": "0s" })), ["15.3 storage accepted A"]);
+        assert_eq!(log(json!({ "check": "local" })), Vec::<String>::new());
     }
 }

@@ -1,16 +1,17 @@
-//! Sessions, and one lock that belongs to one of them.
+//! The state machine for locks that belong to sessions.
 //!
-//! A client opens a session when it asks for the lock, keeps it alive while it waits and while it
-//! works, and closes it with its release. When the session of a holder ends, the lock goes on to the
-//! next; that is always somewhat later than the TTL says. What differs from system to system is in
-//! [`Rules`].
+//! A client opens a session when it requests the lock, keeps it alive while it waits or works, and
+//! closes it on release. When the holder's session ends, the lock passes to a waiter.
+
+use std::fmt;
 
 use crate::id::{FencingToken, GrantNo, IdentityId};
 use crate::kernel::{Effect, Readings, Thread, Wake, When};
 use crate::lease::{
-    Asker, Effects, FaultEffect, Machine, Node, ServiceFault, Settings, tell_client,
+    Effects, FaultEffect, Machine, Node, Requester, ServiceFault, Settings, note_until,
+    notify_client,
 };
-use crate::protocol::{GrantEnd, MessageName, Note, Payload, Refusal, RequestKind, Ttl};
+use crate::protocol::{GrantEnd, Note, Payload, Refusal, RequestKind, Ttl};
 use crate::time::{Duration, LocalTime};
 
 pub(super) const LEADER_CHANGE: ServiceFault = ServiceFault {
@@ -32,356 +33,381 @@ pub(super) const OLD_LEADER: ServiceFault = ServiceFault {
     forgets_tokens: false,
 };
 
-/// What tells one such system from another.
+/// The parameters of one system.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Rules {
-    /// The shortest and the longest TTL that it gives.
-    pub(super) ttl: [Duration; 2],
-    /// Its TTLs are multiples of this.
-    pub(super) unit: Duration,
-    /// How many TTLs after the last renewal a session ends.
-    pub(super) lasts: u64,
-    /// It looks for sessions to end at the multiples of this.
-    pub(super) looks_every: Duration,
-    /// It notes by its wall clock when to look for a session, and where that was too early, looks again
-    /// after so long. None: it notes that by the clock that is never set.
-    pub(super) looks_again: Option<Duration>,
-    /// How much longer than usual a session lasts that a new leader has taken over.
-    pub(super) extra: Duration,
-    /// Whether a renewal still counts between the end of the TTL and that of the session.
-    pub(super) renews_after_ttl: bool,
-    /// Whether a renewal that comes too late is answered with a yes, though it changes nothing.
-    pub(super) says_yes_too_late: bool,
-    /// Whether clients get the lock in the order in which they asked. Otherwise all who wait are
-    /// told when it is free, and the first to ask has it.
-    pub(super) in_line: bool,
-    /// For how long nobody gets a lock that its holder has not released.
+    pub(super) min_ttl: Duration,
+    pub(super) max_ttl: Duration,
+    /// TTLs are rounded up to a multiple of this.
+    pub(super) ttl_unit: Duration,
+    /// The number of TTLs that a silent session survives.
+    pub(super) ttl_multiplier: u64,
+    /// Sessions expire only at multiples of this, unless it is zero.
+    pub(super) scan_interval: Duration,
+    /// The extra time that a new leader gives every session.
+    pub(super) failover_grace: Duration,
+    /// The time between the decision to expire a session and its effect.
+    pub(super) commit_time: Duration,
+    /// The length of a delay started by [`Sessions::delay_lock`].
     pub(super) lock_delay: Duration,
-    /// How long it takes until most of its servers have written that a session is over. Only then is
-    /// the lock free and a lock-delay known.
-    pub(super) writes_for: Duration,
-    /// Where its tokens come from.
+    /// Whether a session can be renewed between the end of its TTL and its actual expiry.
+    pub(super) renews_after_ttl: bool,
+    /// Whether waiters get the lock in order. Otherwise all are notified and race for it.
+    pub(super) is_fair: bool,
     pub(super) tokens: Tokens,
-    /// Whether the lock's own counter goes with a session that ends while it holds the lock.
-    pub(super) deletes_counter: bool,
-    /// How often it looks whether the lock is out of use, and then deletes its counter.
-    pub(super) tidies_every: Duration,
-    /// Whether a client that took the lock several times must release it as often.
-    pub(super) counts_holds: bool,
-    /// Whether clients that watch their lock take a change of the leader for its loss: the request with
-    /// which they watch fails then.
-    pub(super) watches_fail: bool,
-    /// Whether a new session is a change to the store.
-    pub(super) counts_sessions: bool,
-    /// Whether a new leader begins to count changes at the next multiple of 2^32.
-    pub(super) has_epochs: bool,
+    pub(super) hooks: &'static dyn Hooks,
 }
 
 impl Rules {
-    /// The TTL for a client that asks for this one: in whole units, and within the bounds.
-    fn gives(&self, asked: Ttl) -> Ttl {
-        let Some(asked) = asked.length() else { return asked };
-        let [least, most] = self.ttl;
-        let unit = self.unit.micros().max(1);
-        let whole = Duration::from_micros(asked.micros().div_ceil(unit) * unit);
-        Ttl::After(whole.clamp(least, most))
+    /// A fair lock whose sessions expire exactly one TTL after their last renewal.
+    pub(super) const PLAIN: Self = Self {
+        min_ttl: Duration::ZERO,
+        max_ttl: Duration::from_micros(u64::MAX),
+        ttl_unit: Duration::from_millis(1),
+        ttl_multiplier: 1,
+        scan_interval: Duration::ZERO,
+        failover_grace: Duration::ZERO,
+        commit_time: Duration::ZERO,
+        lock_delay: Duration::ZERO,
+        renews_after_ttl: false,
+        is_fair: true,
+        tokens: Tokens::Counter,
+        hooks: &(),
+    };
+
+    fn granted_ttl(&self, requested: Ttl) -> Ttl {
+        let Some(ttl) = requested.length() else { return requested };
+        let rounded = Duration::from_micros(ttl.micros().next_multiple_of(self.ttl_unit.micros()));
+        Ttl::After(rounded.clamp(self.min_ttl, self.max_ttl))
     }
 }
 
-/// What a token is.
+/// Behavior that only one system has. `()` has none.
+pub(super) trait Hooks: fmt::Debug + Sync {
+    /// Called at the start of a run, after the state has been reset.
+    fn on_begin(&self, _: &mut Sessions) {}
+
+    /// Called before a session is opened.
+    fn on_open(&self, _: &mut Sessions) {}
+
+    /// Called before a lock entry is written.
+    fn on_create_entry(&self, _: &mut Sessions, _now: LocalTime) {}
+
+    /// Called when the holder requests the lock again.
+    fn on_reentry(&self, _: &mut Session, _: Requester) {}
+
+    /// Returns whether to acknowledge a renewal that came too late to have any effect.
+    ///
+    /// By default, the renewal is denied once the session has closed.
+    fn on_late_renewal(&self, session: &mut Session, requester: Requester) -> bool {
+        session.late_renewal = Some(requester);
+        false
+    }
+
+    /// Called before expired sessions are closed.
+    fn on_scan(&self, _: &mut Sessions, _now: Readings) {}
+
+    /// Called when the holder's session has expired or been revoked, before the lock passes on.
+    fn on_invalidate(&self, _: &mut Sessions, _: &Node<'_>, _: &mut Effects) {}
+
+    /// Called after a new leader has taken over the sessions.
+    fn on_new_leader(&self, _: &mut Sessions, _: &Node<'_>, _: &mut Effects) {}
+
+    /// Called after the wall clock was stepped.
+    fn on_clock_step(&self, _: &mut Sessions, _now: Readings, _: &mut Effects) {}
+
+    /// Called for a fault that the shared state machine does not handle.
+    fn on_fault(&self, _: &mut Sessions, _: &Node<'_>, _fault: &str, _: &mut Effects) {}
+}
+
+impl Hooks for () {}
+
+/// The source of fencing tokens.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Tokens {
-    /// The number of the change to the store that asked for the lock.
-    OfStore,
-    /// A counter that belongs to the lock, and begins again when that is deleted.
-    OfLock,
-    /// The same number for everybody.
+    /// The store revision at which the client's entry was created.
+    Revision,
+    /// A counter that is stored with the lock and deleted with it.
+    Counter,
+    /// Always zero.
     Constant,
 }
 
-/// One session, and what it has of the lock.
+/// A client session. Times are on the server's monotonic clock unless noted.
 #[derive(Clone, Copy, Debug)]
-struct Session {
+pub(super) struct Session {
     identity: IdentityId,
-    /// Its client's last request for the lock, which is answered when it is its turn.
-    asker: Asker,
-    watch: bool,
+    /// The client's latest lock request.
+    pub(super) requester: Requester,
+    pub(super) watch: bool,
     ttl: Ttl,
-    /// When its client was heard last.
-    heard: LocalTime,
-    /// When to look whether it is over, where that is noted by the wall clock: the time there, and the
-    /// monotonic clock's at which that will come.
-    look: [LocalTime; 2],
-    part: Part,
-    /// Its number in the queue: that of the change that put it there.
-    queue_number: u64,
+    renewed_at: LocalTime,
+    /// The time at which the server will decide to expire the session.
+    pub(super) expires: Option<LocalTime>,
+    /// The wall clock time that `expires` was computed from.
+    pub(super) wall_expiry: LocalTime,
+    status: Status,
+    /// The revision of the lock entry, which orders the queue.
+    create_revision: u64,
     token: FencingToken,
-    grant: Option<GrantNo>,
-    /// How often its client took the lock without releasing it.
-    n_holds: u32,
-    /// A renewal that came too late. It is answered when the session has ended.
-    too_late: Option<Asker>,
+    pub(super) grant: Option<GrantNo>,
+    /// The number of releases needed to free the lock.
+    pub(super) n_holds: u32,
+    late_renewal: Option<Requester>,
 }
 
-/// What a session has of the lock.
+/// A session's relation to the lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Part {
-    Nothing,
-    Waits,
-    /// It was told to ask again, and has not done so yet.
-    Called,
-    /// It asked while the end of the holder's session was being written, and is served after that.
-    Behind {
+enum Status {
+    Idle,
+    Waiting,
+    /// The client has been told to retry.
+    Notified,
+    /// The request arrived while the end of the holder's session was being committed.
+    Committing {
         waits: bool,
     },
-    Holds,
+    Holding,
 }
 
-/// The state machine of such a lock service.
+/// The state of a session-based lock service.
 #[derive(Clone, Debug)]
 pub(super) struct Sessions {
-    usual: &'static Rules,
-    /// Changes the usual rules as the scenario's settings say.
-    adjust: fn(&Settings, &mut Rules),
-    rules: Rules,
-    /// In the order in which they were opened.
-    sessions: Vec<Session>,
-    /// Until when nobody gets the lock.
-    delayed_until: Option<LocalTime>,
-    /// How many changes there were to the store, also by resources that live in it.
-    n_changes: u64,
-    /// The lock's own counter.
-    n_of_lock: u64,
+    make_rules: fn(&Settings) -> Rules,
+    pub(super) rules: Rules,
+    /// Oldest first.
+    pub(super) sessions: Vec<Session>,
+    /// The end of the latest lock delay.
+    pub(super) delayed_until: Option<LocalTime>,
+    /// The revision of the next write to the store, which hosted resources also advance.
+    pub(super) revision: u64,
+    /// The lock's counter is `counter_base + n_entries`.
+    pub(super) counter_base: u64,
+    n_entries: u64,
     newest_token: Option<FencingToken>,
-    /// When somebody last had or wanted the lock.
-    last_used: LocalTime,
+    last_released: LocalTime,
     n_events: u16,
-    /// Whether the next leader is the server that led before, and reads its log again.
-    is_same_server: bool,
-    /// Whose renewals a server answers that was the leader and does not know that it no longer is.
+    /// Whether the next leader is a restarted server, which replays its log.
+    pub(super) replays_log: bool,
+    /// The grant whose renewals still go to a deposed leader.
     at_old_leader: Option<GrantNo>,
 }
 
 mod slot {
-    /// A session is to end.
-    pub(super) const END: u8 = 0;
-    /// A leader begins its work.
-    pub(super) const LEADER: u8 = 1;
+    pub(super) const EXPIRY: u8 = 0;
+    pub(super) const NEW_LEADER: u8 = 1;
 }
 
 impl Machine for Sessions {
     fn begin(&mut self, node: &Node<'_>, _: &mut Effects) {
-        self.rules = self.rules_with(node.settings);
         self.sessions.clear();
-        self.delayed_until = None;
-        self.n_of_lock = self.first_of_lock(node);
-        // Who gets the first token opens a session before.
-        let n_before = u64::from(self.rules.counts_sessions);
-        self.n_changes = node.settings.first_token.0.saturating_sub(n_before);
-        self.newest_token = None;
-        self.last_used = node.now.monotonic;
-        self.n_events = 0;
-        self.is_same_server = true;
-        self.at_old_leader = None;
+        *self = Self {
+            rules: (self.make_rules)(node.settings),
+            sessions: std::mem::take(&mut self.sessions),
+            revision: node.settings.first_token.0,
+            counter_base: node.settings.first_token.0,
+            last_released: node.now.monotonic,
+            ..Self::new(self.make_rules)
+        };
+        self.rules.hooks.on_begin(self);
     }
 
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
         match wake {
             Wake::Message { from, thread, label, payload } => {
-                self.hear(node, Asker { client: from, thread, label }, payload, out);
+                self.handle_request(node, Requester { client: from, thread, label }, payload, out);
             }
-            Wake::Timer { slot: slot::END } => self.end_the_silent(node, out),
-            Wake::Timer { .. } | Wake::Restarted => self.begin_to_lead(node, out),
+            Wake::Timer { slot: slot::EXPIRY } => self.expire_sessions(node, out),
+            Wake::Timer { .. } | Wake::Restarted => self.become_leader(node, out),
             Wake::Told { fault } => self.apply_fault(node, node.settings.fault(fault), out),
-            Wake::ClockStepped if self.rules.looks_again.is_some() => {
-                for session in &mut self.sessions {
-                    session.look_at(&self.rules, node.now, session.look[0]);
-                }
-            }
-            Wake::Alarm | Wake::ClockStepped | Wake::Crashed | Wake::Step { .. } => return,
+            Wake::ClockStepped => return self.rules.hooks.on_clock_step(self, node.now, out),
+            Wake::Alarm | Wake::Crashed | Wake::Step { .. } => return,
         }
-        let ends = self.sessions.iter().filter_map(|session| self.is_over_at(session));
-        out.push(match ends.min() {
-            Some(at) => timer(slot::END, at),
-            None => Effect::CancelTimer { slot: slot::END },
-        });
+        self.set_expiry_timer(out);
     }
 
-    /// A transaction on the holder's entry. It succeeds as long as that is there, whatever the TTL says.
+    /// Models a transaction on the holder's entry, which succeeds until the entry is deleted, even
+    /// past the TTL.
     fn holds(&self, _: &Node<'_>, grant: GrantNo) -> bool {
         self.holder().is_some_and(|index| self.sessions[index].grant == Some(grant))
     }
 
     fn store_changed(&mut self) {
-        self.change();
+        self.next_revision();
     }
 
-    fn gives(&self, settings: &Settings, asked: Ttl) -> Ttl {
-        self.rules_with(settings).gives(asked)
+    fn granted_ttl(&self, settings: &Settings, requested: Ttl) -> Ttl {
+        (self.make_rules)(settings).granted_ttl(requested)
     }
 
-    fn frees_after(&self, settings: &Settings, ttl: Duration) -> Duration {
-        let rules = self.rules_with(settings);
-        let ttl = ttl.clamp(rules.ttl[0], rules.ttl[1]) + rules.unit;
-        let late = rules.looks_every + rules.extra + rules.writes_for;
-        ttl.times(rules.lasts) + late + rules.lock_delay
+    fn failover_time(&self, settings: &Settings, ttl: Duration) -> Duration {
+        let rules = (self.make_rules)(settings);
+        let ttl = ttl.clamp(rules.min_ttl, rules.max_ttl) + rules.ttl_unit;
+        let slack = rules.scan_interval + rules.failover_grace + rules.commit_time;
+        ttl.times(rules.ttl_multiplier) + slack + rules.lock_delay
     }
 }
 
 impl Sessions {
-    pub(super) fn machine(
-        usual: &'static Rules,
-        adjust: fn(&Settings, &mut Rules),
-    ) -> Box<dyn Machine> {
-        Box::new(Self {
-            usual,
-            adjust,
-            rules: *usual,
+    pub(super) fn machine(make_rules: fn(&Settings) -> Rules) -> Box<dyn Machine> {
+        Box::new(Self::new(make_rules))
+    }
+
+    fn new(make_rules: fn(&Settings) -> Rules) -> Self {
+        Self {
+            make_rules,
+            rules: Rules::PLAIN,
             sessions: Vec::new(),
             delayed_until: None,
-            n_changes: 0,
-            n_of_lock: 0,
+            revision: 0,
+            counter_base: 0,
+            n_entries: 0,
             newest_token: None,
-            last_used: LocalTime::default(),
+            last_released: LocalTime::default(),
             n_events: 0,
-            is_same_server: true,
+            replays_log: true,
             at_old_leader: None,
-        })
+        }
     }
 
-    /// The rules of a server with these settings.
-    fn rules_with(&self, settings: &Settings) -> Rules {
-        let mut rules = *self.usual;
-        (self.adjust)(settings, &mut rules);
-        rules
+    pub(super) fn holder(&self) -> Option<usize> {
+        self.sessions.iter().position(|session| session.status == Status::Holding)
     }
 
-    fn holder(&self) -> Option<usize> {
-        self.sessions.iter().position(|session| session.part == Part::Holds)
+    /// Returns the time since which the lock has had no holder or waiter.
+    pub(super) fn idle_since(&self) -> Option<LocalTime> {
+        self.sessions
+            .iter()
+            .all(|session| session.status == Status::Idle)
+            .then_some(self.last_released)
     }
 
-    /// When it is decided that a session ends, if its client stays silent.
-    fn ends(&self, session: &Session) -> Option<LocalTime> {
-        let length = session.ttl.length()?.times(self.rules.lasts);
-        Some(match self.rules.looks_again {
-            Some(_) => session.look[1],
-            None => (session.heard + length).next_multiple(self.rules.looks_every),
-        })
+    /// Returns the time at which the expiry of `session` takes effect.
+    fn closes_at(&self, session: &Session) -> Option<LocalTime> {
+        Some(session.expires? + self.rules.commit_time)
     }
 
-    /// When that is written, and takes effect.
-    fn is_over_at(&self, session: &Session) -> Option<LocalTime> {
-        Some(self.ends(session)? + self.rules.writes_for)
+    pub(super) fn set_expiry_timer(&self, out: &mut Effects) {
+        out.push(match self.sessions.iter().filter_map(|session| self.closes_at(session)).min() {
+            Some(at) => timer(slot::EXPIRY, at),
+            None => Effect::CancelTimer { slot: slot::EXPIRY },
+        });
     }
 
-    /// Where the lock's own counter begins: at 0, if it counts the entries of a folder.
-    fn first_of_lock(&self, node: &Node<'_>) -> u64 {
-        if self.rules.counts_sessions { 0 } else { node.settings.first_token.0 }
+    pub(super) fn reset_counter(&mut self) {
+        self.n_entries = 0;
     }
 
-    /// Counts a change to the store, and returns its number.
-    fn change(&mut self) -> u64 {
-        let number = self.n_changes;
-        self.n_changes = number.saturating_add(1);
+    /// Counts a write to the store and returns its revision.
+    pub(super) fn next_revision(&mut self) -> u64 {
+        let number = self.revision;
+        self.revision = number.saturating_add(1);
         number
     }
 
-    fn hear(&mut self, node: &Node<'_>, asker: Asker, payload: Payload, out: &mut Effects) {
+    fn handle_request(
+        &mut self,
+        node: &Node<'_>,
+        requester: Requester,
+        payload: Payload,
+        out: &mut Effects,
+    ) {
         match payload {
             Payload::Acquire { identity, ttl, watch, waits, .. } => {
-                let known = self.sessions.iter().position(|it| it.identity == identity);
-                let index = known.unwrap_or(self.sessions.len());
-                if known.is_none() {
-                    let ttl = self.give(asker, ttl, out);
-                    if self.rules.counts_sessions {
-                        self.change();
-                    }
+                let existing =
+                    self.sessions.iter().position(|session| session.identity == identity);
+                let index = existing.unwrap_or(self.sessions.len());
+                if existing.is_none() {
+                    let ttl = self.negotiate_ttl(requester, ttl, out);
+                    self.rules.hooks.on_open(self);
                     let mut session = Session {
                         identity,
-                        asker,
+                        requester,
                         watch,
                         ttl,
-                        heard: LocalTime::default(),
-                        look: [LocalTime::default(); 2],
-                        part: Part::Nothing,
-                        queue_number: 0,
+                        renewed_at: LocalTime::default(),
+                        expires: None,
+                        wall_expiry: LocalTime::default(),
+                        status: Status::Idle,
+                        create_revision: 0,
                         token: FencingToken::default(),
                         grant: None,
                         n_holds: 0,
-                        too_late: None,
+                        late_renewal: None,
                     };
-                    session.hear(&self.rules, node.now);
+                    session.extend(&self.rules, node.now, Duration::ZERO);
                     self.sessions.push(session);
                 }
                 let session = &mut self.sessions[index];
-                let before = std::mem::replace(&mut session.asker, asker);
-                // A request that is repeated because its answer was lost takes the lock only once.
-                let step = |asker: Asker| MessageName::from_label(asker.label).n;
-                if session.part == Part::Holds && step(before) != step(asker) {
-                    session.n_holds += 1;
+                if session.status == Status::Holding {
+                    self.rules.hooks.on_reentry(session, requester);
                 }
+                session.requester = requester;
                 self.acquire(node, index, waits, out);
             }
-            // Anything else needs a majority, so the client soon asks another server.
+            // The old leader serves only renewals. Other requests need a quorum and reach the new
+            // one.
             Payload::Renew { grant, .. } if self.at_old_leader == Some(grant) => {
-                asker.answer(Payload::Renewed { grant }, out);
+                requester.respond(Payload::Renewed { grant }, out);
             }
             Payload::Renew { grant, .. } => {
-                self.renew(node, asker, self.session_of(grant), false, out);
+                self.renew(node, requester, self.session_of(grant), false, out);
             }
             Payload::KeepPlace { identity } => {
-                self.renew(node, asker, self.last_of(asker, identity), true, out);
+                self.renew(node, requester, self.newest_session(requester, identity), true, out);
             }
             Payload::Withdraw { identity } => {
-                if let Some(index) = self.last_of(asker, identity) {
+                if let Some(index) = self.newest_session(requester, identity) {
                     self.close(node, index, GrantEnd::Release, out);
                 }
             }
             Payload::Release { grant, .. } => {
                 if let Some(index) = self.session_of(grant) {
                     let session = &mut self.sessions[index];
-                    if self.rules.counts_holds && session.n_holds > 1 {
+                    if session.n_holds > 1 {
                         session.n_holds -= 1;
                         let token = Some(session.token);
-                        asker.answer(Payload::StillHeld { grant, token }, out);
+                        requester.respond(Payload::StillHeld { grant, token }, out);
                         return;
                     }
                     self.close(node, index, GrantEnd::Release, out);
                 }
-                // It deletes its own entry. Not to find it is no error.
-                asker.answer(Payload::Released { grant }, out);
+                // Deleting an entry that no longer exists is not an error.
+                requester.respond(Payload::Released { grant }, out);
             }
             Payload::Check { grant, .. } => {
                 let index = self.session_of(grant);
-                let holds = index.is_some_and(|it| self.sessions[it].part == Part::Holds);
-                out.push(Effect::Note(Note::CheckAnswered { client: asker.client, holds }));
-                asker.answer(Payload::CheckAnswer { holds }, out);
+                let holds =
+                    index.is_some_and(|index| self.sessions[index].status == Status::Holding);
+                out.push(Effect::Note(Note::CheckAnswered { client: requester.client, holds }));
+                requester.respond(Payload::CheckAnswer { holds }, out);
             }
             Payload::AskNewestToken => {
-                asker.answer(Payload::NewestToken { token: self.newest_token }, out);
+                requester.respond(Payload::NewestToken { token: self.newest_token }, out);
             }
             _ => {}
         }
     }
 
-    /// The session that was given that grant.
     fn session_of(&self, grant: GrantNo) -> Option<usize> {
         self.sessions.iter().position(|session| session.grant == Some(grant))
     }
 
-    /// The last session of a client: one that was restarted does not know those before.
-    fn last_of(&self, asker: Asker, identity: IdentityId) -> Option<usize> {
-        let is_its = |it: &Session| it.identity == identity && it.asker.client == asker.client;
-        self.sessions.iter().rposition(is_its)
+    /// Returns a client's newest session. A restarted client has forgotten the earlier ones.
+    fn newest_session(&self, requester: Requester, identity: IdentityId) -> Option<usize> {
+        let is_match = |session: &Session| {
+            session.identity == identity && session.requester.client == requester.client
+        };
+        self.sessions.iter().rposition(is_match)
     }
 
-    /// The TTL that a client gets, which is told if it is not the one that it asked for.
-    fn give(&self, asker: Asker, asked: Ttl, out: &mut Effects) -> Ttl {
-        let given = self.rules.gives(asked);
-        if given != asked {
-            tell_client(asker.client, 0, Payload::TtlGiven { ttl: given }, out);
+    /// Returns the TTL of a new session, and tells the client if it is not the requested one.
+    fn negotiate_ttl(&self, requester: Requester, requested: Ttl, out: &mut Effects) -> Ttl {
+        let granted = self.rules.granted_ttl(requested);
+        if granted != requested {
+            notify_client(requester.client, 0, Payload::TtlGiven { ttl: granted }, out);
         }
-        given
+        granted
     }
 
     fn acquire(&mut self, node: &Node<'_>, index: usize, waits: bool, out: &mut Effects) {
@@ -389,227 +415,209 @@ impl Sessions {
         let holder = self.holder();
         let is_held = holder.is_some();
         let is_ending =
-            holder.and_then(|it| self.ends(&self.sessions[it])).is_some_and(|at| at <= now);
+            holder.and_then(|index| self.sessions[index].expires).is_some_and(|at| at <= now);
         let is_delayed = self.delayed_until.is_some_and(|until| now < until);
-        let Session { asker, part, grant, token, .. } = self.sessions[index];
-        match (part, grant) {
-            // It asks again in the same session: the lock is its own already.
-            (Part::Holds, Some(grant)) => {
-                asker.answer(Payload::Granted { grant, token: Some(token) }, out);
+        let Session { requester, status, grant, token, .. } = self.sessions[index];
+        match (status, grant) {
+            // The session already holds the lock.
+            (Status::Holding, Some(grant)) => {
+                requester.respond(Payload::Granted { grant, token: Some(token) }, out);
             }
-            (Part::Waits, _) => asker.answer(Payload::Queued, out),
+            (Status::Waiting, _) => requester.respond(Payload::Queued, out),
             _ if !is_held && !is_delayed => {
-                self.enter(now, index);
+                self.create_entry(now, index);
                 self.grant(node, index, out);
             }
-            // There is no lock-delay yet, and whether the lock is free is decided when the request is
-            // written: after the end of the session.
-            _ if is_ending && !is_delayed && !self.rules.in_line => {
-                self.sessions[index].queue_number = self.change();
-                self.sessions[index].part = Part::Behind { waits };
+            // The request passes the lock-delay check now, but commits after the session has ended.
+            _ if is_ending && !is_delayed && !self.rules.is_fair => {
+                self.sessions[index].create_revision = self.next_revision();
+                self.sessions[index].status = Status::Committing { waits };
             }
             _ if !waits => {
                 self.sessions.remove(index);
                 let why = if is_held { Refusal::Held } else { Refusal::LockDelay };
-                asker.refuse(RequestKind::Acquire, why, out);
+                requester.deny(RequestKind::Acquire, why, out);
             }
             _ if is_held => {
                 let mut token = None;
-                if self.rules.in_line {
-                    self.enter(now, index);
+                if self.rules.is_fair {
+                    self.create_entry(now, index);
                     token = Some(self.sessions[index].token);
                 }
-                self.sessions[index].part = Part::Waits;
+                self.sessions[index].status = Status::Waiting;
                 out.push(Effect::Note(Note::Queued {
-                    client: asker.client,
+                    client: requester.client,
                     token,
-                    in_line: self.rules.in_line,
+                    in_line: self.rules.is_fair,
                 }));
-                asker.answer(Payload::Queued, out);
+                requester.respond(Payload::Queued, out);
             }
             _ => {
-                // Its client asks again by itself, and so keeps the session alive.
+                // The client keeps polling, which keeps the session alive.
                 let session = &mut self.sessions[index];
-                session.part = Part::Nothing;
-                session.hear(&self.rules, node.now);
-                asker.refuse(RequestKind::Acquire, Refusal::LockDelay, out);
+                session.status = Status::Idle;
+                session.extend(&self.rules, node.now, Duration::ZERO);
+                requester.deny(RequestKind::Acquire, Refusal::LockDelay, out);
             }
         }
     }
 
-    /// Writes a session's entry for the lock: that puts it into the queue, and is its token.
-    fn enter(&mut self, now: LocalTime, index: usize) {
-        let every = self.rules.tidies_every;
-        let is_unused = self.sessions.iter().all(|session| session.part == Part::Nothing);
-        if every > Duration::ZERO && is_unused && self.last_used.next_multiple(every) <= now {
-            self.n_of_lock = 0;
-        }
-        let change = self.change();
+    /// Writes a session's lock entry, which determines its queue position and token.
+    fn create_entry(&mut self, now: LocalTime, index: usize) {
+        self.rules.hooks.on_create_entry(self, now);
+        let revision = self.next_revision();
         let session = &mut self.sessions[index];
-        session.queue_number = change;
+        session.create_revision = revision;
         session.token = FencingToken(match self.rules.tokens {
-            Tokens::OfStore => change,
-            Tokens::OfLock => self.n_of_lock,
+            Tokens::Revision => revision,
+            Tokens::Counter => self.counter_base.saturating_add(self.n_entries),
             Tokens::Constant => 0,
         });
-        self.n_of_lock = self.n_of_lock.saturating_add(1);
+        self.n_entries += 1;
     }
 
     fn grant(&mut self, node: &Node<'_>, index: usize, out: &mut Effects) {
         let grant = node.next_grant();
         let session = &mut self.sessions[index];
-        (session.part, session.grant, session.n_holds) = (Part::Holds, Some(grant), 1);
-        let (client, token) = (session.asker.client, Some(session.token));
+        (session.status, session.grant, session.n_holds) = (Status::Holding, Some(grant), 1);
+        let (client, token) = (session.requester.client, Some(session.token));
         session.note(Note::Granted { grant, client, token }, out);
-        session.asker.answer(Payload::Granted { grant, token }, out);
+        session.requester.respond(Payload::Granted { grant, token }, out);
         self.newest_token = token;
     }
 
-    /// Keeps a session alive. Who only keeps its place in the queue hears what it may have missed.
+    /// Handles a keep-alive. The response to a waiter repeats any event that it may have missed.
     fn renew(
         &mut self,
         node: &Node<'_>,
-        asker: Asker,
+        requester: Requester,
         index: Option<usize>,
-        keeps_place: bool,
+        is_waiter: bool,
         out: &mut Effects,
     ) {
         let Some(index) = index else {
-            asker.refuse(RequestKind::Renew, Refusal::Expired, out);
+            requester.deny(RequestKind::Renew, Refusal::Expired, out);
             return;
-        };
-        let (now, rules, session) = (node.now.monotonic, self.rules, self.sessions[index]);
-        let until = match rules.renews_after_ttl {
-            true => self.ends(&session),
-            false => session.ttl.length().map(|ttl| session.heard + ttl),
         };
         let session = &mut self.sessions[index];
-        if until.is_none_or(|until| now < until) {
-            session.hear(&rules, node.now);
-        } else if !rules.says_yes_too_late {
-            session.too_late = Some(asker);
+        let until = if self.rules.renews_after_ttl { session.expires } else { session.ttl_end() };
+        if until.is_none_or(|until| node.now.monotonic < until) {
+            session.extend(&self.rules, node.now, Duration::ZERO);
+        } else if !self.rules.hooks.on_late_renewal(session, requester) {
             return;
         }
-        let answer = match (session.part, session.grant) {
-            (Part::Waits | Part::Nothing, _) if keeps_place => Payload::Queued,
-            (Part::Called, _) => Payload::LockFree,
-            (Part::Holds, Some(grant)) if keeps_place => {
+        let response = match (session.status, session.grant) {
+            (Status::Waiting | Status::Idle, _) if is_waiter => Payload::Queued,
+            (Status::Notified, _) => Payload::LockFree,
+            (Status::Holding, Some(grant)) if is_waiter => {
                 Payload::Granted { grant, token: Some(session.token) }
             }
             (_, Some(grant)) => Payload::Renewed { grant },
             _ => return,
         };
-        if let (Part::Holds, Some(grant)) = (session.part, session.grant) {
+        if let (Status::Holding, Some(grant)) = (session.status, session.grant) {
             session.note(Note::Renewed { grant }, out);
         }
-        asker.answer(answer, out);
+        requester.respond(response, out);
     }
 
-    /// Ends the sessions whose time is up.
-    fn end_the_silent(&mut self, node: &Node<'_>, out: &mut Effects) {
-        if let Some(again) = self.rules.looks_again {
-            let now = node.now;
-            let is_early = |it: &Session| {
-                let end = it.ttl.length().map(|ttl| it.heard + ttl);
-                it.look[1] <= now.monotonic && end.is_some_and(|end| now.monotonic < end)
-            };
-            // The look that comes exactly then is not too early.
-            let again = again.saturating_sub(Duration::from_micros(1));
-            for session in self.sessions.iter_mut().filter(|session| is_early(session)) {
-                session.look_at(&self.rules, now, now.wall + again);
-            }
-        }
-        let is_over = |machine: &Self, it: &Session| {
-            machine.is_over_at(it).is_some_and(|at| at <= node.now.monotonic)
+    fn expire_sessions(&mut self, node: &Node<'_>, out: &mut Effects) {
+        self.rules.hooks.on_scan(self, node.now);
+        let is_expired = |machine: &Self, session: &Session| {
+            machine.closes_at(session).is_some_and(|at| at <= node.now.monotonic)
         };
-        // Those who wait come first, so that none of them gets the lock in passing.
+        // Close waiters first, so that the lock does not pass to an expired session.
         for index in (0..self.sessions.len()).rev() {
-            if self.sessions[index].part != Part::Holds && is_over(self, &self.sessions[index]) {
+            if self.sessions[index].status != Status::Holding
+                && is_expired(self, &self.sessions[index])
+            {
                 self.close(node, index, GrantEnd::Expiry, out);
             }
         }
-        if let Some(index) = self.holder().filter(|it| is_over(self, &self.sessions[*it])) {
+        if let Some(index) = self.holder().filter(|index| is_expired(self, &self.sessions[*index]))
+        {
             self.close(node, index, GrantEnd::Expiry, out);
         }
     }
 
-    /// Ends a session. What it had of the lock goes with it.
+    /// Closes a session and removes its lock entry.
     fn close(&mut self, node: &Node<'_>, index: usize, by: GrantEnd, out: &mut Effects) {
         let session = self.sessions.remove(index);
-        if let Some(asker) = session.too_late {
-            asker.refuse(RequestKind::Renew, Refusal::Expired, out);
+        if let Some(requester) = session.late_renewal {
+            requester.deny(RequestKind::Renew, Refusal::Expired, out);
         }
-        match session.part {
-            Part::Holds => self.free(node, session, by, out),
-            Part::Waits | Part::Called => {
-                self.change();
-                out.push(Effect::Note(Note::Unqueued { client: session.asker.client }));
+        match session.status {
+            Status::Holding => self.free(node, session, by, out),
+            Status::Waiting | Status::Notified => {
+                self.next_revision();
+                out.push(Effect::Note(Note::Unqueued { client: session.requester.client }));
             }
-            Part::Nothing | Part::Behind { .. } => {}
+            Status::Idle | Status::Committing { .. } => {}
         }
     }
 
-    /// Notes that a session no longer holds the lock, and gives it on.
+    /// Ends the grant of `session` and passes the lock on.
     fn free(&mut self, node: &Node<'_>, session: Session, by: GrantEnd, out: &mut Effects) {
         let Some(grant) = session.grant else { return };
         let now = node.now.monotonic;
         out.push(Effect::Note(Note::GrantEnded { grant, by }));
-        self.change();
-        self.last_used = now;
-        let (is_deleted, is_session_over) = (
-            by == GrantEnd::RecordDeleted,
-            matches!(by, GrantEnd::Expiry | GrantEnd::AdminRelease),
-        );
-        let is_told = session.watch && self.at_old_leader != Some(grant);
-        if is_told && (is_deleted || is_session_over) {
-            self.tell(session.asker, Payload::LeaseLost { grant }, out);
+        self.next_revision();
+        self.last_released = now;
+        let is_deleted = by == GrantEnd::RecordDeleted;
+        let is_invalidated = matches!(by, GrantEnd::Expiry | GrantEnd::AdminRelease);
+        let is_watching = session.watch && self.at_old_leader != Some(grant);
+        if is_watching && (is_deleted || is_invalidated) {
+            self.notify(session.requester, Payload::LeaseLost { grant }, out);
         }
-        if is_deleted || is_session_over && self.rules.deletes_counter {
-            self.n_of_lock = self.first_of_lock(node);
+        if is_deleted {
+            self.reset_counter();
+        } else if is_invalidated {
+            self.rules.hooks.on_invalidate(self, node, out);
         }
-        if is_session_over {
-            self.delay(now, out);
-        }
-        if self.rules.in_line && !is_deleted {
-            let waiting = self.sessions.iter().enumerate().filter(|(_, it)| it.part == Part::Waits);
-            if let Some((next, _)) = waiting.min_by_key(|(_, it)| it.queue_number) {
+        if self.rules.is_fair && !is_deleted {
+            let waiting = self
+                .sessions
+                .iter()
+                .enumerate()
+                .filter(|(_, session)| session.status == Status::Waiting);
+            if let Some((next, _)) = waiting.min_by_key(|(_, session)| session.create_revision) {
                 self.grant(node, next, out);
             }
             return;
         }
-        self.serve_those_behind(node, out);
+        self.serve_committing(node, out);
         for index in 0..self.sessions.len() {
-            if self.sessions[index].part == Part::Waits {
-                self.sessions[index].part = Part::Called;
-                self.tell(self.sessions[index].asker, Payload::LockFree, out);
+            if self.sessions[index].status == Status::Waiting {
+                self.sessions[index].status = Status::Notified;
+                self.notify(self.sessions[index].requester, Payload::LockFree, out);
             }
         }
     }
 
-    /// Decides about requests that were let through before the session was over. The first of them has
-    /// the lock, whatever lock-delay there is by now.
-    fn serve_those_behind(&mut self, node: &Node<'_>, out: &mut Effects) {
-        let behind = self.sessions.iter().enumerate();
-        let behind = behind.filter(|(_, it)| matches!(it.part, Part::Behind { .. }));
-        if let Some((first, _)) = behind.min_by_key(|(_, it)| it.queue_number) {
-            self.enter(node.now.monotonic, first);
+    /// Serves the requests that arrived during the commit. The first one bypasses the lock delay.
+    fn serve_committing(&mut self, node: &Node<'_>, out: &mut Effects) {
+        let committing = self.sessions.iter().enumerate();
+        let committing =
+            committing.filter(|(_, session)| matches!(session.status, Status::Committing { .. }));
+        if let Some((first, _)) = committing.min_by_key(|(_, session)| session.create_revision) {
+            self.create_entry(node.now.monotonic, first);
             self.grant(node, first, out);
         }
         for index in (0..self.sessions.len()).rev() {
-            if let Part::Behind { waits } = self.sessions[index].part {
-                self.sessions[index].part = Part::Nothing;
+            if let Status::Committing { waits } = self.sessions[index].status {
+                self.sessions[index].status = Status::Idle;
                 self.acquire(node, index, waits, out);
             }
         }
     }
 
-    fn tell(&mut self, asker: Asker, payload: Payload, out: &mut Effects) {
+    pub(super) fn notify(&mut self, requester: Requester, payload: Payload, out: &mut Effects) {
         self.n_events = self.n_events.wrapping_add(1);
-        tell_client(asker.client, self.n_events, payload, out);
+        notify_client(requester.client, self.n_events, payload, out);
     }
 
-    /// From now on, nobody gets the lock for a while.
-    fn delay(&mut self, now: LocalTime, out: &mut Effects) {
+    /// Denies all lock requests for the next [`Rules::lock_delay`].
+    pub(super) fn delay_lock(&mut self, now: LocalTime, out: &mut Effects) {
         if self.rules.lock_delay > Duration::ZERO {
             let until = now + self.rules.lock_delay;
             self.delayed_until = Some(until);
@@ -617,87 +625,73 @@ impl Sessions {
         }
     }
 
-    /// A leader begins its work: it does not know when the sessions were heard last.
-    fn begin_to_lead(&mut self, node: &Node<'_>, out: &mut Effects) {
-        let now = node.now.monotonic;
+    /// Gives every session a full TTL, because a new leader does not know when each was renewed.
+    fn become_leader(&mut self, node: &Node<'_>, out: &mut Effects) {
         for session in &mut self.sessions {
-            session.hear(&self.rules, node.now);
-            session.heard = now + self.rules.extra;
-            session.look_at(&self.rules, node.now, session.look[0] + self.rules.extra);
-            if let (Part::Holds, Some(grant)) = (session.part, session.grant) {
+            session.extend(&self.rules, node.now, self.rules.failover_grace);
+            if let (Status::Holding, Some(grant)) = (session.status, session.grant) {
                 session.note(Note::Rearmed { grant }, out);
             }
         }
-        let watching = self.sessions.iter().filter(|it| self.rules.watches_fail && it.watch);
-        let failed: Vec<_> = watching
-            .filter(|it| it.part == Part::Holds)
-            .filter_map(|it| Some((it.asker, Payload::WatchFailed { grant: it.grant? })))
-            .collect();
-        for (asker, payload) in failed {
-            self.tell(asker, payload, out);
-        }
-        if self.rules.has_epochs {
-            self.n_changes = ((self.n_changes >> 32) + 1) << 32;
-        }
-        // Its log says that there was a delay, and not when.
-        if std::mem::replace(&mut self.is_same_server, true) && self.delayed_until.is_some() {
-            self.delay(now, out);
-        }
+        self.rules.hooks.on_new_leader(self, node, out);
+        self.replays_log = true;
     }
 
     fn apply_fault(&mut self, node: &Node<'_>, fault: &str, out: &mut Effects) {
-        if fault == "delete-parent" {
-            // Somebody opens a session, deletes the folder, makes it anew, and closes the session.
-            self.n_changes = self.n_changes.saturating_add(4);
-        }
         match (fault, self.holder()) {
             ("restart" | "leader-change" | "old-leader", holder) => {
-                self.is_same_server = fault == "restart";
+                self.replays_log = fault == "restart";
                 let at_old_leader = holder.filter(|_| fault == OLD_LEADER.word);
-                self.at_old_leader = at_old_leader.and_then(|place| self.sessions[place].grant);
-                // If it is down for a while, the work begins after that, and this timer is forgotten.
-                out.push(timer(slot::LEADER, node.now.monotonic + Duration::from_micros(1)));
+                self.at_old_leader = at_old_leader.and_then(|index| self.sessions[index].grant);
+                // If the fault includes downtime, the crash cancels this timer and the restart
+                // takes its place.
+                out.push(timer(slot::NEW_LEADER, node.now.monotonic + Duration::from_micros(1)));
             }
             ("admin-release", Some(index)) => self.close(node, index, GrantEnd::AdminRelease, out),
             ("evict", Some(index)) => self.delete(node, index, GrantEnd::Evicted, out),
-            ("delete-record" | "delete-parent", Some(index)) => {
-                self.delete(node, index, GrantEnd::RecordDeleted, out);
-            }
-            ("delete-record" | "delete-parent", None) => {
-                self.n_of_lock = self.first_of_lock(node);
-            }
-            _ => {}
+            ("delete-record", _) => self.delete_lock(node, out),
+            _ => self.rules.hooks.on_fault(self, node, fault, out),
         }
     }
 
-    /// Deletes the holder's entry. Its session lives on.
+    /// Deletes the lock, including its counter.
+    pub(super) fn delete_lock(&mut self, node: &Node<'_>, out: &mut Effects) {
+        match self.holder() {
+            Some(index) => self.delete(node, index, GrantEnd::RecordDeleted, out),
+            None => self.reset_counter(),
+        }
+    }
+
+    /// Deletes the holder's entry but leaves its session open.
     fn delete(&mut self, node: &Node<'_>, index: usize, by: GrantEnd, out: &mut Effects) {
-        self.sessions[index].part = Part::Nothing;
+        self.sessions[index].status = Status::Idle;
         self.free(node, self.sessions[index], by, out);
     }
 }
 
 impl Session {
-    /// Its client was heard: it has its whole time again.
-    fn hear(&mut self, rules: &Rules, now: Readings) {
-        self.heard = now.monotonic;
+    /// Restarts the TTL, with `grace` added.
+    fn extend(&mut self, rules: &Rules, now: Readings, grace: Duration) {
+        self.renewed_at = now.monotonic + grace;
         if let Some(ttl) = self.ttl.length() {
-            self.look_at(rules, now, now.wall + ttl.times(rules.lasts));
+            self.expire_at(rules, now, now.wall + grace + ttl.times(rules.ttl_multiplier));
         }
     }
 
-    /// Notes by the wall clock when to look whether it is over.
-    fn look_at(&mut self, rules: &Rules, now: Readings, wall: LocalTime) {
-        let comes = now.monotonic + wall.since(now.wall);
-        self.look = [wall, comes.next_multiple(rules.looks_every)];
+    /// Schedules the expiry for the first scan after the wall clock is expected to read `wall`.
+    pub(super) fn expire_at(&mut self, rules: &Rules, now: Readings, wall: LocalTime) {
+        let due = (now.monotonic + wall.since(now.wall)).next_multiple(rules.scan_interval);
+        self.expires = self.ttl.length().map(|_| due);
+        self.wall_expiry = wall;
     }
 
-    /// Notes something that gives it its whole TTL.
+    pub(super) fn ttl_end(&self) -> Option<LocalTime> {
+        self.ttl.length().map(|ttl| self.renewed_at + ttl)
+    }
+
+    /// Records a note that holds until the TTL runs out.
     fn note(&self, note: Note, out: &mut Effects) {
-        out.push(match self.ttl.length() {
-            Some(ttl) => Effect::NoteUntil(note, When::Monotonic(self.heard + ttl)),
-            None => Effect::Note(note),
-        });
+        note_until(note, self.ttl_end().map(When::Monotonic), out);
     }
 }
 

@@ -1,4 +1,4 @@
-//! Short runs for the tests of lock services, told in a line for each decision.
+//! Helpers for testing lock services.
 
 use serde_json::{Value, json};
 
@@ -7,10 +7,9 @@ use crate::scenario::{Document, compile, simulate};
 use crate::time::Instant;
 use crate::trace::What;
 
-/// What the lock service and the resources decide in a scenario where messages take 100 ms, each with
-/// its time in seconds: `2.1 grants B #34`, `3.0 storage accepts A`. A client is its name and its
-/// steps, and what else it has; it wants the lock as often as its steps say.
-pub(super) fn story(scenario: Value) -> Vec<String> {
+/// Runs a scenario with 100 ms links and returns one line per decision of the service or a
+/// resource, such as `2.1 grants B #34`. Times are in seconds.
+pub(super) fn decisions(scenario: Value) -> Vec<String> {
     let mut whole = json!({ "leaseline": 1, "until": "2m", "network": { "one_way": "100ms" } });
     for (key, value) in scenario.as_object().expect("an object") {
         whole[key] = value.clone();
@@ -19,7 +18,7 @@ pub(super) fn story(scenario: Value) -> Vec<String> {
     let plan = compile(&document.scenario).unwrap_or_else(|errors| panic!("{errors}")).plan;
     let info = &plan.run_info;
     let mut holders = Vec::new();
-    let mut told = Vec::new();
+    let mut log = Vec::new();
     for record in simulate(&plan).records {
         let line = match record.what {
             What::Note { note, .. } => match note {
@@ -48,18 +47,18 @@ pub(super) fn story(scenario: Value) -> Vec<String> {
             _ => continue,
         };
         let tenths = record.at.since(Instant::ZERO).micros() / 100_000;
-        told.push(format!("{}.{} {line}", tenths / 10, tenths % 10));
+        log.push(format!("{}.{} {line}", tenths / 10, tenths % 10));
     }
-    told
+    log
 }
 
-/// A client that asks for the lock once and then works for so long.
+/// Returns a client that acquires the lock and then works for the given duration.
 pub(super) fn holder(name: &str, starts: &str, works: &str) -> Value {
     json!({ "name": name, "starts": starts, "steps": [{ "acquire": {} }, { "work": works }] })
 }
 
-/// What the lock service decides and what clients believe, a line each, without renewals; or why the
-/// scenario is refused.
+/// Runs a scenario with 50 ms links and returns its grants and beliefs, one per line, or its
+/// validation errors.
 pub(super) fn beliefs(service: &str, clients: &str) -> String {
     let text = format!(
         r#"{{ "leaseline": 1, "until": "2m", "network": {{ "one_way": "50ms" }},
@@ -72,7 +71,7 @@ pub(super) fn beliefs(service: &str, clients: &str) -> String {
     };
     let line = |record: crate::trace::Record| {
         let What::Note { note, .. } = record.what else { return None };
-        let is_told = matches!(
+        let is_relevant = matches!(
             note,
             Note::Granted { .. }
                 | Note::GrantEnded { .. }
@@ -84,7 +83,7 @@ pub(super) fn beliefs(service: &str, clients: &str) -> String {
                 | Note::Checked { .. }
         );
         let at = record.at.since(Instant::ZERO);
-        is_told.then(|| format!("{at} {}: {note:?}", plan.run_info.name(record.process)))
+        is_relevant.then(|| format!("{at} {}: {note:?}", plan.run_info.name(record.process)))
     };
     simulate(&plan).records.into_iter().filter_map(line).collect::<Vec<_>>().join("\n")
 }

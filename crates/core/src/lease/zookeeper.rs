@@ -1,14 +1,23 @@
-//! ZooKeeper, and Curator's locks: a node that lives as long as its client's session, and the node
-//! with the lowest number has the lock.
+//! ZooKeeper with Curator's lock recipes: the ephemeral node with the lowest number holds the lock.
+//!
+//! Sources: `ZooKeeperServer.java` and `ClientCnxn.java`.
 
 use crate::lease::record::EVICT;
-use crate::lease::sessions::{LEADER_CHANGE, Rules, Sessions, Tokens};
-use crate::lease::{CodeLine, CodeValue, Description, FaultEffect, Owner, ServiceFault, Settings};
-use crate::protocol::{ErrorNames, LearnsOfLoss, LeaseSettings, OnDoubt, SessionNames, Ttl};
+use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Session, Sessions, Tokens};
+use crate::lease::{
+    CodeLine, CodeValue, Description, Effects, FaultEffect, Node, Owner, Requester, ServiceFault,
+    Settings,
+};
+use crate::protocol::{
+    ErrorNames, LearnsOfLoss, LeaseSettings, MessageName, OnDoubt, SessionNames, Ttl,
+};
 use crate::setting::{Kind, Setting, Value};
-use crate::time::Duration;
+use crate::time::{Duration, LocalTime};
 
-const TICK: Duration = Duration::from_seconds(3);
+/// The default `tickTime`.
+pub(super) const TICK: Duration = Duration::from_seconds(3);
+/// The interval at which the server deletes empty container nodes.
+const CONTAINER_CHECK_INTERVAL: Duration = Duration::from_seconds(60);
 
 pub(super) const DESCRIPTION: Description = Description {
     word: "zookeeper",
@@ -25,7 +34,7 @@ pub(super) const DESCRIPTION: Description = Description {
         nothing then: with `on_doubt` `ignore`, a client works on until its session is LOST, after \
         four thirds. Whoever takes the lock several times must release it as often.",
     ttl: Ttl::After(Duration::from_seconds(60)),
-    // That of the first lock on a new server: its folder came before.
+    // The zxid of the first lock node on a fresh server, after its parents are created.
     first_token: 6,
     hears_of_crashes: false,
     asks_all_nodes: false,
@@ -86,40 +95,70 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("    session.ends = next_tick(now + timeout);", Some(CodeValue::Expires)),
         CodeLine("}", None),
     ],
-    machine: || Sessions::machine(&RULES, adjust),
+    machine: || Sessions::machine(rules),
 };
 
-pub(super) const RULES: Rules = Rules {
-    ttl: [TICK.times(2), TICK.times(20)],
-    unit: Duration::from_millis(1),
-    lasts: 1,
-    looks_every: TICK,
-    looks_again: None,
-    extra: Duration::ZERO,
-    renews_after_ttl: true,
-    says_yes_too_late: false,
-    in_line: true,
-    lock_delay: Duration::ZERO,
-    writes_for: Duration::ZERO,
-    tokens: Tokens::OfStore,
-    deletes_counter: false,
-    tidies_every: Duration::from_seconds(60),
-    counts_holds: true,
-    watches_fail: false,
-    counts_sessions: true,
-    has_epochs: true,
-};
-
-fn adjust(settings: &Settings, rules: &mut Rules) {
-    if let Some(Value::Duration(tick)) = settings.value("tick") {
-        rules.ttl = [tick.times(2), tick.times(20)];
-        rules.looks_every = tick;
+/// Returns the session rules of a server, which are the same for every lock recipe.
+pub(super) const fn server_rules(tick: Duration) -> Rules {
+    Rules {
+        min_ttl: tick.times(2),
+        max_ttl: tick.times(20),
+        scan_interval: tick,
+        renews_after_ttl: true,
+        ..Rules::PLAIN
     }
-    rules.tokens = match settings.value("token_from") {
-        Some(Value::Word("sequence")) => Tokens::OfLock,
+}
+
+fn rules(settings: &Settings) -> Rules {
+    let tokens = match settings.value("token_from") {
+        Some(Value::Word("sequence")) => Tokens::Counter,
         Some(Value::Word("version")) => Tokens::Constant,
-        _ => Tokens::OfStore,
+        _ => Tokens::Revision,
     };
+    Rules { tokens, hooks: &ZooKeeper, ..server_rules(settings.duration("tick").unwrap_or(TICK)) }
+}
+
+#[derive(Debug)]
+struct ZooKeeper;
+
+impl Hooks for ZooKeeper {
+    /// Sequence numbers start at 0, and the first session takes the zxid before the first token.
+    fn on_begin(&self, server: &mut Sessions) {
+        server.counter_base = 0;
+        server.revision = server.revision.saturating_sub(1);
+    }
+
+    /// Creating a session is a transaction.
+    fn on_open(&self, server: &mut Sessions) {
+        server.next_revision();
+    }
+
+    /// Sequence numbers restart if the empty parent node has been cleaned up.
+    fn on_create_entry(&self, server: &mut Sessions, now: LocalTime) {
+        let cleanup = server.idle_since().map(|idle| idle.next_multiple(CONTAINER_CHECK_INTERVAL));
+        if cleanup.is_some_and(|cleanup| cleanup <= now) {
+            server.reset_counter();
+        }
+    }
+
+    /// Curator's mutex is reentrant. A retry of the same step does not count.
+    fn on_reentry(&self, session: &mut Session, requester: Requester) {
+        let step = |requester: Requester| MessageName::from_label(requester.label).n;
+        session.n_holds += u32::from(step(session.requester) != step(requester));
+    }
+
+    /// The upper 32 bits of a zxid are the leader's epoch.
+    fn on_new_leader(&self, server: &mut Sessions, _: &Node<'_>, _: &mut Effects) {
+        server.revision = ((server.revision >> 32) + 1) << 32;
+    }
+
+    fn on_fault(&self, server: &mut Sessions, node: &Node<'_>, fault: &str, out: &mut Effects) {
+        if fault == "delete-parent" {
+            // Four transactions: open a session, delete the parent, recreate it, and close.
+            server.revision = server.revision.saturating_add(4);
+            server.delete_lock(node, out);
+        }
+    }
 }
 
 fn usual_client(ttl: Ttl) -> LeaseSettings {
@@ -138,41 +177,41 @@ fn usual_client(ttl: Ttl) -> LeaseSettings {
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::lease::tests::{beliefs, holder, story};
+    use crate::lease::tests::{beliefs, decisions, holder};
 
     #[test]
     fn the_clients_times_follow_from_the_timeout_that_the_tick_allows() {
-        // A healthy holder keeps its lock: a timeout of two short ticks is pinged often enough.
-        let mut told = story(json!({
+        // A healthy holder pings often enough, even with the minimum timeout.
+        let mut log = decisions(json!({
             "until": "9s",
             "service": { "system": "zookeeper", "tick": "500ms", "ttl": "1s" },
             "clients": [holder("A", "0s", "8s")],
         }));
-        told.retain(|line| !line.contains("renews"));
-        assert_eq!(told, ["0.1 grants A #6"]);
-        // Asked for 60 s, the server gives 20 s, and the client doubts after two thirds of that.
+        log.retain(|line| !line.contains("renews"));
+        assert_eq!(log, ["0.1 grants A #6"]);
+        // The server clamps 60 s to 20 s, and the client is suspended after two thirds of that.
         let cut = r#"{ "name": "A", "steps": [ { "acquire": {} }, { "work": "1m" } ] } ],
             "faults": [ { "at": "1s", "partition": "A" }"#;
-        let told = beliefs(r#""system": "zookeeper", "tick": "1s""#, cut);
-        let lost = told.lines().find(|line| line.contains("LossLearned")).unwrap_or_default();
-        assert!(lost.starts_with("13."), "{told}");
+        let log = beliefs(r#""system": "zookeeper", "tick": "1s""#, cut);
+        let lost = log.lines().find(|line| line.contains("LossLearned")).unwrap_or_default();
+        assert!(lost.starts_with("13."), "{log}");
     }
 
     fn released_once(service: Value) -> Vec<String> {
         let steps = json!([
             { "acquire": {} }, { "acquire": {} }, { "release": {} }, { "work": "5s" }, { "release": {} },
         ]);
-        let mut told =
-            story(json!({ "service": service, "clients": [{ "name": "A", "steps": steps }] }));
-        told.retain(|line| !line.contains("renews"));
-        told
+        let mut log =
+            decisions(json!({ "service": service, "clients": [{ "name": "A", "steps": steps }] }));
+        log.retain(|line| !line.contains("renews"));
+        log
     }
 
     #[test]
     fn curators_lock_is_released_as_often_as_it_was_taken() {
-        let told = released_once(json!({ "system": "zookeeper" }));
-        assert_eq!(told, ["0.1 grants A #6", "5.7 ends A: release"]);
-        let told = released_once(json!({ "system": "etcd" }));
-        assert_eq!(told, ["0.1 grants A #2", "0.5 ends A: release"]);
+        let log = released_once(json!({ "system": "zookeeper" }));
+        assert_eq!(log, ["0.1 grants A #6", "5.7 ends A: release"]);
+        let log = released_once(json!({ "system": "etcd" }));
+        assert_eq!(log, ["0.1 grants A #2", "0.5 ends A: release"]);
     }
 }

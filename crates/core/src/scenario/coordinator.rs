@@ -38,8 +38,9 @@ impl Coordinator {
     /// A lock without a `ttl` never fails over, so there is nothing to wait for and this is zero.
     pub fn failover_time(&self, ttl: Option<Duration>) -> Duration {
         match self {
-            Self::Lock(service) => ttl
-                .map_or(Duration::ZERO, |ttl| (service.system.machine)().frees_after(service, ttl)),
+            Self::Lock(service) => ttl.map_or(Duration::ZERO, |ttl| {
+                (service.system.machine)().failover_time(service, ttl)
+            }),
             Self::Raft(group) => group.election_timeout.times(2),
         }
     }

@@ -54,7 +54,7 @@ impl Service {
     pub fn usual_client(&self, ttl: Ttl) -> LeaseSettings {
         // Which processes its nodes are does not matter for that.
         let settings = service(self, ProcessId(0), 1);
-        let given = (self.system.machine)().gives(&settings, ttl);
+        let given = (self.system.machine)().granted_ttl(&settings, ttl);
         LeaseSettings { ttl, ..(self.system.usual_client)(given) }
     }
 }
