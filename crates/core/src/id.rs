@@ -1,91 +1,92 @@
-//! Small numbers that name things inside one run.
+//! Identifiers, which are valid within one run.
 
 use std::fmt;
 use std::num::NonZeroU32;
 
-/// One process of a run: a client, a node of the lock service, or a resource.
+/// The id of a process. Clients come first, then nodes or replicas, then resources.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ProcessId(pub u8);
 
-/// One resource, numbered from 0 in the order of the scenario.
+/// The index of a resource in the scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ResourceNo(pub u8);
 
-/// A written value's place in the run's table of texts.
+/// The index of a written value in the run's string table.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ValueId(pub u16);
 
-/// An idempotency key's place in the run's table of texts.
+/// The index of an idempotency key in the run's string table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct KeyId(pub u16);
 
-/// Who the lock service takes a client for.
+/// The identity that a client presents to the lock service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct IdentityId {
-    /// Clients that share a name share the number.
+    /// The interned name. Several clients may share one.
     pub name: u8,
-    /// How often it was restarted, if that makes it somebody else.
+    /// The restart count, if the client gets a new identity on each restart; otherwise 0.
     pub life: u16,
 }
 
-/// A step of a client's program after repeats are written out, numbered from 0.
+/// The index of a step in a program whose repeats are unrolled.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct StepNo(pub u16);
 
-/// A record's number in the trace, from 1.
+/// The number of a record in the trace, starting at 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RecordNo(pub NonZeroU32);
 
-/// A grant of the lease, numbered from 1 by the simulator in the order of granting.
+/// The number of a grant in chronological order, starting at 1.
 ///
-/// Unlike a token it exists in every system and never repeats, so staleness is judged by it.
+/// Unlike a token, it exists for every system and never repeats, so monitors use it to detect stale
+/// operations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct GrantNo(pub NonZeroU32);
 
-/// The number the lock service hands out with a grant, for the resource to check.
+/// The number that a lock service issues with a grant, for resources to check.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct FencingToken(pub u64);
 
 impl ProcessId {
-    /// The process's place in tables indexed by process.
+    /// Returns the id as an index.
     pub const fn index(self) -> usize {
         self.0 as usize
     }
 }
 
 impl ResourceNo {
-    /// The resource's place in tables indexed by resource.
+    /// Returns the number as an index.
     pub const fn index(self) -> usize {
         self.0 as usize
     }
 }
 
 impl StepNo {
-    /// The step's place in its program.
+    /// Returns the number as an index.
     pub const fn index(self) -> usize {
         self.0 as usize
     }
 }
 
 impl RecordNo {
-    /// The number after `count` records.
+    /// Returns the number of the record that follows `count` earlier ones.
     pub const fn after(count: u32) -> Self {
         Self(NonZeroU32::MIN.saturating_add(count))
     }
 
-    /// The record's place in a stored trace, from 0.
+    /// Returns the zero-based index in a stored trace.
     pub const fn index(self) -> usize {
         self.0.get() as usize - 1
     }
 }
 
 impl GrantNo {
-    /// The number after `count` grants.
+    /// Returns the number of the grant that follows `count` earlier ones.
     pub const fn after(count: u32) -> Self {
         Self(NonZeroU32::MIN.saturating_add(count))
     }
 
-    /// The grant's place in tables indexed by grant, from 0.
+    /// Returns the zero-based index of the grant.
     pub const fn index(self) -> usize {
         self.0.get() as usize - 1
     }

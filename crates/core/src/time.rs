@@ -1,8 +1,7 @@
-//! Time in whole microseconds.
+//! Simulated time, in whole microseconds.
 //!
-//! [`Instant`] and [`Duration`] are true time, which only the kernel and the observers of a run
-//! know. [`LocalTime`] is what the clock of one process shows. They are different types, because
-//! comparing them is the mistake that this program shows.
+//! [`Instant`] is true time, which only the kernel and observers know. [`LocalTime`] is a reading
+//! of one process's clock. They are separate types so that they cannot be compared by accident.
 
 use std::fmt;
 use std::ops::{Add, AddAssign, Sub};
@@ -10,7 +9,7 @@ use std::ops::{Add, AddAssign, Sub};
 /// Microseconds in one second.
 const SECOND: u64 = 1_000_000;
 
-/// The units of the format, longest first, with their length in microseconds.
+/// The duration units of the file format and their sizes in microseconds, largest first.
 pub(crate) const UNITS: [(&str, u64); 5] =
     [("h", 3600 * SECOND), ("m", 60 * SECOND), ("s", SECOND), ("ms", 1000), ("us", 1)];
 
@@ -18,114 +17,119 @@ pub(crate) const UNITS: [(&str, u64); 5] =
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Instant(u64);
 
-/// A length of true time in microseconds, never negative.
+/// A non-negative span of time in microseconds. Addition saturates.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Duration(u64);
 
-/// What one process's clock shows, in microseconds since that clock's own zero. May be negative.
+/// A reading of one process's clock, in microseconds. May be negative.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LocalTime(i64);
 
-/// A signed length, for clock offsets and steps, in microseconds.
+/// A signed duration in microseconds, for clock offsets and steps.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Offset(i64);
 
 /// The half-open interval `[from, to)` of true time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TimeRange {
-    /// The first instant inside.
+    /// The start, inclusive.
     pub from: Instant,
-    /// The first instant after.
+    /// The end, exclusive.
     pub to: Instant,
 }
 
-/// The longest run: 30 days.
+/// The maximum length of a run: 30 days.
 pub const HORIZON: Duration = Duration(30 * 24 * 3600 * SECOND);
 
 impl Instant {
     /// The beginning of every run.
     pub const ZERO: Self = Self(0);
-    /// Later than every instant of any run; stands for "never".
+    /// An instant after the end of any run, used to mean "never".
     pub const MAX: Self = Self(1 << 42);
 
-    /// The instant `micros` microseconds after the beginning.
+    /// Creates an instant from microseconds since the start of the run.
     pub const fn from_micros(micros: u64) -> Self {
         Self(micros)
     }
 
-    /// Microseconds since the beginning.
+    /// Returns the microseconds since the start of the run.
     pub const fn micros(self) -> u64 {
         self.0
     }
 
-    /// Seconds since the beginning, for drawing only.
+    /// Returns the seconds since the start of the run. For drawing only: the simulation avoids
+    /// floats.
     pub fn seconds(self) -> f64 {
         self.0 as f64 / SECOND as f64
     }
 
-    /// The time from `earlier` to `self`; zero if `earlier` is later.
+    /// Returns the time elapsed since `earlier`, or zero if `earlier` is later.
     pub const fn since(self, earlier: Self) -> Duration {
         Duration(self.0.saturating_sub(earlier.0))
     }
 }
 
 impl Duration {
-    /// No time at all.
+    /// A duration of zero.
     pub const ZERO: Self = Self(0);
 
-    /// A duration of `micros` microseconds.
+    /// Creates a duration from microseconds.
     pub const fn from_micros(micros: u64) -> Self {
         Self(micros)
     }
 
-    /// A duration of `millis` milliseconds.
+    /// Creates a duration from milliseconds.
     pub const fn from_millis(millis: u64) -> Self {
         Self(millis * 1000)
     }
 
-    /// A duration of `seconds` seconds.
+    /// Creates a duration from seconds.
     pub const fn from_seconds(seconds: u64) -> Self {
         Self(seconds * SECOND)
     }
 
-    /// The length in microseconds.
+    /// Returns the duration in microseconds.
     pub const fn micros(self) -> u64 {
         self.0
     }
 
-    /// The length in seconds, for drawing only.
+    /// Returns the duration in seconds. For drawing only: the simulation avoids floats.
     pub fn seconds(self) -> f64 {
         self.0 as f64 / SECOND as f64
     }
 
-    /// The difference to `other`, or zero where `other` is longer.
+    /// Subtracts `other`, saturating at zero.
     pub const fn saturating_sub(self, other: Self) -> Self {
         Self(self.0.saturating_sub(other.0))
     }
 
-    /// One of `parts` equal parts of it.
+    /// Divides by `parts`, rounding down.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `parts` is zero.
     pub const fn divided_by(self, parts: u64) -> Self {
         Self(self.0 / parts)
     }
 
-    /// `self` repeated `times` times.
+    /// Multiplies by `times`, saturating on overflow.
     pub const fn times(self, times: u64) -> Self {
         Self(self.0.saturating_mul(times))
     }
 }
 
 impl LocalTime {
-    /// The reading `micros` microseconds after the clock's zero.
+    /// Creates a reading from microseconds since the clock's epoch.
     pub const fn from_micros(micros: i64) -> Self {
         Self(micros)
     }
 
-    /// Microseconds since the clock's zero.
+    /// Returns the microseconds since the clock's epoch.
     pub const fn micros(self) -> i64 {
         self.0
     }
 
-    /// The next whole multiple of `every` after it; itself, if `every` is zero.
+    /// Returns the first multiple of `every` strictly after `self`, or `self` if `every` is zero.
     pub const fn next_multiple(self, every: Duration) -> Self {
         match every.0 as i64 {
             0 => self,
@@ -133,7 +137,7 @@ impl LocalTime {
         }
     }
 
-    /// The time this clock counted between `earlier` and `self`; zero if it went backwards.
+    /// Returns the time elapsed since `earlier`, or zero if the clock went backward.
     pub const fn since(self, earlier: Self) -> Duration {
         let counted = self.0 - earlier.0;
         Duration(if counted > 0 { counted as u64 } else { 0 })
@@ -144,34 +148,34 @@ impl Offset {
     /// No offset.
     pub const ZERO: Self = Self(0);
 
-    /// An offset of `micros` microseconds, negative for "behind".
+    /// Creates an offset from microseconds. Negative means behind.
     pub const fn from_micros(micros: i64) -> Self {
         Self(micros)
     }
 
-    /// The offset in microseconds.
+    /// Returns the offset in microseconds.
     pub const fn micros(self) -> i64 {
         self.0
     }
 }
 
 impl TimeRange {
-    /// The interval `[from, to)`; empty where `to` is not after `from`.
+    /// Creates the interval `[from, to)`, which is empty if `to <= from`.
     pub const fn new(from: Instant, to: Instant) -> Self {
         Self { from, to }
     }
 
-    /// The interval's length.
+    /// Returns the length of the interval.
     pub const fn length(self) -> Duration {
         self.to.since(self.from)
     }
 
-    /// Whether `at` lies inside.
+    /// Returns whether the interval contains `at`.
     pub fn contains(self, at: Instant) -> bool {
         self.from <= at && at < self.to
     }
 
-    /// Whether no instant lies inside.
+    /// Returns whether the interval is empty.
     pub fn is_empty(self) -> bool {
         self.to <= self.from
     }
@@ -179,7 +183,7 @@ impl TimeRange {
 
 impl Add<Duration> for Instant {
     type Output = Self;
-    /// Saturates at [`Instant::MAX`], which stands for "never".
+    /// Saturates at [`Instant::MAX`].
     fn add(self, later: Duration) -> Self {
         Self(self.0.saturating_add(later.0).min(Self::MAX.0))
     }
@@ -219,7 +223,7 @@ impl Add<Duration> for LocalTime {
 }
 
 impl fmt::Display for Duration {
-    /// Writes the shortest exact form in the format's own notation: `11s`, `500ms`, `1m30s`.
+    /// Formats the exact duration as in scenario files: `11s`, `500ms`, `1m30s`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.0 == 0 {
             return f.write_str("0s");

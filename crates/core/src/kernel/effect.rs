@@ -1,50 +1,94 @@
-//! What processes ask of the kernel, and what it tells them.
+//! The interface between the kernel and a process.
 
 use crate::id::ProcessId;
 use crate::kernel::{Label, Thread, When};
 use crate::time::Instant;
 
-/// Something a process wants done. Effects are carried out in the order given.
+/// An action that a process asks the kernel to perform. Effects are applied in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Effect<P, N> {
-    /// Leave a note in the trace.
+    /// Records a note in the trace.
     Note(N),
-    /// Leave a note that names another instant on one of the process's own clocks.
+    /// Records a note together with a local time, which the kernel converts to true time.
     NoteUntil(N, When),
-    /// Send a message. At a client's end it belongs to `thread`.
-    Send { to: ProcessId, thread: Thread, label: Label, payload: P },
-    /// Set the timer in that slot, instead of what was set there.
-    SetTimer { slot: u8, thread: Thread, when: When },
-    /// Cancel the timer in that slot.
-    CancelTimer { slot: u8 },
-    /// Be told when one of its clocks shows this, even while frozen or down: for noting what is
-    /// true of a clock whether or not anybody looks.
-    SetAlarm { when: When },
-    /// Cancel the alarm.
+    /// Sends a message.
+    Send {
+        /// The receiver.
+        to: ProcessId,
+        /// The client thread that the message belongs to.
+        thread: Thread,
+        /// The name of the message.
+        label: Label,
+        /// The contents of the message.
+        payload: P,
+    },
+    /// Sets a timer, replacing any other in the same slot.
+    SetTimer {
+        /// The timer slot, from 0 to 7.
+        slot: u8,
+        /// The thread that must be running for the timer to fire.
+        thread: Thread,
+        /// The time to fire.
+        when: When,
+    },
+    /// Cancels a timer.
+    CancelTimer {
+        /// The timer slot, from 0 to 7.
+        slot: u8,
+    },
+    /// Sets the alarm, which fires even while the process is paused or down.
+    ///
+    /// It lets a process record events such as an expiry at the time they really happen.
+    SetAlarm {
+        /// The time to fire.
+        when: When,
+    },
+    /// Cancels the alarm.
     CancelAlarm,
-    /// Take the next step of the program, now, after what else is due now.
+    /// Schedules the next program step, after the messages and timers that are due now.
     Step,
-    /// Begin a pause of itself, now.
-    BeginPause { pause: u16 },
+    /// Pauses the process.
+    BeginPause {
+        /// An index into [`Setup::pauses`](super::Setup::pauses).
+        pause: u16,
+    },
 }
 
-/// Why a process is woken.
+/// An event that the kernel delivers to a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wake<P> {
-    /// A message is there to be handled.
-    Message { from: ProcessId, thread: Thread, label: Label, payload: P },
-    /// A timer fires.
-    Timer { slot: u8 },
-    /// The alarm rings.
+    /// A message arrived.
+    Message {
+        /// The sender.
+        from: ProcessId,
+        /// The client thread that the message belongs to.
+        thread: Thread,
+        /// The name of the message.
+        label: Label,
+        /// The contents of the message.
+        payload: P,
+    },
+    /// A timer fired.
+    Timer {
+        /// The timer slot, from 0 to 7.
+        slot: u8,
+    },
+    /// The alarm fired.
     Alarm,
-    /// The program takes a step, which was due then.
-    Step { due: Instant },
-    /// Its wall clock was set, even while it is frozen or down.
+    /// The program may take its next step.
+    Step {
+        /// The time at which the step would have begun without pauses.
+        due: Instant,
+    },
+    /// The wall clock was stepped. Delivered even while the process is paused or down.
     ClockStepped,
-    /// It has crashed; all that is left is to say what that ends.
+    /// The process crashed. It should only record the consequences.
     Crashed,
-    /// It is back.
+    /// The process restarted after a crash.
     Restarted,
-    /// A fault that it knows about happens to it.
-    Told { fault: u16 },
+    /// A fault occurred that the process implements itself.
+    Told {
+        /// An index into [`Setup::faults`](super::Setup::faults).
+        fault: u16,
+    },
 }

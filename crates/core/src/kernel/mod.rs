@@ -1,9 +1,7 @@
-//! The discrete-event simulation: a queue of what is due, processes with clocks and pauses, links
-//! with delays and faults. It is generic over what messages carry and what processes note, and
-//! knows nothing of leases, tokens or resources.
-
-// Fields and values that speak for themselves have no comment.
-#![allow(missing_docs)]
+//! A deterministic discrete-event simulator of processes, clocks, pauses and network faults.
+//!
+//! The kernel is generic over the message payload `P` and the note type `N`. It knows nothing about
+//! leases, tokens or resources.
 
 mod effect;
 mod network;
@@ -16,10 +14,11 @@ mod setup;
 mod simulation;
 mod throttle;
 
-pub use effect::*;
+pub use effect::{Effect, Wake};
 pub use process::{Readings, TIMER_SLOTS, When};
 pub(crate) use random::splitmix64;
 pub use readings::readings_at;
-pub use record::*;
-pub use setup::*;
-pub use simulation::*;
+pub use record::{Label, LossCause, Observer, Record, What};
+pub use setup::{FaultKind, FaultSetup, MessageFault, PauseSetup, ProcessSetup, Setup, Thread};
+pub(crate) use simulation::Kernel;
+pub use simulation::RECORD_LIMIT;

@@ -1,11 +1,11 @@
-//! Links between processes: how long they take, and what is cut or slow just now.
+//! Network links: latency, partitions and message faults.
 
 use crate::copy::clone_in_place;
 use crate::id::{ProcessId, RecordNo};
 use crate::kernel::{FaultKind, Label, MessageFault, Setup, Thread};
 use crate::time::Duration;
 
-/// A message under way, or waiting for a frozen process.
+/// A message that is in flight or waiting for a paused process.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Message<P> {
     pub(crate) sent: RecordNo,
@@ -18,12 +18,11 @@ pub(crate) struct Message<P> {
     pub(crate) delivered: Option<RecordNo>,
 }
 
-/// What happens to a message on its way.
+/// The combined effect of latency and faults on one message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Fate {
+pub(crate) struct Delivery {
     pub(crate) dropped: bool,
     pub(crate) delay: Duration,
-    /// It arrives more than once: see [`duplicates`].
     pub(crate) is_duplicated: bool,
 }
 
@@ -31,16 +30,15 @@ pub(crate) struct Fate {
 #[derive(Debug, Default)]
 pub(crate) struct Network {
     n: usize,
-    /// How many partitions cut each link; empty as long as none ever did.
+    /// The number of active partitions on each link. Empty until the first partition.
     cuts: Vec<u16>,
-    /// Links that are slow just now, with the fault that made them so; the last one counts.
+    /// Active slowdowns as `(from, to, latency, fault)`. The latest one for a link wins.
     slow: Vec<(ProcessId, ProcessId, Duration, u16)>,
 }
 
 clone_in_place!(Network { n, cuts, slow });
 
 impl Network {
-    /// Begins anew with all links whole.
     pub(crate) fn reset(&mut self, n_processes: usize) {
         self.n = n_processes;
         self.cuts.clear();
@@ -51,12 +49,12 @@ impl Network {
         from.index() * self.n + to.index()
     }
 
-    /// Whether a partition stands between the two, in that direction.
+    /// Returns whether the link is partitioned in this direction.
     pub(crate) fn is_cut(&self, from: ProcessId, to: ProcessId) -> bool {
         self.cuts.get(self.link(from, to)).is_some_and(|&cuts| cuts > 0)
     }
 
-    /// Begins a fault of links.
+    /// Applies a link fault.
     pub(crate) fn begin(&mut self, fault: u16, kind: &FaultKind) {
         match kind {
             FaultKind::Cut(links) => {
@@ -73,7 +71,7 @@ impl Network {
         }
     }
 
-    /// Ends a fault of links.
+    /// Reverts a link fault.
     pub(crate) fn end(&mut self, fault: u16, kind: &FaultKind) {
         match kind {
             FaultKind::Cut(links) => {
@@ -87,26 +85,32 @@ impl Network {
         }
     }
 
-    /// What becomes of a message sent now.
-    pub(crate) fn fate(&self, setup: &Setup, from: ProcessId, to: ProcessId, label: Label) -> Fate {
+    /// Returns the treatment of a message that is sent now.
+    pub(crate) fn delivery(
+        &self,
+        setup: &Setup,
+        from: ProcessId,
+        to: ProcessId,
+        label: Label,
+    ) -> Delivery {
         let slow = self.slow.iter().rev().find(|slow| (slow.0, slow.1) == (from, to));
         let delay = slow.map_or_else(|| setup.one_way[self.link(from, to)], |slow| slow.2);
-        let mut fate = Fate { dropped: false, delay, is_duplicated: false };
+        let mut delivery = Delivery { dropped: false, delay, is_duplicated: false };
         if setup.message_faults.is_empty() {
-            return fate;
+            return delivery;
         }
         for fault in faults_of(setup, label) {
             match fault {
-                MessageFault::Delay(by) => fate.delay += by,
-                MessageFault::Drop => fate.dropped = true,
-                MessageFault::Duplicate(_) => fate.is_duplicated = true,
+                MessageFault::Delay(by) => delivery.delay += by,
+                MessageFault::Drop => delivery.dropped = true,
+                MessageFault::Duplicate(_) => delivery.is_duplicated = true,
             }
         }
-        fate
+        delivery
     }
 }
 
-/// How long after the message itself each further copy of it arrives.
+/// Returns the delay of each duplicate, relative to the original.
 pub(crate) fn duplicates(setup: &Setup, label: Label) -> impl Iterator<Item = Duration> {
     faults_of(setup, label).filter_map(|fault| match fault {
         MessageFault::Duplicate(after) => Some(after),
@@ -114,11 +118,11 @@ pub(crate) fn duplicates(setup: &Setup, label: Label) -> impl Iterator<Item = Du
     })
 }
 
-/// The faults that name a message. They are in the order of what they name.
+/// Finds the faults of a message by binary search.
 fn faults_of(setup: &Setup, label: Label) -> impl Iterator<Item = MessageFault> {
-    let first = setup.message_faults.partition_point(|(named, _)| *named < label);
+    let first = setup.message_faults.partition_point(|(target, _)| *target < label);
     let rest = setup.message_faults[first..].iter();
-    rest.take_while(move |(named, _)| *named == label).map(|(_, fault)| *fault)
+    rest.take_while(move |(target, _)| *target == label).map(|(_, fault)| *fault)
 }
 
 #[cfg(test)]
@@ -157,12 +161,12 @@ mod tests {
             (Label(5), MessageFault::Duplicate(Duration::from_millis(7))),
         ]);
         network.begin(3, &FaultKind::Slow(vec![(A, B)], Duration::from_millis(300)));
-        let fate = network.fate(&setup, A, B, Label(5));
-        assert_eq!(fate.delay, Duration::from_millis(320));
-        assert!(fate.is_duplicated);
+        let delivery = network.delivery(&setup, A, B, Label(5));
+        assert_eq!(delivery.delay, Duration::from_millis(320));
+        assert!(delivery.is_duplicated);
         assert!(duplicates(&setup, Label(5)).eq([Duration::from_millis(7)]));
-        assert!(!fate.dropped);
-        assert!(network.fate(&setup, A, B, Label(4)).dropped);
-        assert_eq!(network.fate(&setup, B, A, Label(6)).delay, Duration::from_millis(1));
+        assert!(!delivery.dropped);
+        assert!(network.delivery(&setup, A, B, Label(4)).dropped);
+        assert_eq!(network.delivery(&setup, B, A, Label(6)).delay, Duration::from_millis(1));
     }
 }

@@ -1,56 +1,55 @@
-//! One process's clocks, its pauses and its timers.
+//! The clocks, pauses and timers of one process.
 
 use crate::id::{ProcessId, RecordNo};
 use crate::kernel::throttle::{Throttle, Throttles};
 use crate::kernel::{PauseSetup, ProcessSetup, Thread};
 use crate::time::{Duration, Instant, LocalTime};
 
-/// How many timers a process can have at once.
+/// The number of timers per process.
 pub const TIMER_SLOTS: usize = 8;
 
 const MILLION: i64 = 1_000_000;
 
-/// What a timer waits for.
+/// The condition on which a timer fires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum When {
-    /// The monotonic clock shows this.
+    /// The monotonic clock reaches this time.
     Monotonic(LocalTime),
-    /// The wall clock shows this.
+    /// The wall clock reaches this time.
     Wall(LocalTime),
-    /// True time: for programs that name an instant of the run.
+    /// True time reaches this instant. Only for times that a scenario specifies.
     True(Instant),
-    /// The thread has run so long.
+    /// The worker thread has run for this long, not counting pauses.
     Running(Duration),
 }
 
-/// What a process's two clocks show.
+/// Simultaneous readings of a process's two clocks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Readings {
-    /// The clock that never steps.
+    /// The monotonic clock, which never steps but may stop while the machine is suspended.
     pub monotonic: LocalTime,
-    /// The time of day.
+    /// The wall clock, which can be stepped in either direction.
     pub wall: LocalTime,
 }
 
-/// A timer that is set.
+/// The state of a timer slot.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Timer {
-    /// Events of another generation no longer stand for it.
+    /// Queued events from other generations are stale.
     pub(crate) generation: u32,
-    /// For when its event is queued: a timer that is set anew to a later time keeps the event it
-    /// has, which then finds out. Most timers are timeouts, and set anew long before their time.
+    /// The time of the queued event. Postponing a timer keeps that event, which requeues itself
+    /// when it comes up. This is cheaper, because most timeouts are reset long before they fire.
     pub(crate) queued_for: Option<Instant>,
-    /// When it is due, as far as is known; none: it was due already and waits for its thread to
-    /// wake, or it counts running time and its thread is frozen.
+    /// The expected firing time, or `None` while the timer is waiting for its thread to resume.
     pub(crate) due: Option<Instant>,
-    /// Its place in the order in which timers were set.
+    /// Breaks ties in the order in which timers were set.
     pub(crate) ordinal: u64,
-    pub(crate) set: bool,
+    pub(crate) is_set: bool,
     pub(crate) when: When,
     pub(crate) thread: Thread,
     pub(crate) cause: Option<RecordNo>,
-    /// For [`When::Running`]: since when what is left was counted.
-    pub(crate) counted_at: Instant,
+    /// For [`When::Running`], the time at which the remaining duration was last updated.
+    pub(crate) charged_at: Instant,
 }
 
 impl Timer {
@@ -59,65 +58,64 @@ impl Timer {
         queued_for: None,
         due: None,
         ordinal: 0,
-        set: false,
+        is_set: false,
         when: When::True(Instant::ZERO),
         thread: Thread::Any,
         cause: None,
-        counted_at: Instant::ZERO,
+        charged_at: Instant::ZERO,
     };
 }
 
 /// The state of one process.
 #[derive(Clone, Debug)]
 pub(crate) struct Process {
-    /// Counts crashes: what belongs to an earlier life is ignored.
+    /// The number of crashes. Events from earlier epochs are dropped.
     pub(crate) epoch: u16,
     pub(crate) is_down: bool,
-    /// The process in whose store it lives.
+    /// See [`ProcessSetup::hosted_by`].
     pub(crate) host: Option<ProcessId>,
-    /// Until when each thread is frozen.
+    /// The end of each thread's pause.
     worker_until: Instant,
     renewer_until: Instant,
     throttles: Throttles,
-    /// The record of the last waking.
-    pub(crate) woke: Option<RecordNo>,
+    /// The record that ended the last pause.
+    pub(crate) resumed_by: Option<RecordNo>,
     rate_ppm: i64,
-    /// How far the wall clock is ahead of the monotonic rate.
-    pub(crate) wall_ahead: i64,
-    /// How long the monotonic clock stood still in stops that are over, and the last stop.
-    stood_still: u64,
-    stop: (Instant, Instant),
+    /// The offset of the wall clock in microseconds, excluding drift.
+    pub(crate) wall_offset: i64,
+    /// The total length in microseconds of all suspensions before `last_suspension`.
+    suspended_before: u64,
+    last_suspension: (Instant, Instant),
     pub(crate) timers: [Timer; TIMER_SLOTS],
     pub(crate) alarm: Timer,
 }
 
 impl Process {
-    const BLANK: Self = Self {
+    const INITIAL: Self = Self {
         epoch: 0,
         is_down: false,
         host: None,
         worker_until: Instant::ZERO,
         renewer_until: Instant::ZERO,
         throttles: Throttles::NONE,
-        woke: None,
+        resumed_by: None,
         rate_ppm: 0,
-        wall_ahead: 0,
-        stood_still: 0,
-        stop: (Instant::ZERO, Instant::ZERO),
+        wall_offset: 0,
+        suspended_before: 0,
+        last_suspension: (Instant::ZERO, Instant::ZERO),
         timers: [Timer::UNSET; TIMER_SLOTS],
         alarm: Timer::UNSET,
     };
 
     pub(crate) fn new(setup: &ProcessSetup) -> Self {
-        let mut process = Self::BLANK;
+        let mut process = Self::INITIAL;
         process.reset(setup);
         process
     }
 
-    /// Begins another run, in place: a process is mostly timers, and of one that is not set only
-    /// the generation counts.
+    /// Resets the process in place, which is cheaper than rebuilding its timers.
     pub(crate) fn reset(&mut self, setup: &ProcessSetup) {
-        // All by name, so that a new field is not forgotten here.
+        // Destructure exhaustively, so that a new field cannot be forgotten.
         let Self {
             epoch,
             is_down,
@@ -125,11 +123,11 @@ impl Process {
             worker_until,
             renewer_until,
             throttles,
-            woke,
+            resumed_by,
             rate_ppm,
-            wall_ahead,
-            stood_still,
-            stop,
+            wall_offset,
+            suspended_before,
+            last_suspension,
             timers,
             alarm,
         } = self;
@@ -138,110 +136,114 @@ impl Process {
         *host = setup.hosted_by;
         (*worker_until, *renewer_until) = (Instant::ZERO, Instant::ZERO);
         throttles.clear();
-        *woke = None;
+        *resumed_by = None;
         *rate_ppm = i64::from(setup.rate_ppm);
-        *wall_ahead = setup.offset.micros();
-        *stood_still = 0;
-        *stop = (Instant::ZERO, Instant::ZERO);
+        *wall_offset = setup.offset.micros();
+        *suspended_before = 0;
+        *last_suspension = (Instant::ZERO, Instant::ZERO);
         for timer in timers.iter_mut().chain([alarm]) {
-            (timer.generation, timer.queued_for, timer.set) = (0, None, false);
+            (timer.generation, timer.queued_for, timer.is_set) = (0, None, false);
         }
     }
 
-    /// What its clocks show at `now`.
     #[inline]
     pub(crate) fn readings(&self, now: Instant) -> Readings {
-        if self.counts_true_time() {
+        if self.is_exact() {
             let micros = now.micros() as i64;
             return Readings {
                 monotonic: LocalTime::from_micros(micros),
-                wall: LocalTime::from_micros(micros + self.wall_ahead),
+                wall: LocalTime::from_micros(micros + self.wall_offset),
             };
         }
         Readings {
-            monotonic: LocalTime::from_micros(self.counted(now.micros() - self.still(now))),
-            wall: LocalTime::from_micros(self.counted(now.micros()) + self.wall_ahead),
+            monotonic: LocalTime::from_micros(
+                self.local_micros(now.micros() - self.suspended(now)),
+            ),
+            wall: LocalTime::from_micros(self.local_micros(now.micros()) + self.wall_offset),
         }
     }
 
-    /// Whether its monotonic clock has shown true time all along, as most do.
+    /// Returns whether the monotonic clock equals true time, which is the common case.
     #[inline]
-    fn counts_true_time(&self) -> bool {
-        self.rate_ppm == 0 && self.stop.1 == Instant::ZERO
+    fn is_exact(&self) -> bool {
+        self.rate_ppm == 0 && self.last_suspension.1 == Instant::ZERO
     }
 
-    /// How much a clock of this rate counts in so much true time.
-    fn counted(&self, micros: u64) -> i64 {
+    /// Converts true microseconds to local ones.
+    fn local_micros(&self, micros: u64) -> i64 {
         if self.rate_ppm == 0 {
             return micros as i64;
         }
         micros as i64 * (MILLION + self.rate_ppm) / MILLION
     }
 
-    /// The least true time in which a clock of this rate counts so much.
-    fn needed(&self, counted: i64) -> u64 {
-        let counted = counted.max(0);
+    /// Converts local microseconds to true ones, rounding up.
+    fn true_micros(&self, local: i64) -> u64 {
+        let local = local.max(0);
         if self.rate_ppm == 0 {
-            return counted as u64;
+            return local as u64;
         }
-        // 128 bits: a margin of hours at a resolution of microseconds times a million.
-        let (counted, million) = (i128::from(counted), i128::from(MILLION));
+        // The product can overflow 64 bits.
+        let (local, million) = (i128::from(local), i128::from(MILLION));
         let rate = million + i128::from(self.rate_ppm);
-        ((counted * million + rate - 1) / rate).min(i128::from(Instant::MAX.micros())) as u64
+        ((local * million + rate - 1) / rate).min(i128::from(Instant::MAX.micros())) as u64
     }
 
-    /// How long the monotonic clock has stood still until `now`.
-    fn still(&self, now: Instant) -> u64 {
-        self.stood_still + now.min(self.stop.1).since(self.stop.0).micros()
+    /// Returns the microseconds for which the monotonic clock has been suspended up to `now`.
+    fn suspended(&self, now: Instant) -> u64 {
+        self.suspended_before
+            + now.min(self.last_suspension.1).since(self.last_suspension.0).micros()
     }
 
-    /// The earliest instant, from `now` on, at which the condition holds, as far as is known now.
+    /// Returns the first instant from `now` on at which `when` holds, assuming no new faults.
     #[inline]
     pub(crate) fn reached_at(&self, now: Instant, when: When) -> Instant {
         match when {
-            When::Monotonic(local) if self.counts_true_time() => {
+            When::Monotonic(local) if self.is_exact() => {
                 Instant::from_micros(local.micros().max(0) as u64).max(now)
             }
-            _ => self.reached_later(now, when),
+            _ => self.reached_at_slow(now, when),
         }
     }
 
     #[inline(never)]
-    fn reached_later(&self, now: Instant, when: When) -> Instant {
+    fn reached_at_slow(&self, now: Instant, when: When) -> Instant {
         match when {
             When::True(at) => at.max(now),
             When::Monotonic(local) => {
-                let still = self.stood_still + self.stop.1.since(self.stop.0).micros();
-                let earliest =
-                    Instant::from_micros(self.needed(local.micros()).saturating_add(still));
-                // A reading the clock already shows is reached now, even while it stands still.
+                let suspended = self.suspended_before
+                    + self.last_suspension.1.since(self.last_suspension.0).micros();
+                let earliest = Instant::from_micros(
+                    self.true_micros(local.micros()).saturating_add(suspended),
+                );
+                // A time that has already passed is reached now, even during a suspension.
                 if self.readings(now).monotonic >= local { now } else { earliest.max(now) }
             }
             When::Wall(local) => {
-                Instant::from_micros(self.needed(local.micros() - self.wall_ahead)).max(now)
+                Instant::from_micros(self.true_micros(local.micros() - self.wall_offset)).max(now)
             }
-            When::Running(left) => self.throttles.has_run_at(now, left),
+            When::Running(left) => self.throttles.finishes_at(now, left),
         }
     }
 
-    /// How long its worker ran between two instants of which nothing changed in between.
-    pub(crate) fn ran(&self, from: Instant, to: Instant) -> Duration {
+    /// Returns the worker's CPU time in an interval during which no pause begins or ends.
+    pub(crate) fn cpu_time(&self, from: Instant, to: Instant) -> Duration {
         if to <= self.worker_until {
             return Duration::ZERO;
         }
-        self.throttles.ran(from, to)
+        self.throttles.cpu_time(from, to)
     }
 
-    /// Whether nothing of its own can keep a thread of it from running.
+    /// Returns whether no thread is paused or throttled.
     #[inline]
-    pub(crate) fn runs_freely(&self, now: Instant) -> bool {
-        now >= self.worker_until && now >= self.renewer_until && self.throttles.is_none()
+    pub(crate) fn is_running(&self, now: Instant) -> bool {
+        now >= self.worker_until && now >= self.renewer_until && self.throttles.is_empty()
     }
 
-    /// Until when the thread cannot run; none: it can.
+    /// Returns the time at which `thread` resumes, or `None` if it is running.
     #[inline]
-    pub(crate) fn frozen_until(&self, thread: Thread, now: Instant) -> Option<Instant> {
-        if self.runs_freely(now) {
+    pub(crate) fn paused_until(&self, thread: Thread, now: Instant) -> Option<Instant> {
+        if self.is_running(now) {
             return None;
         }
         let held = |thread, until: Instant| {
@@ -256,8 +258,8 @@ impl Process {
         }
     }
 
-    /// Whether a pause, not just a stall of a throttled process, holds its worker.
-    pub(crate) fn is_worker_frozen(&self, now: Instant) -> bool {
+    /// Returns whether the worker is paused. Throttling does not count.
+    pub(crate) fn is_worker_paused(&self, now: Instant) -> bool {
         now < self.worker_until
     }
 
@@ -265,21 +267,22 @@ impl Process {
     pub(crate) fn pause(&mut self, now: Instant, pause: &PauseSetup) {
         let until = now + pause.length;
         if pause.stops_clock {
-            if now >= self.stop.1 {
-                self.stood_still += self.stop.1.since(self.stop.0).micros();
-                self.stop = (now, until);
+            if now >= self.last_suspension.1 {
+                self.suspended_before +=
+                    self.last_suspension.1.since(self.last_suspension.0).micros();
+                self.last_suspension = (now, until);
             } else {
-                self.stop.1 = self.stop.1.max(until);
+                self.last_suspension.1 = self.last_suspension.1.max(until);
             }
         }
-        match Throttle::begun_by(pause, now) {
+        match Throttle::from_pause(pause, now) {
             Some(throttle) => self.throttles.begin(throttle),
-            None => self.freeze(until, pause.scope),
+            None => self.pause_until(until, pause.scope),
         }
     }
 
-    /// Freezes a thread until then; a longer pause that already holds it stays.
-    pub(crate) fn freeze(&mut self, until: Instant, scope: Thread) {
+    /// Pauses the threads in `scope` until at least `until`.
+    pub(crate) fn pause_until(&mut self, until: Instant, scope: Thread) {
         if scope != Thread::Renewer {
             self.worker_until = self.worker_until.max(until);
         }
@@ -288,16 +291,16 @@ impl Process {
         }
     }
 
-    /// Ends throttling that is over.
+    /// Removes the throttles that have ended.
     pub(crate) fn end_throttle(&mut self, now: Instant) {
         self.throttles.end(now);
     }
 
-    /// Forgets all timers, as a crash does. An alarm is the observers' and stays.
-    pub(crate) fn forget_timers(&mut self) {
+    /// Cancels all timers after a crash. The alarm stays set, because it only serves the trace.
+    pub(crate) fn cancel_timers(&mut self) {
         for timer in &mut self.timers {
             timer.generation += 1;
-            (timer.queued_for, timer.set) = (None, false);
+            (timer.queued_for, timer.is_set) = (None, false);
         }
     }
 }
@@ -350,7 +353,7 @@ mod tests {
         let after = process.readings(at(170));
         assert_eq!(after.monotonic, LocalTime::from_micros(70));
         assert_eq!(after.wall, LocalTime::from_micros(170));
-        // A second stop adds to the first.
+        // Suspensions accumulate.
         process.pause(at(200), &suspend);
         assert_eq!(process.readings(at(400)).monotonic, LocalTime::from_micros(200));
     }
@@ -360,7 +363,7 @@ mod tests {
         let setup = ProcessSetup { offset: Offset::from_micros(-5), ..ProcessSetup::default() };
         let mut process = Process::new(&setup);
         assert_eq!(process.readings(at(10)).wall, LocalTime::from_micros(5));
-        process.wall_ahead += 100;
+        process.wall_offset += 100;
         assert_eq!(process.readings(at(10)).wall, LocalTime::from_micros(105));
         assert_eq!(process.readings(at(10)).monotonic, LocalTime::from_micros(10));
     }
@@ -370,10 +373,10 @@ mod tests {
         let mut process = process(0);
         process.pause(at(10), &pause(20, Thread::Any));
         process.pause(at(20), &pause(5, Thread::Worker));
-        assert_eq!(process.frozen_until(Thread::Worker, at(25)), Some(at(30)));
+        assert_eq!(process.paused_until(Thread::Worker, at(25)), Some(at(30)));
         process.pause(at(28), &pause(10, Thread::Worker));
-        assert_eq!(process.frozen_until(Thread::Worker, at(30)), Some(at(38)));
-        assert_eq!(process.frozen_until(Thread::Renewer, at(30)), None);
-        assert_eq!(process.frozen_until(Thread::Any, at(30)), None);
+        assert_eq!(process.paused_until(Thread::Worker, at(30)), Some(at(38)));
+        assert_eq!(process.paused_until(Thread::Renewer, at(30)), None);
+        assert_eq!(process.paused_until(Thread::Any, at(30)), None);
     }
 }

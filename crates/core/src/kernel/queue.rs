@@ -1,4 +1,4 @@
-//! The queue of what is due, in the one order that every run follows.
+//! The event queue, whose total order makes runs deterministic.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -7,15 +7,15 @@ use crate::copy::clone_in_place;
 use crate::id::{ProcessId, RecordNo};
 use crate::time::Instant;
 
-/// What comes first among things due at the same instant.
+/// The priority among events at the same instant. Lower values come first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Class {
-    /// Clocks are stepped, and clocks reach a value that a lease depends on.
+    /// Clock steps and alarms.
     Clock = 0,
     /// Processes resume or restart, links heal.
     Resume = 1,
-    /// What waited for a frozen process is handled, by the time at which it was due.
-    Woken = 2,
+    /// Events that a pause deferred, in their original order.
+    Deferred = 2,
     /// Messages arrive, in the order sent.
     Delivery = 3,
     /// Timers fire, in the order set.
@@ -26,7 +26,6 @@ pub(crate) enum Class {
     Begin = 6,
 }
 
-/// Something due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Event {
     ClockStep { process: ProcessId, step: u16 },
@@ -42,8 +41,10 @@ pub(crate) enum Event {
     FaultBegin { fault: u16 },
 }
 
-/// An event's place in the order: instant, class, then for woken ones the time at which they were
-/// due and the class they had, then the order of creation. One number, compared at once.
+/// The sort key of an event, packed into one integer for fast comparison.
+///
+/// From the most significant bits: time, class, original time and class (deferred events only), and
+/// creation order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Key(u128);
 
@@ -60,62 +61,59 @@ impl Key {
         Self(key << ORDINAL_BITS | ordinal as u128)
     }
 
-    /// When the event is handled.
+    /// Returns the time at which the event is handled.
     pub(crate) fn at(self) -> Instant {
         Instant::from_micros((self.0 >> (128 - INSTANT_BITS)) as u64)
     }
 
-    /// Whether it waited for a frozen process.
-    pub(crate) fn is_woken(self) -> bool {
-        self.class() == Class::Woken as u64
+    pub(crate) fn is_deferred(self) -> bool {
+        self.class() == Class::Deferred as u64
     }
 
     fn class(self) -> u64 {
         (self.0 >> (128 - INSTANT_BITS - CLASS_BITS)) as u64 & ((1 << CLASS_BITS) - 1)
     }
 
-    /// When the event was first due.
+    /// Returns the time of the event before any deferral.
     pub(crate) fn due(self) -> Instant {
-        if !self.is_woken() {
+        if !self.is_deferred() {
             return self.at();
         }
         let micros = (self.0 >> (ORDINAL_BITS + CLASS_BITS)) as u64 & ((1 << INSTANT_BITS) - 1);
         Instant::from_micros(micros)
     }
 
-    /// The class it had when it was first due.
+    /// Returns the class of the event before any deferral.
     fn due_class(self) -> u64 {
-        if self.is_woken() {
+        if self.is_deferred() {
             (self.0 >> ORDINAL_BITS) as u64 & ((1 << CLASS_BITS) - 1)
         } else {
             self.class()
         }
     }
 
-    /// Its place in the order of creation.
     pub(crate) fn ordinal(self) -> u64 {
         self.0 as u64 & ((1 << ORDINAL_BITS) - 1)
     }
 }
 
-/// Ordered by the key, of which there are no two alike.
+/// A queued event. Keys are unique.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Entry {
     key: Key,
     event: Event,
 }
 
-/// How many of the next entries stand in order. Few runs ever have more in the queue.
+/// The capacity of the sorted list. Few runs queue more events than this.
 const NEAR: usize = 16;
 
-/// The queue. Keeps its memory from run to run.
+/// A priority queue optimized for few entries.
 ///
-/// The next few entries stand in a short list in order, where most are put near their place and
-/// taken from the end; only what does not fit goes through the heap. So a small run pays for no
-/// heap, and a large one never shifts a long list.
+/// The earliest entries live in a short sorted list, and only the overflow goes to a heap. Small
+/// runs never touch the heap, and large ones never shift a long list.
 #[derive(Debug, Default)]
 pub(crate) struct Queue {
-    /// The earliest is last. All of them are earlier than all of the heap.
+    /// Sorted latest first. Every entry is earlier than everything in the heap.
     near: Vec<Entry>,
     heap: BinaryHeap<Reverse<Entry>>,
     pushed: u64,
@@ -124,7 +122,6 @@ pub(crate) struct Queue {
 clone_in_place!(Queue { near, heap, pushed });
 
 impl Queue {
-    /// Forgets everything but its memory.
     pub(crate) fn clear(&mut self) {
         self.near.clear();
         self.heap.clear();
@@ -140,15 +137,15 @@ impl Queue {
         }
     }
 
-    /// Among the near ones, where there is room: past those that come earlier, from the last.
+    /// Inserts into the sorted list, which must have room.
     fn insert_near(&mut self, entry: Entry) {
-        let mut place = self.near.len();
+        let mut index = self.near.len();
         self.near.push(entry);
-        while place > 0 && self.near[place - 1].key < entry.key {
-            self.near[place] = self.near[place - 1];
-            place -= 1;
+        while index > 0 && self.near[index - 1].key < entry.key {
+            self.near[index] = self.near[index - 1];
+            index -= 1;
         }
-        self.near[place] = entry;
+        self.near[index] = entry;
     }
 
     fn insert_far(&mut self, entry: Entry) {
@@ -167,37 +164,36 @@ impl Queue {
         self.insert_near(entry);
     }
 
-    /// Adds an event.
     pub(crate) fn push(&mut self, at: Instant, class: Class, event: Event) {
         let ordinal = self.reserve();
         self.push_reserved(at, class, ordinal, event);
     }
 
-    /// The next place in the order of creation, for an event that may be queued later.
+    /// Reserves a position in the creation order for an event that may be queued later.
     pub(crate) fn reserve(&mut self) -> u64 {
         let ordinal = self.pushed;
         self.pushed += 1;
         ordinal
     }
 
-    /// Adds an event at a place that was reserved.
+    /// Adds an event with a reserved `ordinal`.
     pub(crate) fn push_reserved(&mut self, at: Instant, class: Class, ordinal: u64, event: Event) {
         self.insert(Entry { key: Key::new(at, class, 0, 0, ordinal), event });
     }
 
-    /// Puts off an event until its process wakes; it keeps the time at which it was due, and its
-    /// place among events due at the same time.
-    pub(crate) fn put_off(&mut self, key: Key, wake: Instant, event: Event) {
-        let key = Key::new(wake, Class::Woken, key.due().micros(), key.due_class(), key.ordinal());
+    /// Defers an event until its process resumes, preserving its order among deferred events.
+    pub(crate) fn defer(&mut self, key: Key, wake: Instant, event: Event) {
+        let key =
+            Key::new(wake, Class::Deferred, key.due().micros(), key.due_class(), key.ordinal());
         self.insert(Entry { key, event });
     }
 
-    /// Adds a step that belongs to what is being handled: it is due when that was.
-    pub(crate) fn push_step(&mut self, now: Instant, handled: Option<Key>, event: Event) {
-        match handled {
-            Some(key) if key.is_woken() => {
+    /// Adds a step. If the current event was deferred, the step inherits its original time.
+    pub(crate) fn push_step(&mut self, now: Instant, current: Option<Key>, event: Event) {
+        match current {
+            Some(key) if key.is_deferred() => {
                 let due = key.due().micros();
-                let key = Key::new(now, Class::Woken, due, Class::Step as u64, self.pushed);
+                let key = Key::new(now, Class::Deferred, due, Class::Step as u64, self.pushed);
                 self.pushed += 1;
                 self.insert(Entry { key, event });
             }
@@ -207,7 +203,6 @@ impl Queue {
 
     /// Takes the next event that is due at or before `until`.
     pub(crate) fn pop(&mut self, until: Instant) -> Option<(Key, Event)> {
-        // The heap's entries are all later than those near.
         let first = self.near.last().or_else(|| self.heap.peek().map(|first| &first.0))?;
         if first.key.at() > until {
             return None;
@@ -251,7 +246,7 @@ mod tests {
         queue.push(Instant::from_micros(10), Class::Step, step(1));
         queue.push(wake, Class::Delivery, step(3));
         while let Some((key, event)) = queue.pop(Instant::from_micros(50)) {
-            queue.put_off(key, wake, event);
+            queue.defer(key, wake, event);
         }
         for expected in 1..4 {
             let (key, event) = queue.pop(wake).expect("three events are queued");
@@ -270,7 +265,7 @@ mod tests {
         let mut expected = Vec::new();
         let mut taken = Vec::new();
         for i in 0..n {
-            // Early and late ones mixed, and taken now and then, so that both parts fill and empty.
+            // Mix early and late events to exercise both the list and the heap.
             let at = 1_000 * (i / 40) + i * 37 % 101;
             queue.push(Instant::from_micros(10_000 + at), Class::Timer, step(i as u8));
             expected.push((10_000 + at, i as u8));

@@ -1,12 +1,14 @@
-//! What a process's clocks showed at an instant of a run that is over.
+//! Clock readings reconstructed from a trace.
 
 use crate::id::ProcessId;
 use crate::kernel::process::Process;
 use crate::kernel::{Readings, Record, Setup, What};
 use crate::time::Instant;
 
-/// What a process's clocks show at an instant, after everything that happened then. Worked out
-/// from the records by the code that ran the clocks, so that it cannot say anything else.
+/// Returns a process's clock readings after all records up to and including `at`.
+///
+/// This replays pauses and clock steps through the simulator's own clock code. An unknown process
+/// reads zero.
 pub fn readings_at<P, N>(
     setup: &Setup,
     records: &[Record<P, N>],
@@ -23,7 +25,7 @@ pub fn readings_at<P, N>(
                     clocks.pause(record.at, pause);
                 }
             }
-            What::ClockStepped { by } => clocks.wall_ahead += by.micros(),
+            What::ClockStepped { by } => clocks.wall_offset += by.micros(),
             _ => {}
         }
     }

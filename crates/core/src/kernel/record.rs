@@ -1,79 +1,131 @@
-//! What a run leaves behind: one record for each thing that happened, with its cause.
+//! Trace records and their observers.
 
 use crate::id::{ProcessId, RecordNo};
 use crate::time::{Instant, Offset};
 
-/// A message's name as the kernel carries it: it compares labels and knows nothing of them.
+/// An opaque message name, which the kernel uses to match message faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Label(pub u64);
 
-/// One thing that happened.
+/// One event in a trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Record<P, N> {
+    /// The position in the trace.
     pub number: RecordNo,
+    /// The record that directly caused this one.
     pub cause: Option<RecordNo>,
+    /// The true time of the event.
     pub at: Instant,
+    /// The process at which the event happened.
     pub process: ProcessId,
+    /// The event itself.
     pub what: What<P, N>,
 }
 
-/// What can happen to a process.
+/// The kind and details of a [`Record`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum What<P, N> {
-    /// It sent a message, which will arrive at `arrives` unless something happens to it; none:
-    /// it was lost at once. The message is known by this record's number.
-    Sent { to: ProcessId, label: Label, payload: P, arrives: Option<Instant> },
-    /// A message reached it. A frozen process handles it on waking. A second `Delivered` of one
-    /// message is a duplicate.
-    Delivered { message: RecordNo, from: ProcessId, label: Label },
-    /// A message to it was lost.
-    Lost { message: RecordNo, from: ProcessId, label: Label, why: LossCause },
-    /// A pause of it began.
-    PauseBegan { pause: u16, until: Instant },
-    /// A pause of it ended; another may still hold it.
-    PauseEnded { pause: u16 },
-    /// It crashed.
+    /// The process sent a message. This record's number identifies the message.
+    Sent {
+        /// The receiver.
+        to: ProcessId,
+        /// The name of the message.
+        label: Label,
+        /// The contents of the message.
+        payload: P,
+        /// The expected arrival time, or `None` if the message was lost immediately.
+        arrives: Option<Instant>,
+    },
+    /// A message or a duplicate of it arrived. A paused process handles it after resuming.
+    Delivered {
+        /// The [`Sent`](Self::Sent) record of the message.
+        message: RecordNo,
+        /// The sender.
+        from: ProcessId,
+        /// The name of the message.
+        label: Label,
+    },
+    /// A message to the process was lost.
+    Lost {
+        /// The [`Sent`](Self::Sent) record of the message.
+        message: RecordNo,
+        /// The sender.
+        from: ProcessId,
+        /// The name of the message.
+        label: Label,
+        /// The cause of the loss.
+        why: LossCause,
+    },
+    /// A pause began.
+    PauseBegan {
+        /// An index into [`Setup::pauses`](super::Setup::pauses).
+        pause: u16,
+        /// The end of the pause.
+        until: Instant,
+    },
+    /// A pause ended. An overlapping one may still be active.
+    PauseEnded {
+        /// An index into [`Setup::pauses`](super::Setup::pauses).
+        pause: u16,
+    },
+    /// The process crashed.
     Crashed,
-    /// It came back.
+    /// The process restarted.
     Restarted,
-    /// Its wall clock was stepped.
-    ClockStepped { by: Offset },
-    /// A fault that concerns it began (partition, slow period).
-    FaultBegan { fault: u16 },
-    /// That fault ended.
-    FaultEnded { fault: u16 },
-    /// It noted something about itself. `refers_to` is another instant that the note names on
-    /// the process's own clock, translated to true time.
-    Note { note: N, refers_to: Option<Instant> },
-    /// The run was cut short at the limit of records.
+    /// The wall clock was stepped.
+    ClockStepped {
+        /// The size of the step; negative is backward.
+        by: Offset,
+    },
+    /// A fault involving the process began.
+    FaultBegan {
+        /// An index into [`Setup::faults`](super::Setup::faults).
+        fault: u16,
+    },
+    /// A fault involving the process ended.
+    FaultEnded {
+        /// An index into [`Setup::faults`](super::Setup::faults).
+        fault: u16,
+    },
+    /// The process recorded a note.
+    Note {
+        /// The contents of the note.
+        note: N,
+        /// A related time, such as an expiry, converted from local to true time.
+        refers_to: Option<Instant>,
+    },
+    /// The run stopped because it reached [`RECORD_LIMIT`](super::RECORD_LIMIT).
     CutShort,
 }
 
-/// Why a message was lost.
+/// The cause of a lost message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum LossCause {
-    /// A partition stood in the way when it was sent or when it arrived.
+    /// The link was partitioned when the message was sent or when it arrived.
     Partition,
+    /// A message fault dropped it.
     Dropped,
+    /// The receiver had crashed.
     ReceiverDown,
 }
 
-/// Somebody who watches a run as it happens.
+/// A consumer of records as a run produces them.
 pub trait Observer<P, N> {
-    /// Is told of each record, in order.
+    /// Called for each record, in order.
     fn observe(&mut self, record: &Record<P, N>);
 
-    /// Whether it wants to be told of such a note. Many runs are short, and then the copying counts.
+    /// Returns whether the observer needs this note. Skipped records are numbered but not built.
     fn wants_note(&self, _note: &N) -> bool {
         true
     }
 
-    /// Whether it wants to be told that such a message was sent.
+    /// Returns whether the observer needs the [`Sent`](What::Sent) record for this payload.
     fn wants_message(&self, _payload: &P) -> bool {
         true
     }
 
-    /// Is told when a timer of a process is due, as far as is known; none: it was cancelled. The
-    /// alarm is the slot after the last timer.
+    /// Called when a timer is set or canceled. The alarm uses the slot after the last timer.
+    ///
+    /// The due time is `None` if the timer was canceled or depends on a paused thread.
     fn timer(&mut self, _process: ProcessId, _slot: u8, _due: Option<Instant>) {}
 }

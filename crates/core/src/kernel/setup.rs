@@ -1,5 +1,4 @@
-//! What the kernel needs to know before a run: processes, clocks, links, pauses and faults, with
-//! every name already turned into a number.
+//! The kernel's configuration, with names resolved to ids.
 
 use crate::id::ProcessId;
 use crate::kernel::Label;
@@ -8,90 +7,97 @@ use crate::time::{Duration, Instant, Offset};
 /// A thread of a process. The lock service and resources have only [`Thread::Any`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Thread {
-    /// Whichever thread runs; frozen only when all are.
+    /// The whole process, which can run as long as any of its threads can.
     #[default]
     Any,
-    /// The one that runs the program.
+    /// The thread that runs the program.
     Worker,
-    /// The one that keeps the lease alive.
+    /// The thread that renews the lease.
     Renewer,
 }
 
 /// Everything the kernel needs for one run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Setup {
+    /// The end of the run, inclusive.
     pub until: Instant,
     /// The processes, by [`ProcessId`].
     pub processes: Vec<ProcessSetup>,
-    /// One-way delay from process i to process j, at place i * processes + j.
+    /// The latency from process `i` to process `j`, at index `i * processes.len() + j`.
     pub one_way: Vec<Duration>,
-    /// All pauses, of all processes.
+    /// The pauses of all processes.
     pub pauses: Vec<PauseSetup>,
-    /// Faults that begin at an instant.
+    /// The faults that begin at a fixed time.
     pub faults: Vec<FaultSetup>,
-    /// Faults of single messages, sorted by label; several may share one.
+    /// Faults of individual messages. Must be sorted by label; labels may repeat.
     pub message_faults: Vec<(Label, MessageFault)>,
 }
 
-/// One process's clocks.
+/// The configuration of one process.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ProcessSetup {
-    /// How much faster both clocks run than true time, in parts per million.
+    /// The drift of both clocks in parts per million; positive is fast.
     pub rate_ppm: i32,
-    /// How far the wall clock is ahead at the beginning.
+    /// The initial offset of the wall clock; positive is ahead.
     pub offset: Offset,
     /// Steps of the wall clock, in order.
     pub clock_steps: Vec<(Instant, Offset)>,
-    /// The process in whose store this one lives: it is frozen and down when that one is.
+    /// A process that hosts this one, and whose pauses and crashes also affect it.
     pub hosted_by: Option<ProcessId>,
 }
 
-/// One pause.
+/// A pause of one process.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PauseSetup {
+    /// The process to pause.
     pub process: ProcessId,
-    /// When it begins; none for a pause that its process begins itself, after a step.
+    /// The start, or `None` if the process triggers the pause after a step.
     pub at: Option<Instant>,
+    /// The duration in true time.
     pub length: Duration,
-    /// What it freezes: [`Thread::Any`] the whole process.
+    /// The thread to pause. [`Thread::Any`] pauses all of them.
     pub scope: Thread,
+    /// Whether the monotonic clock stops too, as in a suspended VM.
     pub stops_clock: bool,
-    /// For a throttled process: it runs so long, then stalls so long, in turns.
+    /// For CPU throttling, the alternating `(run, stall)` durations.
     pub slices: Option<(Duration, Duration)>,
 }
 
-/// One fault that begins at an instant.
+/// A fault that begins at a fixed time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FaultSetup {
+    /// The start of the fault.
     pub at: Instant,
-    /// How long it lasts; none: to the end.
+    /// The duration, or `None` for the rest of the run.
     pub length: Option<Duration>,
+    /// The effect of the fault.
     pub kind: FaultKind,
 }
 
-/// What a fault does.
+/// The effect of a timed fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FaultKind {
-    /// Cuts these links, each in the direction written.
+    /// Partitions the given `(from, to)` links, in that direction only.
     Cut(Vec<(ProcessId, ProcessId)>),
-    /// Makes these links take so long one way.
+    /// Overrides the latency of the given `(from, to)` links.
     Slow(Vec<(ProcessId, ProcessId)>, Duration),
-    /// Crashes a process, and restarts it after a while (none: never).
+    /// Crashes a process and restarts it after the given delay, if any.
     Crash(ProcessId, Option<Duration>),
-    /// Freezes a process from outside, its clocks running (a stalled lock service).
+    /// Pauses a process while its clocks keep running.
     Stall(ProcessId),
     /// Steps a process's wall clock.
     ClockStep(ProcessId, Offset),
-    /// Something the process itself knows about; it is told the fault's number.
+    /// Notifies a process, which implements the fault itself.
     Told(ProcessId),
 }
 
-/// What happens to one message.
+/// A fault that affects one message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MessageFault {
-    /// It takes so much longer.
+    /// Adds to the latency.
     Delay(Duration),
+    /// Loses the message.
     Drop,
-    /// It arrives once more, so much later.
+    /// Delivers another copy this long after the original.
     Duplicate(Duration),
 }

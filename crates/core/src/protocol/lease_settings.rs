@@ -1,21 +1,21 @@
-//! How a client handles its lease, as plain data. It stands here since two speak of it: the client,
-//! which does it, and each lock service, whose description says what its usual client does.
+//! The lease settings of a client. They live here because clients apply them and lock services
+//! supply their defaults.
 
 use crate::kernel::{Readings, When};
 use crate::setting::{Kind, Setting, Typed, Value, Word as _, word_enums};
 use crate::time::{Duration, LocalTime};
 
-/// How long a lease lives after it is granted or renewed.
+/// The lifetime of a lease after a grant or renewal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ttl {
-    /// It expires after so long on the lock service's clock.
+    /// The lease expires after this duration on the lock service's clock.
     After(Duration),
-    /// It never expires: a lock, not a lease.
+    /// The lease never expires.
     Never,
 }
 
 impl Ttl {
-    /// The length; none if it never expires.
+    /// Returns the duration, or `None` if the lease never expires.
     pub const fn length(self) -> Option<Duration> {
         match self {
             Self::After(length) => Some(length),
@@ -227,91 +227,117 @@ lease_settings! {
 }
 
 word_enums! {
-    /// From when a deadline is counted.
+    /// The event from which a client counts its deadline.
     pub enum CountedFrom {
-        /// From the request's sending: safe without knowing how long the reply took.
+        /// Sending the request. This is safe regardless of network delay.
         Request = "request",
-        /// From the first of several requests for the lock: a long wait uses the lease up.
+        /// Sending the first lock request, so that a long wait uses up the lease.
         FirstRequest = "first-request",
+        /// Handling the response. A delayed response makes the deadline too late.
         Reply = "reply",
-        /// From the first attempt to renew since the last one that succeeded.
+        /// The first renewal attempt after the last success, as in client-go.
         Renewal = "renewal",
     }
 
     /// One of a process's two clocks.
     pub enum ClockKind {
-        /// Never steps; may stand still while the machine sleeps.
+        /// Never steps, but may stop while the machine is suspended.
         Monotonic = "monotonic",
         /// The time of day; may be stepped.
         Wall = "wall",
     }
 
-    /// How a client learns that its lease is gone. Each way includes those before it.
+    /// The signals from which a client detects a lost lease. Each includes the previous ones.
     pub enum LearnsOfLoss {
+        /// No detection.
         Never = "never",
+        /// A denial or rejection.
         Reply = "reply",
+        /// The client's own deadline.
         Deadline = "deadline",
+        /// A notification from the lock service.
         Event = "event",
     }
 
-    /// What a client does when it learns of its loss.
+    /// A client's reaction to losing its lease.
     pub enum OnLoss {
+        /// Keeps working.
         Ignore = "ignore",
+        /// Ends the program.
         Stop = "stop",
+        /// Runs the program again from its first step.
         Restart = "restart",
     }
 
-    /// What a client makes of its lease after a restart.
+    /// The fate of a client's lease after a crash and restart.
     pub enum AfterRestart {
+        /// The client must acquire the lock again.
         Forget = "forget",
+        /// The client restores the lease from disk and trusts it until its deadline.
         Believe = "believe",
     }
 
-    /// What a client does when it is no longer sure of its lease.
+    /// A client's reaction when the lock service has been silent for too long.
     pub enum OnDoubt {
+        /// Keeps working.
         Ignore = "ignore",
+        /// Treats the lease as lost.
         Loss = "loss",
     }
 
-    /// What becomes of a step under way when the loss is learned.
+    /// The treatment of a step that is in progress when a loss is detected.
     pub enum InFlight {
-        /// It is finished: work to its end, a request is tried until it is answered.
+        /// The step runs to completion, including retries.
         Finish = "finish",
-        /// It is given up at once. What is in the network cannot be called back.
+        /// The step is canceled. Messages that were already sent still arrive.
         Cancel = "cancel",
     }
 
-    /// Who renews.
+    /// The thread that sends renewals.
     pub enum RenewedBy {
+        /// A background thread.
         Thread = "thread",
+        /// The worker, between steps.
         Worker = "worker",
     }
 
-    /// How long a client goes on renewing.
+    /// The point at which a client stops renewing, from earliest to latest.
     pub enum RenewsUntil {
+        /// The release is sent.
         Release = "release",
+        /// The release completes or the program exits.
         Exit = "exit",
+        /// Only a crash stops the renewals.
         ForEver = "for-ever",
     }
 
-    /// What a renewal extends.
+    /// The semantics of a renewal.
     pub enum RenewAs {
+        /// Extends the lease if the grant matches.
         Grant = "grant",
+        /// Extends the lease if the identity matches.
         Owner = "owner",
+        /// Requests a new grant.
         Reacquire = "reacquire",
+        /// Restores the client's grant unconditionally.
         Overwrite = "overwrite",
     }
 
-    /// Whose lease duration a candidate waits for.
+    /// The TTL that a candidate waits for before it takes over a lock record.
     pub enum JudgesBy {
+        /// The TTL stored in the record.
         Record = "record",
+        /// The candidate's own TTL.
         Own = "own",
     }
 
-    /// What a release compares before it frees the lock.
+    /// The condition for a release.
     pub enum ReleaseChecks {
+        /// Any client can release the lock.
         Nothing = "none",
+        /// The identity must match.
         Owner = "owner",
+        /// The grant must match.
         Grant = "grant",
     }
 }
@@ -335,7 +361,7 @@ impl ClockKind {
 }
 
 impl ReleaseChecks {
-    /// Whether a release frees a lock of that owner and that grant, given whether it names them.
+    /// Returns whether a release succeeds, given whether its owner and grant match the lock's.
     pub const fn allow(self, names_owner: bool, names_grant: bool) -> bool {
         match self {
             Self::Nothing => true,

@@ -1,156 +1,270 @@
-//! What processes leave in the trace about themselves.
+//! The events that processes record in the trace.
 
 use crate::id::{FencingToken, GrantNo, KeyId, ProcessId, ResourceNo, StepNo, ValueId};
 use crate::protocol::{MessageName, Outcome, RaftNote, Reason, Refusal, RequestKind};
 use crate::setting::word_enums;
 use crate::time::Instant;
 
-/// One thing a process says happened to it. The record around it says who and when; for grants,
-/// renewals and revivals the record's `refers_to` is the instant of expiry (none: never).
+/// An event that a process records about itself.
+///
+/// For grants, renewals and revivals, the enclosing record's `refers_to` is the expiry, if any.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Note {
-    /// Client: a step of the program began. `due` is earlier than the record where a pause
-    /// held it up.
-    StepBegan { step: StepNo, due: Instant },
-    /// Client: the program's last step is over; the client lives on.
+    /// A client began a step.
+    StepBegan {
+        /// The index of the step.
+        step: StepNo,
+        /// The scheduled time, which is earlier than the record if a pause delayed the step.
+        due: Instant,
+    },
+    /// A client completed its last step. Its process stays alive.
     ProgramEnded,
-    /// Client: it wants the lock and does not have it.
+    /// A client began waiting for the lock.
     WaitBegan,
-    /// Client: it no longer wants it (granted, or given up).
+    /// A client stopped waiting, with or without the lock.
     WaitEnded,
-    /// Client: it heard that it was granted and believes so.
-    Believed { grant: GrantNo, token: Option<FencingToken> },
-    /// Client: it heard that its lease was renewed.
-    RenewalHeard { grant: GrantNo },
-    /// Client: it no longer believes.
-    BeliefEnded { grant: GrantNo, why: BeliefEnd },
-    /// Client: it has heard nothing for so long that it is no longer sure of its lease.
-    Doubted { grant: GrantNo },
-    /// Client: it learned that its lease is gone. It may work on anyway.
-    LossLearned { grant: GrantNo, how: LossSign },
-    /// Client: it looked whether it still holds the lease.
-    Checked { at_service: bool, holds: bool },
-    /// Client: it read its own copy instead of asking the resource. `version` is that of the copy.
-    OwnCopyRead { resource: ResourceNo, version: u32 },
-    /// Client: a request got no answer in time. `last`: it will not be tried again.
-    TimedOut { request: MessageName, last: bool },
-    /// Client: the program ended before its last step.
-    Exited { why: ExitCause },
-    /// Client: after a loss, the program begins again.
+    /// A client began to believe that it holds the lock.
+    Believed {
+        /// The grant concerned.
+        grant: GrantNo,
+        /// The fencing token, if the system issues one.
+        token: Option<FencingToken>,
+    },
+    /// A client received the confirmation of a renewal.
+    RenewalHeard {
+        /// The grant concerned.
+        grant: GrantNo,
+    },
+    /// A client stopped believing that it holds the lock.
+    BeliefEnded {
+        /// The grant concerned.
+        grant: GrantNo,
+        /// The reason.
+        why: BeliefEnd,
+    },
+    /// A client has not heard from the lock service for too long.
+    Doubted {
+        /// The grant concerned.
+        grant: GrantNo,
+    },
+    /// A client detected the loss of its lease. It may keep working anyway.
+    LossLearned {
+        /// The grant concerned.
+        grant: GrantNo,
+        /// The evidence for the loss.
+        how: LossSign,
+    },
+    /// A client checked its lease.
+    Checked {
+        /// Whether it asked the lock service instead of its own clock.
+        at_service: bool,
+        /// Whether the check passed.
+        holds: bool,
+    },
+    /// A client read its cached copy of a resource.
+    OwnCopyRead {
+        /// The cached resource.
+        resource: ResourceNo,
+        /// The version of the copy.
+        version: u32,
+    },
+    /// A client's request timed out.
+    TimedOut {
+        /// The attempt that timed out.
+        request: MessageName,
+        /// Whether the retries are exhausted.
+        last: bool,
+    },
+    /// A client's program ended early.
+    Exited {
+        /// The reason.
+        why: ExitCause,
+    },
+    /// A client restarted its program after a loss.
     ProgramRestarted,
 
-    /// Lock service: granted.
-    Granted { grant: GrantNo, client: ProcessId, token: Option<FencingToken> },
-    /// Lock service: a client waits for the lock; with the token that it will have, if it has one
-    /// already. `in_line`: it gets the lock before those who ask later. Otherwise all who wait are
-    /// told when it is free.
-    Queued { client: ProcessId, token: Option<FencingToken>, in_line: bool },
-    /// Lock service: a client that waited is no longer there.
-    Unqueued { client: ProcessId },
-    /// Lock service: said no.
-    Refused { client: ProcessId, request: RequestKind, why: Refusal },
-    /// Lock service: extended a grant.
-    Renewed { grant: GrantNo },
-    /// Lock service: a grant is over.
-    GrantEnded { grant: GrantNo, by: GrantEnd },
-    /// Lock service: a grant that was over holds again.
-    GrantRevived { grant: GrantNo },
-    /// Lock service: a grant has its whole time again, though its holder did not ask for it.
-    Rearmed { grant: GrantNo },
-    /// Lock service: it gives the lock to nobody until the record's `refers_to`.
+    /// The service granted the lock.
+    Granted {
+        /// The grant concerned.
+        grant: GrantNo,
+        /// The requesting client.
+        client: ProcessId,
+        /// The fencing token, if the system issues one.
+        token: Option<FencingToken>,
+    },
+    /// The service added a waiter.
+    Queued {
+        /// The requesting client.
+        client: ProcessId,
+        /// The waiter's future token, if it is already assigned.
+        token: Option<FencingToken>,
+        /// Whether waiters are served in order instead of racing for the lock.
+        in_line: bool,
+    },
+    /// The service removed a waiter.
+    Unqueued {
+        /// The former waiter.
+        client: ProcessId,
+    },
+    /// The service denied a request.
+    Refused {
+        /// The requesting client.
+        client: ProcessId,
+        /// The kind of request.
+        request: RequestKind,
+        /// The reason.
+        why: Refusal,
+    },
+    /// The service renewed a grant.
+    Renewed {
+        /// The grant concerned.
+        grant: GrantNo,
+    },
+    /// A grant ended at the service.
+    GrantEnded {
+        /// The grant concerned.
+        grant: GrantNo,
+        /// The cause.
+        by: GrantEnd,
+    },
+    /// A grant that had ended became valid again.
+    GrantRevived {
+        /// The grant concerned.
+        grant: GrantNo,
+    },
+    /// The service restarted a grant's TTL without a renewal, for example after a failover.
+    Rearmed {
+        /// The grant concerned.
+        grant: GrantNo,
+    },
+    /// The service denies all lock requests until the record's `refers_to`.
     LockDelayed,
-    /// Lock service: answered a check.
-    CheckAnswered { client: ProcessId, holds: bool },
+    /// The service responded to a check.
+    CheckAnswered {
+        /// The requesting client.
+        client: ProcessId,
+        /// Whether the client holds the lock.
+        holds: bool,
+    },
 
-    /// Resource: decided about an operation.
+    /// A resource handled a read or write.
     Decided(Decision),
-    /// Resource: refuses that client from now on.
-    FencedOut { client: ProcessId },
+    /// A resource rejects a client from now on.
+    FencedOut {
+        /// The rejected client.
+        client: ProcessId,
+    },
 
-    /// Replica of a group.
+    /// An event at a Raft replica.
     Raft(RaftNote),
 }
 
 /// A resource's decision about one read or write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Decision {
-    /// The request that it answers: the client's which write or read, and which attempt.
+    /// The name of the request.
     pub request: MessageName,
+    /// Whether the operation is a write.
     pub is_write: bool,
+    /// The client that issued the operation.
     pub client: ProcessId,
+    /// The client's latest grant when it sent the request.
     pub grant: Option<GrantNo>,
+    /// The fencing token in the request.
     pub token: Option<FencingToken>,
+    /// The value to write. Meaningless for a read.
     pub value: ValueId,
+    /// The idempotency key in the request.
     pub key: Option<KeyId>,
-    /// The version that a read returned or a write left behind; what was refused changed nothing.
+    /// The version in the response. Each accepted write increments the version.
     pub version: u32,
-    /// Whether the writer had been refused the lock when it sent this.
+    /// See [`WriteRequest::lock_refused`](super::WriteRequest::lock_refused).
     pub lock_refused: bool,
-    /// Where a write depends on a read: the version read, as the writer knew it when it sent this.
+    /// See [`WriteRequest::computed_from`](super::WriteRequest::computed_from).
     pub computed_from: Option<u32>,
+    /// The result.
     pub outcome: Outcome,
+    /// The reason, if the operation was rejected.
     pub reason: Option<Reason>,
+    /// The token that the resource compared against before the operation.
     pub highest_before: FencingToken,
+    /// The token that it compares against afterward.
     pub highest_after: FencingToken,
 }
 
-/// Why a client stopped believing.
+/// The reason that a client stopped believing in a grant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum BeliefEnd {
+    /// The client sent a release.
     Released,
+    /// The client reacted to a loss.
     Lost(LossSign),
+    /// The program ended early.
     Exited,
+    /// The process crashed.
     Crashed,
-    /// It was granted anew.
+    /// The client received another grant.
     Replaced,
 }
 
-/// How a client learned that its lease is gone.
+/// The evidence from which a client concluded that it had lost its lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum LossSign {
+    /// A renewal was denied.
     RenewalRefused,
+    /// A check at the lock service failed.
     CheckFailed,
+    /// A release was denied.
     ReleaseRefused,
-    /// A write or read was refused as stale or not the holder's.
+    /// A resource rejected a read or write because the client was not the current holder.
     WriteRefused,
+    /// The client's deadline passed.
     Deadline,
-    /// It heard nothing for so long that it took the lease for lost.
+    /// The lock service was silent for too long.
     Silence,
-    /// The lock service said so.
+    /// The lock service sent a notification.
     Event,
-    /// The request with which it watches its lock has failed.
+    /// The client's watch on the lock failed.
     WatchFailed,
 }
 
-/// Why a program ended early.
+/// The reason that a program ended early.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ExitCause {
-    /// It has an exit step.
+    /// The program reached an `exit` step.
     Step,
+    /// A `check` step failed.
     CheckFailed,
-    /// try_acquire was refused.
+    /// A `try_acquire` step failed.
     NotGranted,
-    /// It waited for the lock as long as it was willing to.
+    /// An `acquire` step reached its time limit.
     GaveUp,
+    /// A write was rejected.
     WriteRefused,
+    /// The lease was lost.
     Loss,
 }
 
 word_enums! {
-    /// How a grant ended in server truth.
+    /// The reason that a grant ended at the lock service.
     pub enum GrantEnd {
+        /// The lease or session expired.
         Expiry = "expiry",
+        /// A client released the lock.
         Release = "release",
-        /// The same identity was granted anew.
+        /// The same identity acquired the lock again.
         Reacquired = "reacquired",
         /// Another client took it, or an overwrite displaced it.
         Takeover = "takeover",
+        /// An administrator revoked the grant.
         AdminRelease = "admin-release",
         /// The service lost the record.
         Evicted = "evict",
+        /// The record was deleted, together with its token counter.
         RecordDeleted = "delete-record",
+        /// The service lost its state in a crash or failover.
         StateLost = "state-lost",
-        /// The connection that it was bound to is closed.
+        /// The holder's connection closed.
         Disconnected = "disconnected",
     }
 }

@@ -1,4 +1,4 @@
-//! Requests, replies and events.
+//! Messages and their names.
 
 use crate::id::{FencingToken, GrantNo, IdentityId, KeyId, ProcessId, ValueId};
 use crate::kernel::Label;
@@ -6,183 +6,290 @@ use crate::protocol::{RaftMessage, ReleaseChecks, RenewAs, Ttl};
 use crate::setting::word_enums;
 use crate::time::{Duration, LocalTime};
 
-/// What travels in a message.
+/// The contents of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Payload {
-    /// Client to lock service: give me the lease. With `watch`, it wants to be told of a loss.
-    /// With `waits`, it may be put in a queue. `wall` is what the client's wall clock shows.
-    Acquire { identity: IdentityId, ttl: Ttl, watch: bool, waits: bool, wall: LocalTime },
-    /// Client to lock service: I am still there, and wait. The answer says what it may have missed:
-    /// still queued, granted, or free.
-    KeepPlace { identity: IdentityId },
-    /// Client to lock service: I no longer want the lock.
-    Withdraw { identity: IdentityId },
-    /// Client to lock service: keep my lease alive.
-    Renew {
+    /// Requests the lock.
+    Acquire {
+        /// The client's identity.
         identity: IdentityId,
-        grant: GrantNo,
-        renew_as: RenewAs,
+        /// The requested TTL.
         ttl: Ttl,
+        /// Whether the client subscribes to loss events.
         watch: bool,
+        /// Whether the service may queue the request.
+        waits: bool,
+        /// The client's wall clock when it sent the request.
         wall: LocalTime,
     },
-    /// Client to lock service: I am done.
-    Release { identity: IdentityId, grant: GrantNo, checks: ReleaseChecks },
-    /// Client to lock service: do I still hold it?
-    Check { identity: IdentityId, grant: GrantNo },
-    /// Client to lock service: what is the newest token? (A writer that re-reads it.)
+    /// Keeps a waiter's queue entry alive. The response is `Queued`, `Granted`, `LockFree` or
+    /// `Refused`.
+    KeepPlace {
+        /// The client's identity.
+        identity: IdentityId,
+    },
+    /// Removes a waiter from the queue. Has no response.
+    Withdraw {
+        /// The client's identity.
+        identity: IdentityId,
+    },
+    /// Requests a renewal.
+    Renew {
+        /// The client's identity.
+        identity: IdentityId,
+        /// The grant to renew.
+        grant: GrantNo,
+        /// The condition for renewing.
+        renew_as: RenewAs,
+        /// The requested TTL.
+        ttl: Ttl,
+        /// Whether the client subscribes to loss events.
+        watch: bool,
+        /// The client's wall clock when it sent the request.
+        wall: LocalTime,
+    },
+    /// Requests a release.
+    Release {
+        /// The client's identity.
+        identity: IdentityId,
+        /// The grant concerned.
+        grant: GrantNo,
+        /// The condition for releasing.
+        checks: ReleaseChecks,
+    },
+    /// Asks whether the client still holds the lock.
+    Check {
+        /// The client's identity.
+        identity: IdentityId,
+        /// The grant concerned.
+        grant: GrantNo,
+    },
+    /// Asks for the most recently issued token.
     AskNewestToken,
 
-    /// Lock service to client: granted.
-    Granted { grant: GrantNo, token: Option<FencingToken> },
-    /// Lock service to client: you are in the queue, and will be answered when it is your turn, or
-    /// told when to ask again.
+    /// Grants the lock.
+    Granted {
+        /// The grant concerned.
+        grant: GrantNo,
+        /// The fencing token, if the system issues one.
+        token: Option<FencingToken>,
+    },
+    /// Confirms that a lock request is queued. `Granted` or `LockFree` follows.
     Queued,
-    /// Lock service to client, before a grant: its TTL is not the one that you asked for.
-    TtlGiven { ttl: Ttl },
-    /// Lock service to client: renewed.
-    Renewed { grant: GrantNo },
-    /// Lock service to client: released.
-    Released { grant: GrantNo },
-    /// Lock service to client: you have released the lock once less than you took it, so it is still
-    /// yours.
-    StillHeld { grant: GrantNo, token: Option<FencingToken> },
-    /// Lock service to client: no.
-    Refused { why: Refusal },
-    /// Lock service to client: the answer to a check.
-    CheckAnswer { holds: bool },
-    /// Lock service to client: the newest token handed out.
-    NewestToken { token: Option<FencingToken> },
-    /// Lock service to client, unasked: this grant is over.
-    LeaseLost { grant: GrantNo },
-    /// Lock service to client, unasked: the request with which it watches its lock has failed. It does
-    /// not learn whether the lock is gone.
-    WatchFailed { grant: GrantNo },
-    /// Lock service to client, unasked: the lock may be free, ask again.
+    /// Announces, before a grant, that the service adjusted the requested TTL.
+    TtlGiven {
+        /// The effective TTL.
+        ttl: Ttl,
+    },
+    /// Confirms a renewal.
+    Renewed {
+        /// The grant concerned.
+        grant: GrantNo,
+    },
+    /// Confirms a release.
+    Released {
+        /// The grant concerned.
+        grant: GrantNo,
+    },
+    /// Confirms the release of one hold on a reentrant lock that has more.
+    StillHeld {
+        /// The grant concerned.
+        grant: GrantNo,
+        /// The fencing token, if the system issues one.
+        token: Option<FencingToken>,
+    },
+    /// Denies a request to the lock service.
+    Refused {
+        /// The reason.
+        why: Refusal,
+    },
+    /// The response to `Check`.
+    CheckAnswer {
+        /// Whether the client holds the lock.
+        holds: bool,
+    },
+    /// The response to `AskNewestToken`.
+    NewestToken {
+        /// The fencing token, if the system issues one.
+        token: Option<FencingToken>,
+    },
+    /// Notifies a subscribed client that its grant has ended.
+    LeaseLost {
+        /// The grant concerned.
+        grant: GrantNo,
+    },
+    /// Notifies a client that its watch failed. The grant may still be valid.
+    WatchFailed {
+        /// The grant concerned.
+        grant: GrantNo,
+    },
+    /// Notifies a waiter that it should request the lock again.
     LockFree,
-    /// Node to node of one lock service. `what` says it in words, such as "copies its state"; what
-    /// the numbers mean is the system's own.
-    Peer { what: &'static str, data: [u64; 2] },
-    /// Replica to replica of one group.
+    /// A message between lock service nodes.
+    Peer {
+        /// A description for display, such as "copies its state".
+        what: &'static str,
+        /// System-specific data.
+        data: [u64; 2],
+    },
+    /// A message between Raft replicas.
     Raft(RaftMessage),
-    /// Replica to client: it does not lead, ask that one.
-    AskInstead { node: ProcessId },
+    /// Redirects a client to the Raft leader.
+    AskInstead {
+        /// The presumed leader.
+        node: ProcessId,
+    },
 
-    /// Client to resource: read.
-    Read { grant: Option<GrantNo>, token: Option<FencingToken> },
-    /// Client to resource: write.
+    /// Reads a resource.
+    Read {
+        /// The reader's latest grant.
+        grant: Option<GrantNo>,
+        /// The fencing token, if the system issues one.
+        token: Option<FencingToken>,
+    },
+    /// Writes to a resource.
     Write(WriteRequest),
-    /// Client to resource: refuse that client from now on.
-    FenceOut { client: ProcessId },
+    /// Tells a resource to reject a client from now on.
+    FenceOut {
+        /// The client to reject.
+        client: ProcessId,
+    },
 
-    /// Resource to client: the answer to a read, with the version read.
-    ReadAnswer { refused: Option<Reason>, version: u32 },
-    /// Resource to client: the answer to a write, with the version it left behind.
-    WriteAnswer { outcome: Outcome, reason: Option<Reason>, version: u32 },
-    /// Resource to client: that client is refused from now on.
-    FencedOut { client: ProcessId },
+    /// The response to `Read`.
+    ReadAnswer {
+        /// The reason, if the read was rejected.
+        refused: Option<Reason>,
+        /// The current version.
+        version: u32,
+    },
+    /// The response to `Write`.
+    WriteAnswer {
+        /// The resource's decision.
+        outcome: Outcome,
+        /// The reason, if the write was rejected.
+        reason: Option<Reason>,
+        /// The resulting version.
+        version: u32,
+    },
+    /// The response to `FenceOut`.
+    FencedOut {
+        /// The client that is now rejected.
+        client: ProcessId,
+    },
 
-    /// Client to lock service: its operating system closes the connection of a process that is gone.
+    /// Tells the lock service that the connection of a dead client has closed.
     Disconnected,
 
-    /// Lock service to client, which wants the lock: this is its record, see whether it is free.
+    /// The response to `Acquire` from a service that only stores a lock record.
     Record(LockRecord),
-    /// Client to lock service: replace the record, if it has not changed.
+    /// Requests a compare-and-swap of the lock record.
     WriteRecord(RecordWrite),
 
-    /// One of several independent nodes to client: yes. The grant is there for observers, once a
-    /// majority has said yes.
-    Yes { grant: Option<GrantNo> },
-    /// Client to independent nodes: that attempt failed, forget what was granted to it.
-    TakeBack { attempt: Label },
+    /// A vote in favor, from one of several independent nodes.
+    Yes {
+        /// The grant, once a majority has accepted the lock request.
+        grant: Option<GrantNo>,
+    },
+    /// Tells independent nodes to undo a failed lock request.
+    TakeBack {
+        /// The label of the failed request.
+        attempt: Label,
+    },
 
-    /// Lock service to client: no, somebody holds it for so long, and will be heard of when it is
-    /// released before.
-    HeldFor { left: Duration },
+    /// Denies a lock request. `LockFree` follows if the holder releases early.
+    HeldFor {
+        /// The holder's remaining TTL.
+        left: Duration,
+    },
 }
 
-/// The record of a lock, as a lock service stores it that does not judge it.
+/// A lock record whose expiry is decided by clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct LockRecord {
-    /// Which write made it what it is; none: there is no record. It tells two states apart and has
-    /// no order.
+    /// An opaque, unordered version, or `None` if the record does not exist.
     pub version: Option<Label>,
-    /// Whom it names as the holder.
+    /// The holder, if any.
     pub identity: Option<IdentityId>,
-    /// How long it must have stood unchanged before somebody else may take it.
+    /// The time for which the record must stay unchanged before a takeover.
     pub ttl: Ttl,
 }
 
-/// A client's new state of the record.
+/// A compare-and-swap of a [`LockRecord`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct RecordWrite {
+    /// The new holder.
     pub identity: IdentityId,
-    /// The version that it replaces, and no other.
+    /// The expected version, or `None` to create the record.
     pub replaces: Option<Label>,
-    /// The grant that the writer holds already and renews; none: it takes the lock.
+    /// The grant being renewed, or `None` to acquire the lock.
     pub renews: Option<GrantNo>,
+    /// The TTL to store.
     pub ttl: Ttl,
 }
 
-/// Everything a write carries.
+/// A write to a resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct WriteRequest {
-    /// The grant the writer acts under. The resource does not look at it; observers do.
+    /// The writer's latest grant. Used only by monitors and the `lock-key` check.
     pub grant: Option<GrantNo>,
+    /// The fencing token.
     pub token: Option<FencingToken>,
+    /// The value to write.
     pub value: ValueId,
-    /// The version it last learned of, 0 if none.
+    /// The last version that the writer saw, or 0.
     pub version: u32,
+    /// The idempotency key.
     pub key: Option<KeyId>,
-    /// Whether the writer's last request for the lock was refused, or not answered in time. For
-    /// observers, too.
+    /// Whether the writer's last lock request was denied or timed out. Used only by monitors.
     pub lock_refused: bool,
-    /// Where the value was computed from a read: the version that the writer's last answered read
-    /// returned, 0 if none. The resource does not look at it either.
+    /// For a read-modify-write, the version that was read, or 0 if no read succeeded. Used only by
+    /// monitors.
     pub computed_from: Option<u32>,
 }
 
-/// Why the lock service said no.
+/// The reason that a lock service denied a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Refusal {
+    /// The lock is already held.
     Held,
-    /// The grant named is over.
+    /// The grant has expired.
     Expired,
+    /// The client does not hold the lock.
     NotHolder,
-    /// Nobody gets the lock yet, because its last holder did not give it back.
+    /// A lock delay is in effect, because the last holder did not release the lock.
     LockDelay,
-    /// The connection broke before it could answer.
+    /// The connection closed while the request was waiting.
     Disconnected,
 }
 
-/// What a system's usual client library reports when the answer is no: an exception, a status code,
-/// a return value. Empty: nothing of its own.
+/// The exceptions, status codes or return values of a system's standard client library.
+///
+/// An empty string means that the library has no specific error.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ErrorNames {
-    /// Somebody else holds the lock.
+    /// The error when the lock is already held.
     pub held: &'static str,
-    /// A renewal or release by somebody who does not hold it, or no longer.
+    /// The error for a renewal or release by a client that is not the holder.
     pub lost: &'static str,
-    /// A write, refused in the lock service's own store.
+    /// The error for a write that the service's own store rejects.
     pub write: &'static str,
-    /// What it says of its session.
+    /// The names of session states.
     pub session: SessionNames,
 }
 
-/// What a system's usual client library calls the states of its session or connection. Empty: it has
-/// no such state.
+/// A client library's names for session states. An empty string means that it has no such state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SessionNames {
-    /// It has heard nothing for too long.
+    /// The service has been silent for too long.
     pub in_doubt: &'static str,
-    /// It has heard from the lock service again.
+    /// Contact has been restored.
     pub back: &'static str,
-    /// The session is over, and the lock with it.
+    /// The session has ended and the lock is lost.
     pub lost: &'static str,
 }
 
 impl ErrorNames {
-    /// Those of a system that reports nothing of its own.
+    /// No specific errors.
     pub const NONE: Self = Self {
         held: "",
         lost: "",
@@ -190,7 +297,7 @@ impl ErrorNames {
         session: SessionNames { in_doubt: "", back: "", lost: "" },
     };
 
-    /// What is reported for that refusal.
+    /// Returns the error reported for a denial.
     pub const fn of(&self, why: Refusal) -> &'static str {
         match why {
             Refusal::Held | Refusal::LockDelay => self.held,
@@ -201,73 +308,84 @@ impl ErrorNames {
 }
 
 word_enums! {
-    /// What a resource did with an operation.
+    /// The result of an operation on a resource.
     pub enum Outcome {
-        /// Applied (or, for a read, answered).
+        /// The write was applied or the read was served.
         Accepted = "accepted",
+        /// A check failed.
         Rejected = "rejected",
-        /// A repetition: the first result was given back, nothing was applied.
+        /// The idempotency key was known, so the original result was returned.
         Deduplicated = "deduplicated",
     }
 }
 
 word_enums! {
-    /// Why a resource refused.
+    /// The reason that a resource rejected an operation.
     pub enum Reason {
         /// The token is lower than the highest one seen.
         StaleToken = "stale token",
+        /// The required token is missing.
         NoToken = "no token",
-        /// The token is not the one that was adopted first.
+        /// The token differs from the first one accepted.
         TokenDiffers = "token differs",
-        /// The version is not the one the writer learned.
+        /// The resource has changed since the writer last saw it.
         VersionChanged = "version changed",
+        /// The client does not hold the lock.
         NotTheHolder = "not the holder",
+        /// The client has been fenced out explicitly.
         FencedOut = "fenced out",
     }
 }
 
 impl Reason {
-    /// Whether a client that hears it knows that its lease is gone.
+    /// Returns whether this rejection proves to a client that it has lost its lease.
     pub const fn tells_of_loss(self) -> bool {
         matches!(self, Self::StaleToken | Self::NotTheHolder)
     }
 }
 
-/// What a request asks for; with a client and a number it names a message.
+/// The kind of request that a message belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum RequestKind {
-    /// `acquire` (and try_acquire).
+    /// A lock request, blocking or not.
     Acquire = 1,
+    /// A renewal.
     Renew = 2,
+    /// A release.
     Release = 3,
-    /// `check` at the service.
+    /// A check at the lock service.
     Check = 4,
+    /// A read.
     Read = 5,
+    /// A write.
     Write = 6,
-    /// Asking for the newest token before a write; has no name in the format.
+    /// A request for the newest token.
     Token = 7,
-    /// `fence_out`; has no name in the format.
+    /// A request to fence out a client.
     FenceOut = 8,
-    /// The service's unasked word that a lease is lost; has no name in the format.
+    /// A one-way notification.
     Event = 9,
-    /// From one node of the lock service to another; has no name in the format.
+    /// A message between nodes or replicas.
     Peer = 10,
 }
 
-/// A message's name in parts: `<client>.<kind>#<n>.try<k>[.reply]`.
+/// A message name, written as `<client>.<kind>#<n>[.try<attempt>][.reply]`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct MessageName {
+    /// The client involved, or the sender of a peer message.
     pub client: ProcessId,
+    /// The kind of request.
     pub kind: RequestKind,
-    /// Which step of that kind, from 1 (renewals: in the order sent).
+    /// The 1-based number among the client's steps of this kind, or among its renewals.
     pub n: u16,
-    /// Which attempt, from 1.
+    /// The attempt number, starting at 1.
     pub attempt: u16,
+    /// Whether this is the response.
     pub reply: bool,
 }
 
 impl RequestKind {
-    /// The format's word for it.
+    /// Returns the name used in scenario files.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Acquire => "acquire",
@@ -310,7 +428,7 @@ impl MessageName {
         !matches!(self.kind, RequestKind::Token | RequestKind::FenceOut | RequestKind::Event)
     }
 
-    /// The name as the kernel's opaque label.
+    /// Packs the name into a kernel label.
     pub const fn label(self) -> Label {
         Label(
             (self.client.0 as u64) << 48
@@ -321,12 +439,12 @@ impl MessageName {
         )
     }
 
-    /// Whether a label names a message about a request of that kind.
+    /// Returns whether `label` has the given kind, without unpacking it.
     pub const fn is_of(label: Label, kind: RequestKind) -> bool {
         label.0 >> 40 & 0xff == kind as u64
     }
 
-    /// The name behind a label made by [`MessageName::label`].
+    /// Unpacks a label made by [`MessageName::label`].
     pub const fn from_label(label: Label) -> Self {
         Self {
             client: ProcessId((label.0 >> 48) as u8),
@@ -337,12 +455,12 @@ impl MessageName {
         }
     }
 
-    /// The name of the answer.
+    /// Returns the name of the response to this request.
     pub const fn answer(self) -> Self {
         Self { reply: true, ..self }
     }
 
-    /// The name as the format writes it: `A.write#1`, `A.acquire#1.try2.reply`.
+    /// Formats the name as in scenario files: `A.write#1`, `A.acquire#1.try2.reply`.
     pub fn text(self, client: &str) -> String {
         let attempt =
             if self.attempt > 1 { format!(".try{}", self.attempt) } else { String::new() };
@@ -360,7 +478,7 @@ mod tests {
         let (client, kind) = (ProcessId(1), RequestKind::Write);
         let name = MessageName { client, kind, n: 2, attempt: 1, reply: false };
         assert_eq!(name.text("B"), "B.write#2");
-        // A question for the newest token is no attempt.
+        // A token request has attempt number 0.
         assert_eq!(MessageName { attempt: 0, ..name }.text("B"), "B.write#2");
         let again = MessageName { attempt: 3, ..name }.answer();
         assert_eq!(again.text("B"), "B.write#2.try3.reply");

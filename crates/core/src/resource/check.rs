@@ -1,47 +1,48 @@
-//! What resources check before they accept, one row each, and several checks at one resource.
+//! The checks that guard a resource.
 
 use crate::setting::word_enums;
 
 word_enums! {
-    /// What a resource checks before it accepts.
+    /// A condition that a resource checks before it accepts a write.
     pub enum Check {
-        /// Nothing, though it could.
+        /// No check, although one could be added.
         None = "none",
-        /// The fencing token: the highest one seen passes, and a higher one raises it.
+        /// Rejects tokens lower than the highest one accepted (Kleppmann, "How to do distributed
+        /// locking", 2016).
         Token = "token",
-        /// That the token equals the first one it saw: the classic mistake.
+        /// Accepts only the first token seen. This common mistake locks out every later holder.
         TokenEqual = "token-equal",
-        /// The version the writer learned: compare-and-set.
+        /// Compare-and-set on the version that the writer last saw.
         Version = "version",
-        /// The idempotency key: a repetition gets the first result back.
+        /// Returns the original result for a repeated idempotency key.
         IdempotencyKey = "idempotency-key",
-        /// As [`Check::Token`], and an equal token from another client is refused.
+        /// Like [`Check::Token`], but also rejects an equal token from a different client.
         TokenOneWriter = "token-one-writer",
-        /// That the writer holds the lock, in the lock service's own store.
+        /// Requires the writer to hold the lock. The resource must be in the lock service's store.
         LockKey = "lock-key",
-        /// Nothing, and it cannot.
+        /// No check, and none can be added.
         External = "external",
     }
 }
 
 impl Check {
-    /// Whether it keeps the highest token seen as a fence.
+    /// Returns whether the check tracks the highest token.
     pub const fn is_fence(self) -> bool {
         matches!(self, Self::Token | Self::TokenOneWriter)
     }
 
-    /// Whether it compares tokens.
+    /// Returns whether the check compares tokens.
     pub const fn compares_tokens(self) -> bool {
         self.is_fence() || matches!(self, Self::TokenEqual)
     }
 
-    /// Whether it stands for having no check.
+    /// Returns whether the check accepts everything.
     pub const fn is_nothing(self) -> bool {
         matches!(self, Self::None | Self::External)
     }
 }
 
-/// The checks of one resource, in the order in which it makes them.
+/// The checks of one resource, in evaluation order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Checks(Vec<Check>);
 
@@ -64,17 +65,17 @@ impl From<Vec<Check>> for Checks {
 }
 
 impl Checks {
-    /// Whether this check is among them.
+    /// Returns whether the list contains `check`.
     pub fn has(&self, check: Check) -> bool {
         self.0.contains(&check)
     }
 
-    /// All of them, in order.
+    /// Returns the checks in evaluation order.
     pub fn as_slice(&self) -> &[Check] {
         &self.0
     }
 
-    /// The check, if there is only one.
+    /// Returns the check if there is exactly one.
     pub fn only(&self) -> Option<Check> {
         match self.0[..] {
             [check] => Some(check),
@@ -82,7 +83,7 @@ impl Checks {
         }
     }
 
-    /// The one that keeps a fence.
+    /// Returns the first check that tracks the highest token.
     pub fn fence(&self) -> Option<Check> {
         self.0.iter().copied().find(|check| check.is_fence())
     }

@@ -1,60 +1,56 @@
-//! A resource's state machine: it decides about each operation as it arrives.
+//! The state machine of a resource.
 
 use crate::copy::clone_in_place;
 use crate::id::{FencingToken, GrantNo, KeyId, ProcessId};
 use crate::kernel::{Effect, Label, Readings, Thread, Wake};
-use crate::protocol::{Decision, MessageName, Note, Outcome, Payload, Reason, WriteRequest};
+use crate::protocol::{
+    Decision, Effects, MessageName, Note, Outcome, Payload, Reason, WriteRequest,
+};
 use crate::resource::{Check, Settings};
 use crate::time::LocalTime;
 
-type Effects = Vec<Effect<Payload, Note>>;
-
-/// The first result under an idempotency key.
+/// The stored result for an idempotency key.
 #[derive(Clone, Copy, Debug)]
-struct Remembered {
+struct StoredResult {
     key: KeyId,
     at: LocalTime,
     version: u32,
 }
 
-/// Why a write is not applied.
-enum Objection {
-    Refused(Reason),
-    /// Its key is known: it gets the first result back.
-    Known {
-        version: u32,
-    },
+/// The reason for not applying a write.
+enum Failure {
+    Rejected(Reason),
+    Duplicate { version: u32 },
 }
 
-/// One resource. One value serves many runs and keeps its memory.
+/// A resource that checks and applies operations in arrival order. Can be reused across runs.
 #[derive(Debug, Default)]
 pub struct Resource {
     highest: FencingToken,
-    /// For the check of equality: the first token it saw.
-    adopted: Option<FencingToken>,
-    /// Who raised the fence to where it stands.
+    /// The first token accepted, for [`Check::TokenEqual`].
+    first_token: Option<FencingToken>,
+    /// The last client to present the highest token.
     raised_by: Option<ProcessId>,
     version: u32,
-    remembered: Vec<Remembered>,
-    /// The clients refused from now on, one bit each.
+    results: Vec<StoredResult>,
+    /// The clients that are fenced out, as a bit set.
     fenced_out: u64,
 }
 
-clone_in_place!(Resource { highest, adopted, raised_by, version, remembered, fenced_out });
+clone_in_place!(Resource { highest, first_token, raised_by, version, results, fenced_out });
 
 impl Resource {
-    /// Prepares a run.
+    /// Resets the resource for a new run.
     pub fn begin(&mut self, settings: &Settings) {
         self.highest = settings.highest_token;
-        self.adopted = None;
+        self.first_token = None;
         self.raised_by = None;
         self.version = 0;
-        self.remembered.clear();
+        self.results.clear();
         self.fenced_out = 0;
     }
 
-    /// Handles what woke the resource. `holds` answers, for a resource in the lock service's own
-    /// store, whether a grant is current.
+    /// Handles one event. `holds` reports whether a grant is current, for [`Check::LockKey`].
     pub fn wake(
         &mut self,
         settings: &Settings,
@@ -65,7 +61,7 @@ impl Resource {
     ) {
         let Wake::Message { from, thread, label, payload } = wake else { return };
         let request = MessageName::from_label(label);
-        let answer = match payload {
+        let response = match payload {
             Payload::Write(write) => self.write(settings, now, request, write, holds, out),
             Payload::Read { grant, token } => self.read(settings, request, grant, token, out),
             Payload::FenceOut { client } => {
@@ -75,7 +71,7 @@ impl Resource {
             }
             _ => return,
         };
-        reply(from, thread, label, answer, out);
+        reply(from, thread, label, response, out);
     }
 
     fn write(
@@ -89,10 +85,10 @@ impl Resource {
     ) -> Payload {
         let client = request.client;
         let highest_before = self.highest_seen();
-        let objection = self.objection(settings, now, client, &write, holds);
-        let (outcome, refused, version) = match objection {
-            Some(Objection::Refused(reason)) => (Outcome::Rejected, Some(reason), self.version),
-            Some(Objection::Known { version }) => (Outcome::Deduplicated, None, version),
+        let failure = self.run_checks(settings, now, client, &write, holds);
+        let (outcome, refused, version) = match failure {
+            Some(Failure::Rejected(reason)) => (Outcome::Rejected, Some(reason), self.version),
+            Some(Failure::Duplicate { version }) => (Outcome::Deduplicated, None, version),
             None => {
                 self.accept(settings, now, client, &write);
                 (Outcome::Accepted, None, self.version)
@@ -130,7 +126,7 @@ impl Resource {
         let fence = settings.checks.fence().filter(|_| settings.fence_on_reads);
         let refused = match (fence, token) {
             _ if self.is_fenced_out(client) => Some(Reason::FencedOut),
-            (Some(fence), Some(token)) => self.fence(fence, client, token),
+            (Some(fence), Some(token)) => self.check_fence(fence, client, token),
             _ => None,
         };
         if let (None, Some(_), Some(token)) = (refused, fence, token) {
@@ -156,29 +152,28 @@ impl Resource {
         Payload::ReadAnswer { refused, version: self.version }
     }
 
-    /// What the first check that does not let a write pass has against it.
-    fn objection(
+    /// Runs the checks in order and returns the first failure.
+    fn run_checks(
         &self,
         settings: &Settings,
         now: Readings,
         client: ProcessId,
         write: &WriteRequest,
         holds: impl Fn(GrantNo) -> bool,
-    ) -> Option<Objection> {
+    ) -> Option<Failure> {
         if self.is_fenced_out(client) {
-            return Some(Objection::Refused(Reason::FencedOut));
+            return Some(Failure::Rejected(Reason::FencedOut));
         }
         settings.checks.as_slice().iter().find_map(|check| {
             if *check == Check::IdempotencyKey {
-                let first = self.recall(settings, now, write.key)?;
-                return Some(Objection::Known { version: first.version });
+                let first = self.stored_result(settings, now, write.key)?;
+                return Some(Failure::Duplicate { version: first.version });
             }
-            self.refusal(*check, client, write, &holds).map(Objection::Refused)
+            self.run_check(*check, client, write, &holds).map(Failure::Rejected)
         })
     }
 
-    /// What one check has against a write.
-    fn refusal(
+    fn run_check(
         &self,
         check: Check,
         client: ProcessId,
@@ -189,11 +184,13 @@ impl Resource {
             Check::None | Check::External | Check::IdempotencyKey => None,
             Check::Token | Check::TokenOneWriter => match write.token {
                 None => Some(Reason::NoToken),
-                Some(token) => self.fence(check, client, token),
+                Some(token) => self.check_fence(check, client, token),
             },
-            Check::TokenEqual => match (write.token, self.adopted) {
+            Check::TokenEqual => match (write.token, self.first_token) {
                 (None, _) => Some(Reason::NoToken),
-                (Some(token), Some(adopted)) if token != adopted => Some(Reason::TokenDiffers),
+                (Some(token), Some(first_token)) if token != first_token => {
+                    Some(Reason::TokenDiffers)
+                }
                 _ => None,
             },
             Check::Version => (write.version != self.version).then_some(Reason::VersionChanged),
@@ -201,13 +198,13 @@ impl Resource {
         }
     }
 
-    /// What the fence has against a token.
-    fn fence(&self, check: Check, client: ProcessId, token: FencingToken) -> Option<Reason> {
+    fn check_fence(&self, check: Check, client: ProcessId, token: FencingToken) -> Option<Reason> {
         if token < self.highest {
             return Some(Reason::StaleToken);
         }
-        let is_anothers = token == self.highest && self.raised_by.is_some_and(|by| by != client);
-        (check == Check::TokenOneWriter && is_anothers).then_some(Reason::NotTheHolder)
+        let is_other_writer =
+            token == self.highest && self.raised_by.is_some_and(|by| by != client);
+        (check == Check::TokenOneWriter && is_other_writer).then_some(Reason::NotTheHolder)
     }
 
     fn accept(
@@ -220,15 +217,15 @@ impl Resource {
         self.version += 1;
         if let Some(token) = write.token {
             if settings.checks.has(Check::TokenEqual) {
-                self.adopted = Some(token);
+                self.first_token = Some(token);
             }
             if settings.checks.fence().is_some() {
                 self.raise(client, token);
             }
         }
         if let Some(key) = write.key.filter(|_| settings.checks.has(Check::IdempotencyKey)) {
-            self.remembered.retain(|first| first.key != key);
-            self.remembered.push(Remembered { key, at: now.monotonic, version: self.version });
+            self.results.retain(|first| first.key != key);
+            self.results.push(StoredResult { key, at: now.monotonic, version: self.version });
         }
     }
 
@@ -237,9 +234,14 @@ impl Resource {
         self.raised_by = Some(client);
     }
 
-    /// The first result under that key, while it is remembered.
-    fn recall(&self, settings: &Settings, now: Readings, key: Option<KeyId>) -> Option<Remembered> {
-        let first = self.remembered.iter().find(|first| Some(first.key) == key)?;
+    /// Returns the stored result for `key`, unless its retention period has passed.
+    fn stored_result(
+        &self,
+        settings: &Settings,
+        now: Readings,
+        key: Option<KeyId>,
+    ) -> Option<StoredResult> {
+        let first = self.results.iter().find(|first| Some(first.key) == key)?;
         let is_kept =
             settings.retention.is_none_or(|retention| now.monotonic < first.at + retention);
         is_kept.then_some(*first)
@@ -250,7 +252,7 @@ impl Resource {
     }
 
     fn highest_seen(&self) -> FencingToken {
-        self.adopted.unwrap_or(self.highest)
+        self.first_token.unwrap_or(self.highest)
     }
 }
 

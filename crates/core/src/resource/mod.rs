@@ -1,4 +1,4 @@
-//! The things that leases protect, and what each of them checks.
+//! The resources that leases protect.
 
 mod check;
 mod machine;
@@ -11,11 +11,11 @@ use crate::setting::word_enums;
 use crate::time::Duration;
 
 word_enums! {
-    /// What a resource keeps.
+    /// The data model of a resource.
     pub enum Kind {
-        /// The last value.
+        /// Keeps only the last value.
         Register = "register",
-        /// Every value.
+        /// Appends every value.
         Log = "log",
     }
 }
@@ -23,14 +23,14 @@ word_enums! {
 /// One resource's settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Settings {
-    /// What it checks.
+    /// The checks applied to each write.
     pub checks: Checks,
-    /// What it keeps.
+    /// The data model.
     pub kind: Kind,
-    /// The highest token it has seen before the run.
+    /// The initial value of the highest token seen.
     pub highest_token: FencingToken,
-    /// How long it remembers idempotency keys; none: for ever.
+    /// The time for which idempotency keys are kept. `None` keeps them forever.
     pub retention: Option<Duration>,
-    /// Whether reads that carry a token raise the fence and are refused when stale.
+    /// Whether reads that carry a token are checked and raise the fence, like writes.
     pub fence_on_reads: bool,
 }

@@ -1,4 +1,4 @@
-//! Pauses, crashes, steps of clocks, and the other faults.
+//! Pauses, crashes, clock steps and link faults.
 
 use crate::id::ProcessId;
 use crate::kernel::queue::{Class, Event};
@@ -13,12 +13,12 @@ impl<P: Copy> Kernel<P> {
         observer: &mut O,
     ) {
         let PauseSetup { process, length, .. } = setup.pauses[pause as usize];
-        self.count_running(process);
+        self.charge_cpu_time(process);
         self.processes[process.index()].pause(self.now, &setup.pauses[pause as usize]);
         let until = self.now + length;
         self.record(process, What::PauseBegan { pause, until }, observer);
         self.queue.push(until, Class::Resume, Event::PauseEnd { pause });
-        self.queue_running(process);
+        self.reschedule_cpu_timers(process);
     }
 
     pub(super) fn end_pause<N: Copy, O: Observer<P, N>>(
@@ -28,11 +28,11 @@ impl<P: Copy> Kernel<P> {
         observer: &mut O,
     ) {
         let process = setup.pauses[pause as usize].process;
-        self.count_running(process);
+        self.charge_cpu_time(process);
         self.processes[process.index()].end_throttle(self.now);
         let number = self.record(process, What::PauseEnded { pause }, observer);
-        self.processes[process.index()].woke = Some(number);
-        self.queue_running(process);
+        self.processes[process.index()].resumed_by = Some(number);
+        self.reschedule_cpu_timers(process);
     }
 
     pub(super) fn step_clock<N: Copy, O: Observer<P, N>>(
@@ -41,13 +41,12 @@ impl<P: Copy> Kernel<P> {
         by: Offset,
         observer: &mut O,
     ) -> (ProcessId, Wake<P>) {
-        self.processes[process.index()].wall_ahead += by.micros();
+        self.processes[process.index()].wall_offset += by.micros();
         self.cause = Some(self.record(process, What::ClockStepped { by }, observer));
-        // A clock set forward may have passed what a timer waits for. (One that was due already and
-        // waits for its thread keeps its place.)
+        // Reschedule wall clock timers, except those that a pause has already deferred.
         for slot in 0..self.processes[process.index()].timers.len() {
             let timer = self.processes[process.index()].timers[slot];
-            if timer.set && timer.due.is_some() && matches!(timer.when, When::Wall(_)) {
+            if timer.is_set && timer.due.is_some() && matches!(timer.when, When::Wall(_)) {
                 let state = &mut self.processes[process.index()];
                 state.timers[slot].due = Some(state.reached_at(self.now, timer.when));
                 self.queue_timer(process, slot as u8);
@@ -62,23 +61,24 @@ impl<P: Copy> Kernel<P> {
         fault: u16,
         observer: &mut O,
     ) -> Option<(ProcessId, Wake<P>)> {
-        let begun = &setup.faults[fault as usize];
-        if let FaultKind::ClockStep(process, by) = begun.kind {
+        let spec = &setup.faults[fault as usize];
+        if let FaultKind::ClockStep(process, by) = spec.kind {
             return Some(self.step_clock(process, by, observer));
         }
-        let process = concerned(&begun.kind);
+        let process = affected_process(&spec.kind);
         let number = self.record(process, What::FaultBegan { fault }, observer);
         self.cause = Some(number);
-        let ends = begun.length.map(|length| self.now + length);
-        match begun.kind {
+        let ends = spec.length.map(|length| self.now + length);
+        match spec.kind {
             FaultKind::Crash(_, restart_after) => {
                 return self.crash(process, restart_after, observer);
             }
             FaultKind::Told(_) => return Some((process, Wake::Told { fault })),
             FaultKind::Stall(_) => {
-                self.processes[process.index()].freeze(ends.unwrap_or(Instant::MAX), Thread::Any);
+                self.processes[process.index()]
+                    .pause_until(ends.unwrap_or(Instant::MAX), Thread::Any);
             }
-            _ => self.network.begin(fault, &begun.kind),
+            _ => self.network.begin(fault, &spec.kind),
         }
         if let Some(at) = ends {
             self.queue.push(at, Class::Resume, Event::FaultEnd { fault });
@@ -98,7 +98,7 @@ impl<P: Copy> Kernel<P> {
         }
         state.is_down = true;
         state.epoch += 1;
-        state.forget_timers();
+        state.cancel_timers();
         let number = self.record(process, What::Crashed, observer);
         self.cause = Some(number);
         if let Some(after) = restart_after {
@@ -109,8 +109,8 @@ impl<P: Copy> Kernel<P> {
     }
 }
 
-/// The process in whose lane a fault is recorded.
-pub(super) fn concerned(kind: &FaultKind) -> ProcessId {
+/// Returns the process at which a fault is recorded.
+pub(super) fn affected_process(kind: &FaultKind) -> ProcessId {
     match kind {
         FaultKind::Cut(links) | FaultKind::Slow(links, _) => {
             links.first().map_or(ProcessId(0), |link| link.0)

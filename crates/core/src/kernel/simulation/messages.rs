@@ -1,4 +1,4 @@
-//! Messages: sent, lost, under way, delivered, handed to a process that can run.
+//! Sending and delivering messages.
 
 use crate::id::ProcessId;
 use crate::kernel::network::{Message, duplicates};
@@ -18,15 +18,15 @@ impl<P: Copy> Kernel<P> {
         payload: P,
         observer: &mut O,
     ) {
-        let fate = self.network.fate(setup, from, to, label);
-        let lost = if fate.dropped {
+        let delivery = self.network.delivery(setup, from, to, label);
+        let lost = if delivery.dropped {
             Some(LossCause::Dropped)
         } else if self.network.is_cut(from, to) {
             Some(LossCause::Partition)
         } else {
             None
         };
-        let arrives = lost.is_none().then_some(self.now + fate.delay);
+        let arrives = lost.is_none().then_some(self.now + delivery.delay);
         let is_wanted = observer.wants_message(&payload);
         let what = || What::Sent { to, label, payload, arrives };
         let sent = self.record_if(is_wanted, from, self.cause, what, observer);
@@ -36,32 +36,32 @@ impl<P: Copy> Kernel<P> {
             return;
         }
         let message = Message { sent, from, to, thread, label, payload, delivered: None };
-        self.put_under_way(fate.delay, message);
-        if fate.is_duplicated {
+        self.schedule_delivery(delivery.delay, message);
+        if delivery.is_duplicated {
             for after in duplicates(setup, label) {
-                self.put_under_way(fate.delay + after, message);
+                self.schedule_delivery(delivery.delay + after, message);
             }
         }
     }
 
-    pub(super) fn put_under_way(&mut self, delay: Duration, message: Message<P>) {
-        let place = if let Some(place) = self.free_messages.pop() {
-            self.messages[place as usize] = message;
-            place
+    pub(super) fn schedule_delivery(&mut self, delay: Duration, message: Message<P>) {
+        let index = if let Some(index) = self.free_messages.pop() {
+            self.messages[index as usize] = message;
+            index
         } else {
             self.messages.push(message);
             self.messages.len() as u32 - 1
         };
-        self.queue.push(self.now + delay, Class::Delivery, Event::Deliver { message: place });
+        self.queue.push(self.now + delay, Class::Delivery, Event::Deliver { message: index });
     }
 
     pub(super) fn deliver<N: Copy, O: Observer<P, N>>(
         &mut self,
         key: Key,
-        place: u32,
+        index: u32,
         observer: &mut O,
     ) -> Option<(ProcessId, Wake<P>)> {
-        let Message { sent, to, from, label, .. } = self.messages[place as usize];
+        let Message { sent, to, from, label, .. } = self.messages[index as usize];
         let lost = if self.network.is_cut(from, to) {
             Some(LossCause::Partition)
         } else if self.is_down(to) {
@@ -72,26 +72,26 @@ impl<P: Copy> Kernel<P> {
         if let Some(why) = lost {
             let what = What::Lost { message: sent, from, label, why };
             self.record_with(to, Some(sent), what, observer);
-            self.free_messages.push(place);
+            self.free_messages.push(index);
             return None;
         }
         let what = What::Delivered { message: sent, from, label };
         let number = self.record_with(to, Some(sent), what, observer);
-        self.messages[place as usize].delivered = Some(number);
-        self.hand_over(key, place)
+        self.messages[index as usize].delivered = Some(number);
+        self.dispatch(key, index)
     }
 
-    /// Gives a delivered message to its process, or keeps it until that wakes.
+    /// Passes a delivered message to its process, or defers it while the process is paused.
     #[inline(always)]
-    pub(super) fn hand_over(&mut self, key: Key, place: u32) -> Option<(ProcessId, Wake<P>)> {
+    pub(super) fn dispatch(&mut self, key: Key, index: u32) -> Option<(ProcessId, Wake<P>)> {
         let Message { from, to, thread, label, payload, delivered, .. } =
-            self.messages[place as usize];
+            self.messages[index as usize];
         let epoch = self.processes[to.index()].epoch;
-        let event = Event::Handle { message: place, epoch };
-        if self.put_off_while_frozen(key, to, thread, event) {
+        let event = Event::Handle { message: index, epoch };
+        if self.defer_if_paused(key, to, thread, event) {
             return None;
         }
-        self.free_messages.push(place);
+        self.free_messages.push(index);
         self.cause = delivered;
         Some((to, Wake::Message { from, thread, label, payload }))
     }

@@ -1,5 +1,4 @@
-//! The simulation's main loop: takes what is due, says who is woken by it, and carries out what
-//! the woken process wants.
+//! The event loop.
 
 use crate::copy::clone_in_place;
 use crate::id::{ProcessId, RecordNo};
@@ -9,18 +8,18 @@ use crate::kernel::queue::{Class, Event, Key, Queue};
 use crate::kernel::{Effect, FaultKind, Observer, Readings, Record, Setup, Thread, Wake, What};
 use crate::time::Instant;
 
-use faults::concerned;
+use faults::affected_process;
 
 mod faults;
 mod messages;
 mod timers;
 
-/// A run stops after so many records.
+/// The maximum number of records in a run.
 pub const RECORD_LIMIT: u32 = 100_000;
 
-/// The simulation. One value serves many runs, one after the other, and keeps its memory.
+/// The state of a simulation. Reuses its buffers across runs.
 #[derive(Debug)]
-pub struct Kernel<P> {
+pub(crate) struct Kernel<P> {
     now: Instant,
     n_records: u32,
     is_cut_short: bool,
@@ -29,14 +28,14 @@ pub struct Kernel<P> {
     network: Network,
     messages: Vec<Message<P>>,
     free_messages: Vec<u32>,
-    /// The record that what is recorded next follows from.
+    /// The cause of the next record.
     cause: Option<RecordNo>,
     /// The event being handled.
-    handled: Option<Key>,
+    current: Option<Key>,
 }
 
 clone_in_place!(Kernel<P> {
-    now, n_records, is_cut_short, queue, processes, network, messages, free_messages, cause, handled,
+    now, n_records, is_cut_short, queue, processes, network, messages, free_messages, cause, current,
 });
 
 impl<P> Default for Kernel<P> {
@@ -51,14 +50,14 @@ impl<P> Default for Kernel<P> {
             messages: Vec::new(),
             free_messages: Vec::new(),
             cause: None,
-            handled: None,
+            current: None,
         }
     }
 }
 
 impl<P: Copy> Kernel<P> {
-    /// Prepares a run: forgets the last one and queues what the setup names.
-    pub fn begin(&mut self, setup: &Setup) {
+    /// Resets the kernel and schedules the pauses and faults of `setup`.
+    pub(crate) fn begin(&mut self, setup: &Setup) {
         self.now = Instant::ZERO;
         self.n_records = 0;
         self.is_cut_short = false;
@@ -73,7 +72,7 @@ impl<P: Copy> Kernel<P> {
         self.messages.clear();
         self.free_messages.clear();
         self.cause = None;
-        self.handled = None;
+        self.current = None;
         for (index, process) in setup.processes.iter().enumerate() {
             for (step, &(at, _)) in process.clock_steps.iter().enumerate() {
                 let event = Event::ClockStep { process: ProcessId(index as u8), step: step as u16 };
@@ -96,33 +95,31 @@ impl<P: Copy> Kernel<P> {
     }
 
     /// Queues a process's first step.
-    pub fn start(&mut self, process: ProcessId, at: Instant) {
+    pub(crate) fn start(&mut self, process: ProcessId, at: Instant) {
         self.queue.push(at, Class::Step, Event::Step { process, epoch: 0, cause: None });
     }
 
-    /// How many records the run has made.
-    pub fn n_records(&self) -> u32 {
+    pub(crate) fn n_records(&self) -> u32 {
         self.n_records
     }
 
-    /// The present instant.
-    pub fn now(&self) -> Instant {
+    pub(crate) fn now(&self) -> Instant {
         self.now
     }
 
-    /// Whether no message is on its way and no process is frozen.
-    pub fn is_idle(&self) -> bool {
-        let is_free = |process: &Process| process.runs_freely(self.now);
+    /// Returns whether no message is in flight and no process is paused.
+    pub(crate) fn is_idle(&self) -> bool {
+        let is_free = |process: &Process| process.is_running(self.now);
         self.messages.len() == self.free_messages.len() && self.processes.iter().all(is_free)
     }
 
-    /// What a process's clocks show now.
-    pub fn readings(&self, process: ProcessId) -> Readings {
+    /// Returns the current readings of a process's clocks.
+    pub(crate) fn readings(&self, process: ProcessId) -> Readings {
         self.processes[process.index()].readings(self.now)
     }
 
-    /// Goes on to the next thing that wakes a process by `until`; none when there is no such thing.
-    pub fn next<N: Copy, O: Observer<P, N>>(
+    /// Advances to the next event for a process, or returns `None` if there is none by `until`.
+    pub(crate) fn next<N: Copy, O: Observer<P, N>>(
         &mut self,
         setup: &Setup,
         until: Instant,
@@ -134,7 +131,7 @@ impl<P: Copy> Kernel<P> {
             }
             let (key, event) = self.queue.pop(until)?;
             self.now = key.at();
-            self.handled = Some(key);
+            self.current = Some(key);
             self.cause = None;
             if let Some(woken) = self.handle(setup, key, event, observer) {
                 return Some(woken);
@@ -157,22 +154,22 @@ impl<P: Copy> Kernel<P> {
                     self.free_messages.push(message);
                     return None;
                 }
-                self.hand_over(key, message)
+                self.dispatch(key, message)
             }
             Event::Timer { process, slot, generation } => self.fire(key, process, slot, generation),
             Event::Step { process, epoch, cause } => {
                 if self.processes[process.index()].epoch != epoch {
                     return None;
                 }
-                if self.put_off_while_frozen(key, process, Thread::Worker, event) {
+                if self.defer_if_paused(key, process, Thread::Worker, event) {
                     return None;
                 }
-                self.cause = self.cause_of_woken(key, process).or(cause);
+                self.cause = self.cause_of_deferred(key, process).or(cause);
                 Some((process, Wake::Step { due: key.due() }))
             }
             Event::Alarm { process, generation } => {
                 let state = &mut self.processes[process.index()];
-                if state.alarm.generation != generation || !state.alarm.set {
+                if state.alarm.generation != generation || !state.alarm.is_set {
                     return None;
                 }
                 let when = state.alarm.when;
@@ -181,7 +178,7 @@ impl<P: Copy> Kernel<P> {
                     self.queue.push(reached, Class::Clock, event);
                     return None;
                 }
-                state.alarm.set = false;
+                state.alarm.is_set = false;
                 self.cause = state.alarm.cause;
                 Some((process, Wake::Alarm))
             }
@@ -201,10 +198,10 @@ impl<P: Copy> Kernel<P> {
             Event::FaultEnd { fault } => {
                 let kind = &setup.faults[fault as usize].kind;
                 self.network.end(fault, kind);
-                let process = concerned(kind);
+                let process = affected_process(kind);
                 let number = self.record(process, What::FaultEnded { fault }, observer);
                 if matches!(kind, FaultKind::Stall(_)) {
-                    self.processes[process.index()].woke = Some(number);
+                    self.processes[process.index()].resumed_by = Some(number);
                 }
                 None
             }
@@ -217,9 +214,9 @@ impl<P: Copy> Kernel<P> {
         }
     }
 
-    /// Carries out what a woken process wants, and empties the list.
+    /// Applies and drains the effects of `process`.
     #[inline(always)]
-    pub fn apply<N: Copy, O: Observer<P, N>>(
+    pub(crate) fn apply<N: Copy, O: Observer<P, N>>(
         &mut self,
         setup: &Setup,
         process: ProcessId,
@@ -249,7 +246,7 @@ impl<P: Copy> Kernel<P> {
                 }
                 Effect::CancelTimer { slot } => {
                     let timer = &mut self.processes[process.index()].timers[slot as usize];
-                    timer.set = false;
+                    timer.is_set = false;
                     observer.timer(process, slot, None);
                 }
                 Effect::SetAlarm { when } => {
@@ -259,18 +256,18 @@ impl<P: Copy> Kernel<P> {
                 Effect::CancelAlarm => {
                     let alarm = &mut self.processes[process.index()].alarm;
                     alarm.generation += 1;
-                    alarm.set = false;
+                    alarm.is_set = false;
                     observer.timer(process, TIMER_SLOTS as u8, None);
                 }
                 Effect::Step => {
                     let epoch = self.processes[process.index()].epoch;
                     let event = Event::Step { process, epoch, cause: self.cause };
-                    self.queue.push_step(self.now, self.handled, event);
+                    self.queue.push_step(self.now, self.current, event);
                 }
                 Effect::BeginPause { pause } => {
                     self.begin_pause(setup, pause, observer);
-                    // The step behind it is due now, and waits.
-                    self.handled = None;
+                    // The following step is due now, even if the current event was deferred.
+                    self.current = None;
                 }
             }
         }
@@ -296,7 +293,7 @@ impl<P: Copy> Kernel<P> {
         self.record_if(true, process, cause, || what, observer)
     }
 
-    /// Counts a record, and makes it only if the observer wants it.
+    /// Numbers a record, and builds it only if the observer wants it.
     #[inline]
     fn record_if<N: Copy, O: Observer<P, N>>(
         &mut self,
@@ -317,7 +314,7 @@ impl<P: Copy> Kernel<P> {
         number
     }
 
-    /// Says so once, instead of the last record; what is still wanted then is not recorded.
+    /// Ends the trace with a single `CutShort` record and discards later ones.
     #[cold]
     fn cut_short<N: Copy, O: Observer<P, N>>(
         &mut self,

@@ -1,4 +1,4 @@
-//! Timers and alarms, and what waits for a frozen process.
+//! Timers, alarms, and deferring events while a process is paused.
 
 use crate::id::{ProcessId, RecordNo};
 use crate::kernel::process::Timer;
@@ -19,22 +19,22 @@ impl<P: Copy> Kernel<P> {
             return None;
         }
         timer.queued_for = None;
-        if !timer.set {
+        if !timer.is_set {
             return None;
         }
-        // It stood for a timer that was set anew since.
+        // The timer was reset after this event was queued.
         if timer.ordinal != key.ordinal() {
             self.queue_timer(process, slot);
             return None;
         }
         let timer = *timer;
         let event = Event::Timer { process, slot, generation };
-        if self.put_off_while_frozen(key, process, timer.thread, event) {
+        if self.defer_if_paused(key, process, timer.thread, event) {
             self.processes[process.index()].timers[slot as usize].due = None;
             return None;
         }
-        // A clock that stood still or was set back since the timer was set has not got there yet.
-        // (Running time is counted anew at every pause, so it is never early.)
+        // The event is early if the clock has since been suspended or set back. CPU timers are
+        // never early, because every pause reschedules them.
         if !matches!(timer.when, When::Running(_)) {
             let state = &mut self.processes[process.index()];
             let reached = state.reached_at(self.now, timer.when);
@@ -44,20 +44,21 @@ impl<P: Copy> Kernel<P> {
                 return None;
             }
         }
-        self.processes[process.index()].timers[slot as usize].set = false;
-        self.cause = self.cause_of_woken(key, process).or(timer.cause);
+        self.processes[process.index()].timers[slot as usize].is_set = false;
+        self.cause = self.cause_of_deferred(key, process).or(timer.cause);
         Some((process, Wake::Timer { slot }))
     }
 
-    /// What waited for a process follows from its waking. (A throttled process has none.)
-    pub(super) fn cause_of_woken(&self, key: Key, process: ProcessId) -> Option<RecordNo> {
-        if key.is_woken() { self.processes[process.index()].woke } else { None }
+    /// Returns the end of the last pause as the cause of a deferred event.
+    pub(super) fn cause_of_deferred(&self, key: Key, process: ProcessId) -> Option<RecordNo> {
+        if key.is_deferred() { self.processes[process.index()].resumed_by } else { None }
     }
 
-    /// Puts an event off while the thread that it is for is frozen; true if it is. Inlined down to
-    /// the common case, since every event asks.
+    /// Defers an event if its thread is paused, and returns whether it did.
+    ///
+    /// Every event passes through here, so only the fast path is inlined.
     #[inline(always)]
-    pub(super) fn put_off_while_frozen(
+    pub(super) fn defer_if_paused(
         &mut self,
         key: Key,
         process: ProcessId,
@@ -65,14 +66,14 @@ impl<P: Copy> Kernel<P> {
         event: Event,
     ) -> bool {
         let state = &self.processes[process.index()];
-        if state.host.is_none() && state.runs_freely(self.now) {
+        if state.host.is_none() && state.is_running(self.now) {
             return false;
         }
-        self.put_off_if_frozen(key, process, thread, event)
+        self.defer_if_paused_slow(key, process, thread, event)
     }
 
     #[inline(never)]
-    fn put_off_if_frozen(
+    fn defer_if_paused_slow(
         &mut self,
         key: Key,
         process: ProcessId,
@@ -80,20 +81,20 @@ impl<P: Copy> Kernel<P> {
         event: Event,
     ) -> bool {
         let state = &self.processes[process.index()];
-        let hosts = state.host.map(|host| &self.processes[host.index()]);
-        let own = state.frozen_until(thread, self.now);
-        let hosts = hosts.and_then(|host| host.frozen_until(thread, self.now));
-        let Some(until) = own.max(hosts) else { return false };
-        self.queue.put_off(key, until, event);
+        let host = state.host.map(|host| &self.processes[host.index()]);
+        let own = state.paused_until(thread, self.now);
+        let host = host.and_then(|host| host.paused_until(thread, self.now));
+        let Some(until) = own.max(host) else { return false };
+        self.queue.defer(key, until, event);
         true
     }
 
     pub(super) fn set_timer(&mut self, process: ProcessId, slot: u8, thread: Thread, when: When) {
         let (now, cause) = (self.now, self.cause);
         let state = &mut self.processes[process.index()];
-        // A frozen worker does not run; its timer is queued when it wakes.
-        let stands = matches!(when, When::Running(_)) && state.is_worker_frozen(now);
-        let due = if stands { None } else { Some(state.reached_at(now, when)) };
+        // The CPU timer of a paused worker is queued when the worker resumes.
+        let is_blocked = matches!(when, When::Running(_)) && state.is_worker_paused(now);
+        let due = if is_blocked { None } else { Some(state.reached_at(now, when)) };
         let ordinal = self.queue.reserve();
         let timer = &mut state.timers[slot as usize];
         let (generation, queued_for) = (timer.generation, timer.queued_for);
@@ -102,16 +103,16 @@ impl<P: Copy> Kernel<P> {
             queued_for,
             due,
             ordinal,
-            set: true,
+            is_set: true,
             when,
             thread,
             cause,
-            counted_at: now,
+            charged_at: now,
         };
         self.queue_timer(process, slot);
     }
 
-    /// Queues a timer's event, unless one that comes no later is queued already.
+    /// Queues an event for a timer, unless one is already queued for that time or earlier.
     pub(super) fn queue_timer(&mut self, process: ProcessId, slot: u8) {
         let timer = &mut self.processes[process.index()].timers[slot as usize];
         let Some(due) = timer.due else { return };
@@ -124,36 +125,37 @@ impl<P: Copy> Kernel<P> {
         self.queue.push_reserved(due, Class::Timer, timer.ordinal, event);
     }
 
-    /// Sets the alarm, and returns when it will ring.
+    /// Sets the alarm and returns the time at which it will fire.
     pub(super) fn set_alarm(&mut self, process: ProcessId, when: When) -> Instant {
         let (now, cause) = (self.now, self.cause);
         let state = &mut self.processes[process.index()];
         let generation = state.alarm.generation + 1;
-        state.alarm = Timer { generation, set: true, when, cause, counted_at: now, ..Timer::UNSET };
+        state.alarm =
+            Timer { generation, is_set: true, when, cause, charged_at: now, ..Timer::UNSET };
         let at = state.reached_at(now, when);
         self.queue.push(at, Class::Clock, Event::Alarm { process, generation });
         at
     }
 
-    /// Counts how long the worker has run towards its running timers, before that changes.
-    pub(super) fn count_running(&mut self, process: ProcessId) {
+    /// Deducts elapsed CPU time from the CPU timers. Must be called before a pause begins or ends.
+    pub(super) fn charge_cpu_time(&mut self, process: ProcessId) {
         let now = self.now;
         let state = &mut self.processes[process.index()];
         for slot in 0..state.timers.len() {
             let timer = state.timers[slot];
-            if let (true, When::Running(left)) = (timer.set, timer.when) {
-                let ran = state.ran(timer.counted_at, now);
-                state.timers[slot].when = When::Running(left.saturating_sub(ran));
-                state.timers[slot].counted_at = now;
+            if let (true, When::Running(left)) = (timer.is_set, timer.when) {
+                let cpu_time = state.cpu_time(timer.charged_at, now);
+                state.timers[slot].when = When::Running(left.saturating_sub(cpu_time));
+                state.timers[slot].charged_at = now;
             }
         }
     }
 
-    /// Queues the running timers anew, after a pause has begun or ended.
-    pub(super) fn queue_running(&mut self, process: ProcessId) {
+    /// Reschedules the CPU timers after a pause has begun or ended.
+    pub(super) fn reschedule_cpu_timers(&mut self, process: ProcessId) {
         for slot in 0..self.processes[process.index()].timers.len() {
             let timer = self.processes[process.index()].timers[slot];
-            if timer.set && matches!(timer.when, When::Running(_)) {
+            if timer.is_set && matches!(timer.when, When::Running(_)) {
                 let cause = self.cause;
                 self.cause = timer.cause;
                 self.set_timer(process, slot as u8, timer.thread, timer.when);
