@@ -115,7 +115,7 @@ pub fn after_checks(shown: &Shown, replica: ProcessId) -> Vec<Instant> {
     let reads = messages
         .filter(|it| it.to == replica && it.name.kind == RequestKind::Read && !it.name.reply);
     let arrived = reads.filter_map(|it| it.arrives);
-    arrived.map(|at| at + group.answers_in.divided_by(2)).collect()
+    arrived.map(|at| at + group.read_time.divided_by(2)).collect()
 }
 
 /// What a way to read means, for somebody who does not know its name.

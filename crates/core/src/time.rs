@@ -264,7 +264,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn durations_print_in_the_formats_own_notation() {
+    fn durations_display_in_the_file_format() {
         let shown = |micros| Duration::from_micros(micros).to_string();
         assert_eq!(shown(0), "0s");
         assert_eq!(shown(250), "250us");
@@ -278,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn the_next_multiple_comes_later() {
+    fn next_multiple_is_strictly_later() {
         let next = |at, every| {
             LocalTime::from_micros(at).next_multiple(Duration::from_micros(every)).micros()
         };

@@ -15,6 +15,7 @@ mod settings;
 mod steps;
 
 pub(crate) use context::Wiring;
+pub use program::ROUND_SLOTS;
 pub use settings::{Else, Op, OpKind, Settings, TokenChoice, WriteElse, WriteOp};
 
 use crate::copy::clone_in_place;

@@ -12,7 +12,7 @@ use crate::protocol::{ExitCause, InFlight, MessageName, Note, Payload, RequestKi
 use crate::time::{Duration, Instant, LocalTime};
 
 /// The maximum nesting depth of repeats.
-const MAX_REPEAT_DEPTH: usize = 8;
+pub const ROUND_SLOTS: usize = 8;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Phase {
@@ -52,7 +52,7 @@ pub(super) struct Program {
     versions: Vec<Versions>,
     /// The token fetched for [`TokenChoice::Reread`].
     fetched_token: Option<FencingToken>,
-    repeat_starts: [LocalTime; MAX_REPEAT_DEPTH],
+    repeat_starts: [LocalTime; ROUND_SLOTS],
 }
 
 clone_in_place!(Program {

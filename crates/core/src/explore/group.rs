@@ -255,7 +255,7 @@ mod tests {
     use crate::explore::Bounds;
     use crate::explore::families::families;
     use crate::explore::runner::Runner;
-    use crate::scenario::{Coordinator, Document, compile, simulate};
+    use crate::scenario::{Document, compile, simulate};
 
     #[test]
     fn a_move_on_the_plan_gives_the_same_run_as_the_edited_scenario() {

@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn a_delay_is_added_to_the_time_of_a_slow_link() {
+    fn message_delay_adds_to_link_latency() {
         let mut network = Network::default();
         network.reset(2);
         let setup = setup(vec![

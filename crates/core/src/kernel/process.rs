@@ -330,7 +330,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fast_clock_reaches_a_reading_early_and_never_too_early() {
+    fn timers_fire_at_the_first_instant_a_drifting_clock_allows() {
         for rate in [-200_000, -3, 0, 7, 200_000] {
             let process = process(rate);
             for local in [1, 999, 1_000_000, 10_000_001] {
@@ -344,7 +344,7 @@ mod tests {
     }
 
     #[test]
-    fn a_suspended_machine_loses_monotonic_time_but_not_the_time_of_day() {
+    fn suspension_stops_only_the_monotonic_clock() {
         let mut process = process(0);
         let mut suspend = pause(100, Thread::Any);
         suspend.stops_clock = true;
@@ -369,7 +369,7 @@ mod tests {
     }
 
     #[test]
-    fn pauses_are_a_union_and_have_a_scope() {
+    fn overlapping_pauses_merge_per_thread() {
         let mut process = process(0);
         process.pause(at(10), &pause(20, Thread::Any));
         process.pause(at(20), &pause(5, Thread::Worker));

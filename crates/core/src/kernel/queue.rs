@@ -224,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn the_same_instant_goes_by_class_then_by_creation() {
+    fn ties_are_broken_by_class_then_creation_order() {
         let mut queue = Queue::default();
         let at = Instant::from_micros(7);
         queue.push(at, Class::Begin, step(5));
@@ -239,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn what_waited_goes_by_the_time_at_which_it_was_due() {
+    fn deferred_events_keep_their_original_order() {
         let mut queue = Queue::default();
         let wake = Instant::from_micros(100);
         queue.push(Instant::from_micros(20), Class::Timer, step(2));
@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn more_than_stand_near_come_out_in_order_too() {
+    fn order_holds_when_entries_overflow_to_the_heap() {
         let mut queue = Queue::default();
         let n = 5 * NEAR as u64;
         let mut expected = Vec::new();

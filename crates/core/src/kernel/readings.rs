@@ -44,7 +44,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stopped_clock_and_a_step_are_read_from_the_records() {
+    fn replays_suspensions_and_clock_steps() {
         let suspend = PauseSetup {
             process: ProcessId(0),
             at: Some(seconds(2)),

@@ -193,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn one_throttling_lets_run_one_slice_in_each_period() {
+    fn throttle_allows_one_slice_per_period() {
         let one = Throttles(vec![throttle(0, 1000, 10, 90, Thread::Any)]);
         let reached = |left| one.finishes_at(at(0), micros(left));
         assert_eq!(reached(10), at(10));
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn walked_slices_say_the_same_as_those_worked_out() {
+    fn slice_iteration_matches_the_closed_form() {
         // A second throttle that never stalls forces the slice-by-slice path.
         let one = throttle(7, 1003, 10, 33, Thread::Any);
         let alone = Throttles(vec![one]);
@@ -224,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn several_let_run_only_what_each_of_them_does() {
+    fn overlapping_throttles_intersect() {
         let both = Throttles(vec![
             throttle(0, 1000, 10, 90, Thread::Any),
             throttle(105, 200, 50, 50, Thread::Worker),

@@ -240,14 +240,14 @@ mod tests {
     }
 
     #[test]
-    fn a_frozen_client_keeps_the_lock_and_the_next_one_waits_in_a_queue() {
+    fn paused_holder_blocks_the_queue() {
         let expected =
             ["0.1 grants A #1", "1.1 queues B", "110.3 ends A: release", "110.3 grants B #2"];
         assert_eq!(two_clients(json!([])), expected);
     }
 
     #[test]
-    fn the_lock_ends_with_the_connection_if_the_server_hears_of_that() {
+    fn crash_releases_the_lock_unless_the_client_is_partitioned() {
         let crash = json!({ "at": "20s", "crash": { "process": "A" } });
         let log = two_clients(json!([crash]));
         assert_eq!(log[2..], ["20.1 ends A: disconnected", "20.1 grants B #2"]);
@@ -256,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn a_restart_closes_all_connections_and_tokens_go_on() {
+    fn restart_closes_connections_but_keeps_the_sequence() {
         let restart = json!([{ "at": "20s", "service": "restart" }]);
         let log = two_clients(restart);
         let expected = ["20.0 ends A: disconnected", "20.0 refuses B acquire", "20.2 grants B #2"];
@@ -276,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn who_locks_twice_must_unlock_twice() {
+    fn lock_counts_holds() {
         let steps = json!([
             { "acquire": {} }, { "acquire": {} }, { "release": {} }, { "wait": "1s" },
             { "release": {} }, { "release": {} },

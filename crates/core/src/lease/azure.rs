@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn an_expired_lease_can_be_renewed_until_somebody_else_has_one() {
+    fn expired_lease_is_renewable_until_another_client_acquires_it() {
         let log = sleeper(Vec::new(), json!({}));
         let expected = ["0.1 grants A", "15.1 ends A: expiry", "40.1 revives A"];
         assert_eq!(log[..3], expected);
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn other_lengths_are_refused() {
+    fn rejects_an_out_of_range_ttl() {
         let errors = |ttl: &str| {
             let service = json!({ "system": "azure-blob", "ttl": ttl });
             let scenario =

@@ -187,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_request_that_comes_while_the_end_of_a_session_is_written_gets_past_the_lock_delay() {
+    fn request_during_invalidation_bypasses_the_lock_delay() {
         let ends = ["0.1 grants A #1", "21.1 ends A: expiry", "21.1 tells A"];
         assert_eq!(
             log(&[("B", "19.9s")]),
@@ -200,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn a_holder_stops_when_there_is_a_new_leader_though_it_still_has_the_lock() {
+    fn leader_change_fails_the_watch_and_stops_the_holder() {
         let clients = r#"{ "name": "A", "steps": [ { "acquire": {} }, { "work": "1m" } ] } ],
             "faults": [ { "at": "5s", "service": "leader-change" }"#;
         let log = beliefs(r#""system": "consul""#, clients);
@@ -213,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_ttl_without_an_answer_the_client_never_renews_again() {
+    fn client_stops_renewing_after_a_ttl_without_a_response() {
         // The longer partition outlasts the TTL but heals before the session expires.
         let renewals = |lasts: &str| {
             let log = decisions(json!({

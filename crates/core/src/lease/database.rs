@@ -113,14 +113,14 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_set_ahead_ends_a_lease_early() {
+    fn forward_clock_step_expires_the_lease_early() {
         let with_step = r#""clock": { "steps": [ { "at": "4s", "by": "1h" } ] }"#;
         assert_eq!(ends(&notes(with_step, "", r#"{ "acquire": {} }"#)), [40]);
         assert_eq!(ends(&notes(r#""ttl": "10s""#, "", r#"{ "acquire": {} }"#)), [101]);
     }
 
     #[test]
-    fn a_clock_set_back_lets_an_expired_lease_hold_again() {
+    fn backward_clock_step_revives_an_expired_lease() {
         let steps = r#""clock": { "steps": [ { "at": "15s", "by": "-10s" } ] }"#;
         let notes = notes(steps, "", r#"{ "acquire": {} }"#);
         assert_eq!(ends(&notes), [101, 201]);
@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn a_client_that_writes_the_expiry_by_a_slow_clock_gets_a_short_lease() {
+    fn lagging_client_clock_shortens_a_client_stamped_lease() {
         let clock = r#""clock": { "offset": "-6s" },"#;
         let of = |stamped_by: &str| {
             ends(&notes(&format!(r#""stamped_by": "{stamped_by}""#), clock, r#"{ "acquire": {} }"#))
@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_failover_a_second_client_gets_the_lease_with_the_same_version() {
+    fn failover_reuses_a_version() {
         let log = decisions(json!({
             "service": { "system": "database", "ttl": "30s" },
             "clients": [holder("A", "0s", "1m"), holder("B", "8s", "0s")],
@@ -150,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn a_renewal_keeps_the_version_and_comes_too_late_once_the_lease_is_over() {
+    fn renewal_succeeds_only_before_expiry() {
         let renewing = r#""lease": { "renew_every": "4s" },"#;
         let in_time = notes(r#""ttl": "5s""#, renewing, r#"{ "acquire": {} }, { "work": "1s" }"#);
         assert!(ends(&in_time).is_empty());

@@ -87,7 +87,7 @@ mod tests {
     const OWNS: &str = r#"{ "acquire": {} }, { "work": "1m" }, { "check": { "how": "local", "else": "continue" } }"#;
 
     #[test]
-    fn a_frozen_owner_is_replaced_after_a_lease_and_learns_of_it_only_by_asking() {
+    fn paused_owner_detects_a_takeover_only_by_checking() {
         let clients = format!(
             r#"{{ "name": "A", "steps": [ {OWNS} ], "pauses": [ {{ "at": "7s", "for": "40s" }} ] }},
                {{ "name": "B", "starts": "1s", "steps": [ {OWNS} ] }}"#
@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn an_owner_that_missed_the_answer_to_a_heartbeat_does_not_know_its_own_record() {
+    fn lost_heartbeat_response_makes_the_next_heartbeat_fail() {
         let clients = format!(r#"{{ "name": "A", "steps": [ {OWNS} ] }}"#);
         let text = run(&format!(
             r#"{clients} ], "faults": [ {{ "drop": {{ "message": "A.renew#1.reply" }} }}"#
@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn it_refuses_what_the_lock_client_refuses() {
+    fn validates_settings_like_the_lock_client() {
         insta::assert_snapshot!(run(r#"{ "name": "A", "lease": { "renew_every": "11s" } }"#), @"clients[0].lease.renew_every: Heartbeat period must be no more than half the length of the Lease Duration, or locks might expire due to the heartbeat thread taking too long to update them (found 11s and 20s)");
         let short = beliefs(r#""system": "dynamodb", "ttl": "9s""#, r#"{ "name": "A" }"#);
         assert!(short.ends_with("(found 5s and 9s)"), "{short}");

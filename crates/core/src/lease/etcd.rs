@@ -132,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn old_releases_look_for_a_lease_by_the_wall_clock() {
+    fn clock_steps_affect_expiry_only_before_3_5() {
         for by in ["1h", "-5s"] {
             assert_eq!(ends("3.5", by), "10.5 ends A: expiry");
         }
@@ -142,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn an_old_leader_lets_a_holder_believe_in_a_lease_that_has_gone_to_another() {
+    fn deposed_leader_acknowledges_renewals_of_an_expired_lease() {
         let steps = json!([{ "acquire": {} }, { "work": "20s" }, { "write": "late" }]);
         let with = |fault: &str| {
             decisions(json!({

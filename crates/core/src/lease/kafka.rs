@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn the_newest_producer_gets_the_next_epoch_at_once_and_the_log_refuses_the_older() {
+    fn new_producer_immediately_fences_the_old_one() {
         let expected = [
             "0.1 grants A #0",
             "5.1 ends A: takeover",
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_epoch_is_followed_by_the_first_one_of_a_new_producer_id() {
+    fn epoch_wraps_around_to_zero() {
         let log = two_clients(Some(32_766), "token");
         assert_eq!([&log[0], &log[2]], ["0.1 grants A #32766", "5.1 grants B #0"]);
         assert_eq!(log[3..], ["10.3 storage accepted A", "15.3 storage rejected B"]);

@@ -78,7 +78,7 @@ mod tests {
     }
 
     #[test]
-    fn a_broker_refuses_a_deposed_controller_once_it_has_heard_from_the_next() {
+    fn broker_rejects_a_stale_controller_epoch() {
         insta::assert_snapshot!(deposed("token").join("\n"), @r"
         0.1 grants A #1
         1.1 queues B
@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn a_controller_that_is_cut_off_works_on_until_it_hears_of_the_end_of_its_session() {
+    fn partitioned_controller_resigns_only_after_reconnecting() {
         let clients = r#"{ "name": "A", "steps": [ { "acquire": {} }, { "work": "2m" } ] } ],
             "faults": [ { "at": "5s", "for": "40s", "partition": "A" }"#;
         let log = beliefs(r#""system": "kafka-controller""#, clients);

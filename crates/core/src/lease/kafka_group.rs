@@ -81,7 +81,7 @@ mod tests {
     use crate::lease::tests::{beliefs, decisions};
 
     #[test]
-    fn a_commit_of_an_old_generation_is_refused() {
+    fn rejects_a_commit_from_an_old_generation() {
         let consumer =
             |name| json!({ "name": name, "steps": [{ "acquire": {} }, { "write": name }] });
         let (mut a, mut b) = (consumer("A"), consumer("B"));
@@ -107,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn a_session_timeout_out_of_bounds_is_refused() {
+    fn rejects_an_out_of_range_session_timeout() {
         let log = beliefs(r#""system": "kafka-group", "ttl": "5s""#, r#"{ "name": "A" }"#);
         insta::assert_snapshot!(log, @r#"service.ttl: must be from 6s to 30m, or the broker answers INVALID_SESSION_TIMEOUT (found "5s")"#);
     }

@@ -136,8 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn a_frozen_leader_is_replaced_after_a_lease_without_a_change_and_stops_ten_seconds_after_waking()
-     {
+    fn paused_leader_stops_one_renew_deadline_after_resuming() {
         let clients = format!(
             r#"{{ "name": "A", "steps": [ {LEADS} ], "pauses": [ {{ "at": "5s", "for": "40s" }} ] }},
                {{ "name": "B", "starts": "1s", "steps": [ {LEADS} ] }}"#
@@ -154,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn a_candidate_waits_for_a_whole_lease_however_old_the_record_is() {
+    fn candidate_waits_a_full_lease_regardless_of_record_age() {
         let clients = format!(
             r#"{{ "name": "A", "steps": [ {{ "acquire": {{}} }}, {{ "exit": {{}} }} ] }},
                {{ "name": "B", "starts": "50s", "steps": [ {LEADS} ] }}"#
@@ -170,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn a_restart_under_the_same_name_leads_again_with_the_same_token() {
+    fn same_identity_reacquires_with_the_same_token() {
         let clients = format!(
             r#"{{ "name": "A", "identity": "pod", "steps": [ {{ "acquire": {{}} }}, {{ "exit": {{}} }} ] }},
                {{ "name": "B", "identity": "pod", "starts": "3s", "steps": [ {LEADS} ] }}"#
@@ -186,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn a_release_needs_no_waiting_and_counts_as_a_change() {
+    fn release_allows_immediate_takeover_and_advances_the_version() {
         let clients = format!(
             r#"{{ "name": "A", "steps": [ {{ "acquire": {{}} }}, {{ "work": "5s" }}, {{ "release": {{}} }} ] }},
                {{ "name": "B", "starts": "1s", "steps": [ {LEADS} ] }}"#
@@ -210,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn it_refuses_what_the_leader_elector_refuses() {
+    fn validates_settings_like_client_go() {
         let with = |lease: &str| {
             run("", &format!(r#"{{ "name": "A", "lease": {{ {lease} }}, "steps": [ {LEADS} ] }}"#))
         };
@@ -226,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn with_a_lease_duration_of_11_s_two_clients_lead_at_the_same_time() {
+    fn short_lease_duration_allows_two_leaders() {
         let clients = format!(
             r#"{{ "name": "A", "steps": [ {LEADS} ] }},
                {{ "name": "B", "starts": "100ms", "lease": {{ "retry_every": "500ms", "retry_jitter": "0s" }}, "steps": [ {LEADS} ] }} ],
@@ -238,7 +237,7 @@ mod tests {
     }
 
     #[test]
-    fn a_restarted_process_has_another_identity_and_waits_like_others() {
+    fn restarted_process_waits_under_a_new_identity() {
         let clients = format!(
             r#"{{ "name": "A", "steps": [ {LEADS} ] }} ],
                "faults": [ {{ "at": "5s", "crash": {{ "process": "A", "restart_after": "1s" }} }}"#

@@ -132,7 +132,7 @@ impl Requester {
     /// Records a denial and sends it.
     pub(super) fn deny(self, request: RequestKind, why: Refusal, out: &mut Effects) {
         out.push(Effect::Note(Note::Refused { client: self.client, request, why }));
-        self.answer(Payload::Refused { why }, out);
+        self.respond(Payload::Refused { why }, out);
     }
 }
 

@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_stays_until_somebody_else_is_elected() {
+    fn leadership_lasts_until_the_next_election() {
         assert_eq!(pause("9s"), ["0.1 grants A #1"]);
         let deposed = ["0.1 grants A #1", "3.1 ends A: takeover", "3.1 grants B #2"];
         let log = pause("3s");

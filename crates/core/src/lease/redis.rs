@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_expires_by_the_wall_clock_and_comes_with_no_token() {
+    fn key_expires_on_the_wall_clock_and_has_no_token() {
         let redis = json!({ "system": "redis" });
         let log = two_clients(redis, json!([]));
         assert_eq!(log[..3], ["0.1 grants A", "30.1 ends A: expiry", "35.1 grants B"]);
@@ -125,14 +125,14 @@ mod tests {
     }
 
     #[test]
-    fn an_expired_key_does_not_come_back_when_the_clock_is_set_back() {
+    fn backward_clock_step_does_not_revive_a_key() {
         let back = json!([{ "at": "32s", "service": "clock-step", "by": "-20s" }]);
         let log = two_clients(json!({ "system": "redis" }), back);
         assert_eq!(log[1..3], ["30.1 ends A: expiry", "35.1 grants B"]);
     }
 
     #[test]
-    fn a_crash_loses_the_key_and_the_counter_unless_there_is_a_log() {
+    fn crash_loses_key_and_counter_without_appendonly() {
         let crash =
             json!([{ "at": "7s", "crash": { "process": "service", "restart_after": "1s" } }]);
         let with = |log: &str| json!({ "system": "redis", "token": "counter", "appendonly": log });
@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_failover_a_second_client_gets_the_lock_with_the_same_token() {
+    fn failover_reuses_a_token() {
         let failover = json!([{ "at": "7s", "service": "failover" }]);
         let log = two_clients(json!({ "system": "redis", "token": "counter" }), failover);
         assert_eq!(log[..3], ["0.1 grants A #1", "7.0 ends A: state-lost", "15.1 grants B #1"]);
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn its_owner_is_refused_while_its_own_key_is_there() {
+    fn set_nx_is_not_reentrant() {
         let steps = json!([{ "acquire": {} }, { "try_acquire": {} }]);
         let client = json!({ "name": "A", "steps": steps });
         let log =
@@ -205,7 +205,7 @@ mod tests {
     }
 
     #[test]
-    fn a_token_that_the_server_has_lost_is_told_to_nobody() {
+    fn lost_token_is_not_reported_as_the_newest() {
         // B writes with token 2, the server loses the counter, and A then fetches the newest token.
         let log = |fault: &str| {
             let (mut a, mut b) = (holder("A", "0s", "40s"), holder("B", "31s", "0s"));

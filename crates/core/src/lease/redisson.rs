@@ -85,7 +85,7 @@ mod tests {
     use crate::lease::tests::{decisions, holder};
 
     #[test]
-    fn whoever_waits_is_told_of_an_unlock_and_otherwise_asks_at_the_expiry() {
+    fn waiter_retries_on_unlock_or_expiry() {
         let mut a = holder("A", "0s", "5s");
         let log = |a| {
             let clients = json!([a, holder("B", "1s", "0s")]);
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn the_watchdog_renews_every_ten_seconds_and_says_nothing_of_a_loss() {
+    fn watchdog_renews_every_ten_seconds() {
         let log = decisions(json!({
             "service": { "system": "redisson" },
             "until": "1m",
@@ -118,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lock_with_a_time_of_its_own_has_no_watchdog() {
+    fn explicit_lease_time_disables_the_watchdog() {
         let log = decisions(json!({
             "service": { "system": "redisson", "ttl": "10s" },
             "until": "20s",
@@ -128,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn a_restarted_process_waits_for_the_end_of_its_old_lock_unless_its_identity_is_given() {
+    fn restarted_process_reenters_only_with_a_fixed_identity() {
         let log = |identity: Option<&str>| {
             let mut a = holder("A", "0s", "1m");
             if let Some(identity) = identity {
@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lock_that_was_taken_twice_is_released_twice_and_renewed_until_then() {
+    fn lock_is_renewed_until_the_last_hold_is_released() {
         let steps = json!([
             { "acquire": {} }, { "acquire": {} }, { "release": {} }, { "work": "35s" }, { "release": {} },
         ]);

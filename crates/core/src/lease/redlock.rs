@@ -213,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn a_majority_of_servers_decides_and_each_judges_its_key_by_its_own_clock() {
+    fn lock_expires_when_a_majority_of_keys_expire() {
         let log = two_clients(json!({}));
         assert_eq!(log[..3], ["0.1 grants A", "10.1 ends A: expiry", "10.6 grants B"]);
         let ahead = |nodes: &[&str]| {
@@ -227,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn it_works_while_a_majority_is_there() {
+    fn tolerates_a_minority_of_crashed_servers() {
         let crashes = |n: usize| {
             let crash = |n| json!({ "at": "0s", "crash": { "process": format!("node-{n}") } });
             two_clients(json!({ "until": "5s", "faults": (1..=n).map(crash).collect::<Vec<_>>() }))
@@ -237,7 +237,7 @@ mod tests {
     }
 
     #[test]
-    fn two_clients_that_split_the_servers_both_take_back_what_they_got() {
+    fn split_vote_grants_no_lock() {
         let near = |client, node| json!({ "between": [client, node], "one_way": "10ms" });
         let mut log = two_clients(json!({
             "until": "8s",
@@ -252,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn a_server_that_crashed_has_forgotten_its_key_and_a_second_client_gets_a_majority() {
+    fn server_crash_lets_a_second_client_get_a_quorum() {
         let cut = |client, node| {
             let between = json!({ "between": [client, node] });
             json!({ "at": "0s", "for": "1h", "partition": between })
@@ -281,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_stops_a_program_that_does_not_look_whether_its_lock_is_still_valid() {
+    fn only_an_explicit_check_prevents_a_write_after_expiry() {
         let log = |check: Value| {
             let mut a = holder("A", "0s", "15s");
             let steps = a["steps"].as_array_mut().expect("steps");

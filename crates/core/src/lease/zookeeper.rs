@@ -180,7 +180,7 @@ mod tests {
     use crate::lease::tests::{beliefs, decisions, holder};
 
     #[test]
-    fn the_clients_times_follow_from_the_timeout_that_the_tick_allows() {
+    fn client_timeouts_follow_the_negotiated_session_timeout() {
         // A healthy holder pings often enough, even with the minimum timeout.
         let mut log = decisions(json!({
             "until": "9s",
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn curators_lock_is_released_as_often_as_it_was_taken() {
+    fn curator_mutex_counts_holds() {
         let log = released_once(json!({ "system": "zookeeper" }));
         assert_eq!(log, ["0.1 grants A #6", "5.7 ends A: release"]);
         let log = released_once(json!({ "system": "etcd" }));

@@ -474,7 +474,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn messages_have_the_formats_names() {
+    fn message_names_match_the_file_format() {
         let (client, kind) = (ProcessId(1), RequestKind::Write);
         let name = MessageName { client, kind, n: 2, attempt: 1, reply: false };
         assert_eq!(name.text("B"), "B.write#2");
