@@ -102,7 +102,7 @@ async function show(page, scenario) {
   }, scenario);
   const file = path.join(mkdtempSync(path.join(tmpdir(), "leaseline-")), "crowd.json");
   writeFileSync(file, scenario);
-  const trace = execFileSync("cargo", ["run", "--quiet", "--", "run", file, "--trace"], { encoding: "utf8", maxBuffer: 1e9 });
+  const trace = execFileSync("cargo", ["run", "--quiet", "--bin", "leaseline", "--", "run", file, "--trace"], { encoding: "utf8", maxBuffer: 1e9 });
   return trace.split("\n").filter((line) => /^ *\d+ /.test(line)).length;
 }
 

@@ -26,5 +26,5 @@ jobs:
             target
           key: tests-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml', 'dev') }}
           restore-keys: tests-${{ runner.os }}-
-      # Sets up what is missing: the same command as on a desk.
+      # Installs missing tools, then lints and tests every package.
       - run: ./dev test

@@ -1,6 +1,4 @@
-//! The parts of the documentation that describe settings and lock services are written from the
-//! tables in the source. A test that finds a document out of date writes it anew and fails: look at
-//! the change, and commit it.
+//! Checks that the generated parts of `docs/` match the source. `./dev docs` regenerates them.
 
 use std::fs;
 
@@ -15,12 +13,13 @@ use leaseline_verify::files;
 const SCHEMA: &str = "docs/scenario.schema.json";
 const FORMAT: &str = "docs/scenario-format.md";
 
+/// Asserts that `file` contains `text`. With `UPDATE_DOCS=1`, overwrites the file instead.
 #[track_caller]
 pub(crate) fn assert_up_to_date(file: &str, text: &str) {
     if files::read(file) != text {
-        let path = files::root().join(file);
-        fs::write(path, text).expect("the document can be written");
-        panic!("{file} was out of date and has been written anew: look at the change, commit it");
+        let update = std::env::var_os("UPDATE_DOCS").is_some_and(|value| value == "1");
+        assert!(update, "{file} is out of date; run `./dev docs`");
+        fs::write(files::root().join(file), text).expect("the document is writable");
     }
 }
 
