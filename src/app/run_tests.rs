@@ -9,7 +9,7 @@ use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline::trace::history::{Doing, Operation};
 use proptest::prelude::*;
 
-use leaseline_verify::strategy::scenarios;
+use leaseline_verify::strategy::lock_scenarios;
 
 /// Where something is so, asked once between every two instants at which anything happens.
 fn intervals(run: &Run, is_so: impl Fn(Instant) -> bool) -> Vec<TimeRange> {
@@ -40,10 +40,10 @@ fn can_work(run: &Run, client: ProcessId, at: Instant) -> bool {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, max_shrink_iters: 500, ..Default::default() })]
+    #![proptest_config(ProptestConfig { max_shrink_iters: 500, ..Default::default() })]
 
     #[test]
-    fn history_and_monitors_agree(scenario in scenarios()) {
+    fn history_and_monitors_agree(scenario in lock_scenarios()) {
         let run = Run::of(&scenario).expect("random scenarios are valid");
         let (report, history) = (&run.report, &run.report.history);
         let clients = || run.plan.run_info.clients();
@@ -65,7 +65,7 @@ proptest! {
     /// Also with `renew_as: overwrite`, which takes the lease from whoever holds it: there the
     /// holder's grant ends first. That two clients *believe* at the same time is another matter.
     #[test]
-    fn no_two_grants_hold_at_the_same_time(scenario in scenarios()) {
+    fn no_two_grants_hold_at_the_same_time(scenario in lock_scenarios()) {
         let run = Run::of(&scenario).expect("random scenarios are valid");
         let grants = run.report.history.grants.iter();
         let mut held: Vec<TimeRange> = grants.flat_map(|grant| grant.held.clone()).collect();
@@ -75,7 +75,7 @@ proptest! {
     }
 
     #[test]
-    fn panel_and_event_table_agree_with_the_report(scenario in scenarios()) {
+    fn panel_and_event_table_agree_with_the_report(scenario in lock_scenarios()) {
         let run = Run::of(&scenario).expect("random scenarios are valid");
         let (run_info, history) = (&run.plan.run_info, &run.report.history);
         let told = |at: Instant, process: ProcessId, text: String| {

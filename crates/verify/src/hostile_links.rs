@@ -1,5 +1,5 @@
 //! Links that a stranger could send. The browser tests open the same ones, which
-//! `crates/core/examples/hostile_links.rs` prints.
+//! `crates/verify/examples/hostile_links.rs` prints.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -20,10 +20,15 @@ pub fn all() -> Vec<Hostile> {
     let mut all = outside();
     all.extend(packed().into_iter().map(|(name, json, says)| Hostile {
         name,
-        link: format!("#1.{}", URL_SAFE_NO_PAD.encode(compress_to_vec(&json, 9))),
+        link: pack(&json),
         says,
     }));
     all
+}
+
+/// Encodes arbitrary bytes as a link.
+pub(crate) fn pack(content: &[u8]) -> String {
+    format!("#1.{}", URL_SAFE_NO_PAD.encode(compress_to_vec(content, 9)))
 }
 
 /// Links that cannot be unpacked.

@@ -5,8 +5,9 @@
 pub mod conformance;
 pub mod files;
 pub mod fingerprints;
+#[cfg(not(target_arch = "wasm32"))]
+pub mod fuzz;
 pub mod hostile_links;
-pub mod mutate;
 pub mod raft_schedules;
 pub mod random;
 pub mod slow_search;

@@ -1,6 +1,9 @@
 //! Random schedules of a group of replicas, and what must hold in each of them: Raft's own promises,
 //! and that no read misses what somebody knew before it was sent.
 
+use std::ops::Range;
+
+use fastrand::Rng;
 use leaseline::id::ProcessId;
 use leaseline::kernel::{MessageFault, Observer as _};
 use leaseline::property::{FindingId, Monitors, Report, is_linearizable};
@@ -28,28 +31,12 @@ pub struct Dropped {
     pub rules: Vec<SafetyRule>,
 }
 
-/// A random number generator that never changes.
-pub struct Dice(u64);
+fn millis(rng: &mut Rng, range: Range<u64>) -> Duration {
+    Duration::from_millis(rng.u64(range))
+}
 
-impl Dice {
-    pub fn new(seed: u64) -> Self {
-        Self(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1)
-    }
-
-    fn below(&mut self, n: usize) -> usize {
-        self.0 ^= self.0 << 13;
-        self.0 ^= self.0 >> 7;
-        self.0 ^= self.0 << 17;
-        ((self.0.wrapping_mul(0x2545_f491_4f6c_dd1d) >> 16) % n.max(1) as u64) as usize
-    }
-
-    fn millis(&mut self, least: u64, most: u64) -> Duration {
-        Duration::from_millis(least + self.below((most - least) as usize) as u64)
-    }
-
-    fn instant(&mut self) -> Instant {
-        Instant::ZERO + self.millis(0, END - 500)
-    }
+fn instant(rng: &mut Rng) -> Instant {
+    Instant::ZERO + millis(rng, 0..END - 500)
 }
 
 /// When a schedule ends, in milliseconds.
@@ -58,87 +45,87 @@ const END: u64 = 5000;
 const NAMES: [&str; 5] = ["A", "B", "C", "D", "E"];
 
 /// A schedule with pauses, crashes, cut and slow links, and clocks that differ.
-pub fn scenario(dice: &mut Dice, reads: ReadMode, dropped: &Dropped) -> Scenario {
-    let names = if dice.below(3) == 0 { &NAMES[..] } else { &NAMES[..3] };
-    let name = |dice: &mut Dice| names[dice.below(names.len())].to_owned();
-    let two = |dice: &mut Dice| {
-        let one = dice.below(names.len());
-        let other = (one + 1 + dice.below(names.len() - 1)) % names.len();
+pub fn scenario(rng: &mut Rng, reads: ReadMode, dropped: &Dropped) -> Scenario {
+    let names = if rng.usize(..3) == 0 { &NAMES[..] } else { &NAMES[..3] };
+    let name = |rng: &mut Rng| names[rng.usize(..names.len())].to_owned();
+    let two = |rng: &mut Rng| {
+        let one = rng.usize(..names.len());
+        let other = (one + 1 + rng.usize(..names.len() - 1)) % names.len();
         [names[one].to_owned(), names[other].to_owned()]
     };
     let rate = if dropped.drift { 4 * ALLOWANCE_PPM } else { ALLOWANCE_PPM };
-    let node = |dice: &mut Dice, name: &str| {
-        let rate_ppm = Some(dice.below(rate + 1) as i32).filter(|_| dice.below(2) == 0);
-        let pause = |dice: &mut Dice| Pause {
-            start: PauseStart::At(dice.instant()),
-            length: dice.millis(1, 2500),
-            stops_clock: Some(true).filter(|_| dropped.running_clocks && dice.below(2) == 0),
+    let node = |rng: &mut Rng, name: &str| {
+        let rate_ppm = Some(rng.usize(..=rate) as i32).filter(|_| rng.bool());
+        let pause = |rng: &mut Rng| Pause {
+            start: PauseStart::At(instant(rng)),
+            length: millis(rng, 1..2500),
+            stops_clock: Some(true).filter(|_| dropped.running_clocks && rng.bool()),
             ..Pause::default()
         };
-        let n_pauses = dice.below(5) / 2;
+        let n_pauses = rng.usize(..5) / 2;
         Node {
             name: name.to_owned(),
             clock: Clock { rate_ppm, ..Clock::default() },
-            pauses: (0..n_pauses).map(|_| pause(dice)).collect(),
+            pauses: (0..n_pauses).map(|_| pause(rng)).collect(),
         }
     };
-    let replicas = names.iter().map(|name| node(dice, name)).collect();
-    let leader = Some(names[0].to_owned()).filter(|_| dice.below(4) > 0);
-    let [from, to] = two(dice);
-    let transfer = Transfer { at: dice.instant(), from, to };
+    let replicas = names.iter().map(|name| node(rng, name)).collect();
+    let leader = Some(names[0].to_owned()).filter(|_| rng.usize(..4) > 0);
+    let [from, to] = two(rng);
+    let transfer = Transfer { at: instant(rng), from, to };
     let group = Group {
         replicas,
         reads: Some(reads),
         without: dropped.rules.clone(),
         start: GroupStart { leader, ..GroupStart::default() },
-        transfers: (0..dice.below(2)).map(|_| transfer.clone()).collect(),
+        transfers: (0..rng.usize(..2)).map(|_| transfer.clone()).collect(),
         ..Group::default()
     };
     let mut faults = Vec::new();
-    for _ in 0..dice.below(4) {
-        let (at, length) = (dice.instant(), Some(dice.millis(1, 3000)));
-        faults.push(match dice.below(6) {
-            0 => Fault::Slow { between: two(dice), one_way: dice.millis(1, 700), at, length },
+    for _ in 0..rng.usize(..4) {
+        let (at, length) = (instant(rng), Some(millis(rng, 1..3000)));
+        faults.push(match rng.usize(..6) {
+            0 => Fault::Slow { between: two(rng), one_way: millis(rng, 1..700), at, length },
             1 => {
-                let [from, to] = two(dice);
+                let [from, to] = two(rng);
                 Fault::Partition { cut: Cut::OneWay { from, to }, at, length }
             }
-            2 | 3 => Fault::Partition { cut: Cut::Between(two(dice)), at, length },
-            4 => Fault::Partition { cut: Cut::All(name(dice)), at, length },
-            _ => Fault::Crash { process: name(dice), restart_after: length, at },
+            2 | 3 => Fault::Partition { cut: Cut::Between(two(rng)), at, length },
+            4 => Fault::Partition { cut: Cut::All(name(rng)), at, length },
+            _ => Fault::Crash { process: name(rng), restart_after: length, at },
         });
     }
     let clients = ["P", "Q", "R"].map(|client| Client {
         name: client.to_owned(),
-        connects_to: Some(name(dice)),
+        connects_to: Some(name(rng)),
         lease: LeaseChoices {
             request_timeout: Some(Duration::from_millis(600)),
             retries: Some(2),
             ..LeaseChoices::default()
         },
-        steps: steps(dice, client),
+        steps: steps(rng, client),
         ..Client::default()
     });
     Scenario {
         until: Some(Instant::ZERO + Duration::from_millis(END)),
-        seed: Some(dice.below(1 << 20) as u64),
+        seed: Some(rng.usize(..1 << 20) as u64),
         group: Some(group),
-        network: Network { one_way: Some(dice.millis(1, 20)), ..Network::default() },
+        network: Network { one_way: Some(millis(rng, 1..20)), ..Network::default() },
         clients: clients.into(),
         faults,
         ..Scenario::default()
     }
 }
 
-fn steps(dice: &mut Dice, client: &str) -> Vec<Step> {
+fn steps(rng: &mut Rng, client: &str) -> Vec<Step> {
     let mut steps = Vec::new();
-    for n in 0..3 + dice.below(8) {
+    for n in 0..3 + rng.usize(..8) {
         let write = || Write { value: format!("{client}{n}"), ..Write::default() };
-        let act = match dice.below(3) {
+        let act = match rng.usize(..3) {
             0 => Action::Write(write()),
             _ => Action::Read { from: None, served_by: None },
         };
-        for action in [Action::Wait(dice.millis(1, 900)), act] {
+        for action in [Action::Wait(millis(rng, 1..900)), act] {
             steps.push(Step { label: None, action });
         }
     }
@@ -147,17 +134,17 @@ fn steps(dice: &mut Dice, client: &str) -> Vec<Step> {
 
 /// Its plan, with single messages among the replicas lost, delayed (so that others overtake them) and
 /// doubled. The format has no names for these.
-pub fn plan(dice: &mut Dice, reads: ReadMode, dropped: &Dropped) -> Plan {
-    let mut plan = compile(&scenario(dice, reads, dropped)).expect("it is valid").plan;
+pub fn plan(rng: &mut Rng, reads: ReadMode, dropped: &Dropped) -> Plan {
+    let mut plan = compile(&scenario(rng, reads, dropped)).expect("it is valid").plan;
     let first = plan.run_info.service().0;
-    for _ in 0..dice.below(60) {
-        let client = ProcessId(first + dice.below(plan.run_info.n_nodes) as u8);
-        let (kind, n) = (RequestKind::Peer, 1 + dice.below(250) as u16);
+    for _ in 0..rng.usize(..60) {
+        let client = ProcessId(first + rng.usize(..plan.run_info.n_nodes) as u8);
+        let (kind, n) = (RequestKind::Peer, 1 + rng.usize(..250) as u16);
         let label = MessageName { client, kind, n, attempt: 1, reply: false }.label();
-        let fault = match dice.below(3) {
+        let fault = match rng.usize(..3) {
             0 => MessageFault::Drop,
-            1 => MessageFault::Delay(dice.millis(1, 1500)),
-            _ => MessageFault::Duplicate(dice.millis(1, 1500)),
+            1 => MessageFault::Delay(millis(rng, 1..1500)),
+            _ => MessageFault::Duplicate(millis(rng, 1..1500)),
         };
         plan.kernel.message_faults.push((label, fault));
     }

@@ -1,46 +1,80 @@
-//! Random scenarios that use every key of the format, each one valid.
+//! Generates valid scenarios, with a lock service or a Raft group, that use every key of the format.
 //!
-//! A scenario is built from a list of numbers, one for each choice; where the list is at its end,
-//! every further choice is the simplest one. So a shorter list, or one with smaller numbers, gives
-//! a simpler scenario, which is what shrinking needs.
+//! A scenario is built from a list of numbers, one per decision. After the list ends, every decision
+//! takes its simplest option. Fewer or smaller numbers give a simpler scenario, so proptest can shrink it.
 
-use leaseline::client::{Else, TokenChoice, WriteElse};
-use leaseline::kernel::Thread;
+use leaseline::Document;
 use leaseline::lease::{FaultEffect, System};
-use leaseline::protocol::{LeaseChoices, Ttl};
-use leaseline::resource::{self, Check, Checks};
-use leaseline::scenario::{
-    Action, CheckHow, Client, Clock, ClockStep, Cut, Fault, FenceOn, Link, Network, Node, Pause,
-    PauseCause, PauseStart, Resource, Scenario, ServedBy, Service, Source, Step, Word, Write,
-    compile,
-};
-use leaseline::setting::{Kind, Value};
-use leaseline::time::{Duration, Instant, Offset};
+use leaseline::client::{Else, TokenChoice, WriteElse};
+use leaseline::protocol::{LeaseChoices, ReadMode, SafetyRule};
+use leaseline::resource::{self, Check};
+use leaseline::scenario::PauseCause;
+use leaseline::setting::{Kind, Setting, Word};
+use serde_json::{Value, json};
 
-/// The scenario that these choices come to.
-pub fn scenario(choices: &[u32]) -> Scenario {
-    let mut choose =
-        Choose { choices: choices.iter(), names: Names::default(), system: System::default() };
-    choose.scenario()
+const CLIENTS: [&str; 4] = ["A", "B", "worker_2", "Ж"];
+const REPLICAS: [&str; 5] = ["R1", "R2", "R3", "R4", "R5"];
+const RESOURCES: [&str; 3] = ["storage", "storage1", "storage2"];
+const STRINGS: [&str; 5] = ["x", "", "two words", "\"quoted\" \\ \n", "ünï→code 🙂"];
+
+/// What coordinates the clients of a scenario.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Coordinator {
+    Lock,
+    Raft,
+}
+
+/// Builds the scenario file that `choices` describe.
+pub fn document(coordinator: Coordinator, choices: &[u32]) -> Document {
+    let mut file = Generator::new(coordinator, choices).scenario();
+    remove_nulls(&mut file);
+    Document::from_value(file.clone()).unwrap_or_else(|_| {
+        // Some lock services reject some combinations of settings, but never their own defaults.
+        file.pointer_mut("/service/ttl").map(Value::take);
+        for client in file["clients"].as_array_mut().into_iter().flatten() {
+            client["lease"].take();
+        }
+        remove_nulls(&mut file);
+        Document::from_value(file.clone()).unwrap_or_else(|errors| panic!("{errors}\n{file}"))
+    })
+}
+
+/// Removes the keys that the generator has marked as omitted.
+fn remove_nulls(value: &mut Value) {
+    match value {
+        Value::Array(items) => items.iter_mut().for_each(remove_nulls),
+        Value::Object(map) => {
+            map.retain(|_, value| !value.is_null());
+            map.values_mut().for_each(remove_nulls);
+        }
+        _ => {}
+    }
 }
 
 #[derive(Default)]
-struct Names {
-    clients: Vec<String>,
-    resources: Vec<String>,
-}
-
-struct Choose<'a> {
+struct Generator<'a> {
     choices: std::slice::Iter<'a, u32>,
-    names: Names,
+    is_group: bool,
     system: System,
+    clients: &'static [&'static str],
+    nodes: &'static [&'static str],
+    resources: &'static [&'static str],
 }
 
-const LETTERS: [&str; 6] = ["A", "B", "C", "node-1", "worker_2", "Ж"];
-const TEXTS: [&str; 5] = ["x", "", "two words", "\"quoted\" \\ \n", "ünï→code 🙂"];
+impl<'a> Generator<'a> {
+    fn new(coordinator: Coordinator, choices: &'a [u32]) -> Self {
+        let is_group = coordinator == Coordinator::Raft;
+        let mut g = Self { choices: choices.iter(), is_group, ..Self::default() };
+        if is_group {
+            g.nodes = &REPLICAS[..3 + g.below(3)];
+        } else {
+            (g.system, g.nodes) = (g.pick(System::ALL), &["service"]);
+        }
+        g.clients = &CLIENTS[..=g.below(4)];
+        g.resources = if g.one_in(8) { &[] } else { &RESOURCES[..=g.below(3)] };
+        g
+    }
 
-impl Choose<'_> {
-    /// A number below `n`.
     fn below(&mut self, n: usize) -> usize {
         self.choices.next().map_or(0, |choice| *choice as usize % n)
     }
@@ -49,331 +83,304 @@ impl Choose<'_> {
         self.below(n) == n - 1
     }
 
-    fn maybe<T>(&mut self, make: impl FnOnce(&mut Self) -> T) -> Option<T> {
-        self.one_in(3).then(|| make(self))
+    fn pick<T: Clone>(&mut self, options: &[T]) -> T {
+        options[self.below(options.len())].clone()
     }
 
-    fn some<T>(&mut self, most: usize, mut make: impl FnMut(&mut Self) -> T) -> Vec<T> {
-        (0..self.below(most + 1)).map(|_| make(self)).collect()
+    fn maybe<T>(&mut self, generate: impl FnOnce(&mut Self) -> T) -> Option<T> {
+        self.one_in(3).then(|| generate(self))
     }
 
-    fn of<T: Clone>(&mut self, values: &[T]) -> T {
-        values[self.below(values.len())].clone()
+    fn maybe_pick<T: Clone>(&mut self, options: &[T]) -> Option<T> {
+        (!options.is_empty() && self.one_in(3)).then(|| self.pick(options))
     }
 
-    fn word<T: Word>(&mut self) -> T {
-        self.of(T::VALUES)
+    fn maybe_word<T: Word>(&mut self) -> Option<&'static str> {
+        self.maybe_pick(&T::words())
     }
 
-    fn text(&mut self) -> String {
-        self.of(&TEXTS).to_owned()
+    fn up_to<T>(&mut self, max: usize, mut generate: impl FnMut(&mut Self) -> T) -> Vec<T> {
+        (0..self.below(max + 1)).map(|_| generate(self)).collect()
     }
 
-    /// Longer than zero, and as odd as the choice wants it.
-    fn duration(&mut self) -> Duration {
-        const MILLIS: [u64; 12] =
-            [1000, 500, 100, 2000, 3000, 5000, 10_000, 250, 15_000, 60, 20_000, 1];
-        let millis = self.of(&MILLIS);
-        let micros = if self.one_in(4) { self.below(1_000_000) as u64 } else { 0 };
-        Duration::from_millis(millis) + Duration::from_micros(micros)
+    /// Returns a positive number of microseconds. Raft works on a shorter time scale than locks do.
+    fn micros(&mut self) -> usize {
+        let millis = [1000, 500, 100, 2000, 3000, 5000, 10_000, 250, 15_000, 60, 20_000, 1];
+        let fraction = if self.one_in(4) { self.below(1_000_000) } else { 0 };
+        (self.pick(&millis) * 1000 + fraction) / if self.is_group { 10 } else { 1 }
     }
 
-    /// Long enough not to fill a run with retries.
-    fn period(&mut self) -> Duration {
-        self.duration() + Duration::from_millis(200)
+    fn micros_or_zero(&mut self) -> usize {
+        if self.one_in(5) { 0 } else { self.micros() }
     }
 
-    fn length(&mut self) -> Duration {
-        if self.one_in(5) { Duration::ZERO } else { self.duration() }
+    fn positive(&mut self) -> String {
+        format!("{}us", self.micros())
     }
 
-    fn instant(&mut self) -> Instant {
-        Instant::ZERO + self.length() + self.length()
+    /// Returns an interval that is long enough not to flood the run with retries.
+    fn period(&mut self) -> String {
+        format!("{}us", self.micros() + 200_000)
     }
 
-    fn offset(&mut self) -> Offset {
-        let micros = self.length().micros() as i64 * if self.one_in(3) { 600 } else { 1 };
-        Offset::from_micros(if self.one_in(2) { -micros } else { micros })
+    fn duration(&mut self) -> String {
+        format!("{}us", self.micros_or_zero())
     }
 
-    fn ttl(&mut self) -> Ttl {
-        if self.one_in(6) { Ttl::Never } else { Ttl::After(self.period()) }
+    fn instant(&mut self) -> String {
+        format!("{}us", self.micros_or_zero() + self.micros_or_zero())
     }
 
-    fn client_name(&mut self) -> String {
-        let names = std::mem::take(&mut self.names.clients);
-        let name = self.of(&names);
-        self.names.clients = names;
-        name
+    fn offset(&mut self) -> String {
+        format!("{}{}us", self.pick(&["", "-"]), self.micros_or_zero() * self.pick(&[1, 1, 600]))
     }
 
-    fn resource_name(&mut self) -> String {
-        let names = std::mem::take(&mut self.names.resources);
-        let name = self.of(&names);
-        self.names.resources = names;
-        name
+    fn two_processes(&mut self) -> [&'static str; 2] {
+        let mut all = [self.nodes, self.clients, self.resources].concat();
+        [all.remove(self.below(all.len())), self.pick(&all)]
     }
 
-    fn two_processes(&mut self) -> [String; 2] {
-        let mut all: Vec<String> = vec!["service".into()];
-        all.extend(self.names.clients.iter().cloned());
-        all.extend(self.names.resources.iter().cloned());
-        let one = all.remove(self.below(all.len()));
-        [one, self.of(&all)]
+    fn scenario(&mut self) -> Value {
+        json!({
+            "leaseline": 1,
+            "group": self.is_group.then(|| self.group()),
+            "clients": self.clients.iter().map(|name| self.client(name)).collect::<Value>(),
+            "resources": self.resources.iter().map(|name| self.resource(name)).collect::<Value>(),
+            "network": self.network(),
+            "service": (!self.is_group).then(|| self.service()),
+            "faults": self.up_to(4, Self::fault),
+            "title": self.pick(&STRINGS),
+            "summary": self.pick(&STRINGS),
+            "began": self.maybe_pick(&["2024-02-29T23:59:55Z", "2026-12-01T03:00:00+05:30"]),
+            "source": self.maybe(|g| json!({
+                "label": g.pick(&STRINGS),
+                "url": g.maybe_pick(&["https://example.org/a?b=c"]),
+            })),
+            "seed": self.maybe(|g| g.below(1 << 30)),
+            "until": self.maybe(|g| format!("{}us", g.micros() + g.micros())),
+        })
     }
 
-    fn scenario(&mut self) -> Scenario {
-        self.system = self.of(System::ALL);
-        let n_clients = 1 + self.below(4);
-        let n_resources = if self.one_in(8) { 0 } else { 1 + self.below(3) };
-        self.names.clients = LETTERS[..n_clients].iter().map(|n| (*n).to_owned()).collect();
-        self.names.resources = (0..n_resources).map(|i| format!("storage{i}")).collect();
-        let clients = (0..n_clients).map(|i| self.client(LETTERS[i])).collect();
-        let resources = self.names.resources.clone();
-        let mut scenario = Scenario {
-            clients,
-            resources: resources.into_iter().map(|name| self.resource(name)).collect(),
-            network: self.network(),
-            group: None,
-            service: Service {
-                ttl: self.maybe(Self::ttl),
-                first_token: self.maybe(|c| c.below(1 << 20) as u64),
-                clock: self.clock(),
-                system: self.system,
-                // One node without a name of its own: what every system can have.
-                nodes: self.some(1, |_| Node { name: "service".to_owned(), ..Node::default() }),
-                settings: self.own_settings(),
+    fn service(&mut self) -> Value {
+        let mut service = self.settings(self.system.settings.iter().map(|(setting, _)| setting));
+        service["system"] = json!(self.system.word);
+        service["ttl"] = json!(self.maybe(|g| g.setting(Kind::OR_NEVER)));
+        service["first_token"] = json!(self.maybe(|g| g.below(1 << 20)));
+        service["clock"] = json!(self.maybe(Self::clock));
+        service["nodes"] = json!(self.up_to(1, |_| json!({ "name": "service" })));
+        service
+    }
+
+    fn group(&mut self) -> Value {
+        let replicas = self.nodes.iter().map(|name| {
+            let pauses = self.up_to(1, |g| g.pause(&[]));
+            json!({ "name": name, "clock": self.maybe(Self::clock), "pauses": pauses })
+        });
+        let replicas: Value = replicas.collect();
+        let (leader, followers) = (self.nodes[0], &self.nodes[1..]);
+        json!({
+            "replicas": replicas,
+            "value": self.maybe_pick(&STRINGS),
+            "reads": self.pick(&ReadMode::words()),
+            "election_timeout": self.maybe_pick(&["400ms", "1500ms"]),
+            "heartbeat": self.maybe_pick(&["150ms", "399ms"]),
+            "drift_allowance_ppm": self.maybe(|g| g.below(500_001)),
+            "answers_in": self.maybe(Self::positive),
+            "without": self.maybe_word::<SafetyRule>().map(|rule| [rule]),
+            "writes_to": self.maybe_pick(self.resources),
+            "start": {
+                "leader": (!self.one_in(4)).then_some(leader),
+                "term": self.maybe(|g| 1 + g.below(50)),
+                "followers": self.up_to(1, |g| json!({
+                    "name": g.pick(followers),
+                    "heard": g.maybe(Self::duration),
+                    "first_timeout": g.maybe_pick(&["1500ms", "2s"]),
+                })),
             },
-            faults: self.some(4, Self::fault),
-            title: self.text(),
-            summary: self.text(),
-            began: None,
-            source: self.maybe(|c| Source {
-                label: c.text(),
-                url: c.maybe(|_| "https://example.org/a?b=c".to_owned()),
+            "transfers": self.up_to(1, |g| {
+                json!({ "at": g.instant(), "from": leader, "to": g.pick(followers) })
             }),
-            until: None,
-            seed: self.maybe(|c| c.below(1 << 30) as u64),
-        };
-        scenario.until = self.maybe(|c| Instant::ZERO + c.duration() + c.duration());
-        // Some lock services refuse some settings, and none refuses its own defaults.
-        if compile(&scenario).is_err() {
-            scenario.service.ttl = None;
-            scenario.clients.iter_mut().for_each(|client| client.lease = LeaseChoices::default());
-        }
-        scenario
+        })
     }
 
-    fn own_settings(&mut self) -> Vec<(&'static str, Value)> {
-        let mut settings = Vec::new();
-        for (setting, _) in self.system.settings {
-            if self.one_in(2) {
-                settings.push((setting.key, self.value(setting.kind)));
-            }
-        }
-        settings
+    fn settings(&mut self, table: impl IntoIterator<Item = &'static Setting>) -> Value {
+        let entry = |row: &Setting| (row.key, self.one_in(2).then(|| self.setting(row.kind)));
+        table.into_iter().map(entry).collect()
     }
 
-    fn clock(&mut self) -> Clock {
-        if !self.one_in(3) {
-            return Clock::default();
-        }
-        Clock {
-            rate_ppm: self.maybe(|c| c.below(400_001) as i32 - 200_000),
-            offset: self.maybe(Self::offset),
-            steps: self.some(2, |c| ClockStep { at: c.instant(), by: c.offset() }),
-        }
-    }
-
-    fn resource(&mut self, name: String) -> Resource {
-        Resource {
-            name,
-            check: self.maybe(Self::checks),
-            kind: self.maybe(Self::word::<resource::Kind>),
-            highest_token: self.maybe(|c| c.below(50) as u64),
-            retention: self.maybe(Self::duration),
-            fence_on: self.maybe(Self::word::<FenceOn>),
-            clock: self.clock(),
-        }
-    }
-
-    /// One check, or two that can stand together.
-    fn checks(&mut self) -> Checks {
-        let guards = self.system.guards_own_store;
-        let possible =
-            |check| if guards || check != Check::LockKey { check } else { Check::Version };
-        let first = possible(self.word::<Check>());
-        let second = possible(self.of(&[Check::Version, Check::IdempotencyKey, Check::LockKey]));
-        match self.one_in(3) && !first.is_nothing() && first != second {
-            true => vec![first, second].into(),
-            false => first.into(),
-        }
-    }
-
-    fn network(&mut self) -> Network {
-        let link = |c: &mut Self| Link { between: c.two_processes(), one_way: c.length() };
-        let mut links: Vec<Link> = self.some(3, link);
-        let ends = |link: &Link| {
-            let mut ends = link.between.clone();
-            ends.sort();
-            ends
-        };
-        links.sort_by_key(ends);
-        links.dedup_by_key(|link| ends(link));
-        Network { one_way: self.maybe(Self::length), links }
-    }
-
-    fn client(&mut self, name: &str) -> Client {
-        let steps = self.steps(7, 2);
-        let pauses = self.some(3, |c| c.pause(&steps));
-        Client {
-            name: name.to_owned(),
-            identity: self.maybe(|c| c.of(&["A", "shared identity"]).to_owned()),
-            connects_to: self.maybe(|_| "service".to_owned()),
-            starts: self.maybe(Self::instant),
-            clock: self.clock(),
-            lease: if self.one_in(2) { self.lease() } else { LeaseChoices::default() },
-            steps,
-            pauses,
-        }
-    }
-
-    fn lease(&mut self) -> LeaseChoices {
-        let mut lease = LeaseChoices::default();
-        for setting in LeaseChoices::SETTINGS {
-            if self.one_in(2) {
-                lease.set(setting.key, self.value(setting.kind));
-            }
-        }
-        lease
-    }
-
-    fn value(&mut self, kind: Kind) -> Value {
+    fn setting(&mut self, kind: Kind) -> Value {
         match kind {
-            Kind::Duration { never: true, .. } if self.one_in(4) => Value::Never,
-            // Nothing is asked for again and again within one instant.
-            Kind::Duration { zero: false, .. } => Value::Duration(self.period()),
-            Kind::Duration { .. } => Value::Duration(self.length()),
-            Kind::Number(_) => Value::Number(self.below(4) as u64),
-            Kind::Word(words) => Value::Word(self.of(&words())),
+            Kind::Duration { never: true, .. } if self.one_in(4) => json!("never"),
+            Kind::Duration { zero: false, .. } => json!(self.period()),
+            Kind::Duration { .. } => json!(self.duration()),
+            Kind::Number(_) => json!(self.below(4)),
+            Kind::Word(words) => json!(self.pick(&words())),
         }
     }
 
-    fn steps(&mut self, most: usize, depth: usize) -> Vec<Step> {
-        let mut steps = self.some(most, |c| c.step(depth));
-        if depth < 2 && steps.is_empty() {
-            steps.push(Step { label: None, action: Action::Work(Duration::ZERO) });
-        }
-        steps
+    fn clock(&mut self) -> Value {
+        json!({
+            "rate_ppm": self.maybe(|g| g.below(400_001) as i32 - 200_000),
+            "offset": self.maybe(Self::offset),
+            "steps": self.up_to(2, |g| json!({ "at": g.instant(), "by": g.offset() })),
+        })
     }
 
-    fn step(&mut self, depth: usize) -> Step {
-        let label = self.maybe(|c| c.of(&["label", "write", "last write"]).to_owned());
-        let action = match self.below(16) {
-            0 | 1 => Action::Acquire {
-                retry_every: self.maybe(Self::period),
-                give_up_after: self.maybe(Self::duration),
-            },
-            2 => Action::TryAcquire { or: self.maybe(Self::word::<Else>) },
-            3 => Action::Wait(self.length()),
-            4 => Action::WaitUntil(self.instant()),
-            5 | 6 => Action::Check { how: self.word::<CheckHow>(), or: self.maybe(Self::word) },
-            7 if !self.names.resources.is_empty() => Action::Read {
-                from: self.maybe(Self::resource_name),
-                served_by: self.maybe(Self::word::<ServedBy>),
-            },
-            8..=10 if !self.names.resources.is_empty() => Action::Write(self.write()),
-            11 if !self.names.resources.is_empty() => Action::FenceOut {
-                client: self.client_name(),
-                from: self.maybe(Self::resource_name),
-            },
-            12 => Action::Release,
-            13 if self.one_in(3) => Action::Exit,
-            14 if depth > 0 => Action::Repeat {
-                times: 1 + self.below(3) as u32,
-                every: self.maybe(Self::duration),
-                steps: self.steps(3, depth - 1),
-            },
-            _ => Action::Work(self.length()),
+    fn resource(&mut self, name: &str) -> Value {
+        json!({
+            "name": name,
+            "check": self.maybe(Self::checks),
+            "kind": self.maybe_word::<resource::Kind>(),
+            "highest_token": self.maybe(|g| g.below(50)),
+            "retention": self.maybe(Self::positive),
+            "fence_on": self.maybe_pick(&["writes", "reads-and-writes"]),
+            "clock": self.maybe(Self::clock),
+        })
+    }
+
+    /// Returns one check, or two compatible ones.
+    fn checks(&mut self) -> Value {
+        let has_lock_key = self.system.guards_own_store && !self.is_group;
+        let second = self.pick(&[Check::Version, Check::IdempotencyKey, Check::LockKey]);
+        let [first, second] = [self.pick(Check::VALUES), second]
+            .map(|check| if check == Check::LockKey && !has_lock_key { Check::Version } else { check });
+        if self.one_in(3) && !first.is_nothing() && first != second {
+            json!([first.format_word(), second.format_word()])
+        } else {
+            json!(first.format_word())
+        }
+    }
+
+    fn network(&mut self) -> Value {
+        let mut pairs = self.up_to(3, Self::two_processes);
+        pairs.iter_mut().for_each(|pair| pair.sort_unstable());
+        pairs.sort_unstable();
+        pairs.dedup();
+        let links = pairs.iter().map(|pair| json!({ "between": pair, "one_way": self.duration() }));
+        json!({ "links": links.collect::<Value>(), "one_way": self.maybe(Self::duration) })
+    }
+
+    fn client(&mut self, name: &str) -> Value {
+        let steps = self.up_to(7, |g| g.step(2));
+        json!({
+            "name": name,
+            "steps": steps,
+            "pauses": self.up_to(3, |g| g.pause(&steps)),
+            "identity": self.maybe_pick(&["A", "shared identity"]),
+            "connects_to": self.maybe_pick(self.nodes),
+            "starts": self.maybe(Self::instant),
+            "clock": self.maybe(Self::clock),
+            "lease": self.one_in(2).then(|| self.settings(LeaseChoices::SETTINGS)),
+        })
+    }
+
+    fn step(&mut self, depth: usize) -> Value {
+        let has_storage = self.is_group || !self.resources.is_empty();
+        // The first seven options need a lock service.
+        let option = if self.is_group { 7 + self.below(9) } else { self.below(16) };
+        let mut step = match option {
+            0 | 1 => json!({ "acquire": {
+                "retry_every": self.maybe(Self::period),
+                "give_up_after": self.maybe(Self::positive),
+            } }),
+            2 => json!({ "try_acquire": { "else": self.maybe_word::<Else>() } }),
+            3 | 4 => json!({ "check": {
+                "how": self.pick(&["local", "service"]),
+                "else": self.maybe_word::<Else>(),
+            } }),
+            5 => json!({ "release": {} }),
+            6 if has_storage => json!({ "fence_out": {
+                "client": self.pick(self.clients),
+                "from": self.maybe_pick(self.resources),
+            } }),
+            7 if has_storage => json!({ "read": {
+                "from": self.maybe_pick(self.resources),
+                "served_by": self.maybe_pick(&["resource", "own-copy"]).filter(|_| !self.is_group),
+            } }),
+            8..=10 if has_storage => json!({ "write": self.write() }),
+            11 => json!({ "wait": self.duration() }),
+            12 => json!({ "wait_until": self.instant() }),
+            13 if self.one_in(3) => json!({ "exit": {} }),
+            14 if depth > 0 => json!({ "repeat": {
+                "times": 1 + self.below(3),
+                "every": self.maybe(Self::positive),
+                "steps": (0..=self.below(3)).map(|_| self.step(depth - 1)).collect::<Value>(),
+            } }),
+            _ => json!({ "work": self.duration() }),
         };
-        Step { label, action }
+        step["label"] = json!(self.maybe_pick(&["label", "write", "last write"]));
+        step
     }
 
-    fn write(&mut self) -> Write {
-        let mut write = Write { value: self.text(), ..Write::default() };
-        if self.one_in(2) {
-            write.to = self.maybe(Self::resource_name);
-            write.idempotency_key = self.maybe(Self::text);
-            write.token = self.maybe(Self::word::<TokenChoice>);
-            write.depends_on_read = self.maybe(|c| c.one_in(2));
-            write.or = self.maybe(Self::word::<WriteElse>);
+    fn write(&mut self) -> Value {
+        if !self.one_in(2) {
+            return json!(self.pick(&STRINGS));
         }
-        write
+        json!({
+            "value": self.pick(&STRINGS),
+            "to": self.maybe_pick(self.resources),
+            "idempotency_key": self.maybe_pick(&STRINGS),
+            "token": self.maybe_word::<TokenChoice>(),
+            "depends_on_read": self.maybe_pick(&[false, true]),
+            "else": self.maybe_word::<WriteElse>(),
+        })
     }
 
-    fn pause(&mut self, steps: &[Step]) -> Pause {
-        let named = |step: &Step| !matches!(step.action, Action::Repeat { .. });
-        let mut kinds: Vec<String> =
-            steps.iter().filter(|s| named(s)).map(|s| format!("{}#1", s.action.word())).collect();
-        kinds.extend(steps.iter().filter(|s| named(s)).filter_map(|step| step.label.clone()));
-        let start = match kinds.is_empty() || !self.one_in(2) {
-            true => PauseStart::At(self.instant()),
-            false => PauseStart::After(self.of(&kinds)),
-        };
-        Pause {
-            start,
-            length: self.duration(),
-            cause: self.maybe(Self::word::<PauseCause>),
-            scope: self.maybe(Self::word::<Thread>),
-            stops_clock: self.maybe(|c| c.one_in(2)),
-            run: self.maybe(Self::duration),
-            stall: self.maybe(Self::duration),
-        }
+    fn pause(&mut self, steps: &[Value]) -> Value {
+        let steps = steps.iter().filter(|step| step["repeat"].is_null());
+        let names = steps.filter_map(Value::as_object).flatten().filter_map(|(key, value)| {
+            if key == "label" { value.as_str().map(str::to_owned) } else { Some(format!("{key}#1")) }
+        });
+        let after = self.maybe_pick(&names.collect::<Vec<_>>());
+        json!({
+            "at": after.is_none().then(|| self.instant()),
+            "after": after,
+            "for": self.positive(),
+            "cause": self.maybe_word::<PauseCause>(),
+            "scope": self.maybe_pick(&["process", "worker", "renewer"]),
+            "clock": self.maybe_pick(&["runs", "stops"]),
+            "run": self.maybe(Self::positive),
+            "stall": self.maybe(Self::positive),
+        })
     }
 
     fn message(&mut self) -> String {
-        let kind = self.of(&["write", "acquire", "renew", "check", "release", "read"]);
-        let attempt = self.of(&["", ".try2"]);
-        let reply = self.of(&["", ".reply"]);
-        format!("{}.{kind}#{}{attempt}{reply}", self.client_name(), 1 + self.below(3))
+        let kinds = ["write", "read", "acquire", "renew", "check", "release"];
+        let kind = self.pick(if self.is_group { &kinds[..2] } else { &kinds });
+        let suffix = self.pick(&["", ".reply", ".try2", ".try2.reply"]);
+        format!("{}.{kind}#{}{suffix}", self.pick(self.clients), 1 + self.below(3))
     }
 
-    fn fault(&mut self) -> Fault {
-        let at = self.instant();
-        let length = self.maybe(Self::duration);
-        match self.below(10) {
-            0 => Fault::Delay { message: self.message(), by: self.length() },
-            1 => Fault::Drop { message: self.message() },
-            2 => Fault::Duplicate { message: self.message(), after: self.length() },
-            3 | 4 => Fault::Partition { cut: self.cut(), at, length },
-            5 => Fault::Slow { between: self.two_processes(), one_way: self.length(), at, length },
-            6 => {
-                let [process, _] = self.two_processes();
-                Fault::Crash { process, restart_after: length, at }
-            }
-            _ => self.service_fault(at, length),
-        }
-    }
-
-    fn service_fault(&mut self, at: Instant, length: Option<Duration>) -> Fault {
-        let faults: Vec<_> = self.system.faults().collect();
-        let fault = self.of(&faults);
-        let lasts = matches!(fault.effect, FaultEffect::Stall | FaultEffect::Restart);
-        Fault::Service {
-            fault: fault.word.to_owned(),
-            node: None,
-            at,
-            length: length.filter(|_| lasts),
-            by: (fault.effect == FaultEffect::StepClock).then(|| self.offset()),
-        }
-    }
-
-    fn cut(&mut self) -> Cut {
+    fn fault(&mut self) -> Value {
+        let (at, length) = (self.instant(), self.maybe(Self::positive));
         let [from, to] = self.two_processes();
-        match self.below(3) {
-            0 => Cut::Between([from, to]),
-            1 => Cut::OneWay { from, to },
-            _ => Cut::All(from),
+        match self.below(if self.is_group { 7 } else { 10 }) {
+            0 => json!({ "delay": { "message": self.message(), "by": self.duration() } }),
+            1 => json!({ "drop": { "message": self.message() } }),
+            2 => json!({ "duplicate": { "message": self.message(), "after": self.duration() } }),
+            3 | 4 => {
+                let cuts = [json!({ "between": [from, to] }), json!({ "from": from, "to": to }), json!(from)];
+                json!({ "at": at, "for": length, "partition": self.pick(&cuts) })
+            }
+            5 => {
+                let slow = json!({ "between": [from, to], "one_way": self.duration() });
+                json!({ "at": at, "for": length, "slow": slow })
+            }
+            6 => {
+                let restart = length.filter(|_| !self.is_group || !self.clients.contains(&from));
+                json!({ "at": at, "crash": { "process": from, "restart_after": restart } })
+            }
+            _ => {
+                let fault = self.pick(&self.system.faults().collect::<Vec<_>>());
+                let lasts = matches!(fault.effect, FaultEffect::Stall | FaultEffect::Restart);
+                json!({
+                    "at": at,
+                    "for": length.filter(|_| lasts),
+                    "service": fault.word,
+                    "node": self.maybe_pick(self.nodes),
+                    "by": (fault.effect == FaultEffect::StepClock).then(|| self.offset()),
+                })
+            }
         }
     }
 }

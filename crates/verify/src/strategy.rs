@@ -1,11 +1,21 @@
 //! Random scenarios for proptest.
 
-use leaseline::scenario::Scenario;
+use leaseline::Scenario;
 use proptest::prelude::*;
 
-use crate::random;
+use crate::random::{self, Coordinator};
 
-/// Scenarios that use every key of the format.
+/// Generates scenarios with a lock service or a Raft group.
 pub fn scenarios() -> impl Strategy<Value = Scenario> {
-    prop::collection::vec(any::<u32>(), 0..500).prop_map(|choices| random::scenario(&choices))
+    prop_oneof![3 => lock_scenarios(), 1 => with(Coordinator::Raft)]
+}
+
+/// Generates scenarios with a lock service.
+pub fn lock_scenarios() -> impl Strategy<Value = Scenario> {
+    with(Coordinator::Lock)
+}
+
+fn with(coordinator: Coordinator) -> impl Strategy<Value = Scenario> {
+    prop::collection::vec(any::<u32>(), 0..500)
+        .prop_map(move |choices| random::document(coordinator, &choices).scenario)
 }

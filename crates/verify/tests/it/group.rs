@@ -9,7 +9,7 @@ use leaseline::trace::{self, RunInfo, Trace};
 use leaseline_draw::view::{Area, GroupRun, Layout, Point, Px, Scene, Shape};
 
 use leaseline_verify::files;
-use leaseline_verify::raft_schedules::{Dice, Dropped, checked, plan};
+use leaseline_verify::raft_schedules::{Dropped, checked, plan};
 
 struct Run {
     run_info: RunInfo,
@@ -182,7 +182,7 @@ fn random_schedules_keep_rafts_promises() {
     for reads in ReadMode::ALL {
         let (mut answered, mut elections, mut stale) = (0, 0, 0);
         for seed in 0..SCHEDULES {
-            let plan = plan(&mut Dice::new(seed), reads, &Dropped::default());
+            let plan = plan(&mut fastrand::Rng::with_seed(seed), reads, &Dropped::default());
             let outcome = checked(&mut simulator, &plan);
             answered += outcome.n_answered;
             elections += outcome.n_elections;
@@ -247,33 +247,6 @@ faults[0].service: needs a lock service, and the scenario has a group of replica
 faults[1].crash.restart_after: must be omitted: a client of a group does not come back";
     let errors = Document::parse(wrong).expect_err("it is wrong").to_string();
     assert_eq!(errors, expected);
-}
-
-/// Any change of a group's file ends in a run or in errors, never in a panic.
-#[test]
-fn damaged_files_end_in_a_run_or_in_errors() {
-    let mut simulator = Simulator::default();
-    let (mut good, mut bad) = (0, 0);
-    for (place, (_, document)) in documents().into_iter().enumerate() {
-        for n in 0..200 {
-            let text =
-                leaseline_verify::mutate::damaged(&document.value, (place * 1000 + n) as u64);
-            let read = Document::parse(&text).and_then(|document| compile(&document.scenario));
-            match read {
-                Ok(compiled) => {
-                    let mut trace = Trace::default();
-                    simulator.run(&compiled.plan, &mut trace);
-                    Report::new(&compiled.plan.run_info, &compiled.plan.config(), &trace);
-                    good += 1;
-                }
-                Err(errors) => {
-                    assert!(!errors.0.is_empty());
-                    bad += 1;
-                }
-            }
-        }
-    }
-    assert!(good > 50 && bad > 50, "{good} good ones, {bad} bad ones");
 }
 
 #[test]

@@ -13,7 +13,6 @@ mod golden;
 mod group;
 mod group_explore;
 mod group_rules;
-mod hostile;
 mod hygiene;
 mod imports;
 mod links;

@@ -11,7 +11,7 @@ use proptest::prelude::*;
 use serde_json::{Value, json};
 
 use crate::reference::reference;
-use leaseline_verify::strategy::scenarios;
+use leaseline_verify::strategy::lock_scenarios;
 
 /// Runs longer than this say nothing that shorter ones do not, and the reference is slow.
 const LONGEST: usize = 200;
@@ -37,10 +37,10 @@ fn a_lock_that_is_granted_anew_at_the_very_end_is_held_unknowingly() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, max_shrink_iters: 500, ..Default::default() })]
+    #![proptest_config(ProptestConfig { max_shrink_iters: 500, ..Default::default() })]
 
     #[test]
-    fn metrics_are_those_of_the_slow_reference(scenario in scenarios()) {
+    fn metrics_are_those_of_the_slow_reference(scenario in lock_scenarios()) {
         let (plan, trace, report) = run(&scenario);
         if trace.records.len() > LONGEST {
             return Ok(());
@@ -69,7 +69,7 @@ proptest! {
     }
 
     #[test]
-    fn intervals_are_well_formed(scenario in scenarios()) {
+    fn intervals_are_well_formed(scenario in lock_scenarios()) {
         let (plan, _, report) = run(&scenario);
         let until = plan.until();
         for grant in &report.history.grants {
@@ -86,7 +86,7 @@ proptest! {
     }
 
     #[test]
-    fn a_fence_never_accepts_a_lower_token_than_it_has_seen(scenario in scenarios()) {
+    fn a_fence_never_accepts_a_lower_token_than_it_has_seen(scenario in lock_scenarios()) {
         let (plan, _, report) = run(&scenario);
         let has_fence = |resource: &ProcessId| plan.run_info.checks(*resource).iter().any(|check| check.is_fence());
         for resource in plan.run_info.resources().filter(has_fence) {
@@ -102,7 +102,7 @@ proptest! {
     }
 
     #[test]
-    fn every_text_can_be_made_and_every_record_named_exists(scenario in scenarios()) {
+    fn every_text_can_be_made_and_every_record_named_exists(scenario in lock_scenarios()) {
         let (plan, trace, report) = run(&scenario);
         let known = |number: leaseline::id::RecordNo| number.index() < trace.records.len();
         prop_assert!(report.chain.len() <= 7);
@@ -120,7 +120,7 @@ proptest! {
     }
 
     #[test]
-    fn what_is_expected_of_a_printed_run_holds_for_it(scenario in scenarios()) {
+    fn what_is_expected_of_a_printed_run_holds_for_it(scenario in lock_scenarios()) {
         let (plan, trace, report) = run(&scenario);
         let mut printed = scenario::print(&scenario);
         printed["expect"] = expectation(&plan, &trace, &report);

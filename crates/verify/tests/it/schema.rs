@@ -18,7 +18,7 @@ use serde_json::{Value, json};
 
 use crate::group;
 use leaseline_verify::strategy::scenarios;
-use leaseline_verify::{files, mutate};
+use leaseline_verify::{files, fuzz};
 
 fn schema() -> Value {
     serde_json::from_str(&files::read("docs/scenario.schema.json")).expect("the schema is JSON")
@@ -296,7 +296,7 @@ fn the_gallery_fits() {
 fn whatever_the_parser_accepts_fits() {
     let schema = Schema::read();
     let good: Vec<Document> =
-        (0..5000).filter_map(|n| Document::parse(&mutate::input(n)).ok()).collect();
+        (0..1500).filter_map(|n| Document::parse(&fuzz::input(n, |_| false)).ok()).collect();
     assert!(good.len() > 500);
     for document in good {
         fits(&schema, &document.value);

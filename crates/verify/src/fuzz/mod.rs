@@ -1,0 +1,117 @@
+//! A fuzzer for scenario files and links: every input must end in a result or a clear error.
+//!
+//! The tests check a fixed range of seeds. `./dev fuzz` checks many more and also detects hangs.
+
+mod mutate;
+
+pub use mutate::input;
+
+use std::rc::Rc;
+
+use fastrand::Rng;
+use leaseline::explore::{Bounds, Exploration};
+use leaseline::property::{Heading, compare};
+use leaseline::scenario::{link, print, verify_lesson};
+use leaseline::trace::{ascii, listing};
+use leaseline::{Document, Run, Scenario};
+use leaseline_draw::pictures::{Picture, Theme, svg};
+use leaseline_draw::view::{Layout, Scene};
+
+/// The number of trace records that the search may simulate for one input.
+const EXPLORE_BUDGET: u64 = 5_000;
+
+/// What the fuzzer is about to do. The last report before a hang or a crash locates it.
+#[derive(Clone, Copy, Debug)]
+pub enum Progress<'a> {
+    /// It parses this input.
+    Input(&'a str),
+    /// It passes the last input to this stage.
+    Stage(&'static str),
+}
+
+/// Parses, prints, runs, explains, draws and explores the input for `seed`.
+///
+/// Returns the document, or `None` if the input was rejected with a clear error.
+///
+/// # Panics
+///
+/// Panics if the input reveals a bug.
+pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
+    let stage = |name| progress(Progress::Stage(name));
+    let parse = |text: &str| {
+        progress(Progress::Input(text));
+        if text.starts_with('#') { accept(link::decode(text)) } else { accept(Document::parse(text)) }
+    };
+    let document = parse(&input(seed, |text| parse(text).is_some()))?;
+    stage("lesson");
+    verify_lesson(&document);
+
+    let rng = &mut Rng::with_seed(!seed);
+    let Document { scenario, expect, .. } = match rng.choice(&document.variants) {
+        Some(variant) if rng.bool() => document.variant(&variant.name).expect("a listed variant"),
+        _ => document.clone(),
+    };
+    stage("print");
+    assert_round_trips(&scenario);
+    stage("run");
+    let run = accept(scenario.run())?;
+    stage("explain");
+    let Run { plan, trace, report, warnings } = &run;
+    assert!(!report.sentence.is_empty(), "the verdict has no explanation");
+    report.to_json(&plan.run_info, trace, &Heading { title: "", variant: None, warnings });
+    ascii(&plan.run_info, trace, &report.history);
+    listing(&plan.run_info, trace, &report.history);
+    compare(&expect.unwrap_or_default(), report, &plan.run_info);
+    stage("draw");
+    // Time runs down in narrow layouts and across in wide ones.
+    for width in [rng.u32(320..=480), rng.u32(641..=1600)] {
+        let layout = if rng.bool() { Layout::full(width) } else { Layout::min(width) };
+        assert_draws(&scenario, &run, &Layout { collapse: rng.bool(), ..layout });
+    }
+    if rng.u8(..4) == 0 {
+        stage("explore");
+        explore(&scenario);
+    }
+    Some(document)
+}
+
+/// Discards an error after checking that it is fit to be shown.
+fn accept<T>(result: Result<T, impl ToString>) -> Option<T> {
+    if let Err(error) = &result {
+        let message = error.to_string();
+        assert!(!message.trim().is_empty(), "the error has no message");
+        let control = message.lines().find(|line| line.contains(char::is_control));
+        assert_eq!(control, None, "the error contains a control character");
+    }
+    result.ok()
+}
+
+fn assert_round_trips(scenario: &Scenario) {
+    let parsed = Document::from_value(print(scenario)).expect("a printed scenario parses");
+    assert!(parsed.scenario == *scenario, "printing changed the scenario");
+    if let Some(link) = accept(link::encode(scenario)) {
+        let decoded = link::decode(&link).expect("an encoded link decodes");
+        assert!(decoded.scenario == *scenario, "the link changed the scenario");
+    }
+}
+
+fn assert_draws(scenario: &Scenario, run: &Run, layout: &Layout) {
+    let scene = Scene::new(&run.plan.run_info, &run.plan.config(), &run.trace, &run.report, layout);
+    let svg = svg(&Picture {
+        scene: Rc::new(scene),
+        playhead: run.report.chain.last().map(|link| link.at),
+        title: &scenario.title,
+        description: &run.report.sentence,
+        theme: Theme::Light,
+    });
+    roxmltree::Document::parse(&svg).expect("the SVG is well-formed");
+}
+
+fn explore(scenario: &Scenario) {
+    let bounds = Bounds::usual(scenario).expect("the scenario runs");
+    if let Some(mut exploration) = accept(Exploration::new(scenario, bounds)) {
+        exploration.step(EXPLORE_BUDGET);
+        exploration.conclusion();
+        exploration.remedies();
+    }
+}

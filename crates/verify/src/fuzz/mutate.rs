@@ -1,0 +1,183 @@
+//! Structure-aware mutation of scenario files.
+//!
+//! Most mutations keep the file's shape valid, so that they reach the simulator: they splice in what
+//! another file has under the same key, or push a value to an extreme of its own type.
+
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+use fastrand::Rng;
+use leaseline::scenario::parse_duration;
+use serde_json::{Value, json};
+
+use crate::random::{self, Coordinator};
+use crate::{files, hostile_links};
+
+const DURATIONS: &str = "0s 0s 1us 1us 2us 1ms 1s 10s 1h 24h 359h 720h 720h 721h -1us -720h never \
+    0.0000001s 18446744073709551615us -9223372036854775808us 23:59:59 9999-12-31T23:59:59Z";
+const NUMBERS: &str = "0 1 2 64 255 256 999 1000 65535 65536 500000 -500000 1000000 -1 -2147483648 \
+    4294967295 9007199254740991 18446744073709551615 -9223372036854775808 0.5 1e300";
+const STRINGS: &str = "| |\n|\t|\0|\u{1b}[31m|\u{202e}|\u{ffff}|\u{fffe}|\u{2028}|e\u{301}|ß|İ|𝔸|漢字|🙂|\
+    <a b=\"&'|]]>|service|node-1|A|-|#|.|/|~|*|[|[x](grant#0)|[x](A.pause#0)|write#0|A.write#65536|\
+    A.renew#1.try65535.reply|/clients|/clients/0/steps/-";
+const SYNTAX: &str = "{ } [ ] : , \" \\ \\u \\ud800 0 - 1e9 . null % # \u{feff} é";
+
+static CORPUS: LazyLock<Corpus> = LazyLock::new(Corpus::load);
+
+struct Corpus {
+    /// Everything in `scenarios/`.
+    files: Vec<Value>,
+    /// The values found in each [`context`].
+    donors: BTreeMap<String, Vec<Value>>,
+}
+
+impl Corpus {
+    fn load() -> Self {
+        let paths = files::below("scenarios").into_iter().filter(|path| path.ends_with(".json"));
+        let parse = |path: String| serde_json::from_str(&files::read(&path)).expect("valid JSON");
+        let files: Vec<Value> = paths.map(parse).collect();
+        let generated: Vec<_> = (0..100).map(|seed| generate(&mut Rng::with_seed(seed))).collect();
+        let mut donors = BTreeMap::<_, Vec<_>>::new();
+        for (pointer, value) in files.iter().chain(&generated).flat_map(descendants) {
+            donors.entry(context(&pointer)).or_default().push(value.clone());
+        }
+        Self { files, donors }
+    }
+}
+
+/// Returns a file or a link. It depends only on `seed` and the contents of `scenarios/`.
+///
+/// Mutations accumulate as long as `is_valid` accepts them. Only the last one may break the file.
+pub fn input(seed: u64, is_valid: impl Fn(&str) -> bool) -> String {
+    let rng = &mut Rng::with_seed(seed);
+    let mut file = match rng.u8(..8) {
+        0 => pick(rng, CORPUS.files.iter().filter(|file| file["lesson"].is_object())).clone(),
+        1..=3 => pick(rng, &CORPUS.files).clone(),
+        _ => generate(rng),
+    };
+    if rng.bool() && let Some(map) = file.as_object_mut() {
+        // These refer to the scenario, so they would make most of its mutations invalid.
+        map.retain(|key, _| !["variants", "lesson", "expect"].contains(&key.as_str()));
+    }
+    for remaining in (0..rng.u8(1..12)).rev() {
+        let mut mutant = file.clone();
+        mutate(rng, &mut mutant);
+        if remaining == 0 || is_valid(&mutant.to_string()) {
+            file = mutant;
+        }
+    }
+    let mut text = file.to_string();
+    if rng.u8(..10) == 0 {
+        text = hostile_links::pack(text.as_bytes());
+    }
+    if rng.u8(..10) == 0 {
+        corrupt(rng, &mut text);
+    }
+    text
+}
+
+fn generate(rng: &mut Rng) -> Value {
+    let choices: Vec<_> = (0..rng.usize(..500)).map(|_| rng.u32(..)).collect();
+    random::document(pick(rng, [Coordinator::Lock, Coordinator::Raft]), &choices).value
+}
+
+fn pick<T>(rng: &mut Rng, options: impl IntoIterator<Item = T>) -> T {
+    rng.choice(Vec::from_iter(options)).expect("at least one option")
+}
+
+/// Returns `root` and every value inside it, each with its JSON Pointer.
+fn descendants(root: &Value) -> Vec<(String, &Value)> {
+    let (mut found, mut stack) = (Vec::new(), vec![(String::new(), root)]);
+    while let Some((pointer, value)) = stack.pop() {
+        for (index, item) in value.as_array().into_iter().flatten().enumerate() {
+            stack.push((format!("{pointer}/{index}"), item));
+        }
+        for (key, item) in value.as_object().into_iter().flatten() {
+            stack.push((format!("{pointer}/{}", key.replace('~', "~0").replace('/', "~1")), item));
+        }
+        found.push((pointer, value));
+    }
+    found
+}
+
+/// Returns the role of a value: `steps` for `/clients/0/steps`, and `steps[]` for its items.
+fn context(pointer: &str) -> String {
+    match pointer.rsplit_once('/').unwrap_or_default() {
+        (parent, index) if index.parse::<usize>().is_ok() => context(parent) + "[]",
+        (_, key) => key.to_owned(),
+    }
+}
+
+fn donor(rng: &mut Rng, context: &str) -> Value {
+    CORPUS.donors.get(context).and_then(|values| rng.choice(values)).cloned().unwrap_or_default()
+}
+
+fn mutate(rng: &mut Rng, file: &mut Value) {
+    let (pointer, _) = pick(rng, descendants(file));
+    let context = context(&pointer);
+    let value = file.pointer_mut(&pointer).expect("the pointer comes from this file");
+    match (rng.u8(..20), &mut *value) {
+        (0, _) => {
+            let unrelated = pick(rng, CORPUS.donors.keys());
+            *value = donor(rng, unrelated);
+        }
+        (1..=4, _) => *value = donor(rng, &context),
+        (5..=9, Value::Array(_)) if context == "steps" => {
+            let times = pick(rng, [1, 2, 30, 1000]);
+            if rng.u8(..4) == 0 {
+                *value = json!([]);
+            }
+            for _ in 0..pick(rng, [1, 1, 2, 6, 50]) {
+                *value = json!([{ "repeat": { "times": times, "steps": value.take() } }]);
+            }
+        }
+        (5..=11, Value::Array(items)) if !items.is_empty() => grow(rng, items),
+        (12..=13, Value::Array(items)) => items.truncate(rng.usize(..=items.len())),
+        (_, Value::Array(items)) => {
+            items.insert(rng.usize(..=items.len()), donor(rng, &format!("{context}[]")));
+        }
+        (5..=7, Value::Object(map)) => map.retain(|_, _| rng.u8(..4) > 0),
+        (_, Value::Object(map)) => {
+            if let Value::Object(other) = donor(rng, &context) {
+                map.extend(other.into_iter().filter(|_| rng.bool()));
+            }
+        }
+        (_, Value::String(text)) if parse_duration(text.trim_start_matches('-')).is_ok() => {
+            *value = json!(pick(rng, DURATIONS.split(' ')));
+        }
+        (_, Value::String(_)) => {
+            let new = json!(pick(rng, STRINGS.split('|')).repeat(pick(rng, [1, 1, 1, 40, 1000])));
+            // Replace every occurrence, so that references to a renamed process stay valid.
+            let old = value.clone();
+            for (pointer, _) in descendants(&file.clone()).iter().filter(|(_, v)| **v == old) {
+                *file.pointer_mut(pointer).expect("the pointer comes from this file") = new.clone();
+            }
+        }
+        (_, Value::Bool(flag)) => *flag = !*flag,
+        _ => *value = pick(rng, NUMBERS.split(' ')).parse().expect("a JSON number"),
+    }
+}
+
+/// Copies one item until the array is near one of the format's size limits.
+fn grow(rng: &mut Rng, items: &mut Vec<Value>) {
+    let item = pick(rng, &*items).clone();
+    let len = pick(rng, [items.len() + 1, 7, 8, 64, 65, 250, 900]);
+    for index in items.len()..len.min(300_000 / item.to_string().len()) {
+        items.push(item.clone());
+        if let Some(name) = items[index].get_mut("name") {
+            *name = json!(format!("copy{index}"));
+        }
+    }
+}
+
+/// Damages the syntax of a file or a link.
+fn corrupt(rng: &mut Rng, text: &mut String) {
+    let start = text.floor_char_boundary(rng.usize(..=text.len()));
+    let end = text.floor_char_boundary(rng.usize(start..=text.len()));
+    match rng.u8(..4) {
+        0 => text.truncate(start),
+        1 => text.replace_range(start..end, ""),
+        2 => *text = [&text[..end], &text[start..]].concat(),
+        _ => text.insert_str(start, &pick(rng, SYNTAX.split(' ')).repeat(pick(rng, [1, 1, 10_000]))),
+    }
+}
