@@ -12,6 +12,7 @@ pub const ELECTION_TICKS: usize = 10;
 /// What keeps the first node from its followers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Disturbance {
+    /// The node works normally.
     Nothing,
     /// It can neither send nor receive.
     CutOff,
@@ -26,7 +27,9 @@ pub enum Disturbance {
 pub enum Read {
     /// It sees the last write that was committed before it was asked for.
     Fresh,
+    /// The read misses a committed write.
     Stale,
+    /// The node does not serve the read.
     NoAnswer,
 }
 
@@ -40,10 +43,11 @@ struct Node {
 /// The group. The first node leads when it begins.
 pub struct Group {
     nodes: Vec<Node>,
-    first_is: Disturbance,
+    disturbance: Disturbance,
 }
 
 impl Group {
+    /// Creates three nodes and elects the first one.
     pub fn new(reads: ReadOnlyOption) -> Self {
         let node = |id| {
             let config = Config {
@@ -60,20 +64,22 @@ impl Group {
             let raft = RawNode::new(&config, storage, &silent).expect("a valid configuration");
             Node { raft, inbox: VecDeque::new(), reads: Vec::new() }
         };
-        let mut group = Self { nodes: (1..=3).map(node).collect(), first_is: Disturbance::Nothing };
-        group.nodes[0].raft.campaign().expect("it can stand");
+        let mut group =
+            Self { nodes: (1..=3).map(node).collect(), disturbance: Disturbance::Nothing };
+        group.nodes[0].raft.campaign().expect("the node is a voter");
         group.settle();
         assert!(group.leads(0), "the first node is elected");
         group
     }
 
-    fn leads(&self, place: usize) -> bool {
-        self.nodes[place].raft.raft.state == StateRole::Leader
+    fn leads(&self, index: usize) -> bool {
+        self.nodes[index].raft.raft.state == StateRole::Leader
     }
 
-    pub fn disturb(&mut self, first_is: Disturbance) {
-        self.first_is = first_is;
-        if first_is == Disturbance::HandsOver {
+    /// Applies a fault to the first node.
+    pub fn disturb(&mut self, disturbance: Disturbance) {
+        self.disturbance = disturbance;
+        if disturbance == Disturbance::HandsOver {
             self.nodes[0].raft.transfer_leader(2);
             self.settle();
         }
@@ -81,10 +87,10 @@ impl Group {
 
     /// Lets a tick pass.
     pub fn tick(&mut self) {
-        for (place, node) in self.nodes.iter_mut().enumerate() {
-            if place > 0 || self.first_is != Disturbance::Paused {
+        for (index, node) in self.nodes.iter_mut().enumerate() {
+            if index > 0 || self.disturbance != Disturbance::Paused {
                 // The library draws its timeouts by chance.
-                node.raft.raft.set_randomized_election_timeout(ELECTION_TICKS + 3 * place);
+                node.raft.raft.set_randomized_election_timeout(ELECTION_TICKS + 3 * index);
                 node.raft.tick();
             }
         }
@@ -95,19 +101,19 @@ impl Group {
     fn settle(&mut self) {
         loop {
             let mut is_quiet = true;
-            for place in 0..self.nodes.len() {
-                if place == 0 && self.first_is == Disturbance::Paused {
+            for index in 0..self.nodes.len() {
+                if index == 0 && self.disturbance == Disturbance::Paused {
                     continue;
                 }
-                while let Some(message) = self.nodes[place].inbox.pop_front() {
+                while let Some(message) = self.nodes[index].inbox.pop_front() {
                     // What comes too late is refused, and that is right.
-                    let _ = self.nodes[place].raft.step(message);
+                    let _ = self.nodes[index].raft.step(message);
                 }
-                for message in self.nodes[place].take_ready() {
+                for message in self.nodes[index].take_ready() {
                     is_quiet = false;
                     let to = message.to as usize - 1;
-                    let is_lost = match self.first_is {
-                        Disturbance::CutOff => place == 0 || to == 0,
+                    let is_lost = match self.disturbance {
+                        Disturbance::CutOff => index == 0 || to == 0,
                         Disturbance::HandsOver => to == 0,
                         Disturbance::Nothing | Disturbance::Paused => false,
                     };
@@ -125,7 +131,7 @@ impl Group {
     /// Writes at whoever leads beside the first node. Returns how far the log is committed then; none:
     /// nobody else leads yet.
     pub fn write(&mut self) -> Option<u64> {
-        let leader = (1..self.nodes.len()).find(|place| self.leads(*place))?;
+        let leader = (1..self.nodes.len()).find(|index| self.leads(*index))?;
         self.nodes[leader].raft.propose(vec![], b"x = 2".to_vec()).ok()?;
         self.settle();
         Some(self.nodes[leader].raft.raft.raft_log.committed)
@@ -134,12 +140,12 @@ impl Group {
     /// Asks the first node, which wakes if it was paused: the request comes before all that has waited
     /// longer. `written` is the last write that somebody knows of.
     pub fn read(&mut self, written: Option<u64>) -> Read {
-        if self.first_is == Disturbance::Paused {
-            self.first_is = Disturbance::Nothing;
+        if self.disturbance == Disturbance::Paused {
+            self.disturbance = Disturbance::Nothing;
         }
         self.nodes[0].raft.read_index(b"read".to_vec());
         let messages = self.nodes[0].take_ready();
-        for message in messages.into_iter().filter(|_| self.first_is != Disturbance::CutOff) {
+        for message in messages.into_iter().filter(|_| self.disturbance != Disturbance::CutOff) {
             let to = message.to as usize - 1;
             self.nodes[to].inbox.push_back(message);
         }

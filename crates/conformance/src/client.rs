@@ -1,171 +1,183 @@
-//! A client of a lock service, as a process of its own, so that it can really be frozen. It takes
-//! the steps of a scenario's client and prints every answer that it gets.
+//! Runs one client of a scenario in its own process, so that SIGSTOP can pause it.
+//!
+//! The process prints an empty line when it is ready, reads the start time from standard input, and
+//! then prints one [`Message`] per line.
 
-use std::io::{Error, Result, Write as _};
+use std::collections::BTreeMap;
 use std::thread::sleep;
 use std::time::{Duration, Instant, SystemTime};
 
-use serde_json::Value;
+use anyhow::Result;
+use leaseline_verify::conformance::{Answer, Arrival, Time};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 
+use crate::script::{self, Interval, Script, Step};
 use crate::systems::database::Storage;
-use crate::systems::{Asked, Client, LOOK_EVERY, named};
-use crate::time;
+use crate::systems::{self, Acquisition, Client};
 
-/// The first line of a client that can begin. It then waits to be told when.
-pub const READY: &str = "ready";
-/// The last line of a client that will not say anything more. It lives on.
-pub const DONE: &str = "done";
+/// How often a waiting client polls. A client library would use a watch instead.
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
+
+#[derive(Deserialize, Serialize)]
+pub struct Config {
+    pub scenario: Value,
+    /// The index of this client in the scenario.
+    pub index: usize,
+    pub addresses: Vec<String>,
+    /// The address of the external storage. Without one, writes go to the lock service.
+    pub storage: Option<String>,
+}
+
+#[derive(Deserialize, Serialize)]
+pub enum Message {
+    Response(Answer),
+    /// No more responses will follow.
+    Done,
+}
 
 struct Process<'a> {
-    name: &'a str,
+    script: &'a script::Client,
     lock: Box<dyn Client>,
     storage: Option<Storage>,
-    /// What the resource checks.
-    check: &'a str,
     ttl: Duration,
-    retry_every: Duration,
-    renew_every: Option<Duration>,
+    start: Instant,
     next_renewal: Option<Instant>,
-    n_renewals: usize,
+    request_counts: BTreeMap<&'static str, usize>,
     token: Option<u64>,
 }
 
-/// Takes the steps, and then lives on until it is killed.
-pub fn live(orders: &Value) -> Result<()> {
-    let text = |value: &'_ Value| value.as_str().unwrap_or_default().to_owned();
-    let (client, lease) = (&orders["client"], &orders["client"]["lease"]);
-    let name = text(&client["name"]);
-    let addresses: Vec<String> =
-        orders["addresses"].as_array().into_iter().flatten().map(text).collect();
-    let system = named(&text(&orders["system"])).ok_or_else(|| Error::other("no such system"))?;
-    let storage = orders["storage"].as_str().map(Storage::connect).transpose()?;
-    let check = text(&orders["check"]);
-    let ttl = if lease["ttl"].is_null() { &orders["service"]["ttl"] } else { &lease["ttl"] };
-    let length = |key: &str| lease.get(key).filter(|it| *it != "never").map(time).transpose();
+/// Executes the client's steps, then keeps its connections open until the process is killed.
+pub fn run(config: &Config) -> Result<()> {
+    let Script { service, clients, resources, .. } = Script::deserialize(&config.scenario)?;
+    let script = &clients[config.index];
+    let connect = |address| Storage::connect(address, resources[0].check == "token");
     let mut process = Process {
-        name: &name,
-        lock: (system.connect)(&addresses, &name, &orders["service"]),
-        storage,
-        check: &check,
-        // A lock that never expires has none.
-        ttl: if ttl.is_null() { Duration::ZERO } else { time(ttl)? },
-        retry_every: length("retry_every")?.unwrap_or(LOOK_EVERY),
-        renew_every: length("renew_every")?,
+        script,
+        lock: (systems::find(&service.system)?.connect)(&config.addresses, &script.name, &service),
+        storage: config.storage.as_deref().map(connect).transpose()?,
+        ttl: script.lease.ttl.unwrap_or(service.ttl).real(),
+        start: handshake()?,
         next_renewal: None,
-        n_renewals: 0,
+        request_counts: BTreeMap::new(),
         token: None,
     };
-    println!("{READY}");
-    let mut start = String::new();
-    std::io::stdin().read_line(&mut start)?;
-    let start = Duration::from_micros(start.trim().parse().map_err(Error::other)?);
-    let start = SystemTime::UNIX_EPOCH + start;
-    let start = Instant::now() + start.duration_since(SystemTime::now()).unwrap_or_default();
-    let starts = client.get("starts").map(time).transpose()?.unwrap_or_default();
-    sleep((start + starts).saturating_duration_since(Instant::now()));
-    let mut counts = [("acquire", 0), ("release", 0), ("write", 0)];
-    for step in client["steps"].as_array().into_iter().flatten() {
-        let (kind, what) = step
-            .as_object()
-            .and_then(|it| it.iter().next())
-            .ok_or_else(|| Error::other("a step"))?;
-        let request = if kind == "try_acquire" { "acquire" } else { kind };
-        let count = counts.iter_mut().find(|(of, _)| *of == request);
-        let number = count.map_or(0, |(_, n)| {
-            *n += 1;
-            *n
-        });
-        match kind.as_str() {
-            "wait" => process.pass_time(Instant::now() + time(what)?)?,
-            "wait_until" => process.pass_time(start + time(what)?)?,
-            "acquire" => {
-                process.acquire(number, false)?;
-            }
-            "try_acquire" => {
-                if !process.acquire(number, true)? && what["else"] != "continue" {
+    process.wait_until(process.start + script.starts.real());
+    for step in &script.steps {
+        match step {
+            Step::Wait(duration) => process.wait_until(Instant::now() + duration.real()),
+            Step::WaitUntil(at) => process.wait_until(process.start + at.real()),
+            Step::Acquire {} => _ = process.acquire(true),
+            Step::TryAcquire { r#else } => {
+                if !process.acquire(false) && r#else.as_deref() != Some("continue") {
                     break;
                 }
             }
-            "release" => process.release(number, lease["release_checks"] == "none")?,
-            "write" => process.write(number, &text(what))?,
-            _ => return Err(Error::other(format!("a real client cannot `{kind}`"))),
+            Step::Release {} => process.release()?,
+            Step::Write(value) => process.write(value)?,
         }
     }
     if process.next_renewal.is_none() {
-        process.say(DONE, "")?;
+        println!("{}", json!(Message::Done));
     }
     loop {
-        process.pass_time(Instant::now() + Duration::from_secs(3600))?;
+        process.wait_until(Instant::now() + Duration::from_secs(3600));
     }
 }
 
+/// Reports that the client is ready and returns the start time, which may already have passed.
+fn handshake() -> Result<Instant> {
+    println!();
+    let start: SystemTime = serde_json::from_reader(std::io::stdin())?;
+    Ok(match start.elapsed() {
+        Ok(elapsed) => Instant::now() - elapsed,
+        Err(early) => Instant::now() + early.duration(),
+    })
+}
+
+pub fn sleep_until(deadline: Instant) {
+    sleep(deadline.saturating_duration_since(Instant::now()));
+}
+
 impl Process<'_> {
-    /// Prints an answer at once, with the time: the one who reads it may be late.
-    fn say(&self, to: &str, answer: &str) -> Result<()> {
-        let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-        let mut out = std::io::stdout().lock();
-        writeln!(out, "{} {}.{to} {answer}", now.as_micros(), self.name)?;
-        out.flush()
+    /// Returns the name of the next request, such as `A.renew#2`.
+    fn next_request(&mut self, kind: &'static str) -> String {
+        let count = self.request_counts.entry(kind).or_default();
+        *count += 1;
+        format!("{}.{kind}#{count}", self.script.name)
     }
 
-    /// Lets time pass, and renews meanwhile when that is due. After a pause of the process, what was
-    /// due first comes first.
-    fn pass_time(&mut self, until: Instant) -> Result<()> {
-        while let Some(due) = self.next_renewal.filter(|due| *due <= until) {
-            sleep(due.saturating_duration_since(Instant::now()));
-            self.n_renewals += 1;
-            // Without an answer it tries again.
-            let is_alive = self.lock.renew(self.ttl);
-            self.next_renewal = self.renew_every.map(|every| Instant::now() + every);
-            let Ok(is_alive) = is_alive else { continue };
-            self.say(
-                &format!("renew#{}", self.n_renewals),
-                if is_alive { "renewed" } else { "refused" },
-            )?;
-            if !is_alive {
-                self.next_renewal = None;
+    fn report(&mut self, kind: &'static str, answer: &str, token: Option<u64>) {
+        let at = Arrival::At(Time::measured(self.start.elapsed()));
+        let answer = Answer { to: self.next_request(kind), answer: answer.to_owned(), at, token };
+        println!("{}", json!(Message::Response(answer)));
+    }
+
+    fn schedule_renewal(&mut self) {
+        if let Interval::Every(interval) = self.script.lease.renew_every {
+            self.next_renewal = Some(Instant::now() + interval.real());
+        }
+    }
+
+    /// Sleeps, renewing the lease when due. After a pause, overdue work runs in its original order.
+    fn wait_until(&mut self, deadline: Instant) {
+        while let Some(due) = self.next_renewal.filter(|due| *due <= deadline) {
+            sleep_until(due);
+            let response = self.lock.renew(self.ttl);
+            self.schedule_renewal();
+            match response {
+                Ok(true) => self.report("renew", "renewed", None),
+                Ok(false) => {
+                    self.report("renew", "refused", None);
+                    self.next_renewal = None;
+                }
+                // A renewal that timed out still uses up its number.
+                Err(_) => _ = self.next_request("renew"),
             }
         }
-        sleep(until.saturating_duration_since(Instant::now()));
+        sleep_until(deadline);
+    }
+
+    /// Returns whether the lock was granted. Retries while the server is unreachable.
+    fn acquire(&mut self, blocking: bool) -> bool {
+        loop {
+            let response = if blocking {
+                self.lock.acquire(self.ttl)
+            } else {
+                self.lock.try_acquire(self.ttl)
+            };
+            match response {
+                Ok(Acquisition::Granted { token }) => {
+                    self.token = token;
+                    self.report("acquire", "granted", token);
+                    self.schedule_renewal();
+                    return true;
+                }
+                Ok(Acquisition::Denied) if !blocking => {
+                    self.report("acquire", "refused", None);
+                    return false;
+                }
+                _ => sleep(self.script.lease.retry_every.map_or(POLL_INTERVAL, Time::real)),
+            }
+        }
+    }
+
+    fn release(&mut self) -> Result<()> {
+        self.next_renewal = None;
+        let released = match self.script.lease.release_checks.as_str() {
+            "none" => self.lock.release_unchecked()?,
+            _ => self.lock.release()?,
+        };
+        self.report("release", if released { "released" } else { "refused" }, None);
         Ok(())
     }
 
-    /// Asks until granted, or once; whether it was granted.
-    fn acquire(&mut self, number: usize, only_once: bool) -> Result<bool> {
-        loop {
-            // A server that is down does not answer. The client goes on asking.
-            let answer = match only_once {
-                true => self.lock.try_acquire(self.ttl),
-                false => self.lock.acquire(self.ttl),
-            };
-            if let Ok(Asked::Granted { token }) = answer {
-                self.token = token;
-                let token = token.map_or(String::new(), |token| token.to_string());
-                self.say(&format!("acquire#{number}"), &format!("granted {token}"))?;
-                self.next_renewal = self.renew_every.map(|every| Instant::now() + every);
-                return Ok(true);
-            }
-            if only_once && answer.is_ok() {
-                return self.say(&format!("acquire#{number}"), "refused").map(|()| false);
-            }
-            sleep(self.retry_every);
-        }
-    }
-
-    fn release(&mut self, number: usize, unchecked: bool) -> Result<()> {
-        self.next_renewal = None;
-        let released =
-            if unchecked { self.lock.release_unchecked()? } else { self.lock.release()? };
-        self.say(&format!("release#{number}"), if released { "released" } else { "refused" })
-    }
-
-    fn write(&mut self, number: usize, value: &str) -> Result<()> {
+    fn write(&mut self, value: &str) -> Result<()> {
         let accepted = match &mut self.storage {
-            Some(storage) => {
-                storage.write(value, self.token.unwrap_or(0), self.check == "token")?
-            }
+            Some(storage) => storage.write(value, self.token.unwrap_or(0))?,
             None => self.lock.write_guarded(value)?,
         };
-        self.say(&format!("write#{number}"), if accepted { "accepted" } else { "rejected" })
+        self.report("write", if accepted { "accepted" } else { "rejected" }, None);
+        Ok(())
     }
 }

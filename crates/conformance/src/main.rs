@@ -1,58 +1,41 @@
-//! Plays scenarios against real lock services, records what they answered, and compares Leaseline's
-//! models with that. `./dev conformance` runs it.
+//! Runs scenarios against real lock services, records their responses, and compares Leaseline's
+//! models with them. `./dev conformance` runs it.
 
-mod behavior;
 mod client;
-mod false_clock;
-mod play;
-mod report;
+mod cluster;
+mod fake_clock;
+mod net;
+mod record;
+mod runner;
+mod script;
 mod server;
 mod snippets;
-mod stage;
 mod systems;
-mod wire;
 
-use leaseline_verify::conformance;
+use std::path::PathBuf;
+use std::{env, fs};
 
-use std::io::{Error, Result};
-use std::process::ExitCode;
-use std::time::Duration;
+use anyhow::{Result, bail};
+use leaseline_verify::{conformance, files};
 
-use leaseline::scenario::parse_duration;
-use leaseline::time::Duration as ModelTime;
-use serde_json::Value;
-
-/// Reads a time as the scenario format writes it.
-fn time(value: &Value) -> Result<Duration> {
-    let text = value.as_str().ok_or_else(|| Error::other(format!("no time: {value}")))?;
-    let time = parse_duration(text).map_err(|error| Error::other(format!("{text}: {error}")))?;
-    Ok(Duration::from_micros(time.micros()))
+/// Resolves a path relative to this package.
+fn package_path(path: &str) -> PathBuf {
+    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(path)
 }
 
-/// A measured time as a model's. A millisecond is more exact than any measurement here.
-fn model_time(time: Duration) -> ModelTime {
-    ModelTime::from_millis(time.as_millis() as u64)
-}
-
-fn run(arguments: &[String]) -> Result<()> {
-    match arguments.iter().map(String::as_str).collect::<Vec<_>>()[..] {
-        ["client", orders] => client::live(&serde_json::from_str(orders)?),
-        ["record", ref words @ ..] => behavior::record(words),
-        ["snippets", ref words @ ..] => behavior::record_snippets(words),
-        ["report"] => report::write(),
-        _ => Err(Error::other(
-            "usage: leaseline-conformance record [SYSTEM…] | snippets SYSTEM… | report",
-        )),
-    }
-}
-
-fn main() -> ExitCode {
-    let arguments: Vec<_> = std::env::args().skip(1).collect();
-    match run(&arguments) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(error) => {
-            eprintln!("{error}");
-            ExitCode::FAILURE
+fn main() -> Result<()> {
+    let args: Vec<_> = env::args().skip(1).collect();
+    match args.iter().map(String::as_str).collect::<Vec<_>>()[..] {
+        ["client", config] => client::run(&serde_json::from_str(config)?),
+        ["record"] => systems::ALL.iter().try_for_each(|system| record::record(system.key)),
+        ["record", ref targets @ ..] => targets.iter().copied().try_for_each(record::record),
+        ["snippets", ref keys @ ..] => keys.iter().copied().try_for_each(record::record_snippets),
+        ["report"] => {
+            for difference in conformance::model_differences() {
+                eprintln!("The model differs: {difference}");
+            }
+            Ok(fs::write(files::root().join("docs/conformance.md"), conformance::document())?)
         }
+        _ => bail!("usage: record [SYSTEM[/BEHAVIOR]…] | snippets SYSTEM… | report"),
     }
 }

@@ -1,39 +1,18 @@
-//! Servers as processes of this machine: started, stopped, and gone when the suite is.
+//! Starts, signals and stops local server processes.
 
 use std::fs;
-use std::io::{Error, Result};
 use std::net::TcpListener;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Child, Command, Stdio};
-use std::sync::atomic::{AtomicU16, AtomicU32, Ordering};
+use std::sync::atomic::{AtomicU16, Ordering};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use crate::false_clock;
+use anyhow::{Result, ensure};
 
-/// A folder that is deleted in the end.
-#[derive(Debug)]
-pub struct Folder(pub PathBuf);
+use crate::fake_clock;
 
-impl Folder {
-    pub fn new() -> Result<Self> {
-        static N: AtomicU32 = AtomicU32::new(0);
-        let number = N.fetch_add(1, Ordering::Relaxed);
-        let name = format!("leaseline-conformance-{}-{number}", std::process::id());
-        let path = std::env::temp_dir().join(name);
-        fs::create_dir_all(&path)?;
-        Ok(Self(path))
-    }
-}
-
-impl Drop for Folder {
-    fn drop(&mut self) {
-        // What cannot be deleted is in the system's own folder for such things.
-        let _ = fs::remove_dir_all(&self.0);
-    }
-}
-
-/// A port that nobody listens on, below those that the kernel gives to connections.
+/// Returns an unused port below the ephemeral range.
 pub fn free_port() -> u16 {
     static NEXT: AtomicU16 = AtomicU16::new(0);
     loop {
@@ -46,43 +25,37 @@ pub fn free_port() -> u16 {
 
 /// A command that runs in a session of its own, and ends when the thread that started it does.
 /// (In the suite's own session, the kernel would wake it from SIGSTOP when the shell ends.)
-pub fn own_session(program: &str) -> Command {
+pub fn in_new_session(program: &str) -> Command {
     let mut command = Command::new("setpriv");
     command.args(["--pdeathsig", "KILL", "setsid", program]);
     command
 }
 
-/// Sends a signal to a process.
-pub fn signal(process: u32, signal: &str) -> Result<()> {
+/// Sends a signal to a process or, if `pid` is negative, to a process group.
+pub fn signal(pid: i64, name: &str) -> Result<()> {
     let status =
-        Command::new("kill").args([&format!("-{signal}"), &process.to_string()]).status()?;
-    if status.success() { Ok(()) } else { Err(Error::other(format!("kill -{signal} {process}"))) }
-}
-
-/// Sends a signal to a process that leads a session, and to all of that.
-pub fn signal_session(leader: u32, signal: &str) -> Result<()> {
-    let all = format!("-{leader}");
-    let status = Command::new("kill").args([&format!("-{signal}"), "--", &all]).status()?;
-    if status.success() { Ok(()) } else { Err(Error::other(format!("kill -{signal} -- {all}"))) }
+        Command::new("kill").args([&format!("-{name}"), "--", &pid.to_string()]).status()?;
+    ensure!(status.success(), "cannot send SIG{name} to {pid}");
+    Ok(())
 }
 
 /// One node of a lock service.
 #[derive(Debug)]
 pub struct Node {
-    /// Where it answers clients.
+    /// The address that clients connect to.
     pub address: String,
     command: Command,
     process: Option<Child>,
-    /// The signal that lets it end in order.
-    pub stops_at: &'static str,
+    /// The signal for a graceful shutdown.
+    pub stop_signal: &'static str,
 }
 
 impl Node {
-    /// A node that writes into a file of its folder and is not started yet.
+    /// Creates a stopped node that logs to a file in `folder`.
     pub fn new(address: String, mut command: Command, folder: &Path) -> Result<Self> {
         let log = fs::File::options().create(true).append(true).open(folder.join("log"))?;
         command.current_dir(folder).stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log);
-        Ok(Self { address, command, process: None, stops_at: "TERM" })
+        Ok(Self { address, command, process: None, stop_signal: "TERM" })
     }
 
     pub fn start(&mut self) -> Result<()> {
@@ -94,29 +67,29 @@ impl Node {
         self.process.is_some()
     }
 
-    /// Ends it as a loss of power would: without a last word.
+    /// Crashes the server with SIGKILL.
     pub fn kill(&mut self) {
         if let Some(mut process) = self.process.take() {
-            // It may have ended by itself.
+            // The process may have exited already.
             let _ = process.kill();
             let _ = process.wait();
         }
     }
 
-    /// Lets it end in order.
+    /// Shuts the server down gracefully.
     pub fn stop(&mut self) -> Result<()> {
-        self.signal(self.stops_at)?;
-        self.process.take().map_or(Ok(()), |mut process| process.wait().map(|_| ()))
+        self.signal(self.stop_signal)?;
+        self.process.take().map_or(Ok(()), |mut process| Ok(process.wait().map(drop)?))
     }
 
     pub fn signal(&self, name: &str) -> Result<()> {
-        self.process.as_ref().map_or(Ok(()), |process| signal(process.id(), name))
+        self.process.as_ref().map_or(Ok(()), |process| signal(process.id().into(), name))
     }
 
-    /// Sets its wall clock so many seconds ahead of the machine's.
+    /// Sets the server's wall clock ahead of the machine's.
     pub fn set_clock(&self, seconds_ahead: i32) -> Result<()> {
         let process = self.process.as_ref();
-        process.map_or(Ok(()), |process| false_clock::set(process.id(), seconds_ahead))
+        process.map_or(Ok(()), |process| fake_clock::set(process.id(), seconds_ahead))
     }
 }
 
@@ -126,14 +99,14 @@ impl Drop for Node {
     }
 }
 
-/// Waits until something works.
-pub fn wait_until<T>(what: &str, mut attempt: impl FnMut() -> Result<T>) -> Result<T> {
+/// Retries an operation for up to a minute.
+pub fn retry<T>(what: &str, mut attempt: impl FnMut() -> Result<T>) -> Result<T> {
     let began = Instant::now();
     loop {
         match attempt() {
             Ok(done) => return Ok(done),
             Err(error) if began.elapsed() > Duration::from_secs(60) => {
-                return Err(Error::other(format!("{what}: {error}")));
+                return Err(error.context(format!("timed out waiting for {what}")));
             }
             Err(_) => sleep(Duration::from_millis(10)),
         }

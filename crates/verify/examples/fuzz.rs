@@ -79,7 +79,8 @@ fn supervise(seeds: &Range<u64>, timeout: Duration) -> Result<Option<u64>> {
     };
     worker.kill()?;
     worker.wait()?;
-    let path = format!("target/fuzz/{seed}.{}", if input.starts_with('#') { "link" } else { "json" });
+    let path =
+        format!("target/fuzz/{seed}.{}", if input.starts_with('#') { "link" } else { "json" });
     fs::create_dir_all(files::root().join("target/fuzz"))?;
     fs::write(files::root().join(&path), input)?;
     println!("{path}: {stage} {failure}; reproduce with `./dev fuzz {seed} 1`");

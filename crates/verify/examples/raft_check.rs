@@ -29,8 +29,10 @@ fn main() {
         let mut simulator = Simulator::default();
         let (mut answered, mut elections, mut stale) = (0, 0, 0);
         for seed in 0..n {
-            let outcome =
-                checked(&mut simulator, &plan(&mut fastrand::Rng::with_seed(seed), reads, &Dropped::default()));
+            let outcome = checked(
+                &mut simulator,
+                &plan(&mut fastrand::Rng::with_seed(seed), reads, &Dropped::default()),
+            );
             answered += outcome.n_answered;
             elections += outcome.n_elections;
             stale += u64::from(outcome.stale_reads > 0);
@@ -58,7 +60,8 @@ fn dropped(assumption: &str) -> Dropped {
 /// The smallest of the first few scenarios with a stale read, each without what it does not need.
 fn counterexample(assumption: &str, n: u64) -> Option<Scenario> {
     let dropped = dropped(assumption);
-    let drawn = (0..n).map(|seed| scenario(&mut fastrand::Rng::with_seed(seed), ReadMode::Lease, &dropped));
+    let drawn =
+        (0..n).map(|seed| scenario(&mut fastrand::Rng::with_seed(seed), ReadMode::Lease, &dropped));
     let found = drawn.filter(is_stale).take(40).map(smallest);
     found.min_by_key(|it| print(it).to_string().len())
 }

@@ -4,8 +4,8 @@
 //! takes its simplest option. Fewer or smaller numbers give a simpler scenario, so proptest can shrink it.
 
 use leaseline::Document;
-use leaseline::lease::{FaultEffect, System};
 use leaseline::client::{Else, TokenChoice, WriteElse};
+use leaseline::lease::{FaultEffect, System};
 use leaseline::protocol::{LeaseChoices, ReadMode, SafetyRule};
 use leaseline::resource::{self, Check};
 use leaseline::scenario::PauseCause;
@@ -242,8 +242,9 @@ impl<'a> Generator<'a> {
     fn checks(&mut self) -> Value {
         let has_lock_key = self.system.guards_own_store && !self.is_group;
         let second = self.pick(&[Check::Version, Check::IdempotencyKey, Check::LockKey]);
-        let [first, second] = [self.pick(Check::VALUES), second]
-            .map(|check| if check == Check::LockKey && !has_lock_key { Check::Version } else { check });
+        let [first, second] = [self.pick(Check::VALUES), second].map(|check| {
+            if check == Check::LockKey && !has_lock_key { Check::Version } else { check }
+        });
         if self.one_in(3) && !first.is_nothing() && first != second {
             json!([first.format_word(), second.format_word()])
         } else {
@@ -329,7 +330,11 @@ impl<'a> Generator<'a> {
     fn pause(&mut self, steps: &[Value]) -> Value {
         let steps = steps.iter().filter(|step| step["repeat"].is_null());
         let names = steps.filter_map(Value::as_object).flatten().filter_map(|(key, value)| {
-            if key == "label" { value.as_str().map(str::to_owned) } else { Some(format!("{key}#1")) }
+            if key == "label" {
+                value.as_str().map(str::to_owned)
+            } else {
+                Some(format!("{key}#1"))
+            }
         });
         let after = self.maybe_pick(&names.collect::<Vec<_>>());
         json!({
@@ -359,7 +364,11 @@ impl<'a> Generator<'a> {
             1 => json!({ "drop": { "message": self.message() } }),
             2 => json!({ "duplicate": { "message": self.message(), "after": self.duration() } }),
             3 | 4 => {
-                let cuts = [json!({ "between": [from, to] }), json!({ "from": from, "to": to }), json!(from)];
+                let cuts = [
+                    json!({ "between": [from, to] }),
+                    json!({ "from": from, "to": to }),
+                    json!(from),
+                ];
                 json!({ "at": at, "for": length, "partition": self.pick(&cuts) })
             }
             5 => {

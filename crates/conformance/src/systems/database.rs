@@ -1,39 +1,37 @@
 //! PostgreSQL: a row with holder, expiry and version, judged by `clock_timestamp()`.
 
-use std::io::Result;
 use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
-use serde_json::Value;
+use anyhow::Result;
+use postgres::types::ToSql;
 
-use crate::server::{Node, free_port, own_session};
-use crate::systems::{Asked, Client, System};
-use crate::wire::postgres::{Answer, Postgres};
+use crate::net::TIMEOUT;
+use crate::script::Service;
+use crate::server::{Node, free_port, in_new_session};
+use crate::systems::{Acquisition, Client, System};
 
 const TABLES: &str = "
-    CREATE TABLE lease (id int PRIMARY KEY, holder text, expires timestamptz, version bigint);
-    CREATE TABLE data (id int PRIMARY KEY, value text, fence bigint);
-    INSERT INTO data VALUES (1, '', 0)";
+    CREATE TABLE IF NOT EXISTS lease (id int PRIMARY KEY, holder text, expires timestamptz, version bigint);
+    CREATE TABLE IF NOT EXISTS data (id int PRIMARY KEY, value text, fence bigint);
+    INSERT INTO data VALUES (1, '', 0) ON CONFLICT DO NOTHING";
 
 pub const SYSTEM: System = System {
-    word: "database",
+    key: "database",
     name: "PostgreSQL",
     version: || super::version_of(&program("postgres")?, &["--version"], "(PostgreSQL) "),
     nodes,
-    is_ready: |address| {
-        let mut session = Postgres::connect(address)?;
-        match session.ask("SELECT FROM lease") {
-            Ok(_) => Ok(()),
-            Err(_) => session.ask(TABLES).map(|_| ()),
-        }
-    },
+    is_ready: |address| Ok(connect(address)?.batch_execute(TABLES)?),
     leader: |_| Ok(0),
     connect: |addresses, name, _| {
-        let (address, name) = (addresses[0].clone(), name.to_owned());
-        Box::new(Holder { address, name, session: None, version: 0 })
+        Box::new(LockClient {
+            session: Session::new(&addresses[0]),
+            name: name.to_owned(),
+            version: 0,
+        })
     },
-    delete: |addresses, _| Postgres::connect(&addresses[0])?.ask("DELETE FROM lease").map(|_| ()),
+    inject: |addresses, _| Ok(connect(&addresses[0])?.batch_execute("DELETE FROM lease")?),
 };
 
 /// Debian keeps the server's programs off the path, in a folder for each version.
@@ -46,105 +44,118 @@ fn program(name: &str) -> Result<String> {
     Ok(newest.join("bin").join(name).to_string_lossy().into_owned())
 }
 
-fn nodes(folder: &Path, _: usize, _: &Value) -> Result<Vec<Node>> {
-    // It refuses to run as root.
+fn nodes(folder: &Path, _: usize, _: &Service) -> Result<Vec<Node>> {
+    // PostgreSQL refuses to run as root.
     let as_owner = ["--reuid", "postgres", "--regid", "postgres", "--clear-groups"];
     Command::new("chown").arg("postgres").arg(folder).status()?;
     let mut init = Command::new("setpriv");
     init.args(as_owner).arg(program("initdb")?).args(["-A", "trust", "--no-sync", "-D"]);
     init.arg(folder.join("db")).current_dir(folder).output()?;
     let port = free_port().to_string();
-    let mut command = own_session("setpriv");
+    let mut command = in_new_session("setpriv");
     command.args(as_owner).args(["--pdeathsig", "KILL"]);
     command.arg(program("postgres")?).args(["-h", "127.0.0.1", "-p", &port, "-k", ".."]);
     command
         .args(["-c", "max_connections=20", "-c", "shared_buffers=16MB", "-D"])
         .arg(folder.join("db"));
     let mut node = Node::new(format!("127.0.0.1:{port}"), command, folder)?;
-    // Otherwise it would wait until all clients have left.
-    node.stops_at = "INT";
+    // SIGTERM would wait for all clients to disconnect.
+    node.stop_signal = "INT";
     Ok(vec![node])
 }
 
-#[derive(Debug)]
-struct Holder {
-    address: String,
-    name: String,
-    session: Option<Postgres>,
-    version: u64,
+pub(super) fn connect(address: &str) -> Result<postgres::Client> {
+    let mut config: postgres::Config = format!("postgres://postgres@{address}").parse()?;
+    Ok(config.connect_timeout(TIMEOUT).connect(postgres::NoTls)?)
 }
 
-impl Holder {
-    /// Sends a statement. After a failure the next one begins a new session.
-    fn ask(&mut self, statement: &str) -> Result<Answer> {
-        let mut session = match self.session.take() {
-            Some(session) => session,
-            None => Postgres::connect(&self.address)?,
-        };
-        let answer = session.ask(statement)?;
-        self.session = Some(session);
-        Ok(answer)
+type Params<'a> = &'a [&'a (dyn ToSql + Sync)];
+
+/// A connection that is opened on first use and again after an error.
+pub(super) struct Session {
+    address: String,
+    connection: Option<postgres::Client>,
+}
+
+impl Session {
+    pub fn new(address: &str) -> Self {
+        Self { address: address.to_owned(), connection: None }
+    }
+
+    fn with<T>(
+        &mut self,
+        run: impl FnOnce(&mut postgres::Client) -> Result<T, postgres::Error>,
+    ) -> Result<T> {
+        let mut connection = self.connection.take().map_or_else(|| connect(&self.address), Ok)?;
+        let result = run(&mut connection)?;
+        self.connection = Some(connection);
+        Ok(result)
+    }
+
+    /// Executes a statement and returns whether it selected or changed a row.
+    pub fn matches_row(&mut self, sql: &str, params: Params) -> Result<bool> {
+        Ok(self.with(|db| db.execute(sql, params))? == 1)
+    }
+
+    /// Executes a statement that returns at most one `bigint`.
+    pub fn query_token(&mut self, sql: &str, params: Params) -> Result<Option<u64>> {
+        Ok(self.with(|db| db.query_opt(sql, params))?.map(|row| row.get::<_, i64>(0) as u64))
     }
 }
 
-impl Client for Holder {
-    fn acquire(&mut self, ttl: Duration) -> Result<Asked> {
-        let (name, ttl) = (&self.name, ttl.as_millis());
-        let answer = self.ask(&format!(
-            "INSERT INTO lease VALUES (1, '{name}', clock_timestamp() + '{ttl} ms', 1)
-             ON CONFLICT (id) DO UPDATE SET holder = excluded.holder, expires = excluded.expires,
-                 version = lease.version + 1
-             WHERE lease.expires <= clock_timestamp() OR lease.holder = excluded.holder
-             RETURNING version"
-        ))?;
-        let token = answer.value.and_then(|version| version.parse().ok());
-        self.version = token.unwrap_or(self.version);
-        Ok(if token.is_some() { Asked::Granted { token } } else { Asked::Refused })
+struct LockClient {
+    session: Session,
+    name: String,
+    version: i64,
+}
+
+impl Client for LockClient {
+    fn acquire(&mut self, ttl: Duration) -> Result<Acquisition> {
+        let sql =
+            "INSERT INTO lease VALUES (1, $1, clock_timestamp() + make_interval(secs => $2), 1)
+            ON CONFLICT (id) DO UPDATE SET holder = excluded.holder, expires = excluded.expires,
+                version = lease.version + 1
+            WHERE lease.expires <= clock_timestamp() OR lease.holder = excluded.holder
+            RETURNING version";
+        let token = self.session.query_token(sql, &[&self.name, &ttl.as_secs_f64()])?;
+        let Some(version) = token else { return Ok(Acquisition::Denied) };
+        self.version = version as i64;
+        Ok(Acquisition::Granted { token })
     }
 
     fn renew(&mut self, ttl: Duration) -> Result<bool> {
-        let (version, ttl) = (self.version, ttl.as_millis());
-        let answer = self.ask(&format!(
-            "UPDATE lease SET expires = clock_timestamp() + '{ttl} ms'
-             WHERE version = {version} AND expires > clock_timestamp()"
-        ))?;
-        Ok(answer.n_rows == 1)
+        let sql = "UPDATE lease SET expires = clock_timestamp() + make_interval(secs => $1)
+            WHERE version = $2 AND expires > clock_timestamp()";
+        self.session.matches_row(sql, &[&ttl.as_secs_f64(), &self.version])
     }
 
     fn release(&mut self) -> Result<bool> {
-        let (name, version) = (&self.name, self.version);
-        let answer = self.ask(&format!(
-            "UPDATE lease SET expires = '-infinity' WHERE holder = '{name}' AND version = {version}
-                 AND expires > clock_timestamp()"
-        ))?;
-        Ok(answer.n_rows == 1)
+        let sql = "UPDATE lease SET expires = '-infinity'
+            WHERE holder = $1 AND version = $2 AND expires > clock_timestamp()";
+        self.session.matches_row(sql, &[&self.name, &self.version])
     }
 
     fn write_guarded(&mut self, value: &str) -> Result<bool> {
-        let (name, version) = (&self.name, self.version);
-        let answer = self.ask(&format!(
-            "UPDATE data SET value = '{value}' WHERE EXISTS (SELECT FROM lease
-                 WHERE holder = '{name}' AND version = {version} AND expires > clock_timestamp())"
-        ))?;
-        Ok(answer.n_rows == 1)
+        let sql = "UPDATE data SET value = $1 WHERE EXISTS (SELECT FROM lease
+            WHERE holder = $2 AND version = $3 AND expires > clock_timestamp())";
+        self.session.matches_row(sql, &[&value, &self.name, &self.version])
     }
 }
 
-/// The resource that a lease protects, outside of the lock service: a row with the highest token
-/// seen. It looks at that only if the scenario says so.
-#[derive(Debug)]
-pub struct Storage(Postgres);
+/// A resource outside the lock service: a row with a value and the token of its last write.
+pub struct Storage {
+    connection: postgres::Client,
+    checks_token: bool,
+}
 
 impl Storage {
-    pub fn connect(address: &str) -> Result<Self> {
-        Postgres::connect(address).map(Self)
+    pub fn connect(address: &str, checks_token: bool) -> Result<Self> {
+        Ok(Self { connection: connect(address)?, checks_token })
     }
 
-    /// Writes a value; false: refused as stale.
-    pub fn write(&mut self, value: &str, token: u64, checks_token: bool) -> Result<bool> {
-        let guard = if checks_token { format!("AND fence <= {token}") } else { String::new() };
-        let statement =
-            format!("UPDATE data SET value = '{value}', fence = {token} WHERE id = 1 {guard}");
-        Ok(self.0.ask(&statement)?.n_rows == 1)
+    /// Writes a value. Returns `false` if it is rejected as stale.
+    pub fn write(&mut self, value: &str, token: u64) -> Result<bool> {
+        let sql = "UPDATE data SET value = $1, fence = $2 WHERE fence <= $2 OR NOT $3";
+        Ok(self.connection.execute(sql, &[&value, &(token as i64), &self.checks_token])? == 1)
     }
 }

@@ -1,5 +1,4 @@
-//! The lock services that are tried: how each is started, and how its usual client gets, keeps and
-//! gives back a lock.
+//! The lock services under test: how to start each one, and how to acquire, renew and release a lock.
 
 mod advisory;
 mod consul;
@@ -9,35 +8,34 @@ mod redis;
 mod redlock;
 mod zookeeper;
 
-use std::fmt::Debug;
-use std::io::{Error, Result};
 use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
-use serde_json::Value;
+use anyhow::{Context as _, Result, anyhow};
 
+use crate::script::Service;
 use crate::server::Node;
 
-/// One system.
+/// A driver for one lock service.
 pub struct System {
-    /// The scenario format's word for it.
-    pub word: &'static str,
-    /// Its name in documents.
+    /// The value of `service.system` in a scenario.
+    pub key: &'static str,
+    /// The display name.
     pub name: &'static str,
-    /// The version installed here.
+    /// Returns the installed version.
     pub version: fn() -> Result<String>,
-    /// Prepares that many nodes with the scenario's `service` settings. They are not started yet.
-    pub nodes: fn(&Path, usize, &Value) -> Result<Vec<Node>>,
-    /// Fails until the node works.
+    /// Configures the given number of servers in a directory, without starting them.
+    pub nodes: fn(&Path, usize, &Service) -> Result<Vec<Node>>,
+    /// Fails until the server at an address is ready.
     pub is_ready: fn(&str) -> Result<()>,
-    /// The place of the leader among these addresses; a single node is its own.
+    /// Returns the index of the leader's address.
     pub leader: fn(&[String]) -> Result<usize>,
-    /// A client of a certain name, with the scenario's `service` settings.
-    pub connect: fn(&[String], &str, &Value) -> Box<dyn Client>,
-    /// Does what the fault of that word says to the lock: `evict` deletes the holder's key, others
-    /// also what its counter is kept in. `failover` makes a replica the new primary.
-    pub delete: fn(&[String], &str) -> Result<()>,
+    /// Creates a client with the given name.
+    pub connect: fn(&[String], &str, &Service) -> Box<dyn Client>,
+    /// Injects the named fault. `evict` deletes the holder's key, `failover` promotes a replica, and
+    /// the others also delete the token counter.
+    pub inject: fn(&[String], &str) -> Result<()>,
 }
 
 pub const ALL: [&System; 7] = [
@@ -50,52 +48,49 @@ pub const ALL: [&System; 7] = [
     &advisory::SYSTEM,
 ];
 
-/// The system of that word.
-pub fn named(word: &str) -> Option<&'static System> {
-    ALL.into_iter().find(|system| system.word == word)
+pub fn find(key: &str) -> Result<&'static System> {
+    let system = ALL.into_iter().find(|system| system.key == key);
+    system.with_context(|| format!("unknown system `{key}`"))
 }
 
-/// What a client gets when it asks for the lock.
+/// The response to a lock request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Asked {
+pub enum Acquisition {
     Granted {
         token: Option<u64>,
     },
-    /// Somebody else has it. Where there is a queue, the client is in it.
-    Refused,
+    /// The lock is taken. If the system has a queue, the client is now in it.
+    Denied,
 }
 
-/// A client as the system's usual library is one. An error means that no answer came.
-pub trait Client: Debug {
-    /// Asks for the lock, or looks whether it is this client's turn.
-    fn acquire(&mut self, ttl: Duration) -> Result<Asked>;
-    /// Asks once, and does not stay in line.
-    fn try_acquire(&mut self, ttl: Duration) -> Result<Asked> {
-        let answer = self.acquire(ttl)?;
-        if answer == Asked::Refused {
+/// Sends the same requests as the system's standard client library. An error means no response.
+pub trait Client {
+    /// Requests the lock, or polls a queued request. May block until the lock is granted.
+    fn acquire(&mut self, ttl: Duration) -> Result<Acquisition>;
+    /// Requests the lock without waiting in the queue.
+    fn try_acquire(&mut self, ttl: Duration) -> Result<Acquisition> {
+        let response = self.acquire(ttl)?;
+        if response == Acquisition::Denied {
             self.release()?;
         }
-        Ok(answer)
+        Ok(response)
     }
-    /// Keeps the lease alive; false: it is gone.
+    /// Renews the lease. Returns `false` if it is lost.
     fn renew(&mut self, ttl: Duration) -> Result<bool>;
-    /// Gives the lock back, or leaves the queue; false: it was not this client's.
+    /// Releases the lock or leaves the queue. Returns `false` if the server denies the request.
     fn release(&mut self) -> Result<bool>;
-    /// Gives back whatever lock there is, without looking whose it is.
+    /// Releases the lock without checking its owner.
     fn release_unchecked(&mut self) -> Result<bool> {
-        Err(Error::other("this system's clients release only what is theirs"))
+        Err(anyhow!("this system has no unchecked release"))
     }
-    /// Writes into the system's own store, only while this client holds the lock; false: refused.
+    /// Writes into the system's own store, only while this client holds the lock.
     fn write_guarded(&mut self, value: &str) -> Result<bool>;
 }
 
-/// How often a waiting client looks whether it is its turn, where a library would be told.
-pub const LOOK_EVERY: Duration = Duration::from_millis(10);
-
-/// The version that a program tells of itself: the word that follows `before`.
+/// Runs a program and returns the word after `before` in its output.
 fn version_of(program: &str, args: &[&str], before: &str) -> Result<String> {
     let output = Command::new(program).args(args).output()?;
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
     let version = text.split_once(before).and_then(|(_, rest)| rest.split_whitespace().next());
-    version.map(str::to_owned).ok_or_else(|| Error::other(format!("{program} says {text:?}")))
+    version.map(str::to_owned).ok_or_else(|| anyhow!("{program} printed {text:?}"))
 }

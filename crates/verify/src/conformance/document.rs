@@ -1,8 +1,6 @@
 //! `docs/conformance.md`, written from the recorded answers and the models.
 
-use serde_json::Value;
-
-use super::{Answer, differences, is_modeled, of_model, recorded, within};
+use super::{Answer, Probe, RECORDED, Recording, Snippet, model_answers};
 
 const HEAD: &str = "# Models and real servers
 
@@ -36,59 +34,39 @@ These systems are modeled from their sources and documentation. No server was as
 | Raft | <https://raft.github.io/raft.pdf> |
 ";
 
-/// The document; `systems` are the contents of `crates/conformance/answers/`, with the format's words.
-pub fn document(systems: &[(&str, Value)]) -> String {
-    let mut text = HEAD.to_owned();
-    for (word, answers) in systems {
-        let told = |key: &str| answers[key].as_str().unwrap_or_default().to_owned();
-        let (name, version, day) = (told("system"), told("version"), told("day"));
-        text += &format!("\n## {name} {version}\n\nAsked on {day}.\n\n");
-        text += "| Behavior | Server | Model | Verdict |\n|---|---|---|---|\n";
-        for behavior in answers["behaviors"].as_array().into_iter().flatten() {
-            let title = behavior["title"].as_str().unwrap_or_default();
-            let real = recorded(behavior);
-            let (model, verdict) = match of_model(&behavior["scenario"]) {
-                _ if !is_modeled(word) => ("none".to_owned(), "not compared"),
-                Err(_) => ("cannot do this".to_owned(), "not compared"),
-                Ok(model) if differences(&real, &model, within(behavior)).is_empty() => {
-                    (told_answers(&model), "same")
-                }
-                Ok(model) => (told_answers(&model), "**differs**"),
-            };
-            let anchor = anchor(word, behavior);
-            text +=
-                &format!("| {anchor}{title} | {} | {model} | {verdict} |\n", told_answers(&real));
-        }
-        text += &found_and_shown(word, answers);
-    }
-    text + NOT_RUN
+/// Renders the document.
+pub fn document() -> String {
+    [HEAD, &RECORDED.map(section).concat(), NOT_RUN].concat()
 }
 
-/// A mark that links lead to: `conformance.md#etcd-expiry`.
-fn anchor(word: &str, behavior: &Value) -> String {
-    format!("<a id=\"{word}-{}\"></a>", behavior["id"].as_str().unwrap_or_default())
-}
-
-/// What was found out without a scenario, and the code that was run.
-fn found_and_shown(word: &str, answers: &Value) -> String {
-    let mut text = String::new();
-    let list = |key: &str| answers[key].as_array().into_iter().flatten();
-    for found in list("found") {
-        let title = found["title"].as_str().unwrap_or_default();
-        text += &format!("\n{}{title}.\n", anchor(word, found));
+fn section(key: &str) -> String {
+    let Recording { system, version, day, behaviors, found, snippets } = Recording::load(key);
+    let anchor = |id: &str| format!("<a id=\"{key}-{id}\"></a>");
+    let mut text = format!("\n## {system} {version}\n\nAsked on {day}.\n\n");
+    text += "| Behavior | Server | Model | Verdict |\n|---|---|---|---|\n";
+    for observed in behaviors {
+        let (model, verdict) = match model_answers(&observed.scenario) {
+            Err(_) => ("cannot do this".to_owned(), "not compared"),
+            Ok(model) if observed.differences(&model).is_empty() => (cell(&model), "same"),
+            Ok(model) => (cell(&model), "**differs**"),
+        };
+        let (title, server) = (anchor(&observed.id) + &observed.title, cell(&observed.answers));
+        text += &format!("| {title} | {server} | {model} | {verdict} |\n");
     }
-    if list("snippets").next().is_some() {
+    for Probe { id, title } in found {
+        text += &format!("\n{}{title}.\n", anchor(&id));
+    }
+    if !snippets.is_empty() {
         text += "\n| Code | With | What it did |\n|---|---|---|\n";
     }
-    for snippet in list("snippets") {
-        let told = |key: &str| snippet[key].as_str().unwrap_or_default();
-        let (language, client) = (told("language"), told("client"));
-        text += &format!("| {} | {language}, {client} | {} |\n", told("title"), told("result"));
+    for Snippet { title, language, client, result, .. } in snippets {
+        text += &format!("| {title} | {language}, {client} | {result} |\n");
     }
     text
 }
 
-fn told_answers(answers: &[Answer]) -> String {
-    let tell = |it: &Answer| format!("{} {it}", it.to.split('.').next().unwrap_or_default());
-    answers.iter().map(tell).collect::<Vec<_>>().join("; ")
+fn cell(answers: &[Answer]) -> String {
+    let with_client =
+        |answer: &Answer| format!("{} {answer}", answer.to.split('.').next().unwrap_or_default());
+    answers.iter().map(with_client).collect::<Vec<_>>().join("; ")
 }

@@ -1,96 +1,31 @@
-//! What clients were answered, by a real lock service and by its model: one list for both, so that
-//! they can be compared. For the native tests and the package `conformance`.
+//! Compares the responses of real lock services with those of their models.
 
 mod document;
+mod recording;
 
 pub use document::document;
+pub use recording::{Answer, Arrival, Behavior, Observation, Probe, Recording, Snippet, Time};
 
-use std::fmt;
-
-use leaseline::lease::System;
 use leaseline::protocol::{MessageName, Outcome, Payload, RequestKind};
-use leaseline::scenario::{Document, compile, parse_duration, simulate};
-use leaseline::time::{Duration, Instant};
+use leaseline::scenario::Errors;
+use leaseline::time::Instant;
 use leaseline::trace::Role;
-use leaseline::trace::history::History;
+use leaseline::{Document, Run};
 use serde_json::Value;
 
-/// Whether there is a model to compare.
-pub fn is_modeled(word: &str) -> bool {
-    System::ALL.iter().any(|system| system.word == word)
-}
+/// The systems that have a recording, in the order of the document.
+pub const RECORDED: [&str; 7] =
+    ["etcd", "zookeeper", "consul", "redis", "redlock", "database", "advisory-lock"];
 
-/// One answer. Where a client asked again and again, only the last answer counts; of renewals, those
-/// that differ from the one before.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Answer {
-    /// The request, as scenarios name it: `A.acquire#1`.
-    pub to: String,
-    /// "granted", "refused", "renewed", "released", "accepted" or "rejected".
-    pub answer: String,
-    pub token: Option<u64>,
-    /// When it came: the earliest and the latest of all rounds.
-    pub at: (Duration, Duration),
-}
-
-/// In a few words: "granted 2 at 0.0 to 0.1 s".
-impl fmt::Display for Answer {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.answer)?;
-        if let Some(token) = self.token {
-            write!(f, " {token}")?;
-        }
-        let (from, to) = (self.at.0.seconds(), self.at.1.seconds());
-        let (from, to) = (format!("{from:.1}"), format!("{to:.1}"));
-        if from == to { write!(f, " at {to} s") } else { write!(f, " at {from} to {to} s") }
-    }
-}
-
-impl Answer {
-    /// Adds it to a list, in place of what it makes obsolete.
-    pub fn push_to(self, list: &mut Vec<Self>) {
-        let (client, request) = self.to.split_once('.').unwrap_or_default();
-        if request.starts_with("renew") {
-            let renewals = format!("{client}.renew");
-            let last = list.iter().rfind(|it| it.to.starts_with(&renewals));
-            if last.is_some_and(|last| last.answer == self.answer) {
-                return;
-            }
-        }
-        list.retain(|it| it.to != self.to);
-        list.push(self);
-    }
-
-    fn read(json: &Value) -> Option<Self> {
-        let time = |value: &Value| parse_duration(value.as_str()?).ok();
-        let at = &json["at"];
-        let at = match at {
-            Value::String(_) => (time(at)?, time(at)?),
-            _ => (time(&at["min"])?, time(&at["max"])?),
-        };
-        let text = |key: &str| json[key].as_str().map(str::to_owned);
-        Some(Self { to: text("to")?, answer: text("answer")?, token: json["token"].as_u64(), at })
-    }
-}
-
-/// The answers of a recorded behavior.
-pub fn recorded(behavior: &Value) -> Vec<Answer> {
-    let answers = behavior["answers"].as_array().into_iter().flatten();
-    answers.map(|it| Answer::read(it).unwrap_or_else(|| panic!("no answer: {it}"))).collect()
-}
-
-/// What the model answers to the same steps.
-pub fn of_model(scenario: &Value) -> Result<Vec<Answer>, String> {
-    let document = Document::parse(&scenario.to_string()).map_err(|errors| errors.to_string())?;
-    let plan = compile(&document.scenario).map_err(|errors| errors.to_string())?.plan;
-    let trace = simulate(&plan);
-    let history = History::new(&plan.run_info, &plan.config(), &trace);
+/// Simulates a scenario and returns the responses that its clients received.
+pub fn model_answers(scenario: &Value) -> Result<Vec<Answer>, Errors> {
+    let Run { plan, report, .. } = Document::from_value(scenario.clone())?.scenario.run()?;
     let mut answers = Vec::new();
     let mut votes = Votes::default();
-    let mut heard: Vec<_> =
-        history.messages.iter().filter_map(|it| Some((it.arrival?.at, it))).collect();
-    heard.sort_by_key(|(at, _)| *at);
-    for (at, message) in heard {
+    let mut delivered: Vec<_> =
+        report.history.messages.iter().filter_map(|sent| Some((sent.arrival?.at, sent))).collect();
+    delivered.sort_by_key(|(at, _)| *at);
+    for (at, message) in delivered {
         if plan.run_info.role(message.to) != Role::Client || !message.name.reply {
             continue;
         }
@@ -114,20 +49,19 @@ pub fn of_model(scenario: &Value) -> Result<Vec<Answer>, String> {
         };
         let name = MessageName { reply: false, attempt: 1, ..message.name };
         let to = name.text(plan.run_info.name(message.name.client));
-        let at = at.since(Instant::ZERO);
+        let at = Arrival::At(Time(at.since(Instant::ZERO)));
         let token = token.map(|token| token.0);
-        Answer { to, answer: answer.to_owned(), token, at: (at, at) }.push_to(&mut answers);
+        Answer { to, answer: answer.to_owned(), token, at }.push_to(&mut answers);
     }
     Ok(answers)
 }
 
-/// What the nodes of a lock service have said that know nothing of each other. The client counts in the
-/// same way.
+/// Tallies the responses of independent nodes, as a Redlock client does.
 #[derive(Default)]
 struct Votes(Vec<(MessageName, bool)>);
 
 impl Votes {
-    /// What a request comes to, once that is certain.
+    /// Adds a vote. Returns the outcome of the request if this vote decides it.
     fn count(
         &mut self,
         name: MessageName,
@@ -136,7 +70,7 @@ impl Votes {
     ) -> Option<&'static str> {
         let is_yes = matches!(payload, Payload::Yes { .. });
         self.0.push((name, is_yes));
-        let n_same = self.0.iter().filter(|it| **it == (name, is_yes)).count();
+        let n_same = self.0.iter().filter(|vote| **vote == (name, is_yes)).count();
         let majority = n_nodes / 2 + 1;
         let yes = match name.kind {
             RequestKind::Acquire => "granted",
@@ -150,57 +84,51 @@ impl Votes {
     }
 }
 
-/// In what answers differ from the recorded ones, one sentence each. Times may differ by `within`.
-/// Of tokens, only their order counts: where they are numbers of a whole store, it depends on other
-/// things which ones a lock gets.
-pub fn differences(recorded: &[Answer], given: &[Answer], within: Duration) -> Vec<String> {
-    let find = |list: &[Answer], to: &str| list.iter().find(|it| it.to == to).cloned();
-    let requests =
-        recorded.iter().chain(given.iter().filter(|it| find(recorded, &it.to).is_none()));
-    let mut differences = Vec::new();
-    for to in requests.map(|it| &it.to) {
-        let (was, is) = (find(recorded, to), find(given, to));
-        let same = match (&was, &is) {
-            (Some(was), Some(is)) => {
-                let (from, until) = (was.at.0.saturating_sub(within), was.at.1 + within);
-                was.answer == is.answer
-                    && rank(was, recorded) == rank(is, given)
-                    && (from..=until).contains(&is.at.0)
-                    && is.at.1 <= until
-            }
-            _ => false,
+impl Observation {
+    /// Describes how `actual` differs from the recorded responses, one sentence per request.
+    ///
+    /// Tokens are compared by order only, because some are revisions of a whole store.
+    pub fn differences(&self, actual: &[Answer]) -> Vec<String> {
+        let (recorded, Time(tolerance)) = (&self.answers, self.within);
+        let find = |list: &[Answer], to: &str| list.iter().find(|answer| answer.to == to).cloned();
+        let agree = |old: &Answer, new: &Answer| {
+            let [min, max] = old.at.bounds();
+            let allowed = min.saturating_sub(tolerance)..=max + tolerance;
+            old.answer == new.answer
+                && rank(old, recorded) == rank(new, actual)
+                && new.at.bounds().iter().all(|at| allowed.contains(at))
         };
-        if !same {
-            let tell = |it: Option<Answer>| it.map_or("no answer".to_owned(), |it| it.to_string());
-            differences.push(format!("{to}: recorded is {}, and now {}", tell(was), tell(is)));
+        let unexpected = actual.iter().filter(|answer| find(recorded, &answer.to).is_none());
+        let mut differences = Vec::new();
+        for Answer { to, .. } in recorded.iter().chain(unexpected) {
+            let pair = [find(recorded, to), find(actual, to)];
+            if !matches!(&pair, [Some(old), Some(new)] if agree(old, new)) {
+                let [old, new] =
+                    pair.map(|found| found.map_or("nothing".into(), |a| a.to_string()));
+                differences.push(format!("{}: {to}: recorded {old}, got {new}", self.id));
+            }
         }
+        differences
     }
-    differences
 }
 
-/// How many answers have a lower token; none if it has none.
+/// Counts the responses with a lower token.
 fn rank(answer: &Answer, all: &[Answer]) -> Option<usize> {
     let token = answer.token?;
-    Some(all.iter().filter(|it| it.token.is_some_and(|other| other < token)).count())
+    Some(all.iter().filter_map(|other| other.token).filter(|other| *other < token).count())
 }
 
-/// Everything in which a system's model differs from its recorded answers.
-pub fn differences_of(word: &str, answers: &Value) -> Vec<String> {
-    let mut wrong = Vec::new();
-    let behaviors = answers["behaviors"].as_array().into_iter().flatten();
-    for behavior in behaviors {
-        let found = match of_model(&behavior["scenario"]) {
-            Ok(model) => differences(&recorded(behavior), &model, within(behavior)),
-            Err(errors) => vec![errors],
-        };
-        let id = behavior["id"].as_str().unwrap_or_default();
-        wrong.extend(found.into_iter().map(|found| format!("{word}/{id}: {found}")));
+/// Lists every difference between the models and the recordings.
+pub fn model_differences() -> Vec<String> {
+    let mut all = Vec::new();
+    for system in RECORDED {
+        for observed in Recording::load(system).behaviors {
+            let differences = match model_answers(&observed.scenario) {
+                Ok(answers) => observed.differences(&answers),
+                Err(errors) => vec![format!("{}: {errors}", observed.id)],
+            };
+            all.extend(differences.iter().map(|difference| format!("{system}/{difference}")));
+        }
     }
-    wrong
-}
-
-/// How far the times of a behavior may be from the measured ones.
-pub fn within(behavior: &Value) -> Duration {
-    let within = behavior["within"].as_str().and_then(|text| parse_duration(text).ok());
-    within.expect("a behavior says how exact its times are")
+    all
 }

@@ -40,7 +40,11 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
     let stage = |name| progress(Progress::Stage(name));
     let parse = |text: &str| {
         progress(Progress::Input(text));
-        if text.starts_with('#') { accept(link::decode(text)) } else { accept(Document::parse(text)) }
+        if text.starts_with('#') {
+            accept(link::decode(text))
+        } else {
+            accept(Document::parse(text))
+        }
     };
     let document = parse(&input(seed, |text| parse(text).is_some()))?;
     stage("lesson");

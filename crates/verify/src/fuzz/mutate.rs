@@ -55,7 +55,9 @@ pub fn input(seed: u64, is_valid: impl Fn(&str) -> bool) -> String {
         1..=3 => pick(rng, &CORPUS.files).clone(),
         _ => generate(rng),
     };
-    if rng.bool() && let Some(map) = file.as_object_mut() {
+    if rng.bool()
+        && let Some(map) = file.as_object_mut()
+    {
         // These refer to the scenario, so they would make most of its mutations invalid.
         map.retain(|key, _| !["variants", "lesson", "expect"].contains(&key.as_str()));
     }
@@ -178,6 +180,8 @@ fn corrupt(rng: &mut Rng, text: &mut String) {
         0 => text.truncate(start),
         1 => text.replace_range(start..end, ""),
         2 => *text = [&text[..end], &text[start..]].concat(),
-        _ => text.insert_str(start, &pick(rng, SYNTAX.split(' ')).repeat(pick(rng, [1, 1, 10_000]))),
+        _ => {
+            text.insert_str(start, &pick(rng, SYNTAX.split(' ')).repeat(pick(rng, [1, 1, 10_000])))
+        }
     }
 }

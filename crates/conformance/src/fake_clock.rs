@@ -2,44 +2,45 @@
 //!
 //! Programs ask for the time with functions that the kernel maps into every process (the vDSO), also
 //! those in Go, which know nothing of `LD_PRELOAD`. So this writes other functions over them, which add
-//! a few seconds. Clocks that only measure lengths stay true.
+//! a few seconds. Monotonic clocks are not affected.
 
 use std::fs::{self, File};
-use std::io::{Error, Result};
 use std::os::unix::fs::FileExt as _;
+
+use anyhow::{Context as _, Result, anyhow, bail};
 
 /// Sets the clock of a process and of all that it has started.
 pub fn set(process: u32, seconds_ahead: i32) -> Result<()> {
     if !cfg!(target_arch = "x86_64") {
-        return Err(Error::other("a server's clock can only be set on x86-64"));
+        bail!("a server's clock can only be set on x86-64");
     }
     let (begin, end) = vdso("self")?;
     let mut image = vec![0; (end - begin) as usize];
     File::open("/proc/self/mem")?.read_exact_at(&mut image, begin)?;
-    for process in family(process)? {
+    for process in process_tree(process)? {
         // A child that has ended has no memory any more.
         let Ok((begin, _)) = vdso(&process.to_string()) else { continue };
         let memory = File::options().write(true).open(format!("/proc/{process}/mem"))?;
         for (name, code) in functions(seconds_ahead) {
-            let place = place_of(&image, name).ok_or_else(|| Error::other(format!("no {name}")))?;
-            memory.write_all_at(&code, begin + place)?;
+            let offset = symbol_offset(&image, name).ok_or_else(|| anyhow!("no {name}"))?;
+            memory.write_all_at(&code, begin + offset)?;
         }
     }
     Ok(())
 }
 
-/// Where the kernel's functions are in a process's memory.
+/// Returns the address range of a process's vDSO.
 fn vdso(process: &str) -> Result<(u64, u64)> {
     let maps = fs::read_to_string(format!("/proc/{process}/maps"))?;
     let line = maps.lines().find(|line| line.ends_with("[vdso]"));
     let range = line.and_then(|line| line.split(' ').next()?.split_once('-'));
-    let (begin, end) = range.ok_or_else(|| Error::other("a process without vDSO"))?;
-    let number = |text| u64::from_str_radix(text, 16).map_err(Error::other);
+    let (begin, end) = range.context("a process without vDSO")?;
+    let number = |text| u64::from_str_radix(text, 16);
     Ok((number(begin)?, number(end)?))
 }
 
 /// The process and its descendants.
-fn family(first: u32) -> Result<Vec<u32>> {
+fn process_tree(first: u32) -> Result<Vec<u32>> {
     let mut parents = Vec::new();
     for entry in fs::read_dir("/proc")?.flatten() {
         let Ok(process) = entry.file_name().to_string_lossy().parse::<u32>() else { continue };
@@ -48,13 +49,14 @@ fn family(first: u32) -> Result<Vec<u32>> {
         let parent = state.rsplit(')').next().and_then(|rest| rest.split_whitespace().nth(1));
         parents.push((process, parent.and_then(|parent| parent.parse().ok()).unwrap_or(0)));
     }
-    let mut family = vec![first];
+    let mut process_tree = vec![first];
     let mut next = 0;
-    while let Some(parent) = family.get(next).copied() {
-        family.extend(parents.iter().filter(|(_, of)| *of == parent).map(|(child, _)| *child));
+    while let Some(parent) = process_tree.get(next).copied() {
+        process_tree
+            .extend(parents.iter().filter(|(_, of)| *of == parent).map(|(child, _)| *child));
         next += 1;
     }
-    Ok(family)
+    Ok(process_tree)
 }
 
 /// The functions in machine code: each asks the kernel, and adds to the seconds of the answer.
@@ -108,8 +110,8 @@ fn functions(seconds: i32) -> [(&'static str, Vec<u8>); 3] {
     ]
 }
 
-/// Where a function begins in an ELF image of 64 bits.
-fn place_of(image: &[u8], name: &str) -> Option<u64> {
+/// Returns the offset of a symbol in a 64-bit ELF image.
+fn symbol_offset(image: &[u8], name: &str) -> Option<u64> {
     const SYMBOLS: u64 = 11;
     let number = |at: u64, length: usize| -> Option<u64> {
         let bytes = image.get(at as usize..at as usize + length)?;

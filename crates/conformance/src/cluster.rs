@@ -1,0 +1,134 @@
+//! The servers of a running lock service, and the faults that can be injected into them.
+
+use anyhow::{Context as _, Error, Result, bail};
+use leaseline::scenario::parse_duration;
+use tempfile::TempDir;
+
+use crate::script::{Fault, FaultKind, Service};
+use crate::server::{Node, free_port, retry};
+use crate::systems::{System, database};
+
+/// A running lock service. Dropping it kills the servers and deletes their data.
+pub struct Cluster {
+    system: &'static System,
+    nodes: Vec<Node>,
+    _data: TempDir,
+}
+
+impl Cluster {
+    /// Starts `size` servers and waits until they are ready.
+    pub fn start(system: &'static System, size: usize, service: &Service) -> Result<Self> {
+        let data = TempDir::with_prefix("leaseline-conformance-")?;
+        let nodes = (system.nodes)(data.path(), size, service)?;
+        let mut cluster = Self { system, nodes, _data: data };
+        cluster.nodes.iter_mut().try_for_each(Node::start)?;
+        cluster.wait_until_ready()?;
+        Ok(cluster)
+    }
+
+    /// Starts the database that serves as the protected resource.
+    pub fn start_storage() -> Result<Self> {
+        Self::start(&database::SYSTEM, 1, &Service::default())
+    }
+
+    fn leader(&self) -> Result<usize> {
+        (self.system.leader)(&Vec::from_iter(self.nodes.iter().map(|node| node.address.clone())))
+    }
+
+    /// Returns the client addresses. The leader comes last, so that connections survive its crash.
+    pub fn addresses(&self) -> Vec<String> {
+        let mut addresses: Vec<_> = self.nodes.iter().map(|node| node.address.clone()).collect();
+        addresses.rotate_left(self.leader().unwrap_or_default() + 1);
+        addresses
+    }
+
+    /// Returns the addresses for one client, with a closed port for each node it is partitioned from.
+    pub fn addresses_for(&self, client: &str, faults: &[Fault]) -> Vec<String> {
+        let mut addresses = self.addresses();
+        for fault in faults {
+            if let FaultKind::Partition { between: [from, to] } = &fault.kind
+                && from == client
+                && let Some(node) = self.index_of(to).map(|index| &self.nodes[index])
+                && let Some(address) =
+                    addresses.iter_mut().find(|address| **address == node.address)
+            {
+                *address = format!("127.0.0.1:{}", free_port());
+            }
+        }
+        addresses
+    }
+
+    fn index_of(&self, name: &str) -> Option<usize> {
+        (1..=self.nodes.len()).position(|number| name == format!("node-{number}"))
+    }
+
+    /// Returns the node that a fault names, or else all nodes.
+    fn targets(&mut self, fault: &Fault) -> std::slice::IterMut<'_, Node> {
+        match fault.target().and_then(|name| self.index_of(name)) {
+            Some(index) => self.nodes[index..=index].iter_mut(),
+            None => self.nodes.iter_mut(),
+        }
+    }
+
+    fn wait_until_ready(&self) -> Result<()> {
+        let mut running = self.nodes.iter().filter(|node| node.is_started());
+        running
+            .try_for_each(|node| retry(self.system.name, || (self.system.is_ready)(&node.address)))
+    }
+
+    pub fn pause_followers(&self) -> Result<()> {
+        let leader = self.leader()?;
+        let mut followers = self.nodes.iter().enumerate().filter(|(index, _)| *index != leader);
+        followers.try_for_each(|(_, node)| node.signal("STOP"))
+    }
+
+    pub fn resume_all(&self) -> Result<()> {
+        self.nodes.iter().try_for_each(|node| node.signal("CONT"))
+    }
+
+    pub fn begin_fault(&mut self, fault: &Fault) -> Result<()> {
+        match &fault.kind {
+            FaultKind::Crash { .. } => self.targets(fault).for_each(Node::kill),
+            // Partitions last for the whole run; see `addresses_for`.
+            FaultKind::Partition { .. } => {}
+            FaultKind::Service(name) => match name.as_str() {
+                "restart" => self.targets(fault).try_for_each(Node::stop)?,
+                "stall" => self.targets(fault).try_for_each(|node| node.signal("STOP"))?,
+                "clock-step" => {
+                    let by = fault.by.as_deref().context("a clock step needs `by`")?;
+                    let size = parse_duration(by.trim_start_matches('-')).map_err(Error::msg)?;
+                    let seconds = size.seconds() as i32 * if by.starts_with('-') { -1 } else { 1 };
+                    self.targets(fault).try_for_each(|node| node.set_clock(seconds))?;
+                }
+                "admin-release" | "evict" | "delete-record" | "delete-parent" => {
+                    (self.system.inject)(&self.addresses(), name)?;
+                }
+                "leader-change" | "failover" => {
+                    let leader = self.leader()?;
+                    self.nodes[leader].kill();
+                    if name == "failover" {
+                        (self.system.inject)(&self.addresses(), name)?;
+                    }
+                }
+                _ => bail!("cannot inject `{name}` into a real server"),
+            },
+        }
+        Ok(())
+    }
+
+    pub fn end_fault(&mut self, fault: &Fault) -> Result<()> {
+        match &fault.kind {
+            // The old leader stays down.
+            FaultKind::Service(name) if name == "leader-change" => {
+                retry("a new leader", || self.leader().map(drop))
+            }
+            FaultKind::Service(name) if name == "stall" => {
+                self.targets(fault).try_for_each(|node| node.signal("CONT"))
+            }
+            _ => {
+                self.targets(fault).try_for_each(Node::start)?;
+                self.wait_until_ready()
+            }
+        }
+    }
+}

@@ -1,0 +1,134 @@
+//! Runs the test cases in `behaviors/` and records the results in `answers/`.
+
+use std::fs;
+use std::process::Command;
+
+use anyhow::{Context as _, Error, Result, ensure};
+use leaseline::scenario::json::print_readable;
+use leaseline::scenario::parse_duration;
+use leaseline_verify::conformance::{Answer, Behavior, Observation, Recording};
+use leaseline_verify::files;
+use rayon::prelude::*;
+use serde_json::{Value, json};
+
+use crate::systems::{self, System};
+use crate::{runner, snippets};
+
+/// How many behaviors run at once, each with its own servers. They mostly wait for leases to expire.
+const CONCURRENCY: usize = 6;
+
+/// Records a system, such as `etcd`. A single behavior, such as `etcd/expiry`, is only printed.
+pub fn record(target: &str) -> Result<()> {
+    let (key, only) = target.split_once('/').unwrap_or((target, ""));
+    let system = systems::find(key)?;
+    let mut behaviors = Behavior::load(key);
+    behaviors.retain(|behavior| only.is_empty() || behavior.id == only);
+    let runs = behaviors.par_iter().with_max_len(1).map(|behavior| {
+        observe(system, behavior).with_context(|| format!("{key}/{}", behavior.id))
+    });
+    let pool = rayon::ThreadPoolBuilder::new().num_threads(CONCURRENCY).build()?;
+    let observations = pool.install(|| runs.collect::<Result<Vec<_>>>())?;
+    if files::exists(&Recording::path(key)) {
+        report_changes(key, &observations);
+    }
+    if !only.is_empty() {
+        println!("{}", print_readable(&json!(observations), 0, 0));
+        return Ok(());
+    }
+    let today = Command::new("date").args(["-u", "+%F"]).output()?.stdout;
+    let recording = Recording {
+        system: system.name.to_owned(),
+        version: (system.version)()?,
+        day: String::from_utf8(today)?.trim().to_owned(),
+        behaviors: observations,
+        found: snippets::run_probes(system)?,
+        snippets: snippets::run(system)?,
+    };
+    save(key, &recording)
+}
+
+/// Records only the example code of a system.
+pub fn record_snippets(key: &str) -> Result<()> {
+    let snippets = snippets::run(systems::find(key)?)?;
+    save(key, &Recording { snippets, ..Recording::load(key) })
+}
+
+fn save(key: &str, recording: &Recording) -> Result<()> {
+    let text = print_readable(&json!(recording), 0, 0) + "\n";
+    Ok(fs::write(files::root().join(Recording::path(key)), text)?)
+}
+
+/// Prints what changed since the last recording, because a title may no longer be true.
+fn report_changes(key: &str, observations: &[Observation]) {
+    for old in Recording::load(key).behaviors {
+        let new = observations.iter().filter(|new| new.id == old.id);
+        for change in new.flat_map(|new| old.differences(&new.answers)) {
+            eprintln!("Changed: {key}/{change}");
+        }
+    }
+}
+
+/// Runs all rounds of a behavior.
+fn observe(system: &'static System, behavior: &Behavior) -> Result<Observation> {
+    let mut scenario = with_defaults(system, &behavior.scenario);
+    let mut answers = runner::run(system, behavior, &mut scenario)?;
+    for _ in 1..behavior.rounds.unwrap_or(1) {
+        let round = runner::run(system, behavior, &mut scenario.clone())?;
+        for (first, next) in answers.iter_mut().zip(round) {
+            let agree = first.to == next.to && first.answer == next.answer;
+            ensure!(agree, "the rounds disagree: {first:?}, then {next:?}");
+            first.at = first.at.union(next.at);
+        }
+    }
+    let title = render_title(&behavior.title, &answers)?;
+    eprintln!("{}: {title}", system.key);
+    let Behavior { within, followers_frozen, .. } = *behavior;
+    Ok(Observation { id: behavior.id.clone(), title, within, followers_frozen, scenario, answers })
+}
+
+/// Adds the keys that all scenarios of a system share.
+fn with_defaults(system: &System, partial: &Value) -> Value {
+    let mut scenario = json!({ "leaseline": 1, "service": { "system": system.key } });
+    for (key, value) in partial.as_object().into_iter().flatten() {
+        match (&mut scenario[key], value.clone()) {
+            (Value::Object(defaults), Value::Object(settings)) => defaults.extend(settings),
+            (slot, value) => *slot = value,
+        }
+    }
+    for client in scenario["clients"].as_array_mut().into_iter().flatten() {
+        // Keep sending requests after losing the lock, to see how the server responds.
+        client["lease"]["on_loss"] = json!("ignore");
+        // Test the server, not the automatic renewal of its client library.
+        if client["lease"]["renew_every"].is_null() {
+            client["lease"]["renew_every"] = json!("never");
+        }
+    }
+    scenario
+}
+
+/// Fills in placeholders: `{B.acquire#1}`, `{B.acquire#1 token}` and `{B.acquire#1 after 3s}`.
+fn render_title(template: &str, answers: &[Answer]) -> Result<String> {
+    let mut title = String::new();
+    let mut pieces = template.split(['{', '}']);
+    while let Some(text) = pieces.next() {
+        title += text;
+        let Some(placeholder) = pieces.next() else { break };
+        let words: Vec<_> = placeholder.split(' ').collect();
+        let answer = answers.iter().find(|answer| answer.to == words[0]);
+        let answer = answer.with_context(|| format!("no response to {}", words[0]))?;
+        title += &match words[1..] {
+            ["token"] => answer.token.map_or("none".to_owned(), |token| token.to_string()),
+            ["after", instant] => {
+                let origin = parse_duration(instant).map_err(Error::msg)?.seconds();
+                let [min, max] = answer.at.bounds().map(|at| at.seconds() - origin);
+                if max - min < 0.05 {
+                    format!("{max:.1} s")
+                } else {
+                    format!("{min:.1} to {max:.1} s")
+                }
+            }
+            _ => answer.answer.clone(),
+        };
+    }
+    Ok(title)
+}

@@ -1,0 +1,171 @@
+//! Runs a scenario with real processes and injects its faults.
+
+use std::io::{BufRead as _, BufReader};
+use std::process::{Child, Stdio};
+use std::sync::mpsc::{Receiver, Sender, channel};
+use std::thread;
+use std::time::{Duration, Instant, SystemTime};
+
+use anyhow::{Context as _, Result, bail, ensure};
+use leaseline_verify::conformance::{Answer, Behavior, Time};
+use serde::Deserialize as _;
+use serde_json::{Value, json};
+
+use crate::client::{Config, Message, sleep_until};
+use crate::cluster::Cluster;
+use crate::script::{FaultKind, Script};
+use crate::server::{in_new_session, signal};
+use crate::systems::System;
+
+/// The time that clients get to read the start time.
+const START_DELAY: Duration = Duration::from_millis(50);
+
+enum Event {
+    Signal { client: usize, name: &'static str },
+    PauseFollowers,
+    ResumeFollowers,
+    BeginFault(usize),
+    EndFault(usize),
+}
+
+/// Runs a scenario once and returns the responses in order of arrival.
+///
+/// Servers take time to recover, so each fault in `scenario` is updated with its measured duration.
+pub fn run(
+    system: &'static System,
+    behavior: &Behavior,
+    scenario: &mut Value,
+) -> Result<Vec<Answer>> {
+    let script = Script::deserialize(&*scenario)?;
+    let mut cluster = Cluster::start(system, behavior.servers.unwrap_or(1), &script.service)?;
+    let external = script.resources.first().filter(|resource| resource.check != "lock-key");
+    let storage = external.map(|_| Cluster::start_storage()).transpose()?;
+    let (sender, receiver) = channel();
+    let mut clients = Vec::new();
+    for (index, client) in script.clients.iter().enumerate() {
+        let mut addresses = cluster.addresses_for(&client.name, &script.faults);
+        if behavior.followers_frozen.is_some() {
+            // Only the leader will respond, so put it first.
+            addresses.reverse();
+        }
+        let storage = storage.as_ref().and_then(|storage| storage.addresses().pop());
+        let config = Config { scenario: scenario.clone(), index, addresses, storage };
+        clients.push(ClientProcess::spawn(&config, sender.clone())?);
+    }
+    drop(sender);
+    let (start, wall_start) = (Instant::now() + START_DELAY, SystemTime::now() + START_DELAY);
+    for client in &mut clients {
+        serde_json::to_writer(client.process.stdin.take().context("no pipe")?, &wall_start)?;
+    }
+
+    for (at, event) in schedule(&script, behavior) {
+        sleep_until(start + at);
+        match event {
+            Event::Signal { client, name } => {
+                signal(-i64::from(clients[client].process.id()), name)?
+            }
+            Event::PauseFollowers => cluster.pause_followers()?,
+            Event::ResumeFollowers => cluster.resume_all()?,
+            Event::BeginFault(index) => {
+                let fault = &script.faults[index];
+                match script.clients.iter().position(|client| fault.target() == Some(&client.name))
+                {
+                    Some(client) => clients[client].kill(),
+                    None => cluster.begin_fault(fault)?,
+                }
+            }
+            Event::EndFault(index) => {
+                let fault = &script.faults[index];
+                cluster.end_fault(fault)?;
+                let measured = json!(Time::measured((start + fault.at.real()).elapsed()));
+                let recorded = &mut scenario["faults"][index];
+                match fault.kind {
+                    FaultKind::Crash { .. } => recorded["crash"]["restart_after"] = measured,
+                    _ => recorded["for"] = measured,
+                }
+            }
+        }
+    }
+    let answers = collect(&receiver, clients.len(), start + script.until.real())?;
+    for client in clients.iter_mut().filter(|client| !client.is_killed) {
+        if let Some(status) = client.process.try_wait()? {
+            bail!("a client exited unexpectedly: {status}");
+        }
+    }
+    Ok(answers)
+}
+
+/// Returns the start and end of every pause and fault, sorted by time.
+fn schedule(script: &Script, behavior: &Behavior) -> Vec<(Duration, Event)> {
+    let mut events = Vec::new();
+    let mut add = |at: Time, duration: Option<Time>, begin, end| {
+        events.push((at.real(), begin));
+        events.extend(duration.map(|duration| (at.real() + duration.real(), end)));
+    };
+    for (client, settings) in script.clients.iter().enumerate() {
+        let signal = |name| Event::Signal { client, name };
+        for pause in &settings.pauses {
+            add(pause.at, Some(pause.r#for), signal("STOP"), signal("CONT"));
+        }
+    }
+    for (index, fault) in script.faults.iter().enumerate() {
+        add(fault.at, fault.duration(), Event::BeginFault(index), Event::EndFault(index));
+    }
+    if let Some((at, duration)) = behavior.followers_frozen {
+        add(at, Some(duration), Event::PauseFollowers, Event::ResumeFollowers);
+    }
+    events.sort_by_key(|(at, _)| *at);
+    events
+}
+
+/// Collects responses until the deadline, or until all `running` clients are done.
+fn collect(lines: &Receiver<String>, mut running: usize, deadline: Instant) -> Result<Vec<Answer>> {
+    let mut received = Vec::new();
+    while running > 0
+        && let Ok(line) = lines.recv_timeout(deadline.saturating_duration_since(Instant::now()))
+    {
+        match serde_json::from_str(&line)? {
+            Message::Response(answer) => received.push(answer),
+            Message::Done => running -= 1,
+        }
+    }
+    received.sort_by_key(|answer| answer.at.bounds());
+    let mut answers = Vec::new();
+    received.into_iter().for_each(|answer| answer.push_to(&mut answers));
+    Ok(answers)
+}
+
+/// A client process, killed on drop.
+struct ClientProcess {
+    process: Child,
+    is_killed: bool,
+}
+
+impl ClientProcess {
+    /// Starts this program as a client, waits until it is ready, and forwards its output.
+    fn spawn(config: &Config, output: Sender<String>) -> Result<Self> {
+        let mut process = in_new_session(&std::env::current_exe()?.to_string_lossy())
+            .args(["client", &serde_json::to_string(config)?])
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()?;
+        let stdout = BufReader::new(process.stdout.take().context("no pipe")?);
+        let mut lines = stdout.lines().map_while(Result::ok);
+        ensure!(lines.next().is_some(), "a client failed to start");
+        thread::spawn(move || lines.try_for_each(|line| output.send(line)));
+        Ok(Self { process, is_killed: false })
+    }
+
+    fn kill(&mut self) {
+        self.is_killed = true;
+        // The process may have exited already.
+        let _ = self.process.kill();
+        let _ = self.process.wait();
+    }
+}
+
+impl Drop for ClientProcess {
+    fn drop(&mut self) {
+        self.kill();
+    }
+}

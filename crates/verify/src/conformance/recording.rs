@@ -1,0 +1,186 @@
+//! The JSON files in `crates/conformance/`: behaviors to test, and what the servers answered.
+
+use std::fmt;
+
+use leaseline::scenario::parse_duration;
+use leaseline::time::Duration;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+
+use crate::files;
+
+/// A hand-written test case in `behaviors/`.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Behavior {
+    pub id: String,
+    /// A template with placeholders for measured values.
+    pub title: String,
+    /// The tolerance for response times.
+    pub within: Time,
+    /// New values, by JSON Pointer, that take the rule under test out of the scenario.
+    pub broken_by: Map<String, Value>,
+    pub servers: Option<usize>,
+    pub rounds: Option<usize>,
+    /// When all servers but the leader are paused, and for how long. A scenario cannot express this,
+    /// because the model has one process for the whole cluster.
+    pub followers_frozen: Option<(Time, Time)>,
+    pub scenario: Value,
+}
+
+/// A file in `answers/`: everything recorded for one system.
+#[derive(Debug, Deserialize, Serialize)]
+pub struct Recording {
+    pub system: String,
+    pub version: String,
+    pub day: String,
+    pub behaviors: Vec<Observation>,
+    pub found: Vec<Probe>,
+    pub snippets: Vec<Snippet>,
+}
+
+impl Behavior {
+    pub fn load(system: &str) -> Vec<Self> {
+        load(&format!("crates/conformance/behaviors/{system}.json"))
+    }
+}
+
+impl Recording {
+    pub fn path(system: &str) -> String {
+        format!("crates/conformance/answers/{system}.json")
+    }
+
+    pub fn load(system: &str) -> Self {
+        load(&Self::path(system))
+    }
+}
+
+fn load<T: DeserializeOwned>(path: &str) -> T {
+    serde_json::from_str(&files::read(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
+}
+
+/// The result of running a [`Behavior`] against real servers.
+#[derive(Debug, Deserialize, Serialize)]
+pub struct Observation {
+    pub id: String,
+    pub title: String,
+    pub within: Time,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub followers_frozen: Option<(Time, Time)>,
+    /// The complete scenario, with the measured duration of each fault.
+    pub scenario: Value,
+    pub answers: Vec<Answer>,
+}
+
+/// The output of a program in `probes/`.
+#[derive(Debug, Deserialize, Serialize)]
+pub struct Probe {
+    pub id: String,
+    pub title: String,
+}
+
+/// Example code for a system's card, and what it did.
+#[derive(Debug, Deserialize, Serialize)]
+pub struct Snippet {
+    pub title: String,
+    pub language: String,
+    pub client: String,
+    pub code: String,
+    pub result: String,
+}
+
+/// The response to one request.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub struct Answer {
+    /// The request, as scenarios name it: `A.acquire#1`.
+    pub to: String,
+    /// "granted", "refused", "renewed", "released", "accepted" or "rejected".
+    pub answer: String,
+    pub at: Arrival,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub token: Option<u64>,
+}
+
+impl Answer {
+    /// Appends the response, replacing those to earlier attempts. A renewal is kept only if its result
+    /// differs from the previous one.
+    pub fn push_to(self, list: &mut Vec<Self>) {
+        if let Some((client, _)) = self.to.split_once(".renew") {
+            let renewals = format!("{client}.renew");
+            let last = list.iter().rfind(|earlier| earlier.to.starts_with(&renewals));
+            if last.is_some_and(|last| last.answer == self.answer) {
+                return;
+            }
+        }
+        list.retain(|earlier| earlier.to != self.to);
+        list.push(self);
+    }
+}
+
+/// Formats as "granted 2 at 0.0 to 0.1 s".
+impl fmt::Display for Answer {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.answer)?;
+        if let Some(token) = self.token {
+            write!(f, " {token}")?;
+        }
+        let [min, max] = self.at.bounds().map(|at| format!("{:.1}", at.seconds()));
+        if min == max { write!(f, " at {max} s") } else { write!(f, " at {min} to {max} s") }
+    }
+}
+
+/// When a response arrived, over all rounds, measured from the start of the run.
+#[derive(Clone, Copy, Debug, Deserialize, Serialize)]
+#[serde(untagged)]
+pub enum Arrival {
+    At(Time),
+    Between { min: Time, max: Time },
+}
+
+impl Arrival {
+    /// Returns the earliest and the latest time.
+    pub fn bounds(self) -> [Duration; 2] {
+        match self {
+            Self::At(at) => [at.0; 2],
+            Self::Between { min, max } => [min.0, max.0],
+        }
+    }
+
+    /// Returns the smallest range that covers both.
+    pub fn union(self, other: Self) -> Self {
+        let (a, b) = (self.bounds(), other.bounds());
+        let (min, max) = (Time(a[0].min(b[0])), Time(a[1].max(b[1])));
+        if min.0 == max.0 { self } else { Self::Between { min, max } }
+    }
+}
+
+/// A duration in the scenario format that converts to and from real time.
+#[derive(Clone, Copy, Debug, Default, Deserialize, Serialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct Time(pub Duration);
+
+impl Time {
+    /// Rounds a measurement down to milliseconds.
+    pub fn measured(elapsed: std::time::Duration) -> Self {
+        Self(Duration::from_millis(elapsed.as_millis() as u64))
+    }
+
+    pub fn real(self) -> std::time::Duration {
+        std::time::Duration::from_micros(self.0.micros())
+    }
+}
+
+impl TryFrom<String> for Time {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        parse_duration(&text).map(Self)
+    }
+}
+
+impl From<Time> for String {
+    fn from(time: Time) -> Self {
+        time.0.to_string()
+    }
+}
