@@ -69,18 +69,12 @@ pub fn additions(app: &App, at: Instant) -> Vec<Addition> {
 }
 
 fn client(app: &App) -> Addition {
-    let run_info = &app.shown().plan().run_info;
     let n_clients = app.scenario().clients.len();
-    // The form knows a lock service by that name.
-    let service = run_info.group.is_none().then(|| "service".to_owned());
-    let (clients, others) = run_info.names.split_at(n_clients);
-    let known: Vec<String> =
-        clients.iter().cloned().chain(service).chain(others.iter().cloned()).collect();
     let path = Path::default().key("clients").item(n_clients);
     Addition {
         word: "client".to_owned(),
         label: "Another client".to_owned(),
-        edit: Edit::Value(path, ValueEdit::Insert(form::new_item("client", &known))),
+        edit: Edit::Value(path, ValueEdit::Insert(form::new_item("Client", app.scenario()))),
         selects: Some(Selection::Process(n_clients)),
         has_instant: false,
     }

@@ -2,7 +2,9 @@
 
 use crate::app::Run;
 use crate::app::words::{TimeFormat, capitalized, count, duration, list};
-use leaseline::property::{Bounds, Expectation, ExpectedGrant, ExpectedWrite, Metric};
+use leaseline::property::{
+    Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedWrite, Metric,
+};
 use leaseline::protocol::Outcome;
 use leaseline::scenario::Mark;
 use leaseline::time::{Duration, Instant};
@@ -36,13 +38,15 @@ pub(super) fn checks(expect: &Expectation, time: TimeFormat) -> Vec<(String, Exp
         let text = metric_text(metric, bounds);
         checks.push((text, Expectation { metrics: vec![(metric, bounds)], ..only() }));
     }
-    for id in &expect.has {
+    for id in &expect.findings.has {
         let text = format!("Found: {}", id.word().replace('-', " "));
-        checks.push((text, Expectation { has: vec![*id], ..only() }));
+        let findings = ExpectedFindings { has: vec![*id], lacks: Vec::new() };
+        checks.push((text, Expectation { findings, ..only() }));
     }
-    for id in &expect.lacks {
+    for id in &expect.findings.lacks {
         let text = format!("Not found: {}", id.word().replace('-', " "));
-        checks.push((text, Expectation { lacks: vec![*id], ..only() }));
+        let findings = ExpectedFindings { has: Vec::new(), lacks: vec![*id] };
+        checks.push((text, Expectation { findings, ..only() }));
     }
     for (at, holder) in &expect.holder_at {
         let name = holder.as_deref().unwrap_or("nobody");
@@ -147,8 +151,8 @@ fn sequence(each: Vec<String>, nothing: &str) -> String {
     if each.is_empty() { nothing.to_owned() } else { capitalized(&each.join(", then ")) }
 }
 
-fn when(at: Option<Bounds>, time: TimeFormat) -> String {
-    let time = |micros| time.instant(Instant::from_micros(micros));
+fn when(at: Option<Bounds<Instant>>, time: TimeFormat) -> String {
+    let time = |at| time.instant(at);
     match at.map(|at| (at.min, at.max)) {
         Some((Some(min), Some(max))) if min == max => format!(" at {}", time(min)),
         Some((Some(min), Some(max))) => format!(" between {} and {}", time(min), time(max)),

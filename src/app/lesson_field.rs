@@ -1,7 +1,7 @@
 //! The fields in which a task is solved.
 
 use crate::app::edit::Path;
-use crate::app::form::{Filling, filling, keys};
+use crate::app::form::FieldKind;
 use crate::app::words::capitalized;
 use leaseline::scenario::{Scenario, parse_duration, print};
 use leaseline::time::Duration;
@@ -31,36 +31,26 @@ pub enum FieldValue {
 impl TaskField {
     /// The field for what a JSON Pointer names.
     pub(super) fn new(pointer: &str, scenario: &Scenario) -> Self {
-        let mut path = Path::default();
-        let (mut kind, mut last) = ("scenario", (Filling::Text, ""));
-        for key in pointer.split('/').skip(1) {
-            if let Ok(place) = key.parse() {
-                path = path.item(place);
-                continue;
-            }
-            path = path.key(key);
-            let known = keys(kind, scenario.service.system);
-            last = (filling(kind, known.into_iter().find(|it| *it == key).unwrap_or(key)), key);
-            if let Filling::Object(inner) | Filling::List(inner) = last.0 {
-                kind = inner;
-            }
-        }
+        let path = pointer.split('/').skip(1).fold(Path::default(), |path, key| {
+            key.parse().map_or_else(|_| path.key(key), |index| path.item(index))
+        });
+        let field = path.field();
         let value = print(scenario);
         let text = path.get(&value).and_then(|value| value.as_str()).unwrap_or_default().to_owned();
-        let value = match last {
-            (_, "service") if kind == "fault" => {
+        let value = match field.kind() {
+            FieldKind::Choice if path.last_key() == "service" => {
                 let faults = scenario.service.system.faults();
                 let same = |it: &&leaseline::lease::ServiceFault| it.word.starts_with("restart");
                 let choices = faults.filter(same).map(|it| choice(it.word)).collect();
                 FieldValue::Choice(text, choices)
             }
-            (Filling::Word(words), _) => {
-                FieldValue::Choice(text, words().into_iter().map(choice).collect())
+            FieldKind::Choice => {
+                FieldValue::Choice(text, field.choices().into_iter().map(choice).collect())
             }
-            (Filling::Time, _) => FieldValue::Time(parse_duration(&text).ok()),
+            FieldKind::Time => FieldValue::Time(parse_duration(&text).ok()),
             _ => FieldValue::Text(text),
         };
-        Self { path, label: label(last.1), value }
+        Self { label: label(path.last_key()), path, value }
     }
 }
 

@@ -204,10 +204,14 @@ fn a_scenario_without_a_lesson_gets_one_by_its_first_step() {
     let steps = Path::default().key("lesson").key("steps");
     let mut app = page("paused-holder");
     app.apply(Command::Edit(pause_length(5)));
-    edit_lesson(&mut app, &steps.item(0), ValueEdit::Insert(new_item("lessonStep", &[])));
+    edit_lesson(
+        &mut app,
+        &steps.item(0),
+        ValueEdit::Insert(new_item("LessonStep", &Default::default())),
+    );
     assert_eq!(app.panels.notice, None);
     let task = steps.item(0).key("task");
-    edit_lesson(&mut app, &task, ValueEdit::Put(new_object("task").unwrap()));
+    edit_lesson(&mut app, &task, ValueEdit::Put(new_object("Task").unwrap()));
     assert_eq!(app.panels.notice, None);
     go(&mut app, LessonCommand::Open(None, 0));
     assert!(!app.lesson().unwrap().handles().is_empty(), "the pause can be dragged");

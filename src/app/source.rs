@@ -51,9 +51,9 @@ mod tests {
 
     const TEXT: &str = r#"{
   "leaseline": 1, "title": "Prüfung",
-  "resources": [{ "name": "storage", "check": "tokens" }],
-  "clients": [{ "name": "A", "steps": [{ "work": "-1s" }] }],
-  "variants": { "no pause": { "patch": 7 } }
+  "resources": [{ "name": "storage", "check": [] }],
+  "clients": [{ "name": "A", "steps": [{ "read": { "from": "disk" } }] }],
+  "variants": { "no pause": { "patch": [{ "op": "remove", "path": "x" }] } }
 }"#;
 
     fn offending(text: &str) -> Vec<(usize, String)> {
@@ -68,7 +68,7 @@ mod tests {
     fn every_error_has_its_text() {
         let found = offending(TEXT);
         assert!(found.is_sorted_by_key(|(line, _)| *line), "{found:?}");
-        for expected in [(3, "\"tokens\""), (4, "\"-1s\""), (5, "7")] {
+        for expected in [(3, "[]"), (4, "\"disk\""), (5, "\"x\"")] {
             let expected = (expected.0, expected.1.to_owned());
             assert!(found.contains(&expected), "{expected:?} in {found:?}");
         }

@@ -7,6 +7,7 @@
 //! format and the gallery; [`explore`] runs other schedules of a scenario.
 
 pub mod client;
+mod codec;
 mod copy;
 pub mod explore;
 pub mod id;

@@ -47,11 +47,11 @@ const NAMES: [&str; 5] = ["A", "B", "C", "D", "E"];
 /// A schedule with pauses, crashes, cut and slow links, and clocks that differ.
 pub fn scenario(rng: &mut Rng, reads: ReadMode, dropped: &Dropped) -> Scenario {
     let names = if rng.usize(..3) == 0 { &NAMES[..] } else { &NAMES[..3] };
-    let name = |rng: &mut Rng| names[rng.usize(..names.len())].to_owned();
+    let name = |rng: &mut Rng| names[rng.usize(..names.len())].into();
     let two = |rng: &mut Rng| {
         let one = rng.usize(..names.len());
         let other = (one + 1 + rng.usize(..names.len() - 1)) % names.len();
-        [names[one].to_owned(), names[other].to_owned()]
+        [names[one].into(), names[other].into()]
     };
     let rate = if dropped.drift { 4 * ALLOWANCE_PPM } else { ALLOWANCE_PPM };
     let node = |rng: &mut Rng, name: &str| {
@@ -64,13 +64,13 @@ pub fn scenario(rng: &mut Rng, reads: ReadMode, dropped: &Dropped) -> Scenario {
         };
         let n_pauses = rng.usize(..5) / 2;
         Node {
-            name: name.to_owned(),
+            name: name.into(),
             clock: Clock { rate_ppm, ..Clock::default() },
             pauses: (0..n_pauses).map(|_| pause(rng)).collect(),
         }
     };
     let replicas = names.iter().map(|name| node(rng, name)).collect();
-    let leader = Some(names[0].to_owned()).filter(|_| rng.usize(..4) > 0);
+    let leader = Some(names[0].into()).filter(|_| rng.usize(..4) > 0);
     let [from, to] = two(rng);
     let transfer = Transfer { at: instant(rng), from, to };
     let group = Group {
@@ -96,7 +96,7 @@ pub fn scenario(rng: &mut Rng, reads: ReadMode, dropped: &Dropped) -> Scenario {
         });
     }
     let clients = ["P", "Q", "R"].map(|client| Client {
-        name: client.to_owned(),
+        name: client.into(),
         connects_to: Some(name(rng)),
         lease: LeaseChoices {
             request_timeout: Some(Duration::from_millis(600)),

@@ -3,7 +3,7 @@
 use crate::app::design::state::read_scenario;
 use crate::app::design::{DesignState, MapQuestion};
 use leaseline::explore::Cell;
-use leaseline::scenario::{Scenario, json, print};
+use leaseline::scenario::{Scenario, print};
 use leaseline::setting::Word as _;
 use serde_json::Value;
 use std::rc::Rc;
@@ -42,7 +42,7 @@ impl Question {
     }
 
     pub(super) fn from_text(text: &str) -> Option<(u64, Self)> {
-        let value: Value = json::parse_any(text).ok()?;
+        let value: Value = serde_json::from_str(text).ok()?;
         let question = if let Some(rests) = value["rest"].as_bool() {
             Self::Rest(rests)
         } else if let Some(map) = value.get("map") {
@@ -70,7 +70,7 @@ impl Answered {
 
     /// Reads an answer, with the number of its question.
     pub fn from_text(text: &str) -> Option<(u32, Self)> {
-        let value: Value = json::parse_any(text).ok()?;
+        let value: Value = serde_json::from_str(text).ok()?;
         let answer = match value["map"].as_array() {
             Some(cells) => {
                 let read = |cell: &Value| cell.as_str().and_then(Cell::from_format_word);

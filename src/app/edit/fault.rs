@@ -59,7 +59,7 @@ mod tests {
     #[test]
     fn every_kind_of_fault_moves_and_those_that_last_are_resized() {
         let restart_after = Some(Duration::from_seconds(2));
-        let crash = Fault::Crash { process: "A".to_owned(), restart_after, at: seconds(1) };
+        let crash = Fault::Crash { process: "A".into(), restart_after, at: seconds(1) };
         let mut scenario = Scenario { faults: vec![crash], ..Default::default() };
         let range = TimeRange::new(seconds(3), seconds(8));
         FaultEdit::Range(range).apply(&mut scenario, 0).expect("applies");

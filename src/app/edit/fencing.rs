@@ -78,13 +78,13 @@ mod tests {
 
     fn with(checks: &[Check]) -> Scenario {
         let resource = |(n, check): (usize, &Check)| Resource {
-            name: format!("storage{n}"),
+            name: format!("storage{n}").into(),
             check: Some((*check).into()),
             ..Default::default()
         };
         Scenario {
             resources: checks.iter().enumerate().map(resource).collect(),
-            clients: vec![Client { name: "A".to_owned(), ..Default::default() }],
+            clients: vec![Client { name: "A".into(), ..Default::default() }],
             ..Default::default()
         }
     }

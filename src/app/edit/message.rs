@@ -110,7 +110,7 @@ mod tests {
 
     fn scenario() -> Scenario {
         Scenario {
-            clients: vec![Client { name: "A".to_owned(), ..Default::default() }],
+            clients: vec![Client { name: "A".into(), ..Default::default() }],
             ..Default::default()
         }
     }

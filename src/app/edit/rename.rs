@@ -1,73 +1,49 @@
 //! Renaming a process, with everything that refers to it.
 
-use leaseline::scenario::{Action, Cut, Fault, Scenario, Step};
+use crate::app::form::{Field, FieldKind};
+use leaseline::scenario::{Scenario, print};
+use serde_json::Value;
 
-/// Gives the client, node or resource called `old` another name, and changes every reference to it.
-pub(super) fn rename(scenario: &mut Scenario, old: &str, new: &str) {
-    let swap = |name: &mut String| {
-        if name == old {
-            new.clone_into(name);
-        }
-    };
-    // A client without an identity of its own goes by its name; others may share that identity.
-    let is_identity = scenario.clients.iter().any(|it| it.name == old && it.identity.is_none());
-    for client in &mut scenario.clients {
-        swap(&mut client.name);
-        client.connects_to.iter_mut().for_each(swap);
-        if is_identity {
-            client.identity.iter_mut().for_each(swap);
-        }
-        steps(&mut client.steps, &swap);
+/// Prints the scenario with a process renamed. The schema says which strings are process names.
+pub(super) fn rename(scenario: &Scenario, old: &str, new: &str) -> Value {
+    let mut scenario = scenario.clone();
+    // A client's identity defaults to its name, and other clients may share that identity.
+    if scenario.clients.iter().any(|client| client.name == old && client.identity.is_none()) {
+        let identities = scenario.clients.iter_mut().flat_map(|client| &mut client.identity);
+        identities
+            .filter(|identity| *identity == old)
+            .for_each(|identity| new.clone_into(identity));
     }
-    scenario.resources.iter_mut().for_each(|resource| swap(&mut resource.name));
-    scenario.service.nodes.iter_mut().for_each(|node| swap(&mut node.name));
-    scenario.network.links.iter_mut().flat_map(|link| &mut link.between).for_each(swap);
-    for fault in &mut scenario.faults {
-        match fault {
-            Fault::Delay { message, .. }
-            | Fault::Drop { message }
-            | Fault::Duplicate { message, .. } => {
-                if let Some((client, rest)) = message.split_once('.')
-                    && client == old
-                {
-                    *message = format!("{new}.{rest}");
-                }
-            }
-            Fault::Partition { cut: Cut::Between(pair), .. }
-            | Fault::Slow { between: pair, .. } => {
-                pair.iter_mut().for_each(swap);
-            }
-            Fault::Partition { cut: Cut::OneWay { from, to }, .. } => {
-                swap(from);
-                swap(to);
-            }
-            Fault::Partition { cut: Cut::All(name), .. } | Fault::Crash { process: name, .. } => {
-                swap(name);
-            }
-            Fault::Service { .. } => {}
-        }
-    }
+    let mut value = print(&scenario);
+    replace(&mut value, Field::root(), old, new);
+    value
 }
 
-fn steps(list: &mut [Step], swap: &impl Fn(&mut String)) {
-    for step in list {
-        match &mut step.action {
-            Action::Read { from, .. } => from.iter_mut().for_each(swap),
-            Action::Write(write) => write.to.iter_mut().for_each(swap),
-            Action::FenceOut { client, from } => {
-                swap(client);
-                from.iter_mut().for_each(swap);
-            }
-            Action::Repeat { steps: inner, .. } => steps(inner, swap),
-            _ => {}
+fn replace(value: &mut Value, field: Field, old: &str, new: &str) {
+    match value {
+        Value::Array(items) => {
+            items.iter_mut().for_each(|item| replace(item, field.item(), old, new))
         }
+        Value::Object(object) => {
+            for (key, value) in object {
+                replace(value, field.property(key), old, new);
+            }
+        }
+        Value::String(text) => {
+            let field = field.short_form().unwrap_or(field);
+            let has_name = field.type_name() == "ProcessName" || field.kind() == FieldKind::Message;
+            if has_name && text.split('.').next() == Some(old) {
+                text.replace_range(..old.len(), new);
+            }
+        }
+        _ => {}
     }
 }
 
 #[cfg(test)]
 mod tests {
     use crate::app::{Address, App, Command, Edit, Path, ValueEdit};
-    use leaseline::scenario::print;
+    use leaseline::scenario::{Document, gallery, print};
 
     const SCENARIO: &str = r#"{
         "leaseline": 1, "title": "t",
@@ -112,6 +88,25 @@ mod tests {
         assert!(!app.document.is_edited());
         let (_, text) = renamed("resources", "disk");
         assert!(!text.contains("storage"), "{text}");
+    }
+
+    #[test]
+    fn every_process_in_the_gallery_can_be_renamed() {
+        let root = Path::default();
+        for entry in gallery() {
+            let mut scenario = Document::parse(entry.json).unwrap().scenario;
+            let value = print(&scenario);
+            for list in
+                [root.key("clients"), root.key("resources"), root.key("group").key("replicas")]
+            {
+                for path in (0..).map(|index| list.item(index).key("name")) {
+                    let Some(old) = path.get(&value).and_then(|name| name.as_str()) else { break };
+                    let result =
+                        ValueEdit::Put(format!("new-{old}").into()).apply(&path, &mut scenario);
+                    assert_eq!(result, Ok(()), "{}: {path}", entry.name);
+                }
+            }
+        }
     }
 
     #[test]

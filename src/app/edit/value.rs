@@ -5,6 +5,7 @@
 
 use crate::app::edit::rename::rename;
 use crate::app::edit::{Refused, gone};
+use crate::app::form::{Field, FieldKind};
 use leaseline::scenario::{Document, Scenario, print};
 use serde_json::{Map, Value};
 use std::fmt;
@@ -34,9 +35,6 @@ pub enum ValueEdit {
     /// Swaps the item with the next one.
     SwapWithNext,
 }
-
-/// Objects for which the format also allows a text, and the key that the text stands for.
-const SHORT_FORMS: [(&str, &str); 2] = [("write", "value"), ("check", "how")];
 
 impl Path {
     /// The place under a key.
@@ -72,11 +70,17 @@ impl Path {
         })
     }
 
-    /// The value at this place, if it is the name of a client, a node or a resource.
-    fn process_name<'a>(&self, value: &'a Value) -> Option<&'a str> {
-        let [.., Key::Name(list), Key::Item(_), Key::Name(key)] = &self.0[..] else { return None };
-        let is_name = ["clients", "nodes", "resources"].contains(&list.as_str()) && key == "name";
-        self.get(value)?.as_str().filter(|_| is_name)
+    /// Returns the schema of the value at this path.
+    pub fn field(&self) -> Field {
+        self.0.iter().fold(Field::root(), child)
+    }
+
+    /// Returns the last component, or `""` if it is not the key of an object.
+    pub fn last_key(&self) -> &str {
+        match self.0.last() {
+            Some(Key::Name(key)) => key,
+            _ => "",
+        }
     }
 
     fn with(&self, key: Key) -> Self {
@@ -103,10 +107,11 @@ impl ValueEdit {
     /// Makes the edit, if the result is a valid scenario.
     pub(crate) fn apply(&self, path: &Path, scenario: &mut Scenario) -> Result<(), Refused> {
         let mut value = print(scenario);
-        if let (Some(old), Self::Put(Value::String(new))) = (path.process_name(&value), self) {
-            let mut renamed = scenario.clone();
-            rename(&mut renamed, old, new);
-            value = print(&renamed);
+        if path.field().kind() == FieldKind::Name
+            && let (Some(Value::String(old)), Self::Put(Value::String(new))) =
+                (path.get(&value), self)
+        {
+            value = rename(scenario, old, new);
         }
         if path.0.first() == Some(&Key::Name("began".to_owned())) {
             // The story stays as it is, and its times of day change.
@@ -122,15 +127,15 @@ impl ValueEdit {
     pub(crate) fn change(&self, path: &Path, value: &mut Value) -> Result<(), Refused> {
         let (last, way) = path.0.split_last().ok_or_else(|| gone("place"))?;
         let mut at = value;
-        let mut name = "";
+        let mut field = Field::root();
         for key in way {
-            at = enter(at, key, name)?;
-            name = if let Key::Name(name) = key { name } else { "" };
+            at = enter(at, key, field)?;
+            field = child(field, key);
         }
         match (self, last) {
-            (Self::Put(new), key) => *enter(at, key, name)? = new.clone(),
+            (Self::Put(new), key) => *enter(at, key, field)? = new.clone(),
             (Self::Remove, Key::Name(key)) => {
-                make_object(at, name).and_then(|object| object.shift_remove(key));
+                make_object(at, field).and_then(|object| object.shift_remove(key));
             }
             (_, Key::Name(_)) => return Err(gone("item")),
             (Self::Remove, Key::Item(place)) => {
@@ -151,28 +156,34 @@ impl ValueEdit {
     }
 }
 
+fn child(parent: Field, key: &Key) -> Field {
+    match key {
+        Key::Name(name) => parent.property(name),
+        Key::Item(_) => parent.item(),
+    }
+}
+
 /// The list at a place, if it has this item.
 fn list_with(at: &mut Value, place: usize) -> Result<&mut Vec<Value>, Refused> {
     at.as_array_mut().filter(|list| place < list.len()).ok_or_else(|| gone("item"))
 }
 
 /// The value under a key, created if it is missing.
-fn enter<'a>(at: &'a mut Value, key: &Key, name: &str) -> Result<&'a mut Value, Refused> {
+fn enter<'a>(at: &'a mut Value, key: &Key, field: Field) -> Result<&'a mut Value, Refused> {
     match key {
         Key::Item(place) => at.get_mut(place).ok_or_else(|| gone("item")),
         Key::Name(key) => {
-            let object = make_object(at, name).ok_or_else(|| gone("object"))?;
+            let object = make_object(at, field).ok_or_else(|| gone("object"))?;
             Ok(object.entry(key.as_str()).or_insert(Value::Null))
         }
     }
 }
 
 /// Turns a missing value, or a text that stands for an object, into an object.
-fn make_object<'a>(at: &'a mut Value, name: &str) -> Option<&'a mut Map<String, Value>> {
-    let short = SHORT_FORMS.iter().find(|(it, _)| *it == name);
-    match (at.as_str(), short) {
-        (Some(text), Some((_, key))) => {
-            *at = Value::Object([((*key).to_owned(), text.into())].into_iter().collect())
+fn make_object<'a>(at: &'a mut Value, field: Field) -> Option<&'a mut Map<String, Value>> {
+    match (at.as_str(), field.short_key()) {
+        (Some(text), Some(key)) => {
+            *at = Value::Object([(key.to_owned(), text.into())].into_iter().collect())
         }
         _ if at.is_null() => *at = Value::Object(Map::new()),
         _ => {}

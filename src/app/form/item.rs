@@ -1,31 +1,19 @@
 //! Items of the format's lists: what a new one is, what a copy is, and how one is called.
 
 use crate::app::words;
+use leaseline::Scenario;
 use leaseline::lease::{FaultEffect, System};
-use leaseline::scenario::json;
-use serde_json::Value;
+use serde_json::{Value, json};
 
-/// The kind of an object that stands under the key of a step.
-pub fn kind_of_action(action: &'static str) -> &'static str {
-    match action {
-        "try_acquire" => "tryAcquire",
-        "fence_out" => "fenceOut",
-        _ => action,
-    }
-}
-
-/// The kind of an object that stands under the key of a fault.
-pub fn kind_of_fault(fault: &'static str) -> &'static str {
-    if fault == "partition" { "link" } else { fault }
-}
-
-/// A kind of item as it is spoken of.
-pub fn spoken(kind: &str) -> &str {
+/// Returns the noun for a type of the schema.
+pub fn noun(kind: &str) -> String {
     match kind {
-        "clockStep" => "clock step",
-        "lessonStep" => "step",
+        "ClockStep" => "clock step",
+        "LessonStep" => "step",
+        "FollowerStart" => "follower",
         kind => kind,
     }
+    .to_lowercase()
 }
 
 /// An item in a few words: its name, or what it is.
@@ -34,13 +22,13 @@ pub fn item_title(kind: &str, place: usize, value: &Value) -> String {
     if let Some(name) = text("name") {
         return name.to_owned();
     }
-    if let Some(said) = text("say").or(text("answer")).filter(|_| kind != "task") {
+    if let Some(said) = text("say").or(text("answer")) {
         return format!("{}. {}", place + 1, beginning(said));
     }
     let mut keys = value.as_object().into_iter().flatten();
     let what = match kind {
-        "step" => keys.find(|(key, _)| *key != "label"),
-        "fault" => keys.find(|(key, _)| !["at", "for", "by"].contains(&key.as_str())),
+        "Step" => keys.find(|(key, _)| *key != "label"),
+        "Fault" => keys.find(|(key, _)| !["at", "for", "by"].contains(&key.as_str())),
         _ => None,
     };
     let what = match what {
@@ -53,9 +41,9 @@ pub fn item_title(kind: &str, place: usize, value: &Value) -> String {
             format!("{}{about}", key.replace('_', " "))
         }
         None => match (text("at"), text("after")) {
-            (Some(at), _) => format!("{} at {at}", spoken(kind)),
-            (_, Some(step)) => format!("{} after {step}", spoken(kind)),
-            _ => format!("{} {}", spoken(kind), place + 1),
+            (Some(at), _) => format!("{} at {at}", noun(kind)),
+            (_, Some(step)) => format!("{} after {step}", noun(kind)),
+            _ => format!("{} {}", noun(kind), place + 1),
         },
     };
     words::capitalized(&what)
@@ -71,61 +59,66 @@ fn beginning(text: &str) -> String {
 /// What an object is before anything is changed about it, if it cannot begin with a single key.
 pub fn new_object(kind: &str) -> Option<Value> {
     let task = r#"{"expect":{"verdict":"safe"},"change":["/clients/0/pauses/0/for"]}"#;
-    (kind == "task").then(|| made(task, ""))
+    (kind == "Task").then(|| from_template(task, ""))
 }
 
-/// What a new item is before anything is changed about it.
-pub fn new_item(kind: &str, processes: &[String]) -> Value {
-    let client = processes.first().map_or("A", String::as_str);
-    // A group of replicas has no lock service. Its last process is a replica, or what leaders write to.
-    let group = processes.last().filter(|_| !processes.iter().any(|name| name == "service"));
-    match (kind, group) {
-        ("fault", Some(_)) => return new_fault("isolation", client),
-        ("link", Some(last)) => {
-            let mut link = made(r#"{"between":["$"],"one_way":"100ms"}"#, client);
-            link["between"].as_array_mut().into_iter().for_each(|it| it.push(last.clone().into()));
-            return link;
-        }
-        ("client", Some(_)) => {
-            return made(r#"{"name":"$","steps":[{"read":{}}]}"#, &free_name(processes, ""));
-        }
-        _ => {}
-    }
+/// Returns the names that a scenario can refer to: clients, then replicas or `service`, then resources.
+pub fn process_names(scenario: &Scenario) -> Vec<String> {
+    let clients = scenario.clients.iter().map(|client| client.name.as_str());
+    let service = scenario.group.is_none().then_some("service");
+    let nodes =
+        scenario.nodes().iter().map(|node| node.name.as_str()).filter(|name| *name != "service");
+    let resources = scenario.resources.iter().map(|resource| resource.name.as_str());
+    clients.chain(service).chain(nodes).chain(resources).map(str::to_owned).collect()
+}
+
+/// Returns a new list item of the given schema type that fits the scenario.
+pub fn new_item(kind: &str, scenario: &Scenario) -> Value {
+    let names = process_names(scenario);
+    let client = names.first().map_or("A", String::as_str);
+    let replicas = scenario.group.iter().flat_map(|group| &group.replicas);
+    let mut replicas = replicas.map(|replica| replica.name.as_str());
+    let (first, last) = (replicas.next(), replicas.next_back());
+    let new_process = |template| from_template(template, &free_name(&names, ""));
     match kind {
-        "step" => made(r#"{"work":"1s"}"#, ""),
-        "pause" => made(r#"{"at":"1s","for":"2s","cause":"gc"}"#, ""),
-        "fault" => new_fault("partition", client),
-        "link" => made(r#"{"between":["$","service"],"one_way":"100ms"}"#, client),
-        "clockStep" => made(r#"{"at":"1s","by":"1s"}"#, ""),
-        "lessonStep" => made(r#"{"say":"What happens here?"}"#, ""),
-        "answer" => made(r#"{"answer":"This","right":true}"#, ""),
-        "resource" => made(r#"{"name":"$","check":"token"}"#, &free_name(processes, "storage")),
-        _ => {
-            let name = free_name(processes, "");
-            let has_resource = processes.last().is_some_and(|last| last != "service");
-            let template = if has_resource {
-                r#"{"name":"$","steps":[{"acquire":{}},{"work":"1s"},{"write":"written by $"}]}"#
-            } else {
-                r#"{"name":"$","steps":[{"acquire":{}},{"work":"1s"}]}"#
-            };
-            made(template, &name)
+        "Step" => from_template(r#"{"work":"1s"}"#, ""),
+        "Pause" => from_template(r#"{"at":"1s","for":"2s","cause":"gc"}"#, ""),
+        "Fault" if scenario.group.is_some() => new_fault("isolation", client),
+        "Fault" => new_fault("partition", client),
+        "Link" => json!({ "between": [client, last.unwrap_or("service")], "one_way": "100ms" }),
+        "Transfer" => json!({ "at": "1s", "from": first, "to": last }),
+        "FollowerStart" => json!({ "name": last }),
+        "ClockStep" => from_template(r#"{"at":"1s","by":"1s"}"#, ""),
+        "LessonStep" => from_template(r#"{"say":"What happens here?"}"#, ""),
+        "Answer" => from_template(r#"{"answer":"This","right":true}"#, ""),
+        "Resource" => {
+            from_template(r#"{"name":"$","check":"token"}"#, &free_name(&names, "storage"))
         }
+        "Node" => new_process(r#"{"name":"$"}"#),
+        "Client" if scenario.group.is_some() => {
+            new_process(r#"{"name":"$","steps":[{"read":{}}]}"#)
+        }
+        "Client" if scenario.resources.is_empty() => {
+            new_process(r#"{"name":"$","steps":[{"acquire":{}},{"work":"1s"}]}"#)
+        }
+        "Client" => new_process(
+            r#"{"name":"$","steps":[{"acquire":{}},{"work":"1s"},{"write":"written by $"}]}"#,
+        ),
+        _ => json!({}),
     }
 }
 
-/// The JSON of a template, `$` in it being the name: one reader for all of them is less code in
-/// the page than an expression for each.
-fn made(template: &str, name: &str) -> Value {
-    let quoted = Value::from(name).to_string();
-    json::parse_any(&template.replace('$', quoted.trim_matches('"'))).unwrap_or_default()
+/// Parses a template, with `name` in place of `$`. Templates compile to less code than `json!`.
+fn from_template(template: &str, name: &str) -> Value {
+    template.replace('$', name).parse().unwrap_or_default()
 }
 
-/// An item once more; a process under a name of its own.
+/// Copies an item. A copy of a process gets an unused name.
 pub fn copied(kind: &str, item: &Value, processes: &[String]) -> Value {
     let mut copy = item.clone();
     let stem = match kind {
-        "client" => "",
-        "resource" => "storage",
+        "Client" | "Node" => "",
+        "Resource" => "storage",
         _ => return copy,
     };
     copy["name"] = free_name(processes, stem).into();
@@ -153,7 +146,7 @@ pub fn new_step(action: &str, client: &str) -> Value {
         "repeat" => r#"{"times":2,"steps":[{"work":"1s"}]}"#,
         _ => "{}",
     };
-    made(&format!("{{\"{action}\":{payload}}}"), client)
+    from_template(&format!("{{\"{action}\":{payload}}}"), client)
 }
 
 /// A fault of that kind before anything is changed about it.
@@ -168,7 +161,7 @@ pub fn new_fault(fault: &str, client: &str) -> Value {
         "service" => return new_service_fault("restart"),
         _ => r#"{"partition":{"between":["$","service"]},"at":"1s","for":"2s"}"#,
     };
-    made(template, client)
+    from_template(template, client)
 }
 
 /// A fault of the lock service before anything is changed about it.
@@ -179,14 +172,19 @@ pub fn new_service_fault(what: &str) -> Value {
         Some(FaultEffect::StepClock) => r#"{"service":"$","at":"1s","by":"1s"}"#,
         _ => r#"{"service":"$","at":"1s"}"#,
     };
-    made(template, what)
+    from_template(template, what)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use leaseline::scenario::{ACTIONS, Document, FAULTS};
-    use serde_json::json;
+    use crate::app::form::Field;
+    use crate::app::{Path, ValueEdit};
+    use leaseline::scenario::{Document, gallery_entry};
+
+    fn gallery(name: &str) -> Scenario {
+        Document::parse(gallery_entry(name).unwrap().json).unwrap().scenario
+    }
 
     fn names() -> Vec<String> {
         ["A", "B", "service", "storage"].map(str::to_owned).to_vec()
@@ -207,62 +205,59 @@ mod tests {
 
     #[test]
     fn every_new_item_fits_the_format() {
-        let client = new_item("client", &names());
+        let client = new_item("Client", &gallery("paused-holder"));
         fits(&client, None);
-        for action in ACTIONS {
+        for action in Field::root().property("clients").item().property("steps").item().variants() {
             // A step that needs a lease comes after one that acquires it.
             let steps = json!([{ "acquire": {} }, new_step(action, "A")]);
             fits(&json!({ "name": "C", "steps": steps }), None);
         }
-        for fault in FAULTS {
+        for fault in Field::root().property("faults").item().variants() {
             fits(&client, Some(new_fault(fault, "A")));
         }
         for fault in System::default().faults() {
             fits(&client, Some(new_service_fault(fault.word)));
         }
-        let pause = new_item("pause", &names());
+        let pause = new_item("Pause", &gallery("paused-holder"));
         fits(&json!({ "name": "C", "pauses": [pause] , "steps": [{ "work": "1s" }] }), None);
     }
 
     #[test]
-    fn new_items_fit_a_group_of_replicas() {
-        let text = include_str!("../../../scenarios/leader-paused.json");
-        let whole: Value = leaseline::scenario::json::parse_any(text).expect("it is JSON");
-        let names = ["early-reader", "reader", "writer", "A", "B", "C"].map(str::to_owned);
-        let new = |kind| new_item(kind, &names);
-        for (list, item) in [
-            ("/clients", new("client")),
-            ("/faults", new("fault")),
-            ("/network/links", new("link")),
-            ("/clients", copied("client", &whole["clients"][1], &names)),
+    fn new_items_fit_a_raft_group() {
+        let mut scenario = gallery("leader-paused");
+        scenario.group.as_mut().unwrap().start.followers.clear();
+        for list in [
+            "clients",
+            "faults",
+            "network.links",
+            "group.replicas",
+            "group.transfers",
+            "group.start.followers",
         ] {
-            let mut changed = whole.clone();
-            changed["faults"] = json!([]);
-            changed["network"]["links"] = json!([]);
-            let items = changed.pointer_mut(list).and_then(Value::as_array_mut);
-            items.expect("a list").push(item);
-            Document::from_value(changed).unwrap_or_else(|errors| panic!("{list}: {errors}"));
+            let path = list.split('.').fold(Path::default(), |path, key| path.key(key)).item(0);
+            let edit = ValueEdit::Insert(new_item(path.field().type_name(), &scenario));
+            edit.apply(&path, &mut scenario).unwrap_or_else(|error| panic!("{list}: {error}"));
         }
     }
 
     #[test]
     fn a_new_process_has_a_name_of_its_own() {
-        assert_eq!(new_item("client", &names())["name"], "C");
-        assert_eq!(new_item("resource", &names())["name"], "storage2");
+        assert_eq!(new_item("Client", &gallery("paused-holder"))["name"], "C");
+        assert_eq!(new_item("Resource", &gallery("paused-holder"))["name"], "storage2");
         let storage = json!({ "name": "storage" });
-        assert_eq!(copied("resource", &storage, &names())["name"], "storage2");
-        let copy = copied("client", &json!({ "name": "A", "starts": "1s" }), &names());
+        assert_eq!(copied("Resource", &storage, &names())["name"], "storage2");
+        let copy = copied("Client", &json!({ "name": "A", "starts": "1s" }), &names());
         assert_eq!(copy, json!({ "name": "C", "starts": "1s" }));
-        assert_eq!(copied("step", &json!({ "work": "1s" }), &names()), json!({ "work": "1s" }));
+        assert_eq!(copied("Step", &json!({ "work": "1s" }), &names()), json!({ "work": "1s" }));
     }
 
     #[test]
     fn items_are_called_by_what_they_are() {
-        assert_eq!(item_title("client", 0, &json!({ "name": "A" })), "A");
-        assert_eq!(item_title("step", 2, &json!({ "label": "l", "work": "3s" })), "Work: 3s");
+        assert_eq!(item_title("Client", 0, &json!({ "name": "A" })), "A");
+        assert_eq!(item_title("Step", 2, &json!({ "label": "l", "work": "3s" })), "Work: 3s");
         let write = json!({ "write": { "value": "x", "token": "none" } });
-        assert_eq!(item_title("step", 2, &write), "Write: x");
-        assert_eq!(item_title("fault", 0, &new_fault("drop", "A")), "Drop: A.write#1");
-        assert_eq!(item_title("pause", 0, &json!({ "at": "1s" })), "Pause at 1s");
+        assert_eq!(item_title("Step", 2, &write), "Write: x");
+        assert_eq!(item_title("Fault", 0, &new_fault("drop", "A")), "Drop: A.write#1");
+        assert_eq!(item_title("Pause", 0, &json!({ "at": "1s" })), "Pause at 1s");
     }
 }

@@ -6,21 +6,22 @@ use crate::ui::setup::{Sheet, fold, object, union};
 use serde_json::Value;
 use yew::prelude::*;
 
-/// A form for a list of objects of that kind.
-pub(super) fn form(sheet: &Sheet, kind: &'static str, path: &Path) -> Html {
+/// A form for a list of objects.
+pub(super) fn form(sheet: &Sheet, path: &Path) -> Html {
+    let kind = path.field().item().type_name();
     let none = Vec::new();
     let items = path.get(&sheet.value).and_then(Value::as_array).unwrap_or(&none);
     let rows = items.iter().enumerate().map(|(place, value)| {
         let here = path.item(place);
         let inside = match kind {
-            "step" => union::step(sheet, &here),
-            "fault" => union::fault(sheet, &here),
-            kind => object::form(sheet, kind, &here, false),
+            "Step" => union::step(sheet, &here),
+            "Fault" => union::fault(sheet, &here),
+            _ => object::form(sheet, &here, false),
         };
         let title = form::item_title(kind, place, value);
         fold(&here.to_string(), &title, buttons(sheet, kind, path, place, items), inside)
     });
-    let new = form::new_item(kind, &sheet.processes);
+    let new = form::new_item(kind, &sheet.scenario);
     html! {
         <div class="form list">
             { for rows }
@@ -31,13 +32,13 @@ pub(super) fn form(sheet: &Sheet, kind: &'static str, path: &Path) -> Html {
 
 /// A button that adds something of that kind.
 pub(super) fn add(sheet: &Sheet, kind: &str, path: Path, edit: ValueEdit) -> Html {
-    let spoken = form::spoken(kind);
-    let article = if spoken.starts_with('a') { "an" } else { "a" };
+    let noun = form::noun(kind);
+    let article = if noun.starts_with('a') { "an" } else { "a" };
     let place = path.to_string();
     let testid = format!("add-{}", place.rsplit_once('[').map_or(&*place, |(list, _)| list));
     html! {
         <button type="button" class="button" data-testid={testid} onclick={sheet.click(path, edit)}>
-            { icon(Picture::PLUS) }{ format!("Add {article} {spoken}") }
+            { icon(Picture::PLUS) }{ format!("Add {article} {noun}") }
         </button>
     }
 }

@@ -5,9 +5,9 @@ mod list;
 mod object;
 mod union;
 
-use crate::app::form::{Filling, filling, keys};
+use crate::app::form::{Field, process_names};
 use crate::app::{Command, Edit, Path, Refusal, ValueEdit};
-use leaseline::scenario::{self, Scenario, Service};
+use leaseline::scenario::{self, Scenario};
 use serde_json::Value;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -28,9 +28,8 @@ pub struct SetupProps {
 /// What every form needs: the whole scenario as JSON, the names in it, and where edits go.
 pub(super) struct Sheet {
     value: Rc<Value>,
-    processes: Rc<[String]>,
-    resources: Rc<[String]>,
-    service: Service,
+    processes: Vec<String>,
+    scenario: Rc<Scenario>,
     refusal: Option<Refusal>,
     act: Callback<Command>,
 }
@@ -63,40 +62,25 @@ impl Sheet {
 /// The scenario as a form.
 pub fn setup(props: &SetupProps) -> Html {
     let scenario = &props.scenario;
-    let clients = scenario.clients.iter().map(|client| client.name.clone());
-    let resources = scenario.resources.iter().map(|resource| resource.name.clone());
-    let nodes = match scenario.group {
-        Some(_) => scenario.nodes().iter().map(|node| node.name.clone()).collect(),
-        None => vec!["service".to_owned()],
-    };
-    let resources: Rc<[String]> = resources.collect();
-    let processes = clients.chain(nodes).chain(resources.iter().cloned()).collect();
     let mut value = scenario::print(scenario);
     if let Some(lesson) = &props.lesson {
         value["lesson"] = lesson.clone();
     }
     let sheet = Sheet {
         value: Rc::new(value),
-        processes,
-        resources,
-        service: scenario.service.clone(),
+        processes: process_names(scenario),
+        scenario: scenario.clone(),
         refusal: props.refusal.clone(),
         act: props.act.clone(),
     };
     let root = Path::default();
-    let nested =
-        |key: &&str| matches!(filling("scenario", key), Filling::Object(_) | Filling::List(_));
-    let sections = keys("scenario", sheet.service.system).into_iter().filter(nested).map(|key| {
-        fold(
-            key,
-            &object::heading(key),
-            Html::default(),
-            object::entry(&sheet, "scenario", &root, key),
-        )
-    });
+    let sections =
+        Field::root().properties().filter(|(_, field)| field.is_nested()).map(|(key, _)| {
+            fold(key, &object::heading(key), Html::default(), object::entry(&sheet, &root, key))
+        });
     html! {
         <div class="setup-form" data-testid="setup">
-            { fold("scenario", "Scenario", Html::default(), object::form(&sheet, "scenario", &root, true)) }
+            { fold("scenario", "Scenario", Html::default(), object::form(&sheet, &root, true)) }
             { for sections }
         </div>
     }

@@ -1,10 +1,9 @@
 //! An object of the format, key by key.
 
-use crate::app::form::{self, Filling, default_text, filling, keys};
+use crate::app::form::{self, FieldKind, default_text, keys};
 use crate::app::{Path, ValueEdit, words};
 use crate::ui::setup::{Sheet, field, fold, list};
 use leaseline::resource::Check;
-use leaseline::scenario::json;
 use leaseline::setting::Word as _;
 use serde_json::Value;
 use yew::prelude::*;
@@ -13,12 +12,11 @@ use yew::prelude::*;
 pub(super) const DEFAULT: &str = "default";
 
 /// A form for one object; `plain` leaves out objects and lists inside it.
-pub(super) fn form(sheet: &Sheet, kind: &'static str, path: &Path, plain: bool) -> Html {
-    let nested = |key: &str| matches!(filling(kind, key), Filling::Object(_) | Filling::List(_));
-    let shown = keys(kind, sheet.service.system).into_iter().filter(|key| !(plain && nested(key)));
-    let parts = shown.map(|key| {
-        let inside = entry(sheet, kind, path, key);
-        if nested(key) {
+pub(super) fn form(sheet: &Sheet, path: &Path, plain: bool) -> Html {
+    let keys = keys(path.field(), sheet.scenario.service.system);
+    let parts = keys.filter(|(_, field)| !(plain && field.is_nested())).map(|(key, field)| {
+        let inside = entry(sheet, path, key);
+        if field.is_nested() {
             fold(&path.key(key).to_string(), &heading(key), Html::default(), inside)
         } else {
             inside
@@ -37,55 +35,39 @@ pub(super) fn heading(key: &str) -> String {
     }
 }
 
-/// What is written under a key; a text that stands for an object holds its first key.
-fn written<'a>(sheet: &'a Sheet, kind: &str, path: &Path, key: &str) -> Option<&'a Value> {
-    match path.get(&sheet.value)? {
-        text @ Value::String(_) => {
-            (keys(kind, sheet.service.system).first() == Some(&key)).then_some(text)
-        }
-        object => object.get(key),
-    }
-}
-
-/// One key of an object, ready to be filled in.
-pub(super) fn entry(sheet: &Sheet, kind: &'static str, path: &Path, key: &'static str) -> Html {
+/// Renders the input for one key of the object at `path`.
+pub(super) fn entry(sheet: &Sheet, path: &Path, key: &str) -> Html {
     let here = path.key(key);
-    let value = written(sheet, kind, path, key);
+    let field = here.field();
+    let value = path.get(&sheet.value).and_then(|object| match object {
+        Value::String(_) if path.field().short_key() == Some(key) => Some(object),
+        _ => object.get(key),
+    });
     let chosen = value.and_then(Value::as_str).unwrap_or_default();
-    let default = default_text(kind, key, &sheet.service);
-    match filling(kind, key) {
-        Filling::Fixed | Filling::OneOf(_) => Html::default(),
-        Filling::Object(inner) => match form::new_object(inner).filter(|_| value.is_none()) {
-            Some(new) => list::add(sheet, inner, here, ValueEdit::Put(new)),
-            None => form(sheet, inner, &here, false),
-        },
-        Filling::List(inner) => list::form(sheet, inner, &here),
-        Filling::Word(words) => {
-            menu(sheet, &here, key, (chosen, default), words().into_iter().map(str::to_owned))
+    let default = default_text(path.last_key(), key, &sheet.scenario.service);
+    let menu = |chosen: &str, choices: Vec<&str>| {
+        menu(sheet, &here, key, (chosen, default.clone()), &choices)
+    };
+    match field.kind() {
+        FieldKind::Hidden => Html::default(),
+        FieldKind::Object => {
+            match form::new_object(field.type_name()).filter(|_| value.is_none()) {
+                Some(new) => list::add(sheet, field.type_name(), here, ValueEdit::Put(new)),
+                None => form(sheet, &here, false),
+            }
         }
-        Filling::Words(all) => words_menus(sheet, &here, key, value, &all()),
-        Filling::Truth => {
-            let chosen = match value.and_then(Value::as_bool) {
-                Some(true) => "true",
-                Some(false) => "false",
-                None => "",
-            };
-            menu(
-                sheet,
-                &here,
-                key,
-                (chosen, None),
-                ["true", "false"].map(str::to_owned).into_iter(),
-            )
+        FieldKind::Array => list::form(sheet, &here),
+        FieldKind::Choice => menu(chosen, field.choices()),
+        FieldKind::Choices => words_menus(sheet, &here, key, value, &field.item().choices()),
+        FieldKind::Boolean => {
+            menu(&value.map(Value::to_string).unwrap_or_default(), vec!["true", "false"])
         }
-        Filling::Process => {
-            menu(sheet, &here, key, (chosen, None), sheet.processes.iter().cloned())
+        FieldKind::Process => menu(chosen, sheet.processes.iter().map(String::as_str).collect()),
+        FieldKind::Resource => {
+            menu(chosen, sheet.scenario.resources.iter().map(|resource| &*resource.name).collect())
         }
-        Filling::Resource => {
-            menu(sheet, &here, key, (chosen, None), sheet.resources.iter().cloned())
-        }
-        Filling::Link => link(sheet, &here, value),
-        filling => text(sheet, &here, key, (value, default), filling),
+        FieldKind::Link => link(sheet, &here, value),
+        kind => text(sheet, &here, key, (value, default), kind),
     }
 }
 
@@ -94,10 +76,10 @@ fn menu(
     here: &Path,
     key: &str,
     (chosen, default): (&str, Option<String>),
-    words: impl Iterator<Item = String>,
+    words: &[&str],
 ) -> Html {
     let mut choices = vec![(String::new(), default.unwrap_or_else(|| DEFAULT.to_owned()))];
-    choices.extend(words.map(|word| (word.clone(), word)));
+    choices.extend(words.iter().map(|&word| (word.to_owned(), word.to_owned())));
     let set = sheet.set(here);
     let set = move |word: String| {
         set(match word.as_str() {
@@ -110,7 +92,7 @@ fn menu(
     field::choice(here, &heading(key), chosen, &choices, set)
 }
 
-/// A menu for each word of a list, and one more to add a word. One word alone is no list.
+/// A menu for each word of a list, and one more to add a word.
 fn words_menus(
     sheet: &Sheet,
     here: &Path,
@@ -124,7 +106,7 @@ fn words_menus(
         let (label, nothing) =
             if place == 0 { (heading(key), DEFAULT) } else { ("and".to_owned(), "nothing else") };
         let mut choices = vec![(String::new(), nothing.to_owned())];
-        let can_check = |check| form::can_check(sheet.service.system, check);
+        let can_check = |check| form::can_check(sheet.scenario.service.system, check);
         let has_meaning =
             |word: &&&str| key != "check" || Check::from_format_word(word).is_none_or(can_check);
         let all = all.iter().filter(has_meaning);
@@ -152,11 +134,7 @@ fn with_word(mut words: Vec<String>, place: usize, word: String) -> Option<Value
         words.push(word);
     }
     words.retain(|word| !word.is_empty());
-    match words.len() {
-        0 => None,
-        1 => words.pop().map(Value::String),
-        _ => Some(words.into()),
-    }
+    (!words.is_empty()).then(|| words.into())
 }
 
 fn text(
@@ -164,7 +142,7 @@ fn text(
     here: &Path,
     key: &str,
     (value, default): (Option<&Value>, Option<String>),
-    filling: Filling,
+    kind: FieldKind,
 ) -> Html {
     let shown = match value {
         Some(Value::String(text)) => text.clone(),
@@ -173,9 +151,9 @@ fn text(
     };
     let set = sheet.set(here);
     let default = default.unwrap_or_else(|| DEFAULT.to_owned());
-    let set = move |text: String| set(read(&text, filling));
-    match filling {
-        Filling::Prose | Filling::Json => {
+    let set = move |text: String| set(read(&text, kind));
+    match kind {
+        FieldKind::Prose | FieldKind::Json => {
             field::paragraphs(sheet, here, &heading(key), &shown, set)
         }
         _ => field::line(sheet, here, &heading(key), (&shown, &default), set),
@@ -184,15 +162,15 @@ fn text(
 
 /// What was typed, as the format wants it. What does not fit stays as it is: the format says
 /// what is wrong with it, and where.
-fn read(text: &str, filling: Filling) -> Option<Value> {
+fn read(text: &str, kind: FieldKind) -> Option<Value> {
     let text = text.trim();
     if text.is_empty() {
         return None;
     }
-    Some(match filling {
-        Filling::Number => text.parse::<i64>().map_or_else(|_| text.into(), Value::from),
-        Filling::Time => time_or_text(text).into(),
-        Filling::Json => json::parse_any(text).unwrap_or_else(|_| text.into()),
+    Some(match kind {
+        FieldKind::Integer => text.parse::<i64>().map_or_else(|_| text.into(), Value::from),
+        FieldKind::Time => time_or_text(text).into(),
+        FieldKind::Json => text.parse::<Value>().unwrap_or_else(|_| text.into()),
         _ => text.into(),
     })
 }
@@ -225,12 +203,12 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn one_word_stands_alone_and_several_are_a_list() {
+    fn choices_are_added_replaced_and_removed() {
         let with = |value: Value, place, word: &str| {
             with_word(words_of(Some(&value)), place, word.to_owned())
         };
         assert_eq!(with(json!("token"), 1, "version"), Some(json!(["token", "version"])));
-        assert_eq!(with(json!(["token", "version"]), 0, ""), Some(json!("version")));
+        assert_eq!(with(json!(["token", "version"]), 0, ""), Some(json!(["version"])));
         assert_eq!(
             with(json!(["token", "version"]), 1, "lock-key"),
             Some(json!(["token", "lock-key"]))
@@ -240,10 +218,10 @@ mod tests {
 
     #[test]
     fn a_bare_number_is_seconds_and_an_empty_field_is_no_key() {
-        assert_eq!(read(" 2.5 ", Filling::Time), Some(json!("2.5s")));
-        assert_eq!(read("250ms", Filling::Time), Some(json!("250ms")));
-        assert_eq!(read("7", Filling::Number), Some(json!(7)));
-        assert_eq!(read("many", Filling::Number), Some(json!("many")), "the format will say so");
-        assert_eq!(read("  ", Filling::Text), None);
+        assert_eq!(read(" 2.5 ", FieldKind::Time), Some(json!("2.5s")));
+        assert_eq!(read("250ms", FieldKind::Time), Some(json!("250ms")));
+        assert_eq!(read("7", FieldKind::Integer), Some(json!(7)));
+        assert_eq!(read("many", FieldKind::Integer), Some(json!("many")), "the format will say so");
+        assert_eq!(read("  ", FieldKind::String), None);
     }
 }

@@ -3,25 +3,24 @@
 use crate::app::{Path, form};
 use crate::ui::setup::{Sheet, field, object};
 use leaseline::lease::FaultEffect;
-use leaseline::scenario::{ACTIONS, FAULTS};
 use serde_json::Value;
 use yew::prelude::*;
 
 /// A form for one step of a program.
 pub(super) fn step(sheet: &Sheet, path: &Path) -> Html {
-    let action = key_of(sheet, path, ACTIONS);
+    let action = key_of(sheet, path);
     let payload = match action {
-        "work" | "wait" | "wait_until" => {
+        _ if path.field().property(action).kind() == form::FieldKind::Time => {
             let label = if action == "wait_until" { "Until" } else { "For" };
             text(sheet, &path.key(action), label)
         }
         "release" | "exit" => Html::default(),
-        action => object::form(sheet, form::kind_of_action(action), &path.key(action), false),
+        action => object::form(sheet, &path.key(action), false),
     };
     let client = sheet.processes.first().cloned().unwrap_or_default();
     html! {
         <div class="form">
-            { menu(sheet, path, "Action", action, ACTIONS, move |word| form::new_step(word, &client)) }
+            { menu(sheet, path, "Action", action, &path.field().variants(), move |word| form::new_step(word, &client)) }
             { payload }
             { text(sheet, &path.key("label"), "Label") }
         </div>
@@ -30,13 +29,13 @@ pub(super) fn step(sheet: &Sheet, path: &Path) -> Html {
 
 /// A form for one fault.
 pub(super) fn fault(sheet: &Sheet, path: &Path) -> Html {
-    let fault = key_of(sheet, path, FAULTS);
+    let fault = key_of(sheet, path);
     let payload = match fault {
         "service" => {
-            let known = sheet.service.system.faults();
+            let known = sheet.scenario.service.system.faults();
             let now =
                 known.into_iter().find(|it| Some(it.word) == sheet.text(&path.key("service")));
-            let words: Vec<_> = sheet.service.system.faults().map(|it| it.word).collect();
+            let words: Vec<_> = sheet.scenario.service.system.faults().map(|it| it.word).collect();
             let word = now.map_or("", |it| it.word);
             html! {
                 <>
@@ -50,13 +49,19 @@ pub(super) fn fault(sheet: &Sheet, path: &Path) -> Html {
         "partition" if sheet.text(&path.key(fault)).is_some() => {
             text(sheet, &path.key(fault), "Cut off")
         }
-        fault => object::form(sheet, form::kind_of_fault(fault), &path.key(fault), false),
+        // A partition has either `between`, or `from` and `to`.
+        "partition" => {
+            let cut = path.key(fault);
+            let keys = cut.get(&sheet.value).and_then(Value::as_object).into_iter().flatten();
+            keys.map(|(key, _)| object::entry(sheet, &cut, key)).collect()
+        }
+        fault => object::form(sheet, &path.key(fault), false),
     };
     let timed = !["delay", "drop", "duplicate"].contains(&fault);
     let client = sheet.processes.first().cloned().unwrap_or_default();
     html! {
         <div class="form">
-            { menu(sheet, path, "Fault", fault, FAULTS, move |word| form::new_fault(word, &client)) }
+            { menu(sheet, path, "Fault", fault, &path.field().variants(), move |word| form::new_fault(word, &client)) }
             { payload }
             if timed {
                 { text(sheet, &path.key("at"), "At") }
@@ -66,10 +71,10 @@ pub(super) fn fault(sheet: &Sheet, path: &Path) -> Html {
     }
 }
 
-fn key_of(sheet: &Sheet, path: &Path, keys: &[&'static str]) -> &'static str {
+fn key_of(sheet: &Sheet, path: &Path) -> &'static str {
     let here = path.get(&sheet.value);
     let has = |key: &&&str| here.is_some_and(|it| it.get(**key).is_some());
-    keys.iter().find(has).copied().unwrap_or_default()
+    path.field().variants().iter().find(has).copied().unwrap_or_default()
 }
 
 /// What something is: another choice makes it anew, as that.

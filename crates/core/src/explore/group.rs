@@ -71,7 +71,7 @@ impl GroupMove {
 
     /// Makes the same change to a scenario.
     pub(super) fn edit(self, scenario: &mut Scenario, run_info: &RunInfo) {
-        let name = |process| run_info.name(process).to_owned();
+        let name = |process| run_info.name(process).into();
         match self {
             Self::Cut { at, length, .. } | Self::CutOff { at, length, .. } => {
                 let faults = self.links(run_info).map(|[one, other]| Fault::Partition {

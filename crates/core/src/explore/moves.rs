@@ -135,11 +135,11 @@ impl Move {
                 Fault::Duplicate { message: message_name(message), after }
             }
             Self::Crash { process, at, restart_after } => {
-                Fault::Crash { process: run_info.name(process).to_owned(), restart_after, at }
+                Fault::Crash { process: run_info.name(process).into(), restart_after, at }
             }
             Self::Service { fault, node, at, length, by } => Fault::Service {
                 fault: fault.to_owned(),
-                node: (run_info.n_nodes > 1).then(|| run_info.name(node).to_owned()),
+                node: (run_info.n_nodes > 1).then(|| run_info.name(node).into()),
                 at,
                 length,
                 by,

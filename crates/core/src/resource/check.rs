@@ -1,5 +1,9 @@
 //! The checks that guard a resource.
 
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::codec::ShortOrLong;
 use crate::setting::word_enums;
 
 word_enums! {
@@ -43,8 +47,26 @@ impl Check {
 }
 
 /// The checks of one resource, in evaluation order.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(from = "OneOrMany", into = "OneOrMany")]
 pub struct Checks(Vec<Check>);
+
+type OneOrMany = ShortOrLong<Check, Vec<Check>>;
+
+impl From<OneOrMany> for Checks {
+    fn from(checks: OneOrMany) -> Self {
+        match checks {
+            OneOrMany::Short(check) => check.into(),
+            OneOrMany::Long(checks) => checks.into(),
+        }
+    }
+}
+
+impl From<Checks> for OneOrMany {
+    fn from(checks: Checks) -> Self {
+        checks.only().map_or(Self::Long(checks.0), Self::Short)
+    }
+}
 
 impl Default for Checks {
     fn default() -> Self {

@@ -1,15 +1,14 @@
-//! When a run began, and the times of day that may then stand where instants do.
+//! The date and time at which a run starts, and the times of day that are relative to it.
 //!
-//! Only texts know times of day. Before a scenario is read they become times since the beginning, and
-//! after it was printed they are put back, so that nothing else needs to know the hour.
+//! Times of day exist only in JSON. They are converted to elapsed times before deserializing and
+//! restored after serializing.
 
 use std::borrow::Cow;
 
 use serde_json::Value;
+use time::OffsetDateTime;
+use time::format_description::well_known::Rfc3339;
 
-use crate::scenario::error::Place;
-use crate::scenario::format::Format;
-use crate::scenario::{Errors, read};
 use crate::time::{Duration, Instant};
 use crate::trace::words;
 
@@ -22,58 +21,44 @@ const HOLDERS: &str = "holder_at";
 const DAY: u64 = 24 * 3600 * 1_000_000;
 
 /// The instant at which a run began, as logs write it: `2026-12-01T03:00:00Z`.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Began {
     text: String,
-    time: Duration,
-    /// The same in universal time, in microseconds since 1970.
-    universal: i64,
+    timestamp: OffsetDateTime,
 }
 
 impl Began {
-    /// The time of day.
+    /// Returns the local time of day, as the time since midnight.
     pub const fn time(&self) -> Duration {
-        self.time
+        let (hour, minute, second, micros) = self.timestamp.to_hms_micro();
+        let seconds = (hour as u64 * 60 + minute as u64) * 60 + second as u64;
+        Duration::from_micros(seconds * 1_000_000 + micros as u64)
     }
 
-    fn parse(text: &str) -> Option<Self> {
-        let (date, time) = text.split_once('T')?;
-        let (time, zone) = match time.strip_suffix('Z') {
-            Some(time) => (time, 0),
-            None => {
-                let (time, zone) = time.split_at_checked(time.len().checked_sub(6)?)?;
-                let ahead = time_of_day(&format!("{}:00", zone.strip_prefix(['+', '-'])?))?;
-                let ahead = ahead.micros() as i64;
-                (time, if zone.starts_with('-') { -ahead } else { ahead })
-            }
-        };
-        let mut parts = date.split('-');
-        let (year, month, day) = (parts.next()?, parts.next()?, parts.next()?);
-        let is_date = parts.next().is_none()
-            && number(year, 4).is_some()
-            && number(month, 2).is_some_and(|month| (1..=12).contains(&month))
-            && number(day, 2).is_some_and(|day| (1..=31).contains(&day));
-        if !is_date {
-            return None;
-        }
-        let date = days_since_1970(number(year, 4)?, number(month, 2)?, number(day, 2)?)?;
-        let time = time_of_day(time)?;
-        let universal = date * DAY as i64 + time.micros() as i64 - zone;
-        Some(Self { text: text.to_owned(), time, universal })
+    pub(super) fn as_str(&self) -> &str {
+        &self.text
+    }
+
+    /// Parses an RFC 3339 timestamp with at most microsecond precision. Some logs use a decimal comma.
+    pub(super) fn parse(text: &str) -> Option<Self> {
+        let timestamp = OffsetDateTime::parse(&text.replace(',', "."), &Rfc3339).ok()?;
+        let is_valid = timestamp.nanosecond().is_multiple_of(1000)
+            && b"Tt ".contains(text.as_bytes().get(10)?);
+        is_valid.then(|| Self { text: text.to_owned(), timestamp })
     }
 
     /// The instant of the run at a time of day, as in [`since_beginning`].
     pub fn instant(&self, time_of_day: Duration) -> Option<Instant> {
-        since_beginning(time_of_day, self.time).map(|since| Instant::ZERO + since)
+        since_beginning(time_of_day, self.time()).map(|since| Instant::ZERO + since)
     }
 
     /// The time since the beginning at a time of day, or at a date and time; none before the beginning.
     fn since(&self, text: &str) -> Option<Duration> {
         if let Some(time) = time_of_day(text) {
-            return since_beginning(time, self.time);
+            return since_beginning(time, self.time());
         }
-        let since = Self::parse(text)?.universal - self.universal;
-        u64::try_from(since).ok().map(Duration::from_micros)
+        let since = Self::parse(text)?.timestamp - self.timestamp;
+        u64::try_from(since.whole_microseconds()).ok().map(Duration::from_micros)
     }
 
     /// The JSON of a scenario, or of a part of it, without times of day. Each becomes the time since the
@@ -89,7 +74,7 @@ impl Began {
     pub(super) fn put_times(&self, value: &mut Value) {
         change(value, &|text| {
             let since = crate::scenario::parse_duration(text).ok()?;
-            let time = words::time_of_day(self.time + since);
+            let time = words::time_of_day(self.time() + since);
             (self.since(&time) == Some(since)).then_some(time)
         });
     }
@@ -102,14 +87,6 @@ pub fn since_beginning(time_of_day: Duration, began: Duration) -> Option<Duratio
     (time_of_day >= began || since < DAY / 2).then_some(Duration::from_micros(since))
 }
 
-/// Howard Hinnant's way to count days: years begin in March, so that a leap day is the last of one.
-fn days_since_1970(year: u64, month: u64, day: u64) -> Option<i64> {
-    let (year, month) =
-        if month > 2 { (year, month - 3) } else { (year.checked_sub(1)?, month + 9) };
-    let days = year * 365 + year / 4 - year / 100 + year / 400 + (month * 153 + 2) / 5 + day - 1;
-    Some(days as i64 - 719_468)
-}
-
 /// Changes the texts of all instants.
 fn change(value: &mut Value, new: &dyn Fn(&str) -> Option<String>) {
     match value {
@@ -117,6 +94,8 @@ fn change(value: &mut Value, new: &dyn Fn(&str) -> Option<String>) {
         Value::Object(object) => {
             for (key, value) in object.iter_mut() {
                 match value {
+                    // A patch may change `began`, so variants are converted after patching.
+                    _ if key == "variants" => {}
                     Value::String(text) if INSTANTS.contains(&key.as_str()) => {
                         if let Some(new) = new(text) {
                             *text = new;
@@ -134,39 +113,9 @@ fn change(value: &mut Value, new: &dyn Fn(&str) -> Option<String>) {
     }
 }
 
-/// A number of so many digits.
-fn number(text: &str, digits: usize) -> Option<u64> {
-    (text.len() == digits && text.bytes().all(|byte| byte.is_ascii_digit()))
-        .then(|| text.parse().ok())?
-}
-
-/// Reads `03:00:07`, with or without a fraction behind a point or a comma.
+/// Parses a time of day such as `03:00:07` or `03:00:07.250`, as the time since midnight.
 pub fn time_of_day(text: &str) -> Option<Duration> {
-    let (clock, fraction) = text.split_once(['.', ',']).unwrap_or((text, "0"));
-    let mut parts = clock.split(':');
-    let mut part = |below| number(parts.next()?, 2).filter(|it| *it < below);
-    let (hours, minutes, seconds) = (part(24)?, part(60)?, part(60)?);
-    let micros = number(fraction, fraction.len()).filter(|_| (1..=6).contains(&fraction.len()))?
-        * 10_u64.pow(6 - fraction.len() as u32);
-    let whole = (hours * 60 + minutes) * 60 + seconds;
-    parts.next().is_none().then(|| Duration::from_micros(whole * 1_000_000 + micros))
-}
-
-impl Format for Began {
-    fn read(value: &Value, place: &Place<'_>, errors: &mut Errors) -> Option<Self> {
-        let began = value.as_str().and_then(Self::parse);
-        if began.is_none() {
-            let found = read::found(value);
-            let message =
-                format!("must be a date and time such as \"2026-12-01T03:00:00Z\" (found {found})");
-            errors.add(place, message);
-        }
-        began
-    }
-
-    fn print(&self) -> Value {
-        self.text.as_str().into()
-    }
+    Began::parse(&format!("1970-01-01T{text}Z")).as_ref().map(Began::time)
 }
 
 #[cfg(test)]
@@ -221,8 +170,6 @@ mod tests {
         ] {
             assert_eq!(whole(same).unwrap(), expected, "{same}");
         }
-        let days = |year, month, day| super::days_since_1970(year, month, day).unwrap();
-        assert_eq!([days(1970, 1, 1), days(2000, 3, 1), days(2026, 12, 2)], [0, 11_017, 20_789]);
     }
 
     #[test]
@@ -266,6 +213,8 @@ mod tests {
         for began in [
             "2026-12-01",
             "2026-13-01T03:00:00Z",
+            "2026-02-31T03:00:00Z",
+            "2026-02-29T03:00:00Z",
             "2026-12-01T03:00:00",
             "03:00:00Z",
             "2026-12-01T03:00:00+1:00",

@@ -2,16 +2,14 @@
 
 use serde_json::Value;
 
+use crate::codec::quoted;
 use crate::property::Expectation;
 use crate::scenario::error::Place;
-use crate::scenario::format::Format as _;
-use crate::scenario::json_patch::Operation;
-use crate::scenario::keys::VARIANT;
-use crate::scenario::read::{self, Object, quoted};
-use crate::scenario::{Began, Errors, Lesson, Scenario, json, lesson, patch, rules};
+use crate::scenario::format::{File, VariantKeys, decode};
+use crate::scenario::{Errors, Lesson, Operation, Scenario, json, lesson, patch, rules};
 
-/// The most variants a file may have.
-pub const MAX_VARIANTS: usize = 64;
+/// The maximum number of variants in a file.
+pub(super) const MAX_VARIANTS: usize = 64;
 
 /// A valid scenario file.
 #[derive(Clone, Debug, PartialEq)]
@@ -44,7 +42,12 @@ pub struct Variant {
 }
 
 impl Document {
-    /// Reads a file. Returns all of its errors, not only the first one.
+    /// Parses and validates a scenario file.
+    ///
+    /// # Errors
+    ///
+    /// Returns the first syntax error, unknown key or value of the wrong type. If there is none, returns
+    /// all validation errors. Each error has its path and its range in `text`.
     pub fn parse(text: &str) -> Result<Self, Errors> {
         let json::Parsed { value, position, errors } = json::parse(text)?;
         Self::checked(value, errors).map_err(|mut errors| {
@@ -55,22 +58,22 @@ impl Document {
         })
     }
 
-    /// Reads the JSON of a file.
+    /// Like [`Document::parse`], for JSON that is already parsed.
     pub fn from_value(value: Value) -> Result<Self, Errors> {
         Self::checked(value, Errors::default())
     }
 
-    /// Reads the JSON of a file that has these errors already.
+    /// Deserializes and validates a file, adding to the errors of the JSON parser.
     fn checked(value: Value, mut errors: Errors) -> Result<Self, Errors> {
-        let scenario = valid_scenario(&value, &mut errors);
-        let expect = value.get("expect").and_then(|expect| {
-            read::expectation(expect, &Place::Root.key("expect"), &scenario, &mut errors)
-        });
-        let variants = variants(&value, &mut errors);
-        let lesson = value.get("lesson").and_then(|value| {
-            let value = &*Began::without_times(scenario.began.as_ref(), value);
-            lesson::read(value, &Place::Root.key("lesson"), (&scenario, &variants), &mut errors)
-        });
+        let Some(file) = errors.collect(File::from_value(&value)) else { return Err(errors) };
+        let File { scenario, variants, expect, lesson, .. } = file;
+        errors.0.extend(rules::judge(&scenario).0);
+        if let Some(expect) = &expect {
+            rules::expectation(expect, &Place::Root.key("expect"), &scenario, &mut errors);
+        }
+        let variants = resolve_variants(variants, &value, &mut errors);
+        let lesson =
+            lesson.map(|lesson| lesson::resolve(lesson, &scenario, &variants, &mut errors));
         errors.or(Self { value, scenario, variants, expect, lesson })
     }
 
@@ -102,63 +105,45 @@ impl Document {
     }
 }
 
-/// Reads a scenario and checks the rules.
-fn valid_scenario(value: &Value, errors: &mut Errors) -> Scenario {
-    let mut shape = Errors::default();
-    // Whether it is right is told below.
-    let began = value
-        .get("began")
-        .and_then(|began| Began::read(began, &Place::Root, &mut Errors::default()));
-    let scenario = read::scenario(&Began::without_times(began.as_ref(), value), &mut shape);
-    // If it is not an object, every rule would be broken.
-    if value.is_object() {
-        shape.add_new(rules::judge(&scenario));
-    }
-    errors.0.append(&mut shape.0);
-    scenario
-}
-
-fn variants(value: &Value, errors: &mut Errors) -> Vec<Variant> {
-    let Some(variants) = value.get("variants") else { return Vec::new() };
-    let place = Place::Root.key("variants");
-    let Some(object) = Object::open_any(variants, &place, errors) else { return Vec::new() };
-    let n_variants = object.entries().count();
-    if n_variants > MAX_VARIANTS {
-        let message = format!("may have at most {MAX_VARIANTS} variants (found {n_variants})");
-        errors.add(place, message);
-        return Vec::new();
-    }
-    let base_errors = errors.clone();
-    let read = |(name, inner)| variant(name, inner, value, &place.key(name), &base_errors, errors);
-    object.entries().filter_map(read).collect()
-}
-
-fn variant(
-    name: &str,
-    value: &Value,
-    base: &Value,
-    place: &Place<'_>,
-    base_errors: &Errors,
+/// Applies each variant's patch to `file` and validates the result.
+fn resolve_variants(
+    declared: Vec<(String, VariantKeys)>,
+    file: &Value,
     errors: &mut Errors,
-) -> Option<Variant> {
-    let object = Object::open(value, place, VARIANT, errors)?;
-    let title = object.get("title", errors, read::text);
-    rules::text(&place.key("title"), title.as_deref().unwrap_or_default(), errors);
-    rules::text(place, name, errors);
-    let patch = object.need("patch", errors, patch::read)?;
-    let patched = patch::apply(base, &patch, &place.key("patch"))
-        .map_err(|wrong| errors.0.extend(wrong.0))
-        .ok()?;
-    let mut inside = Errors::default();
-    let scenario = valid_scenario(&patched, &mut inside);
-    // The variant repeats the errors of the scenario that it changes.
-    for error in inside.0.into_iter().filter(|error| !base_errors.0.contains(error)) {
-        errors.add(format!("{place}, patched: {}", error.place), error.message);
+) -> Vec<Variant> {
+    let place = Place::Root.key("variants");
+    let mut variants = Vec::new();
+    if declared.len() > MAX_VARIANTS {
+        let found = declared.len();
+        errors.add(place, format!("may have at most {MAX_VARIANTS} variants (found {found})"));
+        return variants;
     }
-    let expect = object
-        .value("expect")
-        .and_then(|expect| read::expectation(expect, &place.key("expect"), &scenario, errors));
-    Some(Variant { name: name.to_owned(), title, patch, expect, scenario })
+    let inherited = errors.clone();
+    for (name, VariantKeys { title, patch, expect }) in declared {
+        if errors.is_full() {
+            break;
+        }
+        let place = place.key(&name);
+        rules::text(&place.key("title"), title.as_deref().unwrap_or_default(), errors);
+        rules::text(&place, &name, errors);
+        let Some(patched) = errors.collect(patch::apply(file, &patch, &place.key("patch"))) else {
+            continue;
+        };
+        let (own_errors, scenario) = match File::from_value(&patched) {
+            Ok(file) => (rules::judge(&file.scenario), Some(file.scenario)),
+            Err(errors) => (errors, None),
+        };
+        for error in own_errors.0.into_iter().filter(|error| !inherited.0.contains(error)) {
+            errors.add(format!("{place}, patched: {}", error.place), error.message);
+        }
+        let Some(scenario) = scenario else { continue };
+        let place = place.key("expect");
+        let expect = expect
+            .and_then(|expect| errors.collect(decode(&expect, &place, scenario.began.as_ref())))
+            .inspect(|expect| rules::expectation(expect, &place, &scenario, errors));
+        variants.push(Variant { name, title, patch, expect, scenario });
+    }
+    variants
 }
 
 #[cfg(test)]
@@ -184,10 +169,10 @@ mod tests {
 
     #[test]
     fn a_key_given_twice_hides_nothing_else() {
-        let wrong = r#"{ "leaseline": 1, "bogus": 2,
+        let wrong = r#"{ "leaseline": 1,
             "clients": [ { "name": "A", "name": "B", "steps": [ { "work": 5 } ] } ] }"#;
         let errors = Document::parse(wrong).unwrap_err().to_string();
-        for place in ["clients[0].name: is given twice", "bogus", "clients[0].steps[0].work"] {
+        for place in ["clients[0].name: is given twice", "clients[0].steps[0].work"] {
             assert!(errors.contains(place), "{place} in {errors}");
         }
     }
@@ -231,9 +216,15 @@ mod tests {
         refuses(
             r#"{ "x": { "patch": [ { "op": "frobnicate", "path": "/a" }, 3 ] }, "y": {} }"#,
             "variants.x.patch[0].op: must be \"add\", \"remove\", \"replace\", \"move\", \"copy\" or \
-             \"test\" (found \"frobnicate\")\n\
-             variants.x.patch[1]: must be an object (found 3)\n\
-             variants.y.patch: is missing",
+             \"test\" (found \"frobnicate\")",
+        );
+        refuses(
+            r#"{ "x": { "patch": [ { "op": "move", "path": "" } ] } }"#,
+            "variants.x.patch[0].from: is missing",
+        );
+        refuses(
+            r#"{ "x": { "patch": [ { "op": "add", "path": "/network/one_way", "value": null, "note": 1 } ] } }"#,
+            r#"variants.x.patch[0]: the scenario has no "/network"; use "add" with this path to create it"#,
         );
         refuses(
             r#"{ "x": { "patch": [ { "op": "add", "path": "/expect", "value": {} } ] } }"#,
@@ -253,7 +244,7 @@ mod tests {
     #[test]
     fn variants_do_not_repeat_the_errors_of_the_scenario() {
         let text = BASE.replace("VARIANTS", r#"{ "x": { "patch": [] }, "y": { "patch": [] } }"#);
-        let error = Document::parse(&text.replace("\"token\"", "\"tokem\"")).unwrap_err();
+        let error = Document::parse(&text.replace("\"token\"", "[]")).unwrap_err();
         assert_eq!(error.0.len(), 1, "{error}");
     }
 

@@ -1,6 +1,5 @@
 //! Errors in scenario files, each with its place.
 
-use std::collections::BTreeSet;
 use std::fmt;
 use std::ops::Range;
 
@@ -28,9 +27,11 @@ impl Errors {
         errors
     }
 
-    /// Adds an error.
+    /// Adds an error, unless there are already 100.
     pub fn add(&mut self, place: impl fmt::Display, message: impl Into<String>) {
-        self.0.push(Error { place: place.to_string(), message: message.into(), range: None });
+        if !self.is_full() {
+            self.0.push(Error { place: place.to_string(), message: message.into(), range: None });
+        }
     }
 
     /// Returns `value` if there are no errors.
@@ -38,15 +39,14 @@ impl Errors {
         if self.0.is_empty() { Ok(value) } else { Err(self) }
     }
 
-    /// Adds the errors of `others`, except at or inside a place that has an error already: they
-    /// follow from the first one.
-    pub(super) fn add_new(&mut self, others: Self) {
-        let places: BTreeSet<String> = self.0.iter().map(|error| error.place.clone()).collect();
-        let around = |place: &str| {
-            let inner = place.match_indices(['.', '[']).map(|(end, _)| end);
-            inner.chain([place.len()]).any(|end| places.contains(&place[..end]))
-        };
-        self.0.extend(others.0.into_iter().filter(|other| !around(&other.place)));
+    /// Returns whether further errors are dropped. The cap bounds the work on a hostile file.
+    pub(super) const fn is_full(&self) -> bool {
+        self.0.len() >= 100
+    }
+
+    /// Returns the value of `result`, or adds its errors.
+    pub(super) fn collect<T>(&mut self, result: Result<T, Self>) -> Option<T> {
+        result.map_err(|errors| self.0.extend(errors.0)).ok()
     }
 }
 

@@ -1,8 +1,8 @@
 //! The scenario format: the document, its validation, its gallery, and how it is run.
 //!
-//! A file becomes a [`Document`] in three passes: [`json`] reads the text, [`read`] walks the
-//! JSON once into a [`Scenario`], [`rules`] judges that. [`compile`] turns names into numbers and
-//! fills in defaults, which gives a [`Plan`].
+//! A file becomes a [`Document`] in three passes: parsing the JSON, deserializing it into a
+//! [`Scenario`], and validating names and limits. [`compile()`] then resolves names and fills in
+//! defaults, which gives a [`Plan`].
 
 mod began;
 mod compile;
@@ -12,8 +12,6 @@ mod error;
 mod format;
 mod gallery;
 pub mod json;
-mod json_patch;
-mod keys;
 mod lesson;
 pub mod link;
 mod model;
@@ -23,29 +21,35 @@ mod patch;
 mod plan;
 mod program;
 mod quantity;
-mod read;
 mod rules;
 mod run;
 mod simulate;
 mod sweep;
 
+pub use crate::codec::closest;
 pub use crate::setting::Word;
 pub use began::{Began, since_beginning, time_of_day as parse_time_of_day};
 pub use compile::defaults::lease as lease_settings;
 pub use compile::{Compiled, compile, service_fault, unmatched_faults};
 pub use coordinator::Coordinator;
-pub use document::{Document, MAX_VARIANTS, Variant};
+pub use document::{Document, Variant};
 pub use error::{Error, Errors};
+pub use format::{print, schema};
 pub use gallery::{DEFAULT_SCENARIO, Entry, gallery, gallery_entry, picture_name};
-pub use keys::{ACTIONS, FAULTS, OBJECTS};
-pub use lesson::*;
-pub use model::*;
-pub use outcome::{expectation, write_outcome};
-pub use patch::MAX_OPERATIONS;
+pub use lesson::{
+    Answer, Lesson, LessonStep, Mark, Paragraph, Span, Task, parse_mark, verify_lesson,
+};
+pub use model::{
+    Action, CheckHow, CheckStep, Client, Clock, ClockStep, Cut, Fault, FenceOn, FollowerStart,
+    Group, GroupStart, Link, Network, Node, Pause, PauseCause, PauseStart, Resource, Scenario,
+    ServedBy, Service, Source, Step, Transfer, Write,
+};
+pub use names::ProcessName;
+pub use outcome::write_outcome;
+pub use patch::{Op, Operation};
 pub use plan::*;
 pub use program::{step_names, step_place};
 pub use quantity::duration as parse_duration;
-pub use read::{closest, print};
 pub use rules::{
     MAX_CLIENTS, MAX_FAULTS, MAX_PAUSES, MAX_RATE_PPM, MAX_RESOURCES, MAX_STEPS, MAX_TEXT,
     MAX_TOKEN, objection,
@@ -54,4 +58,4 @@ pub use run::Run;
 pub use simulate::*;
 pub use sweep::{Axis, Sweep, SweptRun};
 
-use read::quoted;
+use crate::codec::quoted;

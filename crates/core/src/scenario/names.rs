@@ -1,9 +1,59 @@
-//! From names to numbers.
+//! Process names, and their resolution to IDs.
 
+use std::fmt;
+use std::ops::Deref;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::codec::listed;
 use crate::id::{ProcessId, ResourceNo};
 use crate::protocol::{MessageName, RequestKind};
-use crate::scenario::read::listed;
+use crate::scenario::rules::MAX_NAME;
 use crate::scenario::{Node, Scenario};
+
+/// The name of a client, node, replica or resource, made of letters, digits, `-` and `_`.
+///
+/// The name `service` refers to the lock service. Renaming a process updates every key of this type.
+#[derive(
+    Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
+#[serde(transparent)]
+#[schemars(!transparent, extend("x-kind" = "process", "minLength" = 1, "maxLength" = MAX_NAME))]
+pub struct ProcessName(String);
+
+impl ProcessName {
+    /// Returns the name as a string slice.
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+}
+
+impl Deref for ProcessName {
+    type Target = str;
+
+    fn deref(&self) -> &str {
+        &self.0
+    }
+}
+
+impl<T: Into<String>> From<T> for ProcessName {
+    fn from(name: T) -> Self {
+        Self(name.into())
+    }
+}
+
+impl<T: AsRef<str> + ?Sized> PartialEq<T> for ProcessName {
+    fn eq(&self, other: &T) -> bool {
+        self.0 == other.as_ref()
+    }
+}
+
+impl fmt::Display for ProcessName {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
+    }
+}
 
 /// The lock service's own name, which no client or resource may have.
 pub(super) const SERVICE: &str = "service";
@@ -15,7 +65,7 @@ pub(super) const NODE_NAMES: [&str; 9] =
 /// So many nodes as a scenario means that only counts them.
 pub(super) fn unnamed_nodes(n: usize) -> Vec<Node> {
     let names = if n == 1 { &[SERVICE][..] } else { &NODE_NAMES[..n] };
-    names.iter().map(|&name| Node { name: name.to_owned(), ..Node::default() }).collect()
+    names.iter().map(|&name| Node { name: name.into(), ..Node::default() }).collect()
 }
 
 /// The kinds of request that a message can be named by.

@@ -2,18 +2,21 @@
 
 use std::ops::Range;
 
-use serde_json::{Map, Value, json};
+use serde_json::Value;
 
-use crate::property::{Metric, Report, Verdict};
+use crate::codec;
+use crate::property::{
+    Bounds, Expectation, ExpectedGrant, ExpectedLeader, ExpectedRead, ExpectedWrite, Metric,
+    Verdict,
+};
 use crate::scenario::error::Place;
 use crate::scenario::json::{Position, parse, print_readable};
-use crate::scenario::{Document, Errors, Scenario, Word as _, compile, simulate};
+use crate::scenario::{Document, Errors, Run, Scenario, Word as _};
 use crate::time::Instant;
-use crate::trace::RunInfo;
 
 /// Writes the present outcome of a scenario and of each variant into their `expect`, and returns the
-/// changed file. Everything else in the text stays as it is, and so do expectations that say more
-/// than [`expectation`] does.
+/// changed file. Everything else in the text stays as it is, and so do expectations other than the
+/// verdict, the events, the data and the counts of harm.
 pub fn write_outcome(text: &str) -> Result<String, Errors> {
     let document = Document::parse(text)?;
     let position = parse(text)?.position;
@@ -32,60 +35,50 @@ pub fn write_outcome(text: &str) -> Result<String, Errors> {
     Document::parse(&written).map(|_| written)
 }
 
-/// The outcome of a run as an `expect` block: the verdict, every grant and write, the data, and how
-/// often harm was done.
-pub fn expectation(run_info: &RunInfo, report: &Report) -> Map<String, Value> {
-    let mut expect = Map::new();
-    let mut add = |key: &str, value: Value| expect.insert(key.to_owned(), value);
-    let history = &report.history;
-    let grants = history.grants.iter().map(|grant| {
-        let (client, token) = (run_info.name(grant.client), grant.token.map(|token| token.0));
-        json!({ "client": client, "token": token, "at": grant.at.to_string() })
-    });
-    let has_several = run_info.resources().nth(1).is_some();
-    let writes = history.writes.iter().map(|write| {
-        let mut entry = Map::new();
-        entry.insert("client".to_owned(), run_info.name(write.client).into());
-        if has_several {
-            entry.insert("resource".to_owned(), run_info.name(write.resource).into());
-        }
-        entry.insert("outcome".to_owned(), write.outcome.word().into());
-        if let Some(reason) = write.reason {
-            entry.insert("reason".to_owned(), reason.word().into());
-        }
-        entry.insert("at".to_owned(), write.decided.to_string().into());
-        Value::Object(entry)
-    });
-    let data = run_info.resources().map(|resource| {
-        let values = history.data_at(resource, Instant::MAX);
-        (run_info.name(resource).to_owned(), json!(values))
-    });
-    add("verdict", report.verdict.word().into());
+/// Returns the outcome of a run as an expectation: the verdict, every grant and write, the final
+/// data, and the counts of harm.
+fn expectation(Run { plan, report, .. }: &Run) -> Expectation {
+    let (run_info, history) = (&plan.run_info, &report.history);
+    let name = |process| run_info.name(process).to_owned();
+    let mut expect = Expectation { verdict: Some(report.verdict), ..Expectation::default() };
     if let Some(group) = &history.group {
-        let leaders = group.leaders().map(|it| {
-            let (replica, at) = (run_info.name(it.replica), it.range.from.to_string());
-            json!({ "replica": replica, "term": it.term, "at": at })
+        let leaders = group.leaders().map(|leader| ExpectedLeader {
+            replica: Some(name(leader.replica)),
+            term: Some(Bounds::exactly(leader.term.into())),
+            at: Some(Bounds::exactly(leader.range.from)),
         });
-        let reads = group.reads().map(|it| {
-            let client = run_info.name(it.client);
-            match it.answered {
-                Some(at) => json!({ "client": client, "value": it.value, "at": at.to_string() }),
-                None => json!({ "client": client, "value": null }),
-            }
+        let reads = group.reads().map(|read| ExpectedRead {
+            client: Some(name(read.client)),
+            value: Some(read.answered.map(|_| read.value.clone())),
+            at: read.answered.map(Bounds::exactly),
         });
-        add("leaders", leaders.collect());
-        add("reads", reads.collect());
+        expect.leaders = Some(leaders.collect());
+        expect.reads = Some(reads.collect());
     } else {
-        add("grants", grants.collect());
+        let grants = history.grants.iter().map(|grant| ExpectedGrant {
+            client: Some(name(grant.client)),
+            token: Some(grant.token.map(|token| Bounds::exactly(token.0))),
+            at: Some(Bounds::exactly(grant.at)),
+        });
+        expect.grants = Some(grants.collect());
     }
     if history.group.is_none() || run_info.n_resources() > 0 {
-        add("writes", writes.collect());
-        add("data", Value::Object(data.collect()));
+        let writes = history.writes.iter().map(|write| ExpectedWrite {
+            client: Some(name(write.client)),
+            resource: (run_info.n_resources() > 1).then(|| name(write.resource)),
+            value: None,
+            outcome: Some(write.outcome),
+            reason: write.reason.map(Some),
+            at: Some(Bounds::exactly(write.decided)),
+        });
+        expect.writes = Some(writes.collect());
+        let data = |resource| (name(resource), history.data_at(resource, Instant::MAX));
+        expect.data = run_info.resources().map(data).collect();
     }
-    // Other verdicts say already that there is none.
+    // Any other verdict implies that these counts are zero.
     if report.verdict == Verdict::Violated {
         for metric in Metric::ALL.into_iter().filter(|metric| metric.is_harm()) {
-            add(metric.word(), report.metrics.get(metric).into());
+            expect.metrics.push((metric, Bounds::exactly(report.metrics.get(metric))));
         }
     }
     expect
@@ -100,9 +93,7 @@ fn edit(
     object: &Value,
     scenario: &Scenario,
 ) -> Result<(Range<usize>, String), Errors> {
-    let plan = compile(scenario)?.plan;
-    let report = Report::new(&plan.run_info, &plan.config(), &simulate(&plan));
-    let mut expect = expectation(&plan.run_info, &report);
+    let mut expect = codec::to_value(&expectation(&scenario.run()?));
     let old = object.get("expect");
     let is_written = |key: &str| {
         let is_harm = || Metric::from_format_word(key).is_some_and(Metric::is_harm);
@@ -110,10 +101,9 @@ fn edit(
     };
     for (key, value) in old.and_then(Value::as_object).into_iter().flatten() {
         if !is_written(key) {
-            expect.insert(key.clone(), value.clone());
+            expect[key] = value.clone();
         }
     }
-    let expect = Value::Object(expect);
     if old.is_some() {
         let range = position.find(&place.key("expect").to_string());
         let (indent, column) = line_of(text, range.start);
@@ -161,22 +151,19 @@ mod tests {
     "verdict": "safe",
     "grants": [{ "client": "A", "token": 1, "at": "1ms" }],
     "writes": [],
-    "data": {},
     "holder_at": { "2s": "A" }
   },
   "variants": { "same": { "patch": [], "expect": {
     "verdict": "safe",
     "grants": [{ "client": "A", "token": 1, "at": "1ms" }],
-    "writes": [],
-    "data": {}
+    "writes": []
   } },
     "other": {
       "patch": [],
       "expect": {
         "verdict": "safe",
         "grants": [{ "client": "A", "token": 1, "at": "1ms" }],
-        "writes": [],
-        "data": {}
+        "writes": []
       }
     }
   },

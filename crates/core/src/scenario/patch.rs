@@ -1,57 +1,164 @@
-//! Patches of scenarios. A patched scenario has the same size limits as a file.
+//! JSON Patch (RFC 6902) for scenarios, with bounded work and size.
 
+use json_patch::jsonptr::PointerBuf;
+use json_patch::{
+    AddOperation, CopyOperation, MoveOperation, PatchErrorKind, PatchOperation, RemoveOperation,
+    ReplaceOperation, TestOperation,
+};
+use schemars::JsonSchema;
+use serde::Deserialize;
 use serde_json::Value;
 
+use crate::codec::quoted;
 use crate::scenario::Errors;
 use crate::scenario::error::Place;
 use crate::scenario::json::FILE_LIMIT;
-use crate::scenario::json_patch::{Operation, operation};
-use crate::scenario::read::list;
+use crate::setting::word_enums;
 
-/// The most operations of one patch.
-pub const MAX_OPERATIONS: usize = 256;
-/// The deepest nesting, as when a file is read.
-const MAX_DEPTH: u32 = 127;
+/// The maximum number of operations in a patch.
+const MAX_OPERATIONS: usize = 256;
+/// The maximum nesting depth, as in serde_json's parser.
+const MAX_DEPTH: usize = 127;
+/// The keys of a file that are not part of its scenario.
+const DOCUMENT_KEYS: [&str; 3] = ["variants", "expect", "lesson"];
 
-/// Reads a patch.
-pub(super) fn read(
-    value: &Value,
-    place: &Place<'_>,
-    errors: &mut Errors,
-) -> Option<Vec<Operation>> {
-    let n_errors = errors.0.len();
-    let operations = list(value, place, errors, operation, None);
-    if operations.len() > MAX_OPERATIONS {
-        let n = operations.len();
-        errors.add(place, format!("may have at most {MAX_OPERATIONS} operations (found {n})"));
+word_enums! {
+    /// The kind of an [`Operation`].
+    pub enum Op {
+        /// Inserts a value.
+        Add = "add",
+        /// Removes the target.
+        Remove = "remove",
+        /// Replaces the target.
+        Replace = "replace",
+        /// Moves the source to the target.
+        Move = "move",
+        /// Copies the source to the target.
+        Copy = "copy",
+        /// Fails unless the target equals the value.
+        Test = "test",
     }
-    (errors.0.len() == n_errors).then(|| operations.into_iter().flatten().collect())
 }
 
-/// `base` without its variants, expectation and lesson, patched. `place` is that of the patch.
-pub(super) fn apply(base: &Value, patch: &[Operation], place: &Place<'_>) -> Result<Value, Errors> {
-    let mut value = base.clone();
-    if let Value::Object(map) = &mut value {
-        map.shift_remove("variants");
-        map.shift_remove("expect");
-        map.shift_remove("lesson");
+/// One operation of a JSON Patch. Unknown keys are ignored, as RFC 6902 requires.
+// `PatchOperation` deserializes too, but its errors have no path and name Rust types.
+#[derive(Clone, Debug, PartialEq, Deserialize, JsonSchema)]
+pub struct Operation {
+    /// The kind of operation.
+    pub op: Op,
+    /// A JSON Pointer to the target.
+    pub path: String,
+    /// For `move` and `copy`, a JSON Pointer to the source.
+    pub from: Option<String>,
+    /// For `add`, `replace` and `test`, the value.
+    pub value: Option<Value>,
+}
+
+impl Operation {
+    fn compile(&self, place: &Place<'_>) -> Result<PatchOperation, Errors> {
+        let missing = |key| Errors::one(place.key(key), "is missing");
+        let pointer = |key, text: &str| {
+            PointerBuf::parse(text).map_err(|_| {
+                let message = "must be a JSON Pointer, such as \"/clients/0/pauses\", with ~1 for \
+                               a slash and ~0 for a tilde in a name";
+                Errors::one(place.key(key), format!("{message} (found {})", quoted(text)))
+            })
+        };
+        let path = pointer("path", &self.path)?;
+        let from = || pointer("from", self.from.as_ref().ok_or_else(|| missing("from"))?);
+        let value = || self.value.clone().ok_or_else(|| missing("value"));
+        Ok(match self.op {
+            Op::Add => PatchOperation::Add(AddOperation { path, value: value()? }),
+            Op::Remove => PatchOperation::Remove(RemoveOperation { path }),
+            Op::Replace => PatchOperation::Replace(ReplaceOperation { path, value: value()? }),
+            Op::Move => PatchOperation::Move(MoveOperation { path, from: from()? }),
+            Op::Copy => PatchOperation::Copy(CopyOperation { path, from: from()? }),
+            Op::Test => PatchOperation::Test(TestOperation { path, value: value()? }),
+        })
     }
-    for (i, operation) in patch.iter().enumerate() {
-        let place = place.item(i);
-        operation.apply(&mut value).map_err(|wrong| Errors::one(place, wrong))?;
-        if size(&value, MAX_DEPTH).is_none_or(|size| size > FILE_LIMIT) {
-            return Err(Errors::one(place, "makes the scenario too large or too deep"));
+
+    fn source(&self) -> &str {
+        self.from.as_deref().unwrap_or_default()
+    }
+
+    /// Returns the size of the value that it inserts, or `None` if that would nest too deeply.
+    fn cost(&self, scenario: &Value) -> Option<usize> {
+        let inserted = match self.op {
+            Op::Move | Op::Copy => scenario.pointer(self.source()),
+            _ => self.value.as_ref(),
+        };
+        let depth = MAX_DEPTH.saturating_sub(self.path.matches('/').count());
+        inserted.map_or(Some(0), |value| size(value, depth))
+    }
+
+    fn explain(&self, error: &PatchErrorKind, scenario: &Value) -> String {
+        let (path, from) = (&self.path, self.source());
+        match error {
+            PatchErrorKind::TestFailed => {
+                format!("the test failed: {} has a different value", quoted(path))
+            }
+            PatchErrorKind::CannotMoveInsideItself => {
+                format!("cannot move {} into itself", quoted(from))
+            }
+            PatchErrorKind::InvalidFromPointer => not_found(scenario, from),
+            _ if matches!(self.op, Op::Add | Op::Replace) => {
+                format!("{}; use \"add\" with this path to create it", not_found(scenario, path))
+            }
+            _ => not_found(scenario, path),
         }
     }
-    if ["variants", "expect", "lesson"].iter().any(|key| value.get(key).is_some()) {
-        let message = "must change the scenario, not its variants or expectations";
-        return Err(Errors::one(place, message));
-    }
-    Ok(value)
 }
 
-/// Returns about how many bytes the value has as text, or none if it is nested deeper than `depth`.
-fn size(value: &Value, depth: u32) -> Option<usize> {
+/// Names the shortest prefix of `path` that does not exist.
+fn not_found(scenario: &Value, path: &str) -> String {
+    let mut prefixes = path.match_indices('/').map(|(end, _)| &path[..end]);
+    let missing = prefixes.find(|prefix| scenario.pointer(prefix).is_none());
+    format!("the scenario has no {}", quoted(missing.unwrap_or(path)))
+}
+
+/// Checks that the patch at `place` is well formed.
+pub(super) fn compile(
+    patch: &[Operation],
+    place: &Place<'_>,
+) -> Result<Vec<PatchOperation>, Errors> {
+    if patch.len() > MAX_OPERATIONS {
+        let message =
+            format!("may have at most {MAX_OPERATIONS} operations (found {})", patch.len());
+        return Err(Errors::one(place, message));
+    }
+    patch.iter().enumerate().map(|(i, operation)| operation.compile(&place.item(i))).collect()
+}
+
+/// Applies the patch at `place` to a file without its variants, expectation and lesson.
+pub(super) fn apply(file: &Value, patch: &[Operation], place: &Place<'_>) -> Result<Value, Errors> {
+    const TOO_LARGE: &str = "makes the scenario too large or too deep";
+    let entries = file.as_object().into_iter().flatten();
+    let entries = entries.filter(|(key, _)| !DOCUMENT_KEYS.contains(&key.as_str()));
+    let mut scenario: Value = entries.map(|(key, value)| (key, value.clone())).collect();
+    // Each copy can double the size, so operations are charged before they run.
+    let mut budget = 2 * FILE_LIMIT;
+    for (i, (operation, compiled)) in patch.iter().zip(compile(patch, place)?).enumerate() {
+        let left = operation.cost(&scenario).and_then(|cost| budget.checked_sub(cost));
+        budget = left.ok_or_else(|| Errors::one(place.item(i), TOO_LARGE))?;
+        // "Unsafe" only means that a failed patch is not rolled back.
+        json_patch::patch_unsafe(&mut scenario, &[compiled]).map_err(|error| {
+            Errors::one(place.item(i), operation.explain(&error.kind, &scenario))
+        })?;
+    }
+    if size(&scenario, MAX_DEPTH).is_none_or(|size| size > FILE_LIMIT) {
+        return Err(Errors::one(place, TOO_LARGE));
+    }
+    if DOCUMENT_KEYS.iter().any(|key| scenario.get(key).is_some()) {
+        return Err(Errors::one(
+            place,
+            "must change the scenario, not its variants or expectations",
+        ));
+    }
+    Ok(scenario)
+}
+
+/// Estimates the serialized size in bytes. Returns `None` if the value nests deeper than `depth`.
+fn size(value: &Value, depth: usize) -> Option<usize> {
     let depth = depth.checked_sub(1)?;
     match value {
         Value::String(text) => Some(text.len() + 2),

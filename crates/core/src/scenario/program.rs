@@ -39,7 +39,7 @@ impl Action {
             Self::Work(_) => "work",
             Self::Wait(_) => "wait",
             Self::WaitUntil(_) => "wait_until",
-            Self::Check { .. } => "check",
+            Self::Check(_) => "check",
             Self::Read { .. } => "read",
             Self::Write(_) => "write",
             Self::FenceOut { .. } => "fence_out",
@@ -52,9 +52,7 @@ impl Action {
     /// Whether it is about the lock.
     pub(super) const fn needs_lock_service(&self) -> bool {
         match self {
-            Self::Acquire { .. } | Self::TryAcquire { .. } | Self::Check { .. } | Self::Release => {
-                true
-            }
+            Self::Acquire { .. } | Self::TryAcquire { .. } | Self::Check(_) | Self::Release => true,
             Self::Work(_)
             | Self::Wait(_)
             | Self::WaitUntil(_)
@@ -70,7 +68,7 @@ impl Action {
     const fn request(&self) -> Option<RequestKind> {
         match self {
             Self::Acquire { .. } | Self::TryAcquire { .. } => Some(RequestKind::Acquire),
-            Self::Check { .. } => Some(RequestKind::Check),
+            Self::Check(_) => Some(RequestKind::Check),
             Self::Read { .. } => Some(RequestKind::Read),
             Self::Write(_) => Some(RequestKind::Write),
             Self::FenceOut { .. } => Some(RequestKind::FenceOut),

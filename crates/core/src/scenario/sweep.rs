@@ -2,8 +2,8 @@
 
 use serde_json::{Map, Value};
 
+use crate::codec::{listed, quoted};
 use crate::property::{Metrics, Monitors, Report, Verdict};
-use crate::scenario::read::{listed, quoted};
 use crate::scenario::{Document, Errors, Plan, Scenario, Simulator, compile, quantity, simulate};
 use crate::time::{Duration, Instant};
 
@@ -123,7 +123,11 @@ impl Sweep {
                 let pointer = format!("/clients/{client}/pauses/{place}");
                 // It may have begun after a step.
                 let object = self.value.pointer_mut(&pointer).and_then(Value::as_object_mut);
-                object.map(|object| object.shift_remove("after"));
+                if let Some(object) = object
+                    && object.shift_remove("after").is_some()
+                {
+                    object.insert("at".to_owned(), "0s".into());
+                }
                 let start = scenario.clients[client].pauses[place].start.at();
                 let start = start.map(|at| at.since(Instant::ZERO));
                 (vec![pointer + "/at"], start)

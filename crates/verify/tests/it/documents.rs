@@ -5,8 +5,7 @@ use std::fs;
 use leaseline::lease::{Description, FaultEffect, System};
 use leaseline::protocol::{LeaseChoices, LeaseSettings};
 use leaseline::scenario::json::print_readable;
-use leaseline::setting::{self, Kind, Setting};
-use serde_json::{Value, json};
+use leaseline::setting::{self, Setting};
 
 use leaseline_verify::files;
 
@@ -24,67 +23,8 @@ pub(crate) fn assert_up_to_date(file: &str, text: &str) {
 }
 
 #[test]
-fn the_schema_has_every_setting_and_every_lock_service() {
-    let mut schema: Value = serde_json::from_str(&files::read(SCHEMA)).expect("JSON");
-    let definitions = &mut schema["$defs"];
-    let lease = LeaseChoices::SETTINGS.iter().map(property).collect();
-    definitions["lease"]["properties"] = Value::Object(lease);
-    let service = definitions["service"]["properties"].as_object_mut().expect("an object");
-    // Only the keys that every lock service has are written by hand.
-    service.retain(|key, _| ["system", "ttl", "first_token", "clock", "nodes"].contains(&&**key));
-    service["system"]["enum"] = System::ALL.iter().map(|system| system.word).collect();
-    for system in System::ALL {
-        for (setting, default) in system.settings {
-            let (key, mut rule) = property(setting);
-            let default = text(*default);
-            let about = format!("{}: {} (default {default})", system.name, setting.about.trim());
-            // A length of time has quotes of its own.
-            let about = about.replace("`\"", "`").replace("\"`", "`").replace('`', "\"");
-            rule["description"] = about.into();
-            service.insert(key, rule);
-        }
-    }
-    let mut faults: Vec<&str> = Vec::new();
-    for fault in System::ALL.iter().flat_map(|system| system.faults()) {
-        if !faults.contains(&fault.word) {
-            faults.push(fault.word);
-        }
-    }
-    definitions["fault"]["properties"]["service"]["enum"] = json!(faults);
-    // Which other keys a fault of the lock service may have depends on what it does.
-    let alternatives = definitions["fault"]["oneOf"].as_array_mut().expect("a list");
-    let of_service = alternatives.iter_mut().filter(|it| it["properties"]["service"].is_object());
-    let effects = [
-        &[FaultEffect::Stall, FaultEffect::Restart][..],
-        &[FaultEffect::StepClock],
-        &[FaultEffect::Tell],
-    ];
-    for (alternative, effects) in of_service.zip(effects) {
-        let has_effect = |word: &&&str| {
-            let fault = System::ALL.iter().find_map(|system| system.fault(word));
-            fault.is_some_and(|fault| effects.contains(&fault.effect))
-        };
-        let words: Vec<_> = faults.iter().filter(has_effect).collect();
-        alternative["properties"]["service"]["enum"] = json!(words);
-    }
-    assert_up_to_date(SCHEMA, &(print_readable(&schema, 0, 0) + "\n"));
-}
-
-/// A setting as a property of an object in the schema.
-fn property(setting: &Setting) -> (String, Value) {
-    let mut rule = match setting.kind {
-        Kind::Duration { never: true, .. } => json!({ "$ref": "#/$defs/durationOrNever" }),
-        Kind::Duration { .. } => json!({ "$ref": "#/$defs/duration" }),
-        Kind::Number(most) => json!({ "type": "integer", "minimum": 0, "maximum": most }),
-        Kind::Word(words) => json!({ "enum": words() }),
-    };
-    rule["description"] = format!("{}.", plain(setting)).into();
-    (setting.key.to_owned(), rule)
-}
-
-/// What a setting means, without the marks that only Markdown shows.
-fn plain(setting: &Setting) -> String {
-    setting.about.trim().replace('`', "\"")
+fn the_schema_is_generated_from_the_types() {
+    assert_up_to_date(SCHEMA, &(print_readable(&leaseline::scenario::schema(), 0, 0) + "\n"));
 }
 
 #[test]

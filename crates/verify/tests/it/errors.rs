@@ -6,9 +6,9 @@ use leaseline::scenario::{Document, compile};
 use serde_json::{Value, json};
 
 /// A valid file with something of every kind in it.
-fn good() -> Value {
+pub(crate) fn good() -> Value {
     json!({
-        "leaseline": 1, "title": "t", "summary": "s",
+        "$schema": "scenario.schema.json", "leaseline": 1, "title": "t", "summary": "s",
         "source": { "label": "l", "url": "https://example.org" },
         "until": "30s", "seed": 1,
         "service": { "ttl": "10s", "first_token": 1, "clock": { "rate_ppm": 10, "steps": [ { "at": "1s", "by": "-1h" } ] } },
@@ -70,21 +70,14 @@ fn the_good_file_is_good() {
 }
 
 #[test]
-fn all_errors_are_found_together() {
+fn validation_errors_are_reported_together() {
     let mut file = good();
     file["clients"][0]["pauses"][0]["for"] = json!("0s");
-    file["clients"][1] = json!({ "name": "A", "step": [] });
-    file["service"]["ttl"] = json!(10);
-    file["resources"][0]["check"] = json!("tokens");
+    file["clients"][1] = json!({ "name": "A" });
     file["network"]["links"][0]["between"][1] = json!("servcie");
     assert_eq!(
         errors(&file),
-        "service.ttl: needs a unit; did you mean \"10s\"? (found 10)\n\
-         resources[0].check: must be \"none\", \"token\", \"token-equal\", \"version\", \
-         \"idempotency-key\", \"token-one-writer\", \"lock-key\" or \"external\" (found \
-         \"tokens\"; did you mean \"token\"?)\n\
-         clients[1].step: is not a known key; did you mean \"steps\"?\n\
-         clients[1].name: must be unique (found \"A\", as clients[0] has)\n\
+        "clients[1].name: must be unique (found \"A\", as clients[0] has)\n\
          network.links[0].between[1]: must be the name of a process: \"A\", \"A\", \"service\", \
          \"storage\" or \"mail\" (found \"servcie\")\n\
          clients[0].pauses[0].for: must be longer than 0s (found \"0s\")"
@@ -147,7 +140,20 @@ fn keys_and_types() {
         ("/clients", json!("A"), "clients: must be a list (found \"A\")"),
         ("/clients/1", json!(3), "clients[1]: must be an object (found 3)"),
         ("/untill", json!("3s"), "untill: is not a known key; did you mean \"until\"?"),
-        ("/title", json!(["t"]), "title: must be a text (found a list)"),
+        ("/expct", json!({}), "expct: is not a known key; did you mean \"expect\"?"),
+        ("/service/tll", json!("1s"), "service.tll: is not a known key; did you mean \"ttl\"?"),
+        ("/faults/1/at", Value::Null, "faults[1].at: is missing"),
+        (
+            "/service",
+            json!({ "lock_dela": "1s", "system": "consul" }),
+            "service.lock_dela: is not a known key; did you mean \"lock_delay\"?",
+        ),
+        (
+            "/service/clock/rate_ppm",
+            json!(1_u64 << 40),
+            "service.clock.rate_ppm: must be a whole number from -500000 to 500000 (found 1099511627776)",
+        ),
+        ("/title", json!(["t"]), "title: must be a string (found a list)"),
         ("/seed", json!(-1), "seed: must be a whole number, 0 or more (found -1)"),
         ("/seed", json!(0.5), "seed: must be a whole number, 0 or more (found 0.5)"),
         (
@@ -158,7 +164,7 @@ fn keys_and_types() {
         (
             "/clients/0/lease/retries",
             json!(70_000),
-            "clients[0].lease.retries: must be at most 1000 (found 70000)",
+            "clients[0].lease.retries: must be a whole number from 0 to 1000 (found 70000)",
         ),
         (
             "/clients/0/lease/counted_from",
@@ -172,8 +178,8 @@ fn keys_and_types() {
         ),
         (
             "/source",
-            json!({ "url": "javascript:alert(1)" }),
-            "source.label: is missing\nsource.url: must begin with https:// or http:// (found \"javascript:alert(1)\")",
+            json!({ "label": "l", "url": "javascript:alert(1)" }),
+            "source.url: must begin with https:// or http:// (found \"javascript:alert(1)\")",
         ),
     ]);
 }
@@ -220,12 +226,12 @@ fn names_are_unique_legal_and_known() {
         (
             "/network/links/0/between",
             json!(["A", 7]),
-            "network.links[0].between: must be a list of two names (found 7 among them)",
+            "network.links[0].between[1]: must be a string (found 7)",
         ),
         (
             "/network/links/0/between",
             json!(["A"]),
-            "network.links[0].between: must be a list of two names (found a list of 1)",
+            "network.links[0].between: must have 2 items (found 1)",
         ),
         (
             "/network/links/1",
@@ -313,47 +319,47 @@ fn steps_pauses_and_messages() {
         (
             "/clients/0/steps/0",
             json!({ "aquire": {} }),
-            "clients[0].steps[0].aquire: is not a known step; did you mean \"acquire\"?",
+            "clients[0].steps[0].aquire: is not a known key; did you mean \"acquire\"?",
         ),
         (
             "/clients/0/steps/0",
             json!({ "sleep": "1s" }),
-            "clients[0].steps[0].sleep: is not a known step; did you mean \"wait\" or \"work\"?",
+            "clients[0].steps[0].sleep: is not a known key; did you mean \"wait\" or \"work\"?",
         ),
         (
             "/clients/0/steps/0",
             json!({ "label": "l" }),
-            "clients[0].steps[0]: must be one of: acquire, try_acquire, work, wait, wait_until, check, read, write, fence_out, release, exit, repeat",
+            "clients[0].steps[0]: must have \"acquire\", \"try_acquire\", \"work\", \"wait\", \"wait_until\", \"check\", \"read\", \"write\", \"fence_out\", \"release\", \"exit\" or \"repeat\"",
         ),
         (
             "/clients/0/steps/0",
             json!({ "work": "1s", "wait": "1s" }),
-            "clients[0].steps[0]: must do one thing only (found \"work\" and \"wait\")",
+            "clients[0].steps[0]: must have only one of \"work\" and \"wait\"",
         ),
         (
             "/clients/0/steps/0",
             json!({ "release": { "now": true } }),
-            "clients[0].steps[0].release.now: is not a known key; there is none here",
+            "clients[0].steps[0].release.now: is not allowed here",
         ),
         (
             "/clients/0/steps/1",
             json!({ "check": "remote" }),
-            "clients[0].steps[1].check: must be \"local\" or \"service\" (found \"remote\"), or an object with \"how\" and \"else\"",
+            "clients[0].steps[1].check: must be \"local\" or \"service\" (found \"remote\")",
         ),
         (
             "/clients/0/steps/2",
             json!({ "write": 3 }),
-            "clients[0].steps[2].write: must be the text to write, or an object with \"value\" (found 3)",
+            "clients[0].steps[2].write: must be a string (found 3)",
         ),
         (
             "/clients/0/pauses/0",
             json!({ "for": "1s" }),
-            "clients[0].pauses[0]: must have either \"at\" (an instant) or \"after\" (a step) (found neither)",
+            "clients[0].pauses[0]: must have \"at\" or \"after\"",
         ),
         (
             "/clients/0/pauses/0",
             json!({ "at": "1s", "after": "check", "for": "1s" }),
-            "clients[0].pauses[0]: must have either \"at\" (an instant) or \"after\" (a step) (found both)",
+            "clients[0].pauses[0]: must have only one of \"at\" and \"after\"",
         ),
         (
             "/clients/0/pauses/0",
@@ -394,17 +400,17 @@ fn faults() {
         (
             "/faults/0",
             json!({ "at": "1s" }),
-            "faults[0]: must be one of: delay, drop, duplicate, partition, slow, crash, service",
+            "faults[0]: must have \"delay\", \"drop\", \"duplicate\", \"partition\", \"slow\", \"crash\" or \"service\"",
         ),
         (
             "/faults/0",
             json!({ "crsh": { "process": "A" } }),
-            "faults[0]: \"crsh\" is not a known fault; did you mean \"crash\"?",
+            "faults[0].crsh: is not a known key; did you mean \"crash\"?",
         ),
         (
             "/faults/0",
             json!({ "at": "1s", "drop": { "message": "A.write#1" } }),
-            "faults[0].at: has no place here: the message's name says when",
+            "faults[0].at: is not allowed here",
         ),
         (
             "/faults/0",
@@ -413,18 +419,18 @@ fn faults() {
         ),
         (
             "/faults/1",
-            json!({ "partition": "C" }),
-            "faults[1].at: is missing\nfaults[1].partition: must be the name of a process: \"A\", \"B\", \"service\", \"storage\" or \"mail\" (found \"C\")",
+            json!({ "at": "1s", "partition": "C" }),
+            "faults[1].partition: must be the name of a process: \"A\", \"B\", \"service\", \"storage\" or \"mail\" (found \"C\")",
         ),
         (
             "/faults/1",
             json!({ "at": "1s", "partition": { "from": "A" } }),
-            "faults[1].partition.to: is missing",
+            "faults[1].partition: must have either \"between\" with two names, or \"from\" and \"to\"",
         ),
         (
             "/faults/1",
             json!({ "at": "1s", "for": "1s", "crash": { "process": "A" } }),
-            "faults[1].for: is not a known key of this fault; allowed here: \"at\" and \"crash\"",
+            "faults[1].for: is not a known key; allowed here: \"at\"",
         ),
         (
             "/faults/1",
@@ -614,8 +620,12 @@ fn expectations() {
             "expect.findings.has[0]: must be \"overlap\", \"stale-write-accepted\", \"stale-write-rejected\", \"late-write-accepted\", \"written-without-lock\", \"lost-update\", \"duplicate-effect\", \"stale-read\", \"repeated-write\", \"write-swallowed\", \"own-writes-reordered\", \"unavailable\", \"rightful-write-refused\", \"held-by-the-dead\", \"held-by-a-stuck-worker\", \"held-without-knowing\", \"expired-late\", \"lock-delay\", \"thundering-herd\", \"never-stepped-down\", \"defective-token\", \"lease-came-back\", \"two-leaders\", \"no-leader\" or \"run-cut-short\" (found \"overlaps\"; did you mean \"overlap\"?)",
         ),
         (
-            json!({ "holder_at": { "noon": "A", "1s": "C", "2s": null } }),
-            "expect.holder_at.noon: the key must be a duration in h, m, s, ms and us, such as \"10s\", \"1m30s\" or \"250us\"\nexpect.holder_at.1s: \"C\" is not a known client; allowed here: \"A\" and \"B\"",
+            json!({ "holder_at": { "noon": "A" } }),
+            "expect.holder_at.noon: must be a duration in h, m, s, ms and us, such as \"10s\", \"1m30s\" or \"250us\" (found \"noon\")",
+        ),
+        (
+            json!({ "holder_at": { "1s": "C", "2s": null } }),
+            "expect.holder_at.1s: \"C\" is not a known client; allowed here: \"A\" and \"B\"",
         ),
         (
             json!({ "grants": [ { "client": "A", "token": null, "at": { "min": "1s" } } ], "writes": [ { "reason": null } ] }),

@@ -105,7 +105,7 @@ fn a_change_of_the_slow_search_is_the_scenario_with_one_more_pause_or_fault() {
                 written.clients[client.index()].pauses.push(pause);
             }
             Change::Crash(client, at) => {
-                let process = name(client);
+                let process = name(client).into();
                 written.faults.push(Fault::Crash { process, restart_after: None, at });
             }
             Change::Message(message, fault) => {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use leaseline::scenario::{
-    ACTIONS, DEFAULT_SCENARIO, Document, FAULTS, OBJECTS, compile, gallery, gallery_entry, print,
+    DEFAULT_SCENARIO, Document, Scenario, compile, gallery, gallery_entry, print,
 };
 use proptest::prelude::*;
 use proptest::strategy::ValueTree as _;
@@ -15,7 +15,8 @@ use leaseline_verify::strategy::scenarios;
 proptest! {
     #[test]
     fn a_printed_scenario_reads_back_as_itself(scenario in scenarios()) {
-        let text = serde_json::to_string(&print(&scenario)).unwrap();
+        let text = serde_json::to_string(&scenario).unwrap();
+        prop_assert_eq!(&serde_json::from_str::<Scenario>(&text).unwrap(), &scenario);
         let document = Document::parse(&text).unwrap_or_else(|errors| panic!("{errors}\n{text}"));
         prop_assert_eq!(&document.scenario, &scenario);
         prop_assert!(compile(&scenario).is_ok());
@@ -59,6 +60,25 @@ fn a_list_of_one_check_is_printed_as_the_word() {
     }
 }
 
+#[test]
+fn an_expected_token_may_be_a_range() {
+    for (min, n_mismatches) in [(1, 0), (2, 1)] {
+        let file = json!({
+            "leaseline": 1,
+            "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }],
+            "expect": { "grants": [{ "token": { "min": min } }] },
+        });
+        let document = Document::from_value(file).unwrap();
+        let run = document.scenario.run().unwrap();
+        let mismatches = leaseline::property::compare(
+            &document.expect.unwrap(),
+            &run.report,
+            &run.plan.run_info,
+        );
+        assert_eq!(mismatches.len(), n_mismatches);
+    }
+}
+
 /// Collects every path of keys in a value, without indexes.
 fn keys(value: &Value, path: &str, found: &mut BTreeSet<String>) {
     match value {
@@ -82,30 +102,22 @@ fn random_scenarios_use_every_key() {
     }
     let used: BTreeSet<&str> =
         found.iter().filter_map(|path| path.rsplit_once('.')).map(|(_, key)| key).collect();
-    const OF_THE_FILE: [&str; 19] = [
-        "variant",
-        "expectedGrant",
-        "expectedWrite",
-        "findings",
-        "bounds",
-        "protection",
-        "nothing",
-        "scenario",
-        "service",
-        "lesson",
-        "lessonStep",
-        "answer",
-        "task",
-        // `group.rs` prints and reads these.
-        "group",
-        "groupStart",
-        "followerStart",
-        "transfer",
-        "expectedLeader",
-        "expectedRead",
+    // Random scenarios have no variants, expectations or lessons.
+    let skipped = [
+        "Variant",
+        "Operation",
+        "Expect",
+        "Bounds",
+        "Protection",
+        "Lesson",
+        "Answer",
+        "Task",
+        "Service",
     ];
-    let objects = OBJECTS.iter().filter(|(name, _)| !OF_THE_FILE.contains(name));
-    let keys = objects.flat_map(|(_, keys)| *keys).chain(ACTIONS).chain(FAULTS);
-    let missing: Vec<&&str> = keys.filter(|key| !used.contains(*key)).collect();
+    let keys = crate::schema::vocabulary(
+        |name| !skipped.iter().any(|prefix| name.starts_with(prefix)),
+        "properties",
+    );
+    let missing: Vec<_> = keys.iter().filter(|key| !used.contains(key.as_str())).collect();
     assert!(missing.is_empty(), "random scenarios never use {missing:?}");
 }

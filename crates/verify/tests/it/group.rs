@@ -211,8 +211,8 @@ fn errors_name_the_place_and_what_is_allowed() {
         "service": { "ttl": "5s" },
         "group": {
             "replicas": [{ "name": "A" }, { "name": "B", "clock": { "rate_ppm": 600000 } }],
-            "reads": "leases", "heartbeat": "2s", "drift_allowance_ppm": 500001,
-            "without": ["quiet-restat"], "writes_to": "disk",
+            "heartbeat": "2s", "drift_allowance_ppm": 500001,
+            "writes_to": "disk",
             "start": {
                 "leader": "A", "term": 0,
                 "followers": [{ "name": "A" }, { "name": "B", "first_timeout": "900ms" }, { "name": "B" }]
@@ -226,8 +226,6 @@ fn errors_name_the_place_and_what_is_allowed() {
         ]
     }"#;
     let expected = "\
-group.reads: must be \"read-index\", \"lease\", \"lease-without-clock\", \"local\" or \"log\" (found \"leases\"; did you mean \"lease\"?)
-group.without[0]: must be \"vote-refusal\", \"quiet-restart\", \"lease-ends-at-transfer\", \"check-for-each-read\" or \"monotonic-clock\" (found \"quiet-restat\"; did you mean \"quiet-restart\"?)
 service: cannot stand beside a group of replicas: there is no lock service then
 group.replicas: must be 3 to 7 replicas (found 2)
 group.replicas[1].clock.rate_ppm: must be from -500000 to 500000 (found 600000)

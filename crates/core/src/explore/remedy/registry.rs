@@ -4,7 +4,9 @@
 use crate::explore::remedy::protection::{depends_on_read, phrase};
 use crate::protocol::{CountedFrom, InFlight, LearnsOfLoss, ReleaseChecks, Ttl};
 use crate::resource::Check;
-use crate::scenario::{Action, CheckHow, Client, Resource, Scenario, Step, lease_settings};
+use crate::scenario::{
+    Action, CheckHow, CheckStep, Client, Resource, Scenario, Step, lease_settings,
+};
 use crate::time::Duration;
 use crate::trace::words;
 
@@ -193,7 +195,7 @@ fn renew(site: &mut Site<'_>) -> Option<String> {
 
 fn check_first(site: &mut Site<'_>) -> Option<String> {
     let writes = site.writes_there();
-    let check = Action::Check { how: CheckHow::Service, or: None };
+    let check = Action::Check(CheckStep { how: CheckHow::Service, or: None });
     let mut is_new = false;
     for client in holders(site.scenario) {
         is_new |= insert_before(&mut client.steps, &writes, &check);
@@ -205,7 +207,7 @@ fn stop_in_time(site: &mut Site<'_>) -> Option<String> {
     let ttl = site.ttl?;
     let margin = Duration::from_micros(ttl.micros() / 5);
     let writes = site.writes_there();
-    let check = Action::Check { how: CheckHow::Local, or: None };
+    let check = Action::Check(CheckStep { how: CheckHow::Local, or: None });
     let mut is_new = false;
     for client in holders(site.scenario) {
         let old = client.lease;

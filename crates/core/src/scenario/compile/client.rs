@@ -8,7 +8,7 @@ use crate::protocol::{AfterRestart, LearnsOfLoss, LeaseChoices, LeaseSettings};
 use crate::scenario::compile::{Compiler, defaults};
 use crate::scenario::program::{Flat, FlatKind, find, flatten};
 use crate::scenario::{
-    Action, CheckHow, Client, Pause, PauseCause, PauseStart, ServedBy, Word as _, Write,
+    Action, CheckHow, CheckStep, Client, Pause, PauseCause, PauseStart, ServedBy, Word as _, Write,
 };
 use crate::trace::{PauseInfo, StepInfo};
 
@@ -123,10 +123,10 @@ impl<'a> Compiler<'a> {
             Action::Work(length) => OpKind::Work(*length),
             Action::Wait(length) => OpKind::Wait(*length),
             Action::WaitUntil(at) => OpKind::WaitUntil(*at),
-            Action::Check { how: CheckHow::Local, or } => {
+            Action::Check(CheckStep { how: CheckHow::Local, or }) => {
                 OpKind::CheckLocal { or: or.unwrap_or(Else::Exit) }
             }
-            Action::Check { how: CheckHow::Service, or } => {
+            Action::Check(CheckStep { how: CheckHow::Service, or }) => {
                 OpKind::CheckService { or: or.unwrap_or(Else::Exit) }
             }
             Action::Read { from, served_by } => OpKind::Read {

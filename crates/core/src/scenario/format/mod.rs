@@ -1,241 +1,155 @@
-//! The format's objects: a struct here is declared with its keys, and is read and printed by them.
+//! The top level of a scenario file, and the serde implementations that cannot be derived.
 
-mod fault;
-mod pause;
-mod service;
-mod step;
+/// Implements `JsonSchema` with an expression. The schema is inlined unless it is `named`.
+macro_rules! impl_schema {
+    ($type:ty, named: $named:literal, |$generator:pat_param| $schema:expr) => {
+        impl schemars::JsonSchema for $type {
+            fn inline_schema() -> bool {
+                !$named
+            }
 
-pub(super) use service::pair;
+            fn schema_name() -> std::borrow::Cow<'static, str> {
+                stringify!($type).into()
+            }
 
-use serde_json::{Map, Value};
+            fn json_schema($generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
+                $schema
+            }
+        }
+    };
+}
 
-use crate::protocol::{LeaseChoices, Ttl};
-use crate::resource::{Check, Checks};
+mod adapters;
+mod scalars;
+mod schema;
+mod settings;
+
+use std::collections::BTreeMap;
+
+use schemars::JsonSchema;
+use serde::de::{DeserializeOwned, Error as _};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde_json::Value;
+
+pub(super) use adapters::{EmptyObject, Integer, RunsOrStops, Shorthand};
+pub use schema::schema;
+pub(super) use settings::SystemSettings;
+
+use crate::codec::{self, Segment, found, pairs};
+use crate::property::Expectation;
+use crate::scenario::document::MAX_VARIANTS;
 use crate::scenario::error::Place;
-use crate::scenario::read::{self, Object};
-use crate::scenario::{Errors, Word};
-use crate::setting::{self, Kind, Setting, Typed as _};
-use crate::time::{Duration, Instant, Offset};
+use crate::scenario::model::ScenarioKeys;
+use crate::scenario::{Began, Errors, Lesson, Operation, Scenario};
 
-/// A type that stands in a scenario.
-pub(super) trait Format: Sized {
-    /// Reads it, or tells what is wrong.
-    fn read(value: &Value, place: &Place<'_>, errors: &mut Errors) -> Option<Self>;
+/// The version of the file format.
+const VERSION: u64 = 1;
 
-    /// Its JSON.
-    fn print(&self) -> Value;
+/// A scenario file, as described in docs/scenario-format.md. Leaseline also checks rules that a schema
+/// cannot express, such as that names exist.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(title = "Leaseline scenario, format 1")]
+pub(super) struct File {
+    /// The location of this schema, for editors. Leaseline ignores it.
+    #[serde(rename = "$schema")]
+    #[schemars(extend("x-kind" = "hidden"))]
+    _schema: Option<String>,
+    /// The version of the file format.
+    #[serde(rename = "leaseline")]
+    #[schemars(extend("const" = VERSION, "x-kind" = "hidden"))]
+    _version: u64,
+    #[serde(rename = "$flatten", with = "ScenarioKeys")]
+    pub(super) scenario: Scenario,
+    /// Modified versions of the scenario, by name.
+    #[schemars(with = "BTreeMap<String, VariantKeys>")]
+    #[serde(default, deserialize_with = "pairs::deserialize")]
+    #[schemars(extend("maxProperties" = MAX_VARIANTS, "x-kind" = "hidden"))]
+    pub(super) variants: Vec<(String, VariantKeys)>,
+    /// The expected outcome.
+    #[schemars(extend("x-kind" = "hidden"))]
+    pub(super) expect: Option<Expectation>,
+    /// A lesson that walks through the scenario.
+    pub(super) lesson: Option<Lesson<String, String>>,
 }
 
-/// Declares structs with their keys. A key that is `need`ed must be there; one that `may` be there is
-/// an `Option`; an omitted `own` one is its type's default, and a default is not printed. A field
-/// that is called otherwise than its key has the key behind it.
-macro_rules! objects {
-    ($($(#[$meta:meta])* pub struct $name:ident {
-        $($(#[$about:meta])* $mode:ident $field:ident $($key:literal)?: $type:ty,)*
-    })*) => {$(
-        $(#[$meta])*
-        #[derive(Clone, Debug, Default, PartialEq, Eq)]
-        pub struct $name {
-            $($(#[$about])* pub $field: $crate::scenario::format::key!(type $mode $type),)*
-        }
+/// A modified version of the scenario.
+#[derive(Deserialize, JsonSchema)]
+#[serde(rename = "Variant", deny_unknown_fields)]
+pub(super) struct VariantKeys {
+    /// The title shown instead of the variant's name.
+    pub(super) title: Option<String>,
+    /// A JSON Patch (RFC 6902) to apply to the scenario.
+    pub(super) patch: Vec<Operation>,
+    /// The expected outcome of the variant.
+    // Parsed after patching, because its times of day depend on the variant's `began`.
+    #[schemars(with = "Option<Expectation>")]
+    pub(super) expect: Option<Value>,
+}
 
-        impl $name {
-            /// Its keys, in the order of printing.
-            pub const KEYS: &'static [&'static str] =
-                &[$($crate::scenario::format::key!(name $field $($key)?)),*];
-
-            /// Reads the keys of an object that may have others, too.
-            pub(super) fn read_keys(
-                object: &$crate::scenario::read::Object<'_>,
-                errors: &mut $crate::scenario::Errors,
-            ) -> Self {
-                $(let $field = $crate::scenario::format::key!(
-                    read $mode object errors ($crate::scenario::format::key!(name $field $($key)?))
-                );)*
-                Self { $($field),* }
+impl File {
+    /// Deserializes a file without validating it.
+    pub(super) fn from_value(value: &Value) -> Result<Self, Errors> {
+        // These two keys determine how the rest is read.
+        match value.get("leaseline") {
+            None if value.is_object() => return Err(Errors::one("leaseline", "is missing")),
+            Some(version) if *version != VERSION => {
+                let found = found(version);
+                let message =
+                    format!("must be {VERSION}, the version of the format (found {found})");
+                return Err(Errors::one("leaseline", message));
             }
-
-            /// Puts its keys into an object.
-            pub(super) fn print_keys(&self, object: &mut serde_json::Map<String, serde_json::Value>) {
-                $(if let Some(value) =
-                    $crate::scenario::format::key!(print $mode (&self.$field))
-                {
-                    let key = $crate::scenario::format::key!(name $field $($key)?);
-                    object.insert(key.to_owned(), value);
-                })*
-            }
+            _ => {}
         }
-
-        impl $crate::scenario::format::Format for $name {
-            fn read(
-                value: &serde_json::Value,
-                place: &$crate::scenario::error::Place<'_>,
-                errors: &mut $crate::scenario::Errors,
-            ) -> Option<Self> {
-                let object =
-                    $crate::scenario::read::Object::open(value, place, Self::KEYS, errors)?;
-                Some(Self::read_keys(&object, errors))
-            }
-
-            fn print(&self) -> serde_json::Value {
-                let mut object = serde_json::Map::new();
-                self.print_keys(&mut object);
-                object.into()
-            }
-        }
-    )*};
-}
-
-/// The parts of [`objects`] that differ from key to key.
-macro_rules! key {
-    (type may $type:ty) => { Option<$type> };
-    (type $mode:ident $type:ty) => { $type };
-    (name $field:ident) => { stringify!($field) };
-    (name $field:ident $key:literal) => { $key };
-    (read need $object:ident $errors:ident ($key:expr)) => {
-        $object.need($key, $errors, $crate::scenario::format::Format::read).unwrap_or_default()
-    };
-    (read may $object:ident $errors:ident ($key:expr)) => {
-        $object.get($key, $errors, $crate::scenario::format::Format::read)
-    };
-    (read own $object:ident $errors:ident ($key:expr)) => {
-        $object.get($key, $errors, $crate::scenario::format::Format::read).unwrap_or_default()
-    };
-    (print need ($field:expr)) => { Some($crate::scenario::format::Format::print($field)) };
-    (print may ($field:expr)) => { $field.as_ref().map($crate::scenario::format::Format::print) };
-    (print own ($field:expr)) => { $crate::scenario::format::unless_default($field) };
-}
-pub(super) use {key, objects};
-
-/// The JSON of a value, unless it is what an omitted key means.
-pub(super) fn unless_default<T: Format + Default + PartialEq>(value: &T) -> Option<Value> {
-    (*value != T::default()).then(|| value.print())
-}
-
-/// Types that are read by one function and printed by one expression.
-macro_rules! plain {
-    ($($type:ty: $read:expr, |$value:ident| $print:expr;)*) => {$(
-        impl Format for $type {
-            fn read(value: &Value, place: &Place<'_>, errors: &mut Errors) -> Option<Self> {
-                $read(value, place, errors)
-            }
-
-            fn print(&self) -> Value {
-                let $value = self;
-                $print.into()
-            }
-        }
-    )*};
-}
-
-plain! {
-    String: read::text, |text| text.as_str();
-    bool: read::flag, |flag| *flag;
-    u32: read::whole, |number| *number;
-    u64: read::whole, |number| *number;
-    i32: read::signed, |number| *number;
-    Duration: read::duration, |length| length.to_string();
-    Instant: read::instant, |at| at.to_string();
-    Offset: read::offset, |offset| offset.to_string();
-    [String; 2]: pair, |pair| pair.to_vec();
-}
-
-impl<T: Word> Format for T {
-    fn read(value: &Value, place: &Place<'_>, errors: &mut Errors) -> Option<Self> {
-        read::word(value, place, errors)
-    }
-
-    fn print(&self) -> Value {
-        self.format_word().into()
+        let began = value.get("began").map(|began| decode(began, &Place::Root.key("began"), None));
+        decode(value, &Place::Root, began.transpose()?.as_ref())
     }
 }
 
-impl<T: Format + Clone + Default> Format for Vec<T> {
-    fn read(value: &Value, place: &Place<'_>, errors: &mut Errors) -> Option<Self> {
-        Some(read::list(value, place, errors, T::read, T::default()))
-    }
+/// Deserializes the part of a file at `place`. Times of day are relative to `began`.
+pub(super) fn decode<T: DeserializeOwned>(
+    value: &Value,
+    place: &Place<'_>,
+    began: Option<&Began>,
+) -> Result<T, Errors> {
+    codec::from_value(&Began::without_times(began, value))
+        .map_err(|error| Errors::one(join(place, &error.path), error.message))
+}
 
-    fn print(&self) -> Value {
-        self.iter().map(T::print).collect()
+fn join(place: &Place<'_>, path: &[Segment]) -> String {
+    match path {
+        [] => place.to_string(),
+        [Segment::Key(key), rest @ ..] => join(&place.key(key), rest),
+        [Segment::Index(index), rest @ ..] => join(&place.item(*index), rest),
     }
 }
 
-/// One word, or a list of several.
-impl Format for Checks {
-    fn read(value: &Value, place: &Place<'_>, errors: &mut Errors) -> Option<Self> {
-        let Value::Array(items) = value else {
-            return read::word::<Check>(value, place, errors).map(Self::from);
-        };
-        let word = |(i, item)| read::word(item, &place.item(i), errors);
-        // All of them are read, so that all errors are told.
-        let checks: Vec<Option<Check>> = items.iter().enumerate().map(word).collect();
-        checks.into_iter().collect::<Option<Vec<Check>>>().map(Self::from)
+/// Returns a scenario in the file format, using short forms and leaving out omitted keys.
+pub fn print(scenario: &Scenario) -> Value {
+    #[derive(Serialize)]
+    struct Versioned<'a> {
+        leaseline: u64,
+        #[serde(rename = "$flatten", with = "ScenarioKeys")]
+        scenario: &'a Scenario,
     }
 
-    fn print(&self) -> Value {
-        match self.only() {
-            Some(check) => check.print(),
-            None => self.as_slice().iter().map(Check::print).collect(),
-        }
+    let mut value = codec::to_value(&Versioned { leaseline: VERSION, scenario });
+    if let Some(began) = &scenario.began {
+        began.put_times(&mut value);
+    }
+    value
+}
+
+impl Serialize for Scenario {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        print(self).serialize(serializer)
     }
 }
 
-impl Format for Ttl {
-    fn read(value: &Value, place: &Place<'_>, errors: &mut Errors) -> Option<Self> {
-        read::setting(Kind::OR_NEVER, value, place, errors).and_then(Self::from_value)
-    }
-
-    fn print(&self) -> Value {
-        self.to_value().to_string().into()
-    }
-}
-
-impl Format for LeaseChoices {
-    fn read(value: &Value, place: &Place<'_>, errors: &mut Errors) -> Option<Self> {
-        let object = Object::open(value, place, Self::KEYS, errors)?;
-        let mut lease = Self::default();
-        for Setting { key, kind, .. } in Self::SETTINGS {
-            let chosen = object.value(key);
-            let value = chosen.and_then(|it| read::setting(*kind, it, &place.key(key), errors));
-            value.into_iter().for_each(|value| lease.set(key, value));
-        }
-        Some(lease)
-    }
-
-    fn print(&self) -> Value {
-        let chosen = |it: &Setting| Some((it.key.to_owned(), self.get(it.key)?.print()));
-        Value::Object(Self::SETTINGS.iter().filter_map(chosen).collect())
-    }
-}
-
-impl setting::Value {
-    /// The value as JSON.
-    pub(super) fn print(self) -> Value {
-        match self {
-            Self::Number(number) => number.into(),
-            text => text.to_string().into(),
-        }
-    }
-}
-
-/// An object that is printed key by key.
-#[derive(Default)]
-struct Printed(Map<String, Value>);
-
-impl Printed {
-    fn json(&mut self, key: &str, value: Value) {
-        self.0.insert(key.to_owned(), value);
-    }
-
-    fn put(&mut self, key: &str, value: &impl Format) {
-        self.json(key, value.print());
-    }
-
-    fn some(&mut self, key: &str, value: &Option<impl Format>) {
-        value.iter().for_each(|value| self.put(key, value));
-    }
-
-    fn done(self) -> Value {
-        Value::Object(self.0)
+/// Checks only keys and types; [`Scenario::run`] validates the rest.
+impl<'de> Deserialize<'de> for Scenario {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let file = File::from_value(&Value::deserialize(deserializer)?);
+        file.map(|file| file.scenario).map_err(D::Error::custom)
     }
 }

@@ -49,7 +49,6 @@ fn on_one_line(value: &Value) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::json::parse_any;
 
     #[test]
     fn what_is_long_is_broken_into_lines() {
@@ -67,6 +66,6 @@ mod tests {
             "}",
         ];
         assert_eq!(text, expected.join("\n"));
-        assert_eq!(parse_any(&text), Ok(value));
+        assert_eq!(text.parse::<Value>().unwrap(), value);
     }
 }

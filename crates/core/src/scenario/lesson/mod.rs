@@ -1,68 +1,95 @@
-//! A lesson: a scenario told step by step, with questions and tasks. It stands beside the scenario in
-//! the same file, so that a teacher can write one, link it and embed it.
+//! Lessons, which walk through a scenario with questions and tasks.
+//!
+//! The types are generic over their text. They deserialize with plain strings, whose marks are then
+//! resolved against the scenario that each step shows.
 
-mod read;
+mod resolve;
 mod text;
 mod verify;
 
+use std::collections::BTreeMap;
+
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+pub(super) use resolve::resolve;
 pub use text::{Mark, Paragraph, Span, parse_mark};
 pub use verify::verify_lesson;
 
-pub(super) use read::read;
-
+use crate::codec::pairs;
 use crate::property::Expectation;
-use crate::scenario::json_patch::Operation;
+use crate::scenario::Operation;
 use crate::time::Instant;
 
-/// The steps of a lesson. Its question is the scenario's title.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Lesson {
-    /// What rows of the drawing are called in this lesson, by the name of the process; and under
-    /// `tokens`, what a token is called.
+/// A lesson. Its title is the scenario's.
+#[derive(Clone, Debug, Default, PartialEq, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Lesson<Text = Vec<Paragraph>, Line: Default = Paragraph> {
+    /// Labels for the rows of the drawing, by process name. The key `tokens` renames tokens.
+    #[serde(default, deserialize_with = "pairs::deserialize")]
+    #[schemars(with = "BTreeMap<String, String>", extend("x-kind" = "json"))]
     pub rows: Vec<(String, String)>,
-    /// At least one.
-    pub steps: Vec<LessonStep>,
+    /// The steps.
+    #[schemars(length(min = 1))]
+    pub steps: Vec<LessonStep<Text, Line>>,
 }
 
-/// One step: a text beside the drawing, and perhaps a question or a task.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct LessonStep {
-    /// What is said.
-    pub say: Vec<Paragraph>,
-    /// What comes later is hidden; none: nothing is.
+/// One step of a lesson: a text, and optionally a question or a task.
+#[derive(Clone, Debug, Default, PartialEq, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct LessonStep<Text = Vec<Paragraph>, Line: Default = Paragraph> {
+    /// Paragraphs separated by blank lines. `[words](A.write#1)` points at the drawing, and `*word*`
+    /// introduces a term.
+    #[schemars(extend("x-kind" = "prose"))]
+    pub say: Text,
+    /// Hides the events after this instant (default: shows the whole run).
     pub until: Option<Instant>,
-    /// Which variant is shown; none: the scenario itself.
+    /// The variant to show. In a file, it defaults to that of the previous step, and an empty string
+    /// selects the base scenario.
     pub variant: Option<String>,
-    /// The answers to the question that the last paragraph asks.
-    pub ask: Vec<Answer>,
-    /// What is to be done before the step is over.
+    /// The possible answers to the question in the last paragraph.
+    #[serde(default)]
+    pub ask: Vec<Answer<Line>>,
+    /// A task to solve.
     pub task: Option<Task>,
 }
 
-/// An answer to a question.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Answer {
-    /// What can be chosen.
-    pub answer: Vec<Span>,
-    /// What is said to whoever chose it.
-    pub reply: Vec<Span>,
-    /// Whether it is right.
+/// A possible answer to a question.
+#[derive(Clone, Debug, Default, PartialEq, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Answer<Line: Default = Paragraph> {
+    /// The text of the answer.
+    #[schemars(extend("x-kind" = "prose"))]
+    pub answer: Line,
+    /// The feedback for choosing it.
+    #[serde(default)]
+    #[schemars(extend("x-kind" = "prose"))]
+    pub reply: Line,
+    /// Whether the answer is correct (default `false`).
+    #[serde(default)]
     pub right: bool,
-    /// The variant in which a wrong answer fails.
+    /// A variant that shows why the answer is wrong.
     pub variant: Option<String>,
 }
 
-/// Something to be changed in the scenario, until a run of it is as expected.
-#[derive(Clone, Debug, Default, PartialEq)]
+/// An exercise: edit the scenario until its run meets an expectation.
+#[derive(Clone, Debug, Default, PartialEq, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
 pub struct Task {
-    /// What the run must come to.
+    /// The goal.
+    #[schemars(extend("x-kind" = "json"))]
     pub expect: Expectation,
-    /// A change that solves the task; none where the author keeps it.
+    /// A JSON Patch that solves the task.
+    #[schemars(extend("x-kind" = "json"))]
     pub answer: Option<Vec<Operation>>,
-    /// The places in the scenario that may be changed, as JSON Pointers.
+    /// JSON Pointers to the values that may be edited (default: those that `answer` changes).
+    #[serde(default)]
+    #[schemars(extend("x-kind" = "json"))]
     pub change: Vec<String>,
-    /// What helps.
+    /// A hint.
+    #[schemars(extend("x-kind" = "prose"))]
     pub hint: Option<String>,
-    /// What is said when it is solved.
+    /// The text shown when the task is solved.
+    #[schemars(extend("x-kind" = "prose"))]
     pub done: Option<String>,
 }

@@ -1,9 +1,9 @@
 //! The text of a lesson: paragraphs in which `[words](mark)` points at the drawing and `*word*`
 //! introduces a word.
 
+use crate::codec::quoted;
 use crate::protocol::MessageName;
 use crate::scenario::names::{Names, ordinal};
-use crate::scenario::read::quoted;
 use crate::scenario::{Scenario, parse_duration};
 use crate::time::Instant;
 

@@ -1,19 +1,12 @@
 //! Whether a lesson works: its marks are there when they are named, and its tasks can be solved and
 //! are not solved from the start.
 
-use crate::property::{Report, compare};
+use crate::property::compare;
 use crate::scenario::error::Place;
 use crate::scenario::lesson::{Mark, Span, Task};
-use crate::scenario::{Document, Plan, compile, patch, read, simulate};
+use crate::scenario::{Document, Run, patch};
 use crate::time::Instant;
-use crate::trace::{Trace, What};
-
-/// One run of what a step shows.
-struct Ran {
-    plan: Plan,
-    trace: Trace,
-    report: Report,
-}
+use crate::trace::What;
 
 /// Everything wrong with a document's lesson that only running it can show.
 pub fn verify_lesson(document: &Document) -> Vec<String> {
@@ -25,10 +18,10 @@ pub fn verify_lesson(document: &Document) -> Vec<String> {
             None => Ok(document.clone()),
         };
         let Ok(shown) = shown else { continue };
-        let Some(ran) = run(&shown.scenario) else { continue };
-        let until = step.until.unwrap_or(ran.plan.until());
+        let Ok(run) = shown.scenario.run() else { continue };
+        let until = step.until.unwrap_or(run.plan.until());
         for (words, mark) in step.say.iter().flatten().filter_map(marked) {
-            match appears(&ran, mark) {
+            match appears(&run, mark) {
                 None => add(format!("say: [{words}] points at what does not happen in this run")),
                 Some(at) if at > until && step.task.is_none() => add(format!(
                     "say: [{words}] points at what happens at {at}, and the step shows time until \
@@ -38,19 +31,19 @@ pub fn verify_lesson(document: &Document) -> Vec<String> {
             }
         }
         let Some(task) = &step.task else { continue };
-        if is_solved(task, &ran) {
+        if is_solved(task, &run) {
             add("task: is solved from the start".to_owned());
         }
         if let Some(answer) = &task.answer {
             match patch::apply(&shown.value, answer, &Place::Root.key("answer")) {
                 Err(errors) => add(format!("task.{errors}")),
                 Ok(value) => {
-                    let mut errors = crate::scenario::Errors::default();
-                    let solved = run(&read::scenario(&value, &mut errors));
-                    if !errors.0.is_empty() {
-                        add(format!("task.answer: makes the scenario wrong: {errors}"));
-                    } else if !solved.is_some_and(|ran| is_solved(task, &ran)) {
-                        add("task.answer: does not solve the task".to_owned());
+                    match Document::from_value(value).and_then(|solved| solved.scenario.run()) {
+                        Err(errors) => {
+                            add(format!("task.answer: makes the scenario invalid: {errors}"))
+                        }
+                        Ok(run) if is_solved(task, &run) => {}
+                        Ok(_) => add("task.answer: does not solve the task".to_owned()),
                     }
                 }
             }
@@ -59,15 +52,8 @@ pub fn verify_lesson(document: &Document) -> Vec<String> {
     wrong
 }
 
-fn run(scenario: &crate::scenario::Scenario) -> Option<Ran> {
-    let plan = compile(scenario).ok()?.plan;
-    let trace = simulate(&plan);
-    let report = Report::new(&plan.run_info, &plan.config(), &trace);
-    Some(Ran { plan, trace, report })
-}
-
-fn is_solved(task: &Task, ran: &Ran) -> bool {
-    compare(&task.expect, &ran.report, &ran.plan.run_info).is_empty()
+fn is_solved(task: &Task, run: &Run) -> bool {
+    compare(&task.expect, &run.report, &run.plan.run_info).is_empty()
 }
 
 fn marked(span: &Span) -> Option<(&str, &Mark)> {
@@ -78,21 +64,21 @@ fn marked(span: &Span) -> Option<(&str, &Mark)> {
 }
 
 /// When what a mark points at first appears; none: never.
-fn appears(ran: &Ran, mark: &Mark) -> Option<Instant> {
-    let mut records = ran.trace.records.iter();
+fn appears(run: &Run, mark: &Mark) -> Option<Instant> {
+    let mut records = run.trace.records.iter();
     match mark {
         Mark::Process(_) | Mark::Beliefs | Mark::Tokens => Some(Instant::ZERO),
         Mark::Instant(at) => Some(*at),
-        Mark::Grant(n) => ran.report.history.grants.get(n - 1).map(|grant| grant.at),
+        Mark::Grant(n) => run.report.history.grants.get(n - 1).map(|grant| grant.at),
         Mark::Message(name) => records.find_map(|record| match record.what {
             What::Sent { label, .. } if label == name.label() => Some(record.at),
             _ => None,
         }),
         Mark::Pause(client, n) => {
-            let pauses = &ran.plan.run_info.pauses;
+            let pauses = &run.plan.run_info.pauses;
             let is_it = |number: u16| {
                 let pause = &pauses[usize::from(number)];
-                pause.place + 1 == *n && ran.plan.run_info.name(pause.process) == client
+                pause.place + 1 == *n && run.plan.run_info.name(pause.process) == client
             };
             records.find_map(|record| match record.what {
                 What::PauseBegan { pause, .. } if is_it(pause) => Some(record.at),

@@ -249,7 +249,7 @@ mod tests {
         let client = scenario.clients[0].clone();
         for i in 0..60 {
             let mut more = client.clone();
-            more.name = format!("C{i}");
+            more.name = format!("C{i}").into();
             while more.steps.len() < 15 {
                 more.steps.push(more.steps[1].clone());
             }

@@ -90,7 +90,7 @@ impl<'a> Rules<'a> {
                 }
                 self.steps(&place.key("steps"), steps);
             }
-            Action::TryAcquire { .. } | Action::Check { .. } | Action::Release | Action::Exit => {}
+            Action::TryAcquire { .. } | Action::Check(_) | Action::Release | Action::Exit => {}
         }
     }
 

@@ -1,7 +1,7 @@
 //! Rules for faults.
 
+use crate::codec::one_of;
 use crate::scenario::error::Place;
-use crate::scenario::read::one_of;
 use crate::scenario::rules::Rules;
 use crate::scenario::{Cut, Fault, quoted};
 use crate::time::{Duration, Instant};

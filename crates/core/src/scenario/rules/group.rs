@@ -1,15 +1,15 @@
 //! Rules for the group of replicas that keep a register.
 
+use crate::codec::listed;
 use crate::scenario::compile::defaults;
 use crate::scenario::error::Place;
-use crate::scenario::read::{listed, too_large};
-use crate::scenario::rules::{MAX_RATE_PPM, Rules};
+use crate::scenario::rules::{MAX_RATE_PPM, Rules, too_large};
 use crate::scenario::{Group, Scenario, Service, quoted};
 
 /// How many replicas a group may have. With fewer than three, none may fail.
-pub(super) const REPLICAS: std::ops::RangeInclusive<usize> = 3..=7;
+pub(crate) const REPLICAS: std::ops::RangeInclusive<usize> = 3..=7;
 /// The highest term that a run may begin with: there must be room for elections.
-const MAX_TERM: u32 = 1_000_000;
+pub(crate) const MAX_TERM: u32 = 1_000_000;
 
 impl Rules<'_> {
     pub(super) fn group(&mut self, place: &Place<'_>, group: &Group, scenario: &Scenario) {
@@ -96,7 +96,7 @@ impl Rules<'_> {
             let found = quoted(&transfer.from);
             if transfer.from == transfer.to {
                 let others: Vec<&str> =
-                    self.names.nodes().filter(|name| *name != transfer.from).collect();
+                    self.names.nodes().filter(|name| transfer.from != *name).collect();
                 let message = format!("must be {} (found {found})", listed(&others, "or"));
                 self.errors.add(place.key("to"), message);
             }

@@ -2,6 +2,7 @@
 //! exist. They are judged on the scenario itself, because the page changes it without JSON.
 
 mod client;
+mod expect;
 mod fault;
 mod group;
 mod resource;
@@ -9,15 +10,17 @@ mod service;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::codec::listed;
 use crate::lease::System;
 use crate::scenario::error::Place;
 use crate::scenario::names::{NODE_NAMES, Names, SERVICE};
 use crate::scenario::program::n_steps;
-use crate::scenario::read::{listed, too_large};
-use crate::scenario::{Clock, Errors, Scenario, quoted};
+use crate::scenario::{Clock, Errors, ProcessName, Scenario, quoted};
 use crate::time::{Duration, HORIZON, Instant};
 
 pub use client::objection;
+pub(super) use expect::expectation;
+pub(super) use group::{MAX_TERM, REPLICAS};
 use service::wrong_name;
 
 /// The most clients a scenario may have.
@@ -123,7 +126,7 @@ impl<'a> Rules<'a> {
         limit("clients", pauses as u64, MAX_PAUSES as u64, "pauses in all");
         limit("faults", scenario.faults.len() as u64, MAX_FAULTS as u64, "faults");
         match scenario.group {
-            Some(_) => limit("group", n_nodes as u64, *group::REPLICAS.end() as u64, "replicas"),
+            Some(_) => limit("group", n_nodes as u64, *REPLICAS.end() as u64, "replicas"),
             None => limit("service", n_nodes as u64, NODE_NAMES.len() as u64, "nodes"),
         }
     }
@@ -185,7 +188,7 @@ impl<'a> Rules<'a> {
     }
 
     /// The ends of a link: two processes.
-    fn pair(&mut self, place: &Place<'_>, pair: &[String; 2]) {
+    fn pair(&mut self, place: &Place<'_>, pair: &[ProcessName; 2]) {
         for (i, name) in pair.iter().enumerate() {
             self.process(&place.item(i), name);
         }
@@ -271,7 +274,11 @@ impl<'a> Rules<'a> {
     }
 }
 
-/// What holds for every text.
+fn too_large(max: u64, found: u64) -> String {
+    format!("must be at most {max} (found {found})")
+}
+
+/// Checks the length and the characters of a string.
 pub(super) fn text(place: &Place<'_>, text: &str, errors: &mut Errors) {
     if text.len() > MAX_TEXT {
         errors.add(place, format!("may have at most {MAX_TEXT} bytes (found {})", text.len()));

@@ -64,7 +64,7 @@ fn an_old_answer_to_a_read_sent_early_is_allowed_and_not_called_fresh() {
 /// From the gallery, with one more fault.
 fn with_fault(name: &str, fault: Value) -> Scene {
     let entry = leaseline::scenario::gallery_entry(name).expect("the gallery has it");
-    let mut value = leaseline::scenario::json::parse_any(entry.json).expect("it is JSON");
+    let mut value: serde_json::Value = serde_json::from_str(entry.json).expect("it is JSON");
     value["faults"].as_array_mut().expect("it has faults").push(fault);
     scene(&run_text(&value.to_string()), &Layout::full(1300))
 }

@@ -1,101 +1,23 @@
 //! What an author expects of a run, and where a run differs from it.
 
+mod model;
+
 use std::fmt;
 
+pub use model::{
+    Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader, ExpectedRead,
+    ExpectedWrite, Protection,
+};
+
 use crate::id::{FencingToken, ProcessId};
-use crate::property::{FindingId, Metric, Report, Verdict};
-use crate::protocol::{Outcome, Reason};
+use crate::property::{FindingId, Report};
+use crate::protocol::Reason;
 use crate::time::{Duration, Instant, TimeRange};
 use crate::trace::RunInfo;
 use crate::trace::history::{GroupHistory, RegisterOperation, RoleSpan};
 
 /// How much a time may differ from the one expected.
 const TOLERANCE: u64 = 1000;
-
-/// The `expect` block of a scenario or variant. What is not named is not compared.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Expectation {
-    pub verdict: Option<Verdict>,
-    /// All grants, in order.
-    pub grants: Option<Vec<ExpectedGrant>>,
-    /// All writes, in the order of the resources' decisions.
-    pub writes: Option<Vec<ExpectedWrite>>,
-    /// Of a group: all leaders, in order.
-    pub leaders: Option<Vec<ExpectedLeader>>,
-    /// Of a group: all reads of the register, in the order of asking.
-    pub reads: Option<Vec<ExpectedRead>>,
-    /// What resources hold at the end, by the resource's name.
-    pub data: Vec<(String, Vec<String>)>,
-    /// Counts, and durations in microseconds.
-    pub metrics: Vec<(Metric, Bounds)>,
-    /// Findings that must be there.
-    pub has: Vec<FindingId>,
-    /// Findings that must not be there.
-    pub lacks: Vec<FindingId>,
-    /// Who holds in server truth at an instant (none: nobody).
-    pub holder_at: Vec<(Instant, Option<String>)>,
-    /// That no other schedule does harm either. [`compare`] cannot see that in one run: whoever checks
-    /// an expectation has to explore the scenario.
-    pub protected: Option<Protection>,
-}
-
-/// How far other schedules may go without doing harm; none: as far as an exploration usually goes.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Protection {
-    /// The longest pause or delay.
-    pub within: Option<Duration>,
-    /// How many disturbances one schedule has at most: 1 or 2.
-    pub moves: Option<u8>,
-}
-
-/// One grant expected.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ExpectedGrant {
-    pub client: Option<String>,
-    /// The token; `Some(None)`: a grant without one.
-    pub token: Option<Option<FencingToken>>,
-    /// When, in microseconds.
-    pub at: Option<Bounds>,
-}
-
-/// One write expected.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ExpectedWrite {
-    pub client: Option<String>,
-    pub resource: Option<String>,
-    pub value: Option<String>,
-    pub outcome: Option<Outcome>,
-    /// Why it was refused; `Some(None)`: for no reason, because it was not.
-    pub reason: Option<Option<Reason>>,
-    /// When the resource decided, in microseconds.
-    pub at: Option<Bounds>,
-}
-
-/// One leader of a group expected.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ExpectedLeader {
-    pub replica: Option<String>,
-    pub term: Option<u32>,
-    /// Since when, in microseconds.
-    pub at: Option<Bounds>,
-}
-
-/// One read of a group's register expected.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ExpectedRead {
-    pub client: Option<String>,
-    /// What it returned; `Some(None)`: it got no answer.
-    pub value: Option<Option<String>>,
-    /// When the client had the answer, in microseconds.
-    pub at: Option<Bounds>,
-}
-
-/// A number expected, exactly or within bounds; a time is counted in microseconds.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Bounds {
-    pub min: Option<u64>,
-    pub max: Option<u64>,
-}
 
 /// One difference between what was expected and what a run came to.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -107,11 +29,6 @@ pub struct Mismatch {
 }
 
 impl Bounds {
-    /// Exactly that number.
-    pub const fn exactly(value: u64) -> Self {
-        Self { min: Some(value), max: Some(value) }
-    }
-
     fn holds(self, value: u64, tolerance: u64) -> bool {
         self.min.is_none_or(|min| value.saturating_add(tolerance) >= min)
             && self.max.is_none_or(|max| value <= max.saturating_add(tolerance))
@@ -196,6 +113,10 @@ impl Comparison<'_> {
         self.add(path, bounds.words(show), show(found));
     }
 
+    fn instant(&mut self, path: &str, bounds: Bounds<Instant>, found: Instant) {
+        self.bounds(path, bounds.map(Instant::micros), found.micros(), true);
+    }
+
     /// Whether two lists are equally long; a list is complete, so anything else is a difference.
     fn length(&mut self, path: &str, expected: usize, found: &[String]) -> bool {
         if expected != found.len() {
@@ -223,10 +144,19 @@ impl Comparison<'_> {
                 self.equal(&format!("grants[{place}].client"), client, &found);
             }
             if let Some(token) = want.token {
-                self.equal(&format!("grants[{place}].token"), &shown(token), &shown(got.token));
+                let matches = match (token, got.token) {
+                    (Some(bounds), Some(found)) => bounds.holds(found.0, 0),
+                    (expected, found) => expected.is_none() && found.is_none(),
+                };
+                if !matches {
+                    let expected = token.map_or(shown(None), |bounds| {
+                        bounds.words(|token| shown(Some(FencingToken(token))))
+                    });
+                    self.add(&format!("grants[{place}].token"), expected, shown(got.token));
+                }
             }
             if let Some(at) = want.at {
-                self.bounds(&format!("grants[{place}].at"), at, got.at.micros(), true);
+                self.instant(&format!("grants[{place}].at"), at, got.at);
             }
         }
     }
@@ -261,7 +191,7 @@ impl Comparison<'_> {
                 self.equal(&path("reason"), word(reason), word(got.reason));
             }
             if let Some(at) = want.at {
-                self.bounds(&path("at"), at, got.decided.micros(), true);
+                self.instant(&path("at"), at, got.decided);
             }
         }
     }
@@ -283,10 +213,10 @@ impl Comparison<'_> {
             }
             if let Some(term) = want.term {
                 let path = format!("leaders[{place}].term");
-                self.equal(&path, &term.to_string(), &got.term.to_string());
+                self.bounds(&path, term, got.term.into(), false);
             }
             if let Some(at) = want.at {
-                self.bounds(&format!("leaders[{place}].at"), at, got.range.from.micros(), true);
+                self.instant(&format!("leaders[{place}].at"), at, got.range.from);
             }
         }
     }
@@ -316,7 +246,7 @@ impl Comparison<'_> {
             if let Some(at) = want.at {
                 let path = format!("reads[{place}].at");
                 match got.answered {
-                    Some(answered) => self.bounds(&path, at, answered.micros(), true),
+                    Some(answered) => self.instant(&path, at, answered),
                     None => self.add(&path, "an answer".to_owned(), "no answer".to_owned()),
                 }
             }
@@ -365,13 +295,13 @@ impl Comparison<'_> {
 
     fn findings(&mut self, expected: &Expectation, report: &Report) {
         let there = |id: FindingId| report.findings.iter().any(|finding| finding.id == id);
-        for id in expected.has.iter().filter(|id| !there(**id)) {
+        for id in expected.findings.has.iter().filter(|id| !there(**id)) {
             let mut all: Vec<&str> = report.findings.iter().map(|f| f.id.word()).collect();
             all.dedup();
             let found = if all.is_empty() { "none".to_owned() } else { all.join(", ") };
             self.add("findings.has", id.word().to_owned(), found);
         }
-        for id in expected.lacks.iter().filter(|id| there(**id)) {
+        for id in expected.findings.lacks.iter().filter(|id| there(**id)) {
             self.add("findings.lacks", format!("no {}", id.word()), id.word().to_owned());
         }
     }

@@ -1,0 +1,245 @@
+//! The strict deserializer. All types share it, so each derive is instantiated only once.
+
+use std::{fmt, iter, slice, vec};
+
+use serde::de::value::{MapAccessDeserializer, StrDeserializer};
+use serde::de::{self, DeserializeOwned, DeserializeSeed, Error as _, Visitor};
+use serde_json::Value;
+
+use super::{FLATTEN, found, listed, unknown};
+
+type Keys = &'static [&'static str];
+type Result<T> = std::result::Result<T, Error>;
+
+/// Deserializes a type of the format, stopping at the first error.
+pub(crate) fn from_value<T: DeserializeOwned>(value: &Value) -> Result<T> {
+    T::deserialize(Deserializer::new(value))
+}
+
+/// One component of the path to a value.
+#[derive(Debug)]
+pub(crate) enum Segment {
+    Key(String),
+    Index(usize),
+}
+
+/// A value of the wrong shape.
+#[derive(Debug, thiserror::Error)]
+#[error("{message}")]
+pub(crate) struct Error {
+    pub(crate) path: Vec<Segment>,
+    pub(crate) message: String,
+    /// The allowed keys, if the error is an unknown key.
+    allowed: Option<Keys>,
+}
+
+impl Error {
+    fn under(mut self, key: &str) -> Self {
+        self.path.insert(0, Segment::Key(key.to_owned()));
+        self
+    }
+
+    /// Adds the enclosing object's keys to the suggestions for an unknown key in a flattened field.
+    fn with_siblings(mut self, siblings: Keys) -> Self {
+        if let ([Segment::Key(key)], Some(allowed)) = (&self.path[..], self.allowed) {
+            let mut keys = [allowed, siblings].concat();
+            keys.retain(|key| *key != FLATTEN);
+            self.message = unknown(key, "key", &keys);
+        }
+        self
+    }
+}
+
+impl de::Error for Error {
+    fn custom<T: fmt::Display>(message: T) -> Self {
+        Self { path: Vec::new(), message: message.to_string(), allowed: None }
+    }
+
+    fn unknown_field(key: &str, allowed: Keys) -> Self {
+        Self { allowed: Some(allowed), ..Self::custom(unknown(key, "key", allowed)) }.under(key)
+    }
+
+    fn missing_field(key: &'static str) -> Self {
+        Self::custom("is missing").under(key)
+    }
+}
+
+#[derive(Clone, Copy)]
+struct Deserializer<'a> {
+    value: &'a Value,
+    /// Whether the value is a struct field, whose outermost `Option` means "omitted", not `null`.
+    is_field: bool,
+    /// For a flattened field, the keys of the enclosing struct.
+    siblings: Keys,
+    /// Whether the value is the content of a variant. serde reads struct variants as maps.
+    is_variant: bool,
+}
+
+impl<'a> Deserializer<'a> {
+    const fn new(value: &'a Value) -> Self {
+        Self { value, is_field: false, siblings: &[], is_variant: false }
+    }
+
+    fn expected(self, what: &str) -> Error {
+        Error::custom(format!("must be {what} (found {})", found(self.value)))
+    }
+
+    /// Returns the entries named in `fields`, in that order, and then all others. If one field is
+    /// flattened, it receives the others.
+    fn entries(self, fields: Keys) -> Result<Entries<'a>> {
+        let object = self.value.as_object().ok_or_else(|| self.expected("an object"))?;
+        let mut entries = Vec::new();
+        for &key in fields {
+            if key == FLATTEN {
+                entries.push((key, Self { siblings: fields, ..self }));
+            } else if let Some(value) = object.get(key) {
+                entries.push((key, Self { is_field: true, ..Self::new(value) }));
+            }
+        }
+        if !fields.contains(&FLATTEN) {
+            for (key, value) in object {
+                let key = key.as_str();
+                if key == FLATTEN || !(fields.contains(&key) || self.siblings.contains(&key)) {
+                    entries.push((key, Self { is_field: self.is_variant, ..Self::new(value) }));
+                }
+            }
+        }
+        Ok(Entries { parent: self.value, rest: entries.into_iter() })
+    }
+
+    /// Returns the one entry that selects a variant.
+    fn variant(self, name: &str, variants: Keys) -> Result<Entries<'a>> {
+        if name == "ShortOrLong" {
+            let is_long = self.value.is_array() || self.value.is_object();
+            let entry = (variants[usize::from(is_long)], self);
+            return Ok(Entries { parent: self.value, rest: vec![entry].into_iter() });
+        }
+        let mut entries = self.entries(&[])?;
+        let keys: Vec<&str> = entries.rest.as_slice().iter().map(|(key, _)| *key).collect();
+        if let Some(key) = keys.iter().find(|key| !variants.contains(key)) {
+            return Err(Error::unknown_field(key, variants));
+        }
+        match keys.len() {
+            0 => Err(Error::custom(format!("must have {}", listed(variants, "or")))),
+            1 => {
+                entries.rest.as_mut_slice()[0].1.is_variant = true;
+                Ok(entries)
+            }
+            _ => Err(Error::custom(format!("must have only one of {}", listed(&keys, "and")))),
+        }
+    }
+}
+
+impl<'de> de::Deserializer<'de> for Deserializer<'de> {
+    type Error = Error;
+
+    fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
+        self.value.deserialize_any(visitor).map_err(Error::custom)
+    }
+
+    fn deserialize_bool<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
+        visitor.visit_bool(self.value.as_bool().ok_or_else(|| self.expected("true or false"))?)
+    }
+
+    fn deserialize_u64<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
+        let error = || match self.value.as_f64() {
+            Some(number) if number >= u64::MAX as f64 => {
+                self.expected(&format!("a whole number, at most {}", u64::MAX))
+            }
+            _ => self.expected("a whole number, 0 or more"),
+        };
+        visitor.visit_u64(self.value.as_u64().ok_or_else(error)?)
+    }
+
+    fn deserialize_string<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
+        visitor.visit_str(self.value.as_str().ok_or_else(|| self.expected("a string"))?)
+    }
+
+    fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
+        if self.value.is_null() && !self.is_field {
+            visitor.visit_none()
+        } else {
+            visitor.visit_some(Self::new(self.value))
+        }
+    }
+
+    fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
+        let items = self.value.as_array().ok_or_else(|| self.expected("a list"))?;
+        visitor.visit_seq(Items(items.iter().enumerate()))
+    }
+
+    fn deserialize_tuple<V: Visitor<'de>>(self, len: usize, visitor: V) -> Result<V::Value> {
+        match self.value.as_array().map(Vec::len) {
+            Some(n) if n != len => Err(Error::custom(format!("must have {len} items (found {n})"))),
+            _ => self.deserialize_seq(visitor),
+        }
+    }
+
+    fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
+        visitor.visit_map(self.entries(&[])?)
+    }
+
+    fn deserialize_struct<V: Visitor<'de>>(
+        self,
+        _: &str,
+        fields: Keys,
+        visitor: V,
+    ) -> Result<V::Value> {
+        visitor.visit_map(self.entries(fields)?)
+    }
+
+    fn deserialize_enum<V: Visitor<'de>>(
+        self,
+        name: &str,
+        variants: Keys,
+        visitor: V,
+    ) -> Result<V::Value> {
+        visitor.visit_enum(MapAccessDeserializer::new(self.variant(name, variants)?))
+    }
+
+    serde::forward_to_deserialize_any! {
+        i8 i16 i32 i64 u8 u16 u32 f32 f64 char str bytes byte_buf unit unit_struct newtype_struct
+        tuple_struct identifier ignored_any
+    }
+}
+
+struct Items<'a>(iter::Enumerate<slice::Iter<'a, Value>>);
+
+impl<'de> de::SeqAccess<'de> for Items<'de> {
+    type Error = Error;
+
+    fn next_element_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<Option<S::Value>> {
+        let Some((index, item)) = self.0.next() else { return Ok(None) };
+        seed.deserialize(Deserializer::new(item)).map(Some).map_err(|mut error| {
+            error.path.insert(0, Segment::Index(index));
+            error
+        })
+    }
+}
+
+struct Entries<'a> {
+    parent: &'a Value,
+    rest: vec::IntoIter<(&'a str, Deserializer<'a>)>,
+}
+
+impl<'de> de::MapAccess<'de> for Entries<'de> {
+    type Error = Error;
+
+    fn next_key_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<Option<S::Value>> {
+        let Some((key, _)) = self.rest.as_slice().first() else { return Ok(None) };
+        let locate = |error: Error| if error.path.is_empty() { error.under(key) } else { error };
+        seed.deserialize(StrDeserializer::new(key)).map(Some).map_err(locate)
+    }
+
+    fn next_value_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<S::Value> {
+        let (key, inner) = self.rest.next().expect("a value follows its key");
+        seed.deserialize(inner).map_err(|error| {
+            // Flattened fields and the variants of `ShortOrLong` have no key in the file.
+            if std::ptr::eq(inner.value, self.parent) {
+                error.with_siblings(inner.siblings)
+            } else {
+                error.under(key)
+            }
+        })
+    }
+}

@@ -1,0 +1,164 @@
+//! Types for `#[serde(with)]`. schemars reads the same attribute, so each also has a schema.
+
+use std::marker::PhantomData;
+
+use schemars::{JsonSchema, json_schema};
+use serde::de::{DeserializeOwned, DeserializeSeed as _};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde_json::Value;
+
+use super::scalars::word_index;
+use crate::codec::{self, Parse, ShortOrLong, found};
+use crate::scenario::names::{NODE_NAMES, unnamed_nodes};
+use crate::scenario::{CheckHow, CheckStep, Node, Write};
+
+/// An integer with limits, which appear in the schema and in type errors.
+///
+/// Validation enforces the limits, because it also sees scenarios that were built in code.
+#[derive(JsonSchema)]
+#[schemars(inline, with = "i64", extend("minimum" = MIN, "maximum" = MAX))]
+pub(crate) struct Integer<const MIN: i64, const MAX: u64>;
+
+impl<const MIN: i64, const MAX: u64> Integer<MIN, MAX> {
+    pub(crate) fn serialize<S: Serializer>(
+        value: &impl Serialize,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
+        value.serialize(serializer)
+    }
+
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>, T: DeserializeOwned>(
+        deserializer: D,
+    ) -> Result<T, D::Error> {
+        let parse = |value: &Value| {
+            let number = codec::from_value(value).ok().filter(|_| value.is_number());
+            number.ok_or_else(|| out_of_range(MIN, MAX, value))
+        };
+        Parse(&parse).deserialize(deserializer)
+    }
+}
+
+pub(super) fn out_of_range(min: i64, max: u64, value: &Value) -> String {
+    format!("must be a whole number from {min} to {max} (found {})", found(value))
+}
+
+// The value of a step without parameters.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(extend("properties" = {}))]
+pub(crate) struct EmptyObject {}
+
+impl EmptyObject {
+    pub(crate) fn serialize<S: Serializer>(serializer: S) -> Result<S::Ok, S::Error> {
+        Serialize::serialize(&Self {}, serializer)
+    }
+
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<(), D::Error> {
+        Deserialize::deserialize(deserializer).map(|Self {}| ())
+    }
+}
+
+/// Writes whether a clock stops as `runs` or `stops`.
+pub(crate) struct RunsOrStops;
+
+impl RunsOrStops {
+    const WORDS: [&str; 2] = ["runs", "stops"];
+
+    pub(crate) fn serialize<S: Serializer>(
+        stops: &Option<bool>,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
+        stops.map(|stops| Self::WORDS[usize::from(stops)]).serialize(serializer)
+    }
+
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<Option<bool>, D::Error> {
+        Parse(&|value| Ok(Some(word_index(&Self::WORDS, value)? == 1))).deserialize(deserializer)
+    }
+}
+
+impl_schema!(RunsOrStops, named: false, |_| json_schema!({ "enum": Self::WORDS }));
+
+/// A list or object that a scalar can abbreviate.
+pub(crate) trait Abbreviate: Serialize + DeserializeOwned + JsonSchema + PartialEq {
+    type Short: Serialize + DeserializeOwned + JsonSchema;
+
+    /// Returns the closest short form, which may lose information.
+    fn abbreviate(&self) -> Self::Short;
+
+    fn expand(short: Self::Short) -> Self;
+}
+
+// Accepts both forms of a value, and prints the short one if it loses nothing.
+#[derive(JsonSchema)]
+#[schemars(with = "ShortOrLong<T::Short, T>")]
+pub(crate) struct Shorthand<T: Abbreviate>(PhantomData<T>);
+
+impl<T: Abbreviate> Shorthand<T> {
+    pub(crate) fn serialize<S: Serializer>(value: &T, serializer: S) -> Result<S::Ok, S::Error> {
+        if T::expand(value.abbreviate()) == *value {
+            value.abbreviate().serialize(serializer)
+        } else {
+            value.serialize(serializer)
+        }
+    }
+
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<T, D::Error> {
+        Ok(match ShortOrLong::deserialize(deserializer)? {
+            ShortOrLong::Short(short) => T::expand(short),
+            ShortOrLong::Long(long) => long,
+        })
+    }
+}
+
+impl Abbreviate for Write {
+    type Short = String;
+
+    fn abbreviate(&self) -> String {
+        self.value.clone()
+    }
+
+    fn expand(value: String) -> Self {
+        Self { value, ..Self::default() }
+    }
+}
+
+impl Abbreviate for CheckStep {
+    type Short = CheckHow;
+
+    fn abbreviate(&self) -> CheckHow {
+        self.how
+    }
+
+    fn expand(how: CheckHow) -> Self {
+        Self { how, or: None }
+    }
+}
+
+impl Abbreviate for Vec<Node> {
+    type Short = NodeCount;
+
+    fn abbreviate(&self) -> NodeCount {
+        NodeCount(self.len().min(NODE_NAMES.len()))
+    }
+
+    fn expand(count: NodeCount) -> Self {
+        unnamed_nodes(count.0)
+    }
+}
+
+/// A number of nodes with default names.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct NodeCount(#[schemars(range(min = 1, max = NODE_NAMES.len()))] usize);
+
+impl<'de> Deserialize<'de> for NodeCount {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        const MAX: u64 = NODE_NAMES.len() as u64;
+        let parse = |value: &Value| match value.as_u64() {
+            Some(count @ 1..=MAX) => Ok(Self(count as usize)),
+            _ => Err(out_of_range(1, MAX, value)),
+        };
+        Parse(&parse).deserialize(deserializer)
+    }
+}

@@ -1,0 +1,135 @@
+//! Times and enumerations, which the format writes as strings.
+
+use schemars::{Schema, json_schema};
+use serde::de::DeserializeSeed as _;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde_json::Value;
+
+use crate::client::{Else, TokenChoice, WriteElse};
+use crate::codec::{Parse, found, one_of};
+use crate::kernel::Thread;
+use crate::lease::System;
+use crate::property::{FindingId, Verdict};
+use crate::protocol::{Outcome, ReadMode, Reason, SafetyRule, Ttl};
+use crate::resource::{Check, Kind};
+use crate::scenario::patch::Op;
+use crate::scenario::{Began, CheckHow, FenceOn, PauseCause, ServedBy, quantity};
+use crate::setting::{Typed as _, Word};
+use crate::time::{Duration, Instant, Offset};
+
+/// Implements `Deserialize` with a parser, and `Serialize` with an expression that is `Display`.
+macro_rules! impl_string {
+    ($type:ty, $parse:expr, |$value:ident| $display:expr) => {
+        impl Serialize for $type {
+            fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+                let $value = self;
+                serializer.collect_str(&$display)
+            }
+        }
+
+        impl<'de> Deserialize<'de> for $type {
+            fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+                Parse(&$parse).deserialize(deserializer)
+            }
+        }
+    };
+}
+
+macro_rules! impl_words {
+    ($($type:ty),*) => {$(
+        impl_string!($type, word, |value| value.format_word());
+        impl_schema!($type, named: false, |_| json_schema!({ "enum": Self::words() }));
+    )*};
+}
+
+impl_words! {
+    Check, CheckHow, Else, FenceOn, FindingId, Kind, Op, Outcome, PauseCause, ReadMode, Reason,
+    SafetyRule, ServedBy, System, Thread, TokenChoice, Verdict, WriteElse
+}
+
+impl_string!(Duration, duration, |duration| duration);
+impl_string!(Instant, instant, |instant| instant);
+impl_string!(Offset, offset, |offset| offset);
+impl_string!(Ttl, ttl, |ttl| ttl.to_value());
+impl_string!(Began, began, |began| began.as_str());
+
+fn word<T: Word>(value: &Value) -> Result<T, String> {
+    word_index(&T::words(), value).map(|index| T::VALUES[index])
+}
+
+pub(super) fn word_index(words: &[&str], value: &Value) -> Result<usize, String> {
+    words.iter().position(|word| value == word).ok_or_else(|| one_of(words, value))
+}
+
+pub(super) fn duration(value: &Value) -> Result<Duration, String> {
+    quantity(value, quantity::duration)
+}
+
+pub(super) fn ttl(value: &Value) -> Result<Ttl, String> {
+    if value == "never" { Ok(Ttl::Never) } else { duration(value).map(Ttl::After) }
+}
+
+fn instant(value: &Value) -> Result<Instant, String> {
+    // Valid times of day have already been replaced.
+    if value.as_str().is_some_and(|text| text.contains(':')) {
+        return Err(format!(
+            "must be a time since the beginning, such as \"7.25s\"; in a scenario with `began` it may \
+             be a time of day, such as \"03:00:07.250\", or a date and time, but not before that \
+             (found {})",
+            found(value)
+        ));
+    }
+    duration(value).map(|elapsed| Instant::ZERO + elapsed)
+}
+
+fn offset(value: &Value) -> Result<Offset, String> {
+    let (is_negative, length) = quantity(value, quantity::signed_duration)?;
+    let micros = length.micros() as i64;
+    Ok(Offset::from_micros(if is_negative { -micros } else { micros }))
+}
+
+fn quantity<T>(value: &Value, parse: fn(&str) -> Result<T, String>) -> Result<T, String> {
+    let result = match value {
+        Value::String(text) => parse(text),
+        // Always fails, with a message that suggests a unit.
+        Value::Number(number) => parse(&number.to_string()),
+        _ => Err("must be a duration, such as \"10s\"".into()),
+    };
+    result.map_err(|message| format!("{message} (found {})", found(value)))
+}
+
+fn began(value: &Value) -> Result<Began, String> {
+    value.as_str().and_then(Began::parse).ok_or_else(|| {
+        let found = found(value);
+        format!(
+            "must be a date and time that exists, such as \"2026-12-01T03:00:00Z\" (found {found})"
+        )
+    })
+}
+
+const DURATION: &str = r"([0-9]+(\.[0-9]+)?(h|ms|m|s|us))+";
+const DATE: &str = "[0-9]{4}-[0-9]{2}-[0-9]{2}[Tt ]";
+const TIME: &str = "[0-9]{2}:[0-9]{2}:[0-9]{2}([.,][0-9]+)?";
+const ZONE: &str = "([Zz]|[+-][0-9]{2}:[0-9]{2})";
+
+fn time_schema(pattern: &str, description: &str) -> Schema {
+    let pattern = format!("^({pattern})$");
+    json_schema!({ "description": description, "type": "string", "pattern": pattern, "x-kind": "time" })
+}
+
+impl_schema!(Duration, named: true, |_| {
+    time_schema(DURATION, "A duration of at most 30 days, such as `250us`, `3.4s` or `1m30s`.")
+});
+impl_schema!(Offset, named: true, |_| {
+    time_schema(&format!("-?{DURATION}"), "A duration that may be negative, such as `-1h`.")
+});
+impl_schema!(Ttl, named: true, |_| {
+    time_schema(&format!("never|{DURATION}"), "A duration, or `never`.")
+});
+impl_schema!(Instant, named: true, |_| time_schema(
+    &format!("{DURATION}|{TIME}|{DATE}{TIME}{ZONE}"),
+    "The time since the start of the run. With `began`, also a time of day or a date and time.",
+));
+impl_schema!(Began, named: false, |_| {
+    json_schema!({ "type": "string", "pattern": format!("^{DATE}{TIME}{ZONE}$") })
+});

@@ -1,0 +1,148 @@
+//! Keys that are declared in tables: lease settings and the settings of each system.
+
+use std::marker::PhantomData;
+use std::sync::LazyLock;
+
+use schemars::{Schema, SchemaGenerator, json_schema};
+use serde::de::{Error as _, MapAccess};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde_json::{Map, Value};
+
+use super::adapters::out_of_range;
+use super::scalars::{duration, ttl, word_index};
+use crate::codec::{FromMap, MapVisitor, Parse, pairs};
+use crate::lease::System;
+use crate::protocol::{LeaseChoices, Ttl};
+use crate::setting::{self, Kind, Setting, Typed as _};
+use crate::time::Duration;
+
+impl Setting {
+    fn parse(&self, value: &Value) -> Result<setting::Value, String> {
+        match self.kind {
+            Kind::Duration { never: true, .. } => ttl(value).map(Ttl::to_value),
+            Kind::Duration { .. } => duration(value).map(setting::Value::Duration),
+            Kind::Number(max) => match value.as_u64() {
+                Some(number) if number <= max => Ok(setting::Value::Number(number)),
+                _ => Err(out_of_range(0, max, value)),
+            },
+            Kind::Word(words) => Ok(setting::Value::Word(words()[word_index(&words(), value)?])),
+        }
+    }
+
+    fn schema(&self, description: String, generator: &mut SchemaGenerator) -> (String, Value) {
+        let mut schema: Schema = match self.kind {
+            Kind::Duration { never: true, .. } => generator.subschema_for::<Ttl>(),
+            Kind::Duration { .. } => generator.subschema_for::<Duration>(),
+            Kind::Number(max) => json_schema!({ "type": "integer", "minimum": 0, "maximum": max }),
+            Kind::Word(words) => json_schema!({ "enum": words() }),
+        };
+        schema.insert("description".to_owned(), description.into());
+        (self.key.to_owned(), schema.into())
+    }
+}
+
+impl Serialize for setting::Value {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self {
+            Self::Number(number) => number.serialize(serializer),
+            other => serializer.collect_str(other),
+        }
+    }
+}
+
+impl Serialize for LeaseChoices {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(Self::KEYS.iter().filter_map(|key| Some((key, self.get(key)?))))
+    }
+}
+
+impl<'de> Deserialize<'de> for LeaseChoices {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_map(MapVisitor(PhantomData))
+    }
+}
+
+impl<'de> FromMap<'de> for LeaseChoices {
+    fn from_map<A: MapAccess<'de>>(mut map: A) -> Result<Self, A::Error> {
+        let mut lease = Self::default();
+        while let Some(key) = map.next_key::<String>()? {
+            let setting = Self::SETTINGS.iter().find(|setting| setting.key == key);
+            let setting = setting.ok_or_else(|| A::Error::unknown_field(&key, Self::KEYS))?;
+            lease.set(&key, map.next_value_seed(Parse(&|value| setting.parse(value)))?);
+        }
+        Ok(lease)
+    }
+}
+
+impl_schema!(LeaseChoices, named: true, |generator| {
+    let property = |setting: &Setting| setting.schema(setting.about.trim().into(), generator);
+    let properties: Map<_, _> = Self::SETTINGS.iter().map(property).collect();
+    json_schema!({ "type": "object", "properties": properties, "additionalProperties": false })
+});
+
+type Settings = Vec<(&'static str, setting::Value)>;
+
+/// The keys of `service` that depend on its `system`, for `#[serde(with)]`.
+pub(crate) struct SystemSettings(Settings);
+
+impl SystemSettings {
+    pub(crate) fn serialize<S: Serializer>(
+        settings: &Settings,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
+        pairs::serialize(settings, serializer)
+    }
+
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<Settings, D::Error> {
+        // Naming the sibling key as a field makes it the first entry.
+        let Self(settings) =
+            deserializer.deserialize_struct("", &["system"], MapVisitor(PhantomData))?;
+        Ok(settings)
+    }
+}
+
+impl<'de> FromMap<'de> for SystemSettings {
+    fn from_map<A: MapAccess<'de>>(mut map: A) -> Result<Self, A::Error> {
+        let (mut system, mut settings) = (System::default(), Vec::new());
+        while let Some(key) = map.next_key::<String>()? {
+            let find = |system: &System| system.settings.iter().find(|(own, _)| own.key == key);
+            if key == "system" {
+                system = map.next_value()?;
+            } else if let Some((setting, _)) = find(&system) {
+                let value = map.next_value_seed(Parse(&|value| setting.parse(value)))?;
+                settings.push((setting.key, value));
+            } else if let Some(other) = System::ALL.iter().find(|other| find(other).is_some()) {
+                let message =
+                    format!("is a setting of the {}, not of the {}", other.title, system.title);
+                // Failing on the value gives the error the key's path.
+                return map.next_value_seed(Parse(&|_| Err(message.clone())));
+            } else {
+                return Err(A::Error::unknown_field(&key, keys(system)));
+            }
+        }
+        let find = |key: &&str| settings.iter().find(|(chosen, _)| chosen == key).copied();
+        Ok(Self(keys(system).iter().filter_map(find).collect()))
+    }
+}
+
+/// Returns the keys of a system's settings, with the lifetime that serde's errors require.
+fn keys(system: System) -> &'static [&'static str] {
+    static KEYS: LazyLock<Vec<Vec<&str>>> = LazyLock::new(|| {
+        let keys = |system: &System| system.settings.iter().map(|(own, _)| own.key).collect();
+        System::ALL.iter().map(keys).collect()
+    });
+    System::ALL.iter().position(|known| *known == system).map_or(&[], |index| &KEYS[index])
+}
+
+impl_schema!(SystemSettings, named: false, |generator| {
+    let mut properties = Map::new();
+    for (setting, default) in System::ALL.iter().flat_map(|system| system.settings) {
+        let systems = System::ALL.iter().filter(|system| keys(**system).contains(&setting.key));
+        let systems = systems.map(|system| system.name).collect::<Vec<_>>().join(", ");
+        let description = format!("{systems}: {} (default `{default}`)", setting.about.trim());
+        properties.extend([setting.schema(description, generator)]);
+    }
+    json_schema!({ "properties": properties })
+});

@@ -1,0 +1,124 @@
+//! Validates a lesson and resolves its references to variants, processes and messages.
+
+use crate::codec::quoted;
+use crate::scenario::error::Place;
+use crate::scenario::lesson::text::{paragraphs, spans};
+use crate::scenario::lesson::{Answer, Lesson, LessonStep, Task};
+use crate::scenario::names::{Names, SERVICE};
+use crate::scenario::{Errors, Scenario, Variant, patch, rules};
+
+pub(in crate::scenario) fn resolve(
+    lesson: Lesson<String, String>,
+    base: &Scenario,
+    variants: &[Variant],
+    errors: &mut Errors,
+) -> Lesson {
+    let place = Place::Root.key("lesson");
+    if base.group.is_some() {
+        errors.add(place, "must be omitted: a lesson cannot show a group of replicas yet");
+        return Lesson::default();
+    }
+    let names = Names::of(base);
+    for (name, _) in &lesson.rows {
+        if !names
+            .clients()
+            .chain(names.resources())
+            .chain([SERVICE, "tokens"])
+            .any(|row| row == name)
+        {
+            let message = "must be the name of a process, \"service\" or \"tokens\"";
+            errors.add(place.key("rows").key(name), message);
+        }
+    }
+    let place = place.key("steps");
+    if lesson.steps.is_empty() {
+        errors.add(place, "must have at least one step (found none)");
+    }
+    let mut resolver = Resolver { base, variants, current: None, errors };
+    let steps = lesson.steps.into_iter().enumerate();
+    let steps = steps.map(|(i, step)| resolver.step(step, &place.item(i))).collect();
+    Lesson { rows: lesson.rows, steps }
+}
+
+struct Resolver<'a> {
+    base: &'a Scenario,
+    variants: &'a [Variant],
+    /// The variant on display. It carries over from step to step.
+    current: Option<&'a Variant>,
+    errors: &'a mut Errors,
+}
+
+impl<'a> Resolver<'a> {
+    fn scenario(&self) -> &'a Scenario {
+        self.current.map_or(self.base, |variant| &variant.scenario)
+    }
+
+    fn report<T: Default>(&mut self, place: Place<'_>, result: Result<T, String>) -> T {
+        result.map_err(|message| self.errors.add(place, message)).unwrap_or_default()
+    }
+
+    fn step(&mut self, step: LessonStep<String, String>, place: &Place<'_>) -> LessonStep {
+        if let Some(name) = &step.variant {
+            self.current = self.variant(name, place);
+        }
+        rules::text(&place.key("say"), &step.say, self.errors);
+        let list = place.key("ask");
+        if !step.ask.is_empty() && !step.ask.iter().any(|answer| answer.right) {
+            self.errors.add(list, "must have an answer that is \"right\"");
+        }
+        let answers = step.ask.into_iter().enumerate();
+        LessonStep {
+            say: self.report(place.key("say"), paragraphs(&step.say, self.scenario())),
+            until: step.until,
+            variant: self.current.map(|variant| variant.name.clone()),
+            ask: answers.map(|(i, answer)| self.answer(answer, &list.item(i))).collect(),
+            task: step.task.map(|task| self.task(task, &place.key("task"))),
+        }
+    }
+
+    /// Looks up a variant. The empty name selects the base scenario.
+    fn variant(&mut self, name: &str, place: &Place<'_>) -> Option<&'a Variant> {
+        if name.is_empty() {
+            return None;
+        }
+        let variant = self.variants.iter().find(|variant| variant.name == name);
+        if variant.is_none() {
+            let names: Vec<_> = self.variants.iter().map(|variant| quoted(&variant.name)).collect();
+            let known = if names.is_empty() { "none".to_owned() } else { names.join(", ") };
+            let message = format!("must name a variant: {known} (found {})", quoted(name));
+            self.errors.add(place.key("variant"), message);
+        }
+        variant
+    }
+
+    fn answer(&mut self, answer: Answer<String>, place: &Place<'_>) -> Answer {
+        let Answer { answer, reply, right, variant } = answer;
+        if answer.is_empty() {
+            self.errors.add(place.key("answer"), "must not be empty");
+        }
+        if let Some(name) = &variant {
+            self.variant(name, place);
+        }
+        let answer = self.report(place.key("answer"), spans(&answer, self.scenario()));
+        let reply = self.report(place.key("reply"), spans(&reply, self.scenario()));
+        Answer { answer, reply, right, variant }
+    }
+
+    fn task(&mut self, mut task: Task, place: &Place<'_>) -> Task {
+        rules::expectation(&task.expect, &place.key("expect"), self.scenario(), self.errors);
+        if task.expect.protected.is_some() {
+            let message = "cannot be expected of a task, which is judged by one run at every move";
+            self.errors.add(place.key("expect").key("protected"), message);
+        }
+        let answer = task.answer.as_deref().unwrap_or_default();
+        self.errors.collect(patch::compile(answer, &place.key("answer")));
+        if task.change.is_empty() {
+            task.change = answer.iter().map(|operation| operation.path.clone()).collect();
+        }
+        if task.change.is_empty() {
+            let message = "must have an \"answer\", or say in \"change\" what may be changed";
+            self.errors.add(place, message);
+        }
+        task
+    }
+}

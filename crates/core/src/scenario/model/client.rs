@@ -1,0 +1,279 @@
+//! Clients, their programs and their pauses.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::client::{Else, TokenChoice, WriteElse};
+use crate::codec::is_default;
+use crate::kernel::Thread;
+use crate::protocol::LeaseChoices;
+use crate::scenario::format::{EmptyObject, Integer, RunsOrStops, Shorthand};
+use crate::scenario::rules::MAX_STEPS;
+use crate::scenario::{Clock, ProcessName};
+use crate::setting::{Word, word_enums};
+use crate::time::{Duration, Instant};
+
+/// A process that runs a program.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Client {
+    /// A unique name.
+    #[schemars(extend("x-kind" = "name"))]
+    pub name: ProcessName,
+    /// The owner ID that it presents to the lock service (default: its name).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub identity: Option<String>,
+    /// The node or replica that receives its requests (default: the first).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub connects_to: Option<ProcessName>,
+    /// The start time of its program (default `0s`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub starts: Option<Instant>,
+    /// The client's clocks.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub clock: Clock,
+    /// Lease settings (default: those of the system's usual client library).
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub lease: LeaseChoices,
+    /// The client's program.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub steps: Vec<Step>,
+    /// The client's pauses.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub pauses: Vec<Pause>,
+}
+
+/// One step of a client's program.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Step {
+    /// The action to perform.
+    #[serde(rename = "$flatten")]
+    pub action: Action,
+    /// A name that a pause can refer to.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub label: Option<String>,
+}
+
+/// The action of a step.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[serde(rename_all = "snake_case")]
+#[schemars(inline)]
+pub enum Action {
+    /// Requests the lock until it is granted.
+    Acquire {
+        /// The minimum time between attempts (default: the lease setting).
+        #[serde(skip_serializing_if = "Option::is_none")]
+        retry_every: Option<Duration>,
+        /// The time after which the client gives up and exits (default: never).
+        #[serde(skip_serializing_if = "Option::is_none")]
+        give_up_after: Option<Duration>,
+    },
+    /// Requests the lock once.
+    TryAcquire {
+        /// The reaction to a denial (default `exit`).
+        #[serde(rename = "else", skip_serializing_if = "Option::is_none")]
+        or: Option<Else>,
+    },
+    /// Computes for the given duration. Time spent paused does not count.
+    Work(Duration),
+    /// Sleeps for the given duration on the monotonic clock.
+    Wait(Duration),
+    /// Sleeps until an instant of true time.
+    WaitUntil(Instant),
+    /// Checks whether the client still holds the lease.
+    Check(#[serde(with = "Shorthand::<CheckStep>")] CheckStep),
+    /// Reads a resource.
+    Read {
+        /// The resource (default: the group's register, or else the first resource).
+        #[serde(skip_serializing_if = "Option::is_none")]
+        #[schemars(extend("x-kind" = "resource"))]
+        from: Option<ProcessName>,
+        /// The source of the value (default `resource`).
+        #[serde(skip_serializing_if = "Option::is_none")]
+        served_by: Option<ServedBy>,
+    },
+    /// Writes to a resource.
+    Write(#[serde(with = "Shorthand::<Write>")] Write),
+    /// Tells resources to reject a client from now on.
+    FenceOut {
+        /// The client to reject.
+        client: ProcessName,
+        /// The resource (default: all of them).
+        #[serde(skip_serializing_if = "Option::is_none")]
+        #[schemars(extend("x-kind" = "resource"))]
+        from: Option<ProcessName>,
+    },
+    /// Releases the lock.
+    #[serde(with = "EmptyObject")]
+    Release,
+    /// Ends the program.
+    #[serde(with = "EmptyObject")]
+    Exit,
+    /// Runs steps several times.
+    Repeat {
+        /// The number of rounds.
+        #[serde(with = "Integer::<1, MAX_STEPS>")]
+        times: u32,
+        /// The minimum time between the starts of two rounds (default: none).
+        #[serde(skip_serializing_if = "Option::is_none")]
+        every: Option<Duration>,
+        /// The steps of one round.
+        #[schemars(length(min = 1))]
+        steps: Vec<Step>,
+    },
+}
+
+/// A check of the lease. A string is short for `how`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CheckStep {
+    /// Whether to check the local deadline or ask the lock service.
+    pub how: CheckHow,
+    /// The reaction to a lost lease (default `exit`).
+    #[serde(rename = "else", skip_serializing_if = "Option::is_none")]
+    pub or: Option<Else>,
+}
+
+/// A write. A string is short for `value`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Write {
+    /// The value to write.
+    pub value: String,
+    /// The resource (default: the group's register, or else the first resource).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("x-kind" = "resource"))]
+    pub to: Option<ProcessName>,
+    /// The key by which the resource detects duplicates.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub idempotency_key: Option<String>,
+    /// The fencing token to send (default `own`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub token: Option<TokenChoice>,
+    /// Whether the value was computed from the last read (default `false`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub depends_on_read: Option<bool>,
+    /// The reaction to a rejection (default `continue`).
+    #[serde(rename = "else", skip_serializing_if = "Option::is_none")]
+    pub or: Option<WriteElse>,
+}
+
+/// A period during which a process does not run.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Pause {
+    /// The start of the pause.
+    #[serde(rename = "$flatten")]
+    pub start: PauseStart,
+    /// The duration of the pause.
+    #[serde(rename = "for")]
+    pub length: Duration,
+    /// The cause (default `gc`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cause: Option<PauseCause>,
+    /// The threads that are paused (default `process`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub scope: Option<Thread>,
+    /// Whether the monotonic clock stops (default: only for `vm-migration` and `suspend`).
+    #[serde(
+        default,
+        rename = "clock",
+        with = "RunsOrStops",
+        skip_serializing_if = "Option::is_none"
+    )]
+    pub stops_clock: Option<bool>,
+    /// For `cpu-throttle`, the running part of each period (default `10ms`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub run: Option<Duration>,
+    /// For `cpu-throttle`, the stalled part of each period (default `90ms`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stall: Option<Duration>,
+}
+
+/// The kernel has no words of its own.
+impl Word for Thread {
+    const VALUES: &'static [Self] = &[Self::Any, Self::Worker, Self::Renewer];
+
+    fn format_word(self) -> &'static str {
+        match self {
+            Self::Any => "process",
+            Self::Worker => "worker",
+            Self::Renewer => "renewer",
+        }
+    }
+}
+
+/// The start of a pause.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[serde(rename_all = "snake_case")]
+#[schemars(inline)]
+pub enum PauseStart {
+    /// Starts at an instant of true time.
+    At(Instant),
+    /// Starts after a step, given by its label or by its kind and number, as in `write#2`.
+    After(String),
+}
+
+impl PauseStart {
+    /// Returns the start time, or `None` if the pause follows a step.
+    pub const fn at(&self) -> Option<Instant> {
+        match self {
+            Self::At(at) => Some(*at),
+            Self::After(_) => None,
+        }
+    }
+}
+
+impl Default for PauseStart {
+    fn default() -> Self {
+        Self::At(Instant::ZERO)
+    }
+}
+
+word_enums! {
+    /// The way a client checks its lease.
+    pub enum CheckHow {
+        /// Compares its own clock with its deadline.
+        Local = "local",
+        /// Asks the lock service.
+        Service = "service",
+    }
+
+    /// The source of a read's value.
+    pub enum ServedBy {
+        /// The resource itself.
+        Resource = "resource",
+        /// The client's cached copy.
+        OwnCopy = "own-copy",
+    }
+
+    /// The cause of a pause.
+    pub enum PauseCause {
+        /// Stop-the-world garbage collection.
+        Gc = "gc",
+        /// A `SIGSTOP` signal.
+        Sigstop = "sigstop",
+        /// Paging from swap.
+        Swap = "swap",
+        /// A breakpoint.
+        Debugger = "debugger",
+        /// Blocking disk I/O.
+        DiskStall = "disk-stall",
+        /// Live migration of the virtual machine.
+        VmMigration = "vm-migration",
+        /// System sleep.
+        Suspend = "suspend",
+        /// A CPU quota, under which the process alternately runs and stalls.
+        CpuThrottle = "cpu-throttle",
+    }
+}
+
+impl PauseCause {
+    /// Returns whether the monotonic clock stops during such a pause.
+    pub const fn stops_clock(self) -> bool {
+        matches!(self, Self::VmMigration | Self::Suspend)
+    }
+}

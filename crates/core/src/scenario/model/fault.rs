@@ -1,0 +1,290 @@
+//! Faults of messages, links, processes and the lock service.
+
+use schemars::JsonSchema;
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer, Serialize};
+
+use crate::codec::ShortOrLong;
+use crate::lease::{FaultEffect, System};
+use crate::scenario::{Link, ProcessName};
+use crate::time::{Duration, Instant, Offset};
+
+/// A fault of a message, a link, a process or the lock service.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(into = "FaultKeys")]
+#[schemars(with = "FaultKeys")]
+pub enum Fault {
+    /// Delays one message.
+    Delay {
+        /// The message, such as `A.write#1`.
+        message: String,
+        /// The extra delay.
+        by: Duration,
+    },
+    /// Drops one message.
+    Drop {
+        /// The message.
+        message: String,
+    },
+    /// Delivers one message twice.
+    Duplicate {
+        /// The message.
+        message: String,
+        /// The time between the two deliveries.
+        after: Duration,
+    },
+    /// Cuts links.
+    Partition {
+        /// The links.
+        cut: Cut,
+        /// The start time.
+        at: Instant,
+        /// The duration, or `None` for the rest of the run.
+        length: Option<Duration>,
+    },
+    /// Slows a link down.
+    Slow {
+        /// The two endpoints.
+        between: [ProcessName; 2],
+        /// The one-way delay during the fault.
+        one_way: Duration,
+        /// The start time.
+        at: Instant,
+        /// The duration, or `None` for the rest of the run.
+        length: Option<Duration>,
+    },
+    /// Crashes a process.
+    Crash {
+        /// The process.
+        process: ProcessName,
+        /// The downtime, or `None` if it never restarts.
+        restart_after: Option<Duration>,
+        /// The time of the crash.
+        at: Instant,
+    },
+    /// Injects one of the lock service's own [faults](System::faults).
+    Service {
+        /// The name of the fault.
+        fault: String,
+        /// The affected node, or `None` for the first.
+        node: Option<ProcessName>,
+        /// The start time.
+        at: Instant,
+        /// The duration of a stall or restart.
+        length: Option<Duration>,
+        /// The size of a clock step.
+        by: Option<Offset>,
+    },
+}
+
+// In a file, the keys that several kinds of fault share are siblings of the kind's key.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(inline, extend("dependentRequired" = {
+    "partition": ["at"], "slow": ["at"], "crash": ["at"], "service": ["at"],
+    "for": ["at"], "by": ["service"], "node": ["service"],
+}))]
+struct FaultKeys {
+    /// The start time. Message faults have none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    at: Option<Instant>,
+    /// The duration of a partition, slow link, stall or restart.
+    #[serde(rename = "for", skip_serializing_if = "Option::is_none")]
+    length: Option<Duration>,
+    #[serde(rename = "$flatten")]
+    kind: Kind,
+    /// The size of a `clock-step`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    by: Option<Offset>,
+    /// The affected node of the lock service (default: the first).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    node: Option<ProcessName>,
+}
+
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[serde(rename_all = "snake_case")]
+#[schemars(inline)]
+enum Kind {
+    /// Delays one message.
+    Delay {
+        /// The message, such as `A.write#1`, `A.renew#2.reply` or `A.check#1.try2`.
+        #[schemars(extend("x-kind" = "message"))]
+        message: String,
+        /// The extra delay.
+        by: Duration,
+    },
+    /// Drops one message.
+    Drop {
+        /// The message, such as `A.write#1`.
+        #[schemars(extend("x-kind" = "message"))]
+        message: String,
+    },
+    /// Delivers one message twice.
+    Duplicate {
+        /// The message, such as `A.write#1`.
+        #[schemars(extend("x-kind" = "message"))]
+        message: String,
+        /// The time between the two deliveries.
+        after: Duration,
+    },
+    /// Cuts links.
+    Partition(Cut),
+    /// Slows a link down.
+    Slow(Link),
+    /// Crashes a process.
+    Crash {
+        /// The process.
+        process: ProcessName,
+        /// The downtime (default: it never restarts).
+        #[serde(skip_serializing_if = "Option::is_none")]
+        restart_after: Option<Duration>,
+    },
+    /// Injects one of the lock service's own faults.
+    Service(#[schemars(extend("enum" = service_faults()))] String),
+}
+
+fn service_faults() -> std::collections::BTreeSet<&'static str> {
+    System::ALL.iter().flat_map(|system| system.faults()).map(|fault| fault.word).collect()
+}
+
+impl Kind {
+    /// Returns the shared keys that apply to this kind of fault.
+    fn shared_keys(&self) -> &'static [&'static str] {
+        match self {
+            Self::Delay { .. } | Self::Drop { .. } | Self::Duplicate { .. } => &[],
+            Self::Partition(_) | Self::Slow(_) => &["at", "for"],
+            Self::Crash { .. } => &["at"],
+            Self::Service(name) => match effect(name) {
+                Some(FaultEffect::Stall | FaultEffect::Restart) => &["at", "for", "node"],
+                Some(FaultEffect::StepClock) => &["at", "by", "node"],
+                Some(FaultEffect::Tell) => &["at", "node"],
+                // Validation reports the name, and lists the faults of the scenario's system.
+                None => &["at", "for", "by", "node"],
+            },
+        }
+    }
+}
+
+fn effect(name: &str) -> Option<FaultEffect> {
+    System::ALL.iter().find_map(|system| system.fault(name)).map(|fault| fault.effect)
+}
+
+impl<'de> Deserialize<'de> for Fault {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let FaultKeys { at, length, kind, by, node } = FaultKeys::deserialize(deserializer)?;
+        let shared = [
+            at.and(Some("at")),
+            length.and(Some("for")),
+            by.and(Some("by")),
+            node.as_ref().and(Some("node")),
+        ];
+        let allowed = kind.shared_keys();
+        if let Some(key) = shared.iter().flatten().find(|key| !allowed.contains(key)) {
+            return Err(D::Error::unknown_field(key, allowed));
+        }
+        let at = at.ok_or_else(|| D::Error::missing_field("at"));
+        Ok(match kind {
+            Kind::Delay { message, by } => Self::Delay { message, by },
+            Kind::Drop { message } => Self::Drop { message },
+            Kind::Duplicate { message, after } => Self::Duplicate { message, after },
+            Kind::Partition(cut) => Self::Partition { cut, at: at?, length },
+            Kind::Slow(Link { between, one_way }) => {
+                Self::Slow { between, one_way, at: at?, length }
+            }
+            Kind::Crash { process, restart_after } => {
+                Self::Crash { process, restart_after, at: at? }
+            }
+            Kind::Service(fault)
+                if by.is_none() && effect(&fault) == Some(FaultEffect::StepClock) =>
+            {
+                return Err(D::Error::missing_field("by"));
+            }
+            Kind::Service(fault) => Self::Service { fault, node, at: at?, length, by },
+        })
+    }
+}
+
+impl From<Fault> for FaultKeys {
+    fn from(fault: Fault) -> Self {
+        let untimed = |kind| Self { at: None, length: None, kind, by: None, node: None };
+        let timed = |at, length, kind| Self { at: Some(at), length, ..untimed(kind) };
+        match fault {
+            Fault::Delay { message, by } => untimed(Kind::Delay { message, by }),
+            Fault::Drop { message } => untimed(Kind::Drop { message }),
+            Fault::Duplicate { message, after } => untimed(Kind::Duplicate { message, after }),
+            Fault::Partition { cut, at, length } => timed(at, length, Kind::Partition(cut)),
+            Fault::Slow { between, one_way, at, length } => {
+                timed(at, length, Kind::Slow(Link { between, one_way }))
+            }
+            Fault::Crash { process, restart_after, at } => {
+                timed(at, None, Kind::Crash { process, restart_after })
+            }
+            Fault::Service { fault, node, at, length, by } => {
+                Self { by, node, ..timed(at, length, Kind::Service(fault)) }
+            }
+        }
+    }
+}
+
+/// The links that a partition cuts: all links of a process, one link, or one direction of a link.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(try_from = "CutKeys", into = "CutKeys")]
+pub enum Cut {
+    /// Both directions of one link.
+    Between([ProcessName; 2]),
+    /// One direction of a link.
+    OneWay {
+        /// The sender.
+        from: ProcessName,
+        /// The receiver.
+        to: ProcessName,
+    },
+    /// All links of one process.
+    All(ProcessName),
+}
+
+type CutKeys = ShortOrLong<ProcessName, Endpoints>;
+
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct Endpoints {
+    /// The endpoints of a link that is cut in both directions, or one process to isolate.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("x-kind" = "link"), length(min = 1, max = 2))]
+    between: Option<Vec<ProcessName>>,
+    /// The sender, if only one direction is cut.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    from: Option<ProcessName>,
+    /// The receiver, if only one direction is cut.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    to: Option<ProcessName>,
+}
+
+impl TryFrom<CutKeys> for Cut {
+    type Error = &'static str;
+
+    fn try_from(keys: CutKeys) -> Result<Self, Self::Error> {
+        match keys {
+            CutKeys::Short(process) => Ok(Self::All(process)),
+            CutKeys::Long(Endpoints { between, from, to }) => {
+                match (between.as_deref(), from, to) {
+                    (Some([process]), None, None) => Ok(Self::All(process.clone())),
+                    (Some([a, b]), None, None) => Ok(Self::Between([a.clone(), b.clone()])),
+                    (None, Some(from), Some(to)) => Ok(Self::OneWay { from, to }),
+                    _ => Err(r#"must have either "between" with two names, or "from" and "to""#),
+                }
+            }
+        }
+    }
+}
+
+impl From<Cut> for CutKeys {
+    fn from(cut: Cut) -> Self {
+        Self::Long(match cut {
+            Cut::All(process) => return Self::Short(process),
+            Cut::Between(pair) => Endpoints { between: Some(pair.into()), from: None, to: None },
+            Cut::OneWay { from, to } => Endpoints { between: None, from: Some(from), to: Some(to) },
+        })
+    }
+}

@@ -1,0 +1,283 @@
+//! The scenario as its author wrote it. Each field is a key of the file format.
+//!
+//! The parser, the printer, the JSON Schema and the setup form all follow from these declarations,
+//! and the doc comments become the schema's descriptions. An omitted key stays `None` or empty, so
+//! printing adds nothing; defaults are filled in when the scenario is compiled.
+
+mod client;
+mod fault;
+mod group;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+pub use client::{
+    Action, CheckHow, CheckStep, Client, Pause, PauseCause, PauseStart, ServedBy, Step, Write,
+};
+pub use fault::{Cut, Fault};
+pub use group::{FollowerStart, Group, GroupStart, Transfer};
+
+use crate::codec::is_default;
+use crate::lease::System;
+use crate::protocol::{ReadMode, Ttl};
+use crate::resource::{Checks, Kind};
+use crate::scenario::format::{Integer, Shorthand, SystemSettings};
+use crate::scenario::rules::{MAX_CLIENTS, MAX_FAULTS, MAX_RATE_PPM, MAX_RESOURCES, MAX_TOKEN};
+use crate::scenario::{Began, ProcessName};
+use crate::setting::{self, word_enums};
+use crate::time::{Duration, Instant, Offset};
+
+type Token = Integer<0, MAX_TOKEN>;
+type Rate = Integer<{ -MAX_RATE_PPM as i64 }, { MAX_RATE_PPM as u64 }>;
+
+/// Declares [`Scenario`] and a private twin that carries its derives. `Scenario`'s own serde
+/// implementations wrap the derived ones, adding the format version and times of day.
+macro_rules! scenario {
+    ($(
+        $(#[doc = $doc:literal])+ $(#[serde $serde:tt])? $(#[schemars $schemars:tt])?
+        pub $key:ident: $type:ty,
+    )*) => {
+        /// The processes of a simulation, their programs, and the faults they suffer.
+        ///
+        /// It serializes in the file format. Variants, expectations and lessons belong to the
+        /// [`Document`](crate::Document).
+        #[derive(Clone, Debug, Default, PartialEq, Eq)]
+        pub struct Scenario {
+            $($(#[doc = $doc])+ pub $key: $type,)*
+        }
+
+        #[derive(Serialize, Deserialize, JsonSchema)]
+        #[serde(remote = "Scenario", deny_unknown_fields)]
+        #[schemars(inline)]
+        pub(super) struct ScenarioKeys {
+            $($(#[doc = $doc])+ $(#[serde $serde])? $(#[schemars $schemars])? $key: $type,)*
+        }
+    };
+}
+
+scenario! {
+    /// A short title.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub title: String,
+    /// A summary in one or two sentences.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub summary: String,
+    /// The text or incident that the scenario is based on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub source: Option<Source>,
+    /// The date and time at which the run starts. With it, instants may be times of day.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub began: Option<Began>,
+    /// The end of the run (default: two TTLs after the last scheduled event).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub until: Option<Instant>,
+    /// The seed for jitter and election timeouts (default 0).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub seed: Option<u64>,
+    /// The lock service.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub service: Service,
+    /// A Raft group, which replaces the lock service.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub group: Option<Group>,
+    /// The resources that the lease protects.
+    #[serde(default, skip_serializing_if = "is_default")]
+    #[schemars(length(max = MAX_RESOURCES))]
+    pub resources: Vec<Resource>,
+    /// Message delays.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub network: Network,
+    /// The clients.
+    #[schemars(length(min = 1, max = MAX_CLIENTS))]
+    pub clients: Vec<Client>,
+    /// Faults other than pauses.
+    #[serde(default, skip_serializing_if = "is_default")]
+    #[schemars(length(max = MAX_FAULTS))]
+    pub faults: Vec<Fault>,
+}
+
+impl Scenario {
+    /// The same schedule with each way to read the register of a group. Empty without a group, and where
+    /// writes go elsewhere, so that nobody reads it.
+    pub fn in_every_way_to_read(&self) -> Vec<(ReadMode, Self)> {
+        let group = self.group.as_ref().filter(|group| group.writes_to.is_none());
+        let with = |group: &Group, reads: ReadMode| {
+            let group = Group { reads: Some(reads), ..group.clone() };
+            (reads, Self { group: Some(group), ..self.clone() })
+        };
+        let all = |group| ReadMode::ALL.into_iter().map(|reads| with(group, reads)).collect();
+        group.map(all).unwrap_or_default()
+    }
+
+    /// The pauses of a process, by its number in a run: clients come first, then nodes.
+    pub fn pauses(&self, process: usize) -> &[Pause] {
+        let n_clients = self.clients.len();
+        match self.clients.get(process) {
+            Some(client) => &client.pauses,
+            None => self.nodes().get(process - n_clients).map_or(&[], |node| &node.pauses),
+        }
+    }
+
+    /// Gives every lease this length.
+    pub fn set_ttl(&mut self, ttl: Ttl) {
+        self.service.ttl = Some(ttl);
+        for client in &mut self.clients {
+            client.lease.ttl = None;
+        }
+    }
+
+    /// Returns a process's pauses mutably.
+    pub fn pauses_mut(&mut self, process: usize) -> Option<&mut Vec<Pause>> {
+        let n_clients = self.clients.len();
+        if process < n_clients {
+            return Some(&mut self.clients[process].pauses);
+        }
+        let nodes = match &mut self.group {
+            Some(group) => &mut group.replicas,
+            None => &mut self.service.nodes,
+        };
+        nodes.get_mut(process - n_clients).map(|node| &mut node.pauses)
+    }
+
+    /// The nodes that it lists: the replicas of its group, or those of its lock service.
+    pub fn nodes(&self) -> &[Node] {
+        self.group.as_ref().map_or(&self.service.nodes, |group| &group.replicas)
+    }
+}
+
+/// The origin of a scenario.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Source {
+    /// The name of the source.
+    pub label: String,
+    /// A link to the source.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(pattern("^https?://"))]
+    pub url: Option<String>,
+}
+
+/// The lock service.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Service {
+    /// The system to simulate.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub system: System,
+    /// The TTL of clients that do not set their own (default: depends on the system).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ttl: Option<Ttl>,
+    /// The first fencing token issued (default: depends on the system).
+    #[serde(default, with = "Token", skip_serializing_if = "Option::is_none")]
+    pub first_token: Option<u64>,
+    /// The clocks of nodes that do not set their own.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub clock: Clock,
+    /// The nodes, or just their number (default: depends on the system).
+    #[serde(default, skip_serializing_if = "is_default", with = "Shorthand::<Vec<Node>>")]
+    #[schemars(extend("x-kind" = "integer"))]
+    pub nodes: Vec<Node>,
+    /// The settings that are specific to the system.
+    #[serde(rename = "$flatten", with = "SystemSettings")]
+    pub settings: Vec<(&'static str, setting::Value)>,
+}
+
+/// A node of a lock service, or a replica of a Raft group.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Node {
+    /// A unique name.
+    #[schemars(extend("x-kind" = "name"))]
+    pub name: ProcessName,
+    /// The node's clocks.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub clock: Clock,
+    /// The node's pauses.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub pauses: Vec<Pause>,
+}
+
+/// The monotonic clock and the wall clock of a process.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Clock {
+    /// The drift of both clocks, in parts per million. Positive is fast.
+    #[serde(default, with = "Rate", skip_serializing_if = "Option::is_none")]
+    pub rate_ppm: Option<i32>,
+    /// The initial offset of the wall clock. Positive is ahead.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub offset: Option<Offset>,
+    /// Jumps of the wall clock.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub steps: Vec<ClockStep>,
+}
+
+/// A jump of a wall clock.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ClockStep {
+    /// The time of the jump.
+    pub at: Instant,
+    /// The size of the jump. Positive is forward.
+    pub by: Offset,
+}
+
+/// A store or API that the lease protects.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Resource {
+    /// A unique name.
+    #[schemars(extend("x-kind" = "name"))]
+    pub name: ProcessName,
+    /// The checks that a request must pass, in order (default `none`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub check: Option<Checks>,
+    /// Whether the resource keeps the last value or every value (default `log`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub kind: Option<Kind>,
+    /// The highest token seen before the run (default 0).
+    #[serde(default, with = "Token", skip_serializing_if = "Option::is_none")]
+    pub highest_token: Option<u64>,
+    /// The time for which idempotency keys are kept (default: forever).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub retention: Option<Duration>,
+    /// The operations that raise the fence (default `writes`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub fence_on: Option<FenceOn>,
+    /// The resource's clocks.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub clock: Clock,
+}
+
+word_enums! {
+    /// The operations that raise a resource's fence.
+    pub enum FenceOn {
+        /// Only writes.
+        Writes = "writes",
+        /// Writes, and reads that carry a token.
+        ReadsAndWrites = "reads-and-writes",
+    }
+}
+
+/// Message delays.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Network {
+    /// The one-way delay of links that are not listed (default `1ms`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub one_way: Option<Duration>,
+    /// Links with their own delay.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub links: Vec<Link>,
+}
+
+/// The delay between two processes, in both directions.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Link {
+    /// The two endpoints.
+    #[schemars(extend("x-kind" = "link"))]
+    pub between: [ProcessName; 2],
+    /// The one-way delay.
+    pub one_way: Duration,
+}

@@ -1,0 +1,166 @@
+//! A view of the scenario format's JSON Schema.
+
+use std::sync::LazyLock;
+
+use serde::Deserialize;
+use serde_json::Value;
+
+/// The generated file, which a test keeps current. Embedding it keeps schemars out of the download.
+static SCHEMA: LazyLock<Value> = LazyLock::new(|| {
+    include_str!("../../../docs/scenario.schema.json").parse().expect("the schema is JSON")
+});
+
+/// The schema of one value in a scenario file.
+#[derive(Clone, Copy, Debug)]
+pub struct Field(&'static Value);
+
+/// The way a value is edited. It follows from the JSON type, unless the schema sets `x-kind`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum FieldKind {
+    /// A line of text.
+    String,
+    /// One or more paragraphs.
+    Prose,
+    /// Raw JSON.
+    Json,
+    /// A duration or an instant.
+    Time,
+    /// A whole number.
+    Integer,
+    /// `true` or `false`.
+    Boolean,
+    /// One of the field's [choices](Field::choices).
+    Choice,
+    /// Any number of the items' choices.
+    Choices,
+    /// The name that a process is given.
+    Name,
+    /// A reference to a process.
+    Process,
+    /// A reference to a resource.
+    Resource,
+    /// A reference to a message, which starts with a client's name.
+    Message,
+    /// References to two processes.
+    Link,
+    /// An object.
+    Object,
+    /// A list of objects.
+    Array,
+    /// Not shown in the form.
+    Hidden,
+}
+
+impl Field {
+    /// Returns the schema of a whole file.
+    pub fn root() -> Self {
+        Self(&SCHEMA)
+    }
+
+    /// Returns the name of the field's type, such as `Client`, or `""` if it has none.
+    pub fn type_name(self) -> &'static str {
+        self.0["$ref"].as_str().unwrap_or_default().trim_start_matches("#/$defs/")
+    }
+
+    /// Looks up a keyword in the field and then in its type.
+    fn get(self, keyword: &str) -> &'static Value {
+        self.0.get(keyword).unwrap_or_else(|| &SCHEMA["$defs"][self.type_name()][keyword])
+    }
+
+    /// Returns the scalar that can abbreviate this list or object.
+    pub fn short_form(self) -> Option<Self> {
+        self.get("anyOf").get(0).map(Self)
+    }
+
+    fn long_form(self) -> Self {
+        self.get("anyOf").get(1).map_or(self, Self)
+    }
+
+    /// Returns the key that this object's short form stands for.
+    pub fn short_key(self) -> Option<&'static str> {
+        self.short_form().and(self.long_form().get("required")[0].as_str())
+    }
+
+    /// Returns the keys of an object, in the order of the format.
+    pub fn properties(self) -> impl Iterator<Item = (&'static str, Self)> {
+        let properties = self.long_form().get("properties").as_object().into_iter().flatten();
+        properties.map(|(key, schema)| (key.as_str(), Self(schema)))
+    }
+
+    /// Returns the schema of a key. An unknown key is treated as a string.
+    pub fn property(self, key: &str) -> Self {
+        Self(&self.long_form().get("properties")[key])
+    }
+
+    /// Returns the schema of a list's items.
+    pub fn item(self) -> Self {
+        Self(self.long_form().get("items"))
+    }
+
+    /// Returns the allowed strings.
+    pub fn choices(self) -> Vec<&'static str> {
+        self.get("enum").as_array().into_iter().flatten().filter_map(Value::as_str).collect()
+    }
+
+    /// Returns the keys of which an object must have exactly one.
+    pub fn variants(self) -> Vec<&'static str> {
+        let variants = self.get("oneOf").as_array().into_iter().flatten();
+        variants.filter_map(|variant| variant["required"][0].as_str()).collect()
+    }
+
+    /// Returns the way the value is edited.
+    pub fn kind(self) -> FieldKind {
+        let parse = |value: &Value| value.as_str().and_then(|_| FieldKind::deserialize(value).ok());
+        match parse(self.get("x-kind")) {
+            Some(kind) => kind,
+            None if self.get("enum").is_array() => FieldKind::Choice,
+            None if self.item().get("enum").is_array() => FieldKind::Choices,
+            None => parse(self.long_form().get("type")).unwrap_or(FieldKind::String),
+        }
+    }
+
+    /// Returns whether the value has a form of its own.
+    pub fn is_nested(self) -> bool {
+        matches!(self.kind(), FieldKind::Object | FieldKind::Array)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::FieldKind::*;
+    use super::*;
+
+    #[test]
+    fn kinds_follow_from_the_schema() {
+        for (path, kind) in [
+            ("$schema", Hidden),
+            ("expect", Hidden),
+            ("began", String),
+            ("seed", Integer),
+            ("service.nodes", Integer),
+            ("service.ttl", Time),
+            ("service.clock.rate_ppm", Integer),
+            ("group", Object),
+            ("group.without", Choices),
+            ("group.writes_to", Resource),
+            ("group.replicas.0.name", Name),
+            ("resources.0.check", Choices),
+            ("clients.0.lease.on_loss", Choice),
+            ("clients.0.pauses.0.at", Time),
+            ("clients.0.pauses.0.clock", Choice),
+            ("clients.0.steps.0.release", Object),
+            ("clients.0.steps.0.write.depends_on_read", Boolean),
+            ("clients.0.steps.0.repeat.steps", Array),
+            ("faults.0.partition.between", Link),
+            ("faults.0.node", Process),
+            ("faults.0.drop.message", Message),
+            ("lesson.steps.0.ask.0.reply", Prose),
+            ("lesson.steps.0.task.expect", Json),
+        ] {
+            let enter =
+                |field: Field, key| if key == "0" { field.item() } else { field.property(key) };
+            assert_eq!(path.split('.').fold(Field::root(), enter).kind(), kind, "{path}");
+        }
+    }
+}
