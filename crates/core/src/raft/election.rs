@@ -5,20 +5,27 @@ use crate::protocol::{Command, LogPosition, RaftMessage, RaftNote, ReplicaRole, 
 use crate::raft::replica::{Context, LeaderState, earlier, slot};
 use crate::raft::{Replica, ReplicaStart};
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Campaign {
+    PreVote,
+    Election,
+    /// An election that the leader requested with `TimeoutNow`.
+    Transfer,
+}
+
 impl Replica {
     /// Starts a pre-vote, so that a partitioned replica does not raise the term (thesis §9.6).
     pub(super) fn handle_election_timeout(&mut self, cx: &mut Context<'_>) {
         if self.volatile.role != ReplicaRole::Leader {
             self.volatile.leader = None;
-            self.volatile.election_start = cx.now;
-            self.volatile.randomized_election_timeout = self.next_election_timeout(cx);
-            self.reset_election_timer(cx);
-            self.campaign(cx, true, false);
+            self.restart_election_timeout(cx);
+            self.campaign(cx, Campaign::PreVote);
         }
     }
 
     /// Becomes a candidate and requests a vote or pre-vote from every peer.
-    pub(super) fn campaign(&mut self, cx: &mut Context<'_>, pre_vote: bool, is_transfer: bool) {
+    pub(super) fn campaign(&mut self, cx: &mut Context<'_>, kind: Campaign) {
+        let (pre_vote, is_transfer) = (kind == Campaign::PreVote, kind == Campaign::Transfer);
         if !pre_vote {
             self.term += 1;
             self.voted_for = Some(cx.me);
@@ -60,7 +67,7 @@ impl Replica {
             // A leader transfer cancels the promise.
             self.volatile.promised_until = cx.now;
             self.volatile.election_start = cx.now;
-            self.reset_election_timer(cx);
+            self.set_election_timer(cx);
         }
         let term = if granted { term } else { self.term };
         self.send(cx, from, RaftMessage::RequestVoteResponse { term, pre_vote, granted });
@@ -94,7 +101,7 @@ impl Replica {
         }
         self.volatile.votes |= bit(cx, from);
         if cx.settings.is_quorum(self.volatile.votes.count_ones() as usize) {
-            if pre_vote { self.campaign(cx, false, false) } else { self.become_leader(cx) }
+            if pre_vote { self.campaign(cx, Campaign::Election) } else { self.become_leader(cx) }
         }
     }
 
@@ -186,10 +193,14 @@ impl Replica {
             self.volatile
                 .waiting
                 .extend(proposals.into_iter().chain(pending_reads).map(|(_, request)| request));
-            self.volatile.election_start = cx.now;
-            self.volatile.randomized_election_timeout = self.next_election_timeout(cx);
-            self.reset_election_timer(cx);
+            self.restart_election_timeout(cx);
         }
+    }
+
+    fn restart_election_timeout(&mut self, cx: &mut Context<'_>) {
+        self.volatile.election_start = cx.now;
+        self.volatile.randomized_election_timeout = self.next_election_timeout(cx);
+        self.set_election_timer(cx);
     }
 
     fn set_role(&mut self, cx: &mut Context<'_>, role: ReplicaRole) {

@@ -50,11 +50,9 @@ impl Replica {
             let prev_log = self.position(next_index - 1);
             let (term, round, leader_commit) =
                 (self.term, self.volatile.leader_state.round, self.volatile.commit_index);
-            self.send(
-                cx,
-                to,
-                RaftMessage::AppendEntries { term, round, prev_log, entry, leader_commit },
-            );
+            let message =
+                RaftMessage::AppendEntries { term, round, prev_log, entry, leader_commit };
+            self.send(cx, to, message);
             self.volatile.leader_state.next_index[peer] += u32::from(entry.is_some());
         }
     }
@@ -87,7 +85,7 @@ impl Replica {
         }
         self.volatile.election_start = cx.now;
         self.promise(cx, from);
-        self.reset_election_timer(cx);
+        self.set_election_timer(cx);
         self.redirect_waiting(cx);
 
         let last_index = self.log.len() as u32;
@@ -101,11 +99,8 @@ impl Replica {
         if success {
             self.commit_to(cx, leader_commit.min(match_index));
         }
-        self.send(
-            cx,
-            from,
-            RaftMessage::AppendEntriesResponse { term, round, success, match_index },
-        );
+        let message = RaftMessage::AppendEntriesResponse { term, round, success, match_index };
+        self.send(cx, from, message);
     }
 
     /// Stores `entry` after `prev_index`, truncating any conflicting suffix. Returns the match
@@ -136,9 +131,8 @@ impl Replica {
             return;
         }
         let peer = cx.settings.index_of(from);
-        let recent_active = bit(cx, from);
         let leader_state = &mut self.volatile.leader_state;
-        leader_state.recent_active |= recent_active;
+        leader_state.recent_active |= bit(cx, from);
         leader_state.acked[peer] = leader_state.acked[peer].max(round);
         if success {
             leader_state.match_index[peer] = leader_state.match_index[peer].max(match_index);

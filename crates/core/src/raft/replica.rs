@@ -7,6 +7,7 @@ use crate::protocol::{
     ReplicaRole, RequestKind, SafetyRule,
 };
 use crate::raft::Settings;
+use crate::raft::election::Campaign;
 use crate::raft::serve::Request;
 use crate::time::{Duration, LocalTime};
 
@@ -204,7 +205,7 @@ impl Replica {
         if let Some(leader) = settings.leader {
             self.promise(cx, leader);
         }
-        self.reset_election_timer(cx);
+        self.set_election_timer(cx);
     }
 
     /// Promises not to vote for one election timeout after hearing from `leader` (thesis §4.2.3).
@@ -257,7 +258,7 @@ impl Replica {
             RaftMessage::TimeoutNow { term } => {
                 if term == self.term && self.volatile.role == ReplicaRole::Follower {
                     self.volatile.leader = None;
-                    self.campaign(cx, false, true);
+                    self.campaign(cx, Campaign::Transfer);
                 }
             }
         }
@@ -282,7 +283,7 @@ impl Replica {
             ..Volatile::default()
         };
         cx.note(RaftNote::RoleChanged { role: ReplicaRole::Follower, term: self.term });
-        self.reset_election_timer(cx);
+        self.set_election_timer(cx);
         Self::schedule_transfer(cx);
     }
 
@@ -310,7 +311,7 @@ impl Replica {
         first.unwrap_or_else(|| cx.settings.randomized_election_timeout(cx.me, self.n_draws))
     }
 
-    pub(super) fn reset_election_timer(&mut self, cx: &mut Context<'_>) {
+    pub(super) fn set_election_timer(&mut self, cx: &mut Context<'_>) {
         cx.set_timer(
             slot::ELECTION,
             self.volatile.election_start + self.volatile.randomized_election_timeout,
