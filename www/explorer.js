@@ -1,4 +1,4 @@
-// Starts the program that tries other schedules (src/bin/explorer.rs): in a worker, or in the page's own
+// Starts the program that tries other schedules (crates/worker): in a worker, or in the page's own
 // thread where the browser allows none. Returns the function that asks it something. `onanswer` gets each
 // answer, and null when the program has crashed or cannot be loaded.
 window.leaselineExplorer = (onanswer) => {

@@ -52,7 +52,7 @@ pub use causal_links::*;
 pub use checklist::Advice;
 pub use command::*;
 pub use compare::*;
-pub use design::*;
+pub use design::{MapAxes, MapSpot, SafetyMap, pause_limit};
 pub use draft::{Draft, Navigation};
 pub use edit::{Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, ValueEdit};
 pub use event::*;

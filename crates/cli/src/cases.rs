@@ -1,51 +1,69 @@
-//! `leaseline cases`: what the page about real incidents says, for the page's build.
+//! `leaseline cases`: generates the data for the page about real incidents.
 
-use serde_json::{Value, json};
-
-use crate::parallel::in_parallel;
-use crate::{BadInput, Output, input};
 use leaseline::scenario::link;
 use leaseline::trace::words::plain;
+use serde::Serialize;
+
+use crate::input::Input;
+use crate::output::Output;
+use crate::{Result, try_map_all};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
-    /// The files.
+    /// The scenario files.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<String>,
 }
 
-/// Runs each scenario with its variants, and prints a JSON list with what came of them and a link to
-/// each.
-pub(crate) fn cases(arguments: &Arguments) -> Result<Output, BadInput> {
-    let cases: Result<Vec<Value>, BadInput> =
-        in_parallel(&arguments.files, |file| case(file)).into_iter().collect();
-    Ok(Output { result: format!("{}\n", Value::Array(cases?)), ..Output::default() })
+#[derive(Serialize)]
+struct Case {
+    title: String,
+    summary: String,
+    service: &'static str,
+    source: Option<Source>,
+    runs: Vec<CaseRun>,
 }
 
-fn case(file: &str) -> Result<Value, BadInput> {
-    let document = input::document(file)?;
-    let scenario = &document.scenario;
+#[derive(Serialize)]
+struct Source {
+    label: String,
+    url: Option<String>,
+}
+
+#[derive(Serialize)]
+struct CaseRun {
+    /// The variant's title, or `None` for the base scenario.
+    title: Option<String>,
+    verdict: &'static str,
+    sentence: String,
+    link: String,
+}
+
+pub(crate) fn cases(arguments: &Arguments) -> Result<Output> {
+    Ok(Output::compact_json(&try_map_all(&arguments.files, case)?))
+}
+
+fn case(file: &str) -> Result<Case> {
+    let input = Input::load(file, None)?;
     let mut runs = Vec::new();
-    for (variant, run, _) in input::runs(&document) {
-        let report = input::ran(file, run)?.report;
-        let link = link::encode(run).map_err(|error| BadInput(format!("{file}: {error}")))?;
-        let variant = document.variants.iter().find(|it| Some(it.name.as_str()) == variant);
-        runs.push(json!({
-            "title": variant.map(|it| it.title.as_ref().unwrap_or(&it.name)),
-            "verdict": report.verdict.word(),
-            "sentence": plain(&report.sentence),
-            "link": link,
-        }));
+    for (variant, scenario) in input.scenarios() {
+        let report = input.run(scenario)?.report;
+        runs.push(CaseRun {
+            title: variant.map(|variant| variant.title.as_ref().unwrap_or(&variant.name).clone()),
+            verdict: report.verdict.word(),
+            sentence: plain(&report.sentence),
+            link: link::encode(scenario).map_err(|error| input.error(error))?,
+        });
     }
-    let source = scenario.source.as_ref();
-    Ok(json!({
-        "title": scenario.title,
-        "summary": scenario.summary,
-        "service": match scenario.group {
+    let scenario = input.document.scenario;
+    Ok(Case {
+        title: scenario.title,
+        summary: scenario.summary,
+        service: match scenario.group {
             Some(_) => "Leaders that answer reads",
             None => scenario.service.system.name,
         },
-        "source": source.map(|it| json!({ "label": it.label, "url": it.url })),
-        "runs": runs,
-    }))
+        source: scenario.source.map(|source| Source { label: source.label, url: source.url }),
+        runs,
+    })
 }

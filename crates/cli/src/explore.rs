@@ -1,37 +1,37 @@
 //! `leaseline explore`: tries other schedules of a scenario.
 
 use std::fmt::Write as _;
-use std::sync::Mutex;
 
-use serde_json::{Value, json};
+use rayon::prelude::*;
+use serde::Serialize;
+use serde_json::Value;
 
-use crate::parallel::in_parallel;
+use crate::Result;
+use crate::input::{Input, ScenarioArgs};
+use crate::output::Output;
 use crate::progress::Progress;
-use crate::{BadInput, Output, input};
-use leaseline::explore::{Bounds, Clocks, Conclusion, Exploration, Tested, sort_remedies};
-use leaseline::scenario::{Errors, Scenario, parse_duration, print};
+use leaseline::explore::{Clocks, Explorer, Phase};
+use leaseline::scenario::{parse_duration, print};
 use leaseline::time::Duration;
 use leaseline::trace::words;
+use leaseline::{Conclusion, Options, Scenario};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
-    /// A name of the gallery, a file, a link, or - for standard input.
-    scenario: String,
-    /// Explore this variant of it.
-    #[arg(long, value_name = "NAME")]
-    variant: Option<String>,
-    /// Try pauses and delays up to this length, such as 60s. Without it: three times the longest
-    /// TTL, or longer where the scenario names a longer time.
+    #[command(flatten)]
+    input: ScenarioArgs,
+    /// The longest pause or delay to try, such as 60s. Defaults to three times the longest TTL, or
+    /// more if the scenario has longer durations.
     #[arg(long, value_name = "LENGTH", value_parser = parse_duration)]
     within: Option<Duration>,
-    /// How many pauses, delays, losses and crashes to try together.
+    /// The number of pauses, delays, losses and crashes to combine.
     #[arg(long, value_name = "1|2", default_value_t = 2, value_parser = clap::value_parser!(u8).range(1..=2))]
     moves: u8,
-    /// Let the lock service forget its fencing tokens, too. That breaks every fence.
+    /// Also inject faults that reset the token counter. These defeat every fence.
     #[arg(long)]
     token_resets: bool,
-    /// Let the clocks of a group's replicas gain up to 50 % on one another, and stand still in a
-    /// pause. That breaks every lease of a leader.
+    /// Let replica clocks drift by up to 50% and stop during pauses. This defeats every leader
+    /// lease.
     #[arg(long)]
     bad_clocks: bool,
     /// Print the result as a JSON object.
@@ -39,116 +39,96 @@ pub(crate) struct Arguments {
     json: bool,
 }
 
-/// How many records the runs may have together: a few seconds on an ordinary machine. Not a time,
-/// so that every machine gives the same answer.
-const BUDGET: u64 = 200_000_000;
-/// The work is always divided like this, on however many processors.
-const PARTS: usize = 16;
-/// How many records are run between two reports of progress: a fraction of a second's work.
+/// The number of records simulated between progress updates: a fraction of a second's work.
 const SLICE: u64 = 1_000_000;
 
-pub(crate) fn explore(arguments: &Arguments) -> Result<Output, BadInput> {
-    let name = arguments.scenario.as_str();
-    let document = input::variant(name, input::document(name)?, arguments.variant.as_deref())?;
-    let wrong = |errors| input::bad_input(name, &errors);
-    let usual = Bounds::usual(&document.scenario).map_err(wrong)?;
-    let bounds = Bounds {
-        longest: arguments.within.unwrap_or(usual.longest),
+#[derive(Serialize)]
+struct ConclusionJson {
+    answer: &'static str,
+    tried: u64,
+    moves: u8,
+    within_us: u64,
+    sentence: String,
+    nearest: Option<Value>,
+    remedies: Vec<RemedyJson>,
+}
+
+#[derive(Serialize)]
+struct RemedyJson {
+    id: &'static str,
+    answer: &'static str,
+    sentence: String,
+    patch: Value,
+}
+
+pub(crate) fn explore(arguments: &Arguments) -> Result<Output> {
+    let input = arguments.input.load()?;
+    let scenario = &input.document.scenario;
+    let options = Options {
+        longest: arguments.within,
         moves: arguments.moves,
         resets_tokens: arguments.token_resets,
-        clocks: if arguments.bad_clocks { Clocks::BAD } else { usual.clocks },
+        clocks: arguments.bad_clocks.then_some(Clocks::BAD),
+        ..Options::default()
     };
-    let mut exploration = explored(&document.scenario, bounds).map_err(wrong)?;
-    let conclusion = exploration.conclusion();
-    let remedies = remedies(&mut exploration);
-    let result = if arguments.json {
-        format!("{:#}\n", as_json(&conclusion, &remedies))
+    let conclusion = explore_in_parallel(&input, scenario, options)?;
+    Ok(if arguments.json {
+        Output::json(&to_json(scenario, &conclusion))
     } else {
-        words::plain(&as_text(&conclusion, &remedies))
-    };
-    Ok(Output { result, ..Output::default() })
-}
-
-/// Explores a scenario on all processors: everything, or as much as the budget allows.
-pub(crate) fn explored(scenario: &Scenario, bounds: Bounds) -> Result<Exploration, Errors> {
-    let progress = Progress::new("Trying other schedules");
-    let mut exploration = Exploration::new(scenario, bounds)?;
-    go_on(&mut exploration, BUDGET, &progress, Exploration::single_moves);
-    let Some(parts) = exploration.split(PARTS) else { return Ok(exploration) };
-    let parts: Vec<_> = parts.into_iter().map(Mutex::new).collect();
-    in_parallel(&parts, |part| {
-        let mut part = part.lock().unwrap_or_else(|held| held.into_inner());
-        go_on(&mut part, BUDGET / PARTS as u64, &progress, Exploration::step);
-    });
-    let parts = parts.into_iter();
-    exploration.join(parts.map(|part| part.into_inner().unwrap_or_else(|held| held.into_inner())));
-    Ok(exploration)
-}
-
-/// Goes on exploring until everything was tried or so many records were run.
-fn go_on(
-    exploration: &mut Exploration,
-    budget: u64,
-    progress: &Progress,
-    step: fn(&mut Exploration, u64) -> bool,
-) {
-    let mut known = exploration.tried().schedules;
-    for _ in 0..budget.div_ceil(SLICE) {
-        let goes_on = step(exploration, SLICE);
-        let now = exploration.tried().schedules;
-        progress.add(now - known);
-        known = now;
-        if !goes_on {
-            return;
-        }
-    }
-}
-
-fn remedies(exploration: &mut Exploration) -> Vec<Tested> {
-    let progress = Progress::new("Trying what would prevent it");
-    let trials: Vec<_> = exploration.remedies().into_iter().map(Mutex::new).collect();
-    let results = in_parallel(&trials, |trial| {
-        let mut trial = trial.lock().unwrap_or_else(|held| held.into_inner());
-        let exploration = trial.exploration();
-        go_on(exploration, BUDGET / 4, &progress, Exploration::single_moves);
-        // As far as the scenario itself would be, so that both get the same answer.
-        go_on(exploration, BUDGET, &progress, Exploration::step);
-        for _ in 0..BUDGET.div_ceil(SLICE) {
-            if !trial.step_with_readers(SLICE) {
-                break;
-            }
-        }
-        trial.result()
-    });
-    let mut tested: Vec<Tested> = results.into_iter().flatten().collect();
-    sort_remedies(&mut tested);
-    tested
-}
-
-fn as_json(conclusion: &Conclusion, remedies: &[Tested]) -> Value {
-    let remedies = remedies.iter().map(|it| {
-        json!({
-            "id": it.id,
-            "answer": it.answer.word(),
-            "sentence": format!("{}. {}", it.title, words::plain(&it.sentence)),
-            "patch": it.patch,
-        })
-    });
-    json!({
-        "answer": conclusion.answer.word(),
-        "tried": conclusion.tried.schedules,
-        "moves": conclusion.tried.moves,
-        "within_us": conclusion.tried.bounds.longest.micros(),
-        "sentence": words::plain(&conclusion.sentence),
-        "nearest": conclusion.nearest.as_ref().map(print),
-        "remedies": remedies.collect::<Vec<_>>(),
+        Output::text(words::plain(&to_text(&conclusion)))
     })
 }
 
-fn as_text(conclusion: &Conclusion, remedies: &[Tested]) -> String {
+/// Returns the same result as [`Scenario::explore`], but uses all cores and reports progress.
+pub(crate) fn explore_in_parallel(
+    input: &Input<'_>,
+    scenario: &Scenario,
+    options: Options,
+) -> Result<Conclusion> {
+    let mut explorer = Explorer::new(scenario, options).map_err(|errors| input.invalid(&errors))?;
+    for (label, end) in
+        [("Trying other schedules", Phase::Remedies), ("Trying what would prevent it", Phase::Done)]
+    {
+        let progress = Progress::new(label);
+        while explorer.phase() < end {
+            explorer.step_with(|tasks| {
+                // Tasks vary widely in length, so rayon must not batch them.
+                tasks.par_iter_mut().with_max_len(1).for_each(|task| {
+                    while !task.is_done() {
+                        let before = task.schedules();
+                        task.step(SLICE);
+                        progress.add(task.schedules() - before);
+                    }
+                });
+            });
+        }
+    }
+    Ok(explorer.conclusion())
+}
+
+fn to_json(scenario: &Scenario, conclusion: &Conclusion) -> ConclusionJson {
+    let remedies = conclusion.remedies.iter().map(|remedy| RemedyJson {
+        id: remedy.id,
+        answer: remedy.answer.word(),
+        sentence: format!("{}. {}", remedy.title, words::plain(&remedy.sentence)),
+        patch: remedy.patch(scenario),
+    });
+    ConclusionJson {
+        answer: conclusion.answer.word(),
+        tried: conclusion.coverage.schedules,
+        moves: conclusion.coverage.moves,
+        within_us: conclusion.coverage.bounds.longest.micros(),
+        sentence: words::plain(&conclusion.sentence),
+        nearest: conclusion.counterexample.as_ref().map(print),
+        remedies: remedies.collect(),
+    }
+}
+
+fn to_text(conclusion: &Conclusion) -> String {
+    let remedies = &conclusion.remedies;
     let mut text = format!("{}: {}\n", conclusion.answer.title(), conclusion.sentence);
     let _ = writeln!(text, "\nWhat was tried");
-    for line in conclusion.tried.lines() {
+    for line in conclusion.coverage.lines() {
         let _ = writeln!(text, "  {line}");
     }
     if !remedies.is_empty() {
@@ -158,7 +138,7 @@ fn as_text(conclusion: &Conclusion, remedies: &[Tested]) -> String {
         let _ = writeln!(text, "  {:<9}  {}", remedy.answer.title(), remedy.title);
         let _ = writeln!(text, "  {:<9}  {}", "", remedy.sentence);
     }
-    if conclusion.nearest.is_some() {
+    if conclusion.counterexample.is_some() {
         let _ = writeln!(text, "\nWith --json, the nearest harm is a scenario that you can open.");
     }
     text

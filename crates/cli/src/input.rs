@@ -1,73 +1,113 @@
 //! Reads scenarios from the gallery, files, links and standard input.
 
+use std::fmt::Display;
 use std::fs::File;
 use std::io::{self, Read};
 
-use crate::BadInput;
+use crate::{Error, Result};
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use leaseline::property::{Expectation, Report};
 use leaseline::scenario::link::{self, LinkError};
-use leaseline::scenario::{self, Document, Errors, Scenario};
+use leaseline::scenario::{self, Variant};
 use leaseline::setting::Word;
-use leaseline::trace::{MonitorConfig, RunInfo, Trace};
+use leaseline::{Document, Errors, Run, Scenario};
 
-/// The most bytes that are read of a file. The parser has a lower limit.
-const LONGEST: u64 = 1 << 20;
+/// The maximum number of bytes to read. The parser's own limit is lower.
+const MAX_BYTES: u64 = 1 << 20;
 
-/// A scenario and its run.
-pub(crate) struct Ran {
-    pub(crate) run_info: RunInfo,
-    pub(crate) config: MonitorConfig,
-    pub(crate) trace: Trace,
-    pub(crate) report: Report,
-    pub(crate) warnings: Vec<String>,
+/// The arguments that select one scenario.
+#[derive(Debug, clap::Args)]
+pub(crate) struct ScenarioArgs {
+    /// A gallery name, a file, a link, or - for standard input.
+    scenario: String,
+    /// Use this variant of the scenario.
+    #[arg(long, value_name = "NAME")]
+    variant: Option<String>,
 }
 
-/// Reads a scenario by its name in the gallery, its file or its link.
-pub(crate) fn document(name: &str) -> Result<Document, BadInput> {
-    if link::is_link(name) {
-        return opened(name);
-    }
-    Document::parse(&text(name)?).map_err(|errors| bad_input(name, &errors))
-}
-
-/// Opens a link: the scenario in it or, if it has none, the scenario of the gallery that it names.
-pub(crate) fn opened(link: &str) -> Result<Document, BadInput> {
-    let error = match link::decode(link) {
-        Ok(document) => return Ok(document),
-        Err(error) => error,
-    };
-    let named = in_query(link, "scenario").filter(|_| error == LinkError::NoScenario);
-    let Some(named) = named else { return Err(BadInput(format!("the link: {error}"))) };
-    let Some(entry) = scenario::gallery().iter().find(|entry| entry.name == named) else {
-        return Err(BadInput(format!("the link: {}", unknown(&named))));
-    };
-    let document = Document::parse(entry.json).map_err(|errors| bad_input(&named, &errors))?;
-    variant(&named, document, in_query(link, "variant").as_deref())
-}
-
-/// A variant of the document that was read under that name, or the document as it is.
-pub(crate) fn variant(
-    name: &str,
-    document: Document,
-    variant: Option<&str>,
-) -> Result<Document, BadInput> {
-    match variant {
-        Some(variant) => document.variant(variant).map_err(|errors| bad_input(name, &errors)),
-        None => Ok(document),
+impl ScenarioArgs {
+    pub(crate) fn load(&self) -> Result<Input<'_>> {
+        Input::load(&self.scenario, self.variant.as_deref())
     }
 }
 
-/// Returns the first value of a name in the query of an address.
-fn in_query(address: &str, name: &str) -> Option<String> {
-    let address = link::trimmed(address).split('#').next()?;
-    let (_, query) = address.split_once('?')?;
+/// A loaded document.
+pub(crate) struct Input<'a> {
+    /// The name to use in messages.
+    pub(crate) name: &'a str,
+    pub(crate) variant: Option<&'a str>,
+    pub(crate) document: Document,
+}
+
+impl<'a> Input<'a> {
+    /// Loads a gallery name, a file, a link, or `-` for standard input.
+    pub(crate) fn load(source: &'a str, variant: Option<&'a str>) -> Result<Self> {
+        let name = display_name(source);
+        let invalid = |errors| Error::invalid(name, &errors);
+        let mut document = if link::is_link(source) {
+            open_link(source)?
+        } else {
+            Document::parse(&read_source(source)?).map_err(invalid)?
+        };
+        if let Some(variant) = variant {
+            document = document.variant(variant).map_err(invalid)?;
+        }
+        Ok(Self { name, variant, document })
+    }
+
+    /// Returns the base scenario, followed by each variant's.
+    pub(crate) fn scenarios(&self) -> impl Iterator<Item = (Option<&Variant>, &Scenario)> {
+        let variants =
+            self.document.variants.iter().map(|variant| (Some(variant), &variant.scenario));
+        [(None, &self.document.scenario)].into_iter().chain(variants)
+    }
+
+    /// Runs one of the document's scenarios, and warns about faults that matched no message.
+    pub(crate) fn run(&self, scenario: &Scenario) -> Result<Run> {
+        let mut run = scenario.run().map_err(|errors| self.invalid(&errors))?;
+        run.warnings.extend(scenario::unmatched_faults(&run.plan, &run.trace));
+        Ok(run)
+    }
+
+    /// Returns the title for a picture or table, including the variant's name.
+    pub(crate) fn title(&self) -> String {
+        let title = &self.document.scenario.title;
+        let title = if title.is_empty() { "Leaseline" } else { title };
+        self.variant.map_or_else(|| title.to_owned(), |variant| format!("{title} ({variant})"))
+    }
+
+    pub(crate) fn error(&self, message: impl Display) -> Error {
+        Error(format!("{}: {message}", self.name))
+    }
+
+    pub(crate) fn invalid(&self, errors: &Errors) -> Error {
+        Error::invalid(self.name, errors)
+    }
+}
+
+/// Returns the document that a link contains, or else the gallery entry that its query names.
+pub(crate) fn open_link(link: &str) -> Result<Document> {
+    match (link::decode(link), query_value(link, "scenario")) {
+        (Ok(document), _) => Ok(document),
+        // A link must not be able to name a local file.
+        (Err(LinkError::NoScenario), Some(name)) if scenario::gallery_entry(&name).is_none() => {
+            Err(Error(format!("the link: {}", not_in_gallery(&name))))
+        }
+        (Err(LinkError::NoScenario), Some(name)) => {
+            Ok(Input::load(&name, query_value(link, "variant").as_deref())?.document)
+        }
+        (Err(error), _) => Err(Error(format!("the link: {error}"))),
+    }
+}
+
+/// Returns the first value of a URL's query parameter.
+fn query_value(url: &str, name: &str) -> Option<String> {
+    let url = link::trimmed(url).split('#').next()?;
+    let (_, query) = url.split_once('?')?;
     let mut pairs = form_urlencoded::parse(query.as_bytes());
     pairs.find(|(key, _)| key == name).map(|(_, value)| value.into_owned())
 }
 
-/// Returns what a message calls the scenario.
-pub(crate) fn shown(name: &str) -> &str {
+fn display_name(name: &str) -> &str {
     match name {
         "-" => "standard input",
         _ if link::is_link(name) => "the link",
@@ -75,88 +115,58 @@ pub(crate) fn shown(name: &str) -> &str {
     }
 }
 
-/// Lists errors, one a line, each with the name of the scenario.
-pub(crate) fn bad_input(name: &str, errors: &Errors) -> BadInput {
-    let name = shown(name);
-    let lines: Vec<String> = errors.0.iter().map(|error| format!("{name}: {error}")).collect();
-    BadInput(lines.join("\n"))
-}
-
-/// Runs a scenario.
-pub(crate) fn ran(name: &str, scenario: &Scenario) -> Result<Ran, BadInput> {
-    let compiled = scenario::compile(scenario).map_err(|errors| bad_input(name, &errors))?;
-    let plan = compiled.plan;
-    let trace = scenario::simulate(&plan);
-    let mut warnings = compiled.warnings;
-    warnings.extend(scenario::unmatched_faults(&plan, &trace));
-    let config = plan.config();
-    let report = Report::new(&plan.run_info, &config, &trace);
-    Ok(Ran { run_info: plan.run_info, config, trace, report, warnings })
-}
-
-/// Returns the scenario of a document, without a name, and its variants.
-pub(crate) fn runs(
-    document: &Document,
-) -> impl Iterator<Item = (Option<&str>, &Scenario, Option<&Expectation>)> {
-    let variants = document
-        .variants
-        .iter()
-        .map(|variant| (Some(variant.name.as_str()), &variant.scenario, variant.expect.as_ref()));
-    [(None, &document.scenario, document.expect.as_ref())].into_iter().chain(variants)
-}
-
-fn text(name: &str) -> Result<String, BadInput> {
-    if let Some(entry) = scenario::gallery().iter().find(|entry| entry.name == name) {
+fn read_source(name: &str) -> Result<String> {
+    if let Some(entry) = scenario::gallery_entry(name) {
         return Ok(entry.json.to_owned());
     }
     if name == "-" {
-        return standard_input();
+        return read_stdin();
     }
     match File::open(name) {
         Ok(file) => read(name, file),
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
-            Err(BadInput(format!("{name}: there is no such file, and {}", unknown(name))))
+            Err(Error(format!("{name}: there is no such file, and {}", not_in_gallery(name))))
         }
-        Err(error) => Err(BadInput(format!("{name}: cannot be opened: {error}"))),
+        Err(error) => Err(Error(format!("{name}: cannot be opened: {error}"))),
     }
 }
 
-/// Reads a file that is going to be changed.
-pub(crate) fn file(name: &str) -> Result<String, BadInput> {
+/// Reads a source that will be overwritten, and therefore must be a file.
+pub(crate) fn read_editable(name: &str) -> Result<String> {
     let is_in_gallery = scenario::gallery_entry(name).is_some();
     if name == "-" || is_in_gallery || link::is_link(name) {
-        let name = shown(name);
-        return Err(BadInput(format!("{name}: is no file, so nothing can be written into it")));
+        let name = display_name(name);
+        return Err(Error(format!("{name}: is no file, so nothing can be written into it")));
     }
-    text(name)
+    read_source(name)
 }
 
 /// Reads all of standard input.
-pub(crate) fn standard_input() -> Result<String, BadInput> {
+pub(crate) fn read_stdin() -> Result<String> {
     read("standard input", io::stdin().lock())
 }
 
-fn unknown(name: &str) -> String {
+fn not_in_gallery(name: &str) -> String {
     let names: Vec<&str> = scenario::gallery().iter().map(|entry| entry.name).collect();
-    let meant = scenario::closest(name, &names);
-    let what = meant.map_or_else(
+    let suggestion = scenario::closest(name, &names);
+    let hint = suggestion.map_or_else(
         || format!("it has {}", names.join(", ")),
-        |meant| format!("did you mean {meant}?"),
+        |suggestion| format!("did you mean {suggestion}?"),
     );
-    format!("the gallery has no scenario of the name {name:?}; {what}")
+    format!("the gallery has no scenario of the name {name:?}; {hint}")
 }
 
-fn read(name: &str, from: impl Read) -> Result<String, BadInput> {
+fn read(name: &str, reader: impl Read) -> Result<String> {
     let mut bytes = Vec::new();
-    if let Err(error) = from.take(LONGEST).read_to_end(&mut bytes) {
-        return Err(BadInput(format!("{name}: cannot be read: {error}")));
+    if let Err(error) = reader.take(MAX_BYTES).read_to_end(&mut bytes) {
+        return Err(Error(format!("{name}: cannot be read: {error}")));
     }
-    if bytes.len() as u64 == LONGEST {
-        return Err(BadInput(format!("{name}: is far too long for a scenario (more than 1 MiB)")));
+    if bytes.len() as u64 == MAX_BYTES {
+        return Err(Error(format!("{name}: is far too long for a scenario (more than 1 MiB)")));
     }
     String::from_utf8(bytes).map_err(|error| {
-        let place = error.utf8_error().valid_up_to();
-        BadInput(format!("{name}: is not a text: no UTF-8 at byte {place}"))
+        let offset = error.utf8_error().valid_up_to();
+        Error(format!("{name}: is not a text: no UTF-8 at byte {offset}"))
     })
 }
 

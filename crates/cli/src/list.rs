@@ -2,10 +2,12 @@
 
 use std::fmt::Write as _;
 
-use serde_json::{Value, json};
+use leaseline::scenario::gallery;
+use serde::Serialize;
 
-use crate::Output;
-use leaseline::scenario::{self, Document};
+use crate::Result;
+use crate::input::Input;
+use crate::output::Output;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
@@ -14,40 +16,43 @@ pub(crate) struct Arguments {
     json: bool,
 }
 
-pub(crate) fn list(arguments: &Arguments) -> Output {
-    // A test makes sure that every file of the gallery is valid.
-    let entries = scenario::gallery().iter();
-    let entries: Vec<(&str, Document)> =
-        entries.filter_map(|entry| Some((entry.name, Document::parse(entry.json).ok()?))).collect();
-    let result = if arguments.json { as_json(&entries) } else { as_text(&entries) };
-    Output { result, ..Output::default() }
+#[derive(Serialize)]
+struct Entry {
+    name: &'static str,
+    title: String,
+    summary: String,
+    variants: Vec<Variant>,
 }
 
-fn as_json(entries: &[(&str, Document)]) -> String {
-    let list: Vec<Value> = entries
-        .iter()
-        .map(|(name, document)| {
-            let variants = document
-                .variants
-                .iter()
-                .map(|variant| json!({ "name": variant.name, "title": variant.title }));
-            json!({
-                "name": name,
-                "title": document.scenario.title,
-                "summary": document.scenario.summary,
-                "variants": variants.collect::<Vec<_>>(),
-            })
-        })
-        .collect();
-    format!("{:#}\n", Value::Array(list))
+#[derive(Serialize)]
+struct Variant {
+    name: String,
+    title: Option<String>,
 }
 
-fn as_text(entries: &[(&str, Document)]) -> String {
-    let width = entries.iter().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
+pub(crate) fn list(arguments: &Arguments) -> Result<Output> {
+    let entries: Vec<_> = gallery().iter().map(|entry| load(entry.name)).collect::<Result<_>>()?;
+    Ok(if arguments.json { Output::json(&entries) } else { Output::text(to_text(&entries)) })
+}
+
+fn load(name: &'static str) -> Result<Entry> {
+    let leaseline::Document { scenario, variants, .. } = Input::load(name, None)?.document;
+    let variants =
+        variants.into_iter().map(|variant| Variant { name: variant.name, title: variant.title });
+    Ok(Entry {
+        name,
+        title: scenario.title,
+        summary: scenario.summary,
+        variants: variants.collect(),
+    })
+}
+
+fn to_text(entries: &[Entry]) -> String {
+    let width = entries.iter().map(|entry| entry.name.chars().count()).max().unwrap_or(0);
     let mut text = String::new();
-    for (name, document) in entries {
-        let _ = writeln!(text, "{name:<width$}  {}", document.scenario.title);
-        for variant in &document.variants {
+    for Entry { name, title, variants, .. } in entries {
+        let _ = writeln!(text, "{name:<width$}  {title}");
+        for variant in variants {
             let _ = writeln!(text, "{:width$}    --variant \"{}\"", "", variant.name);
         }
     }

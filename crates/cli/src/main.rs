@@ -9,7 +9,7 @@ mod explore;
 mod input;
 mod link;
 mod list;
-mod parallel;
+mod output;
 mod pictures;
 mod progress;
 mod run;
@@ -21,10 +21,10 @@ use std::io::{self, ErrorKind, Write as _};
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
+use rayon::prelude::*;
 
 const EXAMPLES: &str = "\
-A SCENARIO is a name of the gallery (see `leaseline list`), a file, a link, or - for standard
-input.
+A SCENARIO is a gallery name (see `leaseline list`), a file, a link, or - for standard input.
 
 Examples:
   leaseline run paused-holder
@@ -50,42 +50,52 @@ struct Arguments {
 enum Command {
     /// Run a scenario and print what happened.
     Run(run::Arguments),
-    /// Run scenarios with all their variants and compare with what they expect.
+    /// Run scenarios and their variants, and check their expectations.
     Check(check::Arguments),
     /// Try other schedules of a scenario: is its design protected, and what would protect it?
     Explore(explore::Arguments),
-    /// Run a scenario with other times, to see where its outcome changes.
+    /// Vary a scenario's durations to see where its outcome changes.
     Sweep(sweep::Arguments),
-    /// List the scenarios of the gallery.
+    /// List the scenarios in the gallery.
     List(list::Arguments),
     /// Draw a scenario's timeline as an SVG picture.
     Svg(svg::Arguments),
     /// Draw the whole gallery into a folder, for the page's build.
     #[command(hide = true)]
     Pictures(pictures::Arguments),
-    /// Run real incidents and print what came of them, for the page's build.
+    /// Run real incidents and print their outcomes, for the page's build.
     #[command(hide = true)]
     Cases(cases::Arguments),
     /// Print the link that opens a scenario on the page.
     Link(link::LinkArguments),
-    /// Print the scenario that a link holds, as JSON.
+    /// Print the scenario in a link as JSON.
     Open(link::OpenArguments),
 }
 
-/// What a command prints.
-#[derive(Debug, Default, PartialEq, Eq)]
-struct Output {
-    /// For standard output.
-    result: String,
-    /// For standard error.
-    remarks: String,
-    /// Whether an expectation failed.
-    failed: bool,
+/// An error message for the user.
+#[derive(Debug)]
+struct Error(String);
+
+type Result<T, E = Error> = std::result::Result<T, E>;
+
+impl Error {
+    /// Lists validation errors one per line, each prefixed with the scenario's name.
+    fn invalid(name: &str, errors: &leaseline::Errors) -> Self {
+        let lines: Vec<_> = errors.0.iter().map(|error| format!("{name}: {error}")).collect();
+        Self(lines.join("\n"))
+    }
 }
 
-/// What is wrong with the input, for standard error.
-#[derive(Debug, PartialEq, Eq)]
-struct BadInput(String);
+/// Processes scenarios in parallel. Returns all results in order, or else all errors.
+fn try_map_all<T: Send>(
+    names: &[String],
+    process: impl Fn(&str) -> Result<T> + Sync,
+) -> Result<Vec<T>> {
+    let results: Vec<_> = names.par_iter().with_max_len(1).map(|name| process(name)).collect();
+    let errors: Vec<_> =
+        results.iter().filter_map(|result| Some(result.as_ref().err()?.0.as_str())).collect();
+    if errors.is_empty() { results.into_iter().collect() } else { Err(Error(errors.join("\n"))) }
+}
 
 fn main() -> ExitCode {
     let arguments = match Arguments::try_parse() {
@@ -96,35 +106,22 @@ fn main() -> ExitCode {
             return finish(error.print(), code);
         }
     };
-    let done = match &arguments.command {
+    let result = match &arguments.command {
         Command::Run(arguments) => run::run(arguments),
         Command::Check(arguments) => check::check(arguments),
         Command::Explore(arguments) => explore::explore(arguments),
         Command::Sweep(arguments) => sweep::sweep(arguments),
-        Command::List(arguments) => Ok(list::list(arguments)),
+        Command::List(arguments) => list::list(arguments),
         Command::Svg(arguments) => svg::svg(arguments),
         Command::Pictures(arguments) => pictures::pictures(arguments),
         Command::Cases(arguments) => cases::cases(arguments),
         Command::Link(arguments) => link::link(arguments),
         Command::Open(arguments) => link::open(arguments),
     };
-    match done {
-        Ok(output) => {
-            let printed = print(&output);
-            finish(printed, u8::from(output.failed))
-        }
-        Err(BadInput(message)) => {
-            let mut stderr = io::stderr().lock();
-            finish(stderr.write_all(with_newline(&message).as_bytes()), 2)
-        }
+    match result {
+        Ok(output) => finish(output.print(), u8::from(output.failed)),
+        Err(Error(message)) => finish(writeln!(io::stderr(), "{}", message.trim_end()), 2),
     }
-}
-
-fn print(output: &Output) -> io::Result<()> {
-    io::stderr().lock().write_all(output.remarks.as_bytes())?;
-    let mut stdout = io::stdout().lock();
-    stdout.write_all(output.result.as_bytes())?;
-    stdout.flush()
 }
 
 /// Returns the exit code. A reader that closes the pipe early, such as `head`, is not an error.
@@ -136,8 +133,4 @@ fn finish(printed: io::Result<()>, code: u8) -> ExitCode {
         }
         _ => ExitCode::from(code),
     }
-}
-
-fn with_newline(message: &str) -> String {
-    format!("{}\n", message.trim_end())
 }

@@ -3,11 +3,13 @@
 use std::fs;
 use std::path::PathBuf;
 
-use serde_json::{Map, Value, json};
+use rayon::prelude::*;
+use serde::Serialize;
 
-use crate::parallel::in_parallel;
-use crate::{BadInput, Output, input, svg};
-use leaseline::scenario::{self, Scenario, picture_name};
+use crate::input::Input;
+use crate::output::{Output, write_file};
+use crate::{Error, Result, svg};
+use leaseline::scenario::{gallery, picture_name};
 use leaseline_draw::pictures::{Theme, style};
 
 #[derive(Debug, clap::Args)]
@@ -16,33 +18,41 @@ pub(crate) struct Arguments {
     folder: PathBuf,
 }
 
-/// Draws every scenario of the gallery and every variant, and writes the style sheets for pictures
-/// that the page exports. Prints a JSON object with each scenario's title and its files by variant;
-/// the file of the scenario itself has the key "".
-pub(crate) fn pictures(arguments: &Arguments) -> Result<Output, BadInput> {
+#[derive(Serialize)]
+struct IndexEntry {
+    title: String,
+    /// File names by variant. The base scenario has the key "".
+    pictures: OrderedMap<String>,
+}
+
+/// A JSON object that keeps the gallery's order.
+struct OrderedMap<T>(Vec<(String, T)>);
+
+impl<T: Serialize> Serialize for OrderedMap<T> {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(self.0.iter().map(|(key, value)| (key, value)))
+    }
+}
+
+/// Draws every gallery scenario and variant, writes the style sheets for exported pictures, and
+/// prints a JSON index of the files.
+pub(crate) fn pictures(arguments: &Arguments) -> Result<Output> {
     let folder = &arguments.folder;
     fs::create_dir_all(folder)
-        .map_err(|error| BadInput(format!("{}: cannot be created: {error}", folder.display())))?;
+        .map_err(|error| Error(format!("{}: cannot be created: {error}", folder.display())))?;
     for (name, theme) in [("light", Theme::Light), ("dark", Theme::Dark), ("print", Theme::Print)] {
-        svg::write(&folder.join(format!("{name}.css")), &style(theme))?;
+        write_file(&folder.join(format!("{name}.css")), &style(theme))?;
     }
-    let mut index = Map::new();
-    let mut drawings: Vec<(String, String, Scenario)> = Vec::new();
-    for entry in scenario::gallery() {
-        let document = input::document(entry.name)?;
-        let title = &document.scenario.title;
-        let mut files = Map::new();
-        for (variant, scenario, _) in input::runs(&document) {
+    let index = gallery().par_iter().map(|entry| {
+        let input = Input::load(entry.name, None)?;
+        let mut pictures = OrderedMap(Vec::new());
+        for (variant, _) in input.scenarios() {
+            let variant = variant.map(|variant| variant.name.as_str());
             let file = picture_name(entry.name, variant);
-            files.insert(variant.unwrap_or_default().to_owned(), file.clone().into());
-            drawings.push((file, svg::title(title, variant), scenario.clone()));
+            write_file(&folder.join(&file), &svg::preview(&Input::load(entry.name, variant)?)?)?;
+            pictures.0.push((variant.unwrap_or_default().to_owned(), file));
         }
-        index.insert(entry.name.to_owned(), json!({ "title": title, "pictures": files }));
-    }
-    for written in in_parallel(&drawings, |(file, title, scenario)| {
-        svg::write(&folder.join(file), &svg::decided(title, scenario)?)
-    }) {
-        written?;
-    }
-    Ok(Output { result: format!("{}\n", Value::Object(index)), ..Output::default() })
+        Ok((entry.name.to_owned(), IndexEntry { title: input.document.scenario.title, pictures }))
+    });
+    Ok(Output::compact_json(&OrderedMap(index.collect::<Result<_>>()?)))
 }

@@ -1,56 +1,54 @@
-//! Says how far a long search is: in one line on a terminal, and now and then a line elsewhere, so that
-//! nobody who reads a log takes the search for stuck.
+//! Reports a search's progress: in place on a terminal, and as occasional lines in a log.
 
 use std::io::{self, IsTerminal as _, Write as _};
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use leaseline::explore::grouped;
 
-/// Goes back to the line's beginning and clears it.
+/// Returns to the start of the line and clears it.
 const CLEAR: &str = "\r\u{1b}[K";
 
-/// After so many schedules a line is due where there is no terminal: some seconds.
-const LINE_EVERY: u64 = 1_000_000;
+/// The number of schedules between log lines: a few seconds' work.
+const LOG_INTERVAL: u64 = 1_000_000;
 
-/// How far a search is. It is written to standard error.
+/// A progress counter that writes to standard error.
 pub(crate) struct Progress {
-    is_watched: bool,
-    what: &'static str,
-    n: AtomicU64,
+    is_terminal: bool,
+    label: &'static str,
+    count: AtomicU64,
 }
 
 impl Progress {
-    /// Nothing was tried yet.
-    pub(crate) fn new(what: &'static str) -> Self {
-        Self { is_watched: io::stderr().is_terminal(), what, n: AtomicU64::new(0) }
+    pub(crate) fn new(label: &'static str) -> Self {
+        Self { is_terminal: io::stderr().is_terminal(), label, count: AtomicU64::new(0) }
     }
 
-    /// Counts so many schedules more.
+    /// Adds `more` schedules to the count.
     pub(crate) fn add(&self, more: u64) {
-        let n = self.n.fetch_add(more, Ordering::Relaxed) + more;
-        if self.is_watched {
-            self.write(&format!("{CLEAR}{}", self.line(n)));
-        } else if let Some(due) = line_due(n - more, n) {
+        let count = self.count.fetch_add(more, Ordering::Relaxed) + more;
+        if self.is_terminal {
+            self.write(&format!("{CLEAR}{}", self.line(count)));
+        } else if let Some(due) = milestone(count - more, count) {
             eprintln!("{}", self.line(due));
         }
     }
 
-    fn line(&self, n: u64) -> String {
-        format!("{}… {} schedules so far", self.what, grouped(n))
+    fn line(&self, count: u64) -> String {
+        format!("{}… {} schedules so far", self.label, grouped(count))
     }
 
     fn write(&self, text: &str) {
-        if self.is_watched {
-            // A line that cannot be written is not worth an error.
+        if self.is_terminal {
+            // Progress output is best effort.
             let _ = io::stderr().lock().write_all(text.as_bytes());
         }
     }
 }
 
-/// The number of schedules that a log is told of when so many were tried before, and so many now.
-fn line_due(before: u64, now: u64) -> Option<u64> {
-    let whole = now / LINE_EVERY;
-    (whole > before / LINE_EVERY).then_some(whole * LINE_EVERY)
+/// Returns the latest multiple of [`LOG_INTERVAL`] that the count has just passed, if any.
+fn milestone(before: u64, now: u64) -> Option<u64> {
+    let whole = now / LOG_INTERVAL;
+    (whole > before / LOG_INTERVAL).then_some(whole * LOG_INTERVAL)
 }
 
 impl Drop for Progress {
@@ -64,19 +62,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_line_says_what_is_done_and_how_much_was_tried() {
+    fn line_shows_the_label_and_the_total() {
         let progress = Progress::new("Trying remedies");
         progress.add(1000);
         progress.add(234);
-        let n = progress.n.load(Ordering::Relaxed);
-        assert_eq!(progress.line(n), "Trying remedies… 1,234 schedules so far");
+        let count = progress.count.load(Ordering::Relaxed);
+        assert_eq!(progress.line(count), "Trying remedies… 1,234 schedules so far");
     }
 
     #[test]
     fn a_log_has_a_line_for_each_million() {
-        assert_eq!(line_due(0, 999_999), None);
-        assert_eq!(line_due(999_999, 1_000_001), Some(1_000_000));
-        assert_eq!(line_due(1_000_001, 1_999_999), None);
-        assert_eq!(line_due(1_999_999, 4_500_000), Some(4_000_000));
+        assert_eq!(milestone(0, 999_999), None);
+        assert_eq!(milestone(999_999, 1_000_001), Some(1_000_000));
+        assert_eq!(milestone(1_000_001, 1_999_999), None);
+        assert_eq!(milestone(1_999_999, 4_500_000), Some(4_000_000));
     }
 }

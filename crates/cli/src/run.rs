@@ -1,26 +1,25 @@
 //! `leaseline run`: runs a scenario and prints the result.
 
+use crate::Result;
+use crate::input::{Input, ScenarioArgs};
+use crate::output::Output;
 use crate::text::report_text;
-use crate::{BadInput, Output, input};
 use leaseline::property::Heading;
 use leaseline::trace::words::plain;
 use leaseline::trace::{ascii, listing};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
-    /// A name of the gallery, a file, a link, or - for standard input.
-    scenario: String,
-    /// Run this variant of it.
-    #[arg(long, value_name = "NAME")]
-    variant: Option<String>,
     #[command(flatten)]
-    form: Form,
+    input: ScenarioArgs,
+    #[command(flatten)]
+    format: Format,
 }
 
-/// The form of the result.
+/// The output format.
 #[derive(Debug, clap::Args)]
 #[group(multiple = false)]
-struct Form {
+struct Format {
     /// Print the result as a JSON object.
     #[arg(long)]
     json: bool,
@@ -32,30 +31,25 @@ struct Form {
     ascii: bool,
 }
 
-pub(crate) fn run(arguments: &Arguments) -> Result<Output, BadInput> {
-    let name = arguments.scenario.as_str();
-    let variant = arguments.variant.as_deref();
-    let document = input::variant(name, input::document(name)?, variant)?;
-    let ran = input::ran(name, &document.scenario)?;
-    let heading = Heading { title: &document.scenario.title, variant, warnings: &ran.warnings };
-    let form = &arguments.form;
-    let mut remarks = String::new();
-    if !form.json {
-        for warning in &ran.warnings {
-            remarks.push_str(&format!("{}: warning: {warning}\n", input::shown(name)));
-        }
+pub(crate) fn run(arguments: &Arguments) -> Result<Output> {
+    let input = arguments.input.load()?;
+    let Input { name, variant, ref document } = input;
+    let run = input.run(&document.scenario)?;
+    let heading = Heading { title: &document.scenario.title, variant, warnings: &run.warnings };
+    let format = &arguments.format;
+    if format.json {
+        return Ok(Output::json(&run.report.to_json(&run.plan.run_info, &run.trace, &heading)));
     }
-    let result = if form.json {
-        let object = ran.report.to_json(&ran.run_info, &ran.trace, &heading);
-        format!("{object:#}\n")
-    } else if form.trace {
-        plain(&listing(&ran.run_info, &ran.trace, &ran.report.history))
-    } else if form.ascii {
-        plain(&ascii(&ran.run_info, &ran.trace, &ran.report.history))
+    let text = if format.trace {
+        plain(&listing(&run.plan.run_info, &run.trace, &run.report.history))
+    } else if format.ascii {
+        plain(&ascii(&run.plan.run_info, &run.trace, &run.report.history))
     } else {
         // A scenario without a title is shown by its name.
-        let title = if heading.title.is_empty() { input::shown(name) } else { heading.title };
-        plain(&report_text(&ran, &Heading { title, ..heading }))
+        let title = if heading.title.is_empty() { name } else { heading.title };
+        plain(&report_text(&run, &Heading { title, ..heading }))
     };
-    Ok(Output { result, remarks, failed: false })
+    let mut output = Output::text(text);
+    output.warn(name, &run.warnings);
+    Ok(output)
 }

@@ -1,17 +1,17 @@
-//! A report as text for a terminal.
+//! Formats a report for the terminal.
 
 use std::fmt::Write as _;
 
-use crate::input::Ran;
+use leaseline::Run;
 use leaseline::property::Heading;
 use leaseline::protocol::Outcome;
 use leaseline::time::Instant;
 use leaseline::trace::history::{Grant, Operation, RegisterOperation, RoleSpan};
 use leaseline::trace::words;
 
-/// The report of a run, section by section.
-pub(crate) fn report_text(ran: &Ran, heading: &Heading<'_>) -> String {
-    let report = &ran.report;
+/// Formats a run's report, omitting empty sections.
+pub(crate) fn report_text(run: &Run, heading: &Heading<'_>) -> String {
+    let report = &run.report;
     let mut text = String::new();
     let variant = heading.variant.map_or(String::new(), |name| format!(" ({name})"));
     let _ = writeln!(text, "{}{variant}", heading.title);
@@ -22,22 +22,22 @@ pub(crate) fn report_text(ran: &Ran, heading: &Heading<'_>) -> String {
         report.chain.iter().map(|link| link.sentence.clone()),
     );
     if let Some(group) = &report.history.group {
-        section(&mut text, "Leaders", group.leaders().map(|leader| leader_line(ran, leader)));
-        let operations = group.operations.iter().map(|it| register_line(ran, it));
+        section(&mut text, "Leaders", group.leaders().map(|leader| leader_line(run, leader)));
+        let operations = group.operations.iter().map(|operation| register_line(run, operation));
         section(&mut text, "Register", operations);
     }
-    section(&mut text, "Grants", report.history.grants.iter().map(|grant| grant_line(ran, grant)));
+    section(&mut text, "Grants", report.history.grants.iter().map(|grant| grant_line(run, grant)));
     section(
         &mut text,
         "Writes",
-        report.history.writes.iter().map(|write| operation_line(ran, write)),
+        report.history.writes.iter().map(|write| operation_line(run, write)),
     );
-    section(&mut text, "Reads", report.history.reads.iter().map(|read| operation_line(ran, read)));
-    let data = ran.run_info.resources().map(|resource| {
+    section(&mut text, "Reads", report.history.reads.iter().map(|read| operation_line(run, read)));
+    let data = run.plan.run_info.resources().map(|resource| {
         let values = report.history.data_at(resource, Instant::MAX);
         let values: Vec<String> = values.iter().map(|value| words::quoted(value)).collect();
         let values = if values.is_empty() { "nothing".to_owned() } else { values.join(", ") };
-        format!("{}: {values}", ran.run_info.name(resource))
+        format!("{}: {values}", run.plan.run_info.name(resource))
     });
     section(&mut text, "Data at the end", data);
     let findings =
@@ -56,46 +56,48 @@ fn section(text: &mut String, title: &str, lines: impl Iterator<Item = String>) 
     }
 }
 
-fn leader_line(ran: &Ran, leader: &RoleSpan) -> String {
+fn leader_line(run: &Run, leader: &RoleSpan) -> String {
     let (from, to) = (
-        ran.run_info.time.hundredths(leader.range.from),
-        ran.run_info.time.hundredths(leader.range.to),
+        run.plan.run_info.time.hundredths(leader.range.from),
+        run.plan.run_info.time.hundredths(leader.range.to),
     );
-    format!("term {}  {}  from {from} to {to}", leader.term, ran.run_info.name(leader.replica))
+    format!("term {}  {}  from {from} to {to}", leader.term, run.plan.run_info.name(leader.replica))
 }
 
-/// A read or write of the register, with what it cost.
-fn register_line(ran: &Ran, operation: &RegisterOperation) -> String {
-    let client = ran.run_info.name(operation.client);
-    let what = if operation.is_write { "writes" } else { "reads" };
+/// Formats a register operation with its latency.
+fn register_line(run: &Run, operation: &RegisterOperation) -> String {
+    let client = run.plan.run_info.name(operation.client);
+    let verb = if operation.is_write { "writes" } else { "reads" };
     let (at, value) =
-        (ran.run_info.time.hundredths(operation.sent), words::quoted(&operation.value));
+        (run.plan.run_info.time.hundredths(operation.sent), words::quoted(&operation.value));
     let Some(answered) = operation.answered else {
         let value = if operation.is_write { format!(" {value}") } else { String::new() };
-        return format!("{at:>8}  {client} {what}{value}: no answer");
+        return format!("{at:>8}  {client} {verb}{value}: no answer");
     };
-    let took = words::duration(answered.since(operation.sent));
-    let by = operation.by.map_or("", |by| ran.run_info.name(by));
+    let latency = words::duration(answered.since(operation.sent));
+    let by = operation.by.map_or("", |by| run.plan.run_info.name(by));
     let how = match (operation.is_write, operation.asked_majority) {
         (true, _) | (false, true) => "a majority was asked",
         (false, false) => "nobody was asked",
     };
-    format!("{at:>8}  {client} {what} {value}: {by} answers, after {took}; {how}")
+    format!("{at:>8}  {client} {verb} {value}: {by} answers, after {latency}; {how}")
 }
 
-fn grant_line(ran: &Ran, grant: &Grant) -> String {
+fn grant_line(run: &Run, grant: &Grant) -> String {
     let token = grant.token.map_or("no token".to_owned(), |token| format!("token {token}"));
     let end = match grant.ended {
-        Some((at, by)) => format!("to {}: {}", ran.run_info.time.instant(at), words::grant_end(by)),
+        Some((at, by)) => {
+            format!("to {}: {}", run.plan.run_info.time.instant(at), words::grant_end(by))
+        }
         None => "to the end of the run".to_owned(),
     };
-    let from = ran.run_info.time.instant(grant.at);
-    format!("{token}  {}  from {from} {end}", ran.run_info.name(grant.client))
+    let from = run.plan.run_info.time.instant(grant.at);
+    format!("{token}  {}  from {from} {end}", run.plan.run_info.name(grant.client))
 }
 
-fn operation_line(ran: &Ran, operation: &Operation) -> String {
+fn operation_line(run: &Run, operation: &Operation) -> String {
     let token = match operation.token {
-        _ if !ran.run_info.sees_tokens(operation.resource) => String::new(),
+        _ if !run.plan.run_info.sees_tokens(operation.resource) => String::new(),
         Some(token) => format!(", token {token}"),
         None => ", no token".to_owned(),
     };
@@ -109,9 +111,9 @@ fn operation_line(ran: &Ran, operation: &Operation) -> String {
         (false, true) => " (late)",
         (false, false) => "",
     };
-    let at = ran.run_info.time.instant(operation.decided);
+    let at = run.plan.run_info.time.instant(operation.decided);
     let (client, resource) =
-        (ran.run_info.name(operation.client), ran.run_info.name(operation.resource));
+        (run.plan.run_info.name(operation.client), run.plan.run_info.name(operation.resource));
     if operation.sent_record.is_none() {
         return format!("{at:>8}  {client}  its own copy of {resource}{marks}");
     }

@@ -1,12 +1,11 @@
-//! The output of a well-known lesson on fencing tokens, computed from a scenario of the gallery: three
-//! writes, of which the storage refuses the last one.
+//! Reproduces the output of a well-known lesson on fencing tokens: three writes, the last of which
+//! the storage rejects.
 //!
 //! Run it with `cargo run --example fencing_tokens`.
 
-use leaseline::property::Report;
 use leaseline::protocol::Outcome;
-use leaseline::scenario::{self, Document, Errors};
 use leaseline::trace::history::Operation;
+use leaseline::{Document, Errors};
 
 fn main() -> Result<(), Errors> {
     print!("{}", output()?);
@@ -15,12 +14,8 @@ fn main() -> Result<(), Errors> {
 
 /// Returns the output of the lesson.
 pub(crate) fn output() -> Result<String, Errors> {
-    let gallery = scenario::gallery().iter().find(|entry| entry.name == "tokens-33-34");
-    let document = Document::parse(gallery.map_or("", |entry| entry.json))?;
-    let plan = scenario::compile(&document.scenario)?.plan;
-    let trace = scenario::simulate(&plan);
-    let report = Report::new(&plan.run_info, &plan.config(), &trace);
-    Ok(report.history.writes.iter().map(line).collect())
+    let document = Document::parse(include_str!("../../../scenarios/tokens-33-34.json"))?;
+    Ok(document.scenario.run()?.report.history.writes.iter().map(line).collect())
 }
 
 fn line(write: &Operation) -> String {

@@ -1,14 +1,12 @@
-//! The output of a lab on leases, computed from a scenario of the gallery: what the storage contains
-//! after a client was paused for too long, without and with fencing.
+//! Reproduces the output of a lab on leases: the storage's contents after a long client pause,
+//! without and with fencing.
 //!
 //! Run it with `cargo run --example labs_lease`.
 
 use leaseline::id::ResourceNo;
-use leaseline::property::Report;
 use leaseline::protocol::{Outcome, Reason};
-use leaseline::scenario::{self, Document, Errors, Scenario};
 use leaseline::time::Instant;
-use leaseline::trace::RunInfo;
+use leaseline::{Document, Errors, Report, Run};
 
 fn main() -> Result<(), Errors> {
     print!("{}", output()?);
@@ -17,13 +15,10 @@ fn main() -> Result<(), Errors> {
 
 /// Returns the output of the lab.
 pub(crate) fn output() -> Result<String, Errors> {
-    let gallery = scenario::gallery().iter().find(|entry| entry.name == "paused-holder");
-    let json = gallery.map_or("", |entry| entry.json);
-    let fenced = Document::parse(json)?;
-    let unfenced = fenced.variant("fencing off")?;
-
-    let (_, without) = run(&unfenced.scenario)?;
-    let (run_info, with) = run(&fenced.scenario)?;
+    let document = Document::parse(include_str!("../../../scenarios/paused-holder.json"))?;
+    let without = document.variant("fencing off")?.scenario.run()?.report;
+    let Run { plan, report: with, .. } = document.scenario.run()?;
+    let run_info = &plan.run_info;
     let data =
         |report: &Report| report.history.data_at(run_info.resource(ResourceNo(0)), Instant::MAX);
     let mut text = format!("without fencing: {}\n", listed(&data(&without)));
@@ -35,14 +30,7 @@ pub(crate) fn output() -> Result<String, Errors> {
     Ok(text)
 }
 
-fn run(scenario: &Scenario) -> Result<(RunInfo, Report), Errors> {
-    let plan = scenario::compile(scenario)?.plan;
-    let trace = scenario::simulate(&plan);
-    let report = Report::new(&plan.run_info, &plan.config(), &trace);
-    Ok((plan.run_info, report))
-}
-
-/// Returns the lab's words for a refusal. Its storage knows only one reason.
+/// Returns the lab's error message for a rejected write.
 fn lab_error(reason: Option<Reason>) -> &'static str {
     match reason {
         Some(Reason::StaleToken) => "stale fencing token",

@@ -1,16 +1,13 @@
-//! Runs the opening scenario a million times, each time with another pause, on all processors, and says how
-//! long that took and how many runs did harm. What comes before a pause is run once for all its lengths, as the
-//! search for harmful schedules does it:
+//! Times a million runs of the paused holder, each with a different pause, on all cores.
 //!
-//!     cargo run --release --example million_runs
-//!
-//! A number behind that says how many thousand runs there are, for profilers that take their time.
+//! Like the search, it simulates the prefix before a pause once and reuses it for every length.
+//! Run it with `cargo run --release --example million_runs`. An optional argument sets the number
+//! of runs in thousands, which is useful under a profiler.
 
 use leaseline::property::Monitors;
-use leaseline::scenario::{
-    DEFAULT_SCENARIO, Document, Errors, Plan, Simulator, compile, gallery_entry,
-};
+use leaseline::scenario::{Plan, Simulator, compile};
 use leaseline::time::{Duration, Instant};
+use leaseline::{Document, Errors};
 use std::num::NonZero;
 use std::thread;
 
@@ -19,9 +16,8 @@ const LENGTHS: u64 = 1000;
 // This measures the machine, not a simulation.
 #[allow(clippy::disallowed_types)]
 fn main() -> Result<(), Errors> {
-    let json = gallery_entry(DEFAULT_SCENARIO).map_or("", |entry| entry.json);
-    let document = Document::parse(json)?;
-    let starts = std::env::args().nth(1).and_then(|it| it.parse().ok()).unwrap_or(1000);
+    let document = Document::parse(include_str!("../../../scenarios/paused-holder.json"))?;
+    let starts = std::env::args().nth(1).and_then(|arg| arg.parse().ok()).unwrap_or(1000);
     for (name, scenario) in [
         ("with a fence", document.scenario.clone()),
         ("without", document.variant("fencing off")?.scenario),
@@ -43,7 +39,7 @@ fn main() -> Result<(), Errors> {
     Ok(())
 }
 
-/// How many runs do harm whose pause begins at one of these tenths of a percent of the run.
+/// Counts the harmful runs among those whose pause starts at one of `starts`, in units of 12 ms.
 fn harmful(mut plan: Plan, starts: impl Iterator<Item = u64>) -> u64 {
     let (mut simulator, mut beginning) = (Simulator::default(), Simulator::default());
     let mut monitors = Monitors::new(&plan.run_info, &plan.config());

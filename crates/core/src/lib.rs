@@ -1,10 +1,50 @@
-//! Leaseline: leases, pauses and fencing tokens on a timeline.
+//! A deterministic simulator of leases, process pauses and fencing tokens.
 //!
-//! The modules in reading order: [`time`] and [`id`] are the small types, `copy` copies,
-//! [`setting`] describes settings; [`kernel`] is the simulation; [`protocol`] the words its processes speak;
-//! [`lease`], [`resource`] and [`client`] are the processes, and [`raft`] the replicas of a register;
-//! [`trace`] is what they leave behind; [`property`] finds what is wrong in it; [`scenario`] is the file
-//! format and the gallery; [`explore`] runs other schedules of a scenario.
+//! Client A acquires a 10-second lease, then pauses for 15 seconds. The lease expires, and B
+//! acquires it and writes. A wakes up, unaware of the pause, and writes too. Only a fencing token
+//! keeps it from overwriting B's data:
+//!
+//! ```
+//! use leaseline::{Answer, Check, Document, Options, Verdict};
+//!
+//! let mut scenario = Document::parse(r#"{
+//!     "leaseline": 1,
+//!     "service": { "ttl": "10s" },
+//!     "resources": [{ "name": "storage", "check": "none" }],
+//!     "clients": [
+//!         { "name": "A", "steps": [{ "acquire": {} }, { "work": "2s" }, { "write": "a" }],
+//!           "pauses": [{ "at": "1s", "for": "15s" }] },
+//!         { "name": "B", "starts": "11s", "steps": [{ "acquire": {} }, { "write": "b" }] }
+//!     ]
+//! }"#)?.scenario;
+//!
+//! // Without fencing, the storage accepts A's stale write.
+//! assert_eq!(scenario.run()?.report.verdict, Verdict::Violated);
+//!
+//! // With fencing, it rejects the write.
+//! scenario.resources[0].check = Some(Check::Token.into());
+//! assert_eq!(scenario.run()?.report.verdict, Verdict::Safe);
+//!
+//! // That was not luck: no other single pause, delay or crash does harm either.
+//! let conclusion = scenario.explore(Options { moves: 1, ..Options::default() })?;
+//! assert_eq!(conclusion.answer, Answer::Protected);
+//! # Ok::<(), leaseline::Errors>(())
+//! ```
+//!
+//! Most programs need only [`Document::parse`], [`Scenario::run`] and [`Scenario::explore`].
+//!
+//! # Modules
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | [`scenario`] | The file format, validation, the built-in gallery and links |
+//! | [`kernel`] | The discrete-event simulator: clocks, network, pauses and faults |
+//! | [`client`], [`lease`], [`raft`], [`resource`] | The simulated processes |
+//! | [`protocol`] | The messages they exchange and the events they record |
+//! | [`trace`] | Recorded runs and the history derived from them |
+//! | [`property`] | Monitors, findings, verdicts and explanations |
+//! | [`explore`] | The search for harmful schedules and for remedies |
+//! | [`time`], [`id`], [`setting`] | Basic types |
 
 pub mod client;
 mod codec;
@@ -22,4 +62,7 @@ pub mod setting;
 pub mod time;
 pub mod trace;
 
-pub use scenario::{Document, Run, Scenario};
+pub use explore::{Answer, Conclusion, Options};
+pub use property::{Report, Verdict};
+pub use resource::Check;
+pub use scenario::{Document, Errors, Run, Scenario};

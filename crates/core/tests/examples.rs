@@ -1,4 +1,4 @@
-//! The examples print exactly what the texts print that they come from.
+//! Checks that the examples print exactly what their source texts print.
 
 // The tests do not call `main`.
 #[allow(dead_code)]

@@ -7,7 +7,7 @@
 
 use leaseline_verify::slow_search;
 
-use leaseline::explore::{Bounds, Exploration};
+use leaseline::explore::{Budget, Options};
 use leaseline::scenario::{Document, Errors, Scenario, gallery};
 use leaseline::time::Duration;
 use slow_search::{Chance, Changeable, Changes, Grid, Slow, undisturbed};
@@ -41,18 +41,17 @@ fn main() -> Result<(), Errors> {
 }
 
 fn compare(scenario: &Scenario, sample: Option<usize>) -> Result<String, Errors> {
-    let mut exploration = Exploration::new(scenario, Bounds::usual(scenario)?)?;
-    exploration.step(BUDGET);
-    let conclusion = exploration.conclusion();
+    let budget = Budget { singles: BUDGET, pairs: BUDGET, shards: 1 };
+    let conclusion = scenario.explore(Options { budget, remedies: false, ..Options::default() })?;
     let title = conclusion.answer.title();
     let mut slow = Slow::default();
-    if let Some(nearest) = &conclusion.nearest {
+    if let Some(nearest) = &conclusion.counterexample {
         let harm = slow.does_harm(&mut Changeable::new(nearest, Duration::ZERO), &[]);
         let word = if harm { "right" } else { "WRONG: its nearest schedule does no harm" };
         return Ok(format!("{word}, {title}: {}", conclusion.sentence));
     }
     let mut grid =
-        Grid { step: Duration::from_millis(100), longest: conclusion.tried.bounds.longest };
+        Grid { step: Duration::from_millis(100), longest: conclusion.coverage.bounds.longest };
     let mut chance = Chance(1);
     for base in [undisturbed(scenario), scenario.clone()] {
         while Changes::new(&base, &grid).len() > MOST {

@@ -1,17 +1,61 @@
-//! What the page knows about a scenario's other schedules, and how it asks for that.
-//!
-//! Another program finds it out, compiled for speed, in a thread of its own where the browser has one:
-//! an [`Explorer`], which `src/bin/explorer.rs` runs. Questions and answers are texts in JSON.
+//! Relates the worker's results to the scenario on display.
 
-mod explorer;
-mod map;
-mod question;
-mod search;
 mod spot;
-mod state;
 
-pub use explorer::Explorer;
-pub use map::{MapQuestion, SafetyMap};
-pub use question::{Answered, Question};
+use crate::app::edit::PauseRef;
+use leaseline::explore::Cell;
+use leaseline::time::Duration;
+use leaseline::{Answer, Scenario};
+use leaseline_worker::{DesignState, MapRequest};
+
 pub use spot::{MapAxes, MapSpot};
-pub use state::{DesignState, Proposal};
+
+/// A computed safety map.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SafetyMap {
+    /// The map's parameters.
+    pub request: MapRequest,
+    /// The outcomes row by row, shortest pause or delay first.
+    pub cells: Vec<Cell>,
+}
+
+/// Returns a pause and its shortest harmful length, if the counterexample merely extends that pause.
+pub fn pause_limit(design: &DesignState, scenario: &Scenario) -> Option<(PauseRef, Duration)> {
+    let example =
+        design.counterexample.as_ref().filter(|_| design.answer == Some(Answer::Lucky))?;
+    let processes = 0..example.clients.len() + example.nodes().len();
+    let mut pauses = processes.flat_map(|client| {
+        (0..example.pauses(client).len()).map(move |place| PauseRef { client, place })
+    });
+    let (pause, limit) = pauses.find_map(|pause| {
+        let limit = pause.get(example)?.length;
+        (pause.get(scenario)?.length < limit).then_some((pause, limit))
+    })?;
+    let mut extended = Scenario { until: example.until, ..scenario.clone() };
+    extended.pauses_mut(pause.client)?.get_mut(pause.place)?.length = limit;
+    (extended == **example).then_some((pause, limit))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use leaseline::explore::Explorer;
+    use leaseline::scenario::gallery_entry;
+    use leaseline::{Document, Options, Verdict};
+
+    #[test]
+    fn a_harmless_pause_becomes_harmful_at_its_limit() {
+        let document = Document::parse(gallery_entry("paused-holder").unwrap().json).unwrap();
+        let mut scenario = document.variant("fencing off").unwrap().scenario;
+        scenario.clients[0].pauses[0].length = Duration::from_seconds(7);
+        let options = Options { remedies: false, ..Options::interactive() };
+        let mut explorer = Explorer::new(&scenario, options).unwrap();
+        while explorer.step(u64::MAX) {}
+        let design = DesignState::from(&explorer);
+        let (pause, limit) = pause_limit(&design, &scenario).unwrap();
+        assert_eq!((pause.client, pause.place, limit.micros() / 100_000), (0, 0, 77));
+        scenario.clients[0].pauses[0].length = limit;
+        assert_eq!(scenario.run().unwrap().report.verdict, Verdict::Violated);
+        assert_eq!(pause_limit(&design, &scenario), None);
+    }
+}

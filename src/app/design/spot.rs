@@ -1,6 +1,5 @@
 //! Where a scenario lies in its safety map, and the change that leads to another place there.
 
-use crate::app::design::MapQuestion;
 use crate::app::edit::{MessageEdit, faults};
 use crate::app::{App, Edit, PauseEdit, PauseRef, Run, Selection, words};
 use leaseline::explore::MapOf;
@@ -10,6 +9,7 @@ use leaseline::scenario::{PauseStart, Scenario, compile};
 use leaseline::setting::word_enums;
 use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline::trace::history::Message;
+use leaseline_worker::MapRequest;
 use std::rc::Rc;
 
 word_enums! {
@@ -43,7 +43,7 @@ pub struct MapSpot {
     /// How far it is from left to right and from the bottom up, of one.
     pub share: (f64, f64),
     /// What the map is to show.
-    pub question: MapQuestion,
+    pub request: MapRequest,
     /// Where it is, in words.
     pub label: String,
     scenario: Rc<Scenario>,
@@ -77,9 +77,9 @@ impl MapSpot {
             let tenths = (share.clamp(0.0, 1.0) * whole.micros() as f64 / 1e5).round();
             Duration::from_millis(tenths as u64 * 100)
         };
-        let (most_x, most_y) = self.question.most;
+        let (most_x, most_y) = self.request.most;
         let length = along(y, most_y);
-        match &self.question.of {
+        match &self.request.of {
             MapOf::Pause { pause: (client, place), over_ttl: false } => {
                 let start = Instant::ZERO + along(x, most_x);
                 let range = TimeRange::new(start, start + length.max(LEAST));
@@ -101,7 +101,7 @@ impl MapSpot {
                 let is_other = (self.share.0 * writes.len() as f64) as usize != column;
                 let length = if is_other { length.max(LEAST) } else { length };
                 // Only this one is late.
-                let mut new = Scenario::clone(&self.question.scenario);
+                let mut new = Scenario::clone(&self.request.scenario);
                 let delay = MessageEdit::Delay(length);
                 // Where there are too many faults, nothing changes.
                 let _ = Edit::Message(write, delay).apply(&mut new);
@@ -114,7 +114,7 @@ impl MapSpot {
 
     /// The change that leads so many cells to the right and up.
     pub fn moved_by(&self, (right, up): (f64, f64)) -> Edit {
-        let (columns, rows) = self.question.size;
+        let (columns, rows) = self.request.size;
         let (x, y) = self.share;
         self.moved_to((x + right / columns as f64, y + up / rows as f64))
     }
@@ -158,7 +158,7 @@ fn of_pause(app: &App, at: PauseRef, axes: MapAxes, choices: Vec<MapAxes>) -> Op
         axes,
         choices,
         share: (share(x, most.0), share(pause.length, most.1)),
-        question: MapQuestion {
+        request: MapRequest {
             scenario: Rc::new(others),
             of: MapOf::Pause { pause: (at.client, at.place), over_ttl },
             sent: Vec::new(),
@@ -269,7 +269,7 @@ fn of_writes(app: &App, late: LateWrites, choices: Vec<MapAxes>) -> Option<MapSp
         axes: MapAxes::Sent,
         choices,
         share: ((column as f64 + 0.5) / names.len() as f64, share(by, most.1)),
-        question: MapQuestion {
+        request: MapRequest {
             scenario: Rc::new(in_time),
             size: (names.len(), CELLS.1),
             of: MapOf::Writes(names),
@@ -295,7 +295,7 @@ mod tests {
     fn where_nothing_is_paused_the_map_is_about_late_writes() {
         let mut app = page("stop-before-expiry");
         let spot = MapSpot::new(&app).expect("A writes");
-        assert_eq!((spot.axes, spot.question.size.0), (MapAxes::Sent, 11));
+        assert_eq!((spot.axes, spot.request.size.0), (MapAxes::Sent, 11));
         assert_eq!(spot.share.1, 0.0, "{}", spot.label);
         app.apply(Command::Edit(spot.moved_to((0.99, 0.5))));
         assert_eq!(
@@ -306,7 +306,7 @@ mod tests {
         );
         let late = MapSpot::new(&app).expect("A still writes");
         assert!((late.share.1 - 0.5).abs() < 0.01, "{}", late.label);
-        assert_eq!(late.question.scenario, spot.question.scenario, "the cells stay as they are");
+        assert_eq!(late.request.scenario, spot.request.scenario, "the cells stay as they are");
         // Another write is late instead.
         app.apply(Command::Edit(late.moved_by((-1.0, 0.0))));
         let other = MapSpot::new(&app).expect("A still writes");

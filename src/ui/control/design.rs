@@ -1,12 +1,13 @@
 //! The design in all other schedules: whether it is protected, and what would protect it.
 
-use crate::app::{Advice, App, Card, Command, DesignState, Edit, Proposal, Shown, words};
+use crate::app::{Advice, App, Card, Command, Edit, Shown, words};
 use crate::ui::panel::click;
 use leaseline::explore::{Answer, READS, grouped};
 use leaseline::property::Verdict;
 use leaseline::scenario::Scenario;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
+use leaseline_worker::{DesignState, Proposal};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -82,7 +83,7 @@ fn answer(
     let is_other = |nearest: &&Rc<Scenario>| {
         Scenario { until: before.until, ..Scenario::clone(nearest) } != **before
     };
-    let shown = state.nearest.as_ref().filter(is_other).map(|nearest| {
+    let shown = state.counterexample.as_ref().filter(is_other).map(|nearest| {
         let what = "The nearest schedule that does harm".to_owned();
         click(act, Command::Edit(Edit::Whole(nearest.clone(), what)))
     });
@@ -93,7 +94,7 @@ fn answer(
     };
     let check = app.panels.layout.arrange(|panels| panels.card = Some(Card::Export));
     let answer = state.answer.or(again.map(|_| Answer::NotKnown));
-    let still = again.map(|_| BROKEN_OFF).or(state.still.as_deref());
+    let still = again.map(|_| BROKEN_OFF).or(state.progress.as_deref());
     html! {
         <section class={classes!("design-answer", answer.map_or("searching", word), app.document.is_previewing().then_some("before"))}
             data-testid="answer" data-answer={answer.map_or("", word)}>
@@ -115,7 +116,7 @@ fn answer(
                         <button type="button" class="button" data-testid="to-ci" onclick={click(act, check)}>{ "Check it in CI" }</button>
                     }
                     <details class="tried"><summary>{ count }</summary>
-                        <ul>{ for state.tried.iter().map(|line| html! { <li>{ line }</li> }) }</ul>
+                        <ul>{ for state.coverage.iter().map(|line| html! { <li>{ line }</li> }) }</ul>
                     </details>
                 </div>
             </div>
@@ -140,7 +141,7 @@ fn remedies(app: &App, state: Option<&DesignState>, act: &Callback<Command>) -> 
     let protects = state.is_some_and(|state| state.answer == Some(Answer::Protected));
     // What protects was tried by taking it away, and that does harm.
     let (protecting, others) = if protects { (others, Vec::new()) } else { (protecting, others) };
-    let compared = state.is_some_and(|state| state.compared);
+    let compared = state.is_some_and(|state| state.remedies_complete);
     let does_harm =
         state.is_some_and(|state| matches!(state.answer, Some(Answer::Unsafe | Answer::Lucky)));
     let of_fence = tested.iter().find(|one| one.id == FENCE);

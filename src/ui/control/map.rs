@@ -1,13 +1,14 @@
 //! The safety map: which lengths of a pause do harm, by its beginning or by the TTL, or which delays of a
 //! write. Its cross-hair is the scenario.
 
-use crate::app::{App, Command, DesignState, MapAxes, MapQuestion, MapSpot, SafetyMap, words};
+use crate::app::{App, Command, MapAxes, MapSpot, SafetyMap, words};
 use crate::ui::control::menu::{Choice, quiet_menu};
 use leaseline::explore::{Answer, Cell, MapOf};
 use leaseline::property::Verdict;
 use leaseline::time::{Duration, Instant};
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
+use leaseline_worker::{DesignState, MapRequest};
 use std::rc::Rc;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
@@ -81,7 +82,7 @@ fn cells(known: &Option<Shared<SafetyMap>>) -> Html {
     let Some(map) = known else {
         return html! { <svg class="cells" viewBox={view_box()} aria-hidden="true" /> };
     };
-    let MapQuestion { most, .. } = map.question;
+    let MapRequest { most, .. } = map.request;
     let number = |at: Duration| words::seconds_text(at);
     let quarter = |whole: Duration, n: u64| Duration::from_micros(whole.micros() * n / 4);
     let kinds = [
@@ -90,7 +91,7 @@ fn cells(known: &Option<Shared<SafetyMap>>) -> Html {
         (Cell::Refused, "refused", "url(#ll-fence)", "refused"),
         (Cell::Harmful, "harmful", "url(#ll-late)", "does harm"),
     ];
-    let (about, axes) = match &map.question.of {
+    let (about, axes) = match &map.request.of {
         MapOf::Pause { over_ttl: false, .. } => (
             "What comes of a pause, by its beginning and length",
             "Across: when it starts. Up: how long it lasts. In seconds.",
@@ -104,9 +105,9 @@ fn cells(known: &Option<Shared<SafetyMap>>) -> Html {
             "Across: when a write is sent. Up: how late it arrives. In seconds.",
         ),
     };
-    let columns = match &map.question.of {
+    let columns = match &map.request.of {
         MapOf::Pause { .. } => (0..5).map(|n| (n as f64 / 4.0, quarter(most.0, n))).collect(),
-        MapOf::Writes(_) => columns_of_writes(&map.question.sent),
+        MapOf::Writes(_) => columns_of_writes(&map.request.sent),
     };
     let count = |kind: Cell| map.cells.iter().filter(|it| **it == kind).count();
     html! {
@@ -146,7 +147,7 @@ fn view_box() -> String {
 
 /// The outlines of all cells of one kind.
 fn area(map: &SafetyMap, kind: Cell) -> String {
-    let (columns, rows) = map.question.size;
+    let (columns, rows) = map.request.size;
     let (w, h) = (PLOT.0 / columns as f64, PLOT.1 / rows as f64);
     let mut d = String::new();
     for (n, _) in map.cells.iter().enumerate().filter(|(_, it)| **it == kind) {

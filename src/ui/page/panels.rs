@@ -1,6 +1,6 @@
 //! The parts of the page, each with its share of the state.
 
-use crate::app::{App, Command, Detail, Run, Selection};
+use crate::app::{App, Command, Detail, Run, Selection, pause_limit};
 use crate::ui::control::{NowProps, cut_off, event_filter, fencing_switch, now, strip, text_card};
 use crate::ui::lesson::lesson_link;
 use crate::ui::page::shell::PageContext;
@@ -57,7 +57,8 @@ pub(super) fn stage(app: &App, context: &PageContext) -> Html {
     // While a gesture lasts, its starting point is drawn in outlines.
     let compared = (*context.compared).as_ref().map(|it| it.run.clone());
     let help = app.panels.layout.arrange(|panels| panels.help = true);
-    let limit = context.explored.design.as_ref().and_then(|design| design.limit(app.scenario()));
+    let limit =
+        context.explored.design.as_ref().and_then(|design| pause_limit(design, app.scenario()));
     let limit = limit.and_then(|(at, length)| Some((Selection::Pause(at).item()?, length)));
     let outlined =
         compared.or_else(|| app.document.is_previewing().then(|| context.settled.clone()));

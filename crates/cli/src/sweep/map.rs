@@ -1,4 +1,4 @@
-//! Many runs as a picture: a cell for each.
+//! Draws a sweep as an SVG map with one cell per run.
 
 use std::fmt::Write as _;
 
@@ -6,18 +6,17 @@ use crate::sweep::{Cell, Grid, round_step};
 use leaseline::time::Duration;
 use leaseline_draw::pictures::{Theme, colored, escape};
 
-/// The size of the cells together.
+/// The plot's width and height, in pixels.
 const PLOT: [f64; 2] = [560.0, 320.0];
-/// A row of cells of a map over one time.
+/// The plot's height if there is only one axis.
 const ONE_ROW: f64 = 48.0;
 const LEFT: f64 = 72.0;
 const TOP: f64 = 56.0;
-/// Between the plot and the picture's right edge.
 const RIGHT: f64 = 32.0;
-/// Between two labels of an axis.
-const APART: [f64; 2] = [56.0, 28.0];
+/// The minimum distance between labels on the x and y axes.
+const LABEL_GAP: [f64; 2] = [56.0, 28.0];
 
-/// Each kind of cell has a pattern of its own, so that nobody needs to see colors.
+/// Each outcome has its own pattern, so the map is readable without color.
 const STYLE: &str = "\
 .sweep text { font: 400 11.5px var(--sans); fill: var(--ink2); font-variant-numeric: tabular-nums; }
 .sweep .title { font-weight: 600; font-size: 13px; fill: var(--ink); }
@@ -53,7 +52,7 @@ impl Cell {
     }
 }
 
-/// One direction of the map.
+/// One axis of the map.
 struct Scale<'a> {
     name: &'a str,
     values: &'a [Duration],
@@ -66,30 +65,30 @@ impl Scale<'_> {
         self.length / self.values.len() as f64
     }
 
-    /// The numbers of the values that have a label, if possible round ones.
-    fn labeled(&self, apart: f64) -> Vec<(usize, String)> {
+    /// Returns the index and text of each label, preferring round values.
+    fn labeled(&self, gap: f64) -> Vec<(usize, String)> {
         let ends = self.values.first().zip(self.values.last());
         let length = ends.map_or(0, |(first, last)| last.saturating_sub(*first).micros());
-        let round = round_step(length, (self.length / apart) as u64);
+        let round = round_step(length, (self.length / gap) as u64);
         let all = || self.values.iter().enumerate().map(|(n, value)| (n, value.to_string()));
         let is_round = |(n, _): &(usize, String)| self.values[*n].micros().is_multiple_of(round);
         let labeled: Vec<_> = all().filter(is_round).collect();
         if labeled.len() > 1 {
             return labeled;
         }
-        all().step_by((apart / self.cell()).ceil().max(1.0) as usize).collect()
+        all().step_by((gap / self.cell()).ceil().max(1.0) as usize).collect()
     }
 
-    /// Where the scenario itself is, if it is within the map.
+    /// Returns the position of the scenario's own value, if it is in range.
     fn own(&self) -> Option<f64> {
         let (first, last, own) = (self.values.first()?, self.values.last()?, self.own?);
         let step = self.values.get(1).map_or(1.0, |second| second.seconds() - first.seconds());
-        let place = (own.seconds() - first.seconds()) / step + 0.5;
-        (*first <= own && own <= *last).then_some(place * self.cell())
+        let offset = (own.seconds() - first.seconds()) / step + 0.5;
+        (*first <= own && own <= *last).then_some(offset * self.cell())
     }
 }
 
-/// Draws the map. Longer times are farther right and farther up.
+/// Draws the map. Values increase rightward and upward.
 pub(super) fn map(grid: &Grid, theme: Theme) -> String {
     let has_rows = grid.names.len() > 1;
     let height = if has_rows { PLOT[1] } else { ONE_ROW };
@@ -121,43 +120,44 @@ pub(super) fn map(grid: &Grid, theme: Theme) -> String {
         PLOT[0]
     );
     own(&mut svg, &x, &y);
-    for (n, label) in x.labeled(APART[0]) {
+    for (n, label) in x.labeled(LABEL_GAP[0]) {
         let middle = LEFT + (n as f64 + 0.5) * x.cell();
         text(&mut svg, "text-anchor=\"middle\"", middle, bottom + 16.0, &label);
     }
     text(&mut svg, "text-anchor=\"end\"", LEFT + PLOT[0], bottom + 32.0, x.name);
     if has_rows {
-        for (n, label) in y.labeled(APART[1]) {
+        for (n, label) in y.labeled(LABEL_GAP[1]) {
             let middle = bottom - (n as f64 + 0.5) * y.cell() + 4.0;
             text(&mut svg, "text-anchor=\"end\"", LEFT - 8.0, middle, &label);
         }
         text(&mut svg, "", LEFT, TOP - 10.0, y.name);
     }
-    for (line, (cell, about)) in grid.legend().enumerate() {
+    for (line, (cell, description)) in grid.legend().enumerate() {
         let top = bottom + 40.0 + 20.0 * line as f64;
         for look in [cell.fill(), "class=\"frame\""] {
             let _ =
                 write!(svg, "<rect {look} x=\"{LEFT}\" y=\"{top}\" width=\"14\" height=\"14\"/>");
         }
-        text(&mut svg, "", LEFT + 22.0, top + 11.0, &about);
+        text(&mut svg, "", LEFT + 22.0, top + 11.0, &description);
     }
     svg.push_str("</svg>\n");
     svg
 }
 
-/// The cells; those of one kind side by side are one shape.
+/// Draws the cells, merging equal neighbors within a row.
 fn cells(svg: &mut String, grid: &Grid, x: &Scale<'_>, y: &Scale<'_>) {
     for row in 0..grid.rows.len() {
         let top = TOP + y.length - (row + 1) as f64 * y.cell();
         let mut from = 0;
         while from < grid.columns.len() {
             let cell = grid.cell(from, row);
-            let same = (from..grid.columns.len()).take_while(|it| grid.cell(*it, row) == cell);
+            let same =
+                (from..grid.columns.len()).take_while(|column| grid.cell(*column, row) == cell);
             let to = from + same.count();
-            let (left, wide) = (LEFT + from as f64 * x.cell(), (to - from) as f64 * x.cell());
+            let (left, width) = (LEFT + from as f64 * x.cell(), (to - from) as f64 * x.cell());
             let _ = write!(
                 svg,
-                "<rect {} x=\"{left:.1}\" y=\"{top:.1}\" width=\"{wide:.1}\" height=\"{:.1}\"/>",
+                "<rect {} x=\"{left:.1}\" y=\"{top:.1}\" width=\"{width:.1}\" height=\"{:.1}\"/>",
                 cell.fill(),
                 y.cell() + 0.5
             );
@@ -166,7 +166,7 @@ fn cells(svg: &mut String, grid: &Grid, x: &Scale<'_>, y: &Scale<'_>) {
     }
 }
 
-/// A cross where the scenario itself is.
+/// Draws crosshairs at the scenario's own values.
 fn own(svg: &mut String, x: &Scale<'_>, y: &Scale<'_>) {
     let (across, up) = (x.own(), y.own());
     let bottom = TOP + y.length;

@@ -1,39 +1,38 @@
-//! `leaseline sweep`: runs a scenario with other times, to see where its outcome changes.
+//! `leaseline sweep`: varies a scenario's durations to see where its outcome changes.
 
 mod map;
 mod table;
 
-use crate::parallel::in_parallel;
-use crate::{BadInput, Output, input, svg};
+use crate::input::{Input, ScenarioArgs};
+use crate::output::Output;
+use crate::{Error, Result};
 use leaseline::property::{Metric, Verdict};
 use leaseline::scenario::{self, Sweep, SweptRun};
 use leaseline::time::Duration;
 use leaseline_draw::pictures::Theme;
+use rayon::prelude::*;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
-    /// A name of the gallery, a file, a link, or - for standard input.
-    scenario: String,
-    /// Use this variant of it.
-    #[arg(long, value_name = "NAME")]
-    variant: Option<String>,
-    /// What differs from run to run: ttl=5s..60s, or ttl=5s..60s/5s with a step. TIME is ttl, pause
-    /// (how long it lasts), pause-start, pause:A where there are several, or a JSON Pointer to any
-    /// time of the scenario, such as /clients/0/lease/renew_every. Once or twice.
+    #[command(flatten)]
+    input: ScenarioArgs,
+    /// The value to vary: ttl=5s..60s, or ttl=5s..60s/5s with a step. TIME is ttl, pause (its
+    /// length), pause-start, pause:A if there are several pauses, or a JSON Pointer to any time in
+    /// the scenario, such as /clients/0/lease/renew_every. May be given twice.
     #[arg(long, required = true, value_name = "TIME=FROM..TO", value_parser = range)]
     over: Vec<Range>,
     #[command(flatten)]
-    form: Form,
+    format: Format,
     /// The colors of the map. auto follows the viewer's system, print is black and white.
     #[arg(long, value_parser = crate::input::keyword::<Theme>(), default_value = "light", requires = "svg")]
     theme: Theme,
 }
 
-/// The form of the result.
+/// The output format.
 #[derive(Debug, clap::Args)]
 #[group(multiple = false)]
-struct Form {
-    /// Print a line with every count for each run, separated by commas.
+struct Format {
+    /// Print every run's metrics as CSV.
     #[arg(long)]
     csv: bool,
     /// Draw a map as an SVG picture.
@@ -41,7 +40,7 @@ struct Form {
     svg: bool,
 }
 
-/// A time and the values that it takes.
+/// A parameter and the range to vary it over.
 #[derive(Clone, Debug)]
 struct Range {
     name: String,
@@ -50,13 +49,13 @@ struct Range {
     step: Option<Duration>,
 }
 
-/// The most runs of one sweep, so that a step that is too short does not run for hours.
-const MOST_RUNS: usize = 100_000;
-/// The most values of a range without a step: in a table as many as fit into a terminal.
-const IN_TABLE: [u64; 2] = [12, 24];
-const ELSEWHERE: [u64; 2] = [64, 48];
+/// A limit that keeps a tiny step from running for hours.
+const MAX_RUNS: usize = 100_000;
+/// The maximum numbers of columns and rows if no step is given. A table must fit in a terminal.
+const TABLE_SIZE: [u64; 2] = [12, 24];
+const MAP_SIZE: [u64; 2] = [64, 48];
 
-/// What a run came to, as a table and a map show it.
+/// The outcome of one run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Cell {
     Safe,
@@ -65,14 +64,14 @@ enum Cell {
     Unsafe,
 }
 
-/// All runs. The first time differs from column to column, the second from row to row.
+/// The results of a sweep. The first parameter varies by column, the second by row.
 struct Grid {
     title: String,
     names: Vec<String>,
-    /// What the scenario itself has there.
+    /// The scenario's own value of each parameter.
     own: Vec<Option<Duration>>,
     columns: Vec<Duration>,
-    /// One that means nothing where there is no second time.
+    /// A single placeholder if there is no second parameter.
     rows: Vec<Duration>,
     /// Row by row.
     outcomes: Vec<SweptRun>,
@@ -90,7 +89,7 @@ impl Cell {
         }
     }
 
-    const fn about(self) -> &'static str {
+    const fn description(self) -> &'static str {
         match self {
             Self::Safe => "no harm",
             Self::Refused => "no harm, because a stale write was refused",
@@ -105,79 +104,77 @@ impl Grid {
         Cell::of(&self.outcomes[row * self.columns.len() + column])
     }
 
-    /// What the runs came to, and how many of them.
+    /// Returns each outcome that occurs, with its description and count.
     fn legend(&self) -> impl Iterator<Item = (Cell, String)> {
-        let count = |cell| self.outcomes.iter().filter(|it| Cell::of(it) == cell).count();
+        let count = |cell| self.outcomes.iter().filter(|outcome| Cell::of(outcome) == cell).count();
         let counts = Cell::ALL.into_iter().map(move |cell| (cell, count(cell)));
         counts.filter(|(_, n)| *n > 0).map(|(cell, n)| {
             let runs = if n == 1 { "run" } else { "runs" };
-            (cell, format!("{} ({n} {runs})", cell.about()))
+            (cell, format!("{} ({n} {runs})", cell.description()))
         })
     }
 }
 
-pub(crate) fn sweep(arguments: &Arguments) -> Result<Output, BadInput> {
-    let name = arguments.scenario.as_str();
-    let variant = arguments.variant.as_deref();
-    let document = input::variant(name, input::document(name)?, variant)?;
+pub(crate) fn sweep(arguments: &Arguments) -> Result<Output> {
+    let input = arguments.input.load()?;
     let ranges = &arguments.over;
     if ranges.len() > 2 {
-        return Err(BadInput(format!("--over: at most two times (found {})", ranges.len())));
+        return Err(Error(format!("--over: at most two times (found {})", ranges.len())));
     }
     let names: Vec<&str> = ranges.iter().map(|range| range.name.as_str()).collect();
     if let [one, other] = names[..]
         && one == other
     {
-        return Err(BadInput(format!("--over: two different times (found {one} twice)")));
+        return Err(Error(format!("--over: two different times (found {one} twice)")));
     }
-    let sweep = Sweep::new(&document, &names)
-        .map_err(|wrong| BadInput(format!("{}: --over {wrong}", input::shown(name))))?;
-    let is_table = !arguments.form.csv && !arguments.form.svg;
-    let most = match ranges.as_slice() {
-        [_] if is_table => [IN_TABLE[1]; 2],
-        _ if is_table => IN_TABLE,
-        _ => ELSEWHERE,
+    let sweep = Sweep::new(&input.document, &names)
+        .map_err(|error| input.error(format!("--over {error}")))?;
+    let is_table = !arguments.format.csv && !arguments.format.svg;
+    let max = match ranges.as_slice() {
+        [_] if is_table => [TABLE_SIZE[1]; 2],
+        _ if is_table => TABLE_SIZE,
+        _ => MAP_SIZE,
     };
-    let mut values = ranges.iter().zip(most).map(|(range, most)| range.values(most));
+    let mut values = ranges.iter().zip(max).map(|(range, max)| range.values(max));
     let columns = values.next().unwrap_or_default();
     let rows = values.next().unwrap_or_else(|| vec![Duration::ZERO]);
-    if columns.len().saturating_mul(rows.len()) > MOST_RUNS {
-        return Err(BadInput(format!("--over: more than {MOST_RUNS} runs; take a longer step")));
+    if columns.len().saturating_mul(rows.len()) > MAX_RUNS {
+        return Err(Error(format!("--over: more than {MAX_RUNS} runs; take a longer step")));
     }
-    let outcomes = run_all(name, &sweep, &columns, &rows)?;
+    let outcomes = run_all(&input, &sweep, &columns, &rows)?;
     let grid = Grid {
-        title: svg::title(&document.scenario.title, variant),
+        title: input.title(),
         names: names.into_iter().map(str::to_owned).collect(),
         own: sweep.axes().iter().map(|axis| axis.own).collect(),
         columns,
         rows,
         outcomes,
     };
-    let result = match arguments.form {
-        Form { csv: true, .. } => table::csv(&grid),
-        Form { svg: true, .. } => map::map(&grid, arguments.theme),
+    let result = match arguments.format {
+        Format { csv: true, .. } => table::csv(&grid),
+        Format { svg: true, .. } => map::map(&grid, arguments.theme),
         _ => table::table(&grid),
     };
-    Ok(Output { result, ..Output::default() })
+    Ok(Output::text(result))
 }
 
 fn run_all(
-    name: &str,
+    input: &Input<'_>,
     sweep: &Sweep,
     columns: &[Duration],
     rows: &[Duration],
-) -> Result<Vec<SweptRun>, BadInput> {
+) -> Result<Vec<SweptRun>> {
     let runs: Vec<[Duration; 2]> =
         rows.iter().flat_map(|row| columns.iter().map(|column| [*column, *row])).collect();
-    let outcomes = in_parallel(&runs, |times| {
+    let outcomes = runs.par_iter().map(|times| {
         sweep.run(times).map_err(|errors| {
             let axes = sweep.axes().iter().zip(times);
-            let with: Vec<String> = axes.map(|(it, time)| format!("{}={time}", it.name)).collect();
-            let BadInput(wrong) = input::bad_input(name, &errors);
-            BadInput(format!("with {}:\n{wrong}", with.join(" and ")))
+            let values: Vec<_> = axes.map(|(axis, time)| format!("{}={time}", axis.name)).collect();
+            Error(format!("with {}:\n{}", values.join(" and "), input.invalid(&errors).0))
         })
     });
-    outcomes.into_iter().collect()
+    // Collecting straight into a `Result` would report an arbitrary error instead of the first.
+    outcomes.collect::<Vec<_>>().into_iter().collect()
 }
 
 fn range(text: &str) -> Result<Range, String> {
@@ -186,7 +183,7 @@ fn range(text: &str) -> Result<Range, String> {
     let (from, rest) = values.split_once("..").ok_or_else(shape)?;
     let (to, step) = rest.split_once('/').map_or((rest, None), |(to, step)| (to, Some(step)));
     let time =
-        |text: &str| scenario::parse_duration(text).map_err(|wrong| format!("{text:?} {wrong}"));
+        |text: &str| scenario::parse_duration(text).map_err(|error| format!("{text:?} {error}"));
     let (from, to, step) = (time(from)?, time(to)?, step.map(time).transpose()?);
     if to < from {
         return Err(format!("must end after it begins (found {from} to {to})"));
@@ -198,22 +195,22 @@ fn range(text: &str) -> Result<Range, String> {
 }
 
 impl Range {
-    /// Its values: those of its step, or else at most so many round ones.
-    fn values(&self, most: u64) -> Vec<Duration> {
+    /// Returns the range's values. Without an explicit step, there are at most `max` of them.
+    fn values(&self, max: u64) -> Vec<Duration> {
         let length = self.to.saturating_sub(self.from).micros();
-        let step = self.step.map_or_else(|| round_step(length, most), Duration::micros);
-        let n = (length / step).min(MOST_RUNS as u64);
+        let step = self.step.map_or_else(|| round_step(length, max), Duration::micros);
+        let n = (length / step).min(MAX_RUNS as u64);
         (0..=n).map(|i| self.from + Duration::from_micros(i * step)).collect()
     }
 }
 
-/// The shortest round step that divides a length into fewer than `most` parts.
-fn round_step(length: u64, most: u64) -> u64 {
+/// Returns the smallest round step that divides `length` into fewer than `max` parts.
+fn round_step(length: u64, max: u64) -> u64 {
     const SECOND: u64 = 1_000_000;
     let below = (0..6).flat_map(|decade| [1, 2, 5].map(|factor| factor * 10_u64.pow(decade)));
     let above = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14_400, 43_200];
     let mut steps = below.chain(above.map(|seconds| seconds * SECOND));
-    steps.find(|step| length / step < most).unwrap_or(86_400 * SECOND)
+    steps.find(|step| length / step < max).unwrap_or(86_400 * SECOND)
 }
 
 #[cfg(test)]
@@ -221,9 +218,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_range_has_round_values_or_those_of_its_step() {
-        let values = |text: &str, most| {
-            let values = range(text).expect("a range").values(most);
+    fn ranges_default_to_a_round_step() {
+        let values = |text: &str, max| {
+            let values = range(text).expect("a range").values(max);
             values.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ")
         };
         assert_eq!(values("ttl=5s..30s", 12), "5s 10s 15s 20s 25s 30s");

@@ -1,4 +1,4 @@
-//! Many runs as text: a table to read, or lines for other programs.
+//! Formats a sweep as a table or as CSV.
 
 use std::fmt::Write as _;
 
@@ -17,7 +17,7 @@ impl Cell {
     }
 }
 
-/// A line for each value of one time; of two times a table with a mark for each run.
+/// Formats a sweep as one line per value, or as a grid of marks if it has two parameters.
 pub(super) fn table(grid: &Grid) -> String {
     let mut text = format!("{}\n", grid.title);
     match grid.names.as_slice() {
@@ -56,8 +56,8 @@ fn marks(grid: &Grid, names: &[String], text: &mut String) {
         let _ = writeln!(text, "{:>head$} {}", value.to_string(), marks.collect::<String>());
     }
     text.push('\n');
-    for (cell, about) in grid.legend() {
-        let _ = writeln!(text, "{}  {about}", cell.mark());
+    for (cell, description) in grid.legend() {
+        let _ = writeln!(text, "{}  {description}", cell.mark());
     }
 }
 
@@ -65,14 +65,15 @@ fn widest(values: &[Duration]) -> usize {
     values.iter().map(|value| value.to_string().len()).max().unwrap_or(0)
 }
 
-/// A line for each run. Times are in microseconds, as in `run --json`.
+/// Formats one line per run. Times are in microseconds, as in `run --json`.
 pub(super) fn csv(grid: &Grid) -> String {
     let unit = |metric: Metric| if metric.is_duration() { "_us" } else { "" };
     let names = grid.names.iter().map(|name| field(&format!("{name}_us")));
     let metrics = Metric::ALL.map(|metric| format!("{}{}", metric.word(), unit(metric)));
     let names = names.chain(["verdict".to_owned()]).chain(metrics);
     let mut text = format!("{}\n", names.collect::<Vec<_>>().join(","));
-    let runs = grid.rows.iter().flat_map(|row| grid.columns.iter().map(move |it| [it, row]));
+    let runs =
+        grid.rows.iter().flat_map(|row| grid.columns.iter().map(move |column| [column, row]));
     for (times, outcome) in runs.zip(&grid.outcomes) {
         let times = times.iter().take(grid.names.len()).map(|time| time.micros().to_string());
         let values = |metrics: Metrics| Metric::ALL.map(|metric| metrics.get(metric).to_string());
@@ -83,7 +84,7 @@ pub(super) fn csv(grid: &Grid) -> String {
     text
 }
 
-/// A name may have a comma or a quotation mark in it.
+/// Quotes a CSV field if necessary.
 fn field(name: &str) -> String {
     if name.contains([',', '"']) {
         format!("\"{}\"", name.replace('"', "\"\""))

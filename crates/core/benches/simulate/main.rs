@@ -1,20 +1,21 @@
-//! How long runs take: the opening scenario beside a program written only for it, and runs of growing
-//! size.
+//! Benchmarks the simulator against a hand-written loop, at growing sizes, and in a search.
 
 mod growth;
 mod hand_written;
 
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use hand_written::HandWritten;
-use leaseline::explore::{Bounds, Exploration};
 use leaseline::kernel::{Observer, Record, What};
 use leaseline::property::Monitors;
 use leaseline::protocol::{Note, Outcome, Payload};
-use leaseline::scenario::{Document, Plan, Simulator, compile, gallery};
+use leaseline::scenario::{Plan, Simulator, compile};
 use leaseline::trace::Trace;
+use leaseline::{Document, Options};
 use std::hint::black_box;
 
-/// Counts accepted and refused writes, as the hand-written program does.
+const PAUSED_HOLDER: &str = include_str!("../../../../scenarios/paused-holder.json");
+
+/// Counts accepted and rejected writes, as the hand-written loop does.
 #[derive(Default)]
 struct Decisions {
     n_accepted: u32,
@@ -37,10 +38,9 @@ fn plan(json: &str) -> Plan {
     compile(&document.scenario).expect("a valid scenario").plan
 }
 
-/// The opening scenario, run in four ways.
+/// Runs the paused holder in four ways.
 fn flagship(c: &mut Criterion) {
-    let entry = gallery().iter().find(|entry| entry.name == "paused-holder");
-    let plan = plan(entry.expect("the gallery has it").json);
+    let plan = plan(PAUSED_HOLDER);
     let mut group = c.benchmark_group("flagship");
     let mut by_hand = HandWritten::default();
     by_hand.run();
@@ -73,20 +73,14 @@ fn flagship(c: &mut Criterion) {
     group.finish();
 }
 
-/// All single moves on the opening scenario, as the page tries them after each change.
+/// Searches all single moves, as the page does after each edit.
 fn explore(c: &mut Criterion) {
-    let entry = gallery().iter().find(|entry| entry.name == "paused-holder");
-    let document = Document::parse(entry.expect("the gallery has it").json).expect("it is valid");
-    let usual = Bounds::usual(&document.scenario).expect("it is valid");
-    let explored = || {
-        let bounds = Bounds { moves: 1, ..usual };
-        let mut exploration = Exploration::new(&document.scenario, bounds).expect("it is valid");
-        while exploration.step(u64::MAX) {}
-        exploration
-    };
+    let scenario = Document::parse(PAUSED_HOLDER).expect("a valid scenario").scenario;
+    let options = Options { moves: 1, ..Options::default() };
+    let explore = || scenario.explore(options).expect("a valid scenario");
     let mut group = c.benchmark_group("explore");
-    group.throughput(Throughput::Elements(explored().n_runs()));
-    group.bench_function("all single moves", |b| b.iter(explored));
+    group.throughput(Throughput::Elements(explore().coverage.schedules));
+    group.bench_function("all single moves", |b| b.iter(explore));
     group.finish();
 }
 

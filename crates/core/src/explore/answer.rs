@@ -1,13 +1,12 @@
-//! What an exploration found out, and what it tried.
+//! Turns the results of a search into an answer.
 
-use crate::explore::bounds::yardstick;
-use crate::explore::nearest::Nearest;
-use crate::explore::runner::Missing;
-use crate::explore::search::Around;
+use crate::explore::counterexample::Counterexample;
+use crate::explore::runner::Starved;
+use crate::explore::search::{Baseline, Search};
 use crate::explore::words::Words;
-use crate::explore::{Bounds, Exploration};
+use crate::explore::{Bounds, Remedy};
 use crate::id::ProcessId;
-use crate::property::Found;
+use crate::property::{Found, Verdict};
 use crate::scenario::Scenario;
 use crate::setting::word_enums;
 
@@ -16,54 +15,75 @@ word_enums! {
     pub enum Answer {
         /// No schedule within the bounds does harm.
         Protected = "protected",
-        /// The scenario does no harm, but a schedule near it does.
+        /// The scenario does no harm, but a similar schedule does.
         Lucky = "lucky",
         /// The scenario does harm.
         Unsafe = "unsafe",
-        /// No schedule does harm, but only because somebody can never work.
+        /// No schedule does harm, but some client can never make progress.
         Blocked = "blocked",
-        /// Not everything was tried, and no harm was found so far.
+        /// The search is incomplete and has found no harm.
         NotKnown = "not-known",
     }
 }
 
-/// What is known about a scenario.
+/// The result of exploring a scenario.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Conclusion {
+    /// Whether the design is protected.
     pub answer: Answer,
-    /// Why, in one or two sentences.
+    /// The reason for the answer, in one or two sentences.
     pub sentence: String,
-    pub tried: Tried,
-    /// The nearest schedule that does harm, as a scenario that one can open.
-    pub nearest: Option<Scenario>,
+    /// The extent of the search.
+    pub coverage: Coverage,
+    /// The harmful schedule closest to the scenario, as a scenario of its own.
+    pub counterexample: Option<Scenario>,
+    /// The design changes that were evaluated, most effective first.
+    pub remedies: Vec<Remedy>,
 }
 
-/// What was tried.
+/// The extent of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Tried {
-    /// How many schedules.
+pub struct Coverage {
+    /// The number of schedules checked.
     pub schedules: u64,
-    /// How many of them do harm.
+    /// The number of schedules that do harm.
     pub harmful: u64,
-    /// Every schedule with up to so many moves was tried.
+    /// The search is complete for schedules with up to this many moves.
     pub moves: u8,
-    /// How many were too long to be run to their end.
-    pub cut_short: u64,
+    /// The number of schedules that hit the simulator's record limit.
+    pub truncated: u64,
+    /// The limits on the injected faults.
     pub bounds: Bounds,
-    /// Whether the scenario has a group of replicas.
-    pub of_group: bool,
+    pub(super) is_raft: bool,
 }
 
-/// Why nobody did harm.
+/// Clients that can never make progress.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Blocked {
-    pub(super) missing: Missing,
-    /// Who had crashed before; none: nobody needs to.
+    pub(super) starved: Starved,
+    /// The client whose crash blocks them, or `None` if they are blocked regardless.
     pub(super) after_crash_of: Option<ProcessId>,
 }
 
+/// The role that a scenario's own pauses and faults play in its harm.
+pub(super) enum Cause {
+    /// The same harm occurs without them. Holds the summary of the fault-free run.
+    Design(String),
+    /// A different harm occurs without them. Holds the summary of the fault-free run.
+    OtherHarm(String),
+    /// The harm needs both them and the clock drift of the named replicas.
+    FaultsAndDrift(Vec<String>),
+    /// They alone cause it.
+    Faults,
+}
+
 impl Answer {
-    /// What people read.
+    /// Returns whether some schedule is known to do harm.
+    pub const fn is_harmful(self) -> bool {
+        matches!(self, Self::Lucky | Self::Unsafe)
+    }
+
+    /// Returns the display name.
     pub const fn title(self) -> &'static str {
         match self {
             Self::Protected => "Protected",
@@ -75,77 +95,111 @@ impl Answer {
     }
 }
 
-impl Exploration {
-    /// What was tried so far.
-    pub fn tried(&self) -> Tried {
-        Tried {
-            schedules: self.known.n_schedules,
-            harmful: self.known.n_harmful,
-            moves: self.known.complete,
-            cut_short: self.known.n_cut,
+impl Search {
+    pub(super) fn coverage(&self) -> Coverage {
+        Coverage {
+            schedules: self.stats.schedules,
+            harmful: self.stats.harmful,
+            moves: self.stats.depth,
+            truncated: self.stats.truncated,
             bounds: self.bounds,
-            of_group: self.bases[0].scenario.group.is_some(),
+            is_raft: self.original().scenario.group.is_some(),
         }
     }
 
-    /// What can be said so far.
-    pub fn answer(&self) -> Answer {
-        let known = &self.known;
-        if self.harm_shown().is_some() {
+    /// Returns the answer so far.
+    pub(super) fn answer(&self) -> Answer {
+        // Pauses that barely outlast a lease say little about its safety.
+        let is_too_short = self
+            .original()
+            .strategy
+            .time_scale
+            .is_some_and(|scale| self.bounds.longest < scale.times(2));
+        if self.original_harm().is_some() {
             Answer::Unsafe
-        } else if known.nearest.is_some() {
+        } else if self.stats.nearest.is_some() {
             Answer::Lucky
-        } else if known.complete < self.bounds.moves || known.n_cut > 0 {
+        } else if self.stats.depth < self.bounds.moves || self.stats.truncated > 0 {
             Answer::NotKnown
         } else if self.blocked().is_some() {
             Answer::Blocked
-        } else if self.is_within_two_ttls() {
+        } else if is_too_short {
             Answer::NotKnown
         } else {
             Answer::Protected
         }
     }
 
-    /// What can be said so far, with its reason. It may take a few runs.
-    pub fn conclusion(&mut self) -> Conclusion {
-        let answer = self.answer();
-        let nearest = self.worth_showing();
-        let sentence = Words { exploration: self }.sentence(answer, nearest.as_ref());
-        let nearest = nearest.map(|nearest| {
-            let base = &mut self.bases[nearest.around as usize];
-            nearest.scenario(base)
-        });
-        Conclusion { answer, sentence, tried: self.tried(), nearest }
+    /// Returns the answer so far with its explanation, but without remedies.
+    pub(super) fn conclusion(&self) -> Conclusion {
+        let (answer, coverage) = (self.answer(), self.coverage());
+        let example = self.counterexample();
+        let original = self.original();
+        let words = Words { scenario: &original.scenario, plan: &original.plan, coverage };
+        let sentence = match (answer, &example, self.blocked()) {
+            (Answer::Unsafe, Some(example), _) => words.cause(&self.cause(example)),
+            (Answer::Lucky, Some(example), _) => words.counterexample(example),
+            (Answer::Blocked, _, Some(blocked)) => words.blocked(&blocked),
+            (Answer::Protected, ..) => words.protected(),
+            _ => words.not_known(),
+        };
+        let counterexample =
+            example.map(|example| example.scenario(self.harness(example.baseline)));
+        Conclusion { answer, sentence, coverage, counterexample, remedies: Vec::new() }
     }
 
-    /// The harm that the scenario does as it is.
-    pub(super) fn harm_shown(&self) -> Option<Found> {
-        self.undisturbed[0].harm.filter(|harm| harm.at <= self.bases[0].ends)
+    /// Returns the harm that the unmodified scenario does before it ends.
+    fn original_harm(&self) -> Option<Found> {
+        self.baseline_run(Baseline::Original).harm.filter(|harm| harm.at <= self.original().ends)
     }
 
-    /// The schedule that says most: that harm is done even without the scenario's own pauses and
-    /// faults, or else the nearest one.
-    fn worth_showing(&self) -> Option<Nearest> {
-        let shown = self.harm_shown();
-        let same = |harm: &Found| shown.is_none_or(|shown| shown.id == harm.id);
-        let design = self.undisturbed[1].harm.filter(same).filter(|_| shown.is_some());
-        let without =
-            design.map(|harm| Nearest { around: Around::Design, moves: Vec::new(), harm });
-        without.filter(|_| self.is_disturbed()).or_else(|| self.known.nearest.clone())
-    }
-
-    /// Who can never work, if that is why no harm was found.
-    pub(super) fn blocked(&self) -> Option<Blocked> {
-        let design = self.undisturbed[1].missing;
-        if !self.known.all_worked && !design.anything().is_empty() {
-            return Some(Blocked { missing: design, after_crash_of: None });
+    /// Returns the most telling counterexample: the fault-free run if it does the same harm as the
+    /// scenario, otherwise the nearest one.
+    fn counterexample(&self) -> Option<Counterexample> {
+        let baseline = Baseline::FaultFree;
+        match (self.original_harm(), self.baseline_run(baseline).harm) {
+            (Some(original), Some(harm)) if original.id == harm.id && self.has_faults() => {
+                Some(Counterexample { baseline, moves: Vec::new(), harm })
+            }
+            _ => self.stats.nearest.clone(),
         }
-        let (missing, client) = self.known.stuck?;
-        Some(Blocked { missing, after_crash_of: Some(client) })
     }
 
-    /// Whether the pauses that were tried are too short to say that a lease is protected.
-    pub(super) fn is_within_two_ttls(&self) -> bool {
-        yardstick(&self.bases[0].plan).is_some_and(|length| self.bounds.longest < length.times(2))
+    /// Finds the cause of the scenario's harm by rerunning it without each suspect.
+    fn cause(&self, example: &Counterexample) -> Cause {
+        let fault_free = self.harness(Baseline::FaultFree);
+        let summary = || {
+            fault_free
+                .report(&fault_free.scenario)
+                .map(|report| report.sentence)
+                .unwrap_or_default()
+        };
+        if !self.has_faults() || example.baseline == Baseline::FaultFree {
+            return Cause::Design(summary());
+        }
+        if self.baseline_run(Baseline::FaultFree).harm.is_some() {
+            return Cause::OtherHarm(summary());
+        }
+        let mut exact = self.original().scenario.clone();
+        let mut drifting = Vec::new();
+        for replica in exact.group.iter_mut().flat_map(|group| &mut group.replicas) {
+            if replica.clock.rate_ppm.take().is_some_and(|rate| rate != 0) {
+                drifting.push(replica.name.to_string());
+            }
+        }
+        let needs_drift = !drifting.is_empty()
+            && self
+                .original()
+                .report(&exact)
+                .is_some_and(|report| report.verdict != Verdict::Violated);
+        if needs_drift { Cause::FaultsAndDrift(drifting) } else { Cause::Faults }
+    }
+
+    fn blocked(&self) -> Option<Blocked> {
+        let starved = self.baseline_run(Baseline::FaultFree).starved;
+        if !self.stats.all_progressed && !starved.clients().is_empty() {
+            return Some(Blocked { starved, after_crash_of: None });
+        }
+        self.stats.blocked_by_crash
     }
 }

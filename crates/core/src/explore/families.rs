@@ -1,76 +1,77 @@
-//! What can be done to a run: one family of moves for each thing that happened in it.
+//! Enumerates the moves that apply to a run.
 
-use crate::explore::base::Base;
-use crate::explore::occasions::Occasions;
+use crate::explore::harness::Harness;
+use crate::explore::moves::{Move, Start};
+use crate::explore::points::InjectionPoints;
 use crate::explore::runner::Runner;
-use crate::explore::{Bounds, Clocks, Move, Start, group};
+use crate::explore::{Bounds, Clocks, raft};
 use crate::id::ProcessId;
 use crate::lease::{FaultEffect, ServiceFault};
 use crate::protocol::MessageName;
-use crate::scenario::{Plan, step_names};
+use crate::scenario::{Coordinator, Plan, step_names};
 use crate::time::{Duration, Instant, Offset};
 
 /// Moves that differ only in their length, or a single move.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Family {
-    /// When what is disturbed happens, at first and for the last time: a lock service that keeps a queue
-    /// answers a request more than once, and a fault concerns all of these answers.
+    /// The time of the first affected event.
     pub(super) from: Instant,
+    /// The time of the last affected event. A queueing lock service responds to one request several
+    /// times, and a fault affects every response.
     pub(super) last: Instant,
-    /// The move; its length is the first that is tried.
+    /// The shortest move of the family.
     pub(super) first: Move,
-    /// The greatest length, in microseconds, if it has one that can be chosen.
+    /// The maximum length in microseconds, or `None` for a single move.
     pub(super) longest: Option<u64>,
 }
 
-/// The families of a run of the base with these moves that disturb what happens at `from` or later.
+/// Runs the schedule `moves` and returns the families that affect its events at or after `from`.
 pub(super) fn families(
     runner: &mut Runner,
-    base: &mut Base,
+    harness: &mut Harness,
     moves: &[Move],
     from: Instant,
     bounds: &Bounds,
 ) -> Vec<Family> {
-    let mut occasions = Occasions::new(&base.plan.run_info);
-    runner.show(base, moves, &mut occasions);
-    occasions.thin_out(bounds.longest);
-    let mut found = Collector { families: Vec::new(), longest: bounds.longest.micros().max(1) };
-    for &(pause, at) in &occasions.pauses {
-        found.own_pause(base, pause, at);
+    let mut points = InjectionPoints::new(&harness.plan.run_info);
+    runner.run_with(harness, moves, &mut points);
+    points.prune(bounds.longest);
+    let mut collector = Collector { families: Vec::new(), longest: bounds.longest.micros().max(1) };
+    for &(pause, at) in &points.pauses {
+        collector.resize(harness, pause, at);
     }
-    let names: Vec<_> = base.scenario.clients.iter().map(step_names).collect();
-    for &(client, step, at) in &occasions.steps {
+    let names: Vec<_> = harness.scenario.clients.iter().map(step_names).collect();
+    for &(client, step, at) in &points.steps {
         if names[client.index()].get(step.index()).is_some_and(Option::is_some) {
-            found.pause(client, Start::After(step), at);
+            collector.pause(client, Start::After(step), at);
         }
     }
-    let is_group = base.plan.coordinator.raft().is_some();
-    for &(client, at, _) in &occasions.of_clients {
-        found.pause(client, Start::At(at), at);
-        // Nobody in a group waits for a client.
-        if !is_group {
-            found.crash(client, at);
+    for &(client, at, _) in &points.client_events {
+        collector.pause(client, Start::At(at), at);
+        if harness.strategy.checks_progress {
+            collector.crash(client, at);
         }
     }
-    for &(message, at, last) in &occasions.messages {
-        let others = found.families.len();
-        found.message(message, at);
-        found.families[others..].iter_mut().for_each(|family| family.last = last);
+    for &(message, at, last) in &points.messages {
+        let others = collector.families.len();
+        collector.message(message, at);
+        collector.families[others..].iter_mut().for_each(|family| family.last = last);
     }
-    if is_group {
-        found.group(&base.plan, &occasions, bounds.clocks);
-    }
-    for fault in base.scenario.service.system.faults().filter(|_| !is_group) {
-        if bounds.resets_tokens || !fault.forgets_tokens {
-            for &(node, at, _) in &occasions.of_service {
-                found.service(fault, node, at);
+    match &harness.plan.coordinator {
+        Coordinator::Raft(_) => collector.replicas(&harness.plan, &points, bounds.clocks),
+        Coordinator::Lock(service) => {
+            let faults = service.system.faults();
+            for fault in faults.filter(|fault| bounds.resets_tokens || !fault.forgets_tokens) {
+                for &(node, at, _) in &points.node_events {
+                    collector.service(fault, node, at);
+                }
             }
         }
     }
-    found.families.retain(|family| family.last >= from);
-    // The last one is tried first.
-    found.families.reverse();
-    found.families
+    collector.families.retain(|family| family.last >= from);
+    // The search pops families off the end.
+    collector.families.reverse();
+    collector.families
 }
 
 struct Collector {
@@ -84,18 +85,18 @@ impl Collector {
     }
 
     fn sweep(&mut self, from: Instant, first: Move) {
-        let (first, longest) = (first.lasting(1), Some(self.longest));
+        let (first, longest) = (first.with_length(1), Some(self.longest));
         self.families.push(Family { from, last: from, first, longest });
     }
 
-    /// Changes the length of a pause, if it is the scenario's own and has not been changed yet.
-    fn own_pause(&mut self, base: &Base, pause: u16, at: Instant) {
-        let setup = &base.plan.kernel.pauses[usize::from(pause)];
-        let place = base.plan.run_info.pauses[usize::from(pause)].place;
+    /// Resizes one of the scenario's own pauses, unless an earlier move already did.
+    fn resize(&mut self, harness: &Harness, pause: u16, at: Instant) {
+        let setup = &harness.plan.kernel.pauses[usize::from(pause)];
+        let index = harness.plan.run_info.pauses[usize::from(pause)].place;
         let (process, was) = (setup.process, setup.length);
-        let own = base.scenario.pauses(process.index()).get(place);
+        let own = harness.scenario.pauses(process.index()).get(index);
         if own.is_some_and(|own| own.length == was) {
-            self.sweep(at, Move::Resize { process, place: place as u16, was, length: was });
+            self.sweep(at, Move::Resize { process, index: index as u16, was, length: was });
         }
     }
 
@@ -103,20 +104,19 @@ impl Collector {
         self.sweep(at, Move::Pause { process, start, length: Duration::ZERO });
     }
 
-    /// Whatever happens to replicas.
-    fn group(&mut self, plan: &Plan, occasions: &Occasions, clocks: Clocks) {
-        let mut of_replicas: Vec<_> =
-            occasions.of_service.iter().map(|(replica, at, _)| (*replica, *at)).collect();
-        of_replicas.sort_by_key(|(replica, at)| (*at, *replica));
-        of_replicas.dedup();
-        for &(replica, at) in &of_replicas {
+    fn replicas(&mut self, plan: &Plan, points: &InjectionPoints, clocks: Clocks) {
+        let mut replica_events: Vec<_> =
+            points.node_events.iter().map(|(replica, at, _)| (*replica, *at)).collect();
+        replica_events.sort_by_key(|(replica, at)| (*at, *replica));
+        replica_events.dedup();
+        for &(replica, at) in &replica_events {
             self.pause(replica, Start::At(at), at);
             self.crash(replica, at);
         }
-        for (at, one) in group::moves(plan, &of_replicas, &occasions.leaders, clocks) {
-            match one.length() {
-                Some(_) => self.sweep(at, one),
-                None => self.once(at, one),
+        for (at, mv) in raft::moves(plan, &replica_events, &points.leaders, clocks) {
+            match mv.length() {
+                Some(_) => self.sweep(at, mv),
+                None => self.once(at, mv),
             }
         }
     }
@@ -130,7 +130,7 @@ impl Collector {
     fn message(&mut self, message: MessageName, at: Instant) {
         self.once(at, Move::Drop { message });
         self.sweep(at, Move::Delay { message, by: Duration::ZERO });
-        // The answer to a copy is ignored, and so is the copy of an answer.
+        // Clients ignore duplicate responses.
         if !message.reply {
             self.sweep(at, Move::Duplicate { message, after: Duration::ZERO });
         }
@@ -157,7 +157,8 @@ impl Collector {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::explore::occasions::is_attempt;
+    use crate::explore::Options;
+    use crate::explore::points::is_acquire_request;
     use crate::scenario::Document;
 
     fn n_families(retry_every: &str) -> usize {
@@ -167,24 +168,25 @@ mod tests {
                 {{ "name": "B", "starts": "100ms", "lease": {{ "retry_every": "{retry_every}" }},
                    "steps": [ {{ "acquire": {{}} }} ] }} ] }}"#
         );
-        let scenario = Document::parse(&text).expect("it is valid").scenario;
-        let mut base = Base::new(scenario.clone()).expect("it can be run");
-        let bounds = Bounds::usual(&scenario).expect("it can be run");
-        families(&mut Runner::default(), &mut base, &[], Instant::ZERO, &bounds).len()
+        let scenario = Document::parse(&text).unwrap().scenario;
+        let mut harness = Harness::new(scenario.clone()).unwrap();
+        let bounds = Options::default().bounds(&scenario).unwrap();
+        families(&mut Runner::default(), &mut harness, &[], Instant::ZERO, &bounds).len()
     }
 
-    /// B is told that it waits, and later that it holds the lease: both answer its first request.
+    /// B's first request gets two responses: first "queued", then "granted".
     #[test]
-    fn answers_of_one_name_are_one_family_as_long_as_the_last_is_to_come() {
-        let entry = crate::scenario::gallery_entry("old-commit").expect("the gallery has it");
-        let scenario = Document::parse(entry.json).expect("it is valid").scenario;
-        let mut base = Base::new(scenario.clone()).expect("it can be run");
-        let bounds = Bounds::usual(&scenario).expect("it can be run");
-        let lost = |base: &mut Base, from| {
-            let all = families(&mut Runner::default(), base, &[], from, &bounds);
+    fn responses_to_one_request_form_one_family() {
+        let entry = crate::scenario::gallery_entry("old-commit").unwrap();
+        let scenario = Document::parse(entry.json).unwrap().scenario;
+        let mut harness = Harness::new(scenario.clone()).unwrap();
+        let bounds = Options::default().bounds(&scenario).unwrap();
+        let lost = |harness: &mut Harness, from| {
+            let all = families(&mut Runner::default(), harness, &[], from, &bounds);
             let lost = all.into_iter().filter_map(|family| match family.first {
                 Move::Drop { message }
-                    if message.reply && is_attempt(&MessageName { reply: false, ..message }) =>
+                    if message.reply
+                        && is_acquire_request(&MessageName { reply: false, ..message }) =>
                 {
                     Some((message.client, family.from))
                 }
@@ -192,17 +194,17 @@ mod tests {
             });
             lost.filter(|(client, _)| *client == ProcessId(1)).collect::<Vec<_>>()
         };
-        let whole = lost(&mut base, Instant::ZERO);
-        let later = lost(&mut base, Instant::from_micros(10_000_000));
+        let whole = lost(&mut harness, Instant::ZERO);
+        let later = lost(&mut harness, Instant::from_micros(10_000_000));
         assert!(
-            !later.is_empty() && later.iter().all(|it| whole.contains(it)),
+            !later.is_empty() && later.iter().all(|drop| whole.contains(drop)),
             "{whole:?} {later:?}"
         );
         assert!(later[0].1 < Instant::from_micros(10_000_000), "{later:?}");
     }
 
     #[test]
-    fn asking_for_the_lock_more_often_gives_no_more_to_try() {
+    fn faster_retries_add_no_families() {
         assert_eq!(n_families("1s"), n_families("10ms"));
     }
 }

@@ -1,41 +1,40 @@
-//! The safety map: what comes of a pause, wherever it begins and however long it lasts, or of writes that
-//! arrive late.
+//! The safety map: a grid of outcomes over the length of a pause or the delay of a write.
 
-use crate::explore::Move;
-use crate::explore::base::Base;
+use crate::explore::harness::Harness;
+use crate::explore::moves::Move;
 use crate::explore::runner::Runner;
 use crate::id::ProcessId;
 use crate::property::{FindingId, Monitors};
 use crate::protocol::{MessageName, Ttl};
 use crate::scenario::{PauseStart, Scenario};
-use crate::setting::word_enums;
 use crate::time::{Duration, Instant};
+use serde::{Deserialize, Serialize};
 
-/// What a safety map is about.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// The fault that a safety map varies.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MapOf {
-    /// A pause, by its client and its place there.
+    /// One of the scenario's pauses.
     Pause {
+        /// The client's index, and the pause's index within that client.
         pause: (usize, usize),
-        /// Whether the columns are TTLs; otherwise they are beginnings of the pause.
+        /// Whether the columns vary the TTL instead of the pause's start.
         over_ttl: bool,
     },
-    /// Writes that arrive late: a column for each.
+    /// Delayed writes, one per column.
     Writes(Vec<MessageName>),
 }
 
-word_enums! {
-    /// What came of one run.
-    pub enum Cell {
-        /// There is no such scenario: the system or a client cannot work with that TTL.
-        Impossible = "impossible",
-        /// No harm, and nothing had to be refused.
-        Harmless = "harmless",
-        /// A resource refused an outdated write.
-        Refused = "refused",
-        /// Harm was done.
-        Harmful = "harmful",
-    }
+/// The outcome of one run in a safety map.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Cell {
+    /// The scenario is invalid with this TTL.
+    Impossible,
+    /// No harm, and no stale write.
+    Harmless,
+    /// A resource rejected a stale write.
+    Refused,
+    /// The run did harm.
+    Harmful,
 }
 
 impl Cell {
@@ -51,87 +50,58 @@ impl Cell {
     }
 }
 
-/// Runs the scenario once for each cell. Returns what came of it row by row; the first row has the shortest
-/// pauses or delays. `most`: up to which beginning or TTL the columns go, and up to which length the rows.
-/// None: there is no such pause.
+/// Runs the scenario once per cell and returns the outcomes row by row, shortest length first.
+///
+/// `max_x` is the largest start time or TTL, and `max_y` the longest pause or delay. Returns `None`
+/// if the pause does not exist.
 pub fn safety_map(
     scenario: &Scenario,
     of: &MapOf,
-    most: (Duration, Duration),
-    size: (usize, usize),
+    (max_x, max_y): (Duration, Duration),
+    (columns, rows): (usize, usize),
 ) -> Option<Vec<Cell>> {
-    let mut run = Cells { runner: Runner::default(), monitors: Monitors::default(), size, most };
-    match of {
-        MapOf::Pause { pause, over_ttl } => run.of_pause(scenario.clone(), *pause, *over_ttl),
-        MapOf::Writes(writes) => run.of_writes(scenario.clone(), writes),
-    }
-}
-
-struct Cells {
-    runner: Runner,
-    monitors: Monitors,
-    size: (usize, usize),
-    most: (Duration, Duration),
-}
-
-impl Cells {
-    fn of_pause(
-        &mut self,
-        mut scenario: Scenario,
-        (client, place): (usize, usize),
-        over_ttl: bool,
-    ) -> Option<Vec<Cell>> {
-        let was = scenario.clients.get(client)?.pauses.get(place)?.length;
-        let process = ProcessId(u8::try_from(client).ok()?);
-        let mut cells = self.impossible();
-        for column in 0..self.size.0 {
-            let x = middle(self.most.0, self.size.0, column);
-            if over_ttl {
-                scenario.set_ttl(Ttl::After(x));
-            } else {
-                let start = PauseStart::At(Instant::ZERO + x);
-                scenario.clients[client].pauses[place].start = start;
+    let (mut runner, mut monitors) = (Runner::default(), Monitors::default());
+    let mut cells = vec![Cell::Impossible; columns * rows];
+    let mut fill_column = |harness: &mut Harness, column: usize, mv: Move| {
+        for row in 0..rows {
+            let mv = mv.with_length(cell_center(max_y, rows, row).micros());
+            monitors.reset(&harness.plan.run_info, &harness.plan.config());
+            runner.run_with(harness, &[mv], &mut monitors);
+            monitors.finish();
+            cells[row * columns + column] = Cell::of(&monitors);
+        }
+    };
+    match *of {
+        MapOf::Pause { pause: (client, index), over_ttl } => {
+            let was = scenario.clients.get(client)?.pauses.get(index)?.length;
+            let process = ProcessId(u8::try_from(client).ok()?);
+            let resize = Move::Resize { process, index: index as u16, was, length: was };
+            for column in 0..columns {
+                let x = cell_center(max_x, columns, column);
+                let mut scenario = scenario.clone();
+                if over_ttl {
+                    scenario.set_ttl(Ttl::After(x));
+                } else {
+                    scenario.clients[client].pauses[index].start =
+                        PauseStart::At(Instant::ZERO + x);
+                }
+                if let Ok(mut harness) = Harness::new(scenario) {
+                    fill_column(&mut harness, column, resize);
+                }
             }
-            let Ok(mut base) = Base::new(scenario.clone()) else { continue };
-            let resize = |length| Move::Resize { process, place: place as u16, was, length };
-            self.column(&mut base, column, resize, &mut cells);
         }
-        Some(cells)
-    }
-
-    fn of_writes(&mut self, scenario: Scenario, writes: &[MessageName]) -> Option<Vec<Cell>> {
-        let mut cells = self.impossible();
-        let mut base = Base::new(scenario).ok()?;
-        for (column, message) in writes.iter().copied().enumerate().take(self.size.0) {
-            self.column(&mut base, column, |by| Move::Delay { message, by }, &mut cells);
-        }
-        Some(cells)
-    }
-
-    fn column(
-        &mut self,
-        base: &mut Base,
-        column: usize,
-        with: impl Fn(Duration) -> Move,
-        cells: &mut [Cell],
-    ) {
-        for row in 0..self.size.1 {
-            let one = with(middle(self.most.1, self.size.1, row));
-            self.monitors.reset(&base.plan.run_info, &base.plan.config());
-            self.runner.show(base, &[one], &mut self.monitors);
-            self.monitors.finish();
-            cells[row * self.size.0 + column] = Cell::of(&self.monitors);
+        MapOf::Writes(ref writes) => {
+            let mut harness = Harness::new(scenario.clone()).ok()?;
+            for (column, &message) in writes.iter().enumerate().take(columns) {
+                fill_column(&mut harness, column, Move::Delay { message, by: Duration::ZERO });
+            }
         }
     }
-
-    fn impossible(&self) -> Vec<Cell> {
-        vec![Cell::Impossible; self.size.0 * self.size.1]
-    }
+    Some(cells)
 }
 
-/// The middle of the cell at this place, of `n` that share the whole.
-fn middle(whole: Duration, n: usize, place: usize) -> Duration {
-    Duration::from_micros(whole.micros() * (2 * place as u64 + 1) / (2 * n.max(1) as u64))
+fn cell_center(max: Duration, count: usize, index: usize) -> Duration {
+    Duration::from_micros(max.micros() * (2 * index as u64 + 1) / (2 * count as u64))
 }
 
 #[cfg(test)]
@@ -151,21 +121,21 @@ mod tests {
     }
 
     #[test]
-    fn with_a_fence_no_pause_does_harm_and_long_ones_are_refused() {
+    fn fencing_makes_every_pause_harmless() {
         let map = map(None, false);
         assert!(!map.contains(&Cell::Harmful));
         assert!(map.contains(&Cell::Refused) && map.contains(&Cell::Harmless));
     }
 
     #[test]
-    fn without_it_a_long_pause_after_the_grant_does_harm_and_a_short_one_does_not() {
+    fn only_long_pauses_do_harm_without_fencing() {
         let map = map(Some("fencing off"), false);
         let at = |start: usize, length: usize| map[length / 2 * COLUMNS + start];
         assert_eq!((at(5, 14), at(5, 2)), (Cell::Harmful, Cell::Harmless));
     }
 
     #[test]
-    fn without_it_a_longer_ttl_only_moves_the_limit() {
+    fn a_longer_ttl_only_moves_the_limit() {
         let map = map(Some("fencing off"), true);
         let harmful = |row: &[Cell]| row.iter().filter(|cell| **cell == Cell::Harmful).count();
         let rows: Vec<_> = map.chunks(COLUMNS).map(harmful).collect();
@@ -173,9 +143,9 @@ mod tests {
         assert!(rows[0] < rows[7], "{rows:?}");
     }
 
-    /// The earlier a write is sent, the later it may come: until B writes.
+    /// A write is harmless as long as it arrives before B's.
     #[test]
-    fn of_many_writes_the_last_may_be_late_by_the_least() {
+    fn later_writes_tolerate_less_delay() {
         let document = Document::parse(gallery_entry("stop-before-expiry").unwrap().json).unwrap();
         let write = |n| MessageName {
             client: ProcessId(0),
@@ -190,7 +160,7 @@ mod tests {
         let harmless =
             |column| (0..16usize).filter(|row| map[row * 11 + column] == Cell::Harmless).count();
         let columns: Vec<_> = (0..11).map(harmless).collect();
-        assert!(columns.is_sorted_by(|one, next| one >= next), "{columns:?}");
+        assert!(columns.is_sorted_by(|left, right| left >= right), "{columns:?}");
         assert!(columns[10] > 0 && columns[0] < 16, "{columns:?}");
     }
 }

@@ -1,33 +1,32 @@
-//! Runs other schedules of a scenario, to find out whether its design is protected or was lucky.
+//! Searches a scenario's other schedules for harm, to tell a safe design from a lucky run.
 //!
-//! A *schedule* is the scenario with a few [`Move`]s: a client is paused somewhere, a message is
-//! late, lost or doubled, somebody crashes, a replica is cut off. An [`Exploration`] runs them in slices and can be asked
-//! at any time for what it knows.
-
-// Fields and values that speak for themselves have no comment.
-#![allow(missing_docs)]
+//! A *schedule* is the scenario plus one or two *moves*. A move injects a single fault: it pauses or
+//! crashes a process, delays, drops or duplicates a message, or cuts a link.
+//!
+//! [`Scenario::explore`](crate::Scenario::explore) runs the whole search in one call. Use an
+//! [`Explorer`] to run it in slices or on several threads.
 
 mod answer;
-mod base;
-mod bounds;
+mod counterexample;
+mod driver;
 mod families;
-mod group;
+mod harness;
 mod map;
 mod moves;
-mod nearest;
-mod occasions;
+mod options;
 mod order;
+mod points;
+mod raft;
 mod remedy;
 mod runner;
 mod search;
+mod strategy;
 mod sweep;
 mod words;
 
-pub use answer::*;
-pub use bounds::{Bounds, Clocks};
-pub use group::GroupMove;
+pub use answer::{Answer, Conclusion, Coverage};
+pub use driver::{Explorer, Phase, Task};
 pub use map::{Cell, MapOf, safety_map};
-pub use moves::{Move, Start};
-pub use remedy::{READS, Tested, Trial, sort_remedies};
-pub use search::Exploration;
+pub use options::{Bounds, Budget, Clocks, Options};
+pub use remedy::{READS, Remedy};
 pub use words::grouped;

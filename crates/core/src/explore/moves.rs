@@ -1,29 +1,27 @@
-//! Moves: the single disturbances of which schedules are made. Each is an edit of the scenario in
-//! its own format.
+//! Moves: the injected faults that make up a schedule.
 
-use crate::explore::GroupMove;
 use crate::id::{ProcessId, StepNo};
 use crate::protocol::MessageName;
-use crate::scenario::{Fault, Pause, PauseStart, Scenario, step_names};
+use crate::scenario::{Cut, Fault, Pause, PauseStart, Scenario, Transfer, step_names};
 use crate::time::{Duration, Instant, Offset};
 use crate::trace::RunInfo;
 
-/// One way in which a schedule differs from the scenario.
+/// One injected fault. Every move can be expressed as an edit of the scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Move {
-    /// One of the scenario's own pauses, by its place in its process's list, lasts so long instead.
-    Resize { process: ProcessId, place: u16, was: Duration, length: Duration },
-    /// A client or a replica is paused once more.
+pub(super) enum Move {
+    /// Changes the length of the process's pause at `index`.
+    Resize { process: ProcessId, index: u16, was: Duration, length: Duration },
+    /// Pauses a client or replica.
     Pause { process: ProcessId, start: Start, length: Duration },
-    /// A message takes longer.
+    /// Delays a message.
     Delay { message: MessageName, by: Duration },
-    /// A message is lost.
+    /// Drops a message.
     Drop { message: MessageName },
-    /// A message arrives a second time.
+    /// Delivers a message twice.
     Duplicate { message: MessageName, after: Duration },
-    /// A client or a replica crashes, and perhaps comes back.
+    /// Crashes a client or replica, and optionally restarts it.
     Crash { process: ProcessId, at: Instant, restart_after: Option<Duration> },
-    /// Something happens to a node of the lock service.
+    /// Injects a system-specific fault into a lock service node.
     Service {
         fault: &'static str,
         node: ProcessId,
@@ -31,13 +29,21 @@ pub enum Move {
         length: Option<Duration>,
         by: Option<Offset>,
     },
-    /// Something happens to a group of replicas.
-    Group(GroupMove),
+    /// Cuts the link between two replicas.
+    Cut { between: [ProcessId; 2], at: Instant, length: Duration },
+    /// Cuts a replica off from its peers. Clients can still reach it.
+    Isolate { replica: ProcessId, at: Instant, length: Duration },
+    /// Pauses a replica and stops its clock.
+    Suspend { replica: ProcessId, at: Instant, length: Duration },
+    /// Changes a replica's clock rate, in parts per million relative to true time.
+    Drift { replica: ProcessId, was: i32, rate_ppm: i32 },
+    /// Transfers leadership.
+    Transfer { at: Instant, from: ProcessId, to: ProcessId },
 }
 
-/// When an additional pause begins.
+/// The start of an injected pause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Start {
+pub(super) enum Start {
     /// At an instant, after everything that is due then.
     At(Instant),
     /// Between this step and the next, even if both are due at one instant.
@@ -45,106 +51,139 @@ pub enum Start {
 }
 
 impl Move {
-    /// The time that it adds to the scenario, or takes away.
-    pub fn added(&self) -> Duration {
-        match *self {
-            Self::Resize { was, length, .. } => {
-                Duration::from_micros(was.micros().abs_diff(length.micros()))
-            }
-            Self::Pause { length, .. } => length,
-            Self::Delay { by, .. } => by,
-            Self::Duplicate { after, .. } => after,
-            Self::Crash { restart_after, .. } => restart_after.unwrap_or_default(),
-            Self::Service { length, by, .. } => {
-                let by = by.map_or(0, |by| by.micros().unsigned_abs());
-                length.unwrap_or_default() + Duration::from_micros(by)
-            }
-            Self::Group(one) => one.added(),
-            Self::Drop { .. } => Duration::ZERO,
-        }
+    /// Returns the size of the change. Drift counts as the time gained or lost per second.
+    pub(super) fn magnitude(&self) -> Duration {
+        let length = self.length().unwrap_or_default().micros();
+        Duration::from_micros(match *self {
+            Self::Resize { was, .. } => was.micros().abs_diff(length),
+            Self::Service { by: Some(by), .. } => length + by.micros().unsigned_abs(),
+            Self::Drift { was, rate_ppm, .. } => was.abs_diff(rate_ppm).into(),
+            _ => length,
+        })
     }
 
-    /// The same move with another length.
-    pub(super) fn lasting(self, micros: u64) -> Self {
-        let new = Duration::from_micros(micros);
+    /// Ranks how unusual the fault is in production. Zero is an everyday event.
+    pub(super) const fn rarity(&self) -> u8 {
         match self {
-            Self::Resize { process, place, was, .. } => {
-                Self::Resize { process, place, was, length: new }
-            }
-            Self::Pause { process, start, .. } => Self::Pause { process, start, length: new },
-            Self::Delay { message, .. } => Self::Delay { message, by: new },
-            Self::Duplicate { message, .. } => Self::Duplicate { message, after: new },
-            Self::Crash { process, at, .. } => {
-                Self::Crash { process, at, restart_after: Some(new) }
-            }
-            Self::Group(one) => Self::Group(one.lasting(new)),
-            Self::Service { fault, node, at, by, .. } => {
-                Self::Service { fault, node, at, length: Some(new), by }
-            }
-            Self::Drop { .. } => self,
+            Self::Resize { .. }
+            | Self::Pause { .. }
+            | Self::Delay { .. }
+            | Self::Drop { .. }
+            | Self::Cut { .. }
+            | Self::Isolate { .. } => 0,
+            Self::Duplicate { .. } | Self::Crash { .. } | Self::Transfer { .. } => 1,
+            Self::Suspend { .. } | Self::Drift { .. } => 2,
+            Self::Service { .. } => 3,
         }
     }
 
-    /// Its length, where it has one.
     pub(super) fn length(&self) -> Option<Duration> {
         match *self {
-            Self::Resize { length, .. } | Self::Pause { length, .. } => Some(length),
-            Self::Delay { by, .. } => Some(by),
-            Self::Duplicate { after, .. } => Some(after),
-            Self::Crash { restart_after, .. } => restart_after,
-            Self::Service { length, .. } => length,
-            Self::Group(one) => one.length(),
-            Self::Drop { .. } => None,
+            Self::Resize { length, .. }
+            | Self::Pause { length, .. }
+            | Self::Delay { by: length, .. }
+            | Self::Duplicate { after: length, .. }
+            | Self::Cut { length, .. }
+            | Self::Isolate { length, .. }
+            | Self::Suspend { length, .. } => Some(length),
+            Self::Crash { restart_after: length, .. } | Self::Service { length, .. } => length,
+            Self::Drop { .. } | Self::Drift { .. } | Self::Transfer { .. } => None,
         }
     }
 
-    /// Makes the same change to a scenario.
+    /// Sets the length, if the move can have one.
+    pub(super) fn with_length(mut self, micros: u64) -> Self {
+        let new = Duration::from_micros(micros);
+        match &mut self {
+            Self::Resize { length, .. }
+            | Self::Pause { length, .. }
+            | Self::Delay { by: length, .. }
+            | Self::Duplicate { after: length, .. }
+            | Self::Cut { length, .. }
+            | Self::Isolate { length, .. }
+            | Self::Suspend { length, .. } => *length = new,
+            Self::Crash { restart_after: length, .. } | Self::Service { length, .. } => {
+                *length = Some(new)
+            }
+            Self::Drop { .. } | Self::Drift { .. } | Self::Transfer { .. } => {}
+        }
+        self
+    }
+
+    /// Writes the move into a scenario.
     pub(super) fn edit(&self, scenario: &mut Scenario, run_info: &RunInfo) {
-        let message_name = |name: MessageName| name.text(run_info.name(name.client));
-        let fault = match *self {
-            Self::Resize { process, place, length, .. } => {
+        let name = |process| run_info.name(process).into();
+        let text = |message: MessageName| message.text(run_info.name(message.client));
+        let faults = &mut scenario.faults;
+        match *self {
+            Self::Resize { process, index, length, .. } => {
                 if let Some(pauses) = scenario.pauses_mut(process.index()) {
-                    pauses[usize::from(place)].length = length;
+                    pauses[usize::from(index)].length = length;
                 }
-                return;
             }
             Self::Pause { process, start, length } => {
                 let start = match start {
                     Start::At(at) => PauseStart::At(at),
-                    // A step without a name is never paused after: see `families`.
+                    // `families` only generates pauses after named steps.
                     Start::After(step) => {
                         let names = step_names(&scenario.clients[process.index()]);
                         let name = names.into_iter().nth(step.index()).flatten();
                         PauseStart::After(name.unwrap_or_default())
                     }
                 };
-                let pause = Pause { start, length, ..Pause::default() };
-                scenario
-                    .pauses_mut(process.index())
-                    .into_iter()
-                    .for_each(|it| it.push(pause.clone()));
-                return;
+                add_pause(scenario, process, Pause { start, length, ..Pause::default() });
             }
-            Self::Group(one) => {
-                one.edit(scenario, run_info);
-                return;
+            Self::Suspend { replica, at, length } => {
+                let start = PauseStart::At(at);
+                let pause = Pause { start, length, stops_clock: Some(true), ..Pause::default() };
+                add_pause(scenario, replica, pause);
             }
-            Self::Delay { message, by } => Fault::Delay { message: message_name(message), by },
-            Self::Drop { message } => Fault::Drop { message: message_name(message) },
+            Self::Delay { message, by } => faults.push(Fault::Delay { message: text(message), by }),
+            Self::Drop { message } => faults.push(Fault::Drop { message: text(message) }),
             Self::Duplicate { message, after } => {
-                Fault::Duplicate { message: message_name(message), after }
+                faults.push(Fault::Duplicate { message: text(message), after });
             }
             Self::Crash { process, at, restart_after } => {
-                Fault::Crash { process: run_info.name(process).into(), restart_after, at }
+                faults.push(Fault::Crash { process: name(process), restart_after, at });
             }
-            Self::Service { fault, node, at, length, by } => Fault::Service {
-                fault: fault.to_owned(),
-                node: (run_info.n_nodes > 1).then(|| run_info.name(node).into()),
-                at,
-                length,
-                by,
-            },
-        };
-        scenario.faults.push(fault);
+            Self::Service { fault, node, at, length, by } => {
+                let node = (run_info.n_nodes > 1).then(|| name(node));
+                faults.push(Fault::Service { fault: fault.to_owned(), node, at, length, by });
+            }
+            Self::Cut { at, length, .. } | Self::Isolate { at, length, .. } => {
+                for link in cut_links(self, run_info) {
+                    let cut = Cut::Between(link.map(name));
+                    faults.push(Fault::Partition { cut, at, length: Some(length) });
+                }
+            }
+            Self::Drift { replica, rate_ppm, .. } => {
+                if let Some(group) = &mut scenario.group {
+                    let index = replica.index() - run_info.n_clients;
+                    group.replicas[index].clock.rate_ppm = Some(rate_ppm);
+                }
+            }
+            Self::Transfer { at, from, to } => {
+                if let Some(group) = &mut scenario.group {
+                    group.transfers.push(Transfer { at, from: name(from), to: name(to) });
+                }
+            }
+        }
+    }
+}
+
+/// Returns the links that a move cuts.
+pub(super) fn cut_links(mv: &Move, run_info: &RunInfo) -> Vec<[ProcessId; 2]> {
+    match *mv {
+        Move::Cut { between, .. } => vec![between],
+        Move::Isolate { replica, .. } => {
+            run_info.nodes().filter(|peer| *peer != replica).map(|peer| [replica, peer]).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+fn add_pause(scenario: &mut Scenario, process: ProcessId, pause: Pause) {
+    if let Some(pauses) = scenario.pauses_mut(process.index()) {
+        pauses.push(pause);
     }
 }

@@ -1,13 +1,12 @@
-//! The order of events at each process.
+//! Tracks the order of events at each process.
 //!
-//! What comes of a run changes only when the order of events at one process changes. So two
-//! schedules with the same order do the same, and only one of them need be judged. Two events that
-//! only look (a refused request, a read) may change places without any effect.
+//! A run's outcome can change only if this order changes, so the search checks one schedule per
+//! order. Read-only events, such as reads and denied requests, commute.
 
 use std::hash::{Hash as _, Hasher};
 
 use crate::copy::clone_in_place;
-use crate::explore::group::is_routine;
+use crate::explore::raft::is_peer_traffic;
 use crate::id::{ProcessId, ResourceNo};
 use crate::kernel::{Label, Observer, TIMER_SLOTS};
 use crate::protocol::{
@@ -16,23 +15,21 @@ use crate::protocol::{
 use crate::time::Instant;
 use crate::trace::{Record, Role, RunInfo, What};
 
-/// Watches a run and keeps the order of its events, process by process.
+/// An observer that records the order of events at each process.
 #[derive(Debug, Default)]
 pub(super) struct EventOrder {
     lanes: Vec<Lane>,
-    /// Reads of clients' own copies, and the answers to writes: a read is out of date if it came after
-    /// the answer to a write that it does not know.
+    /// Reads of local copies, and write responses. Their order decides whether a read is stale.
     copies: Lane,
     n_clients: usize,
     n_nodes: usize,
-    is_group: bool,
-    /// Of a group: who stood, led and crashed, and which requests came in between.
-    story: u64,
-    /// Timers that are set, by process and slot.
+    is_raft: bool,
+    /// A hash of a Raft group's role changes and crashes, interleaved with client requests.
+    leadership: u64,
+    /// Pending timers, indexed by process and slot.
     timers: Vec<Option<Instant>>,
-    /// What did not happen because something else came first: when that was, and when the timer
-    /// would have fired.
-    avoided: Vec<(Instant, Instant)>,
+    /// Timers that never fired, as (cancellation time, deadline).
+    canceled: Vec<(Instant, Instant)>,
     now: Instant,
 }
 
@@ -41,27 +38,27 @@ clone_in_place!(EventOrder {
     copies,
     n_clients,
     n_nodes,
-    is_group,
-    story,
+    is_raft,
+    leadership,
     timers,
-    avoided,
+    canceled,
     now
 });
 
-/// The timers of a process and its alarm.
+/// Timer slots per process, including its alarm.
 const SLOTS: usize = TIMER_SLOTS + 1;
 
 #[derive(Debug, Default)]
 struct Lane {
     events: Vec<Event>,
-    /// The events that change something, each with those between it and the one before.
+    /// A hash of all events up to the last state change.
     changes: u64,
-    /// The other events since the last change. When a run ends they have led to nothing.
+    /// A hash of the events since then. They are ignored unless another change follows.
     since: u64,
-    /// What the lock service granted and ended and the resources accepted.
+    /// A hash of the lock service's grants and the resources' decisions.
     outcome: u64,
     outcome_since: u64,
-    /// Of a replica: the last event that counted for the outcome.
+    /// The hash of the replica's latest role change.
     last_role: Option<u64>,
 }
 
@@ -74,24 +71,24 @@ struct Event {
     effect: Effect,
 }
 
-/// What an event does to its process.
+/// The effect of an event on its process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Effect {
-    /// Afterwards the process may do something else than before.
-    Changes,
-    /// Nothing yet: a client sends or hears something, or a lease runs out. That counts only if
-    /// something else follows, and otherwise not: a client may ask for the lock for ever.
-    Prepares,
-    /// Nothing. Two such events may change places.
-    Looks,
+    /// Changes the process's state.
+    Mutating,
+    /// Matters only if a state change follows. This keeps endless retries from counting as new
+    /// orders.
+    Deferred,
+    /// Has no effect, and commutes with other read-only events.
+    ReadOnly,
 }
 
 impl EventOrder {
-    /// Makes ready for a run of these, and keeps the memory.
+    /// Prepares for a new run, reusing allocations.
     pub(super) fn reset(&mut self, run_info: &RunInfo) {
         (self.n_clients, self.n_nodes) = (run_info.n_clients, run_info.n_nodes);
-        self.is_group = run_info.group.is_some();
-        self.story = 0;
+        self.is_raft = run_info.group.is_some();
+        self.leadership = 0;
         self.lanes.resize_with(run_info.names.len(), Lane::default);
         for lane in self.lanes.iter_mut().chain([&mut self.copies]) {
             lane.events.clear();
@@ -99,48 +96,50 @@ impl EventOrder {
         }
         self.timers.clear();
         self.timers.resize(run_info.names.len() * SLOTS, None);
-        self.avoided.clear();
+        self.canceled.clear();
         self.now = Instant::ZERO;
     }
 
-    /// The same for two runs if and (but for chance) only if their events have the same order.
+    /// Returns a hash of the event order.
     pub(super) fn signature(&self) -> u64 {
         self.lanes.iter().fold(self.copies.changes, |sum, lane| mix(sum, lane.changes))
     }
 
-    /// The same for two runs in which the lock service and the resources did the same in the same
-    /// order, whatever else happened. Of a group, it is who led when clients asked.
+    /// Returns a coarser hash that covers only the decisions of the lock service and the resources,
+    /// or, for Raft, the leader at the time of each request.
     pub(super) fn outcome(&self) -> u64 {
-        self.lanes.iter().fold(self.story, |sum, lane| mix(sum, lane.outcome))
+        self.lanes.iter().fold(self.leadership, |sum, lane| mix(sum, lane.outcome))
     }
 
-    /// How much longer a move can get before the order changes, as far as can be told from this run
-    /// and one in which it is a microsecond longer: some events have moved with it, and the first
-    /// that reaches one that stands still changes the order. None: none ever does.
-    pub(super) fn room(&self, longer: &Self) -> Option<u64> {
-        let of = |(one, other): (&Lane, &Lane)| one.room(other);
+    /// Estimates how many microseconds a move can grow before the order changes, or returns `None`
+    /// if it never does.
+    ///
+    /// `longer` is the same run with the move extended by a microsecond, which reveals the events
+    /// that shift with it. The order changes when one of those reaches a fixed event.
+    pub(super) fn slack(&self, longer: &Self) -> Option<u64> {
+        let of = |(this, other): (&Lane, &Lane)| this.slack(other);
         let copies = [(&self.copies, &longer.copies)];
         let events = self.lanes.iter().zip(&longer.lanes).chain(copies).filter_map(of).min();
-        let avoided = self
-            .avoided
+        let canceled = self
+            .canceled
             .iter()
-            .zip(&longer.avoided)
+            .zip(&longer.canceled)
             .filter(|((at, due), (then, still))| then.since(*at) > still.since(*due));
-        let timers = avoided.map(|((at, due), _)| due.since(*at).micros()).min();
+        let timers = canceled.map(|((at, due), _)| due.since(*at).micros()).min();
         events.into_iter().chain(timers).min()
     }
 
-    /// Closes what is open when a run is over.
+    /// Treats the timers still pending at the end of the run as canceled.
     pub(super) fn finish(&mut self) {
         let pending = self.timers.iter().flatten().filter(|due| **due >= self.now);
-        self.avoided.extend(pending.map(|due| (self.now, *due)));
+        self.canceled.extend(pending.map(|due| (self.now, *due)));
     }
 
     fn role(&self, record: &Record) -> Role {
         match record.process.index() {
-            place if place < self.n_clients => Role::Client,
-            place if place < self.n_clients + self.n_nodes => Role::Service,
-            place => Role::Resource(ResourceNo((place - self.n_clients - self.n_nodes) as u8)),
+            index if index < self.n_clients => Role::Client,
+            index if index < self.n_clients + self.n_nodes => Role::Service,
+            index => Role::Resource(ResourceNo((index - self.n_clients - self.n_nodes) as u8)),
         }
     }
 }
@@ -149,93 +148,93 @@ impl Lane {
     fn add(&mut self, at: Instant, what: u64, effect: Effect) {
         self.events.push(Event { at, what, effect });
         match effect {
-            Effect::Changes => {
+            Effect::Mutating => {
                 self.changes = mix(mix(self.changes, std::mem::take(&mut self.since)), what);
             }
-            Effect::Prepares => self.since = mix(self.since, what),
-            // A sum has no order.
-            Effect::Looks => self.since = self.since.wrapping_add(mix(1, what)),
+            Effect::Deferred => self.since = mix(self.since, what),
+            // Addition commutes, so the order does not affect the hash.
+            Effect::ReadOnly => self.since = self.since.wrapping_add(mix(1, what)),
         }
     }
 
     fn add_outcome(&mut self, what: u64, effect: Effect) {
-        if effect == Effect::Changes {
+        if effect == Effect::Mutating {
             self.outcome = mix(mix(self.outcome, std::mem::take(&mut self.outcome_since)), what);
         } else {
             self.outcome_since = mix(self.outcome_since, what);
         }
     }
 
-    fn room(&self, longer: &Self) -> Option<u64> {
-        // The next events, seen from behind, that stand still: any, and one that changes something.
+    fn slack(&self, longer: &Self) -> Option<u64> {
+        // Scan backward, tracking the next fixed event and the next one that is not read-only.
         let (mut next, mut next_change) = (None, None);
-        let mut room = None;
+        let mut slack = None;
         let same = |(event, later): &(&Event, &Event)| event.what == later.what;
         for (event, later) in self.events.iter().zip(&longer.events).rev().filter(same) {
-            let looks = event.effect == Effect::Looks;
+            let is_read_only = event.effect == Effect::ReadOnly;
             if later.at <= event.at {
                 next = Some(event.at);
-                next_change = if looks { next_change } else { next };
-            } else if let Some(fixed) = if looks { next_change } else { next } {
+                next_change = if is_read_only { next_change } else { next };
+            } else if let Some(fixed) = if is_read_only { next_change } else { next } {
                 let left = fixed.since(event.at).micros();
-                room = Some(room.map_or(left, |room: u64| room.min(left)));
+                slack = Some(slack.map_or(left, |slack: u64| slack.min(left)));
             }
         }
-        room
+        slack
     }
 }
 
 impl Observer<Payload, Note> for EventOrder {
     fn timer(&mut self, process: ProcessId, slot: u8, due: Option<Instant>) {
         let set = &mut self.timers[process.index() * SLOTS + usize::from(slot)];
-        if let Some(avoided) = std::mem::replace(set, due).filter(|due| *due >= self.now) {
-            self.avoided.push((self.now, avoided));
+        if let Some(canceled) = std::mem::replace(set, due).filter(|due| *due >= self.now) {
+            self.canceled.push((self.now, canceled));
         }
     }
 
     fn observe(&mut self, record: &Record) {
         self.now = record.at;
         let role = self.role(record);
-        if self.is_group && is_routine(&record.what) {
+        if self.is_raft && is_peer_traffic(&record.what) {
             return;
         }
         let Some((what, effect)) = event(role, &record.what) else { return };
         let lane = &mut self.lanes[record.process.index()];
         lane.add(record.at, what, effect);
         let is_renewal = matches!(record.what, What::Note { note: Note::Renewed { .. }, .. });
-        if self.is_group {
-            // To stand again is nothing new.
+        if self.is_raft {
+            // Repeated campaigns count only once.
             let mut is_new = || lane.last_role.replace(what) != Some(what);
             if changes_roles(&record.what) && is_new() || is_first_request(role, &record.what) {
-                self.story = mix(mix(self.story, record.process.0.into()), what);
+                self.leadership = mix(mix(self.leadership, record.process.0.into()), what);
             }
-        } else if role != Role::Client && (is_renewal || effect != Effect::Looks) {
+        } else if role != Role::Client && (is_renewal || effect != Effect::ReadOnly) {
             lane.add_outcome(what, effect);
         }
         match record.what {
-            // Whether a write is in order depends on who holds the lease at that instant.
+            // A write is judged by who holds the lease at that instant.
             What::Note { note: Note::Decided(_), .. } => {
-                // Any node may have noted who that is.
-                let n = if self.is_group { 1 } else { self.n_nodes };
+                // Any node may have recorded the grant.
+                let n = if self.is_raft { 1 } else { self.n_nodes };
                 for lane in &mut self.lanes[self.n_clients..][..n] {
-                    lane.add(record.at, what, Effect::Looks);
+                    lane.add(record.at, what, Effect::ReadOnly);
                 }
             }
             What::Note { note: Note::OwnCopyRead { .. }, .. } => {
-                self.copies.add(record.at, what, Effect::Changes);
+                self.copies.add(record.at, what, Effect::Mutating);
             }
             What::Delivered { label, .. }
                 if role == Role::Client
                     && MessageName::from_label(label).kind == RequestKind::Write =>
             {
-                self.copies.add(record.at, what, Effect::Prepares);
+                self.copies.add(record.at, what, Effect::Deferred);
             }
             _ => {}
         }
     }
 }
 
-/// Whether a replica is something else than before, or a resource has decided.
+/// Returns whether a record is a role change, a crash, a restart or a resource's decision.
 fn changes_roles(what: &What) -> bool {
     match what {
         What::Note { note: Note::Raft(note), .. } => {
@@ -246,7 +245,7 @@ fn changes_roles(what: &What) -> bool {
     }
 }
 
-/// Whether a client asks something for the first time.
+/// Returns whether a record is a client request other than a retry.
 fn is_first_request(role: Role, what: &What) -> bool {
     match what {
         What::Sent { label, .. } if role == Role::Client => {
@@ -256,88 +255,89 @@ fn is_first_request(role: Role, what: &What) -> bool {
     }
 }
 
-/// What a record is to the process, apart from its time, and what it does; none: it goes with
-/// another record.
+/// Returns a record's time-independent hash and its effect, or `None` if another record implies it.
 fn event(role: Role, what: &What) -> Option<(u64, Effect)> {
     let mut hasher = Mixer(0);
     let effect = match *what {
-        // Servers send nothing by themselves but answers.
+        // Servers only send responses.
         What::Sent { .. } if role != Role::Client => return None,
         What::Sent { label, arrives, .. } => {
             (1_u8, label, arrives.is_none()).hash(&mut hasher);
-            of_message(role, label)
+            message_effect(role, label)
         }
         What::Delivered { label, .. } => {
             (2_u8, label).hash(&mut hasher);
-            of_message(role, label)
+            message_effect(role, label)
         }
         What::Note { note: Note::StepBegan { step, .. }, .. } => {
             (3_u8, step).hash(&mut hasher);
-            Effect::Changes
+            Effect::Mutating
         }
         What::Note { ref note, .. } => {
             (4_u8, note).hash(&mut hasher);
-            of_note(note)
+            note_effect(note)
         }
         What::Lost { label, .. } => {
             (5_u8, label).hash(&mut hasher);
-            Effect::Looks
+            Effect::ReadOnly
         }
-        // What a fault does to the lease, the lock service notes.
+        // The lock service records any effect on the lease separately.
         What::FaultBegan { fault } => {
             (6_u8, fault).hash(&mut hasher);
-            Effect::Looks
+            Effect::ReadOnly
         }
         What::PauseBegan { pause, .. } => {
             (7_u8, pause).hash(&mut hasher);
-            Effect::Changes
+            Effect::Mutating
         }
         What::PauseEnded { pause } => {
             (8_u8, pause).hash(&mut hasher);
-            Effect::Prepares
+            Effect::Deferred
         }
         ref other => {
             other.hash(&mut hasher);
-            Effect::Changes
+            Effect::Mutating
         }
     };
     Some((hasher.finish(), effect))
 }
 
-fn of_message(role: Role, label: Label) -> Effect {
+fn message_effect(role: Role, label: Label) -> Effect {
     match (role, MessageName::from_label(label).kind) {
-        // What a client makes of a message, it notes or sends.
-        (Role::Client, _) => Effect::Prepares,
-        (_, RequestKind::Peer | RequestKind::FenceOut) => Effect::Changes,
-        // What a server then does, it notes.
-        _ => Effect::Looks,
+        // The client's reaction has its own record.
+        (Role::Client, _) => Effect::Deferred,
+        (_, RequestKind::Peer | RequestKind::FenceOut) => Effect::Mutating,
+        // So does the server's.
+        _ => Effect::ReadOnly,
     }
 }
 
-fn of_note(note: &Note) -> Effect {
+fn note_effect(note: &Note) -> Effect {
     match note {
-        Note::Refused { .. } | Note::Renewed { .. } | Note::CheckAnswered { .. } => Effect::Looks,
+        Note::Refused { .. } | Note::Renewed { .. } | Note::CheckAnswered { .. } => {
+            Effect::ReadOnly
+        }
         Note::RenewalHeard { .. } | Note::GrantEnded { by: GrantEnd::Expiry, .. } => {
-            Effect::Prepares
+            Effect::Deferred
         }
         Note::Decided(Decision { is_write, outcome, highest_before, highest_after, .. })
             if highest_before == highest_after && !(*is_write && *outcome == Outcome::Accepted) =>
         {
-            Effect::Looks
+            Effect::ReadOnly
         }
-        _ => Effect::Changes,
+        _ => Effect::Mutating,
     }
 }
 
-const fn mix(one: u64, other: u64) -> u64 {
-    let mixed = (one.rotate_left(5) ^ other).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+const fn mix(this: u64, other: u64) -> u64 {
+    let mixed = (this.rotate_left(5) ^ other).wrapping_mul(0x9e37_79b9_7f4a_7c15);
     mixed ^ mixed >> 32
 }
 
-/// Mixes whole numbers, for hashes that are only compared with each other.
+/// A fast hasher for values that are never stored.
 ///
-/// The fingerprints of traces are FNV-1a (`trace::hash`), which takes one multiplication for each byte. Here
-/// every event of every run is hashed, so a whole number must do with one.
+/// Every event of every run is hashed, so this uses one multiplication per integer, where the
+/// FNV-1a of trace fingerprints uses one per byte.
 struct Mixer(u64);
 
 impl Hasher for Mixer {

@@ -1,8 +1,8 @@
-//! Runs schedules one after the other and says what came of each, without storing any trace.
+//! Runs schedules without storing their traces.
 
 use crate::copy::clone_in_place;
-use crate::explore::Move;
-use crate::explore::base::Base;
+use crate::explore::harness::Harness;
+use crate::explore::moves::Move;
 use crate::explore::order::EventOrder;
 use crate::id::ProcessId;
 use crate::kernel::Observer;
@@ -12,158 +12,167 @@ use crate::scenario::Simulator;
 use crate::time::Instant;
 use crate::trace::{Record, What};
 
-/// What came of one schedule.
+/// The result of running one schedule.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Ran {
-    /// The same for schedules whose events have the same order.
+pub(super) struct RunSummary {
+    /// See [`EventOrder::signature`].
     pub(super) signature: u64,
-    /// The same for schedules in which the lock service and the resources did the same.
+    /// See [`EventOrder::outcome`].
     pub(super) outcome: u64,
     /// The first harm done.
     pub(super) harm: Option<Found>,
-    pub(super) missing: Missing,
-    /// The run was cut short, and so says little.
-    pub(super) is_cut: bool,
+    pub(super) starved: Starved,
+    /// Whether the run hit the record limit.
+    pub(super) is_truncated: bool,
 }
 
-/// Who did not get what they wanted in a run.
+/// Clients that have yet to make progress.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Missing {
-    /// Never got the lock.
+pub(super) struct Starved {
+    /// Clients that have not acquired the lock.
     pub(super) lock: ClientSet,
-    /// Never had a write accepted.
+    /// Clients that have not had a write accepted.
     pub(super) write: ClientSet,
 }
 
-/// Runs schedules, and keeps its memory from run to run.
+/// Runs schedules, reusing its allocations.
 #[derive(Debug, Default)]
 pub(super) struct Runner {
     simulator: Simulator,
-    watch: Watch,
-    /// What schedules have in common that differ only in the length of the last move, if it is known.
-    beginning: Beginning,
-    has_beginning: bool,
-    /// How many runs it has made, and how many records these had.
-    pub(super) n_runs: u64,
+    observers: Observers,
+    /// The common prefix of schedules that differ only in the length of their last move.
+    checkpoint: Checkpoint,
+    has_checkpoint: bool,
+    /// The total number of records simulated.
     pub(super) n_records: u64,
 }
 
-/// A run that was stopped just before something in it is disturbed.
+/// A run stopped just before a move takes effect.
 #[derive(Debug, Default)]
-struct Beginning {
+struct Checkpoint {
     simulator: Simulator,
-    watch: Watch,
+    observers: Observers,
     n_records: u32,
 }
 
 #[derive(Debug, Default)]
-struct Watch {
+struct Observers {
     monitors: Monitors,
     order: EventOrder,
     progress: Progress,
 }
 
-clone_in_place!(Watch { monitors, order, progress });
+clone_in_place!(Observers { monitors, order, progress });
 
-/// What each client got.
+/// The progress that clients made in a run.
 #[derive(Clone, Copy, Debug, Default)]
 struct Progress {
-    /// Was granted the lock.
+    /// Clients that acquired the lock.
     granted: ClientSet,
-    /// Had a write accepted, now or earlier under the same key.
+    /// Clients that had a write accepted or deduplicated.
     wrote: ClientSet,
-    /// Did not want to wait for the lock.
+    /// Clients that chose not to wait for the lock.
     declined: ClientSet,
 }
 
 impl Runner {
-    /// Runs the base with these moves.
-    pub(super) fn run(&mut self, base: &mut Base, moves: &[Move]) -> Ran {
-        base.apply(moves);
-        self.watch.begin(base);
-        self.simulator.begin(&base.plan, &mut self.watch);
-        self.finish(base, 0)
+    /// Runs a schedule from the start.
+    pub(super) fn run(&mut self, harness: &mut Harness, moves: &[Move]) -> RunSummary {
+        harness.apply(moves);
+        self.observers.begin(harness);
+        self.simulator.begin(&harness.plan, &mut self.observers);
+        self.finish(harness, 0)
     }
 
-    /// Runs the base with these moves, of which the last changes nothing before `from`. Until
-    /// [`Runner::forget_beginning`], only its length may differ from run to run.
-    pub(super) fn run_from(&mut self, base: &mut Base, moves: &[Move], from: Instant) -> Ran {
-        let Some(before) = from.micros().checked_sub(1) else { return self.run(base, moves) };
-        base.apply(moves);
-        let Beginning { simulator, watch, n_records } = &mut self.beginning;
-        if std::mem::replace(&mut self.has_beginning, true) {
+    /// Runs a schedule whose last move has no effect before `from`, resuming from a checkpoint
+    /// there. Only that move's length may change until [`Runner::clear_checkpoint`] is called.
+    pub(super) fn run_from(
+        &mut self,
+        harness: &mut Harness,
+        moves: &[Move],
+        from: Instant,
+    ) -> RunSummary {
+        let Some(before) = from.micros().checked_sub(1) else { return self.run(harness, moves) };
+        harness.apply(moves);
+        let Checkpoint { simulator, observers, n_records } = &mut self.checkpoint;
+        if std::mem::replace(&mut self.has_checkpoint, true) {
             self.simulator.clone_from(simulator);
-            self.watch.clone_from(watch);
-            self.watch.monitors.ends_at(base.plan.until());
+            self.observers.clone_from(observers);
+            self.observers.monitors.ends_at(harness.plan.until());
             let n_records = *n_records;
-            return self.finish(base, n_records);
+            return self.finish(harness, n_records);
         }
-        self.watch.begin(base);
-        self.simulator.begin(&base.plan, &mut self.watch);
-        let (until, rest) = (Instant::from_micros(before), Some(base.rest));
-        *n_records = self.simulator.run_until(&base.plan, until, rest, &mut self.watch);
+        self.observers.begin(harness);
+        self.simulator.begin(&harness.plan, &mut self.observers);
+        let (until, rest) = (Instant::from_micros(before), Some(harness.rest));
+        *n_records = self.simulator.run_until(&harness.plan, until, rest, &mut self.observers);
         simulator.clone_from(&self.simulator);
-        watch.clone_from(&self.watch);
-        self.finish(base, 0)
+        observers.clone_from(&self.observers);
+        self.finish(harness, 0)
     }
 
-    /// Call it before another move is tried.
-    pub(super) fn forget_beginning(&mut self) {
-        self.has_beginning = false;
+    pub(super) fn clear_checkpoint(&mut self) {
+        self.has_checkpoint = false;
     }
 
-    /// Runs what is left of a run that had so many records before.
-    fn finish(&mut self, base: &Base, n_records: u32) -> Ran {
-        let (plan, rest) = (&base.plan, Some(base.rest));
-        let n = self.simulator.run_until(plan, plan.until(), rest, &mut self.watch);
-        self.n_runs += 1;
+    /// Completes a run whose first `n_records` records came from the checkpoint.
+    fn finish(&mut self, harness: &Harness, n_records: u32) -> RunSummary {
+        let (plan, rest) = (&harness.plan, Some(harness.rest));
+        let n = self.simulator.run_until(plan, plan.until(), rest, &mut self.observers);
         self.n_records += u64::from(n - n_records);
-        self.watch.monitors.finish();
-        self.watch.order.finish();
-        let Watch { monitors, order, progress } = &self.watch;
-        Ran {
+        self.observers.monitors.finish();
+        self.observers.order.finish();
+        let Observers { monitors, order, progress } = &self.observers;
+        RunSummary {
             signature: order.signature(),
             outcome: order.outcome(),
             harm: harm(monitors),
-            missing: progress.missing(base),
-            is_cut: monitors.findings().iter().any(|found| found.id == FindingId::RunCutShort),
+            starved: progress.starved(harness),
+            is_truncated: monitors
+                .findings()
+                .iter()
+                .any(|found| found.id == FindingId::RunCutShort),
         }
     }
 
-    /// Takes the order of the last run's events, in exchange for memory that the next run writes to.
+    /// Takes the last run's event order. The next run reuses the allocations of `other`.
     pub(super) fn swap_order(&mut self, other: &mut EventOrder) {
-        std::mem::swap(&mut self.watch.order, other);
+        std::mem::swap(&mut self.observers.order, other);
     }
 
-    /// The order of the last run's events.
+    /// Returns the last run's event order.
     pub(super) fn order(&self) -> &EventOrder {
-        &self.watch.order
+        &self.observers.order
     }
 
-    /// Runs the base with these moves and shows every record to somebody.
-    pub(super) fn show<O: Observer<Payload, Note>>(
+    /// Runs a schedule with a custom observer.
+    pub(super) fn run_with<O: Observer<Payload, Note>>(
         &mut self,
-        base: &mut Base,
+        harness: &mut Harness,
         moves: &[Move],
         observer: &mut O,
     ) {
-        base.apply(moves);
-        self.n_runs += 1;
-        self.simulator.begin(&base.plan, observer);
-        let n = self.simulator.run_until(&base.plan, base.plan.until(), Some(base.rest), observer);
+        harness.apply(moves);
+        self.simulator.begin(&harness.plan, observer);
+        let n = self.simulator.run_until(
+            &harness.plan,
+            harness.plan.until(),
+            Some(harness.rest),
+            observer,
+        );
         self.n_records += u64::from(n);
     }
 }
 
-impl Watch {
-    fn begin(&mut self, base: &Base) {
-        self.monitors.reset(&base.plan.run_info, &base.plan.config());
-        self.order.reset(&base.plan.run_info);
+impl Observers {
+    fn begin(&mut self, harness: &Harness) {
+        self.monitors.reset(&harness.plan.run_info, &harness.plan.config());
+        self.order.reset(&harness.plan.run_info);
         self.progress = Progress::default();
     }
 }
 
-impl Observer<Payload, Note> for Watch {
+impl Observer<Payload, Note> for Observers {
     fn timer(&mut self, process: ProcessId, slot: u8, due: Option<Instant>) {
         self.order.timer(process, slot, due);
     }
@@ -188,18 +197,18 @@ impl Observer<Payload, Note> for Watch {
 }
 
 impl Progress {
-    fn missing(&self, base: &Base) -> Missing {
-        let wants = base.wants();
-        Missing {
-            lock: wants.lock.without(self.granted).without(self.declined),
-            write: wants.write.without(self.wrote).without(self.declined),
+    fn starved(&self, harness: &Harness) -> Starved {
+        let goals = harness.goals;
+        Starved {
+            lock: goals.lock.without(self.granted).without(self.declined),
+            write: goals.write.without(self.wrote).without(self.declined),
         }
     }
 }
 
-impl Missing {
-    /// Those who miss anything.
-    pub(super) fn anything(&self) -> ClientSet {
+impl Starved {
+    /// Returns the clients in either set.
+    pub(super) fn clients(&self) -> ClientSet {
         self.lock.union(self.write)
     }
 
@@ -208,10 +217,10 @@ impl Missing {
     }
 }
 
-/// The first harm of a run. One write may do several: that it wiped something out says more than
-/// that it was stale.
+/// Returns a run's first harm. If one write does several kinds, the most specific wins: a lost
+/// update over a stale write.
 fn harm(monitors: &Monitors) -> Option<Found> {
-    // Some harm is found out only later than what follows it.
+    // Monitors do not report findings in time order.
     let first = monitors.harms().min_by_key(|found| found.at)?;
     let same = |other: &&Found| other.request == first.request && other.at == first.at;
     monitors.harms().filter(same).max_by_key(|found| found.id).copied()
@@ -220,30 +229,31 @@ fn harm(monitors: &Monitors) -> Option<Found> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::explore::Bounds;
+    use crate::explore::Options;
     use crate::explore::families::families;
     use crate::scenario::{Document, gallery};
 
     #[test]
-    fn a_run_with_a_known_beginning_is_like_a_whole_one() {
+    fn resuming_from_a_checkpoint_matches_a_full_run() {
         for entry in gallery() {
             let scenario = Document::parse(entry.json).expect("the gallery is valid").scenario;
-            let mut base = Base::new(scenario.clone()).expect("it can be run");
-            let bounds = Bounds { resets_tokens: true, ..Bounds::usual(&scenario).unwrap() };
+            let mut harness = Harness::new(scenario.clone()).unwrap();
+            let options = Options { resets_tokens: true, ..Options::default() };
+            let bounds = options.bounds(&scenario).unwrap();
             let (mut whole, mut runner) = (Runner::default(), Runner::default());
-            let all = families(&mut whole, &mut base, &[], Instant::ZERO, &bounds);
-            let n_in_all = whole.n_records;
-            for family in all.iter().filter(|it| it.longest.is_some()).step_by(3) {
-                runner.forget_beginning();
+            let all = families(&mut whole, &mut harness, &[], Instant::ZERO, &bounds);
+            let setup_records = whole.n_records;
+            for family in all.iter().filter(|family| family.longest.is_some()).step_by(3) {
+                runner.clear_checkpoint();
                 for length in [70_000, 1, 9_000_000, 2_500_000] {
-                    let moves = [family.first.lasting(length)];
-                    whole.run(&mut base, &moves);
-                    runner.run_from(&mut base, &moves, family.from);
-                    let seen = |runner: &Runner| format!("{:?}", runner.watch);
+                    let moves = [family.first.with_length(length)];
+                    whole.run(&mut harness, &moves);
+                    runner.run_from(&mut harness, &moves, family.from);
+                    let seen = |runner: &Runner| format!("{:?}", runner.observers);
                     assert!(seen(&whole) == seen(&runner), "{}: {moves:?}", entry.name);
                 }
             }
-            assert!(runner.n_records < whole.n_records - n_in_all, "{}", entry.name);
+            assert!(runner.n_records < whole.n_records - setup_records, "{}", entry.name);
         }
     }
 }

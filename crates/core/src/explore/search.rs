@@ -1,316 +1,334 @@
-//! The search: first what is near, then what is farther.
+//! Searches the schedules of one scenario: single moves first, then pairs.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use crate::explore::base::Base;
+use crate::explore::answer::Blocked;
+use crate::explore::counterexample::Counterexample;
 use crate::explore::families::{Family, families};
-use crate::explore::nearest::Nearest;
-use crate::explore::runner::{Missing, Ran, Runner};
+use crate::explore::harness::Harness;
+use crate::explore::moves::Move;
+use crate::explore::runner::{RunSummary, Runner};
 use crate::explore::sweep::Sweep;
-use crate::explore::{Bounds, GroupMove, Move};
+use crate::explore::{Bounds, Budget, Task};
 use crate::id::ProcessId;
 use crate::property::ClientSet;
 use crate::scenario::{Errors, Scenario};
-use crate::time::Instant;
+use crate::time::{Duration, Instant};
 
-/// Which scenario is disturbed.
+/// The version of the scenario that moves are added to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Around {
-    /// As it is shown, with its own pauses and faults.
-    Shown = 0,
-    /// Without them: they can hide the weak point.
-    Design = 1,
+pub(super) enum Baseline {
+    /// The scenario as written.
+    Original = 0,
+    /// The scenario without its own pauses and faults, which can mask a weakness.
+    FaultFree = 1,
 }
 
-/// Tries the schedules of a scenario, in slices.
+/// A resumable search of one scenario's schedules.
 #[derive(Debug)]
-pub struct Exploration {
+pub(super) struct Search {
     pub(super) bounds: Bounds,
-    pub(super) runner: Runner,
-    /// By [`Around`].
-    pub(super) bases: [Base; 2],
-    /// What comes of them without any move.
-    pub(super) undisturbed: [Ran; 2],
-    /// What is left of the present part.
-    open: Vec<Family>,
+    pub(super) stats: SearchStats,
+    max_records: u64,
+    runner: Runner,
+    /// Each [`Baseline`] with the result of running it without moves.
+    baselines: [(Harness, RunSummary); 2],
+    stage: Stage,
+    /// The families left in this stage. The last one is in progress.
+    pending: Vec<Family>,
     sweep: Option<Sweep>,
-    part: Part,
     seeds: Vec<Seed>,
-    /// The seed of each outcome.
-    seen: BTreeMap<(Around, u64), usize>,
-    /// The seed of each link whose cut changes nothing by itself.
-    cuts: BTreeMap<(Around, [ProcessId; 2]), usize>,
-    pub(super) known: Known,
+    seed_indices: BTreeMap<(Baseline, SeedClass), usize>,
 }
 
-/// What is known so far.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Known {
-    /// How many schedules were tried, and how many did harm.
-    pub(super) n_schedules: u64,
-    pub(super) n_harmful: u64,
-    /// How many runs were too long to be finished.
-    pub(super) n_cut: u64,
-    pub(super) nearest: Option<Nearest>,
-    /// All schedules with so many moves were tried.
-    pub(super) complete: u8,
-    /// Whether there was a schedule in which everybody could work.
-    pub(super) all_worked: bool,
-    /// Who missed what after another client had crashed for good, and who that was.
-    pub(super) stuck: Option<(Missing, ProcessId)>,
+/// The results of a search so far.
+#[derive(Debug, Default)]
+pub(super) struct SearchStats {
+    pub(super) schedules: u64,
+    pub(super) harmful: u64,
+    /// The number of schedules that hit the record limit.
+    pub(super) truncated: u64,
+    pub(super) nearest: Option<Counterexample>,
+    /// The search is complete for schedules with up to this many moves.
+    pub(super) depth: u8,
+    /// Whether some schedule let every client make progress.
+    pub(super) all_progressed: bool,
+    pub(super) blocked_by_crash: Option<Blocked>,
 }
 
-/// What is being tried.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Part {
-    /// One move.
-    Single(Around),
-    /// A second move after that of a seed.
-    Pair(usize),
+enum Stage {
+    Singles(Baseline),
+    /// Adding a second move to the seed at this index.
+    Pairs(usize),
     Done,
 }
 
-/// A schedule with one move that changes the order of events: where a second one may do harm.
+/// The first move of a pair.
 #[derive(Clone, Copy, Debug)]
 struct Seed {
-    around: Around,
+    baseline: Baseline,
     first: Move,
-    /// When it begins. The second move begins no earlier, as it would be the first one then.
+    /// The move's start. By symmetry, the second move need not start any earlier.
     from: Instant,
 }
 
-impl Exploration {
-    /// Begins to explore a scenario.
-    pub fn new(scenario: &Scenario, bounds: Bounds) -> Result<Self, Errors> {
-        let mut bases = [Base::new(scenario.clone())?, Base::new(undisturbed(scenario))?];
-        let mut runner = Runner::default();
-        let undisturbed = [0, 1].map(|place| runner.run(&mut bases[place], &[]));
-        let mut exploration = Self {
+/// An equivalence class of single moves. One seed represents each class.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum SeedClass {
+    /// Moves that lead to the same outcome.
+    Outcome(u64),
+    /// Cuts of one link that have no effect alone. A second cut may cost the leader its quorum.
+    Cut([ProcessId; 2]),
+    /// Clock drift, which matters only together with another move.
+    Drift(Move),
+}
+
+impl Search {
+    pub(super) fn new(scenario: &Scenario, bounds: Bounds, budget: Budget) -> Result<Self, Errors> {
+        let harnesses = [Harness::new(scenario.clone())?, Harness::new(without_faults(scenario))?];
+        let baselines = harnesses.map(|mut harness| {
+            let summary = Runner::default().run(&mut harness, &[]);
+            (harness, summary)
+        });
+        let max_records = if bounds.moves > 1 { budget.pairs } else { budget.singles };
+        let mut search = Self::idle(baselines, bounds, max_records);
+        search.record(Baseline::Original, &[], search.baseline_run(Baseline::Original));
+        if search.has_faults() {
+            search.record(Baseline::FaultFree, &[], search.baseline_run(Baseline::FaultFree));
+        }
+        search.enter(Stage::Singles(Baseline::FaultFree));
+        Ok(search)
+    }
+
+    fn idle(baselines: [(Harness, RunSummary); 2], bounds: Bounds, max_records: u64) -> Self {
+        Self {
             bounds,
-            runner,
-            bases,
-            undisturbed,
-            open: Vec::new(),
+            stats: SearchStats::default(),
+            max_records,
+            runner: Runner::default(),
+            baselines,
+            stage: Stage::Done,
+            pending: Vec::new(),
             sweep: None,
-            part: Part::Done,
             seeds: Vec::new(),
-            seen: BTreeMap::new(),
-            cuts: BTreeMap::new(),
-            known: Known::default(),
+            seed_indices: BTreeMap::new(),
+        }
+    }
+
+    pub(super) fn harness(&self, baseline: Baseline) -> &Harness {
+        &self.baselines[baseline as usize].0
+    }
+
+    pub(super) fn original(&self) -> &Harness {
+        self.harness(Baseline::Original)
+    }
+
+    pub(super) fn baseline_run(&self, baseline: Baseline) -> RunSummary {
+        self.baselines[baseline as usize].1
+    }
+
+    /// Returns whether the scenario has pauses or faults of its own.
+    pub(super) fn has_faults(&self) -> bool {
+        self.original().scenario != self.harness(Baseline::FaultFree).scenario
+    }
+
+    /// Returns independent searches that together extend a finished single-move search to pairs.
+    pub(super) fn shards(&self, budget: Budget) -> Vec<Self> {
+        let count = budget.shards.max(1);
+        let shard = |index| {
+            let mut shard =
+                Self::idle(self.baselines.clone(), self.bounds, budget.pairs / count as u64);
+            shard.stats.depth = 1;
+            shard.seeds = self.seeds.iter().skip(index).step_by(count).copied().collect();
+            shard.enter(Stage::Pairs(0));
+            shard
         };
-        exploration.judge(Around::Shown, &[], undisturbed[0]);
-        if exploration.is_disturbed() {
-            exploration.judge(Around::Design, &[], undisturbed[1]);
+        (0..count).map(shard).collect()
+    }
+
+    /// Merges the results of [`Search::shards`].
+    pub(super) fn merge(&mut self, shards: Vec<Self>) {
+        self.bounds.moves = 2;
+        let total = &mut self.stats;
+        total.depth = 2;
+        for Self { stats, .. } in shards {
+            total.depth = total.depth.min(stats.depth);
+            total.schedules += stats.schedules;
+            total.harmful += stats.harmful;
+            total.truncated += stats.truncated;
+            total.all_progressed |= stats.all_progressed;
+            if let Some(nearest) = stats.nearest.filter(|new| total.is_nearer(new)) {
+                total.nearest = Some(nearest);
+            }
         }
-        exploration.begin(Part::Single(Around::Design));
-        Ok(exploration)
     }
 
-    /// Goes on for about so many records: of these a slice has the same number in the same time,
-    /// however long the runs are. Returns whether there is more to try.
-    pub fn step(&mut self, n_records: u64) -> bool {
-        let end = self.runner.n_records.saturating_add(n_records);
-        while self.part != Part::Done && self.runner.n_records < end {
-            self.advance();
+    /// Returns the shortest harmful length of the scenario's only pause, provided that a shorter
+    /// pause is harmless.
+    pub(super) fn pause_limit(&self) -> Option<Duration> {
+        let Harness { scenario, plan, strategy, .. } = self.original();
+        let processes = plan.run_info.clients().chain(plan.run_info.nodes());
+        let mut pauses = processes.flat_map(|process| {
+            scenario.pauses(process.index()).iter().map(move |pause| (process, pause.length))
+        });
+        let (process, was) = pauses.next().filter(|_| pauses.next().is_none())?;
+        let longest = Some(self.bounds.longest.micros());
+        let first = Move::Resize { process, index: 0, was, length: was };
+        let mut sweep =
+            Sweep::new(Family { from: Instant::ZERO, last: Instant::ZERO, first, longest });
+        let (mut runner, mut harness) = (Runner::default(), self.original().clone());
+        let (harmful, _) = std::iter::from_fn(|| sweep.next(&mut runner, &mut harness, &[]))
+            .find(|(_, summary)| summary.harm.is_some())?;
+        harmful.length().filter(|length| length.micros() > strategy.min_length)
+    }
+
+    /// Returns the current stage's baseline, first move and earliest time for another move.
+    fn prefix(&self) -> Option<(Baseline, Option<Move>, Instant)> {
+        match self.stage {
+            Stage::Singles(baseline) => Some((baseline, None, Instant::ZERO)),
+            Stage::Pairs(index) => {
+                self.seeds.get(index).map(|seed| (seed.baseline, Some(seed.first), seed.from))
+            }
+            Stage::Done => None,
         }
-        self.part != Part::Done
     }
 
-    /// As [`Exploration::step`], and stops when all schedules with one move were tried.
-    pub fn single_moves(&mut self, n_records: u64) -> bool {
-        let end = self.runner.n_records.saturating_add(n_records);
-        while matches!(self.part, Part::Single(_)) && self.runner.n_records < end {
-            self.advance();
-        }
-        matches!(self.part, Part::Single(_))
-    }
-
-    /// Divides what is left into so many parts, which can be explored at the same time. None as long
-    /// as there are schedules with one move to try, or where no others are to be tried.
-    pub fn split(&self, n_parts: usize) -> Option<Vec<Self>> {
-        let Part::Pair(first) = self.part else { return None };
-        let part = |part| {
-            let seeds = self.seeds.iter().skip(first).skip(part).step_by(n_parts);
-            let mut exploration = Self {
-                bounds: self.bounds,
-                runner: Runner::default(),
-                bases: self.bases.clone(),
-                undisturbed: self.undisturbed,
-                open: Vec::new(),
-                sweep: None,
-                part: Part::Done,
-                seeds: seeds.copied().collect(),
-                seen: BTreeMap::new(),
-                cuts: BTreeMap::new(),
-                known: Known::default(),
-            };
-            exploration.begin(Part::Pair(0));
-            exploration
-        };
-        Some((0..n_parts).map(part).collect())
-    }
-
-    /// Takes over what the parts have found out.
-    pub fn join(&mut self, parts: impl IntoIterator<Item = Self>) {
-        self.part = Part::Done;
-        let mut complete = 2;
-        for part in parts {
-            self.runner.n_runs += part.runner.n_runs;
-            self.runner.n_records += part.runner.n_records;
-            complete = complete.min(part.known.complete.max(1));
-            self.known.add(part.known);
-        }
-        self.known.complete = complete;
-    }
-
-    /// How many runs it has made.
-    pub fn n_runs(&self) -> u64 {
-        self.runner.n_runs
-    }
-
-    /// Tries the next schedule, or finds out what comes next.
+    /// Runs the next schedule, or advances to the next family or stage.
     fn advance(&mut self) {
-        let (around, first) = match self.part {
-            Part::Single(around) => (around, None),
-            Part::Pair(seed) => (self.seeds[seed].around, Some(self.seeds[seed].first)),
-            Part::Done => return,
+        let (Some((baseline, first, _)), Some(&family)) = (self.prefix(), self.pending.last())
+        else {
+            return self.finish_stage();
         };
-        let Some(family) = self.open.last().copied() else {
-            self.end_part();
-            return;
-        };
-        let base = &mut self.bases[around as usize];
-        let tried = if family.longest.is_some() {
+        let (harness, _) = &mut self.baselines[baseline as usize];
+        let schedule = |last| first.into_iter().chain([last]).collect::<Vec<_>>();
+        let next = if family.longest.is_some() {
             let sweep = self.sweep.get_or_insert_with(|| Sweep::new(family));
-            sweep.next(&mut self.runner, base, first.as_slice())
+            sweep.next(&mut self.runner, harness, first.as_slice())
         } else {
-            self.open.pop();
-            let moves: Vec<Move> = first.into_iter().chain([family.first]).collect();
-            Some((family.first, self.runner.run(base, &moves)))
+            self.pending.pop();
+            Some((family.first, self.runner.run(harness, &schedule(family.first))))
         };
-        let Some((one, ran)) = tried else {
+        let Some((last, summary)) = next else {
             self.sweep = None;
-            self.runner.forget_beginning();
-            self.open.pop();
+            self.runner.clear_checkpoint();
+            self.pending.pop();
             return;
         };
-        let moves: Vec<Move> = first.into_iter().chain([one]).collect();
-        self.judge(around, &moves, ran);
+        self.record(baseline, &schedule(last), summary);
         if first.is_none() {
-            self.keep_seed((around, ran.outcome), Seed { around, first: one, from: family.from });
+            self.keep_seed(Seed { baseline, first: last, from: family.from }, summary.outcome);
         }
     }
 
-    /// Of schedules with the same outcome one is enough: that which begins first, or last in a group.
-    fn keep_seed(&mut self, outcome: (Around, u64), seed: Seed) {
-        if let Move::Group(GroupMove::Drift { .. }) = seed.first {
-            // A clock that runs wrong does nothing by itself.
-            self.seeds.push(seed);
-            return;
-        }
-        if outcome.1 == self.undisturbed[outcome.0 as usize].outcome {
-            if let Move::Group(GroupMove::Cut { between, .. }) = seed.first {
-                self.keep_cut(between, seed);
-            }
-            return;
-        }
-        let n_seeds = self.seeds.len();
-        let place = *self.seen.entry(outcome).or_insert(n_seeds);
-        // In a group, what happened just before a client asks does more harm than what is long over.
-        let is_group = self.bases[0].plan.coordinator.raft().is_some();
-        match self.seeds.get_mut(place) {
-            Some(known) if is_group && seed.from > known.from => *known = seed,
-            Some(known) if !is_group && seed.from < known.from => *known = seed,
-            Some(_) => {}
-            None => self.seeds.push(seed),
-        }
-    }
-
-    /// A follower that misses its leader does nothing as long as others hear it. But it is free to vote
-    /// once they do not. Of the cuts of a link that is kept which begins first and lasts longest.
-    fn keep_cut(&mut self, between: [ProcessId; 2], seed: Seed) {
-        let n_seeds = self.seeds.len();
-        let place = *self.cuts.entry((seed.around, between)).or_insert(n_seeds);
+    /// Keeps `seed` if it is the best of its class so far.
+    fn keep_seed(&mut self, seed: Seed, outcome: u64) {
+        let class = match seed.first {
+            Move::Drift { .. } => SeedClass::Drift(seed.first),
+            _ if outcome != self.baseline_run(seed.baseline).outcome => SeedClass::Outcome(outcome),
+            Move::Cut { between, .. } => SeedClass::Cut(between),
+            _ => return,
+        };
+        let index = *self.seed_indices.entry((seed.baseline, class)).or_insert(self.seeds.len());
+        let Some(old) = self.seeds.get(index) else { return self.seeds.push(seed) };
         let extent = |seed: &Seed| (Reverse(seed.from), seed.first.length());
-        match self.seeds.get_mut(place) {
-            Some(known) if extent(known) < extent(&seed) => *known = seed,
-            Some(_) => {}
-            None => self.seeds.push(seed),
+        let is_better = match class {
+            SeedClass::Cut(_) => extent(&seed) > extent(old),
+            _ if self.original().strategy.prefers_late_seeds => seed.from > old.from,
+            _ => seed.from < old.from,
+        };
+        if is_better {
+            self.seeds[index] = seed;
         }
     }
 
-    fn end_part(&mut self) {
-        let next = match self.part {
-            Part::Single(Around::Design) if self.is_disturbed() => Part::Single(Around::Shown),
-            Part::Single(_) => {
-                self.known.complete = 1;
-                // What one move can do need not be done with two.
-                let goes_on = self.bounds.moves > 1 && self.known.nearest.is_none();
-                if goes_on { Part::Pair(0) } else { Part::Done }
+    fn finish_stage(&mut self) {
+        let is_harmless = self.stats.nearest.is_none();
+        let next = match self.stage {
+            Stage::Singles(Baseline::FaultFree) if self.has_faults() => {
+                Stage::Singles(Baseline::Original)
             }
-            Part::Pair(seed) if self.known.nearest.is_none() => Part::Pair(seed + 1),
-            Part::Pair(_) | Part::Done => Part::Done,
+            Stage::Singles(_) => {
+                self.stats.depth = 1;
+                if is_harmless && self.bounds.moves > 1 { Stage::Pairs(0) } else { Stage::Done }
+            }
+            Stage::Pairs(index) if index == self.seeds.len() => {
+                self.stats.depth = 2;
+                Stage::Done
+            }
+            Stage::Pairs(index) if is_harmless => Stage::Pairs(index + 1),
+            Stage::Pairs(_) | Stage::Done => Stage::Done,
         };
-        self.begin(next);
+        self.enter(next);
     }
 
-    fn begin(&mut self, part: Part) {
-        self.part = part;
-        let (around, before, from) = match part {
-            Part::Single(around) => (around, None, Instant::ZERO),
-            Part::Pair(seed) => match self.seeds.get(seed) {
-                Some(seed) => (seed.around, Some(seed.first), seed.from),
-                None => {
-                    self.known.complete = 2;
-                    self.part = Part::Done;
-                    return;
-                }
-            },
-            Part::Done => return,
-        };
-        let base = &mut self.bases[around as usize];
-        self.open = families(&mut self.runner, base, before.as_slice(), from, &self.bounds);
+    fn enter(&mut self, stage: Stage) {
+        self.stage = stage;
+        if let Some((baseline, first, from)) = self.prefix() {
+            let (harness, _) = &mut self.baselines[baseline as usize];
+            self.pending =
+                families(&mut self.runner, harness, first.as_slice(), from, &self.bounds);
+        }
     }
 
-    /// Whether the scenario has pauses or faults of its own.
-    pub(super) fn is_disturbed(&self) -> bool {
-        self.bases[0].scenario != self.bases[1].scenario
-    }
-
-    fn judge(&mut self, around: Around, moves: &[Move], ran: Ran) {
-        let known = &mut self.known;
-        known.n_schedules += 1;
-        known.n_cut += u64::from(ran.is_cut);
-        known.all_worked |= ran.missing.anything().is_empty();
-        // What the scenario's own pauses do to somebody is not the design's fault.
-        let is_client = |it: ProcessId| it.index() < self.bases[0].plan.run_info.n_clients;
-        if let (Around::Design, [Move::Crash { process: client, restart_after: None, .. }]) =
-            (around, moves)
-            && is_client(*client)
+    /// Adds the result of one schedule to the statistics.
+    fn record(&mut self, baseline: Baseline, moves: &[Move], summary: RunSummary) {
+        let (harness, baseline_run) = &mut self.baselines[baseline as usize];
+        let stats = &mut self.stats;
+        stats.schedules += 1;
+        stats.truncated += u64::from(summary.is_truncated);
+        stats.all_progressed |= summary.starved.clients().is_empty();
+        // The design is not to blame if the scenario's own faults block a client.
+        if baseline == Baseline::FaultFree
+            && harness.strategy.checks_progress
+            && let [Move::Crash { process, restart_after: None, .. }] = *moves
         {
-            let others = self.undisturbed[1].missing.anything();
-            let missing = ran.missing.without(ClientSet::only(*client)).without(others);
-            if known.stuck.is_none() && !missing.anything().is_empty() {
-                known.stuck = Some((missing, *client));
+            let excused = ClientSet::only(process).union(baseline_run.starved.clients());
+            let starved = summary.starved.without(excused);
+            if !starved.clients().is_empty() {
+                stats
+                    .blocked_by_crash
+                    .get_or_insert(Blocked { starved, after_crash_of: Some(process) });
             }
         }
-        let Some(harm) = ran.harm else { return };
-        known.n_harmful += 1;
-        let mut new = Nearest { around, moves: moves.to_vec(), harm };
-        let base = &mut self.bases[around as usize];
-        if new.is_shorter() {
-            new.shrink(&mut self.runner, base);
+        let Some(harm) = summary.harm else { return };
+        stats.harmful += 1;
+        let mut example = Counterexample { baseline, moves: moves.to_vec(), harm };
+        if example.shortens_pause() {
+            example.shrink(&mut self.runner, harness);
         }
-        if known.is_nearer(&new) {
-            new.shrink(&mut self.runner, base);
-            known.nearest = Some(new);
+        if stats.is_nearer(&example) {
+            example.shrink(&mut self.runner, harness);
+            stats.nearest = Some(example);
         }
     }
 }
 
-/// The scenario without its own pauses and faults.
-fn undisturbed(scenario: &Scenario) -> Scenario {
+impl Task for Search {
+    fn step(&mut self, records: u64) {
+        let end = self.runner.n_records.saturating_add(records);
+        while !self.is_done() && self.runner.n_records < end {
+            self.advance();
+        }
+    }
+
+    fn is_done(&self) -> bool {
+        self.stage == Stage::Done || self.runner.n_records >= self.max_records
+    }
+
+    fn schedules(&self) -> u64 {
+        self.stats.schedules
+    }
+}
+
+impl SearchStats {
+    fn is_nearer(&self, new: &Counterexample) -> bool {
+        self.nearest.as_ref().is_none_or(|old| new.distance() < old.distance())
+    }
+}
+
+fn without_faults(scenario: &Scenario) -> Scenario {
     let mut scenario = scenario.clone();
     scenario.faults.clear();
     scenario.clients.iter_mut().for_each(|client| client.pauses.clear());
@@ -320,20 +338,4 @@ fn undisturbed(scenario: &Scenario) -> Scenario {
         group.transfers.clear();
     }
     scenario
-}
-
-impl Known {
-    fn is_nearer(&self, new: &Nearest) -> bool {
-        self.nearest.as_ref().is_none_or(|old| new.distance() < old.distance())
-    }
-
-    fn add(&mut self, other: Self) {
-        self.n_schedules += other.n_schedules;
-        self.n_harmful += other.n_harmful;
-        self.n_cut += other.n_cut;
-        self.all_worked |= other.all_worked;
-        if let Some(nearest) = other.nearest.filter(|new| self.is_nearer(new)) {
-            self.nearest = Some(nearest);
-        }
-    }
 }

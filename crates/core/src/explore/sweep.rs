@@ -1,70 +1,69 @@
-//! Tries the lengths of one move, from one change of the events' order to the next.
+//! Sweeps a move's length, visiting each distinct event order once.
 
-use crate::explore::Move;
-use crate::explore::base::Base;
 use crate::explore::families::Family;
+use crate::explore::harness::Harness;
+use crate::explore::moves::Move;
 use crate::explore::order::EventOrder;
-use crate::explore::runner::{Ran, Runner};
+use crate::explore::runner::{RunSummary, Runner};
 
-/// The lengths of one family of moves, one after the other.
+/// A cursor over the lengths of one family of moves.
 ///
-/// While the order of events stays the same, every instant of a run is a linear function of the
-/// length. So the lengths with one order have no gap: if two lengths give the same order, all
-/// between them do, and only the shortest need be judged.
+/// While the event order stays the same, every event time is linear in the length. The lengths that
+/// share an order thus form an interval, and only the shortest needs checking.
 #[derive(Debug)]
 pub(super) struct Sweep {
     family: Family,
-    /// The next length, in microseconds; none: all were tried.
+    /// The next length in microseconds, or `None` when the sweep is done.
     next: Option<u64>,
-    /// The order of events in the run with that length.
-    here: EventOrder,
-    /// In a group: what was the same in the last run as in those with the same order.
+    /// The event order at the current length.
+    current_order: EventOrder,
+    /// The previous run's signature, when sweeping on a grid.
     last: Option<u64>,
-    /// The shortest length that was found to have another order, and its run: most often the next one.
-    ahead: Option<(u64, Ran)>,
+    /// The shortest length known to change the order, with its result. It usually comes next.
+    ahead: Option<(u64, RunSummary)>,
     order_ahead: EventOrder,
 }
 
 impl Sweep {
     pub(super) fn new(family: Family) -> Self {
-        let (here, order_ahead) = Default::default();
-        Self { family, next: Some(1), here, last: None, ahead: None, order_ahead }
+        let (current_order, order_ahead) = Default::default();
+        Self { family, next: Some(1), current_order, last: None, ahead: None, order_ahead }
     }
 
-    /// Runs the next length that can make a difference, together with the moves before it.
+    /// Runs the moves in `before` plus the next length that changes the event order.
     pub(super) fn next(
         &mut self,
         runner: &mut Runner,
-        base: &mut Base,
+        harness: &mut Harness,
         before: &[Move],
-    ) -> Option<(Move, Ran)> {
+    ) -> Option<(Move, RunSummary)> {
         let length = self.next?;
         let longest = self.family.longest.unwrap_or(0);
-        if let Some(group) = base.plan.coordinator.raft() {
-            let step = group.heartbeat.micros() / 2;
-            return self.next_of_group(runner, base, before, step.max(1));
+        if let Some(step) = harness.strategy.grid_step {
+            return self.next_on_grid(runner, harness, before, step);
         }
         let mut moves = before.to_vec();
         moves.push(self.family.first);
         let from = self.family.from;
         let mut run = |runner: &mut Runner, length| {
             if let Some(last) = moves.last_mut() {
-                *last = last.lasting(length);
+                *last = last.with_length(length);
             }
-            runner.run_from(base, &moves, from)
+            runner.run_from(harness, &moves, from)
         };
-        let ran = if let Some((_, ran)) = self.ahead.take_if(|(known, _)| *known == length) {
-            std::mem::swap(&mut self.here, &mut self.order_ahead);
-            ran
+        let summary = if let Some((_, summary)) = self.ahead.take_if(|(known, _)| *known == length)
+        {
+            std::mem::swap(&mut self.current_order, &mut self.order_ahead);
+            summary
         } else {
-            let ran = run(runner, length);
-            runner.swap_order(&mut self.here);
-            ran
+            let summary = run(runner, length);
+            runner.swap_order(&mut self.current_order);
+            summary
         };
         let (ahead, order_ahead) = (&mut self.ahead, &mut self.order_ahead);
         let mut is_same = |runner: &mut Runner, length| {
             let other = run(runner, length);
-            let is_same = other.signature == ran.signature;
+            let is_same = other.signature == summary.signature;
             if !is_same {
                 *ahead = Some((length, other));
                 runner.swap_order(order_ahead);
@@ -76,52 +75,50 @@ impl Sweep {
         } else if !is_same(runner, length + 1) {
             Some(length + 1)
         } else {
-            let room = self.here.room(runner.order());
-            let guess =
-                room.map_or(longest, |room| length.saturating_add(room)).clamp(length + 1, longest);
+            let slack = self.current_order.slack(runner.order());
+            let guess = slack
+                .map_or(longest, |slack| length.saturating_add(slack))
+                .clamp(length + 1, longest);
             let same = last_same(length + 1, guess, &mut |length| is_same(runner, length));
             Some(same + 1).filter(|next| *next <= longest)
         };
-        Some((self.family.first.lasting(length), ran))
+        Some((self.family.first.with_length(length), summary))
     }
 
-    /// In a group, replicas compare their clocks without any timer, so that nothing tells when the outcome
-    /// changes. Hardly anything lasts shorter than a heartbeat, so lengths are tried in steps of half of
-    /// it, and long ones in steps of a tenth.
-    fn next_of_group(
+    /// Advances by `step` microseconds, or by 10% if that is more, until the event order changes.
+    fn next_on_grid(
         &mut self,
         runner: &mut Runner,
-        base: &mut Base,
+        harness: &mut Harness,
         before: &[Move],
         step: u64,
-    ) -> Option<(Move, Ran)> {
+    ) -> Option<(Move, RunSummary)> {
         let longest = self.family.longest.unwrap_or(0);
         let mut moves = before.to_vec();
         moves.push(self.family.first);
         while let Some(length) = self.next {
-            // Nobody restarts faster.
-            let length = length.max(1000);
+            let length = length.max(harness.strategy.min_length);
             let next = (length + step.max(length / 10)) / step * step;
             self.next = Some(next).filter(|next| *next <= longest);
-            let one = self.family.first.lasting(length);
+            let mv = self.family.first.with_length(length);
             if let Some(last) = moves.last_mut() {
-                *last = one;
+                *last = mv;
             }
-            let ran = runner.run_from(base, &moves, self.family.from);
-            if self.last.replace(ran.signature) != Some(ran.signature) {
-                return Some((one, ran));
+            let summary = runner.run_from(harness, &moves, self.family.from);
+            if self.last.replace(summary.signature) != Some(summary.signature) {
+                return Some((mv, summary));
             }
         }
         None
     }
 }
 
-/// The last of the lengths up to `guess` that gives the same order as `same`.
+/// Returns the greatest length up to `guess` that has the same order as `same`.
 fn last_same(mut same: u64, guess: u64, is_same: &mut dyn FnMut(u64) -> bool) -> u64 {
     if same >= guess || is_same(guess) {
         return guess.max(same);
     }
-    // Nearly always it is the one before: two events at one instant.
+    // The guess is usually off by one, because two events coincide there.
     let mut differs = guess;
     let mut middle = guess - 1;
     while middle > same {

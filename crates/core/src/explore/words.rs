@@ -1,57 +1,44 @@
-//! What an exploration found out, in words.
+//! Formats the results of a search as English sentences.
 
-use crate::explore::answer::Blocked;
-use crate::explore::nearest::Nearest;
-use crate::explore::remedy::said;
-use crate::explore::search::Around;
-use crate::explore::{Answer, Clocks, Exploration, Move, Start, Tried};
+use crate::explore::answer::{Blocked, Cause};
+use crate::explore::counterexample::Counterexample;
+use crate::explore::moves::{Move, Start};
+use crate::explore::remedy::rule_title;
+use crate::explore::search::Baseline;
+use crate::explore::{Clocks, Coverage};
 use crate::id::ProcessId;
-use crate::property::{ClientSet, FindingId, Found, Report, Verdict};
+use crate::property::{FindingId, Found};
 use crate::protocol::{MessageName, ReadMode, RequestKind};
-use crate::scenario::{Scenario, compile, simulate};
+use crate::scenario::{Plan, Scenario};
 use crate::time::Duration;
-use crate::trace::{RunInfo, words};
+use crate::trace::words;
 
-/// Says what is known.
+/// The context needed to explain an answer.
 pub(super) struct Words<'a> {
-    pub(super) exploration: &'a Exploration,
+    pub(super) scenario: &'a Scenario,
+    pub(super) plan: &'a Plan,
+    pub(super) coverage: Coverage,
 }
 
 impl Words<'_> {
-    fn run_info(&self) -> &RunInfo {
-        &self.exploration.bases[0].plan.run_info
-    }
-
     fn name(&self, process: ProcessId) -> &str {
-        self.run_info().name(process)
+        self.plan.run_info.name(process)
     }
 
-    /// The answer's reason.
-    pub(super) fn sentence(&self, answer: Answer, nearest: Option<&Nearest>) -> String {
-        let tried = self.exploration.tried();
-        match (answer, nearest) {
-            (Answer::Unsafe, Some(nearest)) => self.cause(nearest),
-            (Answer::Lucky, Some(nearest)) => self.enough(nearest),
-            (Answer::Blocked, _) => match self.exploration.blocked() {
-                Some(blocked) => self.blocked(&blocked),
-                None => String::new(),
-            },
-            (Answer::NotKnown, _) => self.not_known(&tried),
-            _ => format!(
-                "No pause, delay, loss or crash we tried does harm{}.{}",
-                self.as_long_as(),
-                self.left_out()
-            ),
-        }
+    pub(super) fn protected(&self) -> String {
+        let (clocks, rules) = (self.clock_caveat(), self.rules_caveat());
+        format!("No pause, delay, loss or crash we tried does harm{clocks}.{rules}")
     }
 
-    /// Without a rule of safety, other reads than those of the scenario may come out wrong. Leaders that
-    /// ask a majority need none of these rules.
-    fn left_out(&self) -> String {
-        let group = self.exploration.bases[0].plan.coordinator.raft();
-        let asks = |mode| matches!(mode, ReadMode::ReadIndex | ReadMode::Log);
-        let rules = group.filter(|it| !asks(it.reads)).map_or(&[][..], |group| &group.without);
-        let rules: Vec<String> = rules.iter().map(|rule| words::lower_first(said(*rule))).collect();
+    /// Warns that other workloads may need the disabled safety rules. Quorum reads need none of
+    /// them.
+    fn rules_caveat(&self) -> String {
+        let group = self.plan.coordinator.raft();
+        let uses_quorum = |mode| matches!(mode, ReadMode::ReadIndex | ReadMode::Log);
+        let rules =
+            group.filter(|group| !uses_quorum(group.reads)).map_or(&[][..], |group| &group.without);
+        let rules: Vec<String> =
+            rules.iter().map(|rule| words::lower_first(rule_title(*rule))).collect();
         match rules.is_empty() {
             true => String::new(),
             false => format!(
@@ -61,21 +48,20 @@ impl Words<'_> {
         }
     }
 
-    /// What the answer rests on beside what was tried: a leader's lease, on clocks.
-    fn as_long_as(&self) -> String {
-        let plan = &self.exploration.bases[0].plan;
-        let group = plan.run_info.group.as_ref();
-        // What a resource outside refuses by its token, it refuses whatever the clocks do.
-        let group = group.filter(|it| it.reads == ReadMode::Lease && !it.writes_outside);
+    /// States the clock assumption that a leader lease depends on.
+    fn clock_caveat(&self) -> String {
+        let group = self.plan.run_info.group.as_ref();
+        // A token check at an external resource does not depend on clocks.
+        let group = group.filter(|group| group.reads == ReadMode::Lease && !group.writes_outside);
         if group.is_none() {
             return String::new();
         }
-        let Clocks { drift_ppm, may_stop } = self.exploration.bounds.clocks;
-        let allowance = group.map_or(0, |it| it.drift_allowance_ppm);
+        let Clocks { drift_ppm, may_stop } = self.coverage.bounds.clocks;
+        let allowance = group.map_or(0, |group| group.drift_allowance_ppm);
         let stops = if may_stop { "" } else { " or stands still" };
         match drift_ppm {
             0 => ", as long as all clocks run equally fast".to_owned(),
-            // The lease does not allow for it, and another schedule may need that.
+            // The drift exceeds the allowance, so another workload may be unsafe.
             drift if drift > allowance => ", as long as the clocks run as they do here".to_owned(),
             drift => {
                 let most = words::percent(drift);
@@ -84,47 +70,35 @@ impl Words<'_> {
         }
     }
 
-    /// Whether the scenario's own pauses and faults are the cause of its harm.
-    fn cause(&self, nearest: &Nearest) -> String {
-        let Some((own, verb, them)) = self.own_disturbances() else {
-            return format!("It needs no pause and no fault: {}.", self.story(Around::Shown));
-        };
-        let cause = words::capitalized(own);
-        if nearest.around == Around::Design {
-            let story = self.story(Around::Design);
-            return format!(
-                "{cause} {verb} not the cause. It happens without {them}, too: {story}."
-            );
-        }
-        if self.exploration.undisturbed[1].harm.is_some() {
-            let story = self.story(Around::Design);
-            return format!("Without {them}, another harm is done: {story}.");
-        }
-        if let Some(clocks) = self.wrong_clocks() {
-            return format!(
-                "{cause} and {clocks} are the cause: without the one or the other, this run does no harm."
-            );
-        }
-        format!("{cause} {verb} the cause: without {them}, this run does no harm.")
-    }
-
-    /// Whose clocks are wrong in a group of replicas, if the run would do no harm with exact ones.
-    fn wrong_clocks(&self) -> Option<String> {
-        let mut exact = self.exploration.bases[0].scenario.clone();
-        let mut wrong = Vec::new();
-        for replica in &mut exact.group.as_mut()?.replicas {
-            if replica.clock.rate_ppm.take().is_some_and(|rate| rate != 0) {
-                wrong.push(format!("{}'s clock", replica.name));
+    pub(super) fn cause(&self, cause: &Cause) -> String {
+        let (faults, verb, them) = self.own_faults().unwrap_or_default();
+        let faults = words::capitalized(faults);
+        match cause {
+            Cause::Design(summary) if faults.is_empty() => {
+                format!("It needs no pause and no fault: {summary}")
+            }
+            Cause::Design(summary) => {
+                format!("{faults} {verb} not the cause. It happens without {them}, too: {summary}")
+            }
+            Cause::OtherHarm(summary) => format!("Without {them}, another harm is done: {summary}"),
+            Cause::FaultsAndDrift(replicas) => {
+                let clocks: Vec<_> =
+                    replicas.iter().map(|name| format!("{name}'s clock")).collect();
+                format!(
+                    "{faults} and {} are the cause: without the one or the other, this run does \
+                     no harm.",
+                    words::list(&clocks)
+                )
+            }
+            Cause::Faults => {
+                format!("{faults} {verb} the cause: without {them}, this run does no harm.")
             }
         }
-        let is_cause =
-            !wrong.is_empty() && self.report(&exact, Around::Shown)?.verdict != Verdict::Violated;
-        is_cause.then(|| words::list(&wrong))
     }
 
-    /// What the scenario's own pauses and faults are called; none: it has none.
-    fn own_disturbances(&self) -> Option<(&'static str, &'static str, &'static str)> {
-        let scenario = &self.exploration.bases[0].scenario;
+    /// Returns the noun, verb and pronoun for the scenario's own pauses and faults, if it has any.
+    fn own_faults(&self) -> Option<(&'static str, &'static str, &'static str)> {
+        let scenario = self.scenario;
         let of_clients = scenario.clients.iter().map(|client| client.pauses.len());
         let of_nodes = scenario.nodes().iter().map(|node| node.pauses.len());
         let n_pauses: usize = of_clients.chain(of_nodes).sum();
@@ -139,51 +113,38 @@ impl Words<'_> {
         }
     }
 
-    /// What happens in the scenario or without its disturbances, as its report says it.
-    fn story(&self, around: Around) -> String {
-        let report = self.report(&self.exploration.bases[around as usize].scenario, around);
-        report.map_or_else(String::new, |it| it.sentence.trim_end_matches('.').to_owned())
-    }
-
-    /// The report of a run that is as long as the one around which is searched.
-    fn report(&self, scenario: &Scenario, around: Around) -> Option<Report> {
-        let mut plan = compile(scenario).ok()?.plan;
-        plan.kernel.until = self.exploration.bases[around as usize].plan.kernel.until;
-        Some(Report::new(&plan.run_info, &plan.config(), &simulate(&plan)))
-    }
-
-    /// The smallest change that is enough for harm.
-    fn enough(&self, nearest: &Nearest) -> String {
+    /// Describes the changes that lead to harm.
+    pub(super) fn counterexample(&self, nearest: &Counterexample) -> String {
         let mut changes = Vec::new();
-        if let (Around::Design, Some((own, ..))) = (nearest.around, self.own_disturbances()) {
+        if let (Baseline::FaultFree, Some((own, ..))) = (nearest.baseline, self.own_faults()) {
             changes.push(format!("take out {own}"));
         }
-        changes.extend(nearest.moves.iter().map(|one| self.change(one)));
+        changes.extend(nearest.moves.iter().map(|mv| self.change(mv)));
         let harm = self.harm(&nearest.harm, nearest.moves.last());
         match changes.as_slice() {
             [] => format!(
                 "Let it run on until {} and {harm}.",
-                self.run_info().time.instant(nearest.harm.at)
+                self.plan.run_info.time.instant(nearest.harm.at)
             ),
-            [one] => format!("{} and {harm}.", words::capitalized(one)),
+            [change] => format!("{} and {harm}.", words::capitalized(change)),
             more => format!("{}, and {harm}.", words::capitalized(&more.join(", "))),
         }
     }
 
-    /// A move as something that one can do.
-    fn change(&self, one: &Move) -> String {
-        let length = words::duration(one.length().unwrap_or_default());
-        let at = |at| self.run_info().time.instant(at);
-        match *one {
+    /// Describes a move in the imperative.
+    fn change(&self, mv: &Move) -> String {
+        let length = words::duration(mv.length().unwrap_or_default());
+        let at = |at| self.plan.run_info.time.instant(at);
+        match *mv {
             Move::Resize { process, was, length, .. } => {
                 let word = if length > was { "longer" } else { "shorter" };
-                format!("pause {} {} {word}", self.name(process), words::duration(one.added()))
+                format!("pause {} {} {word}", self.name(process), words::duration(mv.magnitude()))
             }
             Move::Pause { process, start: Start::At(begin), .. } => {
                 format!("freeze {} for {length} at {}", self.name(process), at(begin))
             }
             Move::Pause { process: client, start: Start::After(step), .. } => {
-                let info = &self.run_info().steps[client.index()];
+                let info = &self.plan.run_info.steps[client.index()];
                 let kind = info.get(step.index()).map_or("step", |step| step.kind);
                 let n = info.iter().take(step.index() + 1).filter(|step| step.kind == kind).count();
                 let last = info.iter().filter(|step| step.kind == kind).count();
@@ -206,14 +167,33 @@ impl Words<'_> {
                     .map_or(String::new(), |_| format!(" and restart it after {length}"));
                 format!("crash {} at {}{restart}", self.name(process), at(begin))
             }
-            Move::Group(one) => one.change(self.run_info()),
+            Move::Cut { between, at: begin, .. } => {
+                let [a, b] = between.map(|replica| self.name(replica));
+                format!("cut the link between {a} and {b} for {length} at {}", at(begin))
+            }
+            Move::Isolate { replica, at: begin, .. } => {
+                let name = self.name(replica);
+                format!("cut {name} off from the other replicas for {length} at {}", at(begin))
+            }
+            Move::Suspend { replica, at: begin, .. } => {
+                let name = self.name(replica);
+                format!("suspend {name} and its clock for {length} at {}", at(begin))
+            }
+            Move::Drift { replica, rate_ppm, .. } => {
+                let percent = words::percent(rate_ppm.unsigned_abs().next_multiple_of(1000));
+                let direction = if rate_ppm < 0 { "slow" } else { "fast" };
+                format!("let {}'s clock run {percent} % {direction}", self.name(replica))
+            }
+            Move::Transfer { at: begin, from, to } => {
+                format!("have {} hand over to {} at {}", self.name(from), self.name(to), at(begin))
+            }
             Move::Service { node, at: begin, by: Some(by), .. } => {
                 let way = if by.micros() < 0 { "back" } else { "forward" };
                 let by = words::duration(Duration::from_micros(by.micros().unsigned_abs()));
                 format!("set {}'s clock {way} by {by} at {}", self.name(node), at(begin))
             }
             Move::Service { fault, at: begin, length: lasts, .. } => {
-                let system = self.exploration.bases[0].scenario.service.system;
+                let system = self.scenario.service.system;
                 let title = system.fault(fault).map_or(fault, |fault| fault.title);
                 let lasts = lasts.map_or(String::new(), |_| format!(" for {length}"));
                 format!("add a {title} at {}{lasts}", at(begin))
@@ -239,61 +219,57 @@ impl Words<'_> {
         format!("{answer}{}'s {which}{kind}{attempt}", self.name(name.client))
     }
 
-    /// What harm is done, after the change that leads to it.
+    /// Describes the harm, using a pronoun if the `last` move already named the client.
     fn harm(&self, harm: &Found, last: Option<&Move>) -> String {
         let by = harm.clients.iter().next().unwrap_or_default();
         let is_named = matches!(last, Some(
             Move::Pause { process, .. } | Move::Resize { process, .. } | Move::Crash { process, .. }
         ) if *process == by);
-        let whose = if is_named { "its".to_owned() } else { format!("{}'s", self.name(by)) };
+        let owner = if is_named { "its".to_owned() } else { format!("{}'s", self.name(by)) };
         match harm.id {
-            FindingId::StaleWriteAccepted => format!("{whose} stale write is accepted"),
-            FindingId::LostUpdate => format!("{whose} write wipes out an update"),
-            FindingId::DuplicateEffect => format!("{whose} write takes effect a second time"),
-            FindingId::StaleRead => format!("{whose} read is out of date"),
+            FindingId::StaleWriteAccepted => format!("{owner} stale write is accepted"),
+            FindingId::LostUpdate => format!("{owner} write wipes out an update"),
+            FindingId::DuplicateEffect => format!("{owner} write takes effect a second time"),
+            FindingId::StaleRead => format!("{owner} read is out of date"),
             FindingId::WrittenWithoutLock => {
-                format!("{whose} write is accepted while another client holds the lock")
+                format!("{owner} write is accepted while another client holds the lock")
             }
-            _ => format!("{whose} write does harm"),
+            _ => format!("{owner} write does harm"),
         }
     }
 
-    fn blocked(&self, blocked: &Blocked) -> String {
-        let names = |clients: ClientSet| {
-            words::list(&clients.iter().map(|client| self.name(client)).collect::<Vec<_>>())
-        };
-        let what = if blocked.missing.lock.is_empty() {
-            let who = blocked.missing.write;
-            let verb = if who.len() == 1 { "never gets" } else { "never get" };
-            format!("{} {verb} a write accepted", names(who))
+    pub(super) fn blocked(&self, blocked: &Blocked) -> String {
+        let (clients, goal) = if blocked.starved.lock.is_empty() {
+            (blocked.starved.write, "a write accepted")
         } else {
-            let who = blocked.missing.lock;
-            let verb = if who.len() == 1 { "never gets" } else { "never get" };
-            format!("{} {verb} the lock", names(who))
+            (blocked.starved.lock, "the lock")
         };
-        let when = blocked
+        let names: Vec<_> = clients.iter().map(|client| self.name(client)).collect();
+        let verb = if names.len() == 1 { "gets" } else { "get" };
+        let condition = blocked
             .after_crash_of
             .map_or(String::new(), |client| format!(" after {} has crashed", self.name(client)));
-        format!("No harm found, but {what}{when}.")
+        format!("No harm found, but {} never {verb} {goal}{condition}.", words::list(&names))
     }
 
-    fn not_known(&self, tried: &Tried) -> String {
-        let n = grouped(tried.schedules);
-        if tried.cut_short > 0 {
-            let cut = grouped(tried.cut_short);
+    pub(super) fn not_known(&self) -> String {
+        let coverage = self.coverage;
+        let n = grouped(coverage.schedules);
+        if coverage.truncated > 0 {
+            let cut = grouped(coverage.truncated);
             return format!(
                 "None of {n} schedules does harm, but {cut} of them were too long to finish."
             );
         }
-        if tried.moves >= tried.bounds.moves {
-            let longest = words::duration(tried.bounds.longest);
+        if coverage.moves >= coverage.bounds.moves {
+            let longest = words::duration(coverage.bounds.longest);
             return format!(
                 "None of {n} schedules does harm, but pauses were at most {longest} long, less than \
                  twice the {}.",
-                if tried.of_group { "election timeout" } else { "TTL" }
+                if coverage.is_raft { "election timeout" } else { "TTL" }
             );
         }
-        if tried.moves == 0 {
+        if coverage.moves == 0 {
             return format!("Too many schedules to try. None of {n} does harm.");
         }
         format!(
@@ -303,8 +279,8 @@ impl Words<'_> {
     }
 }
 
-impl Tried {
-    /// What was tried and what was not, one sentence a line.
+impl Coverage {
+    /// Describes what the search did and did not cover, one item per line.
     pub fn lines(&self) -> Vec<String> {
         let longest = words::duration(self.bounds.longest);
         let harmful = match self.harmful {
@@ -313,20 +289,20 @@ impl Tried {
             n => format!("{} do harm", grouped(n)),
         };
         let mut lines = vec![format!("{} schedules: {harmful}", grouped(self.schedules))];
-        lines.extend(if self.of_group { self.of_replicas(&longest) } else { of_clients(&longest) });
+        lines.extend(if self.is_raft { self.of_replicas(&longest) } else { of_clients(&longest) });
         lines.push(match self.moves {
             0 => "Not all of these were tried".to_owned(),
             1 => "One of these at a time".to_owned(),
             _ => "Two of these together".to_owned(),
         });
-        let left_out = match self.of_group {
+        let excluded = match self.is_raft {
             true if !self.bounds.clocks.may_stop => Some("pauses in which a clock stands still"),
             false if !self.bounds.resets_tokens => {
                 Some("faults after which the lock service's tokens begin again")
             }
             _ => None,
         };
-        lines.extend(left_out.map(|what| format!("Not tried: {what}")));
+        lines.extend(excluded.map(|faults| format!("Not tried: {faults}")));
         lines
     }
 
@@ -363,12 +339,12 @@ fn of_clients(longest: &str) -> Vec<String> {
     ]
 }
 
-/// A number with commas: "2,844".
+/// Formats a number with thousands separators: "2,844".
 pub fn grouped(n: u64) -> String {
     let digits = n.to_string();
     let mut text = String::new();
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
             text.push(',');
         }
         text.push(digit);

@@ -5,6 +5,7 @@ use crate::kernel::Label;
 use crate::protocol::{RaftMessage, ReleaseChecks, RenewAs, Ttl};
 use crate::setting::word_enums;
 use crate::time::{Duration, LocalTime};
+use serde::{Deserialize, Serialize};
 
 /// The contents of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -345,7 +346,7 @@ impl Reason {
 }
 
 /// The kind of request that a message belongs to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum RequestKind {
     /// A lock request, blocking or not.
     Acquire = 1,
@@ -370,7 +371,7 @@ pub enum RequestKind {
 }
 
 /// A message name, written as `<client>.<kind>#<n>[.try<attempt>][.reply]`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct MessageName {
     /// The client involved, or the sender of a peer message.
     pub client: ProcessId,

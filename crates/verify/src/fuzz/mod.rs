@@ -9,7 +9,7 @@ pub use mutate::input;
 use std::rc::Rc;
 
 use fastrand::Rng;
-use leaseline::explore::{Bounds, Exploration};
+use leaseline::explore::{Budget, Options};
 use leaseline::property::{Heading, compare};
 use leaseline::scenario::{link, print, verify_lesson};
 use leaseline::trace::{ascii, listing};
@@ -112,10 +112,6 @@ fn assert_draws(scenario: &Scenario, run: &Run, layout: &Layout) {
 }
 
 fn explore(scenario: &Scenario) {
-    let bounds = Bounds::usual(scenario).expect("the scenario runs");
-    if let Some(mut exploration) = accept(Exploration::new(scenario, bounds)) {
-        exploration.step(EXPLORE_BUDGET);
-        exploration.conclusion();
-        exploration.remedies();
-    }
+    let budget = Budget { singles: EXPLORE_BUDGET, pairs: 0, shards: 1 };
+    accept(scenario.explore(Options { budget, ..Options::default() }));
 }

@@ -1,6 +1,6 @@
 //! What an exploration says is true of other runs, too.
 
-use leaseline::explore::{Answer, Bounds, Conclusion, Exploration, Tested, sort_remedies};
+use leaseline::explore::{Answer, Budget, Conclusion, Explorer, Options, Remedy};
 use leaseline::id::ProcessId;
 use leaseline::kernel::MessageFault;
 use leaseline::property::{FindingId, Report, Verdict};
@@ -21,16 +21,12 @@ fn scenario(name: &str, variant: &str) -> Scenario {
     }
 }
 
-/// Everything about schedules with one move.
-fn explored(scenario: &Scenario) -> Exploration {
-    let bounds = Bounds { moves: 1, ..Bounds::usual(scenario).expect("a valid scenario") };
-    let mut exploration = Exploration::new(scenario, bounds).expect("a valid scenario");
-    while exploration.step(1_000_000) {}
-    exploration
+fn single_moves() -> Options {
+    Options { moves: 1, remedies: false, ..Options::default() }
 }
 
-fn concluded(scenario: &Scenario) -> Conclusion {
-    explored(scenario).conclusion()
+fn explore(scenario: &Scenario) -> Conclusion {
+    scenario.explore(single_moves()).expect("a valid scenario")
 }
 
 /// The report of the scenario as a person would open it: printed and read again.
@@ -65,16 +61,20 @@ fn a_slow_search_finds_no_harm_where_none_is_said_to_be() {
     let mut chance = Chance(1);
     for (name, variant, expected) in ANSWERS {
         let scenario = scenario(name, variant);
-        let conclusion = concluded(&scenario);
+        let conclusion = explore(&scenario);
         assert_eq!(conclusion.answer, expected, "{name}, {variant}: {}", conclusion.sentence);
-        assert_eq!(conclusion.nearest.is_some(), conclusion.tried.harmful > 0, "{name}, {variant}");
-        if let Some(nearest) = &conclusion.nearest {
+        assert_eq!(
+            conclusion.counterexample.is_some(),
+            conclusion.coverage.harmful > 0,
+            "{name}, {variant}"
+        );
+        if let Some(nearest) = &conclusion.counterexample {
             let verdict = opened(nearest).verdict;
             assert_eq!(verdict, Verdict::Violated, "{name}, {variant}: {}", conclusion.sentence);
             continue;
         }
         let grid =
-            Grid { step: Duration::from_millis(500), longest: conclusion.tried.bounds.longest };
+            Grid { step: Duration::from_millis(500), longest: conclusion.coverage.bounds.longest };
         for base in [undisturbed(&scenario), scenario] {
             let changes = Changes::new(&base, &grid);
             let mut base = Changeable::new(&base, grid.longest);
@@ -144,9 +144,9 @@ fn with_work(ttl: u64, work: u64, check: &str) -> Scenario {
 #[test]
 fn no_ttl_protects_a_lease_without_a_fence() {
     for ttl in [1, 2, 10, 60, 3600, 36_000] {
-        let without = concluded(&unfenced(ttl, "none"));
+        let without = explore(&unfenced(ttl, "none"));
         assert_eq!(without.answer, Answer::Lucky, "{ttl} s: {}", without.sentence);
-        let fenced = concluded(&unfenced(ttl, "token"));
+        let fenced = explore(&unfenced(ttl, "token"));
         assert_eq!(fenced.answer, Answer::Protected, "{ttl} s: {}", fenced.sentence);
     }
 }
@@ -158,21 +158,19 @@ fn long_work_needs_longer_pauses() {
     for client in &mut scenario.clients {
         client.lease.renew_every = Some(Some(Duration::from_seconds(3)));
     }
-    let bounds = Bounds { moves: 1, ..Bounds::usual(&scenario).expect("a valid scenario") };
-    let mut exploration = Exploration::new(&scenario, bounds).expect("a valid scenario");
-    while exploration.answer() == Answer::NotKnown && exploration.step(100_000) {}
-    assert_eq!(exploration.answer(), Answer::Lucky, "{}", exploration.conclusion().sentence);
+    let mut explorer = Explorer::new(&scenario, single_moves()).unwrap();
+    while explorer.conclusion().answer == Answer::NotKnown && explorer.step(100_000) {}
+    assert_eq!(explorer.conclusion().answer, Answer::Lucky);
 }
 
 #[test]
 fn a_fence_fails_only_where_tokens_begin_again_and_that_is_tried_on_request() {
     let scenario = unfenced(10, "token");
-    let bounds = Bounds { resets_tokens: true, moves: 2, ..Bounds::usual(&scenario).unwrap() };
-    let mut exploration = Exploration::new(&scenario, bounds).expect("a valid scenario");
-    while exploration.step(1_000_000) {}
-    let conclusion = exploration.conclusion();
+    let budget = Budget { shards: 1, ..Options::default().budget };
+    let options = Options { resets_tokens: true, remedies: false, budget, ..Options::default() };
+    let conclusion = scenario.explore(options).unwrap();
     assert_eq!(conclusion.answer, Answer::Lucky, "{}", conclusion.sentence);
-    let report = opened(&conclusion.nearest.expect("a schedule that does harm"));
+    let report = opened(&conclusion.counterexample.expect("a schedule that does harm"));
     let is_stale = |found: &leaseline::property::Finding| found.id == FindingId::StaleWriteAccepted;
     assert!(report.findings.iter().any(is_stale), "{}", conclusion.sentence);
 }
@@ -180,32 +178,35 @@ fn a_fence_fails_only_where_tokens_begin_again_and_that_is_tried_on_request() {
 #[test]
 fn pauses_shorter_than_two_ttls_prove_nothing() {
     let scenario = unfenced(10, "token");
-    let usual = Bounds::usual(&scenario).expect("a valid scenario");
-    let bounds = Bounds { longest: Duration::from_seconds(19), moves: 1, ..usual };
-    let mut exploration = Exploration::new(&scenario, bounds).expect("a valid scenario");
-    while exploration.step(1_000_000) {}
-    assert_eq!(exploration.answer(), Answer::NotKnown);
-    assert!(exploration.conclusion().sentence.contains("less than twice the TTL"));
+    let longest = Some(Duration::from_seconds(19));
+    let conclusion = scenario.explore(Options { longest, ..single_moves() }).unwrap();
+    assert_eq!(conclusion.answer, Answer::NotKnown);
+    assert!(conclusion.sentence.contains("less than twice the TTL"));
 }
 
 #[test]
-fn slices_come_to_the_same_as_one_long_search() {
-    let scenario = scenario("check-then-write", "paused before the check");
-    let whole = concluded(&scenario);
-    let mut sliced = Exploration::new(&scenario, whole.tried.bounds).expect("a valid scenario");
-    assert_eq!(sliced.answer(), Answer::NotKnown, "nothing was tried yet");
-    while sliced.step(500) {}
-    assert_eq!(sliced.conclusion(), whole);
+fn the_result_does_not_depend_on_slicing_or_task_order() {
+    let defaults = Options::default();
+    let options = Options { budget: Budget { pairs: 100_000, ..defaults.budget }, ..defaults };
+    for scenario in [unfenced(10, "none"), unfenced(10, "token")] {
+        let mut explorer = Explorer::new(&scenario, options).unwrap();
+        while explorer.step_with(|tasks| tasks.iter_mut().rev().for_each(|task| task.step(500))) {}
+        assert_eq!(explorer.conclusion(), scenario.explore(options).unwrap());
+    }
 }
 
-fn remedies(scenario: &Scenario) -> Vec<Tested> {
-    let tested = explored(scenario).remedies().into_iter().filter_map(|mut trial| {
-        while trial.step(1_000_000) {}
-        trial.result()
-    });
-    let mut tested: Vec<_> = tested.collect();
-    sort_remedies(&mut tested);
-    tested
+#[test]
+fn only_a_provisional_answer_survives_an_unfinished_search_of_pairs() {
+    let budget = Budget { pairs: 1000, ..Options::default().budget };
+    for (provisional, answer) in [(true, Answer::Protected), (false, Answer::NotKnown)] {
+        let options = Options { provisional, budget, ..Options::default() };
+        let conclusion = unfenced(10, "token").explore(options).unwrap();
+        assert_eq!((conclusion.answer, conclusion.coverage.moves), (answer, 1));
+    }
+}
+
+fn remedies(scenario: &Scenario) -> Vec<Remedy> {
+    scenario.explore(Options { moves: 1, ..Options::default() }).expect("a valid scenario").remedies
 }
 
 /// A remedy's patch is for the file that its author wrote.
@@ -216,23 +217,23 @@ fn the_patch_of_a_remedy_makes_the_scenario_that_was_explored() {
         let entry = gallery_entry(name).expect("the gallery has it");
         let document = Document::parse(entry.json).expect("the gallery is valid");
         let document = document.variant(variant).expect("it has this variant");
-        let mut exploration = explored(&document.scenario);
-        let mut n_patched = 0;
-        for mut trial in exploration.remedies() {
-            let Some(tested) = trial.result() else { continue };
+        let budget = Budget { singles: 0, pairs: 0, shards: 1 };
+        let conclusion =
+            document.scenario.explore(Options { budget, ..Options::default() }).unwrap();
+        assert!(conclusion.remedies.len() > 5, "{name}");
+        for remedy in conclusion.remedies {
+            let patch = remedy.patch(&document.scenario);
             let mut value = document.value.clone();
-            value["variants"] = serde_json::json!({ "better": { "patch": tested.patch } });
+            value["variants"] = serde_json::json!({ "better": { "patch": patch } });
             let patched = Document::from_value(value).unwrap_or_else(|errors| panic!("{errors}"));
             let patched = patched.variant("better").expect("it has this variant").scenario;
-            assert_eq!(&patched, trial.scenario(), "{}", tested.id);
-            n_patched += 1;
+            assert_eq!(patched, remedy.scenario, "{}", remedy.id);
         }
-        assert!(n_patched > 5, "{n_patched}");
     }
 }
 
 #[track_caller]
-fn says(remedies: &[Tested], id: &str, sentence: &str) {
+fn says(remedies: &[Remedy], id: &str, sentence: &str) {
     let remedy = remedies.iter().find(|it| it.id == id).unwrap_or_else(|| panic!("no {id}"));
     let found = leaseline::trace::words::plain(&remedy.sentence);
     assert!(found.contains(sentence), "{id}: {found}");
@@ -261,7 +262,7 @@ fn who_can_never_work_is_offered_what_lets_them() {
         ("paused-holder", "token equality", "newer-tokens"),
     ] {
         let scenario = scenario(name, variant);
-        assert_eq!(concluded(&scenario).answer, Answer::Blocked);
+        assert_eq!(explore(&scenario).answer, Answer::Blocked);
         let remedies = remedies(&scenario);
         assert_eq!((remedies[0].id, remedies[0].answer), (id, Answer::Protected));
         says(&remedies, id, "Everybody can work then.");
@@ -272,16 +273,10 @@ fn who_can_never_work_is_offered_what_lets_them() {
 #[test]
 fn a_chosen_length_holds_for_remedies_too() {
     let scenario = scenario("paused-holder", "fencing off");
-    let usual = Bounds::usual(&scenario).expect("a valid scenario");
-    let bounds = Bounds { moves: 1, longest: Duration::from_seconds(5), ..usual };
-    let mut exploration = Exploration::new(&scenario, bounds).expect("a valid scenario");
-    while exploration.step(1_000_000) {}
-    let mut trials = exploration.remedies();
-    let token = trials.iter_mut().find_map(|trial| {
-        while trial.step(1_000_000) {}
-        trial.result().filter(|it| it.id == "token")
-    });
-    let token = token.expect("it can be tried");
+    let options =
+        Options { moves: 1, longest: Some(Duration::from_seconds(5)), ..Options::default() };
+    let remedies = scenario.explore(options).unwrap().remedies;
+    let token = remedies.iter().find(|remedy| remedy.id == "token").unwrap();
     assert_eq!(token.answer, Answer::NotKnown);
     assert!(token.sentence.contains("pauses were at most 5.0"), "{}", token.sentence);
 }
@@ -314,5 +309,5 @@ fn a_write_is_tried_before_and_after_a_grant_of_any_node() {
           { "name": "B", "lease": { "request_timeout": "100ms" }, "connects_to": "node-2",
             "steps": [ { "try_acquire": { "else": "continue" } }, { "write": "b" }, { "exit": {} } ] } ] }"#;
     let scenario = Document::parse(text).expect("it is valid").scenario;
-    assert_eq!(explored(&scenario).answer(), Answer::Lucky);
+    assert_eq!(explore(&scenario).answer, Answer::Lucky);
 }

@@ -1,7 +1,7 @@
 //! Other schedules of groups of replicas: which designs are protected, and for each assumption that a
 //! leader's lease rests on a schedule that does harm without it.
 
-use leaseline::explore::{Answer, Bounds, Clocks, Conclusion, Exploration};
+use leaseline::explore::{Answer, Budget, Clocks, Conclusion, Options};
 use leaseline::property::{FindingId, Report, Verdict};
 use leaseline::protocol::ReadMode;
 use leaseline::scenario::{Document, Fault, Scenario, compile, gallery_entry, print, simulate};
@@ -15,18 +15,15 @@ fn document(file: &str) -> Document {
     Document::parse(&text).unwrap_or_else(|errors| panic!("{file}:\n{errors}"))
 }
 
-/// Everything about schedules with one move.
-fn explored(scenario: &Scenario, clocks: Option<Clocks>) -> Exploration {
-    let usual = Bounds::usual(scenario).expect("a valid scenario");
-    let bounds = Bounds { moves: 1, clocks: clocks.unwrap_or(usual.clocks), ..usual };
-    let mut exploration = Exploration::new(scenario, bounds).expect("a valid scenario");
-    while exploration.step(1_000_000) {}
-    exploration
+/// Explores all single moves.
+fn explore(scenario: &Scenario, clocks: Option<Clocks>) -> Conclusion {
+    let options = Options { moves: 1, clocks, remedies: false, ..Options::default() };
+    scenario.explore(options).expect("a valid scenario")
 }
 
 /// The report of the nearest schedule as a person would open it: printed and read again.
 fn opened(conclusion: &Conclusion) -> (Scenario, Report) {
-    let nearest = conclusion.nearest.as_ref().expect("a schedule that does harm");
+    let nearest = conclusion.counterexample.as_ref().expect("a schedule that does harm");
     let scenario = Document::from_value(print(nearest)).expect("it is valid").scenario;
     let plan = compile(&scenario).expect("it is valid").plan;
     let report = Report::new(&plan.run_info, &plan.config(), &simulate(&plan));
@@ -60,7 +57,7 @@ fn without_any_assumption_of_leases_a_stale_read_is_found() {
     for (file, clocks) in COUNTEREXAMPLES {
         let kept = document(file);
         let undisturbed = kept.variant("undisturbed").expect("it has this variant").scenario;
-        let conclusion = explored(&undisturbed, clocks).conclusion();
+        let conclusion = explore(&undisturbed, clocks);
         assert_eq!(conclusion.answer, Answer::Lucky, "{file}: {}", conclusion.sentence);
         let (found, report) = opened(&conclusion);
         assert!(report.findings.iter().any(|it| it.id == FindingId::StaleRead), "{file}");
@@ -77,7 +74,7 @@ fn without_any_assumption_of_leases_a_stale_read_is_found() {
 #[test]
 fn a_clock_that_is_too_fast_is_named_among_the_causes() {
     let scenario = document("fast-follower-clock").scenario;
-    let sentence = explored(&scenario, None).conclusion().sentence;
+    let sentence = explore(&scenario, None).sentence;
     assert!(sentence.starts_with("The faults and B's clock are the cause"), "{sentence}");
 }
 
@@ -90,7 +87,7 @@ fn a_check_that_is_not_made_for_each_request_does_harm() {
     ] {
         let mut scenario = document(file).variant(variant).expect("it has this variant").scenario;
         scenario.group.iter_mut().for_each(|it| it.replicas[0].pauses.clear());
-        let conclusion = explored(&scenario, None).conclusion();
+        let conclusion = explore(&scenario, None);
         assert_eq!(conclusion.answer, Answer::Lucky, "{file}: {}", conclusion.sentence);
         let (_, report) = opened(&conclusion);
         assert_eq!(report.verdict, Verdict::Violated, "{file}");
@@ -115,7 +112,7 @@ fn what_is_said_to_be_protected_is_so() {
         };
         let expect = document.expect.expect("it expects something");
         assert!(expect.protected.is_some(), "{file} {variant}");
-        let conclusion = explored(&document.scenario, None).conclusion();
+        let conclusion = explore(&document.scenario, None);
         let answer = conclusion.answer;
         assert_eq!(answer, Answer::Protected, "{file} {variant}: {}", conclusion.sentence);
     }
@@ -124,17 +121,14 @@ fn what_is_said_to_be_protected_is_so() {
 #[test]
 fn asking_a_majority_prevents_a_stale_read_and_a_shorter_lease_does_not() {
     let scenario = document("leader-paused").scenario;
-    let bounds = Bounds::usual(&scenario).expect("a valid scenario");
-    // What the run itself does is known before anything was tried.
-    let mut exploration = Exploration::new(&scenario, bounds).expect("a valid scenario");
-    assert_eq!(exploration.answer(), Answer::Unsafe);
+    let budget = Budget { singles: 100_000, pairs: 100_000, shards: 1 };
+    let conclusion = scenario.explore(Options { budget, ..Options::default() }).unwrap();
+    assert_eq!(conclusion.answer, Answer::Unsafe);
     let mut answers = Vec::new();
-    for mut trial in exploration.remedies() {
-        trial.exploration().single_moves(100_000);
-        let tested = trial.result().expect("nobody is kept from working");
-        let reads = trial.scenario().group.as_ref().and_then(|group| group.reads);
-        assert_eq!(reads == Some(ReadMode::ReadIndex), tested.id == "read-index");
-        answers.push((tested.id, tested.harmful > 0));
+    for remedy in conclusion.remedies {
+        let reads = remedy.scenario.group.and_then(|group| group.reads);
+        assert_eq!(reads == Some(ReadMode::ReadIndex), remedy.id == "read-index");
+        answers.push((remedy.id, remedy.answer.is_harmful()));
     }
     let expected = [("read-index", false), ("check-each-read", false), ("drift-allowance", true)];
     assert_eq!(answers, expected);
@@ -142,7 +136,7 @@ fn asking_a_majority_prevents_a_stale_read_and_a_shorter_lease_does_not() {
 
 #[test]
 fn what_a_token_check_protects_does_not_rest_on_clocks() {
-    let conclusion = explored(&document("term-as-token").scenario, None).conclusion();
+    let conclusion = explore(&document("term-as-token").scenario, None);
     assert_eq!(conclusion.answer, Answer::Protected, "{}", conclusion.sentence);
     assert!(!conclusion.sentence.contains("clock"), "{}", conclusion.sentence);
 }

@@ -1,141 +1,143 @@
-//! What would prevent the harm: each remedy is applied to the scenario, run, and explored like it.
+//! Evaluates design changes by applying each to the scenario and searching the result.
 
-mod group;
 mod patch;
-mod protection;
+mod raft;
 mod registry;
-
-use serde_json::Value;
+mod safeguard;
 
 use crate::client::OpKind;
-use crate::explore::base::Base;
-use crate::explore::families::Family;
-use crate::explore::nearest::Nearest;
-use crate::explore::sweep::Sweep;
-use crate::explore::words::grouped;
-use crate::explore::{Answer, Bounds, Exploration, Move};
+use crate::explore::search::{Baseline, Search};
+use crate::explore::{Answer, Bounds, Budget, Conclusion, Options, Task, grouped};
+use crate::property::Found;
 use crate::scenario::Scenario;
-use crate::time::{Duration, Instant};
+use crate::time::Duration;
 use crate::trace::words;
-pub(super) use group::said;
-use registry::{Remedy, Site};
+pub(super) use raft::rule_title;
+use registry::{Candidate, Site};
 
-/// The trial in which those who write read before.
+/// The [`Remedy::id`] of the change that makes clients read before they write.
 pub const READS: &str = "reads";
 
-/// A remedy for one scenario, and its exploration.
+/// A design change and its effect. For a protected design, the change removes a safeguard.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Remedy {
+    /// A stable identifier, such as `token`.
+    pub id: &'static str,
+    /// A short description, such as "Storage checks the token".
+    pub title: String,
+    /// The changed scenario.
+    pub scenario: Scenario,
+    /// The answer for the changed scenario.
+    pub answer: Answer,
+    /// The effect of the change, in one or two sentences.
+    pub sentence: String,
+    /// The share of schedules that do harm, in parts per million.
+    harmful_ppm: u64,
+}
+
+impl Remedy {
+    /// Returns the change as a JSON Patch (RFC 6902) against the scenario that was explored.
+    pub fn patch(&self, original: &Scenario) -> serde_json::Value {
+        patch::diff(original, &self.scenario)
+    }
+
+    /// Returns a sort key that puts the most effective remedy first.
+    pub(super) fn rank(&self) -> impl Ord + use<> {
+        (self.answer != Answer::Protected, self.answer != Answer::NotKnown, self.harmful_ppm)
+    }
+}
+
+/// The evaluation of one design change.
 #[derive(Debug)]
-pub struct Trial {
+pub(super) struct Trial {
     id: &'static str,
     title: String,
-    scenario: Scenario,
-    patch: Value,
-    exploration: Exploration,
-    /// The same with clients that read before they write, where nobody does and that may matter.
-    readers: Option<Exploration>,
-    /// From which length on the scenario's only pause does harm, without the remedy.
-    limit_before: Option<Duration>,
-    /// Of a trial that takes away what may protect: how its sentence begins.
-    without: Option<&'static str>,
-    /// Whether it is to let somebody work who never could.
-    unblocks: bool,
+    purpose: Purpose,
+    search: Search,
+    /// A search of the same design with read-modify-write clients, if that could expose harm.
+    readers: Option<Search>,
+    is_done: bool,
+    /// The result, once the trial is done and if it is worth reporting.
+    pub(super) result: Option<Remedy>,
 }
 
-/// What came of a remedy.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Tested {
-    /// Its name in the registry.
-    pub id: &'static str,
-    /// What is done: "Storage checks the token".
-    pub title: String,
-    /// What the scenario would be with it.
-    pub answer: Answer,
-    /// What came of it.
-    pub sentence: String,
-    /// The change, as a JSON Patch on the scenario.
-    pub patch: Value,
-    /// How many schedules were tried with it, and how many did harm.
-    pub schedules: u64,
-    pub harmful: u64,
+#[derive(Clone, Copy, Debug)]
+enum Purpose {
+    /// Prevent harm. `pause_limit` is the shortest harmful pause before the change.
+    Prevent { pause_limit: Option<Duration> },
+    /// Let a blocked client make progress.
+    Unblock,
+    /// Show that a safeguard is needed. `condition` opens the resulting sentence.
+    Weaken { condition: &'static str },
 }
 
-impl Exploration {
-    /// The remedies that can be tried against the harm found so far, or for whoever can never work, each as
-    /// a scenario of its own.
-    pub fn remedies(&mut self) -> Vec<Trial> {
-        let scenario = self.bases[0].scenario.clone();
-        let nearest = self.known.nearest.clone();
-        let all = match scenario.group {
-            _ if nearest.is_none() && self.answer() != Answer::Blocked => return Vec::new(),
-            None if scenario.resources.is_empty() => return Vec::new(),
-            None if nearest.is_none() => registry::FOR_THE_BLOCKED,
-            None => registry::REMEDIES,
-            Some(_) => group::REMEDIES,
+impl Search {
+    /// Returns a trial for each remedy that applies to a harmful or blocked design.
+    pub(super) fn remedy_trials(&self, options: &Options) -> Vec<Trial> {
+        let scenario = &self.original().scenario;
+        let harm = self.stats.nearest.as_ref().map(|nearest| nearest.harm);
+        let candidates = match harm {
+            Some(_) if scenario.group.is_some() => raft::REMEDIES,
+            _ if scenario.resources.is_empty() => return Vec::new(),
+            Some(_) => registry::REMEDIES,
+            None if self.answer() == Answer::Blocked => registry::UNBLOCKING_REMEDIES,
+            None => return Vec::new(),
         };
-        let resource = nearest.as_ref().map_or(0, |nearest| self.harmed_resource(nearest));
-        // Who asks for certain lengths gets no others.
-        let is_chosen = Bounds::usual(&scenario).is_ok_and(|it| it.longest != self.bounds.longest);
-        let limit_before = self.pause_limit();
-        let ttl = self.bases[0].plan.ttl;
-        let trial = |remedy: &Remedy| {
+        let (resource, purpose) = match harm {
+            Some(harm) => {
+                (self.harmed_resource(&harm), Purpose::Prevent { pause_limit: self.pause_limit() })
+            }
+            None => (0, Purpose::Unblock),
+        };
+        let ttl = self.original().plan.ttl;
+        let blocked = |search: &Self| search.baseline_run(Baseline::FaultFree).starved.clients();
+        let trial = |candidate: &Candidate| {
             let mut changed = scenario.clone();
-            let title = (remedy.apply)(&mut Site { scenario: &mut changed, resource, ttl })?;
-            let usual = Bounds::usual(&changed).ok()?;
-            let longest = if is_chosen { Duration::ZERO } else { usual.longest };
-            let bounds = Bounds { longest: longest.max(self.bounds.longest), ..self.bounds };
-            let exploration = Self::new(&changed, bounds).ok()?;
-            let patch = patch::difference(&scenario, &changed);
-            let able = self.undisturbed[1].missing.anything();
-            let keeps_from_work = exploration.undisturbed[1].missing.anything().without(able);
-            let readers = protection::with_reads(&changed)
-                .and_then(|reading| Self::new(&reading, Bounds { moves: 1, ..bounds }).ok());
-            keeps_from_work.is_empty().then_some(Trial {
-                id: remedy.id,
-                title,
-                scenario: changed,
-                readers,
-                patch,
-                exploration,
-                limit_before,
-                without: None,
-                unblocks: nearest.is_none(),
-            })
+            let title = (candidate.apply)(&mut Site { scenario: &mut changed, resource, ttl })?;
+            // A longer TTL calls for longer pauses.
+            let longest = options.bounds(&changed).ok()?.longest.max(self.bounds.longest);
+            let bounds = Bounds { longest, ..self.bounds };
+            let search = Self::new(&changed, bounds, options.budget).ok()?;
+            if !blocked(&search).without(blocked(self)).is_empty() {
+                return None;
+            }
+            let readers = safeguard::with_reads(&changed).and_then(|reading| {
+                Self::new(&reading, Bounds { moves: 1, ..bounds }, options.budget).ok()
+            });
+            Some(Trial { readers, ..Trial::new(candidate.id, title, purpose, search) })
         };
-        all.iter().filter_map(trial).collect()
+        candidates.iter().filter_map(trial).collect()
     }
 
-    /// What may protect the scenario, each as the scenario without it.
-    pub fn protections(&self) -> Vec<Trial> {
-        let scenario = &self.bases[0].scenario;
-        let bounds = Bounds { moves: 1, ..self.bounds };
-        let trial = |(id, title, begins, without): (_, _, _, Scenario)| {
-            Some(Trial {
-                id,
-                title,
-                patch: patch::difference(scenario, &without),
-                exploration: Self::new(&without, bounds).ok()?,
-                scenario: without,
-                readers: None,
-                limit_before: None,
-                without: Some(begins),
-                unblocks: false,
-            })
+    /// Returns a trial for each safeguard that a protected design may depend on.
+    pub(super) fn safeguard_trials(&self, budget: Budget) -> Vec<Trial> {
+        let scenario = &self.original().scenario;
+        let trial = |id, title, condition, weakened: Scenario| {
+            let search = Self::new(&weakened, Bounds { moves: 1, ..self.bounds }, budget).ok()?;
+            Some(Trial::new(id, title, Purpose::Weaken { condition }, search))
         };
-        let taken_away = protection::taken_away(scenario).into_iter();
-        let checks = taken_away.map(|(id, title, without)| (id, title, "Without it", without));
-        let reads = protection::with_reads(scenario).map(|reading| {
-            (READS, "Clients write without reading first".to_owned(), "If they read first", reading)
+        let reads = safeguard::with_reads(scenario).and_then(|reading| {
+            let title = "Clients write without reading first".to_owned();
+            trial(READS, title, "If they read first", reading)
         });
-        checks.chain(reads).filter_map(trial).collect()
+        safeguard::removals(scenario)
+            .into_iter()
+            .filter_map(|(id, title, weakened)| trial(id, title, "Without it", weakened))
+            .chain(reads)
+            .collect()
     }
 
-    fn harmed_resource(&self, nearest: &Nearest) -> usize {
-        let scenario = &self.bases[0].scenario;
-        if let Some(outside) = scenario.group.as_ref().and_then(|group| group.writes_to.as_ref()) {
-            return scenario.resources.iter().position(|it| it.name == *outside).unwrap_or(0);
+    fn harmed_resource(&self, harm: &Found) -> usize {
+        let scenario = &self.original().scenario;
+        if let Some(name) = scenario.group.as_ref().and_then(|group| group.writes_to.as_ref()) {
+            return scenario
+                .resources
+                .iter()
+                .position(|resource| resource.name == *name)
+                .unwrap_or(0);
         }
-        let written = nearest.harm.request.and_then(|request| {
-            let program = &self.bases[0].plan.clients.get(request.client.index())?.program;
+        let written = harm.request.and_then(|request| {
+            let program = &self.original().plan.clients.get(request.client.index())?.program;
             program.iter().find_map(|op| match &op.kind {
                 OpKind::Write(write) if op.n == request.n => Some(write.to.index()),
                 _ => None,
@@ -143,124 +145,93 @@ impl Exploration {
         });
         written.unwrap_or(0)
     }
+}
 
-    /// From which length on the scenario's only pause does harm, if a shorter one does none.
-    fn pause_limit(&mut self) -> Option<Duration> {
-        let Base { scenario, plan, .. } = &self.bases[0];
-        let processes = plan.run_info.clients().chain(plan.run_info.nodes());
-        let mut pauses = processes.flat_map(|process| {
-            scenario.pauses(process.index()).iter().map(move |pause| (process, pause.length))
-        });
-        let (process, was) = pauses.next().filter(|_| pauses.next().is_none())?;
-        let longest = Some(self.bounds.longest.micros());
-        let first = Move::Resize { process, place: 0, was, length: was };
-        let mut sweep =
-            Sweep::new(Family { from: Instant::ZERO, last: Instant::ZERO, first, longest });
-        // The shortest length that is tried.
-        let least = if scenario.group.is_some() { 1000 } else { 1 };
-        while let Some((one, ran)) = sweep.next(&mut self.runner, &mut self.bases[0], &[]) {
-            if ran.harm.is_some() {
-                // A harm that any pause does has no limit.
-                return one.length().filter(|length| length.micros() > least);
-            }
+impl Task for Trial {
+    fn step(&mut self, records: u64) {
+        if !self.search.is_done() {
+            self.search.step(records);
+        } else if let Some(readers) = &mut self.readers
+            && !readers.is_done()
+            && self.search.stats.harmful + readers.stats.harmful == 0
+        {
+            readers.step(records);
+        } else {
+            self.result = self.evaluate();
+            self.is_done = true;
         }
-        None
+    }
+
+    fn is_done(&self) -> bool {
+        self.is_done
+    }
+
+    fn schedules(&self) -> u64 {
+        self.search.schedules()
     }
 }
 
 impl Trial {
-    /// Goes on exploring, as [`Exploration::step`] does.
-    pub fn step(&mut self, n_records: u64) -> bool {
-        self.exploration.step(n_records) || self.step_with_readers(n_records)
+    fn new(id: &'static str, title: String, purpose: Purpose, search: Search) -> Self {
+        Self { id, title, purpose, search, readers: None, is_done: false, result: None }
     }
 
-    /// Goes on with clients that read before they write, until that does harm. Returns whether there is more
-    /// to try.
-    pub fn step_with_readers(&mut self, n_records: u64) -> bool {
-        let does_harm = matches!(self.exploration.answer(), Answer::Lucky | Answer::Unsafe);
-        let readers = self.readers.as_mut().filter(|it| !does_harm && it.tried().harmful == 0);
-        readers.is_some_and(|it| it.step(n_records))
-    }
-
-    /// Its exploration, to go on with in another way.
-    pub const fn exploration(&mut self) -> &mut Exploration {
-        &mut self.exploration
-    }
-
-    /// The scenario with the remedy.
-    pub const fn scenario(&self) -> &Scenario {
-        &self.scenario
-    }
-
-    /// What came of it so far; none if it prevents harm only because somebody can no longer work, or if
-    /// what was taken away protects from nothing.
-    pub fn result(&mut self) -> Option<Tested> {
-        let conclusion = self.exploration.conclusion();
-        let tried = conclusion.tried;
-        let n = grouped(tried.schedules);
-        let does_harm = matches!(conclusion.answer, Answer::Lucky | Answer::Unsafe);
-        let harms_readers = self.readers.as_ref().is_some_and(|it| it.tried().harmful > 0);
-        let mut sentence = match conclusion.answer {
-            _ if self.without.is_some() && tried.harmful == 0 => return None,
-            _ if let Some(begins) = self.without => {
-                let verb = if tried.harmful == 1 { "does" } else { "do" };
-                format!("{begins}, {} of {n} schedules {verb} harm.", grouped(tried.harmful))
+    /// Returns `None` for a remedy that blocks a client, and for a safeguard that is not needed.
+    fn evaluate(&self) -> Option<Remedy> {
+        let conclusion = self.search.conclusion();
+        let Conclusion { answer, coverage, .. } = conclusion;
+        let mut sentence = match self.purpose {
+            Purpose::Prevent { pause_limit } => self.effect(conclusion, pause_limit)?,
+            Purpose::Unblock => {
+                format!("Everybody can work then. {}", self.effect(conclusion, None)?)
             }
+            Purpose::Weaken { .. } if coverage.harmful == 0 => return None,
+            Purpose::Weaken { condition } => {
+                let verb = if coverage.harmful == 1 { "does" } else { "do" };
+                let (harmful, total) = (grouped(coverage.harmful), grouped(coverage.schedules));
+                format!("{condition}, {harmful} of {total} schedules {verb} harm.")
+            }
+        };
+        let harms_readers = self.readers.as_ref().is_some_and(|search| search.stats.harmful > 0);
+        if harms_readers && !answer.is_harmful() {
+            sentence.push_str(" It is not enough if clients read before they write.");
+        }
+        Some(Remedy {
+            id: self.id,
+            title: self.title.clone(),
+            scenario: self.search.original().scenario.clone(),
+            answer,
+            sentence,
+            harmful_ppm: coverage.harmful * 1_000_000 / coverage.schedules,
+        })
+    }
+
+    fn effect(&self, conclusion: Conclusion, old_limit: Option<Duration>) -> Option<String> {
+        let Conclusion { answer, coverage, sentence, .. } = conclusion;
+        if answer.is_harmful()
+            && let Some(old) = old_limit
+            && let Some(new) = self.search.pause_limit().filter(|new| *new > old)
+        {
+            let (old, new) = (words::duration(old), words::duration(new));
+            return Some(format!("Only moves the limit for this pause, from {old} to {new}."));
+        }
+        let n = grouped(coverage.schedules);
+        Some(match answer {
             Answer::Blocked => return None,
-            Answer::Protected if tried.moves == 1 => format!(
+            Answer::Protected if coverage.moves == 1 => format!(
                 "Protects: none of {n} schedules does harm, with one disturbance at a time."
             ),
             Answer::Protected => format!("Protects: none of {n} schedules does harm."),
-            // Longer pauses were not tried.
-            Answer::NotKnown if tried.moves >= tried.bounds.moves => conclusion.sentence.clone(),
-            Answer::NotKnown if tried.moves == 0 => {
+            Answer::NotKnown if coverage.moves >= coverage.bounds.moves => sentence,
+            Answer::NotKnown if coverage.moves == 0 => {
                 format!("None of {n} schedules does harm. There are too many to try.")
             }
             Answer::NotKnown => format!(
-                "None of {n} schedules does harm. There are too many pairs of pauses, delays, losses and \
-                 crashes to try them all."
+                "None of {n} schedules does harm. There are too many pairs of pauses, delays, \
+                 losses and crashes to try them all."
             ),
-            Answer::Lucky | Answer::Unsafe => {
-                match (self.limit_before, self.exploration.pause_limit()) {
-                    (Some(before), Some(after)) if after > before => format!(
-                        "Only moves the limit for this pause, from {} to {}.",
-                        words::duration(before),
-                        words::duration(after)
-                    ),
-                    _ if conclusion.answer == Answer::Unsafe => {
-                        "Does not help: this run does harm.".to_owned()
-                    }
-                    _ => format!("Still does harm: {}", conclusion.sentence),
-                }
-            }
-        };
-        if self.unblocks {
-            sentence.insert_str(0, "Everybody can work then. ");
-        }
-        if harms_readers && !does_harm {
-            sentence.push_str(" It is not enough if clients read before they write.");
-        }
-        Some(Tested {
-            id: self.id,
-            title: self.title.clone(),
-            answer: conclusion.answer,
-            sentence,
-            patch: self.patch.clone(),
-            schedules: tried.schedules,
-            harmful: tried.harmful,
+            Answer::Unsafe => "Does not help: this run does harm.".to_owned(),
+            Answer::Lucky => format!("Still does harm: {sentence}"),
         })
     }
-}
-
-/// Puts what protects first, then that of which no harm is known, then what leaves the fewest
-/// harmful schedules.
-pub fn sort_remedies(tested: &mut [Tested]) {
-    tested.sort_by_key(|one| {
-        let rank = match one.answer {
-            Answer::Protected => 0,
-            Answer::NotKnown => 1,
-            _ => 2,
-        };
-        (rank, one.harmful * 1_000_000 / one.schedules.max(1))
-    });
 }

@@ -4,12 +4,12 @@ use serde_json::{Map, Value, json};
 
 use crate::scenario::{Scenario, print};
 
-/// How deep objects and lists are compared. Below, the whole value is replaced: an author may have
-/// written it in another form than the one that is printed.
+/// The depth below which values are replaced whole. A generic diff would not do: the patch must
+/// apply to the author's file, which may spell nested values differently from the printer.
 const DEPTH: u8 = 3;
 
-/// The operations that make one scenario the other.
-pub(super) fn difference(from: &Scenario, to: &Scenario) -> Value {
+/// Returns the operations that turn `from` into `to`.
+pub(super) fn diff(from: &Scenario, to: &Scenario) -> Value {
     let mut operations = Vec::new();
     compare(&print(from), &print(to), "", DEPTH, &mut operations);
     Value::Array(operations)
@@ -22,11 +22,11 @@ fn compare(from: &Value, to: &Value, path: &str, depth: u8, operations: &mut Vec
             compare_objects(from, to, path, depth, operations);
         }
         (Value::Array(from), Value::Array(to)) if depth > 0 && from.len() == to.len() => {
-            for (place, (from, to)) in from.iter().zip(to).enumerate() {
-                compare(from, to, &format!("{path}/{place}"), depth - 1, operations);
+            for (index, (from, to)) in from.iter().zip(to).enumerate() {
+                compare(from, to, &format!("{path}/{index}"), depth - 1, operations);
             }
         }
-        // To add what is there replaces it.
+        // `add` replaces an existing member.
         _ => operations.push(json!({ "op": "add", "path": path, "value": to })),
     }
 }

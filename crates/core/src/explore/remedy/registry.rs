@@ -1,7 +1,6 @@
-//! The remedies, one line each. A remedy changes a scenario as its author would, and says no where
-//! that cannot be done or changes nothing.
+//! Remedies for lock services. Each edits a scenario the way its author would.
 
-use crate::explore::remedy::protection::{depends_on_read, phrase};
+use crate::explore::remedy::safeguard::{depends_on_read, phrase};
 use crate::protocol::{CountedFrom, InFlight, LearnsOfLoss, ReleaseChecks, Ttl};
 use crate::resource::Check;
 use crate::scenario::{
@@ -10,30 +9,32 @@ use crate::scenario::{
 use crate::time::Duration;
 use crate::trace::words;
 
-/// Something that may prevent harm.
+/// A design change that may prevent harm.
 #[derive(Clone, Copy)]
-pub(super) struct Remedy {
-    /// Its name in results.
+pub(super) struct Candidate {
     pub(super) id: &'static str,
-    /// Changes the scenario; returns what was done, or none where there is nothing to do.
+    /// Edits the scenario and returns a title, or `None` if the change does not apply.
     pub(super) apply: fn(&mut Site<'_>) -> Option<String>,
 }
 
-/// Where harm was done.
+/// The scenario to edit and the location of its harm.
 pub(super) struct Site<'a> {
     pub(super) scenario: &'a mut Scenario,
-    /// The resource that was harmed, by its place.
+    /// The index of the harmed resource.
     pub(super) resource: usize,
-    /// The longest TTL; none: leases do not end.
+    /// The longest TTL, or `None` if leases never expire.
     pub(super) ttl: Option<Duration>,
 }
 
-pub(super) const fn remedy(id: &'static str, apply: fn(&mut Site<'_>) -> Option<String>) -> Remedy {
-    Remedy { id, apply }
+pub(super) const fn remedy(
+    id: &'static str,
+    apply: fn(&mut Site<'_>) -> Option<String>,
+) -> Candidate {
+    Candidate { id, apply }
 }
 
-/// The remedies for leases of a lock service. Their results are put in order afterwards.
-pub(super) const REMEDIES: &[Remedy] = &[
+/// Remedies for a design that does harm.
+pub(super) const REMEDIES: &[Candidate] = &[
     remedy("token", check_token),
     remedy("compare-and-set", compare_and_set),
     remedy("idempotency-key", idempotency_key),
@@ -46,24 +47,25 @@ pub(super) const REMEDIES: &[Remedy] = &[
     remedy("release-own", release_own),
 ];
 
-/// What may help where nobody does harm because somebody can never work.
-pub(super) const FOR_THE_BLOCKED: &[Remedy] =
-    &[remedy("leases-end", leases_end), remedy("newer-tokens", newer_tokens)];
+/// Remedies for a design that blocks a client.
+pub(super) const UNBLOCKING_REMEDIES: &[Candidate] =
+    &[remedy("leases-end", add_ttl), remedy("newer-tokens", newer_tokens)];
 
 impl Site<'_> {
     pub(super) fn resource(&mut self) -> &mut Resource {
         &mut self.scenario.resources[self.resource]
     }
 
-    /// Has the resource make this check, too; none if it does so already.
+    /// Adds a check to the resource and returns a title, or `None` if it already has that check.
     pub(super) fn check(&mut self, check: Check) -> Option<String> {
         let resource = self.resource();
         let old = resource.check.clone().unwrap_or_default();
         if old.has(check) {
             return None;
         }
-        let can_stay =
-            |it: &Check| !(it.is_nothing() || it.compares_tokens() && check.compares_tokens());
+        let can_stay = |existing: &Check| {
+            !(existing.is_nothing() || existing.compares_tokens() && check.compares_tokens())
+        };
         let kept = old.as_slice().iter().copied().filter(can_stay);
         resource.check = Some(kept.chain([check]).collect::<Vec<_>>().into());
         Some(words::capitalized(&format!("{} {}", resource.name, phrase(check)?)))
@@ -73,7 +75,7 @@ impl Site<'_> {
         self.resource().check.as_ref().is_some_and(|checks| checks.has(Check::External))
     }
 
-    /// Whether a step writes to the resource.
+    /// Returns a predicate for steps that write to the resource.
     fn writes_there(&self) -> impl Fn(&Step) -> bool + use<> {
         let name = self.scenario.resources[self.resource].name.clone();
         let is_first = self.resource == 0;
@@ -92,7 +94,7 @@ fn check_token(site: &mut Site<'_>) -> Option<String> {
     site.check(Check::Token)
 }
 
-fn leases_end(site: &mut Site<'_>) -> Option<String> {
+fn add_ttl(site: &mut Site<'_>) -> Option<String> {
     if site.ttl.is_some() {
         return None;
     }
@@ -115,32 +117,32 @@ fn compare_and_set(site: &mut Site<'_>) -> Option<String> {
     if site.is_external() {
         return None;
     }
-    let mut done = site.check(Check::Version)?;
+    let mut title = site.check(Check::Version)?;
     if read_first(site) {
-        done.push_str("; clients read first");
+        title.push_str("; clients read first");
     }
-    // Who compares versions computes what it writes from what it has read.
+    // Compare-and-set implies read-modify-write.
     let clients = site.scenario.clients.iter_mut();
     clients.for_each(|client| depends_on_read(&mut client.steps));
-    Some(done)
+    Some(title)
 }
 
-/// Has those who write read before, as most programs do. Returns whether anybody did not.
+/// Adds a read to each client that writes without reading. Returns whether any changed.
 pub(super) fn read_first(site: &mut Site<'_>) -> bool {
     let writes = site.writes_there();
     let name = site.resource().name.clone();
     let read = Action::Read { from: (site.resource > 0).then_some(name), served_by: None };
-    let mut is_new = false;
+    let mut changed = false;
     for client in &mut site.scenario.clients {
         let reads = |step: &Step| matches!(step.action, Action::Read { .. });
         if any(&client.steps, &writes) && !any(&client.steps, &reads) {
-            // What it writes was computed from what it found when it got the lock.
-            let after = client.steps.iter().position(is_acquire).map_or(0, |place| place + 1);
+            // Read right after acquiring the lock.
+            let after = client.steps.iter().position(is_acquire).map_or(0, |index| index + 1);
             client.steps.insert(after, Step { label: None, action: read.clone() });
-            is_new = true;
+            changed = true;
         }
     }
-    is_new
+    changed
 }
 
 fn idempotency_key(site: &mut Site<'_>) -> Option<String> {
@@ -163,7 +165,7 @@ fn keep_in_lock_store(site: &mut Site<'_>) -> Option<String> {
     Some("Keep the data in the lock service's own store".to_owned())
 }
 
-/// Lengths that people choose.
+/// Common TTLs, in seconds.
 const TTLS: [u64; 8] = [5, 10, 30, 60, 120, 600, 1800, 3600];
 
 fn longer_ttl(site: &mut Site<'_>) -> Option<String> {
@@ -174,12 +176,12 @@ fn longer_ttl(site: &mut Site<'_>) -> Option<String> {
 }
 
 fn renew(site: &mut Site<'_>) -> Option<String> {
-    let every = third(site.ttl?);
-    let mut is_new = false;
-    let usual = site.scenario.clone();
+    let every = renewal_interval(site.ttl?);
+    let mut changed = false;
+    let original = site.scenario.clone();
     for client in holders(site.scenario) {
         let renews =
-            lease_settings(&usual, &client.lease).renew_every.is_some_and(|old| old <= every);
+            lease_settings(&original, &client.lease).renew_every.is_some_and(|old| old <= every);
         let releases = any(&client.steps, &|step| matches!(step.action, Action::Release));
         if !renews {
             client.lease.renew_every = Some(Some(every));
@@ -187,20 +189,20 @@ fn renew(site: &mut Site<'_>) -> Option<String> {
         if !releases {
             client.steps.push(Step { label: None, action: Action::Release });
         }
-        is_new |= !renews || !releases;
+        changed |= !renews || !releases;
     }
-    is_new
+    changed
         .then(|| format!("Renew every {} and release after the last step", words::duration(every)))
 }
 
 fn check_first(site: &mut Site<'_>) -> Option<String> {
     let writes = site.writes_there();
     let check = Action::Check(CheckStep { how: CheckHow::Service, or: None });
-    let mut is_new = false;
+    let mut changed = false;
     for client in holders(site.scenario) {
-        is_new |= insert_before(&mut client.steps, &writes, &check);
+        changed |= insert_before(&mut client.steps, &writes, &check);
     }
-    is_new.then(|| "Check the lease right before writing".to_owned())
+    changed.then(|| "Check the lease right before writing".to_owned())
 }
 
 fn stop_in_time(site: &mut Site<'_>) -> Option<String> {
@@ -208,7 +210,7 @@ fn stop_in_time(site: &mut Site<'_>) -> Option<String> {
     let margin = Duration::from_micros(ttl.micros() / 5);
     let writes = site.writes_there();
     let check = Action::Check(CheckStep { how: CheckHow::Local, or: None });
-    let mut is_new = false;
+    let mut changed = false;
     for client in holders(site.scenario) {
         let old = client.lease;
         client.lease.safety_margin = old.safety_margin.max(Some(margin));
@@ -216,40 +218,40 @@ fn stop_in_time(site: &mut Site<'_>) -> Option<String> {
         client.lease.learns_of_loss = old.learns_of_loss.max(Some(LearnsOfLoss::Deadline));
         client.lease.in_flight = Some(InFlight::Cancel);
         // Without renewals it would stop before its work is done.
-        client.lease.renew_every = Some(old.renew_every.flatten().or(Some(third(ttl))));
-        is_new |= client.lease != old;
-        is_new |= insert_before(&mut client.steps, &writes, &check);
+        client.lease.renew_every = Some(old.renew_every.flatten().or(Some(renewal_interval(ttl))));
+        changed |= client.lease != old;
+        changed |= insert_before(&mut client.steps, &writes, &check);
     }
-    is_new.then(|| format!("Renew, and stop {} before expiry", words::duration(margin)))
+    changed.then(|| format!("Renew, and stop {} before expiry", words::duration(margin)))
 }
 
 fn cancel_on_loss(site: &mut Site<'_>) -> Option<String> {
-    let mut is_new = false;
+    let mut changed = false;
     for client in holders(site.scenario) {
         let old = client.lease;
         client.lease.learns_of_loss = Some(LearnsOfLoss::Event);
         client.lease.in_flight = Some(InFlight::Cancel);
-        is_new |= client.lease != old;
+        changed |= client.lease != old;
     }
-    is_new.then(|| "Cancel the work as soon as the loss of the lease is known".to_owned())
+    changed.then(|| "Cancel the work as soon as the loss of the lease is known".to_owned())
 }
 
 fn release_own(site: &mut Site<'_>) -> Option<String> {
-    let mut is_new = false;
+    let mut changed = false;
     for client in holders(site.scenario) {
-        is_new |= client.lease.release_checks == Some(ReleaseChecks::Nothing);
+        changed |= client.lease.release_checks == Some(ReleaseChecks::Nothing);
         client.lease.release_checks = Some(ReleaseChecks::Grant);
     }
-    is_new.then(|| "Release the lease only if it is still one's own".to_owned())
+    changed.then(|| "Release the lease only if it is still one's own".to_owned())
 }
 
-/// A third, so that two renewals can be lost; in whole seconds where there are some.
-fn third(ttl: Duration) -> Duration {
+/// Returns a third of the TTL, which tolerates lost renewals, rounded down to seconds if possible.
+fn renewal_interval(ttl: Duration) -> Duration {
     let millis = ttl.micros() / 3000;
     Duration::from_millis(if millis > 1000 { millis / 1000 * 1000 } else { millis.max(1) })
 }
 
-/// The clients that ask for the lock.
+/// Returns the clients that acquire the lock.
 fn holders(scenario: &mut Scenario) -> impl Iterator<Item = &mut Client> {
     scenario.clients.iter_mut().filter(|client| any(&client.steps, &is_acquire))
 }
@@ -258,29 +260,30 @@ fn is_acquire(step: &Step) -> bool {
     matches!(step.action, Action::Acquire { .. } | Action::TryAcquire { .. })
 }
 
-/// Whether a program has such a step, perhaps in a repeat.
-fn any(steps: &[Step], is: &dyn Fn(&Step) -> bool) -> bool {
+/// Returns whether any step matches, including steps inside repeats.
+fn any(steps: &[Step], predicate: &dyn Fn(&Step) -> bool) -> bool {
     steps.iter().any(|step| match &step.action {
-        Action::Repeat { steps, .. } => any(steps, is),
-        _ => is(step),
+        Action::Repeat { steps, .. } => any(steps, predicate),
+        _ => predicate(step),
     })
 }
 
-/// Puts a step before each of these that does not have it already.
-fn insert_before(steps: &mut Vec<Step>, is: &dyn Fn(&Step) -> bool, new: &Action) -> bool {
-    let mut is_new = false;
-    let mut place = 0;
-    while place < steps.len() {
-        if let Action::Repeat { steps: inner, .. } = &mut steps[place].action {
-            is_new |= insert_before(inner, is, new);
-        } else if is(&steps[place]) && (place == 0 || steps[place - 1].action != *new) {
-            steps.insert(place, Step { label: None, action: new.clone() });
-            place += 1;
-            is_new = true;
+/// Inserts `new` before each matching step, unless it is already there. Returns whether anything
+/// changed.
+fn insert_before(steps: &mut Vec<Step>, predicate: &dyn Fn(&Step) -> bool, new: &Action) -> bool {
+    let mut changed = false;
+    let mut index = 0;
+    while index < steps.len() {
+        if let Action::Repeat { steps: inner, .. } = &mut steps[index].action {
+            changed |= insert_before(inner, predicate, new);
+        } else if predicate(&steps[index]) && (index == 0 || steps[index - 1].action != *new) {
+            steps.insert(index, Step { label: None, action: new.clone() });
+            index += 1;
+            changed = true;
         }
-        place += 1;
+        index += 1;
     }
-    is_new
+    changed
 }
 
 #[cfg(test)]
@@ -289,7 +292,7 @@ mod tests {
     use crate::lease::System;
 
     #[test]
-    fn data_is_kept_in_the_lock_services_store_only_where_that_can_guard_it() {
+    fn lock_store_is_offered_only_if_it_can_guard_writes() {
         for system in System::ALL {
             let mut scenario = Scenario::default();
             scenario.service.system = *system;

@@ -1,12 +1,12 @@
-//! What protects a design: a check without which other schedules do harm.
+//! Weakens a design, to find out which safeguards it depends on.
 
-use crate::explore::remedy::group;
+use crate::explore::remedy::raft;
 use crate::explore::remedy::registry::{Site, read_first};
 use crate::resource::{Check, Checks};
 use crate::scenario::{Action, Scenario, Step};
 use crate::trace::words;
 
-/// What a resource does that makes this check; none for what protects nobody.
+/// Describes a check as a verb phrase, or returns `None` if it offers no protection.
 pub(super) const fn phrase(check: Check) -> Option<&'static str> {
     Some(match check {
         Check::Token | Check::TokenOneWriter => "checks the token",
@@ -17,15 +17,18 @@ pub(super) const fn phrase(check: Check) -> Option<&'static str> {
     })
 }
 
-/// The scenario with writers that read before they write, where a token check is all that protects it and
-/// nobody reads: most programs do, and a token cannot tell that what they have read is outdated.
+/// Turns blind writes into read-modify-writes if only a token check guards them. Most real programs
+/// read first, and a token does not reveal that the value they read is stale.
 pub(super) fn with_reads(scenario: &Scenario) -> Option<Scenario> {
-    let is_open = |checks: &Checks| {
-        checks.as_slice().iter().any(|it| it.compares_tokens()) && !checks.has(Check::Version)
+    let is_token_only = |checks: &Checks| {
+        checks.as_slice().iter().any(|other| other.compares_tokens()) && !checks.has(Check::Version)
     };
-    let place = scenario.resources.iter().position(|it| it.check.as_ref().is_some_and(is_open))?;
+    let index = scenario
+        .resources
+        .iter()
+        .position(|resource| resource.check.as_ref().is_some_and(is_token_only))?;
     let mut changed = scenario.clone();
-    let mut site = Site { scenario: &mut changed, resource: place, ttl: None };
+    let mut site = Site { scenario: &mut changed, resource: index, ttl: None };
     if scenario.group.is_some() || !read_first(&mut site) {
         return None;
     }
@@ -33,7 +36,7 @@ pub(super) fn with_reads(scenario: &Scenario) -> Option<Scenario> {
     Some(changed)
 }
 
-/// What is written was computed from what was read.
+/// Marks every write as computed from the preceding read.
 pub(super) fn depends_on_read(steps: &mut [Step]) {
     for step in steps {
         match &mut step.action {
@@ -44,17 +47,17 @@ pub(super) fn depends_on_read(steps: &mut [Step]) {
     }
 }
 
-/// The scenario without each of its checks, with the check's word and what the resource does.
-pub(super) fn taken_away(scenario: &Scenario) -> Vec<(&'static str, String, Scenario)> {
-    let mut found = group::taken_away(scenario);
-    for (place, resource) in scenario.resources.iter().enumerate() {
+/// Returns each safeguard's id and title, and the scenario without it.
+pub(super) fn removals(scenario: &Scenario) -> Vec<(&'static str, String, Scenario)> {
+    let mut found = raft::removals(scenario);
+    for (index, resource) in scenario.resources.iter().enumerate() {
         let checks = resource.check.iter().flat_map(Checks::as_slice).copied();
         for (check, phrase) in checks.filter_map(|check| Some((check, phrase(check)?))) {
             let mut without = scenario.clone();
             let others = resource.check.iter().flat_map(Checks::as_slice).copied();
-            let others: Vec<Check> = others.filter(|it| *it != check).collect();
-            without.resources[place].check = Some(match others[..] {
-                // Who recognizes repetitions by their key, and no more, is usually an outside API.
+            let others: Vec<Check> = others.filter(|other| *other != check).collect();
+            without.resources[index].check = Some(match others[..] {
+                // A resource that only checks idempotency keys is usually an external API.
                 [] if check == Check::IdempotencyKey => Check::External.into(),
                 [] => Check::None.into(),
                 _ => others.into(),

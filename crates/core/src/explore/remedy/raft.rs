@@ -1,66 +1,65 @@
-//! The remedies for a group of replicas, one line each.
+//! Remedies and safeguards for Raft groups.
 
-use crate::explore::remedy::registry::{Remedy, Site, remedy};
+use crate::explore::remedy::registry::{Candidate, Site, remedy};
 use crate::protocol::{ReadMode, SafetyRule};
 use crate::resource::Check;
 use crate::scenario::{Group, MAX_RATE_PPM, Scenario};
 
-/// All of them. Their results are put in order afterwards.
-pub(super) const REMEDIES: &[Remedy] = &[
-    remedy("read-index", ask_majority),
-    remedy("lease", look_at_clock),
+pub(super) const REMEDIES: &[Candidate] = &[
+    remedy("read-index", use_read_index),
+    remedy("lease", use_lease),
     remedy("check-each-read", check_each_read),
     remedy("every-rule", keep_every_rule),
     remedy("drift-allowance", allow_more_drift),
     remedy("token", check_term),
 ];
 
-const ASKS_MAJORITY: &str = "The leader asks a majority before each answer";
-const LOOKS_AT_CLOCK: &str = "The leader answers only while its lease runs, by its own clock";
+const READ_INDEX_TITLE: &str = "The leader asks a majority before each answer";
+const LEASE_TITLE: &str = "The leader answers only while its lease runs, by its own clock";
 
-/// The group, if clients read from it.
+/// Returns the group if clients read from its register.
 fn register<'a>(site: &'a mut Site<'_>) -> Option<&'a mut Group> {
     site.scenario.group.as_mut().filter(|group| group.writes_to.is_none())
 }
 
-fn ask_majority(site: &mut Site<'_>) -> Option<String> {
+fn use_read_index(site: &mut Site<'_>) -> Option<String> {
     let group = register(site)?;
     if matches!(group.reads.unwrap_or_default(), ReadMode::ReadIndex | ReadMode::Log) {
         return None;
     }
     group.reads = Some(ReadMode::ReadIndex);
-    Some(ASKS_MAJORITY.to_owned())
+    Some(READ_INDEX_TITLE.to_owned())
 }
 
-fn look_at_clock(site: &mut Site<'_>) -> Option<String> {
+fn use_lease(site: &mut Site<'_>) -> Option<String> {
     let group = register(site)?;
     if !matches!(group.reads, Some(ReadMode::LeaseWithoutClock | ReadMode::Local)) {
         return None;
     }
     group.reads = Some(ReadMode::Lease);
-    Some(LOOKS_AT_CLOCK.to_owned())
+    Some(LEASE_TITLE.to_owned())
 }
 
 fn check_each_read(site: &mut Site<'_>) -> Option<String> {
     let group = site.scenario.group.as_mut()?;
     let before = group.without.len();
     group.without.retain(|rule| *rule != SafetyRule::CheckForEachRead);
-    (group.without.len() < before).then(|| said(SafetyRule::CheckForEachRead).to_owned())
+    (group.without.len() < before).then(|| rule_title(SafetyRule::CheckForEachRead).to_owned())
 }
 
 fn keep_every_rule(site: &mut Site<'_>) -> Option<String> {
     let group = site.scenario.group.as_mut()?;
-    // One that has a remedy of its own need not be tried twice.
+    // That rule has its own remedy.
     if group.without.iter().all(|rule| *rule == SafetyRule::CheckForEachRead) {
         return None;
     }
-    let left_out = std::mem::take(&mut group.without);
-    let [rule] = left_out[..] else { return Some("Keep every safety rule".to_owned()) };
-    Some(said(rule).to_owned())
+    let disabled = std::mem::take(&mut group.without);
+    let [rule] = disabled[..] else { return Some("Keep every safety rule".to_owned()) };
+    Some(rule_title(rule).to_owned())
 }
 
-/// What a group does that keeps this rule.
-pub(in crate::explore) const fn said(rule: SafetyRule) -> &'static str {
+/// Describes the behavior that a safety rule requires.
+pub(in crate::explore) const fn rule_title(rule: SafetyRule) -> &'static str {
     match rule {
         SafetyRule::VoteRefusal => "Whoever hears a leader votes for nobody else",
         SafetyRule::QuietRestart => {
@@ -75,12 +74,13 @@ pub(in crate::explore) const fn said(rule: SafetyRule) -> &'static str {
 }
 
 fn allow_more_drift(site: &mut Site<'_>) -> Option<String> {
-    let most = MAX_RATE_PPM.unsigned_abs();
-    let group = site.scenario.group.as_mut().filter(|it| it.reads == Some(ReadMode::Lease))?;
-    if group.drift_allowance_ppm.is_some_and(|allowed| allowed >= most) {
+    let max = MAX_RATE_PPM.unsigned_abs();
+    let group =
+        site.scenario.group.as_mut().filter(|group| group.reads == Some(ReadMode::Lease))?;
+    if group.drift_allowance_ppm.is_some_and(|allowed| allowed >= max) {
         return None;
     }
-    group.drift_allowance_ppm = Some(most);
+    group.drift_allowance_ppm = Some(max);
     Some("Allow for 50 % drift: a shorter lease".to_owned())
 }
 
@@ -90,9 +90,9 @@ fn check_term(site: &mut Site<'_>) -> Option<String> {
     Some(format!("{} checks the term", crate::trace::words::capitalized(&site.resource().name)))
 }
 
-/// A group without what may protect it, each with a word for it and what it does.
-pub(super) fn taken_away(scenario: &Scenario) -> Vec<(&'static str, String, Scenario)> {
-    let Some(group) = scenario.group.as_ref().filter(|it| it.writes_to.is_none()) else {
+/// Returns each safeguard's id and title, and the scenario without it.
+pub(super) fn removals(scenario: &Scenario) -> Vec<(&'static str, String, Scenario)> {
+    let Some(group) = scenario.group.as_ref().filter(|group| group.writes_to.is_none()) else {
         return Vec::new();
     };
     let with = |change: &dyn Fn(&mut Group)| {
@@ -103,14 +103,14 @@ pub(super) fn taken_away(scenario: &Scenario) -> Vec<(&'static str, String, Scen
     let without_clock = with(&|group| group.reads = Some(ReadMode::LeaseWithoutClock));
     match group.reads.unwrap_or_default() {
         ReadMode::ReadIndex | ReadMode::Log => {
-            vec![("read-index", ASKS_MAJORITY.to_owned(), without_clock)]
+            vec![("read-index", READ_INDEX_TITLE.to_owned(), without_clock)]
         }
         ReadMode::Lease => {
             let kept = SafetyRule::ALL.into_iter().filter(|rule| !group.without.contains(rule));
             let rules = kept.map(|rule| {
-                (rule.word(), said(rule).to_owned(), with(&|group| group.without.push(rule)))
+                (rule.word(), rule_title(rule).to_owned(), with(&|group| group.without.push(rule)))
             });
-            [("lease", LOOKS_AT_CLOCK.to_owned(), without_clock)].into_iter().chain(rules).collect()
+            [("lease", LEASE_TITLE.to_owned(), without_clock)].into_iter().chain(rules).collect()
         }
         ReadMode::LeaseWithoutClock | ReadMode::Local => Vec::new(),
     }

@@ -1,0 +1,105 @@
+//! Ranks and shrinks harmful schedules.
+
+use crate::explore::harness::Harness;
+use crate::explore::moves::Move;
+use crate::explore::runner::{RunSummary, Runner};
+use crate::explore::search::Baseline;
+use crate::property::Found;
+use crate::scenario::Scenario;
+use crate::time::{Duration, Instant};
+
+/// Lengths are rounded to whole milliseconds if that preserves the harm.
+const MILLISECOND: u64 = 1000;
+const SECOND: u64 = 1_000_000;
+
+/// A schedule that does harm.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Counterexample {
+    pub(super) baseline: Baseline,
+    pub(super) moves: Vec<Move>,
+    pub(super) harm: Found,
+}
+
+impl Counterexample {
+    /// Returns a sort key for the distance from the original scenario: the number of changes, their
+    /// rarity, the number of new faults, then their size. Removing the scenario's own faults counts
+    /// as one change.
+    ///
+    /// Extending a pause therefore beats adding one, however short. If two events coincide, a
+    /// one-microsecond pause can reorder them, but that explains nothing.
+    pub(super) fn distance(&self) -> (usize, u8, usize, Duration, &[Move]) {
+        let n = self.moves.len() + self.baseline as usize;
+        let rarity = self.moves.iter().map(Move::rarity).sum();
+        let magnitude = self.moves.iter().fold(Duration::ZERO, |sum, mv| sum + mv.magnitude());
+        let is_new = |mv: &&Move| !matches!(mv, Move::Resize { .. });
+        let n_new = self.moves.iter().filter(is_new).count();
+        (n, rarity, n_new, magnitude, &self.moves)
+    }
+
+    /// Returns whether a move shortens one of the scenario's pauses. Sweeps find the shortest
+    /// length first, which is the largest change, so such a schedule must be shrunk before it is
+    /// ranked.
+    pub(super) fn shortens_pause(&self) -> bool {
+        self.moves.iter().any(|mv| matches!(mv, Move::Resize { was, length, .. } if length < was))
+    }
+
+    /// Minimizes each move by bisection, then rounds its length.
+    pub(super) fn shrink(&mut self, runner: &mut Runner, harness: &mut Harness) {
+        for index in 0..self.moves.len() {
+            let Some(length) = self.moves[index].length().map(Duration::micros) else { continue };
+            // Shrink an existing pause toward its original length, and anything else toward zero.
+            let target = match self.moves[index] {
+                Move::Resize { was, .. } => was.micros(),
+                _ => MILLISECOND.min(length),
+            };
+            let (mut harmless, mut harmful) = (target, length);
+            if self.try_length(runner, harness, index, target) {
+                continue;
+            }
+            while harmless.abs_diff(harmful) > 1 {
+                let middle = harmless.midpoint(harmful);
+                if self.try_length(runner, harness, index, middle) {
+                    harmful = middle;
+                } else {
+                    harmless = middle;
+                }
+            }
+            let round = match harmless < harmful {
+                true => harmful.div_ceil(MILLISECOND) * MILLISECOND,
+                false => harmful / MILLISECOND * MILLISECOND,
+            };
+            self.try_length(runner, harness, index, round);
+        }
+    }
+
+    /// Changes a move's length if that preserves the kind of harm, and returns whether it did.
+    fn try_length(
+        &mut self,
+        runner: &mut Runner,
+        harness: &mut Harness,
+        index: usize,
+        length: u64,
+    ) -> bool {
+        let mut moves = self.moves.clone();
+        moves[index] = moves[index].with_length(length);
+        let RunSummary { harm, .. } = runner.run(harness, &moves);
+        let Some(harm) = harm.filter(|harm| harm.id == self.harm.id && length > 0) else {
+            return false;
+        };
+        (self.moves, self.harm) = (moves, harm);
+        true
+    }
+
+    /// Converts the schedule to a scenario that ends shortly after the harm.
+    pub(super) fn scenario(&self, harness: &Harness) -> Scenario {
+        let original_end = harness.scenario.until;
+        if self.moves.is_empty() && self.harm.at <= harness.ends {
+            return harness.scenario.clone();
+        }
+        let mut scenario = harness.edited(&self.moves);
+        let end = self.harm.at.micros() + self.harm.at.micros() / 10;
+        let end = Instant::from_micros(end.div_ceil(SECOND) * SECOND);
+        scenario.until = original_end.max(Some(end)).min(scenario.until);
+        scenario
+    }
+}

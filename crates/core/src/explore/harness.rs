@@ -1,0 +1,360 @@
+//! Applies moves directly to a compiled plan, which is much faster than recompiling the scenario
+//! for every schedule.
+
+use crate::client::OpKind;
+use crate::explore::moves::{Move, Start, cut_links};
+use crate::explore::runner::Starved;
+use crate::explore::strategy::Strategy;
+use crate::id::ProcessId;
+use crate::kernel::{FaultKind, FaultSetup, Label, MessageFault, PauseSetup, Thread};
+use crate::property::Report;
+use crate::raft::ReplicaStart;
+use crate::scenario::{Coordinator, Errors, Plan, Rest, Scenario, compile, service_fault};
+use crate::time::{Duration, Instant};
+use crate::trace::PauseInfo;
+
+/// A scenario with a plan that moves can be applied to.
+#[derive(Clone, Debug)]
+pub(super) struct Harness {
+    pub(super) scenario: Scenario,
+    /// The plan, including the most recently applied moves.
+    pub(super) plan: Plan,
+    /// The condition for ending a run early.
+    pub(super) rest: Rest,
+    /// The scenario's own end time. The search runs past it.
+    pub(super) ends: Instant,
+    pub(super) strategy: Strategy,
+    /// The progress that clients are expected to make.
+    pub(super) goals: Starved,
+    snapshot: Snapshot,
+}
+
+/// The original values of everything that moves change.
+#[derive(Clone, Debug)]
+struct Snapshot {
+    until: Instant,
+    last_fault: Instant,
+    pauses: Vec<PauseSetup>,
+    pause_infos: Vec<PauseInfo>,
+    message_faults: Vec<(Label, MessageFault)>,
+    pins: Vec<Vec<(u16, u16)>>,
+    n_faults: usize,
+    n_service_faults: usize,
+    rates_ppm: Vec<i32>,
+    replicas: Vec<ReplicaStart>,
+}
+
+impl Harness {
+    /// Compiles the scenario and extends it until every client can finish.
+    pub(super) fn new(scenario: Scenario) -> Result<Self, Errors> {
+        let mut plan = compile(&scenario)?.plan;
+        let ends = plan.until();
+        let strategy = Strategy::of(&plan);
+        let (goals, last_fault) = if strategy.checks_progress {
+            (goals(&plan), plan.kernel.faults.iter().map(fault_end).max().unwrap_or_default())
+        } else {
+            Default::default()
+        };
+        plan.kernel.until = completion_time(&plan).max(plan.kernel.until).max(last_fault);
+        let snapshot = Snapshot {
+            until: plan.kernel.until,
+            last_fault,
+            pauses: plan.kernel.pauses.clone(),
+            pause_infos: plan.run_info.pauses.clone(),
+            message_faults: plan.kernel.message_faults.clone(),
+            pins: plan.clients.iter().map(|client| client.pins.clone()).collect(),
+            n_faults: plan.kernel.faults.len(),
+            n_service_faults: plan.coordinator.lock().map_or(0, |service| service.faults.len()),
+            rates_ppm: plan.kernel.processes.iter().map(|process| process.rate_ppm).collect(),
+            replicas: plan.coordinator.raft().map_or_else(Vec::new, |group| group.replicas.clone()),
+        };
+        let rest = Rest { last_fault, patience: patience(&plan) };
+        Ok(Self { scenario, plan, rest, ends, strategy, goals, snapshot })
+    }
+
+    /// Resets the plan and applies `moves` to it.
+    pub(super) fn apply(&mut self, moves: &[Move]) {
+        let Self { plan, snapshot, .. } = self;
+        plan.kernel.until = snapshot.until;
+        plan.kernel.pauses.clone_from(&snapshot.pauses);
+        plan.run_info.pauses.clone_from(&snapshot.pause_infos);
+        plan.kernel.message_faults.clone_from(&snapshot.message_faults);
+        plan.kernel.faults.truncate(snapshot.n_faults);
+        for (client, pins) in plan.clients.iter_mut().zip(&snapshot.pins) {
+            client.pins.clone_from(pins);
+        }
+        for (process, rate) in plan.kernel.processes.iter_mut().zip(&snapshot.rates_ppm) {
+            process.rate_ppm = *rate;
+        }
+        match &mut plan.coordinator {
+            Coordinator::Lock(service) => service.faults.truncate(snapshot.n_service_faults),
+            Coordinator::Raft(group) => group.replicas.clone_from(&snapshot.replicas),
+        }
+        self.rest.last_fault = snapshot.last_fault;
+        for mv in moves {
+            self.add(mv);
+        }
+    }
+
+    /// Returns the scenario that is equivalent to the plan with `moves` applied.
+    pub(super) fn edited(&self, moves: &[Move]) -> Scenario {
+        let mut scenario = self.scenario.clone();
+        for mv in moves {
+            mv.edit(&mut scenario, &self.plan.run_info);
+        }
+        scenario.until =
+            Some(moves.iter().fold(self.snapshot.until, |end, mv| end + self.extension(mv)));
+        scenario
+    }
+
+    /// Runs a variation of the scenario until every client can finish.
+    pub(super) fn report(&self, variation: &Scenario) -> Option<Report> {
+        let mut plan = compile(variation).ok()?.plan;
+        plan.kernel.until = self.snapshot.until;
+        Some(plan.run().report)
+    }
+
+    /// Returns the extra time that clients may need to finish after a move.
+    fn extension(&self, mv: &Move) -> Duration {
+        match *mv {
+            // A restarted client runs its program again.
+            Move::Crash { process, restart_after: Some(_), .. } => {
+                mv.magnitude() + turn_time(&self.plan, process)
+            }
+            _ => mv.magnitude(),
+        }
+    }
+
+    fn add(&mut self, mv: &Move) {
+        self.plan.kernel.until = self.plan.kernel.until + self.extension(mv);
+        match *mv {
+            Move::Resize { process, index, length, .. } => {
+                let first =
+                    self.plan.kernel.pauses.partition_point(|pause| pause.process < process);
+                self.plan.kernel.pauses[first + usize::from(index)].length = length;
+            }
+            Move::Pause { process, start, length } => self.pause(process, start, length, false),
+            Move::Delay { message, by } => {
+                self.message_fault(message.label(), MessageFault::Delay(by));
+            }
+            Move::Drop { message } => self.message_fault(message.label(), MessageFault::Drop),
+            Move::Duplicate { message, after } => {
+                self.message_fault(message.label(), MessageFault::Duplicate(after));
+            }
+            Move::Crash { process, at, restart_after } => {
+                let kind = FaultKind::Crash(process, restart_after);
+                self.fault(FaultSetup { at, length: None, kind });
+            }
+            Move::Service { fault, node, at, length, by } => {
+                let Some(fault) = self.scenario.service.system.fault(fault) else { return };
+                for setup in service_fault(fault, node, at, length, by.unwrap_or_default()) {
+                    if let FaultKind::Told(_) = setup.kind
+                        && let Coordinator::Lock(service) = &mut self.plan.coordinator
+                    {
+                        let number = self.plan.kernel.faults.len() as u16;
+                        service.faults.push((number, fault.word));
+                    }
+                    self.fault(setup);
+                }
+            }
+            Move::Cut { at, length, .. } | Move::Isolate { at, length, .. } => {
+                for [a, b] in cut_links(mv, &self.plan.run_info) {
+                    let kind = FaultKind::Cut(vec![(a, b), (b, a)]);
+                    self.fault(FaultSetup { at, length: Some(length), kind });
+                }
+            }
+            Move::Suspend { replica, at, length } => {
+                self.pause(replica, Start::At(at), length, true)
+            }
+            Move::Drift { replica, rate_ppm, .. } => {
+                self.plan.kernel.processes[replica.index()].rate_ppm = rate_ppm;
+            }
+            Move::Transfer { at, from, to } => {
+                if let Coordinator::Raft(group) = &mut self.plan.coordinator {
+                    group.replicas[from.index() - self.plan.run_info.n_clients].transfer =
+                        Some((at, to));
+                }
+            }
+        }
+    }
+
+    /// Inserts a pause where the compiler would: after the process's other pauses. This renumbers
+    /// the pauses of later processes.
+    fn pause(&mut self, process: ProcessId, start: Start, length: Duration, stops_clock: bool) {
+        let plan = &mut self.plan;
+        let index = plan.kernel.pauses.partition_point(|pause| pause.process <= process);
+        let number = index as u16;
+        for (_, pause) in plan.clients.iter_mut().flat_map(|client| &mut client.pins) {
+            *pause += u16::from(*pause >= number);
+        }
+        let at = match start {
+            Start::At(at) => Some(at),
+            Start::After(step) => {
+                let pins = &mut plan.clients[process.index()].pins;
+                let pin = (step.0, number);
+                pins.insert(pins.partition_point(|other| *other < pin), pin);
+                None
+            }
+        };
+        let (scope, slices) = (Thread::Any, None);
+        let setup = PauseSetup { process, at, length, scope, stops_clock, slices };
+        plan.kernel.pauses.insert(index, setup);
+        let info = PauseInfo {
+            process,
+            place: plan.run_info.pauses.iter().filter(|pause| pause.process == process).count(),
+            cause: "gc",
+            scope,
+            pinned: at.is_none(),
+            stops_clock,
+            slices,
+        };
+        plan.run_info.pauses.insert(index, info);
+    }
+
+    fn message_fault(&mut self, label: Label, fault: MessageFault) {
+        let faults = &mut self.plan.kernel.message_faults;
+        faults.insert(faults.partition_point(|(named, _)| *named <= label), (label, fault));
+    }
+
+    fn fault(&mut self, setup: FaultSetup) {
+        if self.strategy.checks_progress {
+            self.rest.last_fault = self.rest.last_fault.max(fault_end(&setup));
+        }
+        self.plan.kernel.faults.push(setup);
+    }
+}
+
+fn fault_end(fault: &FaultSetup) -> Instant {
+    let length = match fault.kind {
+        FaultKind::Crash(_, restart_after) => restart_after.or(fault.length),
+        _ => fault.length,
+    };
+    fault.at + length.unwrap_or_default()
+}
+
+/// Returns the clients whose programs acquire the lock or write.
+fn goals(plan: &Plan) -> Starved {
+    let mut goals = Starved::default();
+    for (client, settings) in plan.run_info.clients().zip(&plan.clients) {
+        for op in &settings.program {
+            match op.kind {
+                OpKind::Acquire { .. } | OpKind::TryAcquire { .. } => goals.lock.insert(client),
+                OpKind::Write(_) => goals.write.insert(client),
+                _ => {}
+            }
+        }
+    }
+    goals
+}
+
+/// Returns the time by which the clients can finish in turn, even if every lease has to expire.
+fn completion_time(plan: &Plan) -> Instant {
+    let begin = plan.clients.iter().map(|client| {
+        let named = client.program.iter().filter_map(|op| match op.kind {
+            OpKind::WaitUntil(at) => Some(at),
+            _ => None,
+        });
+        named.max().unwrap_or_default().max(client.starts)
+    });
+    let begin = begin.max().unwrap_or_default();
+    let pauses = plan.kernel.pauses.iter().map(|pause| pause.length);
+    let works = plan.run_info.clients().map(|client| turn_time(plan, client));
+    works.chain(pauses).fold(begin, |end, length| end + length)
+}
+
+/// Returns the longest wait for a lease to expire, plus one attempt to acquire it.
+fn patience(plan: &Plan) -> Duration {
+    let attempts = plan.clients.iter().map(|client| {
+        let intervals = client.program.iter().filter_map(|op| match op.kind {
+            OpKind::Acquire { retry_every, .. } => retry_every,
+            _ => None,
+        });
+        intervals.max().unwrap_or_default().max(client.lease.retry.interval)
+            + client.lease.retry.timeout
+    });
+    plan.coordinator.failover_time(plan.ttl) + attempts.max().unwrap_or_default()
+}
+
+/// Returns the longest time a client takes without contention, including its lease's expiry.
+fn turn_time(plan: &Plan, client: ProcessId) -> Duration {
+    let ttl = plan.clients.get(client.index()).and_then(|settings| settings.lease.ttl.length());
+    plan.coordinator.failover_time(ttl) + program_time(plan, client)
+}
+
+/// Returns the longest time from pausing the holder until its successor finishes.
+pub(super) fn takeover_time(plan: &Plan) -> Duration {
+    let longest = plan.run_info.clients().map(|client| program_time(plan, client)).max();
+    plan.coordinator.failover_time(plan.ttl) + longest.unwrap_or_default()
+}
+
+/// Returns the longest time a client's steps take without contention.
+fn program_time(plan: &Plan, client: ProcessId) -> Duration {
+    let Some(settings) = plan.clients.get(client.index()) else { return Duration::ZERO };
+    let round_trip = plan.kernel.one_way.iter().max().copied().unwrap_or_default().times(2);
+    let mut last_round = Duration::ZERO;
+    let steps = settings.program.iter().map(|op| match op.kind {
+        OpKind::Work(length) | OpKind::Wait(length) => length,
+        OpKind::RoundsBegin { .. } => {
+            last_round = Duration::ZERO;
+            Duration::ZERO
+        }
+        OpKind::RoundDue { after, .. } => {
+            after.saturating_sub(std::mem::replace(&mut last_round, after))
+        }
+        OpKind::Acquire { retry_every, .. } => {
+            retry_every.unwrap_or(settings.lease.retry.interval) + round_trip
+        }
+        _ => round_trip,
+    });
+    steps.fold(Duration::ZERO, |sum, length| sum + length)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::explore::families::{Family, families};
+    use crate::explore::runner::Runner;
+    use crate::explore::{Clocks, Options};
+    use crate::scenario::{Document, gallery, simulate};
+
+    #[test]
+    fn applying_moves_to_the_plan_matches_editing_the_scenario() {
+        let options =
+            Options { resets_tokens: true, clocks: Some(Clocks::BAD), ..Options::default() };
+        let mut kinds = std::collections::BTreeSet::new();
+        for entry in gallery() {
+            let document = Document::parse(entry.json).unwrap();
+            let variants = document.variants.iter().map(|variant| &variant.scenario);
+            for scenario in variants.chain([&document.scenario]) {
+                let mut harness = Harness::new(scenario.clone()).unwrap();
+                let bounds = options.bounds(scenario).unwrap();
+                let all =
+                    families(&mut Runner::default(), &mut harness, &[], Instant::ZERO, &bounds);
+                // Pairs exercise two insertions into the same list.
+                for pair in all.chunks(2).step_by(all.len() / 16 + 1).chain(all.rchunks(2).take(1))
+                {
+                    let resize = |(family, micros): (&Family, u64)| match family.longest {
+                        Some(_) => family.first.with_length(micros),
+                        None => family.first,
+                    };
+                    let mut moves: Vec<_> =
+                        pair.iter().zip([1_700_000, 2_100_000]).map(resize).collect();
+                    // A leader can transfer leadership only once.
+                    moves.dedup_by(|a, b| {
+                        matches!((a, b), (Move::Transfer { .. }, Move::Transfer { .. }))
+                    });
+                    kinds
+                        .extend(moves.iter().map(|mv| format!("{:?}", std::mem::discriminant(mv))));
+                    let edited = compile(&harness.edited(&moves)).unwrap().plan;
+                    harness.apply(&moves);
+                    assert!(
+                        simulate(&harness.plan) == simulate(&edited),
+                        "{}: {moves:?}",
+                        entry.name
+                    );
+                }
+            }
+        }
+        assert_eq!(kinds.len(), 12, "the sample must cover every kind of move");
+    }
+}

@@ -1,0 +1,139 @@
+//! Options and limits of a search.
+
+use crate::explore::harness::takeover_time;
+use crate::explore::strategy::Strategy;
+use crate::scenario::{Errors, Fault, Plan, Scenario, compile};
+use crate::time::{Duration, HORIZON};
+
+/// Options for [`Scenario::explore`]. The defaults are those of `leaseline explore`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Options {
+    /// The longest pause or delay to inject. Defaults to three TTLs or election timeouts, or more
+    /// if the scenario itself has longer pauses, delays or work.
+    pub longest: Option<Duration>,
+    /// The maximum number of moves per schedule: 1 or 2 (the default).
+    pub moves: u8,
+    /// Whether to inject faults that reset the token counter. These defeat every fence.
+    pub resets_tokens: bool,
+    /// The clock faults to inject into Raft replicas. Defaults to the drift that the lease allows
+    /// for, or to the scenario's own clock faults if they are worse.
+    pub clocks: Option<Clocks>,
+    /// Whether to evaluate remedies for a harmful or blocked design. On by default.
+    pub remedies: bool,
+    /// Whether to answer from single moves, and revise the answer only if the search of pairs is
+    /// conclusive. This also lists the safeguards of a protected design.
+    pub provisional: bool,
+    /// The limit on the work done.
+    pub budget: Budget,
+}
+
+/// A limit on the work of a search. It applies to the scenario and to each remedy separately.
+///
+/// Work is measured in simulated records rather than time, so every machine gives the same answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Budget {
+    /// Records for schedules with one move.
+    pub singles: u64,
+    /// Records for schedules with two moves.
+    pub pairs: u64,
+    /// The number of independent tasks that share `pairs` equally.
+    pub shards: usize,
+}
+
+/// The limits on injected faults. An answer says nothing about schedules beyond them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Bounds {
+    /// The longest pause or delay.
+    pub longest: Duration,
+    /// The maximum number of moves per schedule.
+    pub moves: u8,
+    /// Whether faults may reset the token counter.
+    pub resets_tokens: bool,
+    /// The clock faults of Raft replicas.
+    pub clocks: Clocks,
+}
+
+/// Limits on clock faults, which leader leases depend on.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Clocks {
+    /// The maximum drift between two clocks, in parts per million.
+    pub drift_ppm: u32,
+    /// Whether a clock may stop during a pause, as in a suspended virtual machine.
+    pub may_stop: bool,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Self {
+            longest: None,
+            moves: 2,
+            resets_tokens: false,
+            clocks: None,
+            remedies: true,
+            provisional: false,
+            budget: Budget { singles: 200_000_000, pairs: 16 * 13_000_000, shards: 16 },
+        }
+    }
+}
+
+impl Options {
+    /// Returns options for a search that restarts after every edit, as on the web page.
+    pub fn interactive() -> Self {
+        let budget = Budget { singles: 60_000_000, pairs: 12_000_000, shards: 1 };
+        Self { provisional: true, budget, ..Self::default() }
+    }
+
+    /// Fills in the defaults that depend on the scenario.
+    pub(super) fn bounds(&self, scenario: &Scenario) -> Result<Bounds, Errors> {
+        let plan = compile(scenario)?.plan;
+        Ok(Bounds {
+            longest: self.longest.unwrap_or_else(|| default_longest(scenario, &plan)),
+            moves: self.moves.clamp(1, 2),
+            resets_tokens: self.resets_tokens,
+            clocks: self.clocks.unwrap_or_else(|| Clocks::of(&plan)),
+        })
+    }
+}
+
+/// Returns a pause length that outlasts every duration that matters in the scenario.
+fn default_longest(scenario: &Scenario, plan: &Plan) -> Duration {
+    const WITHOUT_TTL: Duration = Duration::from_seconds(30);
+    let Strategy { time_scale, checks_progress, .. } = Strategy::of(plan);
+    let mut longest = time_scale.map_or(WITHOUT_TTL, |scale| scale.times(3));
+    let retentions = scenario.resources.iter().filter_map(|resource| resource.retention);
+    let pauses = plan.kernel.pauses.iter().map(|pause| pause.length);
+    let delays = scenario.faults.iter().filter_map(|fault| match fault {
+        Fault::Delay { by, .. } => Some(*by),
+        _ => None,
+    });
+    for length in retentions.chain(pauses).chain(delays) {
+        longest = longest.max(length + time_scale.unwrap_or(WITHOUT_TTL));
+    }
+    let takeover = takeover_time(plan);
+    if checks_progress && takeover > longest {
+        longest = Duration::from_seconds(takeover.micros().div_ceil(1_000_000));
+    }
+    longest.min(HORIZON)
+}
+
+impl Clocks {
+    /// Clock faults that defeat every leader lease.
+    pub const BAD: Self = Self { drift_ppm: 500_000, may_stop: true };
+
+    /// Returns the lease's drift allowance, widened to cover the scenario's own clocks.
+    fn of(plan: &Plan) -> Self {
+        const MILLION: i64 = 1_000_000;
+        let Some(group) = plan.coordinator.raft() else { return Self::default() };
+        let nodes = || plan.run_info.nodes();
+        let rates = || nodes().map(|node| i64::from(plan.kernel.processes[node.index()].rate_ppm));
+        let (slowest, fastest) = (rates().min().unwrap_or(0), rates().max().unwrap_or(0));
+        let slowest = MILLION + slowest;
+        let gains = ((MILLION + fastest - slowest) * MILLION + slowest - 1) / slowest;
+        let mut pauses = plan.kernel.pauses.iter();
+        Self {
+            drift_ppm: group.drift_allowance_ppm.max(gains as u32),
+            may_stop: pauses
+                .any(|pause| pause.stops_clock && nodes().any(|node| node == pause.process)),
+        }
+    }
+}

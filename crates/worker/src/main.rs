@@ -1,0 +1,86 @@
+//! Connects a [`Worker`] to the browser. `www/explorer.js` starts this program in a web worker, or
+//! on the page's thread where workers are not allowed.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use js_sys::{Array, Date, Function, Reflect};
+use leaseline_worker::{Worker, decode, encode};
+use wasm_bindgen::prelude::*;
+
+/// The time to work before yielding to the event loop, in milliseconds.
+const SLICE_MS: f64 = 8.0;
+
+struct Scheduler {
+    worker: Worker,
+    /// Posting to this port schedules a slice. Unlike a timer, it has no minimum delay.
+    wake_port: JsValue,
+    is_scheduled: bool,
+}
+
+impl Scheduler {
+    fn receive(&mut self, message: &str) {
+        if let Some(request) = decode(message) {
+            self.worker.handle(request);
+        }
+        self.schedule();
+    }
+
+    fn schedule(&mut self) {
+        if !self.is_scheduled && self.worker.is_busy() {
+            self.is_scheduled = true;
+            post(&self.wake_port, JsValue::NULL);
+        }
+    }
+
+    fn run_slice(&mut self) {
+        self.is_scheduled = false;
+        let deadline = Date::now() + SLICE_MS;
+        while self.worker.is_busy() && Date::now() < deadline {
+            self.worker.step(Date::now(), |response| post(&page_port(), encode(&response).into()));
+        }
+        self.schedule();
+    }
+}
+
+fn main() {
+    // `null` tells the page that the worker has crashed.
+    std::panic::set_hook(Box::new(|_| post(&page_port(), JsValue::NULL)));
+    let channel = property(&js_sys::global(), "MessageChannel").dyn_into::<Function>();
+    let channel = channel.and_then(|channel| Reflect::construct(&channel, &Array::new()));
+    let channel = channel.unwrap_or_default();
+    let scheduler = Rc::new(RefCell::new(Scheduler {
+        worker: Worker::default(),
+        wake_port: property(&channel, "port1"),
+        is_scheduled: false,
+    }));
+    let receiver = scheduler.clone();
+    on_message(&property(&channel, "port2"), move |_| scheduler.borrow_mut().run_slice());
+    on_message(&page_port(), move |message| receiver.borrow_mut().receive(&message));
+    // An empty message tells the page that the worker is ready.
+    post(&page_port(), "".into());
+}
+
+/// Returns the worker's global scope, or the port that the page provides on its own thread.
+fn page_port() -> JsValue {
+    let global = JsValue::from(js_sys::global());
+    let port = property(&global, "leaselinePort");
+    if port.is_undefined() { global } else { port }
+}
+
+fn property(object: &JsValue, name: &str) -> JsValue {
+    Reflect::get(object, &name.into()).unwrap_or_default()
+}
+
+fn post(port: &JsValue, message: JsValue) {
+    if let Ok(post) = property(port, "postMessage").dyn_into::<Function>() {
+        let _ = post.call1(port, &message);
+    }
+}
+
+fn on_message(port: &JsValue, handler: impl Fn(String) + 'static) {
+    let listener = Closure::<dyn Fn(JsValue)>::new(move |event: JsValue| {
+        handler(property(&event, "data").as_string().unwrap_or_default());
+    });
+    let _ = Reflect::set(port, &"onmessage".into(), &listener.into_js_value());
+}

@@ -1,0 +1,105 @@
+//! The messages between the page and the worker.
+
+use std::rc::Rc;
+
+use leaseline::explore::{Cell, MapOf};
+use leaseline::time::{Duration, Instant};
+use leaseline::{Answer, Scenario};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+/// A number that matches responses to their request.
+pub type RequestId = u32;
+
+/// A message from the page. It supersedes any earlier request of the same kind.
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+pub enum WorkerRequest {
+    /// Explores a scenario.
+    Design(RequestId, #[serde(with = "crate::adapter")] Rc<Scenario>),
+    /// Computes a safety map, even while paused.
+    Map(RequestId, MapRequest),
+    /// Pauses or resumes the exploration, to keep drags and playback smooth.
+    SetPaused(bool),
+}
+
+/// A message from the worker.
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+pub enum WorkerResponse {
+    /// The results so far. Updates follow until the exploration ends.
+    Design(RequestId, DesignState),
+    /// The cells of a safety map.
+    Map(RequestId, Vec<Cell>),
+}
+
+/// The parameters of a [safety map](leaseline::explore::safety_map).
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct MapRequest {
+    /// The scenario, with the varied values normalized so that a drag needs no new request.
+    #[serde(with = "crate::adapter")]
+    pub scenario: Rc<Scenario>,
+    /// The fault to vary.
+    pub of: MapOf,
+    /// The send time of each write. Only the page uses it, to label the columns.
+    #[serde(skip)]
+    pub sent: Vec<Instant>,
+    /// The maximum of the horizontal and vertical axes.
+    #[serde(with = "crate::adapter")]
+    pub most: (Duration, Duration),
+    /// The number of columns and rows.
+    pub size: (usize, usize),
+}
+
+/// The state of an exploration, ready for display.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct DesignState {
+    /// The answer, or `None` if there is none yet.
+    #[serde(with = "crate::adapter")]
+    pub answer: Option<Answer>,
+    /// The reason for the answer.
+    pub sentence: String,
+    /// A progress message, while the search could still change the result.
+    pub progress: Option<String>,
+    /// The number of schedules checked.
+    pub schedules: u64,
+    /// The number of schedules that do harm.
+    pub harmful: u64,
+    /// A list of what the search did and did not cover.
+    pub coverage: Vec<String>,
+    /// The harmful schedule closest to the scenario.
+    #[serde(with = "crate::adapter")]
+    pub counterexample: Option<Rc<Scenario>>,
+    /// Whether every remedy has been evaluated.
+    pub remedies_complete: bool,
+    /// The remedies evaluated so far, most effective first.
+    pub remedies: Vec<Proposal>,
+}
+
+/// A [`Remedy`](leaseline::explore::Remedy) that the page offers to apply.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Proposal {
+    /// A stable identifier, such as `token`.
+    pub id: String,
+    /// A short description of the change.
+    pub title: String,
+    /// The answer for the changed scenario.
+    #[serde(with = "crate::adapter")]
+    pub answer: Answer,
+    /// The effect of the change.
+    pub sentence: String,
+    /// The changed scenario.
+    #[serde(with = "crate::adapter")]
+    pub scenario: Rc<Scenario>,
+}
+
+// Both directions go through `serde_json::Value`, as scenario files do. Otherwise the WebAssembly
+// would contain a second copy of the derived code for `Scenario`.
+
+/// Serializes a message as JSON.
+pub fn encode(message: &impl Serialize) -> String {
+    serde_json::json!(message).to_string()
+}
+
+/// Parses a message, or returns `None` if it is malformed.
+pub fn decode<T: DeserializeOwned>(text: &str) -> Option<T> {
+    serde_json::from_value(text.parse().ok()?).ok()
+}
