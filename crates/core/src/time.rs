@@ -175,6 +175,11 @@ impl TimeRange {
         self.from <= at && at < self.to
     }
 
+    /// Returns whether each interval starts before the other one ends.
+    pub fn overlaps(self, other: Self) -> bool {
+        self.from < other.to && other.from < self.to
+    }
+
     /// Returns whether the interval is empty.
     pub fn is_empty(self) -> bool {
         self.to <= self.from

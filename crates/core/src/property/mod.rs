@@ -1,18 +1,25 @@
-//! What is wrong in a run: streaming monitors over records, the verdict, the report that says
-//! it in sentences, and its comparison with what an author expected.
+//! Checks a run and explains the result.
+//!
+//! [`Monitors`] judge the records as they stream by, and nothing else produces findings. The
+//! `explain` module turns findings into sentences. A [`Report`] combines the two, and [`compare`]
+//! checks it against an [`Expectation`].
 
 // Fields and values that speak for themselves have no comment.
 #![allow(missing_docs)]
 
 mod expectation;
-mod group;
-mod linearizable;
+mod explain;
 mod monitors;
 mod report;
 #[cfg(test)]
 pub(crate) mod trace_builder;
 
-pub use expectation::*;
-pub use group::{LeaderChange, is_linearizable};
-pub use monitors::*;
-pub use report::*;
+pub use expectation::{
+    Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader, ExpectedRead,
+    ExpectedWrite, Mismatch, Protection, compare,
+};
+pub use explain::LeaderChange;
+pub use monitors::{ClientSet, Found, Monitors, is_linearizable};
+pub use report::{
+    ChainLink, Finding, FindingId, Heading, Metric, Metrics, Overlap, Report, Severity, Verdict,
+};

@@ -234,13 +234,7 @@ impl TraceBuilder {
     }
 
     pub(crate) fn watched(&self) -> Monitors {
-        use crate::kernel::Observer as _;
-        let mut monitors = Monitors::new(&self.run_info, &self.config);
-        for record in &self.trace.records {
-            monitors.observe(record);
-        }
-        monitors.finish();
-        monitors
+        Monitors::replay(&self.run_info, &self.config, &self.trace)
     }
 
     pub(crate) fn report(&self) -> Report {

@@ -3,111 +3,99 @@
 
 use crate::copy::clone_in_place;
 use crate::id::RecordNo;
+use crate::kernel::Thread;
 use crate::property::monitors::stretch::{Mark, Stretch, Stretches};
 use crate::property::{ClientSet, FindingId, Found};
+use crate::protocol::Note;
 use crate::time::{Duration, Instant};
-use crate::trace::Record;
+use crate::trace::{PauseInfo, Record, RunInfo, What};
 
-/// The monitor of availability.
 #[derive(Debug, Default)]
 pub(crate) struct Availability {
-    pub(crate) waiting: ClientSet,
-    holding: ClientSet,
-    /// Those who believe that they hold it.
-    believing: ClientSet,
-    /// Crashed, or its program exited: nobody there to release.
-    dead: ClientSet,
-    frozen: ClientSet,
-    /// How many pauses freeze each client's worker at the same time.
+    pub(crate) clients: Clients,
+    /// Whether each pause freezes a worker. A throttled worker still makes progress.
+    freezes: Vec<bool>,
+    /// The number of pauses in effect for each client's worker.
     n_pauses: Vec<u16>,
     mark: Mark,
     pub(crate) unavailable: Stretches,
-    held_by_dead: Stretches,
-    held_by_stuck: Stretches,
-    held_unknowingly: Stretches,
+    dead: Stretches,
+    stuck: Stretches,
+    unaware: Stretches,
 }
 
 clone_in_place!(Availability {
-    waiting,
-    holding,
-    believing,
-    dead,
-    frozen,
+    clients,
+    freezes,
     n_pauses,
     mark,
     unavailable,
-    held_by_dead,
-    held_by_stuck,
-    held_unknowingly
+    dead,
+    stuck,
+    unaware
 });
 
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Clients {
+    pub(crate) waiting: ClientSet,
+    pub(crate) holding: ClientSet,
+    believing: ClientSet,
+    /// Crashed or exited, and so unable to release the lock.
+    dead: ClientSet,
+    frozen: ClientSet,
+}
+
 impl Availability {
-    pub(crate) fn reset(&mut self, n_clients: usize) {
-        self.waiting = ClientSet::EMPTY;
-        self.holding = ClientSet::EMPTY;
-        self.believing = ClientSet::EMPTY;
-        self.dead = ClientSet::EMPTY;
-        self.frozen = ClientSet::EMPTY;
+    pub(crate) fn reset(&mut self, run_info: &RunInfo) {
+        (self.clients, self.mark) = Default::default();
+        let freezes = |pause: &PauseInfo| pause.slices.is_none() && pause.scope != Thread::Renewer;
+        self.freezes.clear();
+        self.freezes.extend(run_info.pauses.iter().map(freezes));
         self.n_pauses.clear();
-        self.n_pauses.resize(n_clients, 0);
-        self.mark = Mark::default();
-        self.unavailable.clear();
-        self.held_by_dead.clear();
-        self.held_by_stuck.clear();
-        self.held_unknowingly.clear();
-    }
-
-    pub(crate) fn wait_began(&mut self, record: &Record) {
-        self.advance(record.at, Some(record.number));
-        self.waiting.insert(record.process);
-    }
-
-    pub(crate) fn wait_ended(&mut self, record: &Record) {
-        if self.waiting.contains(record.process) {
-            self.advance(record.at, Some(record.number));
-            self.waiting.remove(record.process);
+        self.n_pauses.resize(run_info.n_clients, 0);
+        for list in [&mut self.unavailable, &mut self.dead, &mut self.stuck, &mut self.unaware] {
+            list.clear();
         }
     }
 
-    pub(crate) fn holders_are(&mut self, record: &Record, holding: ClientSet) {
-        self.advance(record.at, Some(record.number));
-        self.holding = holding;
-    }
-
-    pub(crate) fn belief_began(&mut self, record: &Record) {
-        self.advance(record.at, Some(record.number));
-        self.believing.insert(record.process);
-    }
-
-    pub(crate) fn belief_ended(&mut self, record: &Record) {
-        self.advance(record.at, Some(record.number));
-        self.believing.remove(record.process);
-    }
-
-    pub(crate) fn died(&mut self, record: &Record) {
-        self.advance(record.at, Some(record.number));
-        self.dead.insert(record.process);
-        self.waiting.remove(record.process);
-    }
-
-    pub(crate) fn lives(&mut self, record: &Record) {
-        self.advance(record.at, Some(record.number));
-        self.dead.remove(record.process);
-    }
-
-    pub(crate) fn froze(&mut self, record: &Record) {
-        self.advance(record.at, Some(record.number));
-        self.n_pauses[record.process.index()] += 1;
-        self.frozen.insert(record.process);
-    }
-
-    pub(crate) fn woke(&mut self, record: &Record) {
-        self.advance(record.at, Some(record.number));
-        let n_pauses = &mut self.n_pauses[record.process.index()];
-        *n_pauses = n_pauses.saturating_sub(1);
-        if *n_pauses == 0 {
-            self.frozen.remove(record.process);
+    #[inline]
+    pub(crate) fn observe(&mut self, record: &Record) {
+        let client = record.process;
+        let Some(n_pauses) = self.n_pauses.get_mut(client.index()) else { return };
+        let freezes = |pause: &u16| self.freezes.get(usize::from(*pause)) == Some(&true);
+        match &record.what {
+            What::PauseBegan { pause, .. } if freezes(pause) => {
+                *n_pauses += 1;
+                self.update(record).frozen.insert(client);
+            }
+            What::PauseEnded { pause } if freezes(pause) => {
+                *n_pauses = n_pauses.saturating_sub(1);
+                if *n_pauses == 0 {
+                    self.update(record).frozen.remove(client);
+                }
+            }
+            What::Crashed | What::Note { note: Note::Exited { .. }, .. } => {
+                self.update(record).dead.insert(client);
+                self.clients.waiting.remove(client);
+                self.clients.believing.remove(client);
+            }
+            What::Restarted => self.update(record).dead.remove(client),
+            What::Note { note, .. } => match note {
+                Note::ProgramRestarted => self.update(record).dead.remove(client),
+                Note::WaitBegan => self.update(record).waiting.insert(client),
+                Note::WaitEnded => self.update(record).waiting.remove(client),
+                Note::Believed { .. } => self.update(record).believing.insert(client),
+                Note::BeliefEnded { .. } => self.update(record).believing.remove(client),
+                _ => {}
+            },
+            _ => {}
         }
+    }
+
+    /// Accounts for the time up to a record, and returns the state for it to change.
+    pub(crate) fn update(&mut self, record: &Record) -> &mut Clients {
+        self.advance(record.at, Some(record.number));
+        &mut self.clients
     }
 
     /// Without a TTL there is no yardstick for "too long". Then a lock held by the dead is lost if
@@ -117,16 +105,11 @@ impl Availability {
         self.advance(at, None);
         let too_long = |stretch: &Stretch| ttl.is_some_and(|ttl| stretch.range.length() > ttl);
         let mut report = |id, stretches: &Stretches, counts: &dyn Fn(&Stretch) -> bool| {
-            for stretch in stretches.as_slice().iter().filter(|stretch| counts(stretch)) {
-                found.push(Found {
-                    lasts: Some(stretch.range.length()),
-                    records: [Some(stretch.began), stretch.ended],
-                    ..Found::new(id, stretch.range.from, stretch.clients)
-                });
-            }
+            let counted = stretches.as_slice().iter().filter(|stretch| counts(stretch));
+            found.extend(counted.map(|stretch| stretch.finding(id)));
         };
         let without_ttl = ttl.is_none();
-        let still_held = self.holding.and(self.dead);
+        let still_held = self.clients.holding.and(self.clients.dead);
         let lost = |stretch: &Stretch| {
             too_long(stretch) || without_ttl && !stretch.clients.and(still_held).is_empty()
         };
@@ -138,31 +121,31 @@ impl Availability {
             ttl.is_some_and(|ttl| stretch.range.length() >= ttl) || without_ttl && lasts(stretch)
         };
         report(FindingId::Unavailability, &self.unavailable, &too_long);
-        report(FindingId::HeldByTheDead, &self.held_by_dead, &lost);
-        report(FindingId::HeldByAStuckWorker, &self.held_by_stuck, &stuck);
-        report(FindingId::HeldWithoutKnowing, &self.held_unknowingly, &unknown);
+        report(FindingId::HeldByTheDead, &self.dead, &lost);
+        report(FindingId::HeldByAStuckWorker, &self.stuck, &stuck);
+        report(FindingId::HeldWithoutKnowing, &self.unaware, &unknown);
     }
 
     fn advance(&mut self, at: Instant, record: Option<RecordNo>) {
         let Some(passed) = self.mark.advance(at, record) else { return };
-        if self.waiting.is_empty() {
+        if self.clients.waiting.is_empty() {
             return;
         }
-        let unable = self.dead.union(self.frozen);
-        if self.holding.without(unable).is_empty() {
-            self.unavailable.add(Stretch { clients: self.waiting, ..passed });
+        let unable = self.clients.dead.union(self.clients.frozen);
+        if self.clients.holding.without(unable).is_empty() {
+            self.unavailable.add(Stretch { clients: self.clients.waiting, ..passed });
         }
-        let dead = self.holding.and(self.dead);
+        let dead = self.clients.holding.and(self.clients.dead);
         if !dead.is_empty() {
-            self.held_by_dead.add_for(Stretch { clients: dead, ..passed });
+            self.dead.add_for(Stretch { clients: dead, ..passed });
         }
-        let stuck = self.holding.and(self.frozen).without(self.dead);
+        let stuck = self.clients.holding.and(self.clients.frozen).without(self.clients.dead);
         if !stuck.is_empty() {
-            self.held_by_stuck.add_for(Stretch { clients: stuck, ..passed });
+            self.stuck.add_for(Stretch { clients: stuck, ..passed });
         }
-        let unknowing = self.holding.without(self.believing).without(unable);
+        let unknowing = self.clients.holding.without(self.clients.believing).without(unable);
         if !unknowing.is_empty() {
-            self.held_unknowingly.add_for(Stretch { clients: unknowing, ..passed });
+            self.unaware.add_for(Stretch { clients: unknowing, ..passed });
         }
     }
 }

@@ -47,7 +47,7 @@ impl Beliefs {
 
     pub(crate) fn ended(&mut self, record: &Record) {
         let client = record.process;
-        if self.believing.contains(client) {
+        if self.by_client.get(client.index()).is_some_and(Option::is_some) {
             self.advance(record.at, Some(record.number));
             self.by_client[client.index()] = None;
             self.believing.remove(client);
@@ -67,13 +67,7 @@ impl Beliefs {
 
     pub(crate) fn finish(&mut self, at: Instant, truth: &Truth, found: &mut Vec<Found>) {
         self.advance(at, None);
-        for stretch in self.overlaps.as_slice() {
-            found.push(Found {
-                lasts: Some(stretch.range.length()),
-                records: [Some(stretch.began), stretch.ended],
-                ..Found::new(FindingId::Overlap, stretch.range.from, stretch.clients)
-            });
-        }
+        found.extend(self.overlaps.as_slice().iter().map(|span| span.finding(FindingId::Overlap)));
         for client in self.wrongly.iter() {
             let Some((grant, believed)) = self.by_client[client.index()] else { continue };
             if let Some(successor) = truth.successor(grant) {

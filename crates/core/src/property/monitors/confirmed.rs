@@ -4,7 +4,7 @@
 use crate::copy::clone_in_place;
 use crate::id::{ProcessId, RecordNo, ResourceNo};
 use crate::kernel::Label;
-use crate::property::monitors::operations::Written;
+use crate::property::monitors::resources::Written;
 use crate::protocol::{Decision, MessageName};
 
 /// The writes confirmed so far.
@@ -70,7 +70,7 @@ impl Confirmed {
         reader: ProcessId,
         version: u32,
     ) -> Option<RecordNo> {
-        let of_resource = &self.last[resource.index() * self.n_clients..][..self.n_clients];
+        let of_resource = self.last.chunks(self.n_clients).nth(resource.index())?;
         let others = of_resource.iter().enumerate().filter(|(writer, _)| *writer != reader.index());
         let newest = others.filter_map(|(_, write)| *write).max_by_key(|write| write.version);
         newest.filter(|write| write.version > version).map(|write| write.record)

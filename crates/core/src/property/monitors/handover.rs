@@ -22,10 +22,6 @@ pub(crate) struct Handover {
 }
 
 impl Handover {
-    pub(crate) fn reset(&mut self) {
-        *self = Self::default();
-    }
-
     /// A grant was given or renewed, with its end.
     pub(crate) fn promised(&mut self, record: &Record, grant: GrantNo, until: Option<Instant>) {
         let range = until.map(|until| TimeRange::new(record.at, until));

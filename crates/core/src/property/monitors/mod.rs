@@ -5,10 +5,14 @@
 mod availability;
 mod beliefs;
 mod confirmed;
+mod coordinator;
 mod effects;
 mod handover;
-mod operations;
+mod leaders;
+mod linearizable;
+mod lock;
 mod register;
+mod resources;
 mod set;
 mod stretch;
 #[cfg(test)]
@@ -16,24 +20,23 @@ mod tests;
 mod truth;
 
 use crate::copy::clone_in_place;
-use crate::id::{GrantNo, RecordNo, ResourceNo};
+use crate::id::{GrantNo, RecordNo};
 use crate::kernel::Observer;
-use crate::kernel::Thread;
 use crate::property::{FindingId, Metrics, Severity, Verdict};
 use crate::protocol::{Decision, MessageName, Note, Payload, RequestKind};
 use crate::time::{Duration, Instant, TimeRange};
-use crate::trace::{MonitorConfig, PauseInfo, Record, RunInfo, What};
+use crate::trace::{MonitorConfig, Record, RunInfo, Trace, What};
 
-use availability::Availability;
-use beliefs::Beliefs;
-use handover::Handover;
-use operations::Operations;
-use register::Register;
-use truth::Truth;
+use coordinator::CoordinatorMonitor;
+use resources::{Judged, Resources};
+use stretch::Stretch;
 
-pub use operations::Judged;
+pub(super) use linearizable::counterexample;
+pub use linearizable::is_linearizable;
 pub use set::ClientSet;
-pub use stretch::Stretch;
+
+/// The records that prove a finding: an earlier event, and the offending one.
+type Evidence = [Option<RecordNo>; 2];
 
 /// One thing found, without words.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,45 +50,22 @@ pub struct Found {
     pub grant: Option<GrantNo>,
     /// The write or read, where a resource decided about one: `B.write#2`.
     pub request: Option<MessageName>,
-    /// The records that prove it: what went before, and the thing itself.
-    pub records: [Option<RecordNo>; 2],
+    pub records: Evidence,
 }
 
 /// Watches one run after another.
 #[derive(Debug, Default)]
 pub struct Monitors {
-    config: MonitorConfig,
-    n_clients: usize,
-    n_nodes: usize,
-    /// Whether each pause freezes a client's worker. A throttled one still runs in turns.
-    freezes: Vec<bool>,
-    truth: Truth,
-    beliefs: Beliefs,
-    availability: Availability,
-    handover: Handover,
-    operations: Operations,
-    register: Register,
+    until: Instant,
+    resources: Resources,
+    coordinator: CoordinatorMonitor,
     metrics: Metrics,
     found: Vec<Found>,
     /// When the run was cut short.
     cut: Option<Instant>,
 }
 
-clone_in_place!(Monitors {
-    config,
-    n_clients,
-    n_nodes,
-    freezes,
-    truth,
-    beliefs,
-    availability,
-    handover,
-    operations,
-    register,
-    metrics,
-    found,
-    cut
-});
+clone_in_place!(Monitors { until, resources, coordinator, metrics, found, cut });
 
 impl Found {
     /// From its beginning to its end; empty for what happened at an instant.
@@ -97,12 +77,11 @@ impl Found {
         Self { id, at, lasts: None, clients, grant: None, request: None, records: [None; 2] }
     }
 
-    pub(crate) const fn about(
-        id: FindingId,
-        at: Instant,
-        decision: &Decision,
-        records: [Option<RecordNo>; 2],
-    ) -> Self {
+    fn during(id: FindingId, range: TimeRange, clients: ClientSet, records: Evidence) -> Self {
+        Self { lasts: Some(range.length()), records, ..Self::new(id, range.from, clients) }
+    }
+
+    fn about(id: FindingId, at: Instant, decision: &Decision, records: Evidence) -> Self {
         let (grant, request) = (decision.grant, Some(decision.request));
         Self { grant, request, records, ..Self::new(id, at, ClientSet::only(decision.client)) }
     }
@@ -118,20 +97,9 @@ impl Monitors {
 
     /// Makes ready for a run of these, keeping the buffers.
     pub fn reset(&mut self, run_info: &RunInfo, config: &MonitorConfig) {
-        self.config = *config;
-        (self.n_clients, self.n_nodes) = (run_info.n_clients, run_info.n_nodes);
-        self.freezes.clear();
-        let freezes = |pause: &PauseInfo| {
-            let is_clients = pause.process.index() < run_info.n_clients;
-            is_clients && pause.slices.is_none() && pause.scope != Thread::Renewer
-        };
-        self.freezes.extend(run_info.pauses.iter().map(freezes));
-        self.truth.reset(run_info.n_clients);
-        self.beliefs.reset(run_info.n_clients);
-        self.availability.reset(run_info.n_clients);
-        self.handover.reset();
-        self.operations.reset(run_info);
-        self.register.reset(run_info);
+        self.until = config.until;
+        self.resources.reset(run_info);
+        self.coordinator.reset(run_info, config.ttl);
         self.metrics = Metrics::default();
         self.found.clear();
         self.cut = None;
@@ -139,30 +107,29 @@ impl Monitors {
 
     /// The run ends then, and not when [`Monitors::reset`] was told.
     pub fn ends_at(&mut self, until: Instant) {
-        self.config.until = until;
+        self.until = until;
     }
 
-    /// A grant was given or renewed. A lock without a TTL has no end that could be late.
-    fn promised(&mut self, record: &Record, grant: GrantNo, until: Option<Instant>) {
-        let until = until.filter(|_| self.config.ttl.is_some());
-        self.handover.promised(record, grant, until);
+    /// Judges a stored run.
+    pub(crate) fn replay(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
+        let mut monitors = Self::new(run_info, config);
+        trace.records.iter().for_each(|record| monitors.observe(record));
+        monitors.finish();
+        monitors.found.sort_by_key(|found| (found.at, found.id, found.records[1]));
+        monitors
     }
 
     /// Closes what is open; call it when the run is over, before asking for anything.
     pub fn finish(&mut self) {
-        let end = self.cut.unwrap_or(self.config.until);
-        // What was decided in the last instant is judged by the truth at its end.
-        self.operations.close(Instant::MAX, &self.truth, &mut self.found);
-        self.beliefs.finish(end, &self.truth, &mut self.found);
-        self.handover.finish(end, self.availability.waiting, &mut self.found);
-        self.availability.finish(end, self.config.ttl, &mut self.found);
-        self.metrics = Metrics::default();
-        for found in &self.found {
-            self.metrics.count(found.id);
-        }
-        self.metrics.overlap = self.beliefs.overlaps.total();
-        self.metrics.believed_after_expiry = self.beliefs.after_expiry;
-        self.metrics.longest_unavailable = self.availability.unavailable.longest();
+        let end = self.cut.unwrap_or(self.until);
+        self.resources.close(&self.coordinator, &mut self.found);
+        self.metrics = Metrics {
+            longest_unavailable: self.coordinator.finish(end, &mut self.found),
+            overlap: self.coordinator.lock.beliefs.overlaps.total(),
+            believed_after_expiry: self.coordinator.lock.beliefs.after_expiry,
+            ..Metrics::default()
+        };
+        self.found.iter().for_each(|found| self.metrics.count(found.id));
     }
 
     /// What the run amounts to.
@@ -190,184 +157,69 @@ impl Monitors {
     }
 
     /// The intervals in which two or more clients believed.
-    pub fn overlaps(&self) -> &[Stretch] {
-        self.beliefs.overlaps.as_slice()
+    pub(crate) fn overlaps(&self) -> &[Stretch] {
+        self.coordinator.lock.beliefs.overlaps.as_slice()
     }
 
     /// The intervals in which somebody waited and nobody who held could work; with those who waited.
-    pub fn unavailable(&self) -> &[Stretch] {
-        self.availability.unavailable.as_slice()
+    pub(crate) fn unavailable(&self) -> &[Stretch] {
+        self.coordinator.lock.availability.unavailable.as_slice()
     }
 
     /// Every operation, in the order of the decisions.
-    pub fn operations(&self) -> &[Judged] {
-        self.operations.judged()
+    pub(crate) fn operations(&self) -> &[Judged] {
+        &self.resources.judged
     }
 
-    fn freezes(&self, pause: u16) -> bool {
-        self.freezes.get(pause as usize).is_some_and(|freezes| *freezes)
+    /// Returns when a term's leader stopped acting without a quorum, if it ever did so.
+    pub(crate) fn lease_reliance_end(&self, term: u32) -> Option<Instant> {
+        let leaders = &self.coordinator.leaders;
+        leaders.lease_reliance_end(leaders.terms.iter().find(|other| other.number == term)?)
     }
 
-    fn is_client(&self, record: &Record) -> bool {
-        record.process.index() < self.n_clients
-    }
-
-    fn truth_changed(&mut self, grant: GrantNo, record: &Record) {
-        self.beliefs.truth_changed(grant, record.at, &self.truth);
-        self.availability.holders_are(record, self.truth.holding);
-    }
-
-    fn note(&mut self, record: &Record, note: &Note, refers_to: Option<Instant>) {
-        let (at, number) = (record.at, record.number);
-        match *note {
-            Note::WaitBegan => {
-                self.availability.wait_began(record);
-                self.handover.wait_began(record);
-            }
-            Note::WaitEnded => self.availability.wait_ended(record),
-            Note::Believed { grant, .. } => {
-                self.beliefs.began(record, grant, &self.truth);
-                self.availability.belief_began(record);
-            }
-            Note::BeliefEnded { .. } => {
-                self.beliefs.ended(record);
-                self.availability.belief_ended(record);
-            }
-            Note::Exited { .. } => {
-                self.operations.interrupted(record.process);
-                self.availability.died(record);
-            }
-            Note::ProgramRestarted => {
-                self.operations.interrupted(record.process);
-                self.availability.lives(record);
-            }
-            Note::TimedOut { request, .. } if request.kind == RequestKind::Write => {
-                self.operations.confirmed.given_up(record.process);
-            }
-            Note::Granted { grant, client, token } => {
-                self.operations.close(at, &self.truth, &mut self.found);
-                if let Some(earlier) = self.truth.granted(client, token, number) {
-                    self.found.push(Found {
-                        records: [Some(earlier), Some(number)],
-                        grant: Some(grant),
-                        ..Found::new(FindingId::DefectiveToken, at, ClientSet::only(client))
-                    });
-                }
-                self.truth_changed(grant, record);
-                self.handover.close_delay(at, &mut self.found);
-                self.promised(record, grant, refers_to);
-            }
-            Note::Renewed { grant } => self.promised(record, grant, refers_to),
-            Note::LockDelayed => {
-                let until = refers_to.unwrap_or(at);
-                self.handover.delayed(record, until, self.availability.waiting);
-            }
-            Note::GrantEnded { grant, .. } => {
-                let waiting = self.availability.waiting;
-                self.handover.ended(at, Some(number), waiting, &mut self.found);
-                self.operations.close(at, &self.truth, &mut self.found);
-                self.truth.ended(grant, number);
-                self.truth_changed(grant, record);
-            }
-            Note::GrantRevived { grant } => {
-                self.operations.close(at, &self.truth, &mut self.found);
-                if let Some((client, end)) = self.truth.revived(grant) {
-                    self.found.push(Found {
-                        records: [end, Some(number)],
-                        grant: Some(grant),
-                        ..Found::new(FindingId::LeaseCameBack, at, ClientSet::only(client))
-                    });
-                }
-                self.truth_changed(grant, record);
-                self.promised(record, grant, refers_to);
-            }
-            Note::Decided(ref decision) => {
-                let resource = self.resource(record);
-                self.operations.decided(record, resource, decision, &mut self.found);
-            }
-            Note::OwnCopyRead { resource, version } => {
-                self.operations.own_copy_read(record, resource, version, &mut self.found);
-            }
-            _ => {}
+    fn judge(&mut self, record: &Record) {
+        self.resources.observe(record, &self.coordinator, &mut self.found);
+        self.coordinator.observe(record, &mut self.found);
+        if matches!(record.what, What::CutShort) {
+            self.cut = Some(record.at);
+            self.found.push(Found {
+                records: [Some(record.number), None],
+                ..Found::new(FindingId::RunCutShort, record.at, ClientSet::EMPTY)
+            });
         }
-    }
-
-    fn resource(&self, record: &Record) -> ResourceNo {
-        let n_before = self.n_clients + self.n_nodes;
-        ResourceNo((record.process.index() - n_before) as u8)
     }
 }
 
+/// Skips frequent records that no monitor reads.
 impl Observer<Payload, Note> for Monitors {
-    /// What is frequent and says nothing about harm is named here.
     #[inline]
     fn wants_note(&self, note: &Note) -> bool {
         use Note::{CheckAnswered, Checked, Refused, RenewalHeard, StepBegan};
-        let is_dull = matches!(
-            note,
-            StepBegan { .. }
-                | Refused { .. }
-                | Checked { .. }
-                | CheckAnswered { .. }
-                | RenewalHeard { .. }
-        );
-        !is_dull || self.register.is_there
+        !matches!(note, StepBegan { .. } | Refused { .. } | RenewalHeard { .. })
+            && !matches!(note, Checked { .. } | CheckAnswered { .. })
     }
 
     #[inline]
     fn wants_message(&self, payload: &Payload) -> bool {
-        matches!(payload, Payload::Write(_) | Payload::LockFree) || self.register.is_there
+        use Payload::{LockFree, Read, ReadAnswer, Write, WriteAnswer};
+        match payload {
+            Read { .. } | ReadAnswer { .. } | WriteAnswer { .. } => self.coordinator.is_raft,
+            _ => matches!(payload, Write(_) | LockFree),
+        }
     }
 
     #[inline]
     fn observe(&mut self, record: &Record) {
-        // Of answers, only those to writes matter.
-        let is_dull = match record.what {
-            What::Delivered { label, .. } => !MessageName::is_of(label, RequestKind::Write),
-            _ => false,
+        let is_wanted = match &record.what {
+            What::Delivered { label, .. } => {
+                MessageName::is_of(*label, RequestKind::Write)
+                    || MessageName::is_of(*label, RequestKind::Read)
+            }
+            What::Sent { payload, .. } => self.wants_message(payload),
+            _ => true,
         };
-        if !is_dull || self.register.is_there {
+        if is_wanted {
             self.judge(record);
-        }
-    }
-}
-
-impl Monitors {
-    fn judge(&mut self, record: &Record) {
-        if self.register.is_there && !matches!(record.what, What::CutShort) {
-            self.register.observe(record, &mut self.found);
-            return;
-        }
-        match &record.what {
-            What::Note { note, refers_to } => self.note(record, note, *refers_to),
-            What::Sent { label, payload: Payload::Write(_), .. } => {
-                self.operations.confirmed.sent(*label);
-            }
-            What::Sent { to, payload: Payload::LockFree, .. } => {
-                self.handover.wakes(record, *to, &mut self.found);
-            }
-            What::Delivered { label, .. } if self.is_client(record) => {
-                self.operations.confirmed.arrived(record.process, *label);
-            }
-            What::PauseBegan { pause, .. } if self.freezes(*pause) => {
-                self.availability.froze(record);
-            }
-            What::PauseEnded { pause } if self.freezes(*pause) => self.availability.woke(record),
-            What::Crashed if self.is_client(record) => {
-                self.beliefs.ended(record);
-                self.availability.belief_ended(record);
-                self.operations.interrupted(record.process);
-                self.availability.died(record);
-            }
-            What::Restarted if self.is_client(record) => self.availability.lives(record),
-            What::CutShort => {
-                self.cut = Some(record.at);
-                self.found.push(Found {
-                    records: [Some(record.number), None],
-                    ..Found::new(FindingId::RunCutShort, record.at, ClientSet::EMPTY)
-                });
-            }
-            _ => {}
         }
     }
 }

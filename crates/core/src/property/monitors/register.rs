@@ -1,146 +1,83 @@
-//! Harm done in a group of replicas: reads of the register that miss a write which somebody knew of, and
-//! writes outside that come after those of a later leader. The report finds the same, and says more.
+//! Detects stale reads of a Raft group's register: reads that miss a write that some client had
+//! observed before the read was sent.
 
 use crate::copy::clone_in_place;
-use crate::id::{FencingToken, ProcessId, RecordNo};
+use crate::id::RecordNo;
 use crate::property::{ClientSet, FindingId, Found};
-use crate::protocol::{Decision, MessageName, Note, Outcome, Payload, RequestKind};
+use crate::protocol::{MessageName, Note, Payload, RequestKind};
 use crate::trace::{Record, RunInfo, What};
 
-/// Watches what clients ask of a group, and what they are told.
+/// A version of the register, and the delivery that first revealed it to a client.
+type Observed = (u32, Option<RecordNo>);
+
 #[derive(Debug, Default)]
 pub(super) struct Register {
-    /// Whether the run has a group.
-    pub(super) is_there: bool,
-    n_clients: usize,
     n_nodes: usize,
     writes_outside: bool,
-    /// The newest write that any client knows of, and the record of the answer that told it.
-    known: (u32, Option<RecordNo>),
-    /// The reads, each with what was known when it was first sent.
-    reads: Vec<Read>,
-    /// By client: the attempt whose answer it waits for. Any other answer it ignores.
-    awaited: Vec<Option<MessageName>>,
-    /// The answers that replicas have sent, each with the version that it tells.
-    answers: Vec<(RecordNo, u32)>,
-    /// The highest term of which the resource outside has accepted a write.
-    highest: FencingToken,
+    newest: Observed,
+    clients: Vec<Client>,
+    /// Each response that a replica sent, with the version in it.
+    responses: Vec<(RecordNo, u32)>,
 }
 
-clone_in_place!(Register {
-    is_there,
-    n_clients,
-    n_nodes,
-    writes_outside,
-    known,
-    reads,
-    awaited,
-    answers,
-    highest
-});
+clone_in_place!(Register { n_nodes, writes_outside, newest, clients, responses });
 
-#[derive(Clone, Copy, Debug)]
-struct Read {
-    client: ProcessId,
-    n: u16,
-    known: (u32, Option<RecordNo>),
+#[derive(Clone, Copy, Debug, Default)]
+struct Client {
+    /// The attempt in flight. The client ignores responses to any other.
+    pending: Option<MessageName>,
+    /// The number of the current read, and the newest version when it was first sent.
+    read: Option<(u16, Observed)>,
 }
 
 impl Register {
-    pub(super) fn reset(&mut self, run_info: &RunInfo) {
-        self.is_there = run_info.group.is_some();
-        (self.n_clients, self.n_nodes) = (run_info.n_clients, run_info.n_nodes);
-        self.writes_outside = run_info.group.as_ref().is_some_and(|group| group.writes_outside);
-        self.known = (0, None);
-        self.reads.clear();
-        self.awaited.clear();
-        self.awaited.resize(self.n_clients, None);
-        self.answers.clear();
-        self.highest = FencingToken(0);
-    }
-
-    fn is_client(&self, process: ProcessId) -> bool {
-        process.index() < self.n_clients
-    }
-
-    fn is_replica(&self, process: ProcessId) -> bool {
-        (self.n_clients..self.n_clients + self.n_nodes).contains(&process.index())
+    pub(super) fn reset(&mut self, run_info: &RunInfo, writes_outside: bool) {
+        (self.n_nodes, self.writes_outside) = (run_info.n_nodes, writes_outside);
+        self.newest = (0, None);
+        self.clients.clear();
+        self.clients.resize(run_info.n_clients, Client::default());
+        self.responses.clear();
     }
 
     pub(super) fn observe(&mut self, record: &Record, found: &mut Vec<Found>) {
-        match record.what {
-            What::Sent { to, label, .. }
-                if self.is_client(record.process) && self.is_replica(to) =>
-            {
-                let name = MessageName::from_label(label);
-                let MessageName { client, n, kind, .. } = name;
-                self.awaited[record.process.index()] = Some(name);
-                // A repetition is the same read.
-                let is_known = self.reads.iter().any(|read| (read.client, read.n) == (client, n));
-                if kind == RequestKind::Read && !is_known {
-                    self.reads.push(Read { client, n, known: self.known });
+        let is_resource = record.process.index() >= self.clients.len() + self.n_nodes;
+        match (&record.what, self.clients.get_mut(record.process.index())) {
+            (What::Sent { payload, .. }, None) if !is_resource => match *payload {
+                Payload::WriteAnswer { .. } if self.writes_outside => {}
+                Payload::ReadAnswer { version, .. } | Payload::WriteAnswer { version, .. } => {
+                    self.responses.push((record.number, version));
                 }
+                _ => {}
+            },
+            (What::Sent { label, .. }, Some(client)) => {
+                let name = MessageName::from_label(*label);
+                let retried = client.read.filter(|(n, _)| *n == name.n);
+                let read = retried.unwrap_or((name.n, self.newest));
+                client.read = (name.kind == RequestKind::Read).then_some(read);
+                client.pending = Some(name);
             }
-            What::Note { note: Note::TimedOut { .. }, .. } if self.is_client(record.process) => {
-                self.awaited[record.process.index()] = None;
-            }
-            What::Sent { payload: Payload::ReadAnswer { version, .. }, .. }
-                if self.is_replica(record.process) =>
-            {
-                self.answers.push((record.number, version));
-            }
-            What::Sent { payload: Payload::WriteAnswer { version, .. }, .. }
-                if self.is_replica(record.process) && !self.writes_outside =>
-            {
-                self.answers.push((record.number, version));
-            }
-            What::Delivered { message, label, .. } if self.is_client(record.process) => {
-                let answer = self.answers.iter().find(|(sent, _)| *sent == message);
-                if let Some(&(_, version)) = answer {
-                    self.told(record, MessageName::from_label(label), version, found);
+            (What::Note { note: Note::TimedOut { .. }, .. }, Some(client)) => client.pending = None,
+            (What::Delivered { message, label, .. }, Some(client)) => {
+                let name = MessageName::from_label(*label);
+                let response = self.responses.iter().rfind(|(sent, _)| sent == message);
+                let Some(&(_, version)) = response else { return };
+                if client.pending.take_if(|request| request.answer() == name).is_none() {
+                    return;
                 }
-            }
-            What::Note { note: Note::Decided(ref decision), .. } => {
-                self.decided(record, decision, found);
+                if let Some((_, (newest, revealed))) = client.read.take()
+                    && version < newest
+                {
+                    found.push(Found {
+                        request: Some(name),
+                        records: [revealed, Some(record.number)],
+                        ..Found::new(FindingId::StaleRead, record.at, ClientSet::only(name.client))
+                    });
+                }
+                if version > self.newest.0 {
+                    self.newest = (version, Some(record.number));
+                }
             }
             _ => {}
-        }
-    }
-
-    /// A client has the answer to a read or a write.
-    fn told(&mut self, record: &Record, name: MessageName, version: u32, found: &mut Vec<Found>) {
-        let awaited = &mut self.awaited[name.client.index()];
-        if awaited.take_if(|it| it.answer() == name).is_none() {
-            return;
-        }
-        if name.kind == RequestKind::Read {
-            let is_it = |read: &&Read| (read.client, read.n) == (name.client, name.n);
-            let Some(read) = self.reads.iter().find(is_it) else { return };
-            if version < read.known.0 {
-                found.push(Found {
-                    request: Some(name),
-                    records: [read.known.1, Some(record.number)],
-                    ..Found::new(FindingId::StaleRead, record.at, ClientSet::only(name.client))
-                });
-            }
-        }
-        if version > self.known.0 {
-            self.known = (version, Some(record.number));
-        }
-    }
-
-    /// The resource outside has decided about a write.
-    fn decided(&mut self, record: &Record, decision: &Decision, found: &mut Vec<Found>) {
-        let Some(term) = decision.token.filter(|_| decision.is_write) else { return };
-        let is_accepted = decision.outcome == Outcome::Accepted;
-        if term < self.highest {
-            let id = match is_accepted {
-                true => FindingId::StaleWriteAccepted,
-                false => FindingId::StaleWriteRejected,
-            };
-            found.push(Found::about(id, record.at, decision, [None, Some(record.number)]));
-        } else if is_accepted {
-            self.highest = term;
         }
     }
 }

@@ -2,19 +2,25 @@
 
 use crate::copy::clone_in_place;
 use crate::id::RecordNo;
-use crate::property::ClientSet;
+use crate::property::{ClientSet, FindingId, Found};
 use crate::time::{Duration, Instant, TimeRange};
 
 /// A maximal interval in which something was so.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Stretch {
-    pub range: TimeRange,
+pub(crate) struct Stretch {
+    pub(crate) range: TimeRange,
     /// Everybody it concerned at some time in it.
-    pub clients: ClientSet,
+    pub(crate) clients: ClientSet,
     /// The record at which it began.
-    pub began: RecordNo,
+    pub(crate) began: RecordNo,
     /// The record at which it ended; none: the run ended first.
-    pub ended: Option<RecordNo>,
+    pub(crate) ended: Option<RecordNo>,
+}
+
+impl Stretch {
+    pub(crate) fn finding(&self, id: FindingId) -> Found {
+        Found::during(id, self.range, self.clients, [Some(self.began), self.ended])
+    }
 }
 
 /// Stretches of one condition, in order. Observers tell it of the time that has passed whenever

@@ -1,13 +1,13 @@
-//! The report as the object that `run --json` prints.
+//! The output of `run --json`. Processes appear by name, and times in microseconds.
 
-use serde_json::{Map, Value, json};
+use serde::Serialize;
+use serde_json::{Map, Value};
 
 use crate::id::ProcessId;
 use crate::property::{Metric, Report};
 use crate::time::{Instant, TimeRange};
-use crate::trace::history::{Grant, GroupHistory, Operation, RegisterOperation};
 use crate::trace::words::plain;
-use crate::trace::{RunInfo, Trace};
+use crate::trace::{RunInfo, Trace, history};
 
 /// What `run --json` prints beside the report.
 #[derive(Clone, Copy, Debug)]
@@ -20,135 +20,206 @@ pub struct Heading<'a> {
     pub warnings: &'a [String],
 }
 
+#[derive(Serialize)]
+struct Output<'a> {
+    leaseline: u32,
+    title: &'a str,
+    variant: Option<&'a str>,
+    verdict: &'a str,
+    sentence: String,
+    chain: Vec<Link>,
+    grants: Vec<Grant<'a>>,
+    writes: Vec<Operation<'a>>,
+    reads: Vec<Operation<'a>>,
+    overlaps: Vec<Overlap<'a>>,
+    unavailable: Vec<Range>,
+    data: Map<String, Value>,
+    findings: Vec<Finding<'a>>,
+    metrics: Map<String, Value>,
+    records: usize,
+    trace_hash: String,
+    warnings: &'a [String],
+    #[serde(skip_serializing_if = "Option::is_none")]
+    group: Option<Group<'a>>,
+}
+
+#[derive(Serialize)]
+struct Link {
+    at_us: u64,
+    sentence: String,
+    record: u32,
+}
+
+#[derive(Serialize)]
+struct Grant<'a> {
+    ordinal: u32,
+    client: &'a str,
+    token: Option<u64>,
+    at_us: u64,
+    expires_at_us: Option<u64>,
+    ended_at_us: Option<u64>,
+    ended_by: Option<&'a str>,
+}
+
+#[derive(Serialize)]
+struct Operation<'a> {
+    client: &'a str,
+    resource: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    value: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    served_by: Option<&'a str>,
+    token: Option<u64>,
+    sent_at_us: u64,
+    decided_at_us: u64,
+    outcome: &'a str,
+    reason: Option<&'a str>,
+    highest_token_before: u64,
+    stale: bool,
+    late: bool,
+}
+
+#[derive(Serialize)]
+struct Overlap<'a> {
+    clients: Vec<&'a str>,
+    #[serde(flatten)]
+    range: Range,
+}
+
+#[derive(Serialize)]
+struct Range {
+    from_us: u64,
+    to_us: u64,
+}
+
+#[derive(Serialize)]
+struct Finding<'a> {
+    id: &'a str,
+    severity: &'a str,
+    at_us: u64,
+    clients: Vec<&'a str>,
+    sentence: String,
+    records: Vec<u32>,
+}
+
+#[derive(Serialize)]
+struct Group<'a> {
+    leaders: Vec<Leader<'a>>,
+    operations: Vec<RegisterOperation<'a>>,
+}
+
+#[derive(Serialize)]
+struct Leader<'a> {
+    replica: &'a str,
+    term: u32,
+    held: Range,
+}
+
+#[derive(Serialize)]
+struct RegisterOperation<'a> {
+    client: &'a str,
+    is_write: bool,
+    value: Option<&'a str>,
+    sent_at_us: u64,
+    answered_at_us: Option<u64>,
+    by: Option<&'a str>,
+    asked_majority: bool,
+}
+
 impl Report {
-    /// The whole report as one JSON object, with its keys in the format's order.
+    /// Serializes the report, with its keys in the documented order.
     pub fn to_json(&self, run_info: &RunInfo, trace: &Trace, heading: &Heading<'_>) -> Value {
-        let name = |process: ProcessId| run_info.name(process);
-        let operation = |operation| operation_json(run_info, operation);
-        let chain = self.chain.iter().map(|link| {
-            json!({
-                "at_us": link.at.micros(),
-                "sentence": plain(&link.sentence),
-                "record": link.record.0.get(),
-            })
+        let history = &self.history;
+        let names = |ids: &[ProcessId]| ids.iter().map(|id| run_info.name(*id)).collect();
+        let chain = self.chain.iter().map(|link| Link {
+            at_us: link.at.micros(),
+            sentence: plain(&link.sentence),
+            record: link.record.0.get(),
         });
-        let findings = self.findings.iter().map(|finding| {
-            json!({
-                "id": finding.id.word(),
-                "severity": finding.id.severity().word(),
-                "at_us": finding.at.micros(),
-                "clients": finding.clients.iter().map(|client| name(*client)).collect::<Vec<_>>(),
-                "sentence": plain(&finding.sentence),
-                "records": finding.records.iter().map(|r| r.0.get()).collect::<Vec<_>>(),
-            })
+        let grants = history.grants.iter().map(|grant| Grant {
+            ordinal: grant.ordinal.0.get(),
+            client: run_info.name(grant.client),
+            token: grant.token.map(|token| token.0),
+            at_us: grant.at.micros(),
+            expires_at_us: grant.expires.map(Instant::micros),
+            ended_at_us: grant.ended.map(|(at, _)| at.micros()),
+            ended_by: grant.ended.map(|(_, by)| by.word()),
         });
-        let overlaps = self.overlaps.iter().map(|overlap| {
-            json!({
-                "clients": overlap.clients.iter().map(|client| name(*client)).collect::<Vec<_>>(),
-                "from_us": overlap.range.from.micros(),
-                "to_us": overlap.range.to.micros(),
-            })
+        let overlaps = (self.overlaps.iter())
+            .map(|span| Overlap { clients: names(&span.clients), range: range(&span.range) });
+        let data = (run_info.resources())
+            .map(|id| (run_info.name(id).to_owned(), history.data_at(id, Instant::MAX).into()));
+        let findings = self.findings.iter().map(|finding| Finding {
+            id: finding.id.word(),
+            severity: finding.id.severity().word(),
+            at_us: finding.at.micros(),
+            clients: names(&finding.clients),
+            sentence: plain(&finding.sentence),
+            records: finding.records.iter().map(|record| record.0.get()).collect(),
         });
-        let mut report = json!({
-            "leaseline": 1,
-            "title": heading.title,
-            "variant": heading.variant,
-            "verdict": self.verdict.word(),
-            "sentence": plain(&self.sentence),
-            "chain": chain.collect::<Vec<_>>(),
-            "grants": self.history.grants.iter().map(|grant| grant_json(run_info, grant)).collect::<Vec<_>>(),
-            "writes": self.history.writes.iter().map(operation).collect::<Vec<_>>(),
-            "reads": self.history.reads.iter().map(operation).collect::<Vec<_>>(),
-            "overlaps": overlaps.collect::<Vec<_>>(),
-            "unavailable": self.unavailable.iter().map(range_json).collect::<Vec<_>>(),
-            "data": self.data_json(run_info),
-            "findings": findings.collect::<Vec<_>>(),
-            "metrics": self.metrics_json(),
-            "records": trace.records.len(),
-            "trace_hash": format!("{:016x}", trace.fingerprint()),
-            "warnings": heading.warnings,
-        });
-        if let Some(group) = &self.history.group {
-            report["group"] = group_json(run_info, group);
-        }
-        report
-    }
-
-    fn data_json(&self, run_info: &RunInfo) -> Value {
-        let mut data = Map::new();
-        for resource in run_info.resources() {
-            let values = self.history.data_at(resource, Instant::MAX);
-            data.insert(run_info.name(resource).to_owned(), json!(values));
-        }
-        Value::Object(data)
-    }
-
-    fn metrics_json(&self) -> Value {
-        let mut metrics = Map::new();
-        for metric in Metric::ALL {
+        let metrics = Metric::ALL.into_iter().map(|metric| {
             let unit = if metric.is_duration() { "_us" } else { "" };
-            metrics.insert(format!("{}{unit}", metric.word()), self.metrics.get(metric).into());
-        }
-        Value::Object(metrics)
+            (format!("{}{unit}", metric.word()), self.metrics.get(metric).into())
+        });
+        let output = Output {
+            leaseline: 1,
+            title: heading.title,
+            variant: heading.variant,
+            verdict: self.verdict.word(),
+            sentence: plain(&self.sentence),
+            chain: chain.collect(),
+            grants: grants.collect(),
+            writes: history.writes.iter().map(|write| operation(run_info, write)).collect(),
+            reads: history.reads.iter().map(|read| operation(run_info, read)).collect(),
+            overlaps: overlaps.collect(),
+            unavailable: self.unavailable.iter().map(range).collect(),
+            data: data.collect(),
+            findings: findings.collect(),
+            metrics: metrics.collect(),
+            records: trace.records.len(),
+            trace_hash: format!("{:016x}", trace.fingerprint()),
+            warnings: heading.warnings,
+            group: history.group.as_ref().map(|history| group(run_info, history)),
+        };
+        serde_json::to_value(output).expect("all keys are strings")
     }
 }
 
-/// Who led, and what clients were told of the register.
-fn group_json(run_info: &RunInfo, group: &GroupHistory) -> Value {
-    let leaders = group.leaders().map(|it| {
-        let replica = run_info.name(it.replica);
-        json!({ "replica": replica, "term": it.term, "held": range_json(&it.range) })
+fn group<'a>(run_info: &'a RunInfo, group: &'a history::GroupHistory) -> Group<'a> {
+    let leaders = group.leaders().map(|leader| Leader {
+        replica: run_info.name(leader.replica),
+        term: leader.term,
+        held: range(&leader.range),
     });
-    let operation = |it: &RegisterOperation| {
-        json!({
-            "client": run_info.name(it.client),
-            "is_write": it.is_write,
-            "value": (it.is_write || it.answered.is_some()).then_some(&it.value),
-            "sent_at_us": it.sent.micros(),
-            "answered_at_us": it.answered.map(Instant::micros),
-            "by": it.by.map(|by| run_info.name(by)),
-            "asked_majority": it.asked_majority,
-        })
-    };
-    json!({
-        "leaders": leaders.collect::<Vec<_>>(),
-        "operations": group.operations.iter().map(operation).collect::<Vec<_>>(),
-    })
+    let operations = group.operations.iter().map(|op| RegisterOperation {
+        client: run_info.name(op.client),
+        is_write: op.is_write,
+        value: (op.is_write || op.answered.is_some()).then_some(&op.value),
+        sent_at_us: op.sent.micros(),
+        answered_at_us: op.answered.map(Instant::micros),
+        by: op.by.map(|by| run_info.name(by)),
+        asked_majority: op.asked_majority,
+    });
+    Group { leaders: leaders.collect(), operations: operations.collect() }
 }
 
-fn grant_json(run_info: &RunInfo, grant: &Grant) -> Value {
-    json!({
-        "ordinal": grant.ordinal.0.get(),
-        "client": run_info.name(grant.client),
-        "token": grant.token.map(|token| token.0),
-        "at_us": grant.at.micros(),
-        "expires_at_us": grant.expires.map(Instant::micros),
-        "ended_at_us": grant.ended.map(|(at, _)| at.micros()),
-        "ended_by": grant.ended.map(|(_, by)| by.word()),
-    })
+fn operation<'a>(run_info: &'a RunInfo, op: &'a history::Operation) -> Operation<'a> {
+    Operation {
+        client: run_info.name(op.client),
+        resource: run_info.name(op.resource),
+        value: op.is_write.then_some(&op.value),
+        served_by: (!op.is_write).then(|| op.sent_record.map_or("own-copy", |_| "resource")),
+        token: op.token.map(|token| token.0),
+        sent_at_us: op.sent.micros(),
+        decided_at_us: op.decided.micros(),
+        outcome: op.outcome.word(),
+        reason: op.reason.map(|reason| reason.word()),
+        highest_token_before: op.highest_before.0,
+        stale: op.stale,
+        late: op.late,
+    }
 }
 
-fn operation_json(run_info: &RunInfo, operation: &Operation) -> Value {
-    let (key, value) = match (operation.is_write, operation.sent_record) {
-        (true, _) => ("value", operation.value.as_str()),
-        (false, Some(_)) => ("served_by", "resource"),
-        (false, None) => ("served_by", "own-copy"),
-    };
-    json!({
-        "client": run_info.name(operation.client),
-        "resource": run_info.name(operation.resource),
-        key: value,
-        "token": operation.token.map(|token| token.0),
-        "sent_at_us": operation.sent.micros(),
-        "decided_at_us": operation.decided.micros(),
-        "outcome": operation.outcome.word(),
-        "reason": operation.reason.map(|reason| reason.word()),
-        "highest_token_before": operation.highest_before.0,
-        "stale": operation.stale,
-        "late": operation.late,
-    })
-}
-
-fn range_json(range: &TimeRange) -> Value {
-    json!({ "from_us": range.from.micros(), "to_us": range.to.micros() })
+fn range(range: &TimeRange) -> Range {
+    Range { from_us: range.from.micros(), to_us: range.to.micros() }
 }

@@ -2,22 +2,19 @@
 
 // The fields are the keys of `run --json`; docs/scenario-format.md says what each means.
 
-mod build;
-mod chain;
-mod facts;
 mod json;
-mod sentences;
 #[cfg(test)]
 mod tests;
-mod verdict;
 
 pub use json::Heading;
 
 use crate::id::{ProcessId, RecordNo};
-use crate::property::LeaderChange;
+use crate::property::explain::Facts;
+use crate::property::{Found, LeaderChange, Monitors};
 use crate::setting::word_enums;
 use crate::time::{Duration, Instant, TimeRange};
 use crate::trace::history::History;
+use crate::trace::{MonitorConfig, RunInfo, Trace};
 
 word_enums! {
     /// What a run amounts to. People read "No harm", "Degraded", "Unsafe".
@@ -240,6 +237,39 @@ impl Metrics {
 }
 
 impl Report {
+    /// Judges and explains a stored run.
+    pub fn new(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
+        let monitors = &Monitors::replay(run_info, config, trace);
+        let mut history = History::new(run_info, config, trace);
+        for judged in monitors.operations() {
+            history.judge(judged.record, judged.stale, judged.late);
+        }
+        let counterexample = &Default::default();
+        let facts = Facts { run_info, config, trace, history: &history, monitors, counterexample };
+        let (sentence, chain) = facts.explain_verdict();
+        let finding = |found: &Found| Finding {
+            id: found.id,
+            at: found.at,
+            lasts: found.lasts,
+            clients: found.clients.iter().collect(),
+            sentence: facts.explain_finding(found),
+            records: found.records.into_iter().flatten().collect(),
+        };
+        Self {
+            verdict: monitors.verdict(),
+            sentence,
+            chain,
+            findings: monitors.findings().iter().map(finding).collect(),
+            overlaps: (monitors.overlaps().iter())
+                .map(|span| Overlap { clients: span.clients.iter().collect(), range: span.range })
+                .collect(),
+            unavailable: monitors.unavailable().iter().map(|span| span.range).collect(),
+            metrics: *monitors.metrics(),
+            leader_change: facts.raft().and_then(|raft| raft.leader_change()),
+            history,
+        }
+    }
+
     /// The instant that a drawing opens at: what decides the verdict has just happened. What a group's
     /// reads came to is drawn behind the answer, and must not be dimmed; so there it is the end.
     pub fn opens_at(&self) -> Instant {

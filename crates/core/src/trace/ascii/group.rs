@@ -3,15 +3,13 @@
 use crate::id::ProcessId;
 use crate::protocol::{Outcome, ReplicaRole};
 use crate::time::{Instant, TimeRange};
-use crate::trace::RunInfo;
-use crate::trace::ascii::{Row, Scale, pauses};
+use crate::trace::ascii::{Row, Scale};
 use crate::trace::history::{GroupHistory, History};
 
 pub(super) const LEGEND: &str = "
   [7==) leads in term 7   ? wants to lead   # frozen   x crashed   (nothing: it follows)
   - its lease runs   : votes for nobody but the leader
   r read   w write   . waits for the answer   + answered, or accepted   - refused
-
 ";
 
 /// What a client has asked of the register, or of a resource behind it, and for how long it waited.
@@ -47,13 +45,7 @@ pub(super) fn client_row(
 }
 
 /// What a replica is, and below it its lease, or its promise to the leader.
-pub(super) fn replica_rows(
-    run_info: &RunInfo,
-    scale: &Scale,
-    history: &History,
-    group: &GroupHistory,
-    replica: ProcessId,
-) -> [Row; 2] {
+pub(super) fn replica_rows(scale: &Scale, group: &GroupHistory, replica: ProcessId) -> [Row; 2] {
     let (mut role, mut bound) = (Row::new(scale), Row::new(scale));
     for promise in group.promises.iter().filter(|it| it.replica == replica) {
         bound.fill(scale, promise.range, ':');
@@ -78,5 +70,5 @@ pub(super) fn replica_rows(
             ),
         }
     }
-    [pauses(run_info, scale, history, replica).over(role), bound]
+    [role, bound]
 }

@@ -8,10 +8,10 @@ use std::fmt::Write as _;
 use crate::id::{ProcessId, RecordNo};
 use crate::protocol::{Note, Outcome, RequestKind};
 use crate::time::{Duration, Instant, TimeRange};
-use crate::trace::history::{GroupHistory, History, PlaceInLine};
+use crate::trace::history::{History, PlaceInLine};
 use crate::trace::listing::{COLUMNS, LONGEST_NAME, events};
 use crate::trace::words::TimeFormat;
-use crate::trace::{RunInfo, Trace};
+use crate::trace::{Role, RunInfo, Trace};
 
 const LEGEND: &str = "
   = believes and holds   ! believes, but its lease is over   . waits for the lease
@@ -28,43 +28,41 @@ pub fn ascii(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
     let label = names.max().unwrap_or(0).clamp(4, LONGEST_NAME) + 2;
     let scale = Scale { end: history.end, width: COLUMNS - label };
     let mut text = String::new();
-    for row in axis(&scale, run_info.time) {
-        line(&mut text, "", label, &row);
-    }
-    if let Some(group) = &history.group {
-        lanes_of_group(&mut text, run_info, &scale, history, group, label);
-        events(&mut text, run_info, trace, history, label);
-        return text;
-    }
-    for client in run_info.clients() {
-        let (beliefs, acts) = client_rows(run_info, &scale, history, client);
-        line(&mut text, run_info.name(client), label, &beliefs);
-        line(&mut text, "", label, &acts);
-    }
+    // A lane's name is written next to its first row.
+    let mut lane = |name: &str, rows: &[Row]| {
+        for (index, row) in rows.iter().enumerate() {
+            let name = if index == 0 { name } else { "" };
+            let line = format!("{name:<label$.LONGEST_NAME$}{}", String::from_iter(&row.0));
+            let _ = writeln!(text, "{}", line.trim_end());
+        }
+    };
+    lane("", &axis(&scale, run_info.time));
     let lease = lease_row(run_info, &scale, history);
-    for place in 0..run_info.n_nodes {
-        let node = ProcessId((run_info.n_clients + place) as u8);
-        // The lease is the service's, whichever node decided; it is painted once.
-        let row = if place == 0 { lease.clone() } else { Row::new(&scale) };
-        line(
-            &mut text,
-            run_info.name(node),
-            label,
-            &row.over(pauses(run_info, &scale, history, node)),
-        );
-        if place == 0 {
-            for (row, turn) in
-                queue_rows(run_info, &scale, history).iter().zip([" next", " then", " then"])
-            {
-                line(&mut text, turn, label, row);
+    for process in run_info.clients().chain(run_info.nodes()).chain(run_info.resources()) {
+        let (name, paused) = (run_info.name(process), pauses(run_info, &scale, history, process));
+        match (run_info.role(process), &history.group) {
+            (Role::Client, None) => lane(name, &client_rows(&scale, history, process, paused)),
+            (Role::Client, Some(group)) => {
+                lane(name, &[group::client_row(&scale, history, group, process).over(paused)]);
+            }
+            (Role::Service, Some(group)) => {
+                let [role, lease] = group::replica_rows(&scale, group, process);
+                lane(name, &[paused.over(role), lease]);
+            }
+            // The lease is drawn once, whichever node granted it.
+            (Role::Service, None) if process == run_info.service() => {
+                lane(name, &[lease.clone().over(paused)]);
+                for (index, row) in queue_rows(run_info, &scale, history).into_iter().enumerate() {
+                    lane(if index == 0 { " next" } else { " then" }, &[row]);
+                }
+            }
+            (Role::Service, None) => lane(name, &[paused]),
+            (Role::Resource(_), _) => {
+                lane(name, &[resource_row(run_info, &scale, history, process).over(paused)]);
             }
         }
     }
-    for resource in run_info.resources() {
-        let row = resource_row(run_info, &scale, history, resource);
-        line(&mut text, run_info.name(resource), label, &row);
-    }
-    text.push_str(LEGEND);
+    text.push_str(if history.group.is_some() { group::LEGEND } else { LEGEND });
     for (mark, meaning) in [(':', OVERTIME), ('%', LOCK_DELAY)] {
         if lease.0.contains(&mark) {
             text.push_str(meaning);
@@ -73,30 +71,6 @@ pub fn ascii(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
     text.push('\n');
     events(&mut text, run_info, trace, history, label);
     text
-}
-
-fn lanes_of_group(
-    text: &mut String,
-    run_info: &RunInfo,
-    scale: &Scale,
-    history: &History,
-    group: &GroupHistory,
-    label: usize,
-) {
-    for client in run_info.clients() {
-        let row = group::client_row(scale, history, group, client);
-        line(text, run_info.name(client), label, &row);
-    }
-    for replica in run_info.nodes() {
-        let [role, bound] = group::replica_rows(run_info, scale, history, group, replica);
-        line(text, run_info.name(replica), label, &role);
-        line(text, "", label, &bound);
-    }
-    for resource in run_info.resources().filter(|_| !history.writes.is_empty()) {
-        let row = resource_row(run_info, scale, history, resource);
-        line(text, run_info.name(resource), label, &row);
-    }
-    text.push_str(group::LEGEND);
 }
 
 /// Which column an instant falls into.
@@ -184,12 +158,6 @@ impl Row {
     }
 }
 
-fn line(text: &mut String, name: &str, label: usize, row: &Row) {
-    let name: String = name.chars().take(LONGEST_NAME).collect();
-    let row: String = row.0.iter().collect();
-    let _ = writeln!(text, "{}", format!("{name:<label$}{row}").trim_end());
-}
-
 /// The numbers and the ticks.
 fn axis(scale: &Scale, time: TimeFormat) -> [Row; 2] {
     let (mut numbers, mut ticks) = (Row::new(scale), Row::new(scale));
@@ -211,13 +179,8 @@ fn axis(scale: &Scale, time: TimeFormat) -> [Row; 2] {
 }
 
 /// What a client believes, and what it does.
-fn client_rows(
-    run_info: &RunInfo,
-    scale: &Scale,
-    history: &History,
-    client: ProcessId,
-) -> (Row, Row) {
-    let (mut beliefs, mut acts) = (Row::new(scale), pauses(run_info, scale, history, client));
+fn client_rows(scale: &Scale, history: &History, client: ProcessId, mut acts: Row) -> [Row; 2] {
+    let mut beliefs = Row::new(scale);
     let own = &history.clients[client.index()];
     for wait in own.waits.iter().filter(|wait| !wait.range.is_empty()) {
         beliefs.fill(scale, wait.range, '.');
@@ -243,7 +206,7 @@ fn client_rows(
     for (_, at, mark) in marks {
         acts.put(scale, at, mark);
     }
-    (beliefs, acts)
+    [beliefs, acts]
 }
 
 /// The letter for a request.
@@ -342,7 +305,7 @@ fn resource_row(run_info: &RunInfo, scale: &Scale, history: &History, resource: 
             last = token;
         }
     }
-    row.over(pauses(run_info, scale, history, resource))
+    row
 }
 
 #[cfg(test)]

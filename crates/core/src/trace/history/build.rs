@@ -322,6 +322,7 @@ impl Builder<'_> {
         let operation = Operation {
             is_write: decision.is_write,
             client: decision.client,
+            sender: sent.map_or(decision.client, |sent| sent.process),
             resource,
             value: match decision.is_write {
                 true => self.run_info.value(decision.value).to_owned(),
@@ -361,6 +362,7 @@ fn own_copy_read(record: &Record, resource: ProcessId) -> Operation {
     Operation {
         is_write: false,
         client: record.process,
+        sender: record.process,
         resource,
         value: String::new(),
         grant: None,

@@ -2,11 +2,12 @@
 //! clients were told of the register.
 
 use crate::id::{ProcessId, RecordNo};
+use crate::kernel::Label;
 use crate::protocol::{
     Command, MessageName, Note, Payload, RaftMessage, RaftNote, ReplicaRole, RequestKind,
 };
 use crate::time::{Instant, Offset, TimeRange};
-use crate::trace::{Record, Role, RunInfo, Trace, What};
+use crate::trace::{GroupInfo, Record, Role, RunInfo, Trace, What};
 
 /// Everything that happened in a group.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -15,8 +16,6 @@ pub struct GroupHistory {
     pub roles: Vec<RoleSpan>,
     pub promises: Vec<Promise>,
     pub leases: Vec<LeaseSpan>,
-    /// When a majority had answered a round of a leader.
-    pub answered: Vec<Instant>,
     /// When leaders told others to take over.
     pub hand_overs: Vec<HandOver>,
     /// When replicas looked whether their lease runs, and whether it did.
@@ -107,6 +106,7 @@ impl GroupHistory {
         let info = run_info.group.as_ref()?;
         let mut reader = Reader {
             run_info,
+            info,
             trace,
             end,
             rounds: vec![Vec::new(); run_info.names.len()],
@@ -117,14 +117,7 @@ impl GroupHistory {
         for record in &trace.records {
             reader.read(record);
         }
-        let Reader { texts, mut group, .. } = reader;
-        for operation in group.operations.iter_mut().filter(|it| !it.is_write) {
-            let version = operation.version.unwrap_or_default();
-            let written = texts.iter().find(|(index, _)| *index == version);
-            let initial = || info.value.clone();
-            operation.value = written.map_or_else(initial, |(_, value)| value.clone());
-        }
-        Some(group)
+        Some(reader.group)
     }
 
     /// The times of leadership, in order.
@@ -146,6 +139,7 @@ impl GroupHistory {
 
 struct Reader<'a> {
     run_info: &'a RunInfo,
+    info: &'a GroupInfo,
     trace: &'a Trace,
     end: Instant,
     /// By process: when it sent each round.
@@ -182,8 +176,10 @@ impl Reader<'_> {
             What::Sent { to, label, payload, .. } => self.asked(record, to, label, payload),
             What::Delivered { message, .. } => self.answered(record, message),
             What::Crashed => self.end_role(record.process, at),
-            What::Restarted => self.forget_promises(record.process, at),
-            What::ClockStepped { by } => self.move_lease(record.process, at, by),
+            What::Restarted if self.info.forgets_promises => self.end_promises(record.process, at),
+            What::ClockStepped { by } if self.info.leases_by_wall_clock => {
+                self.move_lease(record.process, at, by)
+            }
             What::Note { note: Note::Raft(ref note), refers_to } => {
                 self.noted(record, note, refers_to);
             }
@@ -205,19 +201,10 @@ impl Reader<'_> {
 
     /// A wall clock that is set back shows the end of the lease so much later.
     fn move_lease(&mut self, leader: ProcessId, at: Instant, by: Offset) {
-        if self.run_info.group.as_ref().is_some_and(|group| group.leases_by_wall_clock) {
-            let leases = self.group.leases.iter_mut().filter(|it| it.leader == leader);
-            for lease in leases.filter(|it| it.range.to > at) {
-                let end = lease.range.to.micros().saturating_add_signed(-by.micros());
-                lease.range.to = Instant::from_micros(end).max(at);
-            }
-        }
-    }
-
-    /// While a replica is down it cannot vote either.
-    fn forget_promises(&mut self, replica: ProcessId, at: Instant) {
-        if self.run_info.group.as_ref().is_some_and(|group| group.forgets_promises) {
-            self.end_promises(replica, at);
+        let leases = self.group.leases.iter_mut().filter(|it| it.leader == leader);
+        for lease in leases.filter(|it| it.range.to > at) {
+            let end = lease.range.to.micros().saturating_add_signed(-by.micros());
+            lease.range.to = Instant::from_micros(end).max(at);
         }
     }
 
@@ -248,11 +235,8 @@ impl Reader<'_> {
                 let is_released = false;
                 self.group.promises.push(Promise { replica, leader, range, is_released });
             }
+            RaftNote::RoundAcked { .. } if refers_to.is_none() => {}
             RaftNote::RoundAcked { term, round } => {
-                self.group.answered.push(at);
-                if refers_to.is_none() {
-                    return;
-                }
                 let mut rounds = self.rounds[replica.index()].iter().rev();
                 let sent = rounds.find(|(sent, _)| *sent == round).map_or(at, |(_, at)| *at);
                 let range = TimeRange::new(sent, until);
@@ -297,18 +281,12 @@ impl Reader<'_> {
     }
 
     /// A client asks for the first time.
-    fn asked(
-        &mut self,
-        record: &Record,
-        to: ProcessId,
-        label: crate::kernel::Label,
-        what: Payload,
-    ) {
+    fn asked(&mut self, record: &Record, to: ProcessId, label: Label, what: Payload) {
         let name = MessageName::from_label(label);
         let is_client = self.run_info.role(record.process) == Role::Client;
-        let outside = self.run_info.group.as_ref().is_some_and(|group| group.writes_outside);
+        let outside = self.info.writes_outside;
         let value = match what {
-            Payload::Read { .. } => String::new(),
+            Payload::Read { .. } => self.info.value.clone(),
             Payload::Write(write) if !outside => self.run_info.value(write.value).to_owned(),
             _ => return,
         };
@@ -347,6 +325,7 @@ impl Reader<'_> {
         if awaited.take_if(|it| it.answer() == name).is_none() {
             return;
         }
+        let written = self.texts.iter().find(|(index, _)| *index == version).cloned();
         if let Some(operation) =
             self.operation(name.client, name.n, name.kind == RequestKind::Write)
         {
@@ -354,6 +333,9 @@ impl Reader<'_> {
             operation.answer_record = Some(record.number);
             operation.by = Some(by);
             operation.version = Some(version);
+            if let Some((_, value)) = written.filter(|_| !operation.is_write) {
+                operation.value = value;
+            }
         }
     }
 }

@@ -14,10 +14,16 @@ mod parts;
 mod tests;
 
 pub use activity::{Activity, Doing};
-pub use group::*;
-pub use line::*;
+pub use group::{
+    CommittedWrite, GroupHistory, HandOver, LeaseSpan, Promise, RegisterOperation, RoleSpan,
+};
+pub use line::PlaceInLine;
 use parts::ResourceHistory;
-pub use parts::*;
+pub use parts::{
+    Arrival, Belief, ClientHistory, ClientNote, ClockStep, FaultSpan, Fence, Grant, Message,
+    NotFree, Operation, Outage, PauseSpan, RefusedRequest, ServiceState, SessionChange,
+    SessionState, StepBegun, Wait, Waiter,
+};
 
 use crate::id::{GrantNo, ProcessId, RecordNo};
 use crate::protocol::{LossSign, Note, Outcome, Payload};
@@ -236,7 +242,7 @@ impl History {
     }
 
     /// Notes what monitors found out about an operation.
-    pub fn judge(&mut self, record: RecordNo, stale: bool, late: bool) {
+    pub(crate) fn judge(&mut self, record: RecordNo, stale: bool, late: bool) {
         for operations in [&mut self.writes, &mut self.reads] {
             if let Ok(place) = operations.binary_search_by_key(&record, |it| it.record) {
                 (operations[place].stale, operations[place].late) = (stale, late);

@@ -108,6 +108,8 @@ pub struct Fence {
 pub struct Operation {
     pub is_write: bool,
     pub client: ProcessId,
+    /// The client itself, or the Raft leader that forwarded the request.
+    pub sender: ProcessId,
     pub resource: ProcessId,
     pub value: String,
     pub grant: Option<GrantNo>,
@@ -120,7 +122,7 @@ pub struct Operation {
     pub highest_before: FencingToken,
     pub highest_after: FencingToken,
     /// The resource had accepted an operation of a later grant before; of a read of the own copy:
-    /// it lacked a write. The monitors say so; see [`History::judge`](crate::trace::history::History::judge).
+    /// it lacked a write. The monitors say so.
     pub stale: bool,
     /// Its grant was over when it was decided. The monitors say so.
     pub late: bool,
@@ -262,6 +264,14 @@ pub struct ClockStep {
     pub at: Instant,
     pub by: Offset,
     pub record: RecordNo,
+}
+
+impl Operation {
+    /// Returns the ordinal of the sender's grant or, for a forwarded write, the leader's term.
+    pub fn epoch(&self) -> Option<u64> {
+        let term = self.token.filter(|_| self.sender != self.client).map(|token| token.0);
+        self.grant.map(|grant| grant.0.get().into()).or(term)
+    }
 }
 
 impl Grant {

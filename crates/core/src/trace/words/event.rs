@@ -71,20 +71,13 @@ impl EventWords<'_> {
             }
             What::Delivered { from, label, .. } => {
                 let name = MessageName::from_label(*label);
-                match name.kind {
-                    RequestKind::Event | RequestKind::Peer if self.is_frozen(record) => {
-                        format!(
-                            "{who} is frozen: word from {} has to wait",
-                            process(run_info, *from)
-                        )
-                    }
-                    RequestKind::Event | RequestKind::Peer => {
-                        format!("{who} hears from {}", process(run_info, *from))
-                    }
-                    _ if self.is_frozen(record) => {
-                        format!("{who} is frozen: {} has to wait", self.message(record, name))
-                    }
-                    _ => format!("{who} gets {}", self.message(record, name)),
+                let is_notice = matches!(name.kind, RequestKind::Event | RequestKind::Peer);
+                let (from, message) = (process(run_info, *from), self.message(record, name));
+                match (self.is_frozen(record), is_notice) {
+                    (true, true) => format!("{who} is frozen: word from {from} has to wait"),
+                    (true, false) => format!("{who} is frozen: {message} has to wait"),
+                    (false, true) => format!("{who} hears from {from}"),
+                    (false, false) => format!("{who} gets {message}"),
                 }
             }
             What::Lost { label, why, .. } => {
@@ -285,18 +278,11 @@ impl EventWords<'_> {
         refers_to: Option<Instant>,
     ) -> String {
         let name = |client| self.run_info.name(client);
-        let until = || match refers_to {
-            Some(at) => format!("until {}", (self.time)(self.run_info.time, at)),
-            None => "with no expiry".to_owned(),
-        };
+        let until = refers_to.map(|at| format!("until {}", (self.time)(self.run_info.time, at)));
+        let until = until.as_deref().unwrap_or("with no expiry");
         match note {
             Note::Granted { client, token, .. } => {
-                format!(
-                    "{who} grants {} the lease{} {}",
-                    name(*client),
-                    with_token(*token),
-                    until()
-                )
+                format!("{who} grants {} the lease{} {until}", name(*client), with_token(*token))
             }
             Note::Queued { client, token, in_line: true } => {
                 format!("{who} puts {} in its queue{}", name(*client), with_token(*token))
@@ -305,9 +291,13 @@ impl EventWords<'_> {
                 format!("{who} lets {} wait for the lock", name(*client))
             }
             Note::Unqueued { client } => format!("{who} no longer lets {} wait", name(*client)),
-            Note::Refused { .. } => format!("{who} refuses {}", self.refused(record, note)),
+            Note::Refused { client, request: kind, why } => {
+                let holder = self.history.holder_at(record.at).map(|grant| name(grant.client));
+                let why = refusal(&self.run_info.errors, *why, holder);
+                format!("{who} refuses {}'s {}: {why}", name(*client), request(*kind))
+            }
             Note::Renewed { grant } => {
-                let until = refers_to.map_or(String::new(), |_| format!(" {}", until()));
+                let until = refers_to.map_or(String::new(), |_| format!(" {until}"));
                 format!("{who} renews {}'s lease{until}", self.holder(*grant))
             }
             Note::GrantEnded { grant, by: GrantEnd::Expiry } => {
@@ -317,30 +307,18 @@ impl EventWords<'_> {
                 format!("{}'s lease ends: {}", self.holder(*grant), grant_end(*by))
             }
             Note::GrantRevived { grant } => {
-                format!("{who} lets {}'s old grant hold again {}", self.holder(*grant), until())
+                format!("{who} lets {}'s old grant hold again {until}", self.holder(*grant))
             }
             Note::Rearmed { grant } => {
-                format!(
-                    "{who} begins the time of {}'s lease again, {}",
-                    self.holder(*grant),
-                    until()
-                )
+                format!("{who} begins the time of {}'s lease again, {until}", self.holder(*grant))
             }
-            Note::LockDelayed => format!("{who} gives the lock to nobody {} (lock-delay)", until()),
+            Note::LockDelayed => format!("{who} gives the lock to nobody {until} (lock-delay)"),
             Note::CheckAnswered { client, holds } => {
                 format!("{who} looks whether {} holds the lease: {}", name(*client), yes(*holds))
             }
             Note::Raft(note) => group::noted(self.run_info, who, note, refers_to.is_some(), until),
             _ => String::new(),
         }
-    }
-
-    /// Whose request the lock service refused, and why.
-    fn refused(&self, record: &Record, note: &Note) -> String {
-        let Note::Refused { client, request: asked, why } = *note else { return String::new() };
-        let holder = self.history.holder_at(record.at).map(|it| self.run_info.name(it.client));
-        let (whose, asked) = (self.run_info.name(client), request(asked));
-        format!("{whose}'s {asked}: {}", refusal(&self.run_info.errors, why, holder))
     }
 
     fn decided(&self, who: &str, decision: &Decision) -> String {

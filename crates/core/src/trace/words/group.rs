@@ -44,7 +44,7 @@ pub(super) fn noted(
     who: &str,
     note: &RaftNote,
     has_end: bool,
-    until: impl Fn() -> String,
+    until: &str,
 ) -> String {
     match *note {
         RaftNote::RoleChanged { role, term } => match role {
@@ -53,11 +53,11 @@ pub(super) fn noted(
             ReplicaRole::Leader => format!("{who} leads in term {term}"),
         },
         RaftNote::Promised { leader } => {
-            format!("{who} votes for nobody but {} {}", run_info.name(leader), until())
+            format!("{who} votes for nobody but {} {until}", run_info.name(leader))
         }
         RaftNote::RoundAcked { round, .. } => {
             let lease = match has_end {
-                true => format!("its lease runs {}", until()),
+                true => format!("its lease runs {until}"),
                 false => "that gives it no lease".to_owned(),
             };
             format!("{who} has a majority's answer to round {round}; {lease}")

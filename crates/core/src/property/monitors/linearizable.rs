@@ -7,16 +7,32 @@
 //! to come before the other. (Gibbons and Korach, "Testing shared memories", 1997.)
 
 use crate::id::RecordNo;
+use crate::trace::history::{GroupHistory, RegisterOperation};
+
+/// Returns whether the operations on a Raft group's register are linearizable.
+pub fn is_linearizable(group: &GroupHistory) -> bool {
+    counterexample(group).is_empty()
+}
+
+/// Returns a minimal set of operations that is not linearizable; empty if there is none.
+pub(crate) fn counterexample(group: &GroupHistory) -> Vec<RegisterOperation> {
+    let applied = group.operations.iter().filter_map(|op| {
+        let (asked, answered) = (op.sent_record, op.answer_record);
+        Some((op, RegisterCall { asked, answered, is_write: op.is_write, write: op.version? }))
+    });
+    let (operations, calls): (Vec<&RegisterOperation>, Vec<_>) = applied.unzip();
+    contradiction(&calls).into_iter().flatten().map(|index| operations[index].clone()).collect()
+}
 
 /// One operation. Records are numbered in the order in which things happened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct RegisterCall {
-    pub(super) asked: RecordNo,
+struct RegisterCall {
+    asked: RecordNo,
     /// None: no answer has come, and whether it was done is not known.
-    pub(super) answered: Option<RecordNo>,
-    pub(super) is_write: bool,
+    answered: Option<RecordNo>,
+    is_write: bool,
     /// Which write it is, or saw; 0 is what the register held at first.
-    pub(super) write: u32,
+    write: u32,
 }
 
 /// What is known of the operations that name one write.
@@ -31,7 +47,7 @@ struct Cluster {
 
 /// The shortest part of a history that is not linearizable: the places of its operations, in the order
 /// in which they were asked for. None: the history is linearizable.
-pub(super) fn contradiction(calls: &[RegisterCall]) -> Option<Vec<usize>> {
+fn contradiction(calls: &[RegisterCall]) -> Option<Vec<usize>> {
     let clusters = clusters(calls);
     let mut shortest: Option<Vec<usize>> = None;
     for (place, one) in clusters.iter().enumerate() {

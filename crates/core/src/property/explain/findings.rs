@@ -1,13 +1,11 @@
 //! One clause for each kind of finding. The verdict's sentence takes it without times, the list of
 //! findings with them.
 
-use crate::id::{ProcessId, RecordNo};
-use crate::property::report::facts::{Facts, WaitCause};
+use crate::property::explain::facts::{Facts, WaitCause};
 use crate::property::{FindingId, Found};
-use crate::protocol::{Decision, Note, Outcome};
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::Operation;
-use crate::trace::{What, words};
+use crate::trace::words;
 
 /// Words what was found.
 #[derive(Clone, Copy)]
@@ -17,14 +15,21 @@ pub(crate) struct FindingWords<'a> {
     pub(crate) with_times: bool,
 }
 
-impl<'a> FindingWords<'a> {
+impl Facts<'_> {
+    /// Returns a finding as a full sentence, with times.
+    pub(crate) fn explain_finding(&self, found: &Found) -> String {
+        let clause = FindingWords { facts: *self, with_times: true }.clause(found);
+        // Names keep their spelling, even at the start of a sentence.
+        let first = clause.split([' ', '\'']).next().unwrap_or_default();
+        let is_name = self.run_info.names.iter().any(|name| name == first);
+        (if is_name { clause } else { words::capitalized(&clause) }) + "."
+    }
+}
+
+impl FindingWords<'_> {
     /// " at 12.0 s", where instants are named.
     fn at(&self, at: Instant) -> String {
-        if self.with_times {
-            format!(" at {}", self.facts.run_info.time.instant(at))
-        } else {
-            String::new()
-        }
+        if self.with_times { format!(" at {}", self.facts.time(at)) } else { String::new() }
     }
 
     /// The same with a comma behind, to go on after it.
@@ -33,36 +38,34 @@ impl<'a> FindingWords<'a> {
     }
 
     /// "for 4.2 s, from 11.3 s to 15.5 s"
-    fn span(&self, found: &Found) -> String {
+    pub(super) fn span(&self, found: &Found) -> String {
         let TimeRange { from, to } = found.range();
         let length = words::duration(to.since(from));
-        match self.with_times {
-            true => {
-                format!(
-                    "for {length}, from {} to {}",
-                    self.facts.run_info.time.instant(from),
-                    self.facts.run_info.time.instant(to)
-                )
-            }
-            false => format!("for {length}"),
-        }
+        let times = format!(", from {} to {}", self.facts.time(from), self.facts.time(to));
+        format!("for {length}{}", if self.with_times { &times } else { "" })
     }
 
     /// A clause for what was found, without a capital letter and a full stop.
     pub(crate) fn clause(&self, found: &Found) -> String {
         let facts = &self.facts;
-        let [before, operation] = found.records.map(|record| facts.history.operation(record?));
+        let [before, operation] = found.records.map(|record| facts.operation(record));
         let names = facts.names(found.clients);
         match (found.id, operation) {
+            (_, None)
+                if let Some(text) = facts.raft().and_then(|raft| raft.clause(self, found)) =>
+            {
+                text
+            }
             (FindingId::Overlap, _) => {
                 format!("{}, {}", self.span(found), both_believed(facts, found))
             }
             (FindingId::StaleWriteRejected, Some(write)) => self.refused(write),
             (FindingId::RightfulWriteRefused, Some(write)) => {
-                format!("{names} held the lease, but {}", self.refused(write))
+                let role = if write.grant.is_some() { "held the lease" } else { "was the leader" };
+                format!("{} {role}, but {}", facts.sender(write), self.refused(write))
             }
-            (FindingId::StaleWriteAccepted, Some(write)) => self.stale_write_accepted(write),
-            (FindingId::LateWriteAccepted, Some(write)) => self.late_write_accepted(write),
+            (FindingId::StaleWriteAccepted, Some(write)) => self.stale_write(write),
+            (FindingId::LateWriteAccepted, Some(write)) => self.late_write(write, found),
             (FindingId::WrittenWithoutLock, Some(write)) => {
                 let holder = found.records[0].and_then(|record| facts.history.grant_of(record));
                 format!(
@@ -102,7 +105,7 @@ impl<'a> FindingWords<'a> {
             ),
             (FindingId::HeldWithoutKnowing, _) => self.held_without_knowing(found),
             (FindingId::ExpiredLate, _) => {
-                let holder = found.grant.and_then(|grant| facts.grant(grant));
+                let holder = facts.grant(found.grant);
                 format!(
                     "{}'s lease outlived its TTL {}, and {names} waited for it",
                     holder.map_or("a client", |holder| facts.name(holder.client)),
@@ -124,7 +127,7 @@ impl<'a> FindingWords<'a> {
             (FindingId::RunCutShort, _) => format!(
                 "the run was cut short after {} records, at {}; what comes later is not known",
                 facts.trace.records.len(),
-                self.facts.run_info.time.instant(found.at),
+                self.facts.time(found.at),
             ),
             // A finding about an operation that is not in the trace: say at least what and when.
             (id, _) => format!("{}{}", id.word(), self.at(found.at)),
@@ -145,42 +148,33 @@ impl<'a> FindingWords<'a> {
             (false, true) => "stale ",
             (false, false) => "",
         };
-        format!(
-            "{} refused {}'s {adjective}write{}, because {}",
-            self.facts.name(write.resource),
-            self.facts.name(write.client),
-            self.at(write.decided),
-            self.facts.why_refused(write),
-        )
+        let (resource, sender) = (self.facts.name(write.resource), self.facts.sender(write));
+        let (at, why) = (self.at(write.decided), self.facts.why_refused(write));
+        format!("{resource} refused {sender}'s {adjective}write{at}, because {why}")
     }
 
-    fn stale_write_accepted(&self, write: &Operation) -> String {
+    fn stale_write(&self, write: &Operation) -> String {
         let facts = &self.facts;
         let after = facts.overtaker(write).map_or(String::new(), |other| {
-            format!(" after {}", self.other(Some(other), facts.noun(other)))
+            format!(" after {}{}", facts.request(other), self.at(other.decided))
         });
-        format!(
-            "{} accepted {}'s stale write{}{after}, because {}",
-            facts.name(write.resource),
-            facts.name(write.client),
-            self.at_which(write.decided),
-            facts.why_passed(write)
-        )
+        let (resource, sender) = (facts.name(write.resource), facts.sender(write));
+        let (at, why) = (self.at_which(write.decided), facts.why_passed(write));
+        format!("{resource} accepted {sender}'s stale write{at}{after}, because {why}")
     }
 
-    fn late_write_accepted(&self, write: &Operation) -> String {
+    fn late_write(&self, write: &Operation, found: &Found) -> String {
         let facts = &self.facts;
-        let client = facts.name(write.client);
-        let grant = write.grant.and_then(|grant| facts.grant(grant));
-        let over = grant.and_then(|grant| grant.ended).map(|(end, _)| write.decided.since(end));
-        let late = match over {
+        let client = facts.sender(write);
+        let tenure = if write.grant.is_some() { "lease" } else { "term" };
+        let late = match found.records[0].map(|end| write.decided.since(facts.trace.get(end).at)) {
             Some(_) if facts.holds_by_another(write) => {
                 format!("under a grant that was over, while {client} held the lease by a newer one")
             }
             Some(length) if length.micros() > 0 => {
-                format!("{} after {client}'s lease ended", words::duration(length))
+                format!("{} after {client}'s {tenure} ended", words::duration(length))
             }
-            _ => format!("at the instant when {client}'s lease ended"),
+            _ => format!("at the instant when {client}'s {tenure} ended"),
         };
         let order = facts.why_in_order(write).map_or(String::new(), |why| format!("; {why}"));
         let (resource, at) = (facts.name(write.resource), self.at_which(write.decided));
@@ -197,12 +191,9 @@ impl<'a> FindingWords<'a> {
             }
             None => format!("{client} had not read it"),
         };
-        format!(
-            "{client}'s write to {}{} wiped out {}, because {why}",
-            facts.name(write.resource),
-            self.at(write.decided),
-            self.other(other, "update"),
-        )
+        let (resource, at) = (facts.name(write.resource), self.at(write.decided));
+        let update = self.other(other, "update");
+        format!("{client}'s write to {resource}{at} wiped out {update}, because {why}")
     }
 
     fn duplicate_effect(&self, write: &Operation, first: Option<&Operation>) -> String {
@@ -270,7 +261,7 @@ impl<'a> FindingWords<'a> {
     fn never_stepped_down(&self, found: &Found) -> String {
         let facts = &self.facts;
         let client = facts.names(found.clients);
-        let own = found.grant.and_then(|grant| facts.grant(grant));
+        let own = facts.grant(found.grant);
         let next = found.records[1].and_then(|record| facts.history.grant_of(record));
         let (Some(own), Some(next)) = (own, next) else {
             return format!("{client} never stepped down");
@@ -279,21 +270,17 @@ impl<'a> FindingWords<'a> {
         format!(
             "{client} still believed at the end of the run ({}) that it held the lease, which ended \
              at {} and went to {} at {}",
-            self.facts.run_info.time.instant(found.at),
-            self.facts.run_info.time.instant(over),
+            self.facts.time(found.at),
+            self.facts.time(over),
             facts.name(next.client),
-            self.facts.run_info.time.instant(next.at),
+            self.facts.time(next.at),
         )
     }
 
     fn lease_came_back(&self, found: &Found) -> String {
-        let end = found.records[0].map(|record| self.facts.trace.get(record).at);
-        format!(
-            "{}'s lease had ended{} and held again{}",
-            self.facts.names(found.clients),
-            end.map_or(String::new(), |end| self.at(end)),
-            self.at(found.at),
-        )
+        let end = found.records[0].map(|record| self.at(self.facts.trace.get(record).at));
+        let (names, end) = (self.facts.names(found.clients), end.unwrap_or_default());
+        format!("{names}'s lease had ended{end} and held again{}", self.at(found.at))
     }
 
     fn defective_token(&self, found: &Found) -> String {
@@ -304,14 +291,14 @@ impl<'a> FindingWords<'a> {
             return "a grant's token is not greater than an earlier one".to_owned();
         };
         format!(
-            "{}'s grant at {} has {}, which is not greater than {}'s {} from {}: no resource can \
-             tell which of the two is newer",
+            "{}'s grant at {} has token {}, which is not greater than {}'s token {} from {}: no \
+             resource can tell which of the two is newer",
             facts.name(later.client),
-            self.facts.run_info.time.instant(later.at),
-            facts.mark_of(later),
+            self.facts.time(later.at),
+            later.token.unwrap_or_default(),
             facts.name(earlier.client),
-            facts.mark_of(earlier),
-            self.facts.run_info.time.instant(earlier.at),
+            earlier.token.unwrap_or_default(),
+            self.facts.time(earlier.at),
         )
     }
 }
@@ -322,88 +309,5 @@ pub(crate) fn both_believed(facts: &Facts<'_>, found: &Found) -> String {
     match found.clients.len() {
         2 => format!("{names} both believed they held the lease"),
         _ => format!("{names} believed they held the lease, at least two at the same time"),
-    }
-}
-
-impl<'a> Facts<'a> {
-    /// The read that a write was computed from: the last one whose answer its writer had when it
-    /// sent the write.
-    pub(crate) fn last_read(&self, write: &Operation) -> Option<&'a Operation> {
-        let version = |record| self.decision(record).map(|decision| decision.version);
-        let known = self.decision(write.record).and_then(|decision| decision.computed_from);
-        (self.history.reads.iter().rev()).find(|read| {
-            read.client == write.client
-                && read.resource == write.resource
-                && Some(read.record) < write.sent_record
-                && read.reason.is_none()
-                && (known.is_none() || version(read.record) == known)
-                && self.was_answered(read, write.sent_record)
-        })
-    }
-
-    /// The read or write that a client's own copy dates from.
-    pub(crate) fn copied(&self, copy: &Operation) -> Option<&'a Operation> {
-        let version = match self.trace.get(copy.record).what {
-            What::Note { note: Note::OwnCopyRead { version, .. }, .. } => version,
-            _ => return None,
-        };
-        let known = self.history.reads.iter().chain(&self.history.writes).filter(|known| {
-            let is_own = known.client == copy.client && known.resource == copy.resource;
-            is_own && known.outcome == Outcome::Accepted && known.record < copy.record
-        });
-        let known = known.filter(|known| {
-            self.decision(known.record).is_some_and(|decision| decision.version == version)
-        });
-        known.max_by_key(|known| known.record)
-    }
-
-    /// Whether the answer to a read had arrived before a record.
-    fn was_answered(&self, read: &Operation, before: Option<RecordNo>) -> bool {
-        let answers = self
-            .history
-            .messages
-            .iter()
-            .filter(|message| message.answers.is_some() && message.answers == read.sent_record);
-        answers
-            .flat_map(|answer| answer.arrival)
-            .any(|arrival| arrival.lost.is_none() && Some(arrival.record) < before)
-    }
-
-    /// The idempotency key of the operation that a record decided.
-    pub(crate) fn key_of(&self, record: RecordNo) -> Option<&'a str> {
-        self.decision(record)?.key.map(|key| self.run_info.key(key))
-    }
-
-    fn decision(&self, record: RecordNo) -> Option<&'a Decision> {
-        match &self.trace.get(record).what {
-            What::Note { note: Note::Decided(decision), .. } => Some(decision),
-            _ => None,
-        }
-    }
-
-    /// What ended a client's life in an interval, with the record of it: crashes and exits.
-    pub(crate) fn deaths(
-        &self,
-        client: ProcessId,
-        from: Instant,
-        to: Instant,
-    ) -> impl Iterator<Item = (RecordNo, Instant, String)> {
-        let crashes = self
-            .history
-            .outages_of(client)
-            .filter(move |outage| from <= outage.range.from && outage.range.from <= to);
-        let crashes = crashes.map(|outage| (outage.began, outage.range.from, "crashed".to_owned()));
-        crashes.chain(self.notes_between(client, from, to).filter_map(|noted| match noted.note {
-            Note::Exited { why } => Some((noted.record, noted.at, words::exited(why))),
-            _ => None,
-        }))
-    }
-
-    /// How the client that a finding is about had ended by then, as a verb.
-    pub(crate) fn death(&self, found: &Found) -> String {
-        let client = found.clients.iter().next();
-        let deaths = client.map(|client| self.deaths(client, Instant::ZERO, found.at));
-        let last = deaths.and_then(|deaths| deaths.max_by_key(|(record, ..)| *record));
-        last.map_or("was gone".to_owned(), |(.., how)| how)
     }
 }

@@ -1,8 +1,8 @@
 //! What a run's verdict is about, and the verdict in one sentence.
 
-use crate::property::report::facts::Facts;
-use crate::property::report::sentences::FindingWords;
-use crate::property::{FindingId, Found, Severity, Verdict};
+use crate::property::explain::findings::FindingWords;
+use crate::property::explain::{Facts, chain};
+use crate::property::{ChainLink, FindingId, Found, Severity, Verdict};
 use crate::protocol::{ExitCause, Note, Outcome};
 use crate::trace::history::Operation;
 use crate::trace::words;
@@ -18,15 +18,24 @@ pub(crate) enum Subject<'a> {
     Nothing,
 }
 
+impl Facts<'_> {
+    /// Returns the verdict's headline and the causal chain behind it.
+    pub(crate) fn explain_verdict(&self) -> (String, Vec<ChainLink>) {
+        let (verdict, found) = (self.monitors.verdict(), self.monitors.findings());
+        let subject = subject(self, verdict, found);
+        (sentence(self, verdict, subject, found), chain::explain(*self, subject))
+    }
+}
+
 /// Chooses what the sentence and the chain are about: the first of the worst.
-pub(crate) fn subject<'a>(facts: &Facts<'a>, verdict: Verdict, found: &'a [Found]) -> Subject<'a> {
+fn subject<'a>(facts: &Facts<'a>, verdict: Verdict, found: &'a [Found]) -> Subject<'a> {
     use FindingId::{
         ExpiredLate, HeldByAStuckWorker, HeldByTheDead, HeldWithoutKnowing, LateWriteAccepted,
         LockDelay, Overlap, RightfulWriteRefused, StaleWriteRejected, Unavailability,
         WriteSwallowed,
     };
-    let first =
-        |ids: &[FindingId]| ids.iter().find_map(|id| found.iter().find(|found| found.id == *id));
+    let first = |id: &FindingId| found.iter().find(|found| found.id == *id);
+    let finding = |ids: &[FindingId]| ids.iter().find_map(first).map(Subject::Finding);
     let write = |outcome: Outcome| {
         let mut writes = facts.history.writes.iter();
         writes.find(|write| write.outcome == outcome).map(Subject::Write)
@@ -45,36 +54,21 @@ pub(crate) fn subject<'a>(facts: &Facts<'a>, verdict: Verdict, found: &'a [Found
             // beside the sentence.
             let late = |write: &&Operation| write.outcome == Outcome::Rejected && write.late;
             let refused = || facts.history.writes.iter().find(late).map(Subject::Write);
-            first(&[HeldByTheDead, WriteSwallowed, RightfulWriteRefused])
-                .map(Subject::Finding)
+            finding(&[HeldByTheDead, WriteSwallowed, RightfulWriteRefused])
                 .or_else(refused)
-                .or_else(|| {
-                    let ids = [
-                        LateWriteAccepted,
-                        HeldByAStuckWorker,
-                        HeldWithoutKnowing,
-                        Unavailability,
-                        ExpiredLate,
-                        LockDelay,
-                    ];
-                    first(&ids).map(Subject::Finding)
-                })
+                .or_else(|| finding(&[LateWriteAccepted, HeldByAStuckWorker, HeldWithoutKnowing]))
+                .or_else(|| finding(&[Unavailability, ExpiredLate, LockDelay]))
         }
-        Verdict::Safe => (first(&[StaleWriteRejected]).map(Subject::Finding))
+        Verdict::Safe => finding(&[StaleWriteRejected])
             .or_else(|| write(Outcome::Rejected))
             .or_else(|| write(Outcome::Deduplicated))
-            .or_else(|| first(&[LateWriteAccepted, Overlap]).map(Subject::Finding)),
+            .or_else(|| finding(&[LateWriteAccepted, Overlap])),
     };
     chosen.unwrap_or(Subject::Nothing)
 }
 
 /// The verdict in one sentence, without its word.
-pub(crate) fn sentence(
-    facts: &Facts<'_>,
-    verdict: Verdict,
-    subject: Subject<'_>,
-    found: &[Found],
-) -> String {
+fn sentence(facts: &Facts<'_>, verdict: Verdict, subject: Subject<'_>, found: &[Found]) -> String {
     let words = FindingWords { facts: *facts, with_times: false };
     let mut text = match subject {
         Subject::Finding(about) => {
@@ -95,7 +89,7 @@ pub(crate) fn sentence(
             facts.name(write.resource),
             facts.name(write.client),
         ),
-        Subject::Nothing => quiet(facts),
+        Subject::Nothing => facts.raft().map_or_else(|| quiet(facts), |raft| raft.why_safe()),
     };
     let repeated = found.iter().find(|found| found.id == FindingId::RepeatedWrite);
     if let Some(repeated) = repeated.filter(|_| verdict == Verdict::Safe) {
@@ -104,7 +98,7 @@ pub(crate) fn sentence(
     if facts.history.is_cut_short {
         text.push_str(&format!(
             " (the run was cut short at {}; what comes later is not known)",
-            facts.run_info.time.instant(facts.history.end)
+            facts.time(facts.history.end)
         ));
     }
     text.push('.');

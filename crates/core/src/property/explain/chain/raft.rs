@@ -1,0 +1,147 @@
+//! Links about a Raft group: the change of leader, and the read that decides the verdict.
+
+use crate::property::explain::chain::Weight::{Aside, Helpful, Needed};
+use crate::property::explain::chain::{Chain, MAX_LINKS};
+use crate::property::explain::raft::Raft;
+use crate::protocol::{Note, Outcome, Payload, RaftMessage, RaftNote, ReadMode};
+use crate::time::{Duration, Instant};
+use crate::trace::What;
+use crate::trace::history::{Operation, RegisterOperation, RoleSpan};
+use crate::trace::words::{duration, list, quoted};
+
+impl Chain<'_> {
+    /// Adds the group's part of the story. `subject` is the operation that is already explained.
+    pub(super) fn raft(&mut self, raft: Raft<'_>, subject: Option<&Operation>) {
+        let (facts, read) = (self.facts, raft.key_read());
+        let Some((old, next)) = raft.change_of_leader() else { return };
+        let served = subject.map(|op| op.sent).or_else(|| raft.answer_sent(read?));
+        let until = next.map(|next| next.range.from).or(served).unwrap_or(facts.history.end);
+        self.disturbances(raft, until);
+        if let Some(next) = next {
+            self.election(raft, old, next);
+        }
+        if let Some(lease) = raft.last_lease(old, until) {
+            let which = if next.is_some() { "the last" } else { "a" };
+            let (name, end) = (facts.name(old.replica), facts.time(lease.range.to));
+            let mut clause = format!("{name} sent {which} round that a majority answered");
+            if raft.info.reads == ReadMode::Lease {
+                let ran = if raft.until_over(old, *lease) == *lease { "ran" } else { "was to run" };
+                clause += &format!("; its lease {ran} until {end}");
+            }
+            self.add_at(Aside, lease.range.from, lease.record, clause);
+        }
+        if subject.is_some() {
+            return;
+        }
+        let accepted = facts.history.writes.iter().filter(|op| op.outcome == Outcome::Accepted);
+        accepted.rev().take(MAX_LINKS).for_each(|write| self.accepted(Aside, write));
+        let until = read.and_then(|read| read.answered).unwrap_or(facts.history.end);
+        let mut writes = raft.group.operations.iter().filter(|op| op.is_write);
+        if let Some(write) = writes.rfind(|write| write.answered.is_some_and(|at| at <= until))
+            && let Some((by, record)) = write.by.zip(write.answer_record)
+        {
+            let (by, client) = (facts.name(by), facts.name(write.client));
+            let committed = format!("{by} had committed {}", quoted(&write.value));
+            self.add(Needed, record, format!("{committed} and confirmed it to {client}"));
+        }
+        if let Some(read) = read {
+            self.register_read(raft, read);
+        }
+    }
+
+    /// Adds the pauses, leader transfers and faults up to `until`.
+    fn disturbances(&mut self, raft: Raft<'_>, until: Instant) {
+        let facts = self.facts;
+        let pauses = facts.run_info.nodes().flat_map(|replica| facts.pauses(replica));
+        for pause in pauses.filter(|pause| pause.span.range.from <= until) {
+            let from = pause.span.range.from;
+            let checked = raft.group.checks.iter().any(|&(replica, at, is_valid)| {
+                let just_before = at <= from && from.since(at) < Duration::from_millis(2);
+                is_valid && replica == pause.span.process && just_before
+            });
+            let suffix = if checked { ", just after it had found its lease valid" } else { "" };
+            self.pause(Helpful, pause, suffix);
+        }
+        for transfer in raft.group.hand_overs.iter().filter(|transfer| transfer.at <= until) {
+            let told = match (raft.info.reads, transfer.keeps_lease) {
+                (ReadMode::Lease, true) => "kept its lease and told",
+                (ReadMode::Lease, false) => "gave up its lease and told",
+                _ => "told",
+            };
+            let (from, to) = (facts.name(transfer.leader), facts.name(transfer.to));
+            self.add(Helpful, transfer.record, format!("{from} {told} {to} to take over"));
+        }
+        for fault in facts.history.faults.iter().rev().filter(|fault| fault.at <= until) {
+            let Some(info) = facts.run_info.faults.get(usize::from(fault.fault)) else { continue };
+            let clause = match info.phrase.strip_prefix("crash of ") {
+                Some(crashed) => format!("{crashed} crashed"),
+                None => format!("a {} began", info.phrase),
+            };
+            self.add(Helpful, fault.began, clause);
+        }
+    }
+
+    fn election(&mut self, raft: Raft<'_>, old: &RoleSpan, next: &RoleSpan) {
+        let (facts, name, elected) = (self.facts, self.facts.name(next.replica), next.range.from);
+        let promise = raft.group.promises.iter().rfind(|promise| {
+            (promise.replica, promise.leader) == (next.replica, old.replica)
+                && promise.range.from <= elected
+        });
+        if let Some(promise) = promise.filter(|last| !last.is_released && last.range.to <= elected)
+        {
+            let (timeout, actual) = (raft.info.election_timeout, promise.range.length());
+            // A promise made before the run started is only partly in the history.
+            let drifted = timeout != actual && promise.range.from > Instant::ZERO;
+            let actual =
+                if drifted { &format!(" ({} of true time)", duration(actual)) } else { "" };
+            let (old, timeout) = (facts.name(old.replica), duration(timeout));
+            let clause = format!(
+                "{name} had heard nothing from {old} for {timeout} by its own clock{actual}, and \
+                 could vote for another leader"
+            );
+            self.add_at(Helpful, promise.range.to, next.record, clause);
+        }
+        let vote =
+            RaftMessage::RequestVoteResponse { term: next.term, pre_vote: false, granted: true };
+        let voters: Vec<_> = (facts.history.messages.iter())
+            .filter(|message| message.payload == Payload::Raft(vote) && message.to == next.replica)
+            .filter(|message| message.arrival.is_some_and(|arrival| arrival.record < next.record))
+            .map(|message| facts.name(message.from))
+            .collect();
+        let votes = match voters[..] {
+            [] => String::new(),
+            [voter] => format!(" with {voter}'s vote"),
+            _ => format!(" with the votes of {}", list(&voters)),
+        };
+        self.add(Needed, next.record, format!("{name} was elected{votes}: term {}", next.term));
+    }
+
+    fn register_read(&mut self, raft: Raft<'_>, read: &RegisterOperation) {
+        let facts = self.facts;
+        let What::Sent { to, .. } = facts.trace.get(read.sent_record).what else { return };
+        let (client, to, sent) = (facts.name(read.client), facts.name(to), facts.time(read.sent));
+        let asked = format!("{client} asked {to} for the value");
+        let Some(response) = read.answer_record else {
+            return self.add(Needed, read.sent_record, format!("{asked}, and got no answer"));
+        };
+        let served = facts.trace.records[..response.index()].iter().rfind(|record| {
+            let What::Note { note: Note::Raft(note), .. } = record.what else { return false };
+            let RaftNote::ReadServed { client, n, .. } = note else { return false };
+            (Some(record.process), client, n) == (read.by, read.client, read.n)
+        });
+        let Some(served) = served else { return };
+        let how =
+            if read.asked_majority { "after asking a majority" } else { "without asking anybody" };
+        let answered = format!("{} {how}", raft.answer(read));
+        // A prompt response shares a sentence with its request.
+        let clause = if served.at.since(read.sent) >= raft.info.heartbeat {
+            self.add(Needed, read.sent_record, asked);
+            answered
+        } else if sent == facts.time(served.at) {
+            format!("{client} asked {to}; {answered}")
+        } else {
+            format!("{answered}; {client} had asked {to} at {sent}")
+        };
+        self.add(Needed, served.number, clause);
+    }
+}

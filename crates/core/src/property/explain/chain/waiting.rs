@@ -1,0 +1,88 @@
+//! Links that explain why clients waited too long for the lock.
+
+use crate::property::explain::chain::Chain;
+use crate::property::explain::chain::Weight::{Aside, Helpful, Needed};
+use crate::property::explain::facts::WaitCause;
+use crate::property::{FindingId, Found};
+use crate::protocol::{Note, RequestKind};
+use crate::time::{Instant, TimeRange};
+use crate::trace::history::Grant;
+
+impl Chain<'_> {
+    pub(super) fn waiting(&mut self, found: &Found) {
+        let (facts, history, range) = (self.facts, self.facts.history, found.range());
+        let held = |grant: &&Grant| grant.held.iter().any(|held| held.overlaps(range));
+        for grant in history.grants.iter().filter(held).take(2) {
+            self.idle_holder(grant, range);
+            if found.id == FindingId::HeldWithoutKnowing && found.clients.contains(grant.client) {
+                self.unaware_holder(grant, range);
+            }
+            self.ended(Aside, grant, "");
+        }
+        if found.id == FindingId::Unavailability
+            && let WaitCause::FrozenItself(client) = facts.wait_cause(found)
+            && let Some(pause) = facts.pause_within(client, range)
+        {
+            self.pause(Needed, pause, "");
+        }
+        for fault in history.faults.iter().take_while(|fault| fault.at < range.to) {
+            // A crash has its own link.
+            if history.outages_of(fault.process).all(|outage| outage.range.from != fault.at) {
+                let Some(info) = facts.run_info.faults.get(usize::from(fault.fault)) else {
+                    continue;
+                };
+                self.add(Helpful, fault.began, format!("a fault began: {}", info.phrase));
+            }
+        }
+        let waits = history.clients.iter().flat_map(|client| &client.waits);
+        let first = waits.filter(|wait| wait.range.overlaps(range)).map(|wait| wait.began).min();
+        if let Some(began) = first.map(|record| facts.trace.get(record)) {
+            let (at, name) = (facts.time(began.at), facts.name(began.process));
+            let sentence = format!("From {at} on, {name} waited for the lock.");
+            self.push(Needed, began.at, began.number, sentence);
+        }
+        if let Some(next) = history.grants.iter().find(|grant| grant.at >= range.to) {
+            self.granted(Helpful, next);
+        } else if let Some(last) = facts.trace.records.last() {
+            let end = facts.time(history.end);
+            let sentence =
+                format!("When the run ended at {end}, nobody else had been granted the lease.");
+            self.push(Helpful, history.end, last.number, sentence);
+        }
+    }
+
+    /// Adds why a holder could not work, and what kept its lease alive.
+    fn idle_holder(&mut self, grant: &Grant, range: TimeRange) {
+        let (facts, name) = (self.facts, self.facts.name(grant.client));
+        self.granted(Needed, grant);
+        if let Some(pause) = facts.pause_within(grant.client, range) {
+            self.pause(Needed, pause, "");
+        }
+        if let Some((record, _, how)) = facts.deaths(grant.client, grant.at, range.to).min() {
+            self.add(Needed, record, format!("{name} {how}, and did not release the lease"));
+        }
+        let mut renewals = grant.renewals.iter().filter(|(at, _)| range.contains(*at));
+        if let Some(&(first, record)) = renewals.next() {
+            let (at, n) = (facts.time(first), 1 + renewals.count());
+            let times = if n == 1 { "once" } else { &format!("{n} times") };
+            let thread = format!("{name}'s renewal thread, which was still running");
+            let sentence = format!("From {at} on, {thread}, renewed the lease {times}.");
+            self.push(Helpful, first, record, sentence);
+        }
+    }
+
+    /// Adds why a holder did not know of its lease: it had given it up, or its request timed out.
+    fn unaware_holder(&mut self, grant: &Grant, range: TimeRange) {
+        let (facts, name) = (self.facts, self.facts.name(grant.client));
+        let beliefs = facts.history.beliefs().filter(|belief| belief.grant == grant.ordinal);
+        let timeouts = facts.notes_between(grant.client, Instant::ZERO, range.to).filter(|noted| {
+            matches!(noted.note, Note::TimedOut { request, .. } if request.kind == RequestKind::Acquire)
+        });
+        if let Some(belief) = beliefs.max_by_key(|belief| belief.began) {
+            self.stopped_believing(Needed, belief);
+        } else if let Some(timeout) = timeouts.last() {
+            let clause = format!("{name} stopped waiting for the answer to its request");
+            self.add(Needed, timeout.record, clause);
+        }
+    }
+}

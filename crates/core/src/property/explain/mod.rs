@@ -1,0 +1,10 @@
+//! Turns the monitors' findings into sentences. Nothing here decides whether a run is safe.
+
+mod chain;
+mod facts;
+mod findings;
+mod headline;
+mod raft;
+
+pub(super) use facts::Facts;
+pub use raft::LeaderChange;

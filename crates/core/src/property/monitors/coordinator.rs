@@ -1,0 +1,73 @@
+//! The monitors of whatever decides who may write: a lock service or a Raft group.
+
+use crate::copy::clone_in_place;
+use crate::id::RecordNo;
+use crate::property::Found;
+use crate::property::monitors::leaders::Leaders;
+use crate::property::monitors::lock::Lock;
+use crate::property::monitors::register::Register;
+use crate::protocol::Decision;
+use crate::time::{Duration, Instant};
+use crate::trace::{Record, RunInfo};
+
+/// The authority behind an operation: a grant's ordinal or a leader's term. Higher is newer.
+pub(crate) type Epoch = u64;
+
+/// A struct instead of an enum, so that all buffers are reused from run to run.
+#[derive(Debug, Default)]
+pub(super) struct CoordinatorMonitor {
+    pub(super) is_raft: bool,
+    pub(super) lock: Lock,
+    pub(super) leaders: Leaders,
+    register: Register,
+}
+
+clone_in_place!(CoordinatorMonitor { is_raft, lock, leaders, register });
+
+impl CoordinatorMonitor {
+    pub(super) fn reset(&mut self, run_info: &RunInfo, ttl: Option<Duration>) {
+        self.is_raft = run_info.group.is_some();
+        self.lock.reset(run_info, ttl);
+        if let Some(group) = &run_info.group {
+            self.leaders.reset(group);
+            self.register.reset(run_info, group.writes_outside);
+        }
+    }
+
+    #[inline]
+    pub(super) fn observe(&mut self, record: &Record, found: &mut Vec<Found>) {
+        if self.is_raft {
+            self.leaders.observe(record, found);
+            self.register.observe(record, found);
+        } else {
+            self.lock.observe(record, found);
+        }
+    }
+
+    /// Ends the run and returns the longest period of unavailability.
+    pub(super) fn finish(&mut self, end: Instant, found: &mut Vec<Found>) -> Duration {
+        if self.is_raft {
+            self.leaders.finish(end, found);
+            self.leaders.longest_gap
+        } else {
+            self.lock.finish(end, found);
+            self.lock.availability.unavailable.longest()
+        }
+    }
+
+    pub(super) fn epoch(&self, decision: &Decision) -> Option<Epoch> {
+        let term = decision.token.filter(|_| self.is_raft).map(|token| token.0);
+        decision.grant.map(|grant| grant.0.get().into()).or(term)
+    }
+
+    /// Returns the record that began an operation's epoch and, if it is over, the one that ended it.
+    pub(super) fn tenure(&self, decision: &Decision) -> Option<(RecordNo, Option<RecordNo>)> {
+        if let Some(grant) = decision.grant {
+            return self.lock.truth.get(grant).map(|grant| (grant.record, grant.end));
+        }
+        let (epoch, terms) = (self.epoch(decision)?, &self.leaders.terms);
+        let own = terms.iter().find(|term| Epoch::from(term.number) == epoch)?;
+        let next = terms.iter().find(|term| term.number > own.number);
+        Some((own.elected, next.map(|term| term.elected)))
+    }
+}

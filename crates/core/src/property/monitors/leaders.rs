@@ -1,0 +1,161 @@
+//! Detects periods in which a Raft group has no leader with a quorum, or two leaders that would
+//! both act without one.
+
+use crate::copy::clone_in_place;
+use crate::id::{ProcessId, RecordNo};
+use crate::property::{ClientSet, FindingId, Found};
+use crate::protocol::{Note, Payload, RaftNote, ReadMode, ReplicaRole};
+use crate::time::{Duration, Instant, TimeRange};
+use crate::trace::{GroupInfo, Record, What};
+
+#[derive(Debug, Default)]
+pub(super) struct Leaders {
+    settings: Settings,
+    /// Every term that had a leader, in order of election.
+    pub(super) terms: Vec<Term>,
+    pauses: Vec<(ProcessId, TimeRange)>,
+    last_quorum: Instant,
+    pub(super) longest_gap: Duration,
+}
+
+clone_in_place!(Leaders { settings, terms, pauses, last_quorum, longest_gap });
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Settings {
+    heartbeat: Duration,
+    election_timeout: Duration,
+    reads: ReadMode,
+    leases_by_wall_clock: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Term {
+    pub(super) number: u32,
+    pub(super) elected: RecordNo,
+    leader: ProcessId,
+    range: TimeRange,
+    lease: Lease,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Lease {
+    expires: Option<Instant>,
+    given_up: Option<Instant>,
+    passed_check: bool,
+    last_used: Instant,
+}
+
+impl Leaders {
+    pub(super) fn reset(&mut self, group: &GroupInfo) {
+        let GroupInfo { heartbeat, election_timeout, reads, leases_by_wall_clock, .. } = *group;
+        self.settings = Settings { heartbeat, election_timeout, reads, leases_by_wall_clock };
+        self.terms.clear();
+        self.pauses.clear();
+        (self.last_quorum, self.longest_gap) = (Instant::ZERO, Duration::ZERO);
+    }
+
+    pub(super) fn observe(&mut self, record: &Record, found: &mut Vec<Found>) {
+        let Record { process: leader, at, number: elected, .. } = *record;
+        if let Some(term) = self.terms.iter_mut().rfind(|term| term.leader == leader) {
+            term.update(record, self.settings.leases_by_wall_clock);
+        }
+        match record.what {
+            What::PauseBegan { until, .. } => self.pauses.push((leader, TimeRange::new(at, until))),
+            What::Note { note: Note::Raft(note), .. } => match note {
+                RaftNote::RoleChanged { role: ReplicaRole::Leader, term: number } => {
+                    let (range, lease) = (TimeRange::new(at, Instant::MAX), Lease::default());
+                    self.terms.push(Term { number, elected, leader, range, lease });
+                }
+                RaftNote::RoundAcked { .. } => self.close_gap(at, found),
+                _ => {}
+            },
+            _ => {}
+        }
+    }
+
+    pub(super) fn finish(&mut self, end: Instant, found: &mut Vec<Found>) {
+        self.close_gap(end, found);
+        self.terms.iter_mut().for_each(|term| term.range.to = term.range.to.min(end));
+        for (index, new) in self.terms.iter().enumerate() {
+            for old in self.terms[..index].iter().filter(|old| old.leader != new.leader) {
+                let until = self.lease_reliance_end(old).min(self.lease_reliance_end(new));
+                if let Some(until) = until.filter(|until| *until > new.range.from) {
+                    let range = TimeRange::new(new.range.from, until);
+                    let records = [Some(old.elected), Some(new.elected)];
+                    found.push(Found::during(
+                        FindingId::TwoLeaders,
+                        range,
+                        ClientSet::EMPTY,
+                        records,
+                    ));
+                }
+            }
+        }
+    }
+
+    /// Reports the time since the last quorum if it is longer than a few heartbeats.
+    fn close_gap(&mut self, at: Instant, found: &mut Vec<Found>) {
+        let since = std::mem::replace(&mut self.last_quorum, at);
+        let is_initial = |term: &Term| since == Instant::ZERO && term.range.from == since;
+        if at.since(since) <= self.settings.heartbeat.times(3) || self.terms.iter().any(is_initial)
+        {
+            return;
+        }
+        let next = self.terms.last().filter(|term| term.range.from >= since);
+        let gap = TimeRange::new(since, next.map_or(at, |term| term.range.from));
+        // A normal election takes up to two timeouts.
+        let is_long = gap.length() > self.settings.election_timeout.times(2);
+        let id = if is_long { FindingId::Unavailability } else { FindingId::NoLeader };
+        found.push(Found::during(id, gap, ClientSet::EMPTY, [None, next.map(|term| term.elected)]));
+        self.longest_gap = self.longest_gap.max(gap.length());
+    }
+
+    /// Returns when a leader stopped acting without a quorum, or `None` if it never started.
+    pub(super) fn lease_reliance_end(&self, term: &Term) -> Option<Instant> {
+        let Term { range, lease, .. } = term;
+        match self.settings.reads {
+            ReadMode::ReadIndex | ReadMode::Log | ReadMode::Local => None,
+            // A new leader needs one quorum to learn the commit index.
+            ReadMode::LeaseWithoutClock => {
+                (range.from == Instant::ZERO || lease.expires.is_some()).then_some(range.to)
+            }
+            ReadMode::Lease => {
+                // A lease that expires during a pause is unusable from the start of the pause,
+                // unless the leader acts on a check that it made earlier.
+                let pauses = self.pauses.iter().filter(|(process, _)| *process == term.leader);
+                let end = pauses.fold(lease.expires?.min(range.to), |end, (_, pause)| {
+                    if pause.contains(end) { pause.from } else { end }
+                });
+                Some(end.min(lease.given_up.unwrap_or(end)).max(lease.last_used))
+            }
+        }
+    }
+}
+
+impl Term {
+    /// Applies a record of this term's leader.
+    fn update(&mut self, record: &Record, uses_wall_clock: bool) {
+        let (at, lease) = (record.at, &mut self.lease);
+        match record.what {
+            What::Crashed => self.range.to = self.range.to.min(at),
+            What::ClockStepped { by } if uses_wall_clock => {
+                if let Some(end) = lease.expires.as_mut().filter(|end| **end > at) {
+                    let moved = end.micros().saturating_add_signed(-by.micros());
+                    *end = Instant::from_micros(moved).max(at);
+                }
+            }
+            What::Sent { payload: Payload::Write(_), .. } if lease.passed_check => {
+                lease.last_used = at
+            }
+            What::Note { note: Note::Raft(note), refers_to } => match note {
+                RaftNote::RoleChanged { .. } => self.range.to = self.range.to.min(at),
+                RaftNote::RoundAcked { .. } => lease.expires = refers_to.or(lease.expires),
+                RaftNote::LeaseChecked { valid } => lease.passed_check = valid,
+                RaftNote::ReadServed { asked_majority: false, .. } => lease.last_used = at,
+                RaftNote::TransferStarted { keeps_lease: false, .. } => lease.given_up = Some(at),
+                _ => {}
+            },
+            _ => {}
+        }
+    }
+}
