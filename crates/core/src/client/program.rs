@@ -244,7 +244,7 @@ impl Program {
     /// Stores the version returned by the current read or write.
     pub(super) fn store_version(&mut self, cx: &Context<'_>, version: u32) {
         match self.op(cx) {
-            Some(OpKind::Write(write)) => self.versions[write.to.index()].latest = version,
+            Some(OpKind::Write(write)) => self.versions[write.store.index()].latest = version,
             Some(OpKind::Read { from, .. }) => {
                 self.versions[from.index()] = Versions { read: version, latest: version };
             }

@@ -111,6 +111,8 @@ pub enum OpKind {
 pub struct WriteOp {
     /// The resource to write to.
     pub to: ResourceNo,
+    /// The resource that applies the write. Differs from `to` if a Raft leader forwards it.
+    pub store: ResourceNo,
     /// The value to write.
     pub value: ValueId,
     /// The idempotency key.

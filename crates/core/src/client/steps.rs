@@ -129,7 +129,7 @@ impl Client {
                 return Some((cx.wiring.resource(*from), Payload::Read { grant, token }));
             }
             (RequestKind::Write, OpKind::Write(write)) => {
-                let versions = self.program.versions(write.to);
+                let versions = self.program.versions(write.store);
                 let request = WriteRequest {
                     grant,
                     token: self.program.token(write.token, token),

@@ -99,7 +99,8 @@ impl Network {
         if setup.message_faults.is_empty() {
             return delivery;
         }
-        for fault in faults_of(setup, label) {
+        let applies = |fault: &MessageFault| setup.fault_applies(label, *fault, [from, to]);
+        for fault in faults_of(setup, label).filter(applies) {
             match fault {
                 MessageFault::Delay(by) => delivery.delay += by,
                 MessageFault::Drop => delivery.dropped = true,

@@ -1,5 +1,7 @@
 //! The kernel's configuration, with names resolved to ids.
 
+use std::ops::RangeInclusive;
+
 use crate::id::ProcessId;
 use crate::kernel::Label;
 use crate::time::{Duration, Instant, Offset};
@@ -31,6 +33,17 @@ pub struct Setup {
     pub faults: Vec<FaultSetup>,
     /// Faults of individual messages. Must be sorted by label; labels may repeat.
     pub message_faults: Vec<(Label, MessageFault)>,
+    /// Messages that keep their label over several hops, and the process at the far end.
+    pub relayed: Vec<(RangeInclusive<Label>, ProcessId)>,
+}
+
+impl Setup {
+    /// Returns whether a message's fault applies between two processes. It applies only once to a
+    /// relayed message: a drop on the first hop, a delay or duplicate on the hop at the far end.
+    pub fn fault_applies(&self, label: Label, fault: MessageFault, hop: [ProcessId; 2]) -> bool {
+        let relayed = self.relayed.iter().find(|(labels, _)| labels.contains(&label));
+        fault == MessageFault::Drop || relayed.is_none_or(|(_, end)| hop.contains(end))
+    }
 }
 
 /// The configuration of one process.

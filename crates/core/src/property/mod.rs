@@ -10,6 +10,8 @@
 mod expectation;
 mod explain;
 mod monitors;
+#[cfg(test)]
+mod parity_tests;
 mod report;
 #[cfg(test)]
 pub(crate) mod trace_builder;

@@ -154,11 +154,14 @@ impl<'a> Compiler<'a> {
 
     fn write(&mut self, write: &Write, before: &[Op]) -> WriteOp {
         let to = self.resource(write.to.as_deref());
-        let read_it = |op: &Op| matches!(op.kind, OpKind::Read { from, .. } if from == to);
+        let forwards_to = self.scenario.group.as_ref().and_then(|group| group.writes_to.as_deref());
+        let store = self.resource(write.to.as_deref().or(forwards_to));
+        let read_it = |op: &Op| matches!(op.kind, OpKind::Read { from, .. } if from == store);
         let again_from = before.iter().rposition(read_it).unwrap_or(before.len());
         let key = write.idempotency_key.as_deref();
         WriteOp {
             to,
+            store,
             value: ValueId(intern(&mut self.run_info.values, &write.value)),
             key: key.map(|key| KeyId(intern(&mut self.run_info.keys, key))),
             token: write.token.unwrap_or(TokenChoice::Own),

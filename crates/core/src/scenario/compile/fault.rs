@@ -4,7 +4,7 @@ use crate::client::{OpKind, Settings};
 use crate::id::ProcessId;
 use crate::kernel::{FaultKind, FaultSetup, MessageFault};
 use crate::lease::{FaultEffect, ServiceFault};
-use crate::protocol::RequestKind;
+use crate::protocol::{MessageName, RequestKind};
 use crate::scenario::compile::Compiler;
 use crate::scenario::names::SERVICE;
 use crate::scenario::{Cut, Fault};
@@ -50,6 +50,23 @@ impl<'a> Compiler<'a> {
             }
         }
         self.kernel.message_faults.sort_by_key(|(label, _)| *label);
+    }
+
+    /// Marks all attempts and responses of the writes that a Raft leader forwards as relayed.
+    pub(super) fn forwarded_writes(&mut self, clients: &[Settings]) {
+        for (client, settings) in self.run_info.clients().zip(clients) {
+            for op in &settings.program {
+                if let OpKind::Write(write) = &op.kind
+                    && write.store != write.to
+                {
+                    let (kind, n) = (RequestKind::Write, op.n);
+                    let label =
+                        |attempt, reply| MessageName { client, kind, n, attempt, reply }.label();
+                    let labels = label(0, false)..=label(u16::MAX, true);
+                    self.kernel.relayed.push((labels, self.run_info.resource(write.store)));
+                }
+            }
+        }
     }
 
     fn on_message(

@@ -44,15 +44,15 @@ pub fn compile(scenario: &Scenario) -> Result<Compiled, Errors> {
 
 /// One warning for each message fault that matched no message of a run.
 pub fn unmatched_faults(plan: &Plan, trace: &Trace) -> Vec<String> {
-    let mut faults: Vec<kernel::Label> =
-        plan.kernel.message_faults.iter().map(|(label, _)| *label).collect();
-    faults.dedup();
+    let mut faults = plan.kernel.message_faults.clone();
     for record in &trace.records {
-        if let What::Sent { label, .. } = record.what {
-            faults.retain(|fault| *fault != label);
+        if let What::Sent { label, to, .. } = record.what {
+            let applies = |fault| plan.kernel.fault_applies(label, fault, [record.process, to]);
+            faults.retain(|(target, fault)| *target != label || !applies(*fault));
         }
     }
-    let unmatched = |label: kernel::Label| {
+    faults.dedup_by_key(|(label, _)| *label);
+    let unmatched = |(label, _)| {
         let name = MessageName::from_label(label);
         let text = name.text(plan.run_info.name(name.client));
         format!("the fault on {text} matches nothing: that message was never sent")
@@ -106,6 +106,7 @@ impl<'a> Compiler<'a> {
             }
         }
         self.faults(&clients);
+        self.forwarded_writes(&clients);
         let resources = self.resources();
         let group = self.scenario.group.as_ref().map(|group| self.group(group));
         Compiled {
