@@ -9,6 +9,7 @@
 
 mod de;
 mod message;
+pub(crate) mod pairs;
 
 use std::fmt;
 use std::marker::PhantomData;
@@ -99,32 +100,5 @@ impl<'de, T: FromMap<'de>> Visitor<'de> for MapVisitor<T> {
 
     fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<T, A::Error> {
         T::from_map(map)
-    }
-}
-
-/// Represents a list of pairs as an object, in the order of the file.
-pub(crate) mod pairs {
-    use super::{
-        Deserialize, Deserializer, FromMap, MapAccess, MapVisitor, PhantomData, Serialize,
-        Serializer,
-    };
-
-    impl<'de, K: Deserialize<'de>, V: Deserialize<'de>> FromMap<'de> for Vec<(K, V)> {
-        fn from_map<A: MapAccess<'de>>(mut map: A) -> Result<Self, A::Error> {
-            std::iter::from_fn(|| map.next_entry().transpose()).collect()
-        }
-    }
-
-    pub(crate) fn serialize<S: Serializer>(
-        pairs: &[(impl Serialize, impl Serialize)],
-        serializer: S,
-    ) -> Result<S::Ok, S::Error> {
-        serializer.collect_map(pairs.iter().map(|(key, value)| (key, value)))
-    }
-
-    pub(crate) fn deserialize<'de, D: Deserializer<'de>, T: FromMap<'de>>(
-        deserializer: D,
-    ) -> Result<T, D::Error> {
-        deserializer.deserialize_map(MapVisitor(PhantomData))
     }
 }

@@ -96,11 +96,7 @@ fn change(value: &mut Value, new: &dyn Fn(&str) -> Option<String>) {
                 match value {
                     // A patch may change `began`, so variants are converted after patching.
                     _ if key == "variants" => {}
-                    Value::String(text) if INSTANTS.contains(&key.as_str()) => {
-                        if let Some(new) = new(text) {
-                            *text = new;
-                        }
-                    }
+                    _ if INSTANTS.contains(&key.as_str()) => change_instant(value, new),
                     Value::Object(holders) if key == HOLDERS => {
                         let old = std::mem::take(holders).into_iter();
                         holders.extend(old.map(|(at, holder)| (new(&at).unwrap_or(at), holder)));
@@ -110,6 +106,15 @@ fn change(value: &mut Value, new: &dyn Fn(&str) -> Option<String>) {
             }
         }
         _ => {}
+    }
+}
+
+/// Converts an instant, or both bounds of an expected range.
+fn change_instant(value: &mut Value, new: &dyn Fn(&str) -> Option<String>) {
+    if let Value::Object(bounds) = value {
+        bounds.values_mut().for_each(|bound| change_instant(bound, new));
+    } else if let Some(text) = value.as_str().and_then(new) {
+        *value = text.into();
     }
 }
 
@@ -170,6 +175,19 @@ mod tests {
         ] {
             assert_eq!(whole(same).unwrap(), expected, "{same}");
         }
+    }
+
+    #[test]
+    fn an_expected_range_may_use_the_variants_times_of_day() {
+        let text = r#"{ "leaseline": 1, "began": "2026-12-01T03:00:00Z", "clients": [{ "name": "A" }],
+            "variants": { "later": {
+                "patch": [{ "op": "replace", "path": "/began", "value": "2026-12-01T04:00:00Z" }],
+                "expect": { "grants": [{ "at": { "min": "04:00:01" } }] } } } }"#;
+        let expect = Document::parse(text).unwrap().variants.remove(0).expect.unwrap();
+        assert_eq!(
+            expect.grants.unwrap()[0].at.unwrap().min,
+            Some(Instant::from_micros(1_000_000))
+        );
     }
 
     #[test]

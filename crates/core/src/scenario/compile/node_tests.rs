@@ -104,6 +104,6 @@ fn nodes_that_are_only_counted_have_names_and_the_wrong_number_is_refused() {
     let foreign = errors(r#""hello_every": "1s", "nodes": 1"#);
     let title = System::default().title;
     assert!(foreign.starts_with(&format!(
-        "service.hello_every: is a setting of the pair of nodes, not of the {title}\n"
+        "service.hello_every: is a setting of the pair of nodes, not of the {title}"
     )));
 }

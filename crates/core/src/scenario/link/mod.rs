@@ -309,6 +309,6 @@ mod tests {
             assert_eq!(decode(link), Err(error), "{link:?}");
         }
         let wrong = decode(&holding(b"{}")).unwrap_err().to_string();
-        assert!(wrong.contains("clients"), "{wrong}");
+        assert!(wrong.contains("leaseline: is missing"), "{wrong}");
     }
 }
