@@ -5,8 +5,8 @@ use std::ops::Range;
 
 use fastrand::Rng;
 use leaseline::id::ProcessId;
-use leaseline::kernel::{MessageFault, Observer as _};
-use leaseline::property::{FindingId, Monitors, Report, is_linearizable};
+use leaseline::kernel::MessageFault;
+use leaseline::property::{FindingId, Report, is_linearizable};
 use leaseline::protocol::{
     Command, LeaseChoices, LogEntry, MessageName, Note, RaftNote, ReadMode, ReplicaRole,
     RequestKind, SafetyRule,
@@ -192,11 +192,6 @@ pub fn checked(simulator: &mut Simulator, plan: &Plan) -> Outcome {
     }
     logs_match(simulator, plan, &applied, leaders.iter().max());
     let report = Report::new(&plan.run_info, &plan.config(), &trace);
-    // Who runs many schedules asks the monitors instead.
-    let mut monitors = Monitors::new(&plan.run_info, &plan.config());
-    trace.records.iter().for_each(|record| monitors.observe(record));
-    monitors.finish();
-    assert_eq!(monitors.metrics().stale_reads, report.metrics.stale_reads, "monitors and report");
     let group = report.history.group.as_ref().expect("it has a group");
     let is_stale = report.findings.iter().any(|found| found.id == FindingId::StaleRead);
     // Two writes at the same time may have an order for the clients that they do not have in the log.

@@ -140,3 +140,21 @@ fn what_a_token_check_protects_does_not_rest_on_clocks() {
     assert_eq!(conclusion.answer, Answer::Protected, "{}", conclusion.sentence);
     assert!(!conclusion.sentence.contains("clock"), "{}", conclusion.sentence);
 }
+
+#[test]
+fn a_duplicated_effect_behind_a_leader_is_unsafe() {
+    let text = r#"{
+        "leaseline": 1, "until": "2s",
+        "group": {
+            "replicas": [{ "name": "A" }, { "name": "B" }, { "name": "C" }],
+            "writes_to": "api", "start": { "leader": "A" }
+        },
+        "resources": [{ "name": "api", "check": "token" }],
+        "clients": [{ "name": "w", "steps": [{ "write": { "value": "x", "idempotency_key": "k" } }] }],
+        "faults": [{ "duplicate": { "message": "w.write#1", "after": "100ms" } }]
+    }"#;
+    let mut scenario = Document::parse(text).unwrap().scenario;
+    assert_eq!(explore(&scenario, None).answer, Answer::Unsafe);
+    scenario.faults.clear();
+    assert_eq!(explore(&scenario, None).answer, Answer::Lucky);
+}

@@ -66,16 +66,7 @@ impl FindingWords<'_> {
             }
             (FindingId::StaleWriteAccepted, Some(write)) => self.stale_write(write),
             (FindingId::LateWriteAccepted, Some(write)) => self.late_write(write, found),
-            (FindingId::WrittenWithoutLock, Some(write)) => {
-                let holder = found.records[0].and_then(|record| facts.history.grant_of(record));
-                format!(
-                    "{} accepted {names}'s write{} although {names} had been refused the lock, which \
-                     {} held",
-                    facts.name(write.resource),
-                    self.at(write.decided),
-                    holder.map_or("another client", |holder| facts.name(holder.client)),
-                )
-            }
+            (FindingId::WrittenWithoutLock, Some(write)) => self.unlocked_write(write, found),
             (FindingId::LostUpdate, Some(write)) => self.lost_update(write, before),
             (FindingId::DuplicateEffect, Some(write)) => self.duplicate_effect(write, before),
             (FindingId::RepeatedWrite, Some(write)) => self.repeated_write(write, before),
@@ -179,6 +170,15 @@ impl FindingWords<'_> {
         let order = facts.why_in_order(write).map_or(String::new(), |why| format!("; {why}"));
         let (resource, at) = (facts.name(write.resource), self.at_which(write.decided));
         format!("{resource} accepted {client}'s write{at} {late}{order}")
+    }
+
+    fn unlocked_write(&self, write: &Operation, found: &Found) -> String {
+        let (facts, at) = (&self.facts, self.at(write.decided));
+        let (resource, client) = (facts.name(write.resource), facts.name(write.client));
+        let holder = found.records[0].and_then(|record| facts.history.grant_of(record));
+        let holder = holder.map_or("another client", |holder| facts.name(holder.client));
+        let denied = format!("{client} had been refused the lock, which {holder} held");
+        format!("{resource} accepted {client}'s write{at} although {denied}")
     }
 
     fn lost_update(&self, write: &Operation, other: Option<&Operation>) -> String {

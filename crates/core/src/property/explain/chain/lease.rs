@@ -97,15 +97,18 @@ impl Chain<'_> {
         let next = facts.history.grants.get(grant.ordinal.index() + 1).filter(|next| next.at == at);
         let taker = next.map_or("another client", |next| facts.name(next.client));
         let clause = match (by, facts.foreign_release(grant)) {
-            (_, Some(&Record { process, what: What::Sent { payload, .. }, .. }))
-                if let Payload::Release { checks, .. } = payload =>
+            (_, Some(sent))
+                if let What::Sent { payload: Payload::Release { checks, .. }, .. } = sent.what =>
             {
                 let service = words::service(facts.run_info);
                 let why = match checks {
                     ReleaseChecks::Nothing => &format!("{service} did not ask whose it was"),
                     _ => "both have the same identity",
                 };
-                format!("{}'s release freed {name}'s lease, because {why}", facts.name(process))
+                format!(
+                    "{}'s release freed {name}'s lease, because {why}",
+                    facts.name(sent.process)
+                )
             }
             (GrantEnd::Expiry, _) => format!("{name}'s lease expired"),
             (GrantEnd::Release, _) => format!("{name} released the lease"),
