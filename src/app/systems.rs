@@ -158,7 +158,7 @@ mod tests {
     use crate::app::{Command, page};
     use leaseline::scenario::{Document, gallery};
     use leaseline::setting::Value;
-    use leaseline_draw::view::{FoldMark, Layout, Scene};
+    use leaseline_draw::view::{Layout, Scene};
 
     fn system(is_it: impl Fn(&Run) -> bool) -> System {
         let scenario = page("paused-holder").scenario().clone();
@@ -269,18 +269,12 @@ mod tests {
     fn in_small_pictures_folded_requests_stand_apart_and_names_are_whole() {
         let scenario = page("paused-holder").scenario().clone();
         for run in System::ALL.iter().filter_map(|it| Replay::new(&scenario, *it).run.ok()) {
-            let (plan, layout) = (&run.plan, Layout::min(520));
-            let scene =
-                Scene::new(&plan.run_info, &plan.config(), &run.trace, &run.report, &layout);
+            let scene = Scene::new(&run, &Layout::min(520));
             for lane in &scene.lanes {
-                let apart = |pair: &[FoldMark]| !pair[0].pill.overlaps(pair[1].pill);
-                assert!(
-                    lane.folds.windows(2).all(apart),
-                    "{}",
-                    plan.coordinator.lock().unwrap().system.name
-                );
+                let areas: Vec<_> = lane.labels().map(|label| label.area()).collect();
+                assert!(areas.windows(2).all(|pair| !pair[0].overlaps(pair[1])), "{}", lane.name);
             }
-            let storage = scene.lanes.last().and_then(|lane| lane.heading.first());
+            let storage = scene.lanes.last().and_then(|lane| lane.labels().next());
             assert_eq!(storage.map(|it| it.text.as_str()), Some("Storage"));
         }
     }

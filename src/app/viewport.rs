@@ -6,7 +6,7 @@ use crate::app::run::{Run, Shown};
 use crate::app::selection::Selection;
 use leaseline::id::RecordNo;
 use leaseline::time::{Duration, Instant, TimeRange};
-use leaseline_draw::view::{Folding, Px, TimeScale};
+use leaseline_draw::view::{Folding, Px, TimeScale, px};
 
 /// The state of the timeline. It is neither saved nor affected by undo.
 #[derive(Clone, Debug)]
@@ -131,6 +131,6 @@ impl Viewport {
 
     /// Maps the window onto an axis of arbitrary length.
     fn scale(&self) -> TimeScale {
-        TimeScale::new(self.window().unwrap_or(self.whole()), Px::ZERO, Px::whole(1000))
+        TimeScale::new(self.window().unwrap_or(self.whole()), Px::ZERO, px(1000))
     }
 }

@@ -10,7 +10,7 @@ use leaseline::Run;
 use leaseline::scenario::{self, Scenario};
 use leaseline::time::{Duration, Instant};
 use leaseline_draw::pictures::{self, Picture, Theme};
-use leaseline_draw::view::{GroupRun, Layout, Scene};
+use leaseline_draw::view::{Layout, Scene, SceneOptions};
 
 /// The default width, which matches the page's timeline on a large screen.
 const WIDTH: u32 = 1034;
@@ -99,8 +99,12 @@ pub(crate) fn preview(input: &Input<'_>) -> Result<String> {
 fn draw(input: &Input<'_>, width: u32, theme: Theme, at: Option<Moment>) -> Result<Output> {
     let scenario = &input.document.scenario;
     let run = input.run(scenario)?;
+    let variants = scenario.in_every_way_to_read();
+    let runs =
+        variants.iter().map(|(_, variant)| input.run(variant)).collect::<Result<Vec<_>>>()?;
+    let options = SceneOptions { read_modes: &runs, ..SceneOptions::default() };
     let mut output = Output::text(pictures::svg(&Picture {
-        scene: Rc::new(scene(input, &run, &Layout::full(width))?),
+        scene: Rc::new(Scene::with_options(&run, &Layout::full(width), options)),
         playhead: at.map(|at| at.resolve(scenario, &run)).transpose()?,
         title: &input.title(),
         description: &run.report.description(),
@@ -108,28 +112,6 @@ fn draw(input: &Input<'_>, width: u32, theme: Theme, at: Option<Moment>) -> Resu
     }));
     output.warn(input.name, &run.warnings);
     Ok(output)
-}
-
-/// Lays out a run. For a Raft group, this includes the same schedule under every read mode.
-fn scene(input: &Input<'_>, run: &Run, layout: &Layout) -> Result<Scene> {
-    fn view(run: &Run) -> GroupRun<'_> {
-        GroupRun { run_info: &run.plan.run_info, report: &run.report }
-    }
-    let mut others = Vec::new();
-    for (mode, other) in input.document.scenario.in_every_way_to_read() {
-        others.push((mode, input.run(&other)?));
-    }
-    if others.is_empty() {
-        return Ok(Scene::new(
-            &run.plan.run_info,
-            &run.plan.config(),
-            &run.trace,
-            &run.report,
-            layout,
-        ));
-    }
-    let others: Vec<_> = others.iter().map(|(mode, other)| (*mode, view(other))).collect();
-    Ok(Scene::of_group(view(run), &others, layout))
 }
 
 #[cfg(test)]

@@ -47,7 +47,8 @@ pub fn svg(picture: &Picture<'_>) -> String {
     let scene = Rc::clone(&picture.scene);
     let drawing = TimelineProps::picture(scene, name(picture));
     let props = TimelineProps { playhead: picture.playhead, ..drawing };
-    let body = text_of(props, timeline);
+    // Yew escapes markup, but follows the rules of HTML, which allows more characters.
+    let body: String = text_of(props, timeline).chars().map(xml_char).collect();
     let (open, content) = body.split_once('>').unwrap_or((&body, ""));
     let mut text = String::with_capacity(body.len() + 16_384);
     text.push_str(&open.replacen("<svg", "<svg xmlns=\"http://www.w3.org/2000/svg\"", 1));
@@ -69,7 +70,7 @@ fn name(picture: &Picture<'_>) -> String {
     // FNV-1a, because the standard library's hash may change.
     let mut hash = 0xcbf2_9ce4_8422_2325_u64;
     let playhead = picture.playhead.map_or(0, Instant::micros);
-    let size = picture.scene.size;
+    let size = picture.scene.frame.size;
     let facts = format!("{} {:?} {playhead} {} {}", picture.title, picture.theme, size.x, size.y);
     for byte in facts.bytes().chain(picture.description.bytes()) {
         hash = (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3);
@@ -84,8 +85,16 @@ pub fn escape(text: &str, into: &mut String) {
             '&' => into.push_str("&amp;"),
             '<' => into.push_str("&lt;"),
             '>' => into.push_str("&gt;"),
-            letter => into.push(letter),
+            letter => into.push(xml_char(letter)),
         }
+    }
+}
+
+/// Replaces the characters that XML 1.0 forbids even as character references (section 2.2).
+const fn xml_char(c: char) -> char {
+    match c {
+        '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'.. => c,
+        _ => char::REPLACEMENT_CHARACTER,
     }
 }
 
@@ -145,51 +154,14 @@ fn resolved(rules: &str, block: &str, colors_only: bool) -> String {
 mod tests {
     use super::*;
     use crate::view::Layout;
-    use crate::view::tests::{Run, flagship, gallery_runs, hard_runs};
+    use crate::view::tests::{flagship, gallery_runs, hard_runs};
+    use leaseline::Run;
 
     fn picture(run: &Run, layout: Layout, theme: Theme) -> String {
-        let Run { run_info, config, trace, report } = run;
-        let scene = Scene::new(run_info, config, trace, report, &layout);
+        let (scene, report) = (Scene::new(run, &layout), &run.report);
         let playhead = report.chain.last().map(|link| link.at);
         let (scene, title, description) = (Rc::new(scene), "34 > 33 & more", &*report.sentence);
         svg(&Picture { scene, playhead, title, description, theme })
-    }
-
-    /// Checks that tags are closed and attributes are unique.
-    fn check(svg: &str) -> Result<(), String> {
-        let mut open: Vec<&str> = Vec::new();
-        let mut rest = svg.trim_end();
-        while let Some((text, after)) = rest.split_once('<') {
-            let bare = text.split('&').skip(1).any(|it| !it.contains(';'));
-            if bare || text.contains('>') {
-                return Err(format!("text {text:?}"));
-            }
-            let (tag, after) = after.split_once('>').ok_or("a tag without an end")?;
-            rest = after;
-            if let Some(name) = tag.strip_prefix('/') {
-                if open.pop() != Some(name) {
-                    return Err(format!("</{name}> closes nothing"));
-                }
-                continue;
-            }
-            if tag.matches('"').count() % 2 != 0 {
-                return Err(format!("quotes in <{tag}>"));
-            }
-            let name = tag.split([' ', '/']).next().unwrap_or(tag);
-            let mut names: Vec<&str> = tag
-                .split('"')
-                .step_by(2)
-                .filter_map(|it| it.rsplit(' ').next()?.strip_suffix('='))
-                .collect();
-            names.sort_unstable();
-            if names.windows(2).any(|pair| pair[0] == pair[1]) {
-                return Err(format!("an attribute twice in <{tag}>"));
-            }
-            if !tag.ends_with('/') {
-                open.push(name);
-            }
-        }
-        if open.is_empty() && rest.is_empty() { Ok(()) } else { Err(format!("open: {open:?}")) }
     }
 
     #[test]
@@ -207,7 +179,7 @@ mod tests {
             ("min760", Layout::min(760)),
         ];
         let look = |which: String, svg: String| {
-            check(&svg).unwrap_or_else(|wrong| panic!("{which}: {wrong}"));
+            roxmltree::Document::parse(&svg).unwrap_or_else(|wrong| panic!("{which}: {wrong}"));
             assert!(svg.starts_with("<svg xmlns=\"http://www.w3.org/2000/svg\" "));
             assert!(!svg.contains("<!--") && !svg.contains("href"), "{which}");
             assert!(!svg.contains("var(") && !svg.contains("inherit"), "{which}");
@@ -232,11 +204,16 @@ mod tests {
     }
 
     #[test]
-    fn the_check_of_well_formedness_finds_what_is_wrong() {
-        assert!(check("<svg><g></g></svg>").is_ok());
-        for wrong in ["<svg><g></svg>", "<svg>a & b</svg>", "<a x=\"1\" x=\"2\"></a>"] {
-            assert!(check(wrong).is_err(), "{wrong}");
-        }
+    fn arbitrary_text_yields_well_formed_xml() {
+        let text = "<a b='\"'>&c;]]><!--\0\u{b}\u{1f}\u{fffe}\u{ffff}🔒";
+        let mut run = flagship(true);
+        run.plan.run_info.names.fill(text.to_owned());
+        run.report.history.writes.iter_mut().for_each(|write| write.value = text.to_owned());
+        let (scene, theme) = (Rc::new(Scene::new(&run, &Layout::full(1034))), Theme::Auto);
+        let svg = svg(&Picture { scene, playhead: None, title: text, description: text, theme });
+        let document = roxmltree::Document::parse(&svg).unwrap();
+        let title = document.root_element().first_child().unwrap().text().unwrap();
+        assert_eq!(title, format!("<a b='\"'>&c;]]><!--{}🔒", "\u{fffd}".repeat(5)));
     }
 
     #[test]

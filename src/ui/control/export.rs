@@ -88,9 +88,7 @@ pub fn export_card(
 
 /// The whole run, without handles.
 fn picture(run: &Run) -> TimelineProps {
-    let plan = &run.plan;
-    let layout = Layout::full(WIDTH);
-    let scene = Scene::new(&plan.run_info, &plan.config(), &run.trace, &run.report, &layout);
+    let scene = Scene::new(run, &Layout::full(WIDTH));
     TimelineProps::picture(Rc::new(scene), "picture")
 }
 

@@ -82,8 +82,7 @@ fn picture(props: &ReplayProps) -> Html {
     let (said, verdict, drawing) = match run {
         Ok(run) => {
             let report = &run.report;
-            let scene =
-                Scene::new(&run.plan.run_info, &run.plan.config(), &run.trace, report, &SMALL);
+            let scene = Scene::new(run, &SMALL);
             let drawing = TimelineProps::picture(Rc::new(scene), format!("replay-{}", system.word));
             let said = words::capitalized(&words::typeset(&report.sentence));
             (said, Some(report.verdict), part(drawing, timeline))
@@ -111,7 +110,7 @@ fn picture(props: &ReplayProps) -> Html {
 /// As little as shows who holds the lock, who is paused and what storage does.
 const SMALL: Layout = Layout {
     width: 520,
-    orientation: Orientation::Across,
+    orientation: Orientation::Horizontal,
     density: Density::Min,
     low: false,
     range: None,

@@ -8,7 +8,7 @@ use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::RunInfo;
 use leaseline_draw::Shared;
 use leaseline_draw::view::gesture::{Part, TimelineItem};
-use leaseline_draw::view::{Anchor, Folding, Lane, Layers, Layout, Px, Scene};
+use leaseline_draw::view::{Folding, Layers, Layout, Scene, SceneOptions};
 use std::rc::Rc;
 
 /// What a lesson's step wants of the timeline.
@@ -66,7 +66,6 @@ impl LessonDrawing {
 
     /// Lays out a run over the time of the whole one.
     pub fn lay_out(&self, run: &Run, layout: &Layout) -> Scene {
-        let plan = &run.plan;
         let whole = TimeRange::new(Instant::ZERO, self.whole.plan().until());
         // Where time runs down, a question fits below the drawing.
         let length = Some(300);
@@ -77,52 +76,17 @@ impl LessonDrawing {
             folds: Folding::Refusals,
         };
         let layout = Layout { range: layout.range.or(Some(whole)), length, layers, ..*layout };
-        let parts = (&plan.run_info, &plan.config(), &run.trace, &run.report);
-        let mut scene = Scene::part_of(parts, &self.whole.run().report, &layout);
-        let told_until = self.told_until.map(|at| scene.scale.x_clamped(at));
-        let is_named = |name| self.marks.contains(&Mark::Message(name));
-        for lane in &mut scene.lanes {
-            let lane = Rc::make_mut(lane);
-            self.name_row(lane, &plan.run_info);
-            self.name_tokens(lane);
-            for message in &mut lane.messages {
-                let sent = scene.plane.along(message.from);
-                message.pale =
-                    told_until.is_some_and(|until| sent < until) && !is_named(message.name);
-            }
-        }
-        scene
-    }
-
-    /// Calls tokens what the lesson calls them.
-    fn name_tokens(&self, lane: &mut Lane) {
-        let Some((_, called)) = self.rows.iter().find(|(name, _)| name == "tokens") else { return };
-        for label in &mut lane.labels {
-            label.text = renamed(&label.text, called);
-            label.full = label.full.as_ref().map(|full| renamed(full, called));
-        }
-    }
-
-    /// Calls the row what the lesson calls it.
-    fn name_row(&self, lane: &mut Lane, run_info: &RunInfo) {
-        let name = if lane.process == run_info.service() { "service" } else { &lane.name };
-        let called = self.rows.iter().find(|(process, _)| process == name);
-        if let (Some((_, called)), Some(heading)) = (called, lane.heading.first_mut()) {
-            heading.text = crate::app::words::capitalized(called);
-            // Where time runs down, a long word must not run into the next row's.
-            let end = lane.area.right() - Px::whole(6);
-            if heading.area().right() > end {
-                (heading.at.x, heading.anchor) = (end, Anchor::End);
-            }
-        }
-    }
-}
-
-/// A label with another word for "token".
-fn renamed(text: &str, called: &str) -> String {
-    match text.strip_prefix("granted ").and_then(|rest| rest.split(' ').next_back()) {
-        Some(number) => format!("{called} {number}"),
-        None => text.replace("token", called),
+        let message = |mark: &Mark| if let Mark::Message(name) = mark { Some(*name) } else { None };
+        let token_name = self.rows.iter().find(|(row, _)| row == "tokens");
+        let options = SceneOptions {
+            complete_run: Some(self.whole.run()),
+            headings: &self.rows,
+            token_name: token_name.map(|(_, name)| name.as_str()),
+            fade_before: self.told_until,
+            highlighted: &self.marks.iter().filter_map(message).collect::<Vec<_>>(),
+            ..SceneOptions::default()
+        };
+        Scene::with_options(run, &layout, options)
     }
 }
 
@@ -191,21 +155,4 @@ pub(super) fn process_named(run_info: &RunInfo, name: &str) -> Option<ProcessId>
     }
     let place = run_info.names.iter().position(|it| it == name)?;
     Some(ProcessId(u8::try_from(place).ok()?))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::renamed;
-
-    #[test]
-    fn a_lesson_has_its_own_word_for_tokens() {
-        for (text, expected) in [
-            ("granted token 4", "term 4"),
-            ("granted 4", "term 4"),
-            ("wakes and writes with token 4", "wakes and writes with term 4"),
-            ("refused", "refused"),
-        ] {
-            assert_eq!(renamed(text, "term"), expected);
-        }
-    }
 }

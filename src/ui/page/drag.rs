@@ -6,7 +6,7 @@ use gloo_render::{AnimationFrame, request_animation_frame};
 use gloo_timers::callback::Timeout;
 use leaseline::time::Instant;
 use leaseline_draw::view::gesture::{Change, Ended, Gesture, Grip, Part, Precision, TimelineItem};
-use leaseline_draw::view::{Plane, Point, Px, TimeScale, fitting_tick, snap};
+use leaseline_draw::view::{Orientation, Point, Px, TimeScale, fitting_tick, snap};
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::Callback;
@@ -39,7 +39,7 @@ pub(super) struct Drag {
 pub(super) struct ScreenMap {
     pub(super) pointer: i32,
     pub(super) scale: TimeScale,
-    pub(super) plane: Plane,
+    pub(super) orientation: Orientation,
     /// The drawing's origin on the screen.
     pub(super) origin: (f64, f64),
     /// A pixel of the screen in the drawing.
@@ -49,7 +49,7 @@ pub(super) struct ScreenMap {
 impl ScreenMap {
     /// The position of a screen point along the time axis, in the drawing's pixels.
     pub(super) fn along(&self, x: f64, y: f64) -> f64 {
-        let along = if self.plane.is_down() { y - self.origin.1 } else { x - self.origin.0 };
+        let (along, _) = self.orientation.transform(x - self.origin.0, y - self.origin.1);
         along * self.zoom
     }
 

@@ -11,10 +11,11 @@ use crate::ui::page::files::picked;
 use crate::ui::page::panels::{
     Below, below, notices, said, selected, setup_card, stage, switch, text, the_event, the_verdict,
 };
-use crate::ui::panel::{click, group_legend, legend, logo};
+use crate::ui::panel::{click, logo};
 use crate::web;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
+use leaseline_draw::render::legend;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -182,10 +183,7 @@ pub(super) fn over(app: &App, context: &PageContext) -> Html {
         }
         Some(Card::Key) => {
             let close = panels.arrange(|panels| panels.card = None);
-            let marks = match &app.scenario().group {
-                Some(group) => group_legend(group.writes_to.is_some()),
-                None => legend(),
-            };
+            let marks = legend(&app.shown().plan().run_info, "ll");
             sheet("Key to the marks", "legend", act, close, marks)
         }
         Some(Card::Systems) => every_system(app, &context.replays, act),

@@ -2,16 +2,7 @@
 
 use yew::{AttrValue, Html, html};
 
-/// The hatches of a drawing, by the end of their names.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Hatch {
-    Pause,
-    Throttle,
-    Late,
-    Overtime,
-    Fence,
-    FenceDown,
-}
+use crate::view::Hatch;
 
 impl Hatch {
     const fn name(self) -> &'static str {

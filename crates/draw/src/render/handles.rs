@@ -1,139 +1,201 @@
-//! What can be held beside pauses: the heads of messages, the beginnings of steps, faults.
-//!
-//! They are drawn over everything, and seen only when the pointer or the focus is on them.
+//! Drag handles. Their `data-*` attributes tell the page's event handlers what is being dragged.
 
+use std::rc::Rc;
+
+use leaseline::time::Instant;
+use leaseline::trace::words;
+use yew::virtual_dom::VTag;
 use yew::{Html, html};
 
+use super::shape::{plain, rect};
 use crate::Shared;
-use crate::view::gesture::{Speed, TimelineItem};
-use crate::view::{
-    Area, Fate, FaultBar, Lane, MessageMark, Plane, Point, Px, ScaleMark, Scene, StepMark,
-};
-use leaseline::time::Instant;
-use leaseline::trace::words::TimeFormat;
+use crate::view::gesture::{Part, Speed, TimelineItem, usual_tick};
+use crate::view::{Area, Frame, Handle, Px, Shape, center, px};
 
-use super::svg::seconds;
+/// The minimum size of a pointer target.
+const MIN_TARGET: Px = px(24);
 
-/// Of a handle, so many pixels around its middle.
-const REACH: Px = Px::whole(9);
-/// A fault shorter than this has no handles at its ends: they would cover it.
-const ENDS: Px = Px::whole(24);
+/// Renders a lane's handles other than pauses. They are invisible until hovered or focused.
+pub(super) fn others((handles, frame): &(Shared<Vec<Handle>>, Frame)) -> Html {
+    let others = handles.iter().filter(|handle| !handle.is_pause());
+    html! { <g>{ for others.map(|handle| other(handle, frame)) }</g> }
+}
 
-/// The handles of one lane.
-pub(super) fn handles(
-    (lane, plane, until, time): &(Shared<Lane>, Plane, Instant, TimeFormat),
-) -> Html {
+fn other(handle: &Handle, frame: &Frame) -> Html {
+    let mut group = item_group(handle.item, "handle", handle.test_id.clone());
+    group.add_child(html! { <title>{ &handle.title }</title> });
+    if let Some(record) = handle.record {
+        group.add_attribute("data-record", record.to_string());
+        group.add_attribute("tabindex", "-1");
+    }
+    if let Some(name) = &handle.name {
+        slider(&mut group, frame, name, [Instant::ZERO, handle.range.from, frame.until]);
+        group.add_child(fault_grips(handle, frame));
+    } else {
+        group.add_attribute("data-grip", "end");
+        group.add_child(rect(handle.area, px(9), ""));
+    }
+    group.into()
+}
+
+fn fault_grips(handle: &Handle, frame: &Frame) -> Html {
+    let ((from, to), across) = frame.orientation.spans(handle.area.grown(px(4)));
+    let grip = |part: &'static str, class: Option<&'static str>, along, across| {
+        let Area { x, y, w, h } = frame.orientation.area(along, across);
+        html! { <rect {class} data-grip={part} {x} {y} width={w} height={h} rx="3" /> }
+    };
+    // A fault that is drawn as a line needs visible grips.
+    let is_line = handle.area.w.min(handle.area.h) == Px::ZERO;
+    let pill = (center(across) - px(9), center(across) + px(9));
+    let edge = |part, at: Px| {
+        grip(part, is_line.then_some("pill"), (at, at + px(8)), if is_line { pill } else { across })
+    };
     html! {
         <>
-            { for lane.faults.iter().map(|it| fault(it, *plane, *until, *time)) }
-            { for lane.messages.iter().filter(|it| can_be_held(it)).map(message) }
-            { for lane.steps.iter().map(|it| step(lane, it)) }
-            { for lane.scale_end.iter().map(|it| scale_end(lane, it)) }
+            { grip("body", None, (from, to), across) }
+            if handle.length.is_some() && to - from > MIN_TARGET {
+                { edge("start", from) }
+                { edge("end", to - px(8)) }
+            } else if is_line {
+                { edge("body", from) }
+            }
         </>
     }
 }
 
-fn can_be_held(message: &MessageMark) -> bool {
-    message.name.can_be_named() && message.fate == Fate::Arrived && !message.again
+/// Outlines the selected item. Pauses have their own ring.
+pub(super) fn selection(handle: &Handle) -> Html {
+    match handle.item {
+        TimelineItem::Pause { .. } | TimelineItem::ScaleEnd(_) => Html::default(),
+        TimelineItem::Message(_) | TimelineItem::Step { .. } => {
+            rect(handle.area, px(9), "selected")
+        }
+        TimelineItem::Fault(_) | TimelineItem::Transfer(_) => {
+            rect(handle.area.grown(px(3)), px(3), "selected")
+        }
+    }
 }
 
-fn message(message: &MessageMark) -> Html {
-    let title = format!("{}. Drag its head to delay it", message.title);
+#[derive(PartialEq)]
+pub(super) struct PauseProps {
+    pub pause: Handle,
+    pub frame: Frame,
+    pub selected: bool,
+    pub editable: bool,
+    pub only: Option<Rc<Vec<(TimelineItem, Part)>>>,
+}
+
+/// Renders the tooltip of a pause, and sliders for its body and both ends.
+pub(super) fn pause(props: &PauseProps) -> Html {
+    let PauseProps { pause, frame, .. } = props;
+    let name = pause.name.as_deref().unwrap_or_default();
+    let allows = |part| {
+        props.editable && props.only.as_ref().is_none_or(|only| only.contains(&(pause.item, part)))
+    };
+    // Thin blocks have close neighbors, which leave no room for a wide ring.
+    let (_, (near, far)) = frame.orientation.spans(pause.area);
+    let ring = pause.area.grown(px(if far - near < px(28) { 0 } else { 5 }));
+    let (hit, ring) = (rect(pause.area, Px::ZERO, "hit"), rect(ring, px(6), "ring ring-body"));
+    let body = if allows(Part::Body) {
+        let mut group = item_group(pause.item, "grip", format!("{}-body", pause.test_id));
+        let (start, length) = (pause.range.from, words::duration(pause.length.unwrap_or_default()));
+        slider(&mut group, frame, name, [Instant::ZERO, start, frame.until]);
+        group.add_attribute(
+            "aria-valuetext",
+            format!("starts {}, lasts {length}", frame.time(start)),
+        );
+        group.add_attribute("data-grip", "body");
+        group.add_children([hit, ring]);
+        group.into()
+    } else if props.editable {
+        ring
+    } else {
+        hit
+    };
     html! {
-        <g class="handle" tabindex="-1" data-testid={format!("head-{}", message.id)} data-grip="end"
-            data-message={message.name.label().0.to_string()} data-record={message.record.to_string()}>
-            <title>{ title }</title>
-            <circle cx={message.to.x} cy={message.to.y} r={REACH} />
+        <g class={props.selected.then_some("is-selected")} data-testid={pause.test_id.clone()}
+            data-record={pause.record.map(|record| record.to_string())}
+            role="group" aria-label={name.to_owned()}>
+            <title>{ &pause.title }</title>
+            { body }
+            if allows(Part::Start) { { pause_edge(pause, frame, name, Part::Start) } }
+            if allows(Part::End) { { pause_edge(pause, frame, name, Part::End) } }
         </g>
     }
 }
 
-fn step(lane: &Lane, step: &StepMark) -> Html {
-    let title = format!("{}. Drag it to make the work before it longer", step.title);
-    html! {
-        <g class="handle" tabindex="-1" data-testid={format!("hold-{}-{}", lane.name, step.step.0 + 1)}
-            data-grip="end" data-process={lane.process.0.to_string()}
-            data-step={step.step.0.to_string()} data-record={step.record.to_string()}>
-            <title>{ title }</title>
-            <circle cx={step.at.x} cy={step.at.y} r={REACH} />
-        </g>
-    }
+fn pause_edge(pause: &Handle, frame: &Frame, name: &str, part: Part) -> Html {
+    let (orientation, range, tick) = (frame.orientation, pause.range, usual_tick(frame.until));
+    let ((start, end), across) = orientation.spans(pause.area);
+    // On a short pause the target extends outward, so that the body can still be grabbed.
+    let inward = MIN_TARGET.half().min(Px((end - start).0 / 4));
+    let (edge, values, before) = match part {
+        Part::Start => ("start", [Instant::ZERO, range.from, range.to - tick], MIN_TARGET - inward),
+        _ => ("end", [range.from + tick, range.to, frame.until], inward),
+    };
+    let (at, thickness) = (frame.scale.x_from_instant(values[1]), across.1 - across.0);
+    let centered = |size: Px| (center(across) - size.half(), center(across) + size.half());
+    let hit = orientation
+        .area((at - before, at - before + MIN_TARGET), centered(thickness.max(MIN_TARGET)));
+    let pill = orientation.area((at - px(4), at + px(4)), centered(thickness.min(px(22))));
+    let grooves = [at - Px(12), at + Px(12)].map(|at| orientation.line_across(at, centered(px(8))));
+
+    let mut group = item_group(pause.item, "grip grip-edge", format!("{}-{edge}", pause.test_id));
+    slider(&mut group, frame, &format!("{name} {edge}"), values);
+    group.add_attribute("data-grip", edge);
+    group.add_child(plain(&[
+        Shape::rect(hit, "hit"),
+        Shape::rounded(pill, px(3), "pill"),
+        Shape::lines(grooves, "pill-lines"),
+        Shape::rounded(pill.grown(px(3)), px(5), "ring"),
+    ]));
+    group.into()
 }
 
-fn scale_end(lane: &Lane, mark: &ScaleMark) -> Html {
-    let (area, end) = (mark.area, mark.end);
-    let speed = match end.speed {
-        Speed::Allowance => "allowance".to_owned(),
-        Speed::Clock(place) => place.to_string(),
-    };
-    html! {
-        <g class="handle" data-testid={format!("scale-end-{}", lane.name)} data-grip="end"
-            data-process={end.process.0.to_string()} data-speed={speed}
-            data-whole={end.whole.micros().to_string()}>
-            <title>{ mark.title.clone() }</title>
-            <rect x={area.x} y={area.y} width={area.w} height={area.h} rx="3" />
-        </g>
-    }
-}
-
-fn fault(fault: &FaultBar, plane: Plane, until: Instant, time: TimeFormat) -> Html {
-    let (testid, of_fault, of_transfer) = match fault.item {
-        TimelineItem::Transfer(place) => {
-            (format!("transfer-{}", place + 1), None, Some(place.to_string()))
+/// Returns a `<g>` whose attributes identify `item`.
+fn item_group(item: TimelineItem, class: &'static str, test_id: String) -> VTag {
+    let mut group = VTag::new("g");
+    let mut set = |key, value: &dyn ToString| group.add_attribute(key, value.to_string());
+    set("class", &class);
+    set("data-testid", &test_id);
+    match item {
+        TimelineItem::Message(name) => set("data-message", &name.label().0),
+        TimelineItem::Fault(index) => set("data-fault", &index),
+        TimelineItem::Transfer(index) => set("data-transfer", &index),
+        TimelineItem::Pause { process, place } => {
+            set("data-process", &process.0);
+            set("data-place", &place);
         }
-        TimelineItem::Fault(place) => {
-            (format!("fault-{}", place + 1), Some(place.to_string()), None)
+        TimelineItem::Step { process, step } => {
+            set("data-process", &process.0);
+            set("data-step", &step.0);
         }
-        _ => return Html::default(),
-    };
-    let area = fault.area.grown(Px::whole(4));
-    let (near, far) = (Point::new(area.x, area.y), Point::new(area.right(), area.bottom()));
-    let (from, to) = (plane.along(near), plane.along(far));
-    let end = |from: Px, to: Px| plane.area((from, to), (plane.across(near), plane.across(far)));
-    let has_ends = fault.lasts.is_some() && to - from > ENDS;
-    let thick = Px::whole(8);
-    let part = |part: &'static str, area: Area| {
-        html! {
-            <rect data-grip={part} x={area.x} y={area.y} width={area.w} height={area.h} />
-        }
-    };
-    // A fault that is drawn as a line shows where it can be held.
-    let is_line = fault.area.w == Px::ZERO || fault.area.h == Px::ZERO;
-    let pill = |part: &'static str, along: Px| {
-        let across = Px((plane.across(near) + plane.across(far)).0 / 2);
-        let (thin, long) = (Px::whole(4), Px::whole(9));
-        let area = plane.area((along - thin, along + thin), (across - long, across + long));
-        html! {
-            <rect class="pill" data-grip={part} x={area.x} y={area.y} width={area.w} height={area.h} rx="3" />
-        }
-    };
-    html! {
-        <g class="handle" role="slider" tabindex="0" aria-label={fault.name.clone()}
-            aria-valuemin="0" aria-valuemax={seconds(until.max(fault.begins))}
-            aria-valuenow={seconds(fault.begins)} aria-valuetext={time.instant(fault.begins)}
-            data-testid={testid} data-fault={of_fault} data-transfer={of_transfer} data-record={fault.record.to_string()}>
-            <title>{ format!("{}. Drag it to another time, or its ends", fault.title) }</title>
-            { part("body", area) }
-            if has_ends { { part("start", end(from, from + thick)) }{ part("end", end(to - thick, to)) } }
-            if is_line {
-                { pill(if has_ends { "start" } else { "body" }, from + thick.half()) }
-                if has_ends { { pill("end", to - thick.half()) } }
+        TimelineItem::ScaleEnd(end) => {
+            set("data-process", &end.process.0);
+            set("data-whole", &end.whole.micros());
+            match end.speed {
+                Speed::Allowance => set("data-speed", &"allowance"),
+                Speed::Clock(index) => set("data-speed", &index),
             }
-        </g>
+        }
     }
+    group
 }
 
-/// A ring around what is selected, where it is no pause.
-pub(super) fn ring(scene: &Scene, selected: Option<TimelineItem>) -> Html {
-    let round = |at: Point| html! { <circle class="selected" cx={at.x} cy={at.y} r={REACH} /> };
-    let shown = match selected {
-        Some(TimelineItem::Message(name)) => scene.message(name).map(|it| round(it.to)),
-        Some(TimelineItem::Step { process, step }) => scene.step(process, step).map(|it| round(it.at)),
-        Some(item @ (TimelineItem::Fault(_) | TimelineItem::Transfer(_))) => scene.fault(item).map(|fault| {
-            let area = fault.area.grown(Px::whole(3));
-            html! { <rect class="selected" x={area.x} y={area.y} width={area.w} height={area.h} rx="3" /> }
-        }),
-        Some(TimelineItem::Pause { .. } | TimelineItem::ScaleEnd(_)) | None => None,
-    };
-    shown.unwrap_or_default()
+/// Adds the ARIA attributes of a slider.
+pub(super) fn slider(group: &mut VTag, frame: &Frame, name: &str, [min, now, max]: [Instant; 3]) {
+    group.add_attribute("role", "slider");
+    group.add_attribute("tabindex", "0");
+    group.add_attribute("aria-label", name.to_owned());
+    group.add_attribute("aria-orientation", frame.orientation.aria());
+    group.add_attribute("aria-valuemin", seconds(min.min(now)));
+    group.add_attribute("aria-valuemax", seconds(max.max(now)));
+    group.add_attribute("aria-valuenow", seconds(now));
+    group.add_attribute("aria-valuetext", frame.time(now));
+}
+
+/// Formats seconds without linking in float formatting.
+fn seconds(at: Instant) -> String {
+    let text = format!("{}.{:06}", at.micros() / 1_000_000, at.micros() % 1_000_000);
+    text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }

@@ -1,79 +1,65 @@
-//! The drawing: a [`Scene`] as SVG. No browser is needed; the same components make the page's
-//! drawing and static pictures.
+//! Renders a [`Scene`] as SVG, both in the browser and for files.
 //!
-//! Colors are classes of `www/drawing.css`, positions are attributes; there is not one style
-//! attribute, so a strict content security policy holds. Components are small and memoized by
-//! their props: what a lane shows is redrawn only when that lane's data changed, and the playhead
-//! moves alone. Whoever mounts the drawing handles events: what can be held carries
-//! `data-grip`, `data-process` and `data-place`.
+//! Colors are classes from `www/drawing.css` and positions are attributes. There are no `style`
+//! attributes, so the page works under a strict content security policy. The caller handles events.
 
-mod axis;
 mod defs;
 mod glyphs;
-mod group;
 mod handles;
-mod lane;
-mod messages;
-mod pauses;
+mod legend;
 mod playhead;
-mod service;
-mod svg;
+mod shape;
 
 #[cfg(test)]
 mod tests;
 
 use std::rc::Rc;
 
+use leaseline::id::RecordNo;
+use leaseline::time::{Duration, Instant};
 use yew::{AttrValue, Html, html};
 
 use crate::Shared;
 use crate::part::{keyed, part};
 use crate::view::gesture::{Part, TimelineItem};
-use crate::view::{Area, Lane, OriginalOverlay, OverlapArea, Px, Scene};
-use leaseline::id::RecordNo;
-use leaseline::time::{Duration, Instant};
+use crate::view::{Area, Depth, Figure, Lane, OriginalOverlay, Px, Scene, Shape, Subject, px};
+use handles::PauseProps;
+use shape::{Renderer, rect};
 
-use axis::{axis_line, grid, numbers};
-use defs::hatches;
-use group::group;
-use handles::{handles, ring};
-use lane::{Layer, PartProps, pass};
-use pauses::{GripsProps, grips};
-use playhead::{chip_handle, curtain, playhead_line, veil};
-use svg::{arrow_ends, label, path};
+pub use glyphs::badge_icon;
+pub use legend::legend;
+pub use shape::plain;
 
-pub use glyphs::{badge_icon, outcome_icon, sign_icon};
-
-/// What a drawing is drawn from.
+/// The properties of [`timeline`].
 #[derive(Clone, PartialEq)]
 pub struct TimelineProps {
-    /// The run, laid out.
+    /// The scene to render.
     pub scene: Rc<Scene>,
-    /// The run whose messages and steps can be held, while a pause is held that changes them:
-    /// nobody can reach for them then, and there are many.
+    /// While a pause is dragged, the scene from before the drag. Its other handles are kept,
+    /// because updating them is slow and they cannot be reached anyway.
     pub held: Option<Rc<Scene>>,
-    /// The instant inspected: what comes after it is dimmed.
+    /// The inspected instant. Everything after it is dimmed.
     pub playhead: Option<Instant>,
-    /// Whether what comes after it is hidden instead of dimmed.
+    /// Whether to hide everything after the playhead instead of dimming it.
     pub hides_future: bool,
-    /// What is selected.
+    /// The selected item.
     pub selected: Option<TimelineItem>,
-    /// The decisions that went another way in the run beside.
+    /// The operations whose outcome differs in the compared run.
     pub differing: Rc<Vec<RecordNo>>,
-    /// How long a pause would have to last to do harm.
+    /// A pause and the length at which it would cause harm.
     pub limit: Option<(TimelineItem, Duration)>,
-    /// What the author wrote, where it is another thing.
+    /// Outlines of the unedited run.
     pub original: Rc<OriginalOverlay>,
-    /// Whether pauses have handles. A picture has none.
+    /// Whether to render handles.
     pub editable: bool,
-    /// The only parts of pauses that have handles; none: everything has.
+    /// Restricts the handles to these parts of pauses. `None` enables all handles.
     pub only: Option<Rc<Vec<(TimelineItem, Part)>>>,
-    /// Tells apart the drawings of one page.
+    /// A prefix for element ids that is unique within the document.
     pub id: AttrValue,
 }
 
 impl TimelineProps {
-    /// A picture of a run: without playhead, selection and handles.
+    /// Returns the properties of a static picture, without playhead, selection or handles.
     pub fn picture(scene: Rc<Scene>, id: impl Into<AttrValue>) -> Self {
         Self {
             scene,
@@ -91,151 +77,108 @@ impl TimelineProps {
     }
 }
 
-/// The whole drawing.
+/// Renders a timeline.
 pub fn timeline(props: &TimelineProps) -> Html {
-    let TimelineProps { scene, held, playhead, selected, differing, original, editable, .. } =
-        props;
-    let TimelineProps { only, id, hides_future, limit, .. } = props;
-    let (w, h) = (scene.size.x, scene.size.y);
-    let class = if scene.plane.is_down() { "ll is-down" } else { "ll" };
-    let after: AttrValue = format!("{id}-after").into();
-    let clip = playhead.map(|_| AttrValue::from(format!("url(#{after})")));
-    let layer = |layer: Layer| {
-        let of = |lane: &Rc<Lane>| {
-            let props = PartProps { lane: Rc::clone(lane).into(), layer, id: id.clone() };
-            keyed(lane.process.0, props, pass)
-        };
-        scene.lanes.iter().map(of).collect::<Html>()
+    use Depth::{
+        Activity, BackLines, Backdrop, BarText, Bars, Folds, Grid, Guides, Heading, Lines, Marks,
+        Pauses, Shading, Text,
     };
-    // From back to front. Texts come after the veil, so that the dimmed part stays legible.
+    let TimelineProps { scene, playhead, original, editable, id, .. } = props;
+    let (frame, w, h) = (&scene.frame, scene.frame.size.x, scene.frame.size.y);
+    let renderer = Renderer { id: id.clone(), editable: *editable };
+    let draw = |depths| -> Html {
+        sections(scene, depths)
+            .map(|(key, shapes)| keyed(key, (shapes, renderer.clone()), section))
+            .collect()
+    };
+    let chip = playhead.map(|at| frame.playhead_chip(at).0);
+    let limit = props.limit.and_then(|(item, length)| scene.limit(item, length));
+    // Text comes after the veil, so that it stays legible.
     html! {
-        <svg class={class} data-testid="timeline" width={w} height={h} viewBox={format!("0 0 {w} {h}")}
-            role={if *editable { "group" } else { "img" }} aria-label={scene.summary.clone()}>
-            { part(id.clone(), hatches) }
-            { part(Rc::clone(&scene.axis), grid) }
-            if !scene.shapes.is_empty() { { group(&scene.shapes, id) } }
-            { layer(Layer::Ground) }
-            { part(Rc::clone(&scene.overlaps), overlaps) }
-            { layer(Layer::Chart) }
+        <svg class={frame.orientation.svg_class()} data-testid="timeline" width={w} height={h}
+            viewBox={format!("0 0 {w} {h}")} role={if *editable { "group" } else { "img" }}
+            aria-label={scene.summary.clone()}>
+            { part(id.clone(), defs::hatches) }
+            <g>{ draw(&[Grid, Backdrop, Heading, Shading]) }</g>
+            if let Some(at) = *playhead { { playhead::line(frame, at) } }
+            <g>{ draw(&[Activity, BackLines, Bars, Lines, BarText, Pauses, Marks]) }</g>
             if let Some(at) = *playhead {
-                { part((Rc::clone(scene), at), playhead_line) }
+                <clipPath id={format!("{id}-after")}>
+                    { rect(playhead::future(frame, at), Px::ZERO, "") }
+                </clipPath>
+                <g class="quiet" clip-path={format!("url(#{id}-after)")} aria-hidden="true">
+                    { playhead::veil(scene, at) }
+                    { for sections(scene, &[Bars, BarText])
+                        .map(|(key, shapes)| keyed(key, shapes, playhead::dimmed_text)) }
+                </g>
             }
-            { layer(Layer::Belief) }
-            { layer(Layer::Operations) }
-            { layer(Layer::Bars) }
-            { layer(Layer::Messages) }
-            { layer(Layer::Marks) }
-            if let Some(at) = *playhead {
-                { part((Rc::clone(scene), at, after), veil) }
+            <g class="quiet">{ draw(&[Guides, Text]) }</g>
+            <g>{ draw(&[Folds]) }</g>
+            { part((Rc::clone(&scene.tick_labels), chip), playhead::tick_labels) }
+            { plain(limit.as_slice()) }
+            if **original != OriginalOverlay::default() {
+                <g class="as-written quiet" data-testid="as-written">
+                    { plain(&original.pauses) }
+                    <g class="ghost-mark">{ plain(&original.signs) }</g>
+                </g>
             }
-            { part(Rc::clone(&scene.axis), axis_line) }
-            <g class="quiet" clip-path={clip.clone()}>
-                if clip.is_some() { { layer(Layer::BarTextsAfter) } }
-            </g>
-            { layer(Layer::Texts) }
-            { layer(Layer::Folds { editable: *editable }) }
-            { part(Rc::clone(&scene.overlaps), wash_texts) }
-            { part((Rc::clone(&scene.axis), playhead.map(|at| playhead::covers(scene, at))), numbers) }
-            { for limit.and_then(|(item, length)| pauses::limit(scene, item, length)) }
-            if !original.pauses.is_empty() || !original.marks.is_empty() { { as_written(original) } }
-            { for differs(scene, differing) }
-            if *editable {
-                if only.is_none() { { for held.as_ref().unwrap_or(scene).lanes.iter().map(|lane| {
-                    keyed(lane.process.0, (Shared::from(Rc::clone(lane)), scene.plane, scene.until, scene.time), handles)
-                }) } }
-                { ring(scene, *selected) }
-                { all_grips(scene, *selected, only.as_ref()) }
-            } else {
-                // In a picture, pauses have their names and no handles.
-                { layer(Layer::PauseNames) }
+            { for scene.figures().filter_map(|figure| difference(figure, &props.differing)) }
+            { all_handles(props) }
+            if let Some(at) = playhead.filter(|_| props.hides_future) {
+                { rect(playhead::future(frame, at), Px::ZERO, "curtain") }
             }
-            if let Some(at) = playhead.filter(|_| *hides_future) {
-                { part((Rc::clone(scene), at), curtain) }
-            }
-            if let Some(at) = *playhead {
-                { part((Rc::clone(scene), at, *editable), chip_handle) }
-            }
+            if let Some(at) = *playhead { { part((*frame, at, *editable), playhead::chip) } }
         </svg>
     }
 }
 
-/// The handles of all pauses. They keep their order whatever is selected: an element that is moved
-/// in the document loses the focus, and Yew can lose itself in parts that change places.
-fn all_grips(
-    scene: &Rc<Scene>,
-    selected: Option<TimelineItem>,
-    only: Option<&Rc<Vec<(TimelineItem, Part)>>>,
-) -> Html {
-    let of = |lane: &Rc<Lane>| {
-        let selected = match selected {
-            Some(TimelineItem::Pause { process, place }) if process == lane.process => Some(place),
-            _ => None,
-        };
-        let (only, plane, until) = (only.cloned(), scene.plane, scene.until);
-        let props = GripsProps {
-            lane: Rc::clone(lane).into(),
-            selected,
-            only,
-            plane,
-            until,
-            time: scene.time,
-        };
-        keyed(lane.process.0, props, grips)
-    };
-    scene.lanes.iter().map(of).collect()
+/// Returns the shapes of each lane at each of `depths`, with keys that are stable during a drag.
+fn sections(
+    scene: &Scene,
+    depths: &'static [Depth],
+) -> impl Iterator<Item = (usize, Shared<Vec<Shape>>)> {
+    let slots = depths.iter().flat_map(|depth| scene.stacks().map(|stack| stack.get(*depth)));
+    slots.enumerate().filter_map(|(key, shapes)| Some((key, Rc::clone(shapes?).into())))
 }
 
-/// What the author wrote, in outlines.
-fn as_written(original: &OriginalOverlay) -> Html {
+/// Renders one section. Yew can lose its position if a part's first element changes, hence the `<g>`.
+fn section((shapes, renderer): &(Shared<Vec<Shape>>, Renderer)) -> Html {
+    html! { <g>{ renderer.shapes(shapes) }</g> }
+}
+
+/// Renders all handles. Their order never changes, because moving an element takes its focus away.
+fn all_handles(props: &TimelineProps) -> Html {
+    let TimelineProps { scene, held, selected, editable, only, .. } = props;
+    let held = held.as_ref().unwrap_or(scene);
+    let others = held.lanes.iter().filter(|_| *editable && only.is_none()).map(|lane| {
+        keyed(lane.process.0, (Rc::clone(&lane.handles).into(), held.frame), handles::others)
+    });
+    let pauses = scene.lanes.iter().flat_map(Lane::pauses).map(|pause| {
+        let (frame, selected) = (scene.frame, *selected == Some(pause.item));
+        let props = PauseProps {
+            pause: pause.clone(),
+            frame,
+            selected,
+            editable: *editable,
+            only: only.clone(),
+        };
+        keyed(pause.test_id.as_str(), props, handles::pause)
+    });
     html! {
-        <g class="as-written quiet" data-testid="as-written">
-            { for original.pauses.iter().map(|it| html! {
-                <rect x={it.x} y={it.y} width={it.w} height={it.h} rx="2" />
-            }) }
-            <g class="ghost-mark">
-                { for original.marks.iter().map(|&(at, outcome, stale)| glyphs::outcome(at, outcome, stale, 65)) }
-            </g>
-        </g>
+        <>
+            <g>{ for others }</g>
+            { for selected.and_then(|item| scene.handle(item)).map(handles::selection) }
+            <g>{ for pauses }</g>
+        </>
     }
 }
 
-/// Squares around what went another way in the run beside.
-fn differs<'a>(scene: &'a Scene, records: &'a [RecordNo]) -> impl Iterator<Item = Html> + 'a {
-    let marks = scene.lanes.iter().flat_map(|lane| &lane.operations);
-    let differing = marks.filter(|mark| records.contains(&mark.record));
-    differing.map(|mark| {
-        let area = Area::around(mark.at, Px::whole(12));
-        html! {
-            <rect class="differs" data-testid={format!("differs-{}", mark.id)} x={area.x} y={area.y}
-                width={area.w} height={area.h} />
-        }
+/// Draws a square around an operation if it is one of `differing`.
+fn difference(figure: &Figure, differing: &[RecordNo]) -> Option<Html> {
+    let Subject::Operation { at, .. } = figure.subject else { return None };
+    let (_, id) = figure.test_id.as_ref()?.split_once('-')?;
+    let Area { x, y, w, h } = Area::around(at, px(12));
+    differing.contains(&figure.record?).then(|| html! {
+        <rect class="differs" data-testid={format!("differs-{id}")} {x} {y} width={w} height={h} />
     })
-}
-
-/// Where several clients believe.
-fn overlaps(overlaps: &Rc<Vec<OverlapArea>>) -> Html {
-    let overlap = |overlap: &OverlapArea| {
-        let edges = path(&overlap.edges);
-        html! {
-            <g>
-                <title>{ overlap.title.clone() }</title>
-                <rect class="wash" x={overlap.area.x} y={overlap.area.y} width={overlap.area.w} height={overlap.area.h} />
-                <path class="wash-edge" d={edges} />
-            </g>
-        }
-    };
-    overlaps.iter().map(overlap).collect()
-}
-
-/// How long several clients believe.
-fn wash_texts(overlaps: &Rc<Vec<OverlapArea>>) -> Html {
-    let texts = |overlap: &OverlapArea| {
-        html! {
-            <g class="quiet">
-                if !overlap.arrows.is_empty() { <path class="dim" d={arrow_ends(&overlap.arrows)} /> }
-                { for overlap.labels.iter().map(|it| label(it, "")) }
-            </g>
-        }
-    };
-    overlaps.iter().map(texts).collect()
 }

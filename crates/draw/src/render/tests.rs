@@ -3,12 +3,12 @@
 use std::rc::Rc;
 
 use super::*;
-use crate::view::Layout;
 use crate::view::tests::{flagship, tenths};
+use crate::view::{Layout, Look, Point, Sign};
 
 fn drawn(layout: Layout, editable: bool) -> String {
     let run = flagship(true);
-    let scene = Rc::new(Scene::new(&run.run_info, &run.config, &run.trace, &run.report, &layout));
+    let scene = Rc::new(Scene::new(&run, &layout));
     let props = TimelineProps {
         playhead: Some(tenths(153)),
         selected: Some(TimelineItem::Pause { process: leaseline::id::ProcessId(0), place: 0 }),
@@ -76,7 +76,7 @@ fn while_a_pause_is_held_the_marks_that_can_be_held_stay_those_of_before() {
     let laid_out = |fencing| {
         let run = flagship(fencing);
         let layout = Layout::full(1034);
-        Rc::new(Scene::new(&run.run_info, &run.config, &run.trace, &run.report, &layout))
+        Rc::new(Scene::new(&run, &layout))
     };
     let draw = |held: Option<Rc<Scene>>| {
         let picture = TimelineProps::picture(laid_out(true), "ll");
@@ -115,33 +115,18 @@ fn shapes(drawn: &str) -> String {
 
 #[test]
 fn marks_differ_without_their_colors() {
-    use leaseline::protocol::Outcome;
-    let draw = |html: Html| shapes(&crate::part::text_of(html, Html::clone));
-    let at = crate::view::Point::default();
-    let mut marks = Vec::new();
-    for outcome in [Outcome::Accepted, Outcome::Rejected, Outcome::Deduplicated] {
-        for stale in [false, true] {
-            marks.push((
-                format!("{outcome:?}, stale {stale}"),
-                glyphs::outcome(at, outcome, stale, 80),
-            ));
-        }
-    }
-    marks.push(("read".to_owned(), glyphs::read(at, Outcome::Accepted, false)));
-    let looks = |badge| crate::view::Look { hue: 0, badge };
-    marks.extend((0..6).map(|n| (format!("badge {n}"), glyphs::badge(looks(n), at, "h0"))));
-    let marks: Vec<_> = marks.into_iter().map(|(name, html)| (name, draw(html))).collect();
-    for (n, (name, shape)) in marks.iter().enumerate() {
-        for (other, again) in &marks[..n] {
-            // Marks of refused and recognized operations do not show whether they were late.
-            let same =
-                name.split(',').next() == other.split(',').next() && !name.starts_with("Accepted");
-            assert!(shape != again || same, "{name} and {other}");
-        }
+    use Sign::{Accepted, Concurrent, Deduplicated, Read, Rejected, Stale};
+    let at = Point::default();
+    let signs = [Accepted, Concurrent, Deduplicated, Read, Rejected, Stale];
+    let signs = signs.map(|sign| Shape::Sign { at, radius: px(8), sign });
+    let badges = (0..6).map(|badge| glyphs::badge(Look { hue: 0, badge }, at, "h0".into()));
+    let mut seen = std::collections::BTreeSet::new();
+    for mark in badges.chain(signs) {
+        let svg = crate::part::text_of(Renderer::default().shape(&mark), Html::clone);
+        assert!(seen.insert(shapes(&svg)), "{mark:?}");
     }
     // Clients that share a hue do not share a badge.
-    let clients: Vec<_> =
-        (0..36).map(|n| crate::view::Look::of(leaseline::id::ProcessId(n))).collect();
+    let clients: Vec<_> = (0..36).map(|n| Look::of(leaseline::id::ProcessId(n))).collect();
     for (n, look) in clients.iter().enumerate() {
         assert!(!clients[..n].contains(look), "client {n}");
     }

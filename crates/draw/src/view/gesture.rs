@@ -282,7 +282,8 @@ impl Gesture {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view::Px;
+
+    use crate::view::px;
     use leaseline::time::TimeRange;
 
     fn seconds(tenths: u64) -> Instant {
@@ -290,7 +291,7 @@ mod tests {
     }
 
     fn scale() -> TimeScale {
-        TimeScale::new(TimeRange::new(seconds(0), seconds(220)), Px::whole(132), Px::whole(880))
+        TimeScale::new(TimeRange::new(seconds(0), seconds(220)), px(132), px(880))
     }
 
     /// The flagship's pause: from 4.2 s, 11 s long; 40 px are one second.

@@ -80,7 +80,8 @@ impl Layout {
     }
 
     const fn of(width: u32, density: Density, narrow: u32) -> Self {
-        let orientation = if width <= narrow { Orientation::Down } else { Orientation::Across };
+        let orientation =
+            if width <= narrow { Orientation::Vertical } else { Orientation::Horizontal };
         let layers = Layers::ALL;
         Self {
             width,

@@ -1,35 +1,61 @@
-//! The geometry of the drawing, computed from a run and its report.
+//! Lays out a run as a [`Scene`]: lanes of [`Shape`]s and drag [`Handle`]s.
 //!
-//! [`Scene`] is plain data that the components of `ui::draw` turn into SVG; [`gesture`] turns
-//! pointer positions back into times. Nothing here touches the browser, and nothing runs a
-//! scenario again. Coordinates are whole tenths of a pixel ([`Px`]), so a scene is `Eq` and prints
-//! the same natively and in WebAssembly.
+//! A scene is plain data that [`crate::render`] turns into SVG; [`gesture`] maps pointer positions
+//! back to times. Coordinates are whole tenths of a pixel ([`Px`]), so scenes can be compared and
+//! are identical natively and in WebAssembly.
+//!
+//! Layout code works in coordinates *along* and *across* the time axis. Only [`Orientation`] knows
+//! which way time runs.
 
-// Fields and values that speak for themselves have no comment.
+// Self-explanatory fields and variants have no comment.
 #![allow(missing_docs)]
 
+/// Formats the alternative texts of a label, from longest to shortest.
+macro_rules! texts {
+    ($($text:literal),* $(,)?) => { vec![$(format!($text)),*] };
+}
+
+mod axis;
+mod canvas;
+mod fault;
+mod fold;
+mod frame;
 mod gaps;
 pub mod gesture;
-mod group;
 mod labels;
 mod layout;
-mod plane;
+mod lock;
+mod orientation;
+mod original;
+mod pause;
 mod px;
+mod raft;
+mod resource;
 mod scale;
 mod scene;
+mod shape;
 mod text;
 mod ticks;
 
 #[cfg(test)]
 pub(crate) mod tests;
 
-pub use gaps::*;
-pub use group::*;
-pub use labels::*;
-pub use layout::*;
-pub use plane::*;
-pub use px::*;
-pub use scale::*;
-pub use scene::*;
-pub use text::*;
-pub use ticks::*;
+pub use fold::{Bracket, FoldedRow, Folds, Repeated};
+pub use frame::Frame;
+pub use gaps::Gaps;
+pub use labels::{Anchor, Label, Tone};
+pub use layout::{Density, Folding, Layers, Layout};
+pub use orientation::Orientation;
+pub use original::OriginalOverlay;
+pub use px::{Area, Point, Px, Span, px};
+pub use scale::{TimeScale, fitting_tick, snap};
+pub use scene::{Handle, Lane, Scene, SceneOptions, quiet};
+pub use shape::{Arrow, Class, Fate, Figure, Hatch, Look, Shape, Sign, Subject};
+
+pub(crate) use px::center;
+pub(crate) use shape::Depth;
+pub(crate) use text::Font;
+
+use canvas::{Canvas, Priority};
+use labels::{LabelRequest, Place, Placer};
+use orientation::{Heading, Metrics, Room, Site};

@@ -25,14 +25,21 @@ pub struct Area {
     pub h: Px,
 }
 
+/// An interval along or across the time axis.
+pub type Span = (Px, Px);
+
+/// Returns a length in whole pixels.
+pub const fn px(pixels: i32) -> Px {
+    Px(pixels * 10)
+}
+
+pub(crate) fn center((from, to): Span) -> Px {
+    (from + to).half()
+}
+
 impl Px {
     /// Zero.
     pub const ZERO: Self = Self(0);
-
-    /// So many whole pixels.
-    pub const fn whole(pixels: i32) -> Self {
-        Self(pixels * 10)
-    }
 
     /// The nearest tenth.
     pub fn nearest(pixels: f64) -> Self {
@@ -87,6 +94,11 @@ impl Area {
     /// The square with that middle that reaches `reach` to each side.
     pub fn around(middle: Point, reach: Px) -> Self {
         Self { x: middle.x - reach, y: middle.y - reach, w: reach + reach, h: reach + reach }
+    }
+
+    /// Returns a rectangle of the given size, centered on `middle`.
+    pub fn centered(middle: Point, w: Px, h: Px) -> Self {
+        Self { x: middle.x - w.half(), y: middle.y - h.half(), w, h }
     }
 
     /// The rectangle grown by `by` on every side.
@@ -202,7 +214,7 @@ mod tests {
 
     #[test]
     fn a_line_meets_a_rectangle_it_crosses_and_no_other() {
-        let corner = |x, y| Point::new(Px::whole(x), Px::whole(y));
+        let corner = |x, y| Point::new(px(x), px(y));
         let area = Area::between(corner(10, 10), corner(20, 20));
         assert!(area.meets_line(corner(0, 0), corner(30, 30)));
         assert!(area.meets_line(corner(15, 0), corner(15, 40)));

@@ -133,13 +133,14 @@ fn bounded(value: f64, low: f64, high: f64) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::view::px;
 
     fn seconds(seconds: u64) -> Instant {
         Instant::from_micros(seconds * 1_000_000)
     }
 
     fn flagship() -> TimeScale {
-        TimeScale::new(TimeRange::new(seconds(0), seconds(22)), Px::whole(132), Px::whole(880))
+        TimeScale::new(TimeRange::new(seconds(0), seconds(22)), px(132), px(880))
     }
 
     #[test]
@@ -154,7 +155,7 @@ mod tests {
     #[test]
     fn instants_go_to_coordinates_and_back() {
         let scale = flagship();
-        assert_eq!(scale.x_from_instant(Instant::from_micros(15_200_000)), Px::whole(740));
+        assert_eq!(scale.x_from_instant(Instant::from_micros(15_200_000)), px(740));
         assert_eq!(scale.instant_from_x(740.0), Instant::from_micros(15_200_000));
         assert_eq!(scale.instant_from_x(0.0), Instant::ZERO, "never before the beginning");
         assert_eq!(scale.x_clamped(seconds(90)), scale.end());
@@ -165,8 +166,8 @@ mod tests {
         let whole = TimeRange::new(seconds(0), seconds(22));
         let closer = flagship().zoomed(572.0, 2.0, whole);
         assert_eq!(closer.length(), Duration::from_seconds(11));
-        let scale = TimeScale::new(closer, Px::whole(132), Px::whole(880));
-        assert_eq!(scale.x_from_instant(seconds(11)), Px::whole(572));
+        let scale = TimeScale::new(closer, px(132), px(880));
+        assert_eq!(scale.x_from_instant(seconds(11)), px(572));
         assert_eq!(scale.zoomed(572.0, 0.01, whole), whole);
         assert_eq!(scale.panned(-1e9, whole).from, Instant::ZERO);
         assert_eq!(scale.panned(1e9, whole).to, seconds(22));

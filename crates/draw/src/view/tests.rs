@@ -1,30 +1,29 @@
-//! Runs to draw, for the tests of the drawing: the gallery's, and whatever a test writes down.
+//! Fixtures, and the properties that every scene must have.
 
-use leaseline::property::Report;
-use leaseline::scenario::{Document, compile, gallery, simulate};
+use std::rc::Rc;
+
+use leaseline::Run;
+use leaseline::scenario::{Document, gallery, gallery_entry};
 use leaseline::time::Instant;
-use leaseline::trace::{MonitorConfig, RunInfo, Trace};
+
+use super::{Area, Class, Depth, Lane, Layout, Point, Scene, Shape, px};
 
 /// So many tenths of a second.
 pub(crate) const fn tenths(tenths: u64) -> Instant {
     Instant::from_micros(tenths * 100_000)
 }
 
-/// A run with everything that a drawing needs.
-pub(crate) struct Run {
-    pub(crate) run_info: RunInfo,
-    pub(crate) config: MonitorConfig,
-    pub(crate) trace: Trace,
-    pub(crate) report: Report,
+fn run(document: &Document) -> Run {
+    document.scenario.run().unwrap()
 }
 
-/// The run of a document.
-pub(crate) fn run(document: &Document) -> Run {
-    let compiled = compile(&document.scenario).unwrap_or_else(|errors| panic!("{errors}"));
-    let (plan, config) = (&compiled.plan, compiled.plan.config());
-    let trace = simulate(plan);
-    let report = Report::new(&plan.run_info, &config, &trace);
-    Run { run_info: plan.run_info.clone(), config, trace, report }
+/// Runs a gallery scenario, given as "name" or "name, variant".
+pub(crate) fn gallery_run(name: &str) -> Run {
+    let document = |name| Document::parse(gallery_entry(name).unwrap().json).unwrap();
+    match name.split_once(", ") {
+        Some((name, variant)) => run(&document(name).variant(variant).unwrap()),
+        None => run(&document(name)),
+    }
 }
 
 /// The run of a document's text.
@@ -48,9 +47,7 @@ pub(crate) fn gallery_runs() -> Vec<(String, Run)> {
 
 /// The flagship, with its fence or without.
 pub(crate) fn flagship(fencing: bool) -> Run {
-    let name = if fencing { "paused-holder" } else { "paused-holder, fencing off" };
-    let found = gallery_runs().into_iter().find(|(it, _)| it == name);
-    found.map(|(_, run)| run).unwrap()
+    gallery_run(if fencing { "paused-holder" } else { "paused-holder, fencing off" })
 }
 
 /// Scenarios that are hard to draw, each under its name.
@@ -109,4 +106,96 @@ pub(crate) fn hard_runs() -> Vec<(String, Run)> {
         ("lid", lid.to_owned()),
     ];
     named.into_iter().map(|(name, text)| (name.to_owned(), run_text(&text))).collect()
+}
+
+/// Returns the rectangles of a class in a lane.
+pub(super) fn rects(lane: &Lane, wanted: impl Into<Class>) -> Vec<Area> {
+    let wanted = wanted.into();
+    let area = |shape: &Shape| match shape {
+        Shape::Rect { area, class, .. } if *class == wanted => Some(*area),
+        _ => None,
+    };
+    lane.stack.iter().flat_map(Shape::parts).filter_map(area).collect()
+}
+
+/// Returns the points of all lines of a class.
+pub(super) fn points(scene: &Scene, wanted: impl Into<Class>) -> Vec<Point> {
+    let wanted = wanted.into();
+    let points = |shape: &Shape| match shape {
+        Shape::Polyline { points, class, .. } if *class == wanted => points.clone(),
+        Shape::Lines { lines, class } if *class == wanted => {
+            lines.iter().flat_map(|line| [line.0, line.1]).collect()
+        }
+        _ => Vec::new(),
+    };
+    scene.shapes().flat_map(points).collect()
+}
+
+pub(super) fn has_text(scene: &Scene, text: &str) -> bool {
+    scene.labels().any(|label| label.text.contains(text))
+}
+
+/// Describes each label that is clipped or overlaps another.
+pub(super) fn label_defects(name: &str, run: &Run, layout: &Layout) -> Vec<String> {
+    let (scene, name) = (Scene::new(run, layout), format!("{name} at {}", layout.width));
+    let labels: Vec<_> = scene.labels().map(|label| (&label.text, label.area())).collect();
+    let mut defects = Vec::new();
+    for (n, (text, area)) in labels.iter().enumerate() {
+        if !scene.frame.bounds().covers(*area) {
+            defects.push(format!("{name}: {text} is clipped"));
+        }
+        let overlapping = labels[..n].iter().filter(|(_, other)| area.overlaps(*other));
+        defects.extend(overlapping.map(|(other, _)| format!("{name}: {text} overlaps {other}")));
+    }
+    defects
+}
+
+#[test]
+fn labels_are_neither_clipped_nor_overlapping() {
+    let mut layouts = [1440, 1034, 992, 700, 390, 320].map(Layout::full).to_vec();
+    layouts.extend([
+        Layout { low: true, ..Layout::full(1026) },
+        Layout::min(760),
+        Layout::min(600),
+    ]);
+    let mut defects = Vec::new();
+    for (name, run) in gallery_runs().into_iter().chain(hard_runs()) {
+        defects.extend(layouts.iter().flat_map(|layout| label_defects(&name, &run, layout)));
+    }
+    assert!(defects.is_empty(), "{defects:#?}");
+}
+
+#[test]
+fn lanes_contain_their_pauses() {
+    for (name, run) in gallery_runs() {
+        for layout in [Layout::full(1300), Layout::min(800), Layout::full(390)] {
+            let scene = Scene::new(&run, &layout);
+            for lane in &scene.lanes {
+                for area in lane.pauses().map(|pause| pause.area).chain([lane.area]) {
+                    assert_eq!(scene.lane_at(area.middle()), Some(lane.process), "{name}");
+                }
+            }
+            assert_eq!(scene.lane_at(scene.frame.size.shifted(px(1), px(1))), None);
+        }
+    }
+}
+
+#[test]
+fn only_unchanged_sections_are_shared() {
+    for (name, variant) in [("paused-holder", "fencing off"), ("leader-paused", "shorter pause")] {
+        let scene = |name: &str| Scene::new(&gallery_run(name), &Layout::full(1034));
+        let (before, after) = (scene(name), scene(&format!("{name}, {variant}")));
+        let shared = after.clone().sharing(&before);
+        assert_eq!(shared, after);
+        assert!(Rc::ptr_eq(&scene(name).sharing(&before).tick_labels, &before.tick_labels));
+        let mut reused = Vec::new();
+        for (new, old) in shared.stacks().zip(before.stacks()) {
+            for depth in [Depth::Heading, Depth::Bars, Depth::Text] {
+                let Some((new, old)) = new.get(depth).zip(old.get(depth)) else { continue };
+                assert_eq!(Rc::ptr_eq(new, old), new == old, "{name}");
+                reused.push(new == old);
+            }
+        }
+        assert!(reused.contains(&true) && reused.contains(&false), "{name}");
+    }
 }

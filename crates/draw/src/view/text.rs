@@ -18,7 +18,7 @@ const WIDEST: [i32; 2] = [106, 119];
 
 /// A size of type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Font {
+pub(crate) struct Font {
     pub size: Px,
     /// Whether it is heavier than regular, and so wider.
     pub bold: bool,
@@ -26,27 +26,29 @@ pub struct Font {
 
 impl Font {
     /// Labels of the drawing.
-    pub const LABEL: Self = Self { size: Px(115), bold: false };
+    pub(crate) const LABEL: Self = Self { size: Px(115), bold: false };
     /// Labels that matter most.
-    pub const STRONG: Self = Self { size: Px(115), bold: true };
+    pub(crate) const STRONG: Self = Self { size: Px(115), bold: true };
     /// What became of a write.
-    pub const OUTCOME: Self = Self { size: Px(130), bold: true };
+    pub(crate) const OUTCOME: Self = Self { size: Px(130), bold: true };
     /// Names of lanes, tokens on lease bars.
-    pub const NAME: Self = Self { size: Px(130), bold: true };
+    pub(crate) const NAME: Self = Self { size: Px(130), bold: true };
     /// Pauses.
-    pub const PAUSE: Self = Self { size: Px(120), bold: true };
+    pub(crate) const PAUSE: Self = Self { size: Px(120), bold: true };
     /// Numbers of axes and tokens in boxes.
-    pub const SMALL: Self = Self { size: Px(110), bold: false };
+    pub(crate) const SMALL: Self = Self { size: Px(110), bold: false };
+    /// Token tags and the playhead.
+    pub(crate) const SMALL_BOLD: Self = Self { bold: true, ..Self::SMALL };
 
     /// How wide a text is in it, with a little to spare.
-    pub fn width(self, text: &str) -> Px {
+    pub(crate) fn width(self, text: &str) -> Px {
         let hundredths: i32 = text.chars().map(hundredths).sum();
         Px(hundredths * self.size.0 / 100 * WIDEST[usize::from(self.bold)] / 100)
     }
 
     /// The text cut with an ellipsis so that it is at most so wide. The number at its end stays: often nothing
     /// else tells two names apart.
-    pub fn shortened(self, text: &str, width: Px) -> String {
+    pub(crate) fn shortened(self, text: &str, width: Px) -> String {
         if self.width(text) <= width {
             return text.to_owned();
         }
@@ -60,7 +62,7 @@ impl Font {
     }
 
     /// The words of a text in lines of at most that width.
-    pub fn wrapped(self, text: &str, room: Px) -> Vec<String> {
+    pub(crate) fn wrapped(self, text: &str, room: Px) -> Vec<String> {
         let mut lines: Vec<String> = Vec::new();
         // A hyphen is a place to break, too.
         let words = text.split(' ').flat_map(|word| {
@@ -97,15 +99,16 @@ fn hundredths(letter: char) -> i32 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::view::px;
 
     #[test]
     fn a_long_text_is_cut_to_its_room_and_a_short_one_kept() {
         let font = Font::LABEL;
-        assert_eq!(font.shortened("storage", Px::whole(80)), "storage");
-        let cut = font.shortened("a-rather-long-process-name", Px::whole(80));
-        assert!(cut.ends_with('…') && font.width(&cut) <= Px::whole(80), "{cut}");
+        assert_eq!(font.shortened("storage", px(80)), "storage");
+        let cut = font.shortened("a-rather-long-process-name", px(80));
+        assert!(cut.ends_with('…') && font.width(&cut) <= px(80), "{cut}");
         let [one, other] =
-            ["controller-1", "controller-12"].map(|name| font.shortened(name, Px::whole(50)));
+            ["controller-1", "controller-12"].map(|name| font.shortened(name, px(50)));
         assert!(one.ends_with("…1") && other.ends_with("…12"), "{one} {other}");
         assert!(Font::STRONG.width("storage") > font.width("storage"));
     }

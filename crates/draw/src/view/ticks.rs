@@ -6,7 +6,7 @@ use leaseline::trace::words::{self, TimeFormat};
 
 /// One tick of the time axis.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Tick {
+pub(super) struct Tick {
     pub at: Instant,
     /// Its number; none for a tick between two numbers.
     pub text: Option<String>,
@@ -21,7 +21,7 @@ const STEPS: [u64; 22] = [
 const SECOND: u64 = 1_000_000;
 
 /// The ticks of an axis whose numbers are at least `apart` pixels from each other.
-pub fn ticks(scale: &TimeScale, time: TimeFormat, apart: f64) -> Vec<Tick> {
+pub(super) fn ticks(scale: &TimeScale, time: TimeFormat, apart: f64) -> Vec<Tick> {
     let step = step_of_at_least(scale.micros_in(apart));
     // Between two numbers stands one tick, where that is a whole number of microseconds.
     let small = if step.is_multiple_of(2) { step / 2 } else { step };
@@ -53,6 +53,11 @@ pub fn ticks(scale: &TimeScale, time: TimeFormat, apart: f64) -> Vec<Tick> {
         last.push_str(unit(span));
     }
     list
+}
+
+/// Removes the unit from a tick's text.
+pub(super) fn without_unit(text: &str) -> &str {
+    text.split_once('\u{a0}').map_or(text, |(number, _)| number)
 }
 
 /// The smallest round step of at least so many microseconds.
@@ -119,7 +124,7 @@ fn sixties(count: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view::Px;
+    use crate::view::{Px, px};
     use leaseline::time::TimeRange;
 
     fn numbers(micros: u64, pixels: i32) -> Vec<String> {
@@ -128,7 +133,7 @@ mod tests {
 
     fn labels(time: TimeFormat, micros: u64, pixels: i32) -> Vec<String> {
         let range = TimeRange::new(Instant::ZERO, Instant::from_micros(micros));
-        let scale = TimeScale::new(range, Px::ZERO, Px::whole(pixels));
+        let scale = TimeScale::new(range, Px::ZERO, px(pixels));
         ticks(&scale, time, 60.0).into_iter().filter_map(|tick| tick.text).collect()
     }
 

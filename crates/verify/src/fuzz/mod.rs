@@ -100,7 +100,7 @@ fn assert_round_trips(scenario: &Scenario) {
 }
 
 fn assert_draws(scenario: &Scenario, run: &Run, layout: &Layout) {
-    let scene = Scene::new(&run.plan.run_info, &run.plan.config(), &run.trace, &run.report, layout);
+    let scene = Scene::new(run, layout);
     let svg = svg(&Picture {
         scene: Rc::new(scene),
         playhead: run.report.chain.last().map(|link| link.at),

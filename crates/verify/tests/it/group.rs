@@ -6,7 +6,7 @@ use leaseline::protocol::{ReadMode, ReplicaRole};
 use leaseline::scenario::{Document, Scenario, Simulator, compile, gallery, print, simulate};
 use leaseline::time::Instant;
 use leaseline::trace::{self, RunInfo, Trace};
-use leaseline_draw::view::{Area, GroupRun, Layout, Point, Px, Scene, Shape};
+use leaseline_draw::view::{Layout, Scene, px};
 
 use leaseline_verify::files;
 use leaseline_verify::raft_schedules::{Dropped, checked, plan};
@@ -250,25 +250,13 @@ faults[1].crash.restart_after: must be omitted: a client of a group does not com
 #[test]
 fn no_text_of_the_drawing_leaves_it() {
     for (file, document) in documents() {
-        let run = run(&document.scenario);
+        let run = document.scenario.run().unwrap();
         for width in [390, 1034] {
-            let drawn = GroupRun { run_info: &run.run_info, report: &run.report };
-            let scene = Scene::of_group(drawn, &[], &Layout::full(width));
-            assert!(scene.size.x <= Px::whole(width as i32 + 60), "{file}: {:?}", scene.size);
-            let whole = Area::between(Point::default(), scene.size);
-            for shape in scene.shapes.iter().flat_map(|section| section.iter()) {
-                let Shape::Text { label, turned, .. } = shape else { continue };
-                let upright = label.area();
-                // A turned text goes down from its anchor and stands right of its baseline.
-                let along = (upright.x - label.at.x, upright.right() - label.at.x);
-                let area = match turned {
-                    true => Area::between(
-                        Point::new(label.at.x, label.at.y + along.0),
-                        Point::new(label.at.x + upright.h, label.at.y + along.1),
-                    ),
-                    false => upright,
-                };
-                assert!(whole.covers(area), "{file}, {width}: {:?} {area:?}", label.text);
+            let scene = Scene::new(&run, &Layout::full(width));
+            let bounds = scene.frame.bounds();
+            assert!(bounds.w <= px(width as i32 + 60), "{file}: {bounds:?}");
+            for label in scene.labels() {
+                assert!(bounds.covers(label.area()), "{file}, {width}: {label:?}");
             }
         }
     }

@@ -11,12 +11,6 @@ use leaseline_draw::view::{Layout, OriginalOverlay, Scene};
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// Lays out a run.
-pub(super) fn lay_out(run: &Run, layout: &Layout) -> Scene {
-    let plan = &run.plan;
-    Scene::new(&plan.run_info, &plan.config(), &run.trace, &run.report, layout)
-}
-
 /// The outlines of the other run, as far as it differs from what is drawn.
 #[hook]
 pub(super) fn use_outlines(
@@ -26,7 +20,7 @@ pub(super) fn use_outlines(
 ) -> Rc<OriginalOverlay> {
     // During a drag neither this run nor the layout changes, so it is laid out once.
     let other = use_memo((props.outlined.clone(), layout), |(outlined, layout)| {
-        outlined.as_ref().map(|run| lay_out(run, layout))
+        outlined.as_ref().map(|run| Scene::new(run, layout))
     });
     let marks_decisions = props.lesson.is_none();
     let drawn = (props.shown.clone(), props.outlined.clone(), layout);
@@ -52,7 +46,7 @@ pub(super) type Beside = (Rc<Scene>, Rc<Vec<RecordNo>>, Rc<Vec<RecordNo>>);
 /// Lays out the other run and finds the decisions that differ.
 pub(super) fn beside(run: &Run, other: &Compared, layout: &Layout) -> Option<Beside> {
     let (here, there) = differing(&run.report, &other.run.report);
-    let drawn = Rc::new(lay_out(&other.run, layout));
+    let drawn = Rc::new(Scene::new(&other.run, layout));
     Some((drawn, Rc::new(records(run, here)), Rc::new(records(&other.run, there))))
 }
 

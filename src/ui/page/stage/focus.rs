@@ -41,7 +41,7 @@ pub(super) fn use_end_of_gesture(stage: &Rc<StageState>) {
     }
     let (drag, act) = (stage.drag.clone(), stage.props.act.clone());
     let held_range = stage.held_range.setter();
-    use_effect_with(stage.scene.layout.orientation, move |_| {
+    use_effect_with(stage.scene.frame.orientation, move |_| {
         move || {
             if drag.borrow_mut().give_up(None, &act) {
                 held_range.set(None);

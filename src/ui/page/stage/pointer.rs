@@ -49,10 +49,10 @@ impl StageState {
         let area = svg.get_bounding_client_rect();
         Some(ScreenMap {
             pointer,
-            scale: self.scene.scale,
-            plane: self.scene.plane,
+            scale: self.scene.frame.scale,
+            orientation: self.scene.frame.orientation,
             origin: (area.left(), area.top()),
-            zoom: self.scene.size.x.get() / area.width().max(1.0),
+            zoom: self.scene.frame.size.x.get() / area.width().max(1.0),
         })
     }
 
@@ -63,19 +63,12 @@ impl StageState {
     /// The grip on a part of an item. Its length comes from the scenario, because the drawing may
     /// show only a part of it.
     pub(super) fn grip(&self, item: TimelineItem, part: Part) -> Option<Grip> {
-        let at = match item {
-            TimelineItem::Pause { process, place } => self.scene.pause(process, place)?.range.from,
-            TimelineItem::Message(name) => self.scene.message(name)?.arrives?,
-            TimelineItem::Step { process, step } => self.scene.step(process, step)?.begins,
-            TimelineItem::Fault(_) | TimelineItem::Transfer(_) => self.scene.fault(item)?.begins,
-            TimelineItem::ScaleEnd(end) => {
-                let lane = self.scene.lanes.get(end.process.index())?;
-                let range = lane.scale_end.as_ref()?.range;
-                let (start, length) = (range.from, range.length());
-                return Some(Grip { item, part, start, length, tick: Duration::from_millis(1) });
-            }
-        };
-        let (start, length) = item_span(&self.props.shown.scenario, item, at)?;
+        let range = self.scene.handle(item)?.range;
+        if let TimelineItem::ScaleEnd(_) = item {
+            let (start, length) = (range.from, range.length());
+            return Some(Grip { item, part, start, length, tick: Duration::from_millis(1) });
+        }
+        let (start, length) = item_span(&self.props.shown.scenario, item, range.from)?;
         Some(Grip { item, part, start, length, tick: usual_tick(self.until()) })
     }
 
@@ -135,7 +128,7 @@ impl StageState {
             }
             _ if self.props.lesson.is_some() => return false,
             // Beside the plot are the rows' names.
-            hit if hit != Some(Hit::Playhead) && at < self.scene.scale.start().get() => {
+            hit if hit != Some(Hit::Playhead) && at < self.scene.frame.scale.start().get() => {
                 self.select_row(&held, event);
                 return false;
             }
@@ -233,8 +226,8 @@ impl StageState {
         let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
         let Some(held) = self.held(0) else { return };
         let on_a_pause = |process: ProcessId, at: Instant| {
-            let lane = self.scene.lanes.iter().find(|lane| lane.process == process);
-            lane.is_some_and(|lane| lane.pauses.iter().any(|pause| pause.range.contains(at)))
+            let lane = self.scene.lane(process);
+            lane.is_some_and(|lane| lane.pauses().any(|pause| pause.range.contains(at)))
         };
         let at = held.scale.instant_from_x(held.along(x, y));
         // The event's target is the stage, which has captured the pointer.

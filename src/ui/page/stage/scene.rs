@@ -1,7 +1,6 @@
 //! Laying out the run on display.
 
 use super::StageProps;
-use super::beside::lay_out;
 use crate::app::{Selection, Shown};
 use crate::ui::lesson::LessonDrawing;
 use leaseline_draw::Shared;
@@ -21,7 +20,7 @@ pub(super) fn use_scene(
     let scene = use_memo(drawn, |(shown, lesson, layout)| {
         let scene = match lesson {
             Some(lesson) => lesson.lay_out(shown.run(), layout),
-            None => lay_out(shown.run(), layout),
+            None => Scene::new(shown.run(), layout),
         };
         match &*last.borrow() {
             Some(last) => scene.sharing(last),

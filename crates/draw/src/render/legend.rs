@@ -1,0 +1,108 @@
+//! The key to a drawing's symbols.
+
+use leaseline::trace::RunInfo;
+use yew::{Html, html};
+
+use super::glyphs;
+use super::shape::plain;
+use crate::view::{Hatch, Point, Sign, px};
+
+/// One layer of a 26 × 14 px swatch.
+enum Layer {
+    /// CSS classes and path data.
+    Path(&'static str, &'static str),
+    Hatched(Hatch, &'static str, &'static str),
+    Symbol(Sign),
+}
+
+use Layer::{Hatched, Path, Symbol};
+
+type Entry = (&'static str, &'static [Layer]);
+
+const BAND: &str = "M.5 3h25v8h-25z";
+const BAR: &str = "M.5 2h25v10h-25z";
+const POST: &str = "M24.5 1v12";
+const PAUSE: Entry = ("pause", &[Hatched(Hatch::Pause, "pause", BAR)]);
+const OVERLAP: &[Layer] = &[Path("wash", BAR), Path("wash-edge", "M.5 1v12M25.5 1v12")];
+const FENCE: &[Layer] = &[Hatched(Hatch::Fence, "", "M0 3h26v11H0z"), Path("step", "M0 3h26")];
+
+const LOCK: &[Entry] = &[
+    ("who really holds the lease", &[Path("h0", "M.5 2h11v10H.5z"), Path("h1", "M14 2h11v10H14z")]),
+    (
+        "still held after its TTL",
+        &[Path("h0-tint overtime", BAR), Hatched(Hatch::Overtime, "", BAR)],
+    ),
+    ("client believes", &[Path("h0-tint", BAND)]),
+    ("believes after expiry", &[Hatched(Hatch::Late, "late", BAND)]),
+    ("both believe", OVERLAP),
+    PAUSE,
+    (
+        "message, reply",
+        &[
+            Path("m plain-line", "M0 4h20"),
+            Path("m plain-line reply", "M26 11h-20"),
+            Path("dot", "m26 4-6 2.4v-4.8zM0 11l6 2.4v-4.8z"),
+        ],
+    ),
+    ("request refused", &[Path("refusal", "M8 7a5 5 0 0 0 10 0A5 5 0 0 0 8 7m1.7 3.3 6.6-6.6")]),
+];
+
+const RAFT: &[Entry] = &[
+    ("the leader's lease, on its own clock", &[Path("h0-tint", BAND), Path("post h0-line", POST)]),
+    ("votes for nobody else, on its own clock", &[Path("promise", BAND), Path("post", POST)]),
+    ("the lease is relied on for too long", &[Hatched(Hatch::Late, "bare", BAND)]),
+    ("nobody else can lead", &[Path("alone", BAR), Path("wall", POST)]),
+    ("two leaders would answer", OVERLAP),
+    (
+        "heartbeats; the lease counts from the thick one",
+        &[Path("beat h0-line", "M4 1l1 12M12 1l1 12"), Path("beat counted h0-line", "M20 1l1 12")],
+    ),
+    (
+        "lost heartbeats; a link that is cut",
+        &[Path("beat unheard", "M6 1v6M19 1v6"), Path("cut", "M0 10h26")],
+    ),
+    PAUSE,
+];
+
+const RESOURCE: &[Entry] = &[
+    ("write accepted", &[Symbol(Sign::Accepted)]),
+    ("write rejected", &[Symbol(Sign::Rejected)]),
+    ("stale write accepted", &[Symbol(Sign::Stale)]),
+];
+
+const REGISTER: &[Entry] = &[
+    ("fresh read, or a write", &[Symbol(Sign::Accepted)]),
+    ("stale read", &[Symbol(Sign::Stale)]),
+    (
+        "old but allowed: the read was sent before the newer value was known",
+        &[Symbol(Sign::Concurrent)],
+    ),
+];
+
+/// Renders the legend for a run. `id` is that of the drawing, whose hatches the legend reuses.
+pub fn legend(info: &RunInfo, id: &str) -> Html {
+    let sections = match &info.group {
+        None => [LOCK, RESOURCE, &[("tokens refused from here on", FENCE)]],
+        Some(group) if group.writes_outside => {
+            [RAFT, RESOURCE, &[("lower terms are refused", FENCE)]]
+        }
+        Some(_) => [RAFT, REGISTER, &[]],
+    };
+    let layer = |layer: &Layer| match *layer {
+        Path(class, d) => html! { <path {class} {d} /> },
+        Hatched(hatch, class, d) => html! { <path {class} {d} fill={hatch.fill(id)} /> },
+        Symbol(sign) => plain(&glyphs::sign(sign, Point::new(px(13), px(7)), px(6))),
+    };
+    html! {
+        <ul class="legend" aria-label="Legend">
+            { for sections.into_iter().flatten().map(|(meaning, layers)| html! {
+                <li>
+                    <svg class="ll" width="26" height="14" viewBox="0 0 26 14" aria-hidden="true">
+                        { for layers.iter().map(layer) }
+                    </svg>
+                    { *meaning }
+                </li>
+            }) }
+        </ul>
+    }
+}

@@ -1,0 +1,134 @@
+//! Renders shapes as SVG elements.
+
+use std::fmt::Write as _;
+
+use leaseline::trace::words::typeset;
+use yew::html::IntoPropValue;
+
+use yew::{AttrValue, Html, html};
+
+use super::glyphs;
+use crate::view::{Anchor, Area, Class, Figure, Label, Point, Px, Shape, Subject, Tone};
+
+impl IntoPropValue<Option<AttrValue>> for Px {
+    fn into_prop_value(self) -> Option<AttrValue> {
+        Some(self.to_string().into())
+    }
+}
+
+/// The settings shared by all shapes of a drawing.
+#[derive(Clone, Default, PartialEq)]
+pub(super) struct Renderer {
+    /// The prefix of the ids that hatches refer to.
+    pub id: AttrValue,
+    pub editable: bool,
+}
+
+impl Renderer {
+    pub(super) fn shapes(&self, shapes: &[Shape]) -> Html {
+        shapes.iter().map(|shape| self.shape(shape)).collect()
+    }
+
+    pub(super) fn shape(&self, shape: &Shape) -> Html {
+        match shape {
+            Shape::Rect { area, radius, class, hatch } => html! {
+                <rect class={class.to_string()} x={area.x} y={area.y} width={area.w} height={area.h}
+                    rx={(*radius > Px::ZERO).then(|| radius.to_string())}
+                    fill={hatch.map(|hatch| hatch.fill(&self.id))} />
+            },
+            Shape::Lines { lines, class } => {
+                let mut d = String::with_capacity(lines.len() * 24);
+                for (from, to) in lines {
+                    let _ = write!(d, "M{} {}L{} {}", from.x, from.y, to.x, to.y);
+                }
+                html! { <path class={class.to_string()} {d} /> }
+            }
+            Shape::Polyline { points, class, hatch } => html! {
+                <path class={class.to_string()} d={path(points)}
+                    fill={hatch.map(|hatch| hatch.fill(&self.id))} />
+            },
+            Shape::Circle { at, radius, class } => html! {
+                <circle class={class.to_string()} cx={at.x} cy={at.y} r={*radius} />
+            },
+            Shape::Badge { at, look, class } => self.shape(&glyphs::badge(*look, *at, *class)),
+            Shape::Sign { at, radius, sign } => self.shapes(&glyphs::sign(*sign, *at, *radius)),
+            Shape::Text(label) => text(label, label.class),
+            Shape::Figure(figure) => self.figure(figure),
+        }
+    }
+
+    fn figure(&self, figure: &Figure) -> Html {
+        let (role, name, fold) = match &figure.subject {
+            Subject::Heading(summary) => (Some("group"), Some(summary.clone()), None),
+            Subject::Fold(bracket) if self.editable => {
+                (Some("button"), figure.title.clone(), Some(bracket.text()))
+            }
+            _ => (None, None, None),
+        };
+        let (token, outcome, stale, late) = match figure.subject {
+            Subject::Grant { token, .. } => (token, None, false, false),
+            Subject::Operation { outcome, stale, late, .. } => (None, Some(outcome), stale, late),
+            _ => (None, None, false, false),
+        };
+        let tabindex = fold.as_ref().map(|_| "0");
+        html! {
+            <g class={figure.class} data-testid={figure.test_id.clone()}
+                data-token={token.map(|token| token.to_string())}
+                data-outcome={outcome.map(|outcome| outcome.word())}
+                data-stale={stale.then_some("true")} data-late={late.then_some("true")}
+                data-record={figure.record.map(|record| record.to_string())}
+                data-fold={fold} {role} {tabindex} aria-label={name}>
+                if let Some(title) = &figure.title { <title>{ title }</title> }
+                { self.shapes(&figure.shapes) }
+            </g>
+        }
+    }
+}
+
+/// Renders shapes outside a timeline. They must not be hatched.
+pub fn plain(shapes: &[Shape]) -> Html {
+    Renderer::default().shapes(shapes)
+}
+
+pub(super) fn rect(area: Area, radius: Px, class: &'static str) -> Html {
+    Renderer::default().shape(&Shape::rounded(area, radius, class))
+}
+
+/// Returns the path through `points`, which is closed if it ends where it starts.
+fn path(points: &[Point]) -> String {
+    let mut d = String::new();
+    for (n, point) in points.iter().enumerate() {
+        let _ = write!(d, "{}{} {}", if n == 0 { 'M' } else { 'L' }, point.x, point.y);
+    }
+    d.extend(matches!(points, [first, .., last] if first == last).then_some('Z'));
+    d
+}
+
+pub(super) fn text(label: &Label, class: Class) -> Html {
+    let tone = match label.tone {
+        Tone::Plain => "t",
+        Tone::Faint => "t-faint",
+        Tone::Strong => "t-strong",
+        Tone::Holder(hue) => &format!("h{hue}-ink"),
+        Tone::Bad => "t-bad",
+        Tone::Outcome => "t-outcome",
+        Tone::Fence => "t-fence",
+        Tone::FenceStrong => "t-fence-strong",
+        Tone::Name => "t-name",
+        Tone::Number => "t-number",
+        Tone::Pause => "t-pause",
+    };
+    let anchor = match label.anchor {
+        Anchor::Start => None,
+        Anchor::Middle => Some("middle"),
+        Anchor::End => Some("end"),
+    };
+    let Point { x, y } = label.at;
+    html! {
+        <text class={format!("{tone} {class}")} {x} {y} text-anchor={anchor}
+            transform={label.rotated.then(|| format!("rotate(90 {x} {y})"))}>
+            { typeset(&label.text) }
+            if let Some(full) = &label.full { <title>{ typeset(full) }</title> }
+        </text>
+    }
+}

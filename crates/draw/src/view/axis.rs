@@ -1,0 +1,52 @@
+//! The time axis, the grid, and the playhead's chip.
+
+use leaseline::time::Instant;
+use leaseline::trace::words;
+
+use super::ticks::{ticks, without_unit};
+use super::{Area, Canvas, Depth, Frame, Label, Px, Shape, Tone, center, px};
+
+/// Draws the axis and the grid, and returns the tick labels.
+pub(super) fn draw(canvas: &mut Canvas<'_>) -> Vec<Label> {
+    let Canvas { frame, metrics, strategy, .. } = *canvas;
+    let mut axis = vec![frame.line(frame.scale.range(), frame.axis)];
+    let (mut grid, mut labels) = (Vec::new(), Vec::new());
+    for tick in ticks(&frame.scale, frame.time_format, metrics.tick_spacing) {
+        let length = px(metrics.tick_lengths[usize::from(tick.text.is_some())]);
+        axis.push(frame.line_at(tick.at, (frame.axis, frame.axis + length)));
+        if let Some(text) = &tick.text {
+            let text = if metrics.terse { without_unit(text) } else { text };
+            grid.push(frame.line_at(tick.at, (frame.lanes.0, frame.lanes.1.max(frame.axis))));
+            labels.push(strategy.tick_label(frame, frame.along(tick.at), text));
+        }
+    }
+    canvas.add(Depth::Grid, Shape::lines(grid, "grid"));
+    canvas.add(Depth::Guides, Shape::lines(axis, "axis"));
+    for gap in frame.scale.gaps().iter() {
+        let Some(area) = frame.area(gap, frame.lanes) else { continue };
+        canvas.add(Depth::Grid, Shape::rect(area, "break"));
+        let length = words::duration(gap.length());
+        labels.push(strategy.tick_label(frame, center(frame.span(gap)), &length));
+    }
+    labels
+}
+
+impl Frame {
+    /// Returns the area and the shapes of the chip that shows the playhead's time.
+    pub(crate) fn playhead_chip(&self, at: Instant) -> (Area, [Shape; 3]) {
+        let (orientation, along, time) = (self.orientation, self.along(at), self.time(at));
+        let (area, text) = orientation.strategy().playhead_chip(self, along, &time);
+        // The notch points at the lanes.
+        let (_, (near, far)) = orientation.spans(area);
+        let (base, tip) = if near > self.axis {
+            (near + Px(5), near - px(5))
+        } else {
+            (far - Px(5), far + px(5))
+        };
+        let (left, right) = orientation.line_along((along - px(5), along + px(5)), base);
+        let notch = Shape::polyline(vec![left, orientation.point(along, tip), right], "chip");
+        let label =
+            Label::centered(text, area.middle(), Tone::Number).with_class("chip-text quiet");
+        (area, [Shape::rounded(area, px(3), "chip"), notch, label.into()])
+    }
+}

@@ -1,0 +1,293 @@
+//! Collects the shapes, handles and labels of a scene.
+
+use std::rc::Rc;
+
+use leaseline::Run;
+use leaseline::id::{ProcessId, RecordNo};
+use leaseline::time::TimeRange;
+use leaseline::trace::history::{History, Operation, StepBegun};
+use leaseline::trace::{Role, RunInfo, words};
+
+use super::gesture::TimelineItem;
+use super::orientation::Strategy;
+use super::scene::Stack;
+use super::{
+    Anchor, Area, Class, Density, Depth, Figure, Folds, Frame, Handle, Heading, LabelRequest, Lane,
+    Layout, Metrics, Placer, Px, SceneOptions, Shape, Site, Span, Subject, Tone, center, px,
+};
+
+/// Bounds the work of label placement. A drawing has no room for more anyway.
+const MAX_LABELS: usize = 400;
+
+/// The order in which labels claim space.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Priority {
+    /// A resource's decision.
+    Outcome,
+    /// A fault or its direct consequence.
+    Fault,
+    /// A lasting state, such as a belief.
+    State,
+    Event,
+    Repetition,
+    Remark,
+}
+
+/// The inputs of a scene and everything drawn so far.
+///
+/// Output goes to the current lane, or to the background if there is none.
+pub(super) struct Canvas<'a> {
+    pub run: &'a Run,
+    pub info: &'a RunInfo,
+    pub history: &'a History,
+    pub layout: &'a Layout,
+    pub options: &'a SceneOptions<'a>,
+    pub frame: &'a Frame,
+    pub metrics: &'a Metrics,
+    pub strategy: &'static dyn Strategy,
+    pub folds: Folds,
+    pub placer: Placer,
+    /// Reads and writes, sorted by the record of their request.
+    operations: Vec<&'a Operation>,
+    /// Shaded areas, each with the class that outlines text in its color.
+    shaded: Vec<(Area, &'static str)>,
+    requests: Vec<(Priority, Option<usize>, LabelRequest)>,
+    background: Stack,
+    lanes: Vec<Lane>,
+    current: Option<usize>,
+}
+
+impl<'a> Canvas<'a> {
+    pub(super) fn new(
+        run: &'a Run,
+        layout: &'a Layout,
+        options: &'a SceneOptions<'a>,
+        frame: &'a Frame,
+        metrics: &'a Metrics,
+        folds: Folds,
+    ) -> Self {
+        let history = &run.report.history;
+        let mut operations: Vec<_> = history.writes.iter().chain(&history.reads).collect();
+        operations.sort_by_key(|op| op.sent_record);
+        Self {
+            run,
+            info: &run.plan.run_info,
+            history,
+            layout,
+            options,
+            frame,
+            metrics,
+            strategy: frame.orientation.strategy(),
+            folds,
+            placer: Placer::new(frame.bounds()),
+            operations,
+            shaded: Vec::new(),
+            requests: Vec::new(),
+            background: Stack::default(),
+            lanes: Vec::new(),
+            current: None,
+        }
+    }
+
+    /// Places the remaining labels and returns the background and the lanes.
+    pub(super) fn finish(mut self) -> (Stack, Vec<Lane>) {
+        self.place_labels(Priority::Remark);
+        self.lanes.sort_by_key(|lane| lane.process);
+        (self.background, self.lanes)
+    }
+
+    /// Returns a resource's first decision on a request.
+    pub(super) fn operation(&self, request: RecordNo) -> Option<&'a Operation> {
+        let index = self.operations.partition_point(|op| op.sent_record < Some(request));
+        self.operations.get(index).copied().filter(|op| op.sent_record == Some(request))
+    }
+
+    pub(super) fn shows_tokens(&self, process: ProcessId) -> bool {
+        self.layout.layers.tokens && self.info.sees_tokens(process)
+    }
+
+    pub(super) fn token_name(&self) -> &'a str {
+        self.options.token_name.unwrap_or("token")
+    }
+
+    /// Returns the default heading of a process. `notes` appear only in detailed drawings.
+    pub(super) fn heading(
+        &self,
+        process: ProcessId,
+        lane: Span,
+        baseline: Px,
+        notes: Vec<String>,
+    ) -> Heading {
+        let mut names = vec![words::heading(self.info, process)];
+        names.push(match self.info.role(process) {
+            Role::Service if self.info.n_nodes <= 1 => "Lock".to_owned(),
+            _ => self.info.name(process).to_owned(),
+        });
+        let is_detailed = self.layout.density == Density::Full && self.layout.layers.remarks;
+        let notes = if is_detailed { notes } else { Vec::new() };
+        Heading { lane, baseline, names, notes, ..Heading::default() }
+    }
+
+    /// Adds a lane and makes it current.
+    pub(super) fn begin_lane(
+        &mut self,
+        process: ProcessId,
+        name: &str,
+        line: Px,
+        mut heading: Heading,
+        summary: String,
+    ) {
+        if let Some((_, title)) = self.options.headings.iter().find(|(lane, _)| lane == name) {
+            let title = words::capitalized(title);
+            let spare = heading.lane.1 - heading.lane.0 - px(6) - Tone::Name.font().width(&title);
+            (heading.names, heading.indent) = (vec![title], heading.indent.min(spare));
+        }
+        let area = self.frame.orientation.area(self.frame.edge_to_edge(), heading.lane);
+        let (stack, handles) = Default::default();
+        self.current = Some(self.lanes.len());
+        self.lanes.push(Lane { process, name: name.to_owned(), area, line, stack, handles });
+        let mut shapes = vec![Shape::rect(area, "ground")];
+        shapes.extend(self.strategy.heading(self.frame, &heading));
+        let figure = Figure::new(shapes).subject(Subject::Heading(summary));
+        self.add(Depth::Heading, figure.test_id(format!("lane-{name}")));
+    }
+
+    /// Directs output to the lane of a process, or to the background.
+    pub(super) fn select(&mut self, process: Option<ProcessId>) {
+        self.current = self.lanes.iter().position(|lane| Some(lane.process) == process);
+    }
+
+    /// Returns the extent of the current lane across the time axis.
+    pub(super) fn lane(&self) -> Span {
+        let across = |index: usize| self.frame.orientation.spans(self.lanes[index].area).1;
+        self.current.map_or(self.frame.lanes, across)
+    }
+
+    /// Draws a line at the start of the current lane, unless labels may cross it.
+    pub(super) fn separator(&mut self) {
+        let (frame, edge) = (self.frame, self.lane().0);
+        if self.metrics.strict_lanes && edge > frame.lanes.0 {
+            let line = frame.orientation.line_along(frame.edge_to_edge(), edge);
+            self.add(Depth::Grid, Shape::lines([line], "sep"));
+        }
+    }
+
+    pub(super) fn add(&mut self, depth: Depth, shape: impl Into<Shape>) {
+        let stack = self.current.map_or(&mut self.background, |index| &mut self.lanes[index].stack);
+        stack.push(depth, shape.into());
+    }
+
+    pub(super) fn extend(&mut self, depth: Depth, shapes: impl IntoIterator<Item: Into<Shape>>) {
+        shapes.into_iter().for_each(|shape| self.add(depth, shape));
+    }
+
+    pub(super) fn handle(&mut self, handle: Handle) {
+        if let Some(index) = self.current {
+            Rc::make_mut(&mut self.lanes[index].handles).push(handle);
+        }
+    }
+
+    /// Returns the visible part of a bar and keeps labels off it.
+    pub(super) fn reserve(&mut self, range: TimeRange, across: Span) -> Option<Area> {
+        self.frame.area(range, across).inspect(|area| self.placer.block(*area))
+    }
+
+    pub(super) fn bar(&mut self, range: TimeRange, across: Span, class: impl Into<Class>) {
+        let area = self.reserve(range, across);
+        self.extend(Depth::Bars, area.map(|area| Shape::rect(area, class)));
+    }
+
+    /// Writes the first of `texts` that fits at the start of a bar.
+    pub(super) fn bar_text(
+        &mut self,
+        texts: &[String],
+        range: TimeRange,
+        across: Span,
+        tone: Tone,
+        class: impl Into<Class>,
+    ) {
+        let (from, to) = self.frame.span(range);
+        let label =
+            self.frame.fit(texts, (from + px(9), to - px(4)), center(across), Anchor::Start, tone);
+        self.extend(Depth::BarText, label.map(|label| label.with_class(class)));
+    }
+
+    /// Draws the start of a client's step, with a handle.
+    pub(super) fn step(&mut self, client: ProcessId, step: &StepBegun, range: TimeRange, line: Px) {
+        let (frame, name, number) = (self.frame, self.info.name(client), step.step.0 + 1);
+        let info = self.info.steps[client.index()].get(step.step.index());
+        let Some(info) = info.filter(|_| frame.shows(step.at)) else { return };
+        let mut title = format!("{name}, step {number}: {}", info.kind.replace('_', " "));
+        title.extend(info.label.iter().map(|label| format!(" ({label})")));
+        title += &format!(", began at {}", frame.time(step.at));
+        if step.due < step.at {
+            title += &format!("; it was due at {}", frame.time(step.due));
+        }
+        let at = frame.point(step.at, line);
+        let item = TimelineItem::Step { process: client, step: step.step };
+        let hint = format!("{title}. Drag it to make the work before it longer");
+        self.handle(Handle::point(
+            item,
+            format!("hold-{name}-{number}"),
+            hint,
+            step.record,
+            step.at,
+            at,
+        ));
+
+        let hover = frame.area(range, (line - px(12), line + px(12)));
+        let hover = Shape::rect(hover.unwrap_or(Area::around(at, px(12))), "reach");
+        let sends = matches!(
+            info.kind,
+            "acquire" | "try_acquire" | "check" | "read" | "write" | "release" | "fence_out"
+        );
+        let dot =
+            if sends { Shape::circle(at, Px(25), "dot") } else { Shape::circle(at, px(2), "turn") };
+        let figure = Figure::new(vec![hover, dot]).test_id(format!("step-{name}-{number}"));
+        self.add(Depth::Marks, figure.title(title).record(step.record));
+    }
+
+    /// Registers a shaded area, so that labels on it are outlined with `class`.
+    pub(super) fn shade(&mut self, area: Area, class: &'static str) {
+        self.shaded.push((area, class));
+    }
+
+    /// Queues a label for [`Self::place_labels`].
+    pub(super) fn label(&mut self, priority: Priority, site: Site, tone: Tone, texts: Vec<String>) {
+        let places = self.strategy.places(self.frame, site);
+        if !texts.is_empty() && !places.is_empty() && self.requests.len() < MAX_LABELS * 4 {
+            let within = self.strategy.label_bounds(self.frame, self.lane());
+            let crossings = self.strategy.max_crossings(priority);
+            let request = LabelRequest { texts, tone, places, within, crossings };
+            self.requests.push((priority, self.current, request));
+        }
+    }
+
+    /// Places the queued labels whose priority is `lowest` or more important.
+    pub(super) fn place_labels(&mut self, lowest: Priority) {
+        let (mut requests, current) = (std::mem::take(&mut self.requests), self.current);
+        requests.sort_by_key(|(priority, ..)| *priority);
+        requests.truncate(MAX_LABELS);
+        self.requests = requests.split_off(requests.partition_point(|request| request.0 <= lowest));
+        for (_, lane, request) in requests {
+            self.current = lane;
+            self.place(request);
+        }
+        self.current = current;
+    }
+
+    /// Places a label immediately and returns its area, or `None` if there is no room.
+    pub(super) fn place(&mut self, request: LabelRequest) -> Option<Area> {
+        let (label, place) = self.placer.place(request)?;
+        let area = label.area();
+        let straddles = self.shaded.iter().any(|(shaded, _)| shaded.overlaps(area));
+        let class = match self.shaded.iter().find(|(shaded, _)| shaded.covers(area)) {
+            Some((_, class)) => *class,
+            None if straddles && self.metrics.strict_lanes => "",
+            None => "halo",
+        };
+        self.extend(Depth::Guides, place.leader.map(|line| Shape::lines([line], "lead")));
+        self.extend(Depth::Text, label.with_class(class).lines());
+        Some(area)
+    }
+}

@@ -1,0 +1,85 @@
+//! Scheduled faults: partitions, slow links, crashes, and failures of the lock service.
+
+use leaseline::id::{ProcessId, RecordNo};
+use leaseline::time::TimeRange;
+use leaseline::trace::history::FaultSpan;
+use leaseline::trace::{FaultInfo, words};
+
+use super::gesture::TimelineItem;
+use super::{Area, Canvas, Depth, Figure, Handle, Priority, Shape, Site, Tone, px};
+
+/// A fault that occurred in the run.
+pub(super) struct Fault<'a> {
+    pub info: &'a FaultInfo,
+    pub range: TimeRange,
+    record: RecordNo,
+}
+
+/// Returns the faults that match `filter`, at most one for each entry in the scenario.
+pub(super) fn find<'a>(
+    canvas: &Canvas<'a>,
+    filter: impl Fn(&FaultSpan, &FaultInfo) -> bool,
+) -> Vec<Fault<'a>> {
+    let (mut faults, until) = (Vec::<Fault<'_>>::new(), canvas.frame.until);
+    for span in &canvas.history.faults {
+        let info = canvas.info.faults.get(usize::from(span.fault));
+        let Some(info) = info.filter(|info| filter(span, info)) else { continue };
+        let end = info.length.map_or(until, |length| (info.at + length).min(until));
+        // Several processes can record one fault, and a slow restart includes a crash.
+        faults.retain(|fault| fault.info.place != info.place);
+        faults.push(Fault { info, range: TimeRange::new(info.at, end), record: span.began });
+    }
+    faults
+}
+
+/// Draws the faults of a process as thin bars at the edge of the current lane.
+pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId) {
+    let (frame, edge) = (canvas.frame, canvas.lane().0);
+    let across = (edge + px(3), edge + px(7));
+    for fault in find(canvas, |span, _| span.process == process) {
+        let (info, along) = (fault.info, frame.along(fault.info.at));
+        let area = if info.instant {
+            frame
+                .shows(info.at)
+                .then(|| frame.orientation.area((along - px(3), along + px(3)), across))
+        } else {
+            frame.area(fault.range, across)
+        };
+        let Some(area) = area else { continue };
+        // A client's crash is already marked on its line, so the bar only serves as a handle.
+        if !info.crashes_client {
+            canvas.label(Priority::Fault, Site::Fault(area), Tone::Bad, vec![info.phrase.clone()]);
+        } else if !canvas.layout.layers.remarks {
+            continue;
+        }
+        canvas.placer.block(area);
+        let figure = Figure::new(vec![Shape::rect(area, "fault")]).title(fault.title(canvas));
+        canvas.add(Depth::Pauses, figure.record(fault.record));
+        fault.add_handle(canvas, area);
+    }
+}
+
+impl Fault<'_> {
+    pub(super) fn add_handle(&self, canvas: &mut Canvas<'_>, area: Area) {
+        canvas.handle(Handle {
+            item: TimelineItem::Fault(self.info.place),
+            area,
+            range: self.range,
+            length: self.info.length,
+            record: Some(self.record),
+            test_id: format!("fault-{}", self.info.place + 1),
+            name: Some(self.info.phrase.clone()),
+            title: format!("{}. Drag it to another time, or its ends", self.title(canvas)),
+        });
+    }
+
+    fn title(&self, canvas: &Canvas<'_>) -> String {
+        let name = words::capitalized(&self.info.phrase);
+        let [from, to] = [self.range.from, self.range.to].map(|at| canvas.frame.time(at));
+        if self.info.instant {
+            format!("{name} at {from}")
+        } else {
+            format!("{name}, from {from} to {to}")
+        }
+    }
+}

@@ -1,0 +1,107 @@
+//! The coordinate system of a scene.
+
+use leaseline::time::{Instant, TimeRange};
+use leaseline::trace::words::TimeFormat;
+
+use super::{Anchor, Area, Label, Orientation, Point, Px, Span, TimeScale, Tone, center};
+
+/// Maps times and positions across the time axis to screen coordinates.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Frame {
+    pub orientation: Orientation,
+    pub scale: TimeScale,
+    /// The width and height of the drawing.
+    pub size: Point,
+    /// The extent of all lanes across the time axis.
+    pub lanes: Span,
+    /// The position of the axis line across the time axis.
+    pub(crate) axis: Px,
+    /// The end of the run, which may lie outside the visible range.
+    pub(crate) until: Instant,
+    pub(crate) time_format: TimeFormat,
+}
+
+impl Frame {
+    /// Returns the position of an instant along the time axis, clamped to the visible range.
+    pub fn along(&self, at: Instant) -> Px {
+        self.scale.x_clamped(at)
+    }
+
+    /// Returns the area of the whole drawing.
+    pub fn bounds(&self) -> Area {
+        Area::between(Point::default(), self.size)
+    }
+
+    /// Returns a line across the time axis.
+    pub fn line_at(&self, at: Instant, across: Span) -> (Point, Point) {
+        self.orientation.line_across(self.along(at), across)
+    }
+
+    /// Returns the first of `texts` that fits into `along`, written parallel to the time axis and
+    /// centered on `across`.
+    pub fn fit(
+        &self,
+        texts: &[String],
+        along: Span,
+        across: Px,
+        anchor: Anchor,
+        tone: Tone,
+    ) -> Option<Label> {
+        let index = texts.iter().position(|text| tone.font().width(text) <= along.1 - along.0)?;
+        let along = match anchor {
+            Anchor::Start => along.0,
+            Anchor::Middle => center(along),
+            Anchor::End => along.1,
+        };
+        let label = Label::new(&texts[index], self.orientation.point(along, across), anchor, tone);
+        let full = (index > 0).then(|| texts[0].clone());
+        Some(self.orientation.strategy().align_with_axis(Label { full, ..label }))
+    }
+
+    /// Formats an instant.
+    pub fn time(&self, at: Instant) -> String {
+        self.time_format.instant(at)
+    }
+
+    /// Formats an instant to a hundredth of a second.
+    pub(crate) fn precise_time(&self, at: Instant) -> String {
+        self.time_format.hundredths(at)
+    }
+
+    pub(crate) fn shows(&self, at: Instant) -> bool {
+        let range = self.scale.range();
+        range.from <= at && at <= range.to
+    }
+
+    /// Returns the extent of the visible part of `range` along the time axis.
+    pub(crate) fn span(&self, range: TimeRange) -> Span {
+        (self.along(range.from), self.along(range.to))
+    }
+
+    /// Returns the point of an instant, which may lie outside the plot.
+    pub(crate) fn point(&self, at: Instant, across: Px) -> Point {
+        self.orientation.point(self.scale.x_from_instant(at), across)
+    }
+
+    /// Returns a line along the visible part of `range`.
+    pub(crate) fn line(&self, range: TimeRange, across: Px) -> (Point, Point) {
+        self.orientation.line_along(self.span(range), across)
+    }
+
+    /// Returns the visible part of a bar, if any.
+    pub(crate) fn area(&self, range: TimeRange, across: Span) -> Option<Area> {
+        let shown = self.scale.range();
+        let is_visible = range.from.max(shown.from) < range.to.min(shown.to);
+        is_visible.then(|| self.orientation.area(self.span(range), across))
+    }
+
+    /// Returns the area of all lanes without their headings.
+    pub(crate) fn plot(&self) -> Area {
+        self.orientation.area((self.scale.start(), self.scale.end()), self.lanes)
+    }
+
+    /// Returns the extent of the whole drawing along the time axis.
+    pub(crate) const fn edge_to_edge(&self) -> Span {
+        (Px::ZERO, self.orientation.along(self.size))
+    }
+}

@@ -1,0 +1,183 @@
+//! A client's lane: its activity, steps, beliefs and session.
+
+use leaseline::id::ProcessId;
+use leaseline::kernel::Thread;
+use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::trace::history::{Belief, History, SessionState};
+use leaseline::trace::words;
+
+use super::{ClientTrack, events};
+use crate::view::{
+    Area, Canvas, Depth, Figure, Hatch, Heading, Look, Priority, Repeated, Room, Shape, Site, Span,
+    Subject, Tone, fault, fold, pause, px, resource,
+};
+
+pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ClientTrack, lease_bar: Span) {
+    let Canvas { frame, info, history, metrics, .. } = *canvas;
+    let ClientTrack { process: client, lane, line, .. } = *track;
+    let note = latency(history, client).map(|time| format!("{} one way", words::duration(time)));
+    let heading = canvas.heading(client, lane, line, Vec::from_iter(note));
+    let heading = Heading { look: Some(Look::of(client)), ..heading };
+    canvas.begin_lane(client, info.name(client), line, heading, words::heading(info, client));
+    canvas.separator();
+    fault::draw(canvas, client);
+    pause::draw(canvas, client, track.pause);
+    fold::draw(canvas, info.name(client), |_, row| {
+        let offset = match row.bracket.result {
+            Repeated::Refused => metrics.fold_offsets[0],
+            Repeated::Renewed | Repeated::RenewalLost => metrics.fold_offsets[1],
+            Repeated::Written => return None,
+        };
+        (row.bracket.client == client).then(|| (line + px(offset)).min(lane.1))
+    });
+
+    // Zero-length lines with round caps draw all the dots as one element.
+    let sent = history.messages.iter().filter(|message| {
+        message.from == client && frame.shows(message.sent) && !canvas.folds.hides(message.record)
+    });
+    let dots: Vec<_> = sent.map(|message| frame.line_at(message.sent, (line, line))).collect();
+    canvas.add(Depth::Marks, Shape::lines(dots, "sends"));
+    activity(canvas, track);
+    for outage in history.outages_of(client).filter(|outage| frame.shows(outage.range.from)) {
+        canvas.add(Depth::Marks, Shape::cross(frame.point(outage.range.from, line), px(5), "lost"));
+    }
+    let local_reads = history.reads.iter().filter(|read| read.sent_record.is_none());
+    for read in local_reads.filter(|read| read.client == client && frame.shows(read.decided)) {
+        resource::operation(canvas, read, frame.point(read.decided, line));
+    }
+    if canvas.layout.layers.beliefs {
+        for belief in &history.clients[client.index()].beliefs {
+            belief_band(canvas, track, belief, lease_bar);
+        }
+    }
+    session(canvas, track);
+    if metrics.room > Room::Tight {
+        events::label_all(canvas, track);
+    }
+}
+
+/// Returns the latency to the client's first peer. Faults only add delay, so this is the minimum.
+fn latency(history: &History, client: ProcessId) -> Option<Duration> {
+    let sent = history.messages.iter().filter(|message| message.from == client);
+    let peer = sent.clone().next()?.to;
+    let to_peer = sent.filter(|message| message.to == peer);
+    to_peer.filter_map(|message| Some(message.arrives?.since(message.sent))).min()
+}
+
+/// Draws the client's steps and its line, which is interrupted while it is paused or down.
+fn activity(canvas: &mut Canvas<'_>, track: &ClientTrack) {
+    let Canvas { frame, info, history, .. } = *canvas;
+    let client = track.process;
+    let steps = &history.clients[client.index()].steps;
+    let start = steps.first().map_or(frame.until, |step| step.at);
+    let end = history.clients[client.index()].program_over.unwrap_or(frame.until);
+    let mut work = Vec::new();
+    for (index, step) in steps.iter().enumerate() {
+        let range = TimeRange::new(step.at, steps.get(index + 1).map_or(end, |next| next.at));
+        canvas.step(client, step, range, track.line);
+        if info.steps[client.index()].get(step.step.index()).is_some_and(|step| step.kind == "work")
+        {
+            work.push(range);
+        }
+    }
+    let mut gaps: Vec<_> = history
+        .pauses_of(client)
+        .filter(|pause| info.pauses[usize::from(pause.pause)].scope == Thread::Any)
+        .map(|pause| pause.range)
+        .chain(history.outages_of(client).map(|outage| outage.range))
+        .collect();
+    gaps.sort_by_key(|gap| gap.from);
+
+    let idle = vec![TimeRange::new(Instant::ZERO, start), TimeRange::new(end, frame.until)];
+    for (class, ranges) in
+        [("idle", idle), ("runs", vec![TimeRange::new(start, end)]), ("works", work)]
+    {
+        let mut pieces = Vec::new();
+        for range in ranges {
+            let mut from = range.from;
+            for gap in gaps.iter().filter(|gap| gap.to > range.from && gap.from < range.to) {
+                pieces.push(TimeRange::new(from, gap.from));
+                from = from.max(gap.to);
+            }
+            pieces.push(TimeRange::new(from, range.to));
+        }
+        pieces.retain(|piece| frame.along(piece.from) < frame.along(piece.to));
+        let lines: Vec<_> = pieces.iter().map(|piece| frame.line(*piece, track.line)).collect();
+        for (from, to) in &lines {
+            canvas.placer.block(Area::between(*from, *to).grown(px(2)));
+        }
+        canvas.add(Depth::Activity, Shape::lines(lines, class));
+    }
+}
+
+/// Draws a belief, hatching the part that outlasts the lease.
+fn belief_band(canvas: &mut Canvas<'_>, track: &ClientTrack, belief: &Belief, lease_bar: Span) {
+    let (frame, name, look) =
+        (canvas.frame, canvas.info.name(belief.client), Look::of(belief.client));
+    for (range, is_correct) in canvas.history.belief_parts(belief) {
+        let Some(area) = canvas.reserve(range, track.belief) else { continue };
+        let time = words::duration(range.length());
+        let (band, title, priority, tone, texts) = if is_correct {
+            let title = format!("{name} believes that it holds the lease, and it does: {time}");
+            let texts = texts!["believes it is the holder", "believes"];
+            (Shape::rect(area, look.tint()), title, Priority::State, Tone::Holder(look.hue), texts)
+        } else {
+            let title =
+                format!("{name} still believes that it holds the lease, {time} after its end");
+            let texts = texts![
+                "still believes, {time} after expiry",
+                "still believes, {time}",
+                "still believes",
+                "still\nbelieves"
+            ];
+            (Shape::hatched(area, Hatch::Late, "late"), title, Priority::Fault, Tone::Bad, texts)
+        };
+        if !is_correct && frame.shows(range.from) {
+            let guide = frame.line_at(range.from, (track.belief.0 - px(4), lease_bar.0));
+            canvas.add(Depth::Shading, Shape::lines([guide], "guide"));
+        }
+        let figure = Figure::new(vec![band]).subject(Subject::Belief(area));
+        canvas.add(Depth::Activity, figure.title(title).record(belief.began));
+        if canvas.metrics.room > Room::Tight {
+            canvas.label(priority, Site::Belief(area), tone, texts);
+        }
+    }
+}
+
+/// Labels changes of the session state, and marks correct beliefs while the session is in doubt.
+fn session(canvas: &mut Canvas<'_>, track: &ClientTrack) {
+    let Canvas { frame, info, history, .. } = *canvas;
+    let changes = history.session_changes(track.process);
+    for (n, change) in changes.iter().enumerate() {
+        let state = match change.state {
+            SessionState::Connected if n == 0 || changes[n - 1].state == SessionState::Lost => "",
+            SessionState::Connected => info.errors.session.back,
+            SessionState::InDoubt => info.errors.session.in_doubt,
+            SessionState::Lost => info.errors.session.lost,
+        };
+        if state.is_empty() {
+            continue;
+        }
+        if frame.shows(change.at) {
+            let at = frame.point(change.at, track.line);
+            let site = Site::Event { at, rows: 3, gap: 10, after: false };
+            canvas.label(Priority::Event, site, Tone::Plain, texts!["{state}"]);
+        }
+        if change.state != SessionState::InDoubt || !canvas.layout.layers.beliefs {
+            continue;
+        }
+        let Some(belief) = history.belief_at(track.process, change.at) else { continue };
+        let end = changes.get(n + 1).map_or(frame.until, |next| next.at);
+        for (part, is_correct) in history.belief_parts(belief) {
+            let range = TimeRange::new(part.from.max(change.at), part.to.min(end));
+            if let Some(area) = frame.area(range, track.belief).filter(|_| is_correct) {
+                let (name, time) = (info.name(track.process), words::duration(range.length()));
+                let title = format!("{name} is not sure of its session for {time}");
+                canvas.add(
+                    Depth::Activity,
+                    Figure::new(vec![Shape::rect(area, "doubt")]).title(title),
+                );
+            }
+        }
+    }
+}

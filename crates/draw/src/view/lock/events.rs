@@ -1,0 +1,159 @@
+//! Labels for the events on a client's line.
+
+use leaseline::protocol::{BeliefEnd, ExitCause, Note, Payload, RequestKind};
+use leaseline::time::Instant;
+use leaseline::trace::history::Message;
+use leaseline::trace::words;
+
+use super::ClientTrack;
+use crate::view::{Canvas, Priority, Room, Site, Tone, px};
+
+pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
+    let (history, client) = (canvas.history, track.process);
+    for step in history.clients[client.index()].steps.iter().filter(|step| step.due < step.at) {
+        let info = canvas.info.steps[client.index()].get(step.step.index());
+        if info.is_some_and(|info| info.kind == "write") && canvas.frame.shows(step.at) {
+            delayed_write(canvas, track, step.at);
+        }
+    }
+    for waiter in history.waiters.iter().filter(|waiter| waiter.in_line && waiter.client == client)
+    {
+        let mut replies = history.messages.iter().filter(|reply| {
+            reply.record > waiter.record && reply.to == client && reply.payload == Payload::Queued
+        });
+        if let Some(at) = replies.find_map(received) {
+            label(canvas, track, Priority::Event, at, texts!["waits in line", "waits"]);
+        }
+    }
+    denials(canvas, track);
+    for outage in history.outages_of(client) {
+        label(canvas, track, Priority::Fault, outage.range.from, texts!["crashes"]);
+        if outage.is_over {
+            label(canvas, track, Priority::Event, outage.range.to, texts!["restarts"]);
+        }
+    }
+    let mut previous = Vec::new();
+    for entry in &history.clients[client.index()].notes {
+        let priority = match entry.note {
+            // A waiting client has no lease to renew; its renewals are only keep-alives.
+            Note::TimedOut { request, .. }
+                if request.kind == RequestKind::Renew && history.waits_at(client, entry.at) =>
+            {
+                continue;
+            }
+            Note::TimedOut { .. } => Priority::Repetition,
+            _ => Priority::Event,
+        };
+        let texts = note_texts(canvas, &entry.note);
+        if !texts.is_empty() && texts != previous {
+            label(canvas, track, priority, entry.at, texts.clone());
+            previous = texts;
+        }
+    }
+}
+
+fn label(
+    canvas: &mut Canvas<'_>,
+    track: &ClientTrack,
+    priority: Priority,
+    at: Instant,
+    texts: Vec<String>,
+) {
+    let Canvas { frame, history, .. } = *canvas;
+    if !frame.shows(at) {
+        return;
+    }
+    let (gap, tone) =
+        if priority == Priority::Fault { (10, Tone::Strong) } else { (6, Tone::Plain) };
+    let rows = if canvas.metrics.room == Room::Ample { 3 } else { 1 };
+    // An earlier position would seem to describe the pause, or the time before joining the queue.
+    let mut wakeups = history.pauses_of(track.process).map(|pause| pause.range.to);
+    let after = wakeups.any(|woke| woke <= at && frame.along(at) - frame.along(woke) < px(40))
+        || history.waiters.iter().any(|waiter| {
+            waiter.in_line && waiter.client == track.process && waiter.range.contains(at)
+        });
+    let at = frame.point(at, track.line);
+    canvas.label(priority, Site::Event { at, rows, gap, after }, tone, texts);
+}
+
+fn received(message: &Message) -> Option<Instant> {
+    message.arrivals().find(|arrival| arrival.lost.is_none()).map(|arrival| arrival.at)
+}
+
+/// Labels denied lock requests. A long series under one holder gets a single label.
+fn denials(canvas: &mut Canvas<'_>, track: &ClientTrack) {
+    let history = canvas.history;
+    let holder = |at| history.holder_at(at).map(|grant| grant.client);
+    let denials: Vec<_> = history
+        .messages
+        .iter()
+        .filter(|reply| reply.to == track.process && reply.name.kind == RequestKind::Acquire)
+        .filter(|reply| matches!(reply.payload, Payload::Refused { .. }))
+        .filter_map(|reply| Some((holder(reply.sent), received(reply)?)))
+        .collect();
+    for series in denials.chunk_by(|a, b| a.0 == b.0) {
+        let ((holder, first), is_long) = (series[0], series.len() > 4);
+        if is_long && canvas.folds.refuses(track.process) {
+            continue;
+        }
+        let short =
+            if is_long { format!("refused {} times", series.len()) } else { "refused".into() };
+        let long = holder.map(|holder| format!("{short}: {} holds it", canvas.info.name(holder)));
+        label(canvas, track, Priority::Event, first, long.into_iter().chain([short]).collect());
+        for (_, at) in series.iter().skip(1).filter(|_| !is_long) {
+            label(canvas, track, Priority::Repetition, *at, texts!["refused again", "refused"]);
+        }
+    }
+}
+
+/// Labels a write that a pause delayed until `at`.
+fn delayed_write(canvas: &mut Canvas<'_>, track: &ClientTrack, at: Instant) {
+    let frame = canvas.frame;
+    let write = canvas.history.messages.iter().find(|message| {
+        message.from == track.process
+            && message.sent >= at
+            && message.name.kind == RequestKind::Write
+    });
+    let token = write.filter(|write| canvas.shows_tokens(write.to));
+    let token = token.and_then(|write| words::token_of(&write.payload));
+    let with =
+        token.map_or(String::new(), |token| format!(" with {} {token}", canvas.token_name()));
+    label(canvas, track, Priority::Fault, at, texts!["wakes and writes{with}", "wakes, writes"]);
+    if let Some(&Message { sent, arrives: Some(arrives), .. }) = write
+        && canvas.layout.layers.remarks
+    {
+        let text = format!("sent {}, arrives {}", frame.time(sent), frame.time(arrives));
+        let site = Site::Detail(frame.point(at, track.line));
+        canvas.label(Priority::Repetition, site, Tone::Plain, vec![text]);
+    }
+}
+
+/// Returns the label for a note. Most notes have none.
+fn note_texts(canvas: &Canvas<'_>, note: &Note) -> Vec<String> {
+    let layers = canvas.layout.layers;
+    match *note {
+        Note::Believed { .. } if !layers.tokens => texts!["gets the lock", "gets it"],
+        Note::Believed { token: Some(token), .. } => match canvas.options.token_name {
+            Some(noun) => texts!["{noun} {token}"],
+            None => texts!["granted token {token}", "granted {token}"],
+        },
+        Note::Believed { grant, .. } => texts!["granted (grant {grant})", "granted"],
+        Note::Checked { holds, at_service } => match (holds, at_service) {
+            (true, true) => texts!["check: still the holder", "check: yes"],
+            (true, false) => texts!["own clock: still in time", "in time"],
+            (false, true) => texts!["check: no longer the holder", "check: no"],
+            (false, false) => texts!["own clock: too late", "too late"],
+        },
+        Note::Exited { .. } if !layers.remarks => Vec::new(),
+        Note::Exited { why: ExitCause::Step } => texts!["exits"],
+        Note::Exited { why } => vec![format!("exits: {}", words::exit_cause(why)), "exits".into()],
+        Note::BeliefEnded { why: BeliefEnd::Released, .. } => {
+            texts!["releases the lease", "releases"]
+        }
+        Note::TimedOut { request, .. } => {
+            let request = words::request(request.kind);
+            texts!["no answer yet to its {request}", "no answer yet"]
+        }
+        _ => Vec::new(),
+    }
+}

@@ -1,0 +1,240 @@
+//! The lock service's lane: grants, denials, lock-delays and the wait queue.
+
+use leaseline::protocol::GrantEnd;
+use leaseline::time::{Instant, TimeRange};
+use leaseline::trace::history::{Grant, RefusedRequest};
+use leaseline::trace::words;
+
+use super::Tracks;
+use crate::view::{
+    Anchor, Area, Canvas, Density, Depth, Figure, Font, Frame, Hatch, Heading, Label, Look,
+    Priority, Px, Room, Shape, Site, Span, Subject, Tone, center, fault, px,
+};
+
+pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
+    let Canvas { history, layout, .. } = *canvas;
+    let (service, bar) = (canvas.info.service(), tracks.lease_bar);
+    let (requested, granted) = (canvas.run.plan.ttl, history.ttl_given());
+    let ttl = |ttl| format!("TTL {}", words::duration(ttl));
+    let mut notes = vec![granted.or(requested).map_or("leases never expire".to_owned(), ttl)];
+    notes.extend(granted.and(requested).map(|ttl| format!("asked: {}", words::duration(ttl))));
+    let heading = canvas.heading(service, tracks.service, center(bar), notes);
+    let heading = Heading { short_note: granted.map(ttl), ..heading };
+    let summary = "Lock service: who really holds the lease".to_owned();
+    canvas.begin_lane(service, "service", center(bar), heading, summary);
+    canvas.separator();
+    fault::draw(canvas, service);
+    lock_delays(canvas, bar);
+    for grant in &history.grants {
+        grant.held.iter().for_each(|held| lease(canvas, grant, *held, bar));
+    }
+    history.refusals.iter().for_each(|denied| denial(canvas, denied, bar.0));
+    queue(canvas, &tracks.queue);
+    if layout.density == Density::Full && layout.layers.remarks && canvas.metrics.room > Room::Tight
+    {
+        vacancies(canvas, bar);
+    }
+}
+
+/// Draws one uninterrupted interval of a grant.
+fn lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span) {
+    let (frame, look, name) =
+        (canvas.frame, Look::of(grant.client), canvas.info.name(grant.client));
+    let mut range = TimeRange::new(held.from, held.to.min(frame.until));
+    let Some(area) = canvas.reserve(range, bar) else { return };
+    let mut shapes = vec![Shape::rounded(area, px(2), look.solid())];
+    let mut ending = ending(frame, grant, held.to);
+    let mut title = format!("Grant {}", grant.ordinal);
+    let token = grant.token.filter(|_| canvas.layout.layers.tokens);
+    title.extend(token.map(|token| format!(", {} {token}", canvas.token_name())));
+    title += &format!(": {name} holds the lease from {}", frame.time(held.from));
+    title.extend(ending.iter().map(|ending| format!(", {ending}")));
+
+    if let Some(overtime) =
+        grant.overtime().filter(|over| over.to == held.to && over.from < frame.until)
+    {
+        range.to = overtime.from;
+        let (expiry, length) = (frame.time(overtime.from), words::duration(overtime.length()));
+        title += &format!(". Its TTL was over at {expiry}, {length} before");
+        if let Some(area) = frame.area(overtime, bar) {
+            shapes.push(Shape::rect(area, look.tint().with("overtime")));
+            shapes.push(Shape::hatched(area, Hatch::Overtime, ""));
+        }
+        if frame.along(overtime.to) - frame.along(overtime.from) > px(60) {
+            ending = Some(format!("TTL over {expiry}"));
+        }
+        let ended = grant.ended.filter(|(at, _)| *at <= frame.until);
+        let until = ended.map_or(String::new(), |(at, _)| format!(" until {}", frame.time(at)));
+        let texts = texts!["TTL over, still held{until}", "still held{until}", "still held"];
+        write_centered(canvas, &texts, overtime, bar, Tone::Holder(look.hue));
+    }
+    if let Some(area) = frame.area(range, bar) {
+        shapes.extend(lease_text(canvas, grant, area, ending));
+    }
+    let figure = Figure::new(shapes)
+        .subject(Subject::Grant { number: grant.ordinal, token: grant.token, look, area })
+        .test_id(format!("grant-{}", grant.ordinal));
+    canvas.add(Depth::Bars, figure.title(title).record(grant.record));
+}
+
+/// Describes the end of a bar that lasts until `end`.
+fn ending(frame: &Frame, grant: &Grant, end: Instant) -> Option<String> {
+    let ended = grant.ended.filter(|(at, _)| *at <= frame.until && *at == end);
+    let (at, cause) = ended.or(grant.expires.map(|at| (at, GrantEnd::Expiry)))?;
+    let cause = match cause {
+        GrantEnd::Expiry => "expires",
+        GrantEnd::Release => "released",
+        GrantEnd::Reacquired => "granted anew",
+        GrantEnd::Takeover => "taken over",
+        GrantEnd::AdminRelease => "ended by an administrator",
+        GrantEnd::Evicted => "evicted",
+        GrantEnd::RecordDeleted => "record deleted",
+        GrantEnd::StateLost => "forgotten",
+        GrantEnd::Disconnected => "disconnected",
+    };
+    Some(format!("{cause} {}", frame.time(at)))
+}
+
+/// Returns as much as fits on a bar. In order of importance: token, badge, holder, ending.
+fn lease_text(canvas: &Canvas<'_>, grant: &Grant, bar: Area, ending: Option<String>) -> Vec<Shape> {
+    let (frame, look) = (canvas.frame, Look::of(grant.client));
+    let (along, across) = frame.orientation.spans(bar);
+    let (mut start, mut end, class) = (along.0 + px(25), along.1 - px(8), look.on_solid());
+    let on_bar = |label: Label| Shape::Text(label.with_class(class));
+    let fit = |text, along, anchor, tone| {
+        frame.fit(&[text], along, center(across), anchor, tone).map(on_bar)
+    };
+    let token = canvas.layout.layers.tokens.then(|| match grant.token {
+        Some(token) => format!("#{token}"),
+        None => format!("grant {}", grant.ordinal),
+    });
+    let token_width = token.as_ref().map_or(Px::ZERO, |token| Font::NAME.width(token));
+    if start + token_width > end {
+        let label = token.map(|token| Label::centered(&token, bar.middle(), Tone::Name));
+        return Vec::from_iter(
+            label.filter(|label| bar.covers(label.area().grown(px(2)))).map(on_bar),
+        );
+    }
+    let at = frame.orientation.point(along.0 + px(14), center(across));
+    let mut shapes = vec![Shape::Badge { at, look, class }];
+    if let Some(token) = token {
+        shapes.extend(fit(token, (start, end), Anchor::Start, Tone::Name));
+        start += token_width + px(6);
+        if canvas.layout.density == Density::Min {
+            return shapes;
+        }
+    }
+    let holder = format!("held by {}", canvas.info.name(grant.client));
+    let holder_end = start + Font::LABEL.width(&holder).min(px(80));
+    if let Some(ending) = ending
+        && let Some(label) =
+            fit(ending.clone(), (holder_end + px(10), end), Anchor::End, Tone::Plain)
+    {
+        shapes.push(label);
+        end = end - Font::LABEL.width(&ending) - px(10);
+    }
+    if holder_end <= end {
+        let holder = Font::LABEL.shortened(&holder, end - start);
+        shapes.extend(fit(holder, (start, end), Anchor::Start, Tone::Plain));
+    }
+    shapes
+}
+
+fn write_centered(
+    canvas: &mut Canvas<'_>,
+    texts: &[String],
+    range: TimeRange,
+    bar: Span,
+    tone: Tone,
+) {
+    let (from, to) = canvas.frame.span(range);
+    let along = (from + px(4), to - px(4));
+    canvas.extend(Depth::Text, canvas.frame.fit(texts, along, center(bar), Anchor::Middle, tone));
+}
+
+fn denial(canvas: &mut Canvas<'_>, denied: &RefusedRequest, across: Px) {
+    let Canvas { frame, info, run, .. } = *canvas;
+    let request = run.trace.request_behind(run.trace.get(denied.record));
+    if !frame.shows(denied.at) || request.is_some_and(|request| canvas.folds.hides(request.number))
+    {
+        return;
+    }
+    let holder = canvas.history.holder_at(denied.at).map(|grant| info.name(grant.client));
+    let (client, request) = (info.name(denied.client), words::request(denied.request));
+    let reason = words::refusal(&info.errors, denied.why, holder);
+    let title = format!("{}: {client}'s {request} is refused: {reason}", frame.time(denied.at));
+    let at = frame.point(denied.at, across);
+    let slash = Shape::lines([(at.shifted(px(-3), px(3)), at.shifted(px(3), px(-3)))], "");
+    let figure = Figure::new(vec![Shape::circle(at, Px(45), ""), slash]).class("refusal");
+    canvas.placer.block(Area::around(at, px(5)));
+    canvas.add(Depth::Marks, figure.title(title).record(denied.record));
+}
+
+/// Draws the intervals in which the lock is withheld because its holder did not release it.
+fn lock_delays(canvas: &mut Canvas<'_>, bar: Span) {
+    let (frame, delays) = (canvas.frame, &canvas.history.lock_delays);
+    for (index, delay) in delays.iter().enumerate() {
+        // A restart can start the delay over.
+        let next = delays.get(index + 1).map_or(frame.until, |next| next.from);
+        let range = TimeRange::new(delay.from, delay.to.min(next));
+        let Some(area) = canvas.reserve(range, bar) else { continue };
+        let (from, to) = (frame.time(range.from), frame.time(range.to));
+        let texts =
+            texts!["lock-delay: nobody gets it until {to}", "lock-delay until {to}", "lock-delay"];
+        write_centered(canvas, &texts, range, bar, Tone::Plain);
+        let title = format!("Lock-delay: nobody gets the lock from {from} to {to}");
+        let figure = Figure::new(vec![Shape::rounded(area, px(2), "delay")]);
+        canvas.add(Depth::Bars, figure.test_id("lock-delay").title(title));
+    }
+}
+
+/// Draws the waiting clients. Those without a row of their own share the last one.
+fn queue(canvas: &mut Canvas<'_>, rows: &[Span]) {
+    let Canvas { frame, info, history, .. } = *canvas;
+    for entry in history.places_in_line(rows.len()) {
+        let range = TimeRange::new(entry.range.from, entry.range.to.min(frame.until));
+        let (row, (start, end)) = (rows[entry.place], frame.span(range));
+        let Some(area) = canvas.reserve(range, row) else { continue };
+        let names: Vec<_> = entry.who.iter().map(|waiter| info.name(waiter.client)).collect();
+        let look = (names.len() == 1).then(|| Look::of(entry.who[0].client));
+        let (turn, position) = match entry.place {
+            0 => ("next", "next to get the lock".to_owned()),
+            1 => ("then", "behind 1 other".to_owned()),
+            n => ("then", format!("behind {n} others")),
+        };
+        let mut shapes = vec![Shape::rounded(area, px(2), look.map_or("delay".into(), Look::tint))];
+        if row.1 - row.0 >= Font::LABEL.size {
+            let all = names.join(", then ");
+            let mut texts = texts!["{turn}: {all}", "{all}"];
+            texts.extend(look.is_none().then(|| format!("{} wait", names.len())));
+            let tone = look.map_or(Tone::Plain, |look| Tone::Holder(look.hue));
+            let along = (start + px(6), end - px(4));
+            canvas.extend(Depth::Text, frame.fit(&texts, along, center(row), Anchor::Start, tone));
+        } else if end - start >= px(16) {
+            let at = frame.orientation.point(start + px(8), center(row));
+            shapes.extend(look.map(|look| Shape::Badge { at, look, class: look.ink() }));
+        }
+        let (clients, wait) = (words::list(&names), if look.is_some() { "waits" } else { "wait" });
+        let (from, to) = (frame.time(range.from), frame.time(range.to));
+        let title = format!("{clients} {wait} in line, {position}, from {from} to {to}");
+        canvas.add(Depth::Bars, Figure::new(shapes).test_id("in-line").title(title));
+    }
+}
+
+/// Labels the intervals between grants in which the lock is available.
+fn vacancies(canvas: &mut Canvas<'_>, bar: Span) {
+    let Canvas { frame, history, .. } = *canvas;
+    let held = history.grants.iter().flat_map(|grant| &grant.held);
+    let mut taken: Vec<_> = held.chain(&history.lock_delays).collect();
+    taken.sort_by_key(|range| range.from);
+    let Some(mut free_from) = taken.first().map(|range| range.to) else { return };
+    for next in taken {
+        let along = (frame.along(free_from), frame.along(next.from));
+        if frame.shows(free_from) && along.1 - along.0 > px(1) {
+            let time = words::duration(next.from.since(free_from));
+            let site = Site::Vacancy(frame.orientation.area(along, bar));
+            canvas.label(Priority::Remark, site, Tone::Plain, texts!["free for {time}", "free"]);
+        }
+        free_from = free_from.max(next.to);
+    }
+}

@@ -1,0 +1,284 @@
+//! Everything that depends on the direction of time: the coordinate mapping, the [`Metrics`], and
+//! the label [`Strategy`].
+
+mod horizontal;
+mod vertical;
+
+use leaseline::time::TimeRange;
+use leaseline::trace::words::TimeFormat;
+
+use super::{
+    Area, Frame, Gaps, Hatch, Label, Layout, Look, Place, Point, Priority, Px, Shape, Span,
+    TimeScale, Tone,
+};
+
+/// The direction of the time axis.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub enum Orientation {
+    /// Time runs to the right, and lanes are rows.
+    #[default]
+    Horizontal,
+    /// Time runs down, and lanes are columns. Used on narrow screens.
+    Vertical,
+}
+
+impl Orientation {
+    pub(super) const fn strategy(self) -> &'static dyn Strategy {
+        match self {
+            Self::Horizontal => &horizontal::Horizontal,
+            Self::Vertical => &vertical::Vertical,
+        }
+    }
+
+    /// Returns the CSS classes of an `<svg>` element in this orientation.
+    pub const fn svg_class(self) -> &'static str {
+        match self {
+            Self::Horizontal => "ll",
+            Self::Vertical => "ll is-down",
+        }
+    }
+
+    /// Returns the value of `aria-orientation` for sliders.
+    pub(crate) const fn aria(self) -> &'static str {
+        match self {
+            Self::Horizontal => "horizontal",
+            Self::Vertical => "vertical",
+        }
+    }
+
+    /// Converts (along, across) to (x, y), or the reverse.
+    pub const fn transform<T: Copy>(self, a: T, b: T) -> (T, T) {
+        match self {
+            Self::Horizontal => (a, b),
+            Self::Vertical => (b, a),
+        }
+    }
+
+    pub const fn point(self, along: Px, across: Px) -> Point {
+        let (x, y) = self.transform(along, across);
+        Point::new(x, y)
+    }
+
+    pub const fn along(self, point: Point) -> Px {
+        self.transform(point.x, point.y).0
+    }
+
+    pub const fn across(self, point: Point) -> Px {
+        self.transform(point.x, point.y).1
+    }
+
+    pub fn shift(self, point: Point, along: Px, across: Px) -> Point {
+        let (dx, dy) = self.transform(along, across);
+        point.shifted(dx, dy)
+    }
+
+    pub fn area(self, along: Span, across: Span) -> Area {
+        Area::between(self.point(along.0, across.0), self.point(along.1, across.1))
+    }
+
+    /// Returns the extents of an area along and across the time axis.
+    pub fn spans(self, area: Area) -> (Span, Span) {
+        self.transform((area.x, area.right()), (area.y, area.bottom()))
+    }
+
+    pub(crate) const fn line_along(self, along: Span, across: Px) -> (Point, Point) {
+        (self.point(along.0, across), self.point(along.1, across))
+    }
+
+    pub(crate) const fn line_across(self, along: Px, across: Span) -> (Point, Point) {
+        (self.point(along, across.0), self.point(along, across.1))
+    }
+}
+
+/// Sizes a drawing and positions its text, which cannot simply be transposed like other shapes.
+pub(super) trait Strategy {
+    fn metrics(&self, layout: &Layout, content: &Content) -> Metrics;
+
+    /// Returns the size of the drawing and the position of the axis line.
+    fn enclose(&self, layout: &Layout, scale: &TimeScale, lanes: Span) -> (Point, Px);
+
+    fn heading(&self, frame: &Frame, heading: &Heading) -> Vec<Shape>;
+
+    fn tick_label(&self, frame: &Frame, along: Px, text: &str) -> Label;
+
+    /// Returns a label of a token chart's axis.
+    fn level_label(&self, frame: &Frame, across: Px, text: &str) -> Label;
+
+    /// Returns the box on the axis that shows the playhead's time, and the text in it.
+    fn playhead_chip<'a>(&self, frame: &Frame, along: Px, time: &'a str) -> (Area, &'a str);
+
+    /// Makes a label parallel to the time axis, with its letters centered on its position.
+    fn align_with_axis(&self, label: Label) -> Label;
+
+    /// Inserts the line breaks that a text needs to stay inside a lane.
+    fn wrap(&self, text: &str, tone: Tone, lane: Span) -> String;
+
+    /// Returns the candidate positions of a label, best first. An empty list omits the label.
+    fn places(&self, frame: &Frame, site: Site) -> Vec<Place>;
+
+    /// Returns the area available to the labels of a lane.
+    fn label_bounds(&self, frame: &Frame, lane: Span) -> Area;
+
+    /// Returns the number of lines that may cross a label.
+    fn max_crossings(&self, priority: Priority) -> usize;
+}
+
+/// The thing that a label annotates.
+#[derive(Clone, Copy)]
+pub(super) enum Site {
+    /// A point on a client's line. The label keeps a distance of `gap` pixels and may use one of
+    /// `rows` rows. With `after`, it must not extend into earlier time.
+    Event {
+        at: Point,
+        rows: i32,
+        gap: i32,
+        after: bool,
+    },
+    /// A second label for an event.
+    Detail(Point),
+    Belief(Area),
+    /// A pause that is too short to contain its label.
+    Pause(Area),
+    /// The extension that would make a pause harmful.
+    Limit(Area),
+    Fault(Area),
+    /// The interval between two grants.
+    Vacancy(Area),
+    /// The sign of an operation on a token chart.
+    Outcome(Point),
+    /// The first and last sign in a series of writes.
+    Values(Point, Point),
+    FenceStart(Point),
+    FenceRise(Point),
+    /// A whole lane.
+    Lane(Span),
+    /// The start of a request to a Raft group.
+    Request(Point),
+    /// The start of a request that is never answered.
+    Pending(Point),
+    /// The sign at the end of a request.
+    Response(Point),
+}
+
+/// The heading of a lane.
+#[derive(Default)]
+pub(super) struct Heading {
+    pub lane: Span,
+    /// The baseline of the name in a row.
+    pub baseline: Px,
+    /// The offset of the name in a column. It may extend into a neighboring lane.
+    pub indent: Px,
+    /// Alternative names, from longest to shortest.
+    pub names: Vec<String>,
+    pub look: Option<Look>,
+    pub notes: Vec<String>,
+    /// Replaces the notes in a column.
+    pub short_note: Option<String>,
+    /// Whether the notes report a problem.
+    pub warns: bool,
+    /// The width taken by the axis of a token chart.
+    pub reserved: Px,
+}
+
+impl Heading {
+    fn name_and_badge(&self, at: Point, width: Px) -> Vec<Shape> {
+        let fitting = self.names.iter().find(|name| Tone::Name.font().width(name) <= width);
+        let name = fitting.or(self.names.last());
+        let name = name.map(|name| Label::shortened(name, at, Tone::Name, width).into());
+        let at = at.shifted(Px(-115), Px(-45));
+        let badge = self.look.map(|look| Shape::Badge { at, look, class: look.solid() });
+        badge.into_iter().chain(name).collect()
+    }
+
+    fn note(&self, text: &str, at: Point, width: Px) -> Shape {
+        Label::shortened(text, at, if self.warns { Tone::Bad } else { Tone::Faint }, width).into()
+    }
+}
+
+/// The properties of a run that affect the [`Metrics`].
+pub(super) struct Content {
+    pub range: TimeRange,
+    pub gaps: Gaps,
+    pub time_format: TimeFormat,
+    pub clients: i32,
+    pub replicas: i32,
+    pub resources: i32,
+    /// The largest number of clients that wait for the lock at the same time.
+    pub waiters: i32,
+    /// The width of the widest heading, including its indent.
+    pub heading_width: Px,
+}
+
+impl Content {
+    const fn room(&self) -> Room {
+        match self.clients {
+            0..=3 => Room::Ample,
+            4..=10 => Room::Limited,
+            _ => Room::Tight,
+        }
+    }
+}
+
+/// The space available for labels in a client's lane.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Room {
+    /// No labels.
+    Tight,
+    /// One row of labels.
+    Limited,
+    /// Several rows of labels.
+    Ample,
+}
+
+/// The dimensions of a drawing. Integers are whole pixels across the time axis.
+pub(super) struct Metrics {
+    pub scale: TimeScale,
+    /// The start of the first lane.
+    pub origin: Px,
+    /// The minimum distance between tick labels.
+    pub tick_spacing: f64,
+    /// The lengths of minor and major ticks.
+    pub tick_lengths: [i32; 2],
+    pub room: Room,
+    /// A client's lane: edge to line, half a pause, line to belief band, band, band to edge.
+    pub client: [i32; 5],
+    pub paused_client: [i32; 5],
+    /// The distance from a client's line to its brackets of denials and of renewals, unless the
+    /// lane ends first.
+    pub fold_offsets: [i32; 2],
+    /// The lock service's lane: edge to bar, bar, bar to edge.
+    pub service: [i32; 3],
+    /// The wait queue: number of rows, distance from the bar, row size, last row to edge.
+    pub queue: [i32; 4],
+    /// A token chart: edge to first level, level spacing, maximum extent, last level to edge.
+    pub chart: [i32; 4],
+    /// Whether higher tokens have lower coordinates.
+    pub chart_inverted: bool,
+    pub fence_hatch: Hatch,
+    /// A resource without tokens: edge to signs, signs to value band, band, band to edge.
+    pub values: [i32; 4],
+    pub raft: RaftMetrics,
+    /// Whether labels stay inside their lane and off the fence. Such lanes get separators.
+    pub strict_lanes: bool,
+    /// Whether to omit the words around counts and terms.
+    pub terse: bool,
+    /// Whether to draw tokens on messages and the comparison of read modes.
+    pub extras: bool,
+}
+
+/// The dimensions of a Raft group's lanes.
+#[derive(Clone, Copy)]
+pub(super) struct RaftMetrics {
+    /// The strip of confirmed values: edge to strip, strip, strip to first client.
+    pub strip: [i32; 3],
+    /// A client's lane: edge to line, whole lane.
+    pub client: [i32; 2],
+    /// The space after the clients, before the first role bar, and after the last.
+    pub padding: [i32; 3],
+    /// The distance between replicas.
+    pub pitch: i32,
+    pub role_bar: i32,
+    pub lease_bar: i32,
+    /// The gaps between a role bar and the leader's lease or a follower's promise.
+    pub gaps: [i32; 2],
+}

@@ -1,0 +1,177 @@
+//! Pauses of clients and replicas.
+
+use leaseline::id::ProcessId;
+use leaseline::kernel::Thread;
+use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::trace::history::PauseSpan;
+use leaseline::trace::{PauseInfo, words};
+
+use super::gesture::TimelineItem;
+use super::{
+    Anchor, Area, Canvas, Depth, Figure, Handle, Hatch, Label, Point, Priority, Px, Room, Scene,
+    Shape, Site, Span, Tone, center, px,
+};
+
+/// Draws the pauses of a process as blocks that cover `across`.
+pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId, across: Span) {
+    let info = |pause: &PauseSpan| &canvas.info.pauses[usize::from(pause.pause)];
+    let pauses: Vec<_> =
+        canvas.history.pauses_of(process).map(|pause| (pause, info(pause))).collect();
+    for (index, &(pause, info)) in pauses.iter().enumerate() {
+        // Each thread gets half of the block.
+        let (from, to, thread) = match info.scope {
+            Thread::Worker => (across.0, center(across) - px(1), "worker: "),
+            Thread::Renewer => (center(across) + px(1), across.1, "renewal thread: "),
+            _ => (across.0, across.1, ""),
+        };
+        let mut earlier = pauses[..index].iter().filter(|(_, other)| other.scope == info.scope);
+        let is_nested = earlier.any(|(outer, _)| outer.range.to > pause.range.from);
+        let inset = if is_nested { Px((to - from).0 / 6) } else { Px::ZERO };
+        let number = if pauses.len() > 1 { format!(" {}", info.place + 1) } else { String::new() };
+        let name = format!("{} pause{number}", canvas.info.name(process));
+        block(canvas, pause, info, (from + inset, to - inset), thread, name);
+    }
+}
+
+fn block(
+    canvas: &mut Canvas<'_>,
+    pause: &PauseSpan,
+    info: &PauseInfo,
+    across: Span,
+    thread: &str,
+    name: String,
+) {
+    let (frame, process) = (canvas.frame, info.process);
+    // A crash ends the pause.
+    let crashes = canvas.history.outages_of(process).map(|outage| outage.range.from);
+    let end = crashes.filter(|at| *at > pause.range.from).fold(pause.range.to, Instant::min);
+    let range = TimeRange::new(pause.range.from, end);
+    let Some(area) = frame.area(range, across) else { return };
+    canvas.placer.block(area.grown(px(if canvas.metrics.room == Room::Ample { 5 } else { 2 })));
+
+    let delayed = delayed_steps(canvas, process, range);
+    let inner = (across.0 + px(1), across.1 - px(1));
+    let due: Vec<_> = delayed.iter().map(|(at, _)| frame.line_at(*at, inner)).collect();
+    let hatch = Some(if info.slices.is_some() { Hatch::Throttle } else { Hatch::Pause });
+    let rect = Shape::Rect { area, radius: px(2), class: "pause".into(), hatch };
+    canvas
+        .add(Depth::Pauses, Figure::new(vec![rect, Shape::lines(due, "due")]).record(pause.began));
+
+    let length = pause.ends.since(range.from);
+    let (cause, time) = (words::pause_cause(info.cause), words::duration(length));
+    let texts = texts!["{thread}{cause}, {time}", "{cause}, {time}", "{time}"];
+    let written = write_on(canvas, area, &texts, &delayed);
+    if canvas.metrics.room > Room::Tight {
+        let short = cause.strip_suffix(" pause").unwrap_or(cause);
+        let missing = match written {
+            None => texts!["{cause}\n{time}", "{short}\n{time}", "{time}"],
+            Some(text) if text == time => texts!["{cause}", "{short}"],
+            Some(_) => Vec::new(),
+        };
+        canvas.label(Priority::State, Site::Pause(area), Tone::Strong, missing);
+    }
+
+    let subject = words::capitalized(&words::pause_subject(info, canvas.info.name(process)));
+    let (from, to) = (frame.time(range.from), frame.time(pause.ends));
+    let mut title =
+        format!("{subject} is {}, from {from} to {to}", words::pause_effect(info, length));
+    title.extend(delayed.iter().map(|(_, texts)| format!("; {}", texts[0])));
+    canvas.handle(Handle {
+        item: TimelineItem::Pause { process, place: info.place },
+        area,
+        range,
+        length: Some(length),
+        record: Some(pause.began),
+        test_id: format!("pause-{}-{}", canvas.info.name(process), info.place + 1),
+        name: Some(name),
+        title,
+    });
+}
+
+/// Returns the due time and the label of each step that a pause delayed.
+fn delayed_steps(
+    canvas: &Canvas<'_>,
+    process: ProcessId,
+    pause: TimeRange,
+) -> Vec<(Instant, Vec<String>)> {
+    let Some(client) = canvas.history.clients.get(process.index()) else { return Vec::new() };
+    let steps =
+        client.steps.iter().filter(|step| step.due < step.at && canvas.frame.shows(step.due));
+    steps
+        .filter(|step| pause.from < step.due && pause.contains(step.due))
+        .filter_map(|step| {
+            let info = canvas.info.steps[process.index()].get(step.step.index())?;
+            let (kind, due) = (info.kind.replace('_', " "), canvas.frame.time(step.due));
+            Some((
+                step.due,
+                texts!["its {kind} was due at {due}", "{kind} due {due}", "{kind} due"],
+            ))
+        })
+        .collect()
+}
+
+/// Writes the pause symbol, one of `texts`, and the delayed steps on a block. Returns the text that
+/// fit, if any.
+fn write_on(
+    canvas: &mut Canvas<'_>,
+    block: Area,
+    texts: &[String],
+    delayed: &[(Instant, Vec<String>)],
+) -> Option<String> {
+    let (frame, orientation) = (canvas.frame, canvas.frame.orientation);
+    let ((start, end), across) = orientation.spans(block);
+    if across.1 - across.0 < px(13) || end - start < px(34) {
+        return None;
+    }
+    let symbol = orientation.point(start + px(17), center(across));
+    let bar = |dx| Area { x: symbol.x + dx, y: symbol.y - Px(55), w: Px(35), h: px(11) };
+    canvas.extend(Depth::Text, [Px(-50), Px(15)].map(|dx| Shape::rect(bar(dx), "sign")));
+
+    let fit = |texts: &[String], along, tone| {
+        Some(frame.fit(texts, along, center(across), Anchor::Start, tone)?.with_class("on-pause"))
+    };
+    let (start, end) = (start + px(28), end - px(12));
+    let first_due = delayed.first().map_or(end, |(at, _)| frame.along(*at) - px(6));
+    let mut last =
+        [first_due, end].into_iter().find_map(|end| fit(texts, (start, end), Tone::Pause))?;
+    let text = last.text.clone();
+    for (at, texts) in delayed {
+        let (due, ((_, taken), _)) = (frame.along(*at), orientation.spans(last.area()));
+        if let Some(next) = fit(texts, (due + px(6), end), Tone::Plain).filter(|_| taken <= due) {
+            canvas.add(Depth::Text, std::mem::replace(&mut last, next));
+        }
+    }
+    canvas.add(Depth::Text, last);
+    Some(text)
+}
+
+impl Scene {
+    /// Draws the extension that would bring a pause to the `harmful` length.
+    pub(crate) fn limit(&self, item: TimelineItem, harmful: Duration) -> Option<Shape> {
+        let TimelineItem::Pause { process, .. } = item else { return None };
+        let (frame, lane, pause) = (&self.frame, self.lane(process)?, self.handle(item)?);
+        let end = pause.range.from + harmful;
+        if end <= pause.range.to || !frame.shows(end) {
+            return None;
+        }
+        let (_, across) = frame.orientation.spans(pause.area);
+        let area = frame.area(TimeRange::new(pause.range.to, end), across)?;
+        let text =
+            format!("{} longer does harm", words::duration(harmful.saturating_sub(pause.length?)));
+        let background = self.background.iter().filter_map(Shape::as_label);
+        let taken: Vec<_> = lane.labels().chain(background).map(Label::area).collect();
+        let places = frame.orientation.strategy().places(frame, Site::Limit(area));
+        let callout = places.into_iter().find_map(|place| {
+            let label = Label::new(&text, place.at, place.anchor, Tone::Outcome);
+            let (area, (from, to)) = (label.area(), place.leader?);
+            let leader = Shape::polyline(vec![from, Point::new(from.x, to.y), to], "lead");
+            let is_free = lane.area.grown(px(6)).covers(area)
+                && area.y >= Px::ZERO
+                && !taken.iter().any(|other| other.overlaps(area));
+            is_free.then(|| [leader, label.into()])
+        });
+        let mut shapes = vec![Shape::rect(area, "more")];
+        shapes.extend(callout.into_iter().flatten());
+        Some(Figure::new(shapes).class("limit").test_id("limit").title(text).into())
+    }
+}

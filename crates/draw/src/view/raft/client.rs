@@ -1,0 +1,266 @@
+//! The clients' view of a Raft group: confirmed values and the result of each request.
+
+use leaseline::Run;
+use leaseline::id::ProcessId;
+use leaseline::time::{Instant, TimeRange};
+use leaseline::trace::history::{History, Operation, RegisterOperation};
+use leaseline::trace::words::{duration, quoted};
+
+use super::{Group, Replica, Row, Tracks};
+use crate::view::resource::{ResourceTrack, highest_accepted};
+use crate::view::{
+    Anchor, Area, Canvas, Depth, Figure, Heading, Label, LabelRequest, Look, Point, Shape, Sign,
+    Site, Tone, center, pause, px,
+};
+
+/// A read or write, from request to response.
+struct Request {
+    sent: Instant,
+    response: Option<(Instant, Sign)>,
+    /// For a stale read, the time at which the newer value was confirmed.
+    stale_since: Option<Instant>,
+    texts: Vec<String>,
+}
+
+/// Begins a client's lane, with its pauses and steps.
+pub(super) fn lane(canvas: &mut Canvas<'_>, client: ProcessId, Row { lane, line }: Row) {
+    let Canvas { info, history, .. } = *canvas;
+    let name = info.name(client);
+    let heading = canvas.heading(client, lane, line + px(4), Vec::new());
+    canvas.begin_lane(client, name, line, heading, name.to_owned());
+    pause::draw(canvas, client, (line - px(8), line + px(8)));
+    for step in &history.clients[client.index()].steps {
+        let info = info.steps[client.index()].get(step.step.index());
+        if info.is_some_and(|info| matches!(info.kind, "read" | "write")) {
+            canvas.step(client, step, TimeRange::new(step.at, step.at), line);
+        }
+    }
+}
+
+/// Draws a client's requests, each with a line in the color of the replica that served it.
+pub(super) fn requests(
+    canvas: &mut Canvas<'_>,
+    group: Group<'_>,
+    tracks: &Tracks<'_>,
+    client: ProcessId,
+    resources: &[ResourceTrack],
+) {
+    let Canvas { frame, info, history, .. } = *canvas;
+    let (row, mut requests) = (tracks.clients[client.index()], Vec::new());
+    for op in group.history.operations.iter().filter(|op| op.client == client) {
+        let (value, by) = (quoted(&op.value), op.by.map_or("", |by| info.name(by)));
+        let mut request = Request::to_register(group, op);
+        request.texts = match request.response {
+            None => texts!["no answer"],
+            _ if op.is_write => texts!["{value} is written", "written"],
+            Some((_, Sign::Stale)) => {
+                texts!["{by} answers {value}: stale", "{value}: stale", "stale"]
+            }
+            Some((_, Sign::Concurrent)) => {
+                texts!["{by} answers {value}: allowed, asked before", "allowed"]
+            }
+            _ => texts!["{by} answers {value}", "{value}"],
+        };
+        requests.push(request);
+        if let Some(replica) = op.by.and_then(|by| tracks.replica(by))
+            && let Some(at) = op.answered.filter(|at| frame.shows(*at))
+        {
+            let line = frame.line_at(at, (row.line, tracks.group.0));
+            canvas.placer.line(line.0, line.1);
+            canvas.add(Depth::BackLines, Shape::lines([line], replica.look().stroke().with("m")));
+        }
+    }
+    for write in history.writes.iter().filter(|write| write.client == client) {
+        let Some(track) = resources.iter().find(|track| track.process == write.resource) else {
+            continue;
+        };
+        requests.push(Request::to_resource(history, write));
+        let forwarded = write.sent_record.and_then(|sent| history.message(sent));
+        if let Some(leader) = forwarded.and_then(|message| tracks.replica(message.from))
+            && frame.shows(write.decided)
+        {
+            let line =
+                frame.line_at(write.decided, (leader.role_bar.1, track.level(history, write)));
+            canvas.placer.line(line.0, line.1);
+            canvas.add(Depth::Lines, Shape::lines([line], leader.look().stroke().with("m op")));
+        }
+    }
+    draw_row(canvas, row, requests);
+}
+
+/// Draws the result of the run's decisive read in a run with another read mode.
+pub(super) fn read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other: &Run, row: Row) {
+    let Some(other) = Group::of(other) else { return };
+    let (frame, is_current) = (canvas.frame, other.info.reads == group.info.reads);
+    if is_current {
+        let area = frame.orientation.area((px(6), frame.scale.end() + px(22)), row.lane);
+        canvas.add(Depth::Backdrop, Shape::rect(area, "row-on"));
+        canvas.shade(area, "");
+    }
+    let tone = if is_current { Tone::Strong } else { Tone::Plain };
+    let at = frame.orientation.point(px(20), row.line + px(4));
+    let width = frame.scale.start() - px(24);
+    canvas.add(Depth::Text, Label::shortened(other.info.reads.word(), at, tone, width));
+    let across = (row.line - px(9), row.line + px(9));
+    if let Some(area) = other.change.both.and_then(|both| frame.area(both, across)) {
+        canvas.add(Depth::Backdrop, Shape::rect(area, "wash"));
+        canvas.shade(area, "on-wash");
+    }
+
+    let key = group.history.reads().find(|read| Some(read.sent_record) == group.change.key_read);
+    // Record numbers differ between runs.
+    let key = key.map(|read| (read.client, read.n));
+    let Some(read) = other.history.reads().find(|read| Some((read.client, read.n)) == key) else {
+        return;
+    };
+    let texts = read.answered.map_or(texts!["no majority, no answer", "no answer"], |answered| {
+        let (value, time) = (quoted(&read.value), duration(answered.since(read.sent)));
+        let asked = if read.asked_majority { "a majority" } else { "nobody" };
+        texts!["{value} after {time}, asks {asked}", "{value}, {time}", "{value}"]
+    });
+    let request = Request { texts, stale_since: None, ..Request::to_register(other, read) };
+    draw_row(canvas, row, vec![request]);
+}
+
+/// Draws the newest value that any writer knows to be committed.
+pub(super) fn confirmed_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks<'_>) {
+    let (frame, Some(lane)) = (canvas.frame, tracks.strip) else { return };
+    let (names, baseline) = (texts!["confirmed"], center(lane) + px(4));
+    let heading = Heading { lane, baseline, names, ..Heading::default() };
+    canvas.extend(Depth::Heading, canvas.strategy.heading(frame, &heading));
+
+    let first = group.history.leaders().rfind(|span| span.range.from == Instant::ZERO);
+    let mut values = vec![(Instant::ZERO, 0, first.map(|span| span.replica), &group.info.value)];
+    let writes = group.history.operations.iter().filter(|op| op.is_write);
+    values.extend(writes.filter_map(|op| Some((op.answered?, op.version?, op.by, &op.value))));
+    values.sort_by_key(|(at, ..)| *at);
+    // A late confirmation may be for a version that has already been replaced.
+    values.dedup_by(|(_, later, ..), (_, earlier, ..)| later <= earlier);
+    for (index, &(from, _, leader, value)) in values.iter().enumerate() {
+        let range = TimeRange::new(from, values.get(index + 1).map_or(frame.until, |next| next.0));
+        let look = leader.and_then(|id| tracks.replica(id)).map_or(Look::default(), Replica::look);
+        let (value, at) = (quoted(value), frame.precise_time(from));
+        let texts =
+            if index == 0 { vec![value] } else { texts!["{value}, confirmed at {at}", "{value}"] };
+        canvas.bar(range, lane, look.tint());
+        canvas.bar_text(&texts, range, lane, Tone::Holder(look.hue), "t-em");
+    }
+}
+
+/// Draws the lines and signs of all requests in a row, and then fits their labels in between.
+fn draw_row(canvas: &mut Canvas<'_>, row: Row, mut requests: Vec<Request>) {
+    let (frame, shown) = (canvas.frame, canvas.frame.scale.range());
+    let end = |request: &Request| request.response.map_or(frame.until, |(at, _)| at);
+    let sign_at =
+        |request: &Request| frame.orientation.point(frame.along(end(request)) + px(12), row.line);
+    requests.retain(|request| request.sent <= shown.to && shown.from <= end(request));
+    for request in &requests {
+        let line = frame.line(TimeRange::new(request.sent, end(request)), row.line);
+        let class = if request.response.is_some() { "asks" } else { "asks open" };
+        canvas.placer.block(Area::between(line.0, line.1).grown(px(1)));
+        canvas.add(Depth::Activity, Shape::lines([line], class));
+        let start = frame.line_at(request.sent, (row.line - px(3), row.line + px(3)));
+        canvas.add(Depth::Activity, Shape::lines([start], "sends"));
+        if let Some((_, sign)) = request.response {
+            let (at, radius) = (sign_at(request), px(8));
+            let figure = Figure::new(vec![Shape::Sign { at, radius, sign }]);
+            canvas.placer.block(Area::around(at, radius));
+            canvas.add(Depth::Marks, figure.title(request.texts[0].clone()));
+        }
+    }
+    requests.sort_by_key(|request| request.tone() != Tone::Outcome);
+    requests.iter().for_each(|request| request.label(canvas, row, sign_at(request)));
+}
+
+impl Request {
+    /// Describes an operation on the group's register, without texts.
+    fn to_register(group: Group<'_>, op: &RegisterOperation) -> Self {
+        let stale = group.change.stale.iter().find(|(read, _)| *read == op.sent_record);
+        let mut answered = group.history.operations.iter().filter(|other| other.answered.is_some());
+        let supersedes =
+            |other: &RegisterOperation| other.version > op.version && other.answered < op.answered;
+        let sign = match stale {
+            Some(_) => Sign::Stale,
+            None if !op.is_write && answered.any(supersedes) => Sign::Concurrent,
+            None => Sign::Accepted,
+        };
+        let (response, stale_since) = (op.answered.map(|at| (at, sign)), stale.map(|(_, at)| *at));
+        Self { sent: op.sent, response, stale_since, texts: Vec::new() }
+    }
+
+    /// Describes a write that a leader forwarded to an external resource.
+    fn to_resource(history: &History, write: &Operation) -> Self {
+        // The client may have sent it long before the leader forwarded it.
+        let original = write.sent_record.and_then(|sent| {
+            let name = history.message(sent)?.name;
+            let mut sent = history.messages.iter().filter(|message| message.from == write.client);
+            sent.find(|message| (message.name.kind, message.name.n) == (name.kind, name.n))
+        });
+        let (term, fence) = (write.token.unwrap_or_default(), write.highest_before);
+        let sign = Sign::of(write.outcome, write.stale);
+        let texts = match (sign, highest_accepted(history, write)) {
+            (Sign::Rejected, _) if term < fence => {
+                texts!["rejected: term {term} < {fence}", "rejected"]
+            }
+            (Sign::Stale, Some(newer)) => texts!["accepted: term {term} after {newer}", "accepted"],
+            _ => {
+                let outcome = write.outcome.word();
+                texts!["{outcome}, term {term}", "{outcome}"]
+            }
+        };
+        let sent = original.map_or(write.sent, |message| message.sent);
+        Self { sent, response: Some((write.decided, sign)), stale_since: None, texts }
+    }
+
+    const fn tone(&self) -> Tone {
+        match self.response {
+            None => Tone::Strong,
+            Some((_, Sign::Stale | Sign::Rejected)) => Tone::Outcome,
+            Some(_) => Tone::Plain,
+        }
+    }
+
+    /// Places the label after the sign if possible, or else before the request.
+    fn label(&self, canvas: &mut Canvas<'_>, row: Row, sign: Point) {
+        let Canvas { frame, strategy, .. } = *canvas;
+        let (start, tone) =
+            (frame.orientation.point(frame.along(self.sent), row.line), self.tone());
+        let along = (frame.scale.start(), frame.scale.end() + px(2));
+        let within = frame.orientation.area(along, (row.lane.0 - px(4), row.lane.1));
+        let mut place = |site, texts: &[String]| {
+            let texts = texts.iter().map(|text| strategy.wrap(text, tone, row.lane)).collect();
+            let places = strategy.places(frame, site);
+            let area =
+                canvas.place(LabelRequest { texts, tone, places, within, crossings: usize::MAX });
+            // Hide the lines of other clients' responses behind the text.
+            let crossed = area.filter(|area| canvas.placer.crossed(*area) > 0);
+            canvas.extend(Depth::Bars, crossed.map(|area| Shape::rect(area, "paper")));
+            area.is_some()
+        };
+        if self.response.is_none() {
+            place(Site::Pending(start), &self.texts);
+            return;
+        }
+        let staleness = self.stale_since.map(|since| TimeRange::new(since, self.sent));
+        // The shortest text omits the value, so it is the last resort.
+        let (long, short) = self.texts.split_at(self.texts.len() - 1);
+        if !place(Site::Response(sign), long) {
+            // A label before the request takes the place of the line that shows staleness.
+            let by = staleness
+                .map_or(String::new(), |range| format!(" by {}", duration(range.length())));
+            let long: Vec<_> = long.iter().map(|text| format!("{text}{by}")).collect();
+            if place(Site::Request(start), &long)
+                || (!place(Site::Response(sign), short) && place(Site::Request(start), short))
+            {
+                return;
+            }
+        }
+        if let Some(range) = staleness {
+            canvas.add(Depth::Activity, Shape::lines([frame.line(range, row.line)], "late-dim"));
+            let (texts, across) = ([duration(range.length())], row.line - px(10));
+            let label = frame.fit(&texts, frame.span(range), across, Anchor::Middle, Tone::Bad);
+            label.iter().for_each(|label| canvas.placer.block(label.area()));
+            canvas.extend(Depth::Text, label.map(|label| label.with_class("halo t-em")));
+        }
+    }
+}

@@ -1,0 +1,189 @@
+//! The leader's lease and its followers' promises, each measured by its own clock.
+
+use leaseline::protocol::ReadMode;
+use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::trace::words::duration;
+
+use super::{Group, MILLION, Replica};
+use crate::view::gesture::{ScaleEnd, Speed, TimelineItem};
+use crate::view::{Anchor, Canvas, Class, Depth, Font, Handle, Hatch, Px, Shape, Tone, center, px};
+
+/// More ticks would merge into a gray band.
+const MAX_TICKS: u64 = 100;
+
+/// Draws the lease, which starts when the last acknowledged round of heartbeats was sent.
+pub(super) fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
+    let (frame, change, bar, look) = (canvas.frame, group.change, leader.lease_bar, leader.look());
+    let Some(range) = change.lease.map(|lease| lease.range) else { return };
+    let name = canvas.info.name(leader.process);
+    let earlier = TimeRange::new(change.old.range.from, range.from);
+    if group.info.reads != ReadMode::Lease {
+        canvas.bar(earlier, bar, look.tint().with("unused"));
+        canvas.bar(range, bar, look.tint().with("unused"));
+        let texts = texts!["{name}'s lease: reads do not use it", "not used"];
+        return canvas.bar_text(&texts, range, bar, Tone::Faint, "");
+    }
+    canvas.bar(earlier, bar, look.tint().with("past"));
+    canvas.bar(range, bar, look.tint());
+    ruler(canvas, group, leader, range, bar.1, look.stroke());
+
+    let is_given_up = group.history.given_up(leader.process).any(|at| at == range.to);
+    let end = frame.precise_time(range.to);
+    let mut ending = if is_given_up { texts!["given up {end}"] } else { texts!["ends {end}"] };
+    let mut clear = range;
+    if let Some(misuse) = misuse(group, range) {
+        let hatch = frame.area(misuse, bar).map(|area| Shape::hatched(area, Hatch::Late, "bare"));
+        canvas.extend(Depth::Bars, hatch);
+        let texts = if range.to > change.alone_until() {
+            ending.clear();
+            let excess = duration(range.to.since(change.alone_until()));
+            texts!["ends {end}: {excess} too late", "{excess}"]
+        } else {
+            let excess = duration(misuse.to.since(range.to));
+            texts!["used {excess} after its end", "{excess}"]
+        };
+        let rest = TimeRange::new(misuse.to.max(range.to), frame.scale.range().to);
+        canvas.bar_text(&texts, rest, bar, Tone::Bad, "halo t-em");
+        let before = TimeRange::new(range.from, misuse.from);
+        let after = TimeRange::new(misuse.to, range.to.min(frame.until));
+        clear = if after.length() > before.length() { after } else { before };
+    }
+    let length = duration(range.length());
+    let texts = texts![
+        "{name}'s lease: {length} from the sending of the last round that a majority answered",
+        "{name}'s lease: {length} from the last answered round",
+        "{name}'s lease",
+    ];
+    caption(canvas, clear, center(bar) - px(1), &texts, &ending, Tone::Holder(look.hue));
+
+    if !is_given_up && lasts(leader, range, group.info.lease) {
+        let title = "The end of the lease. Drag it to change how much drift the lease allows for";
+        let whole = true_duration(leader, group.info.election_timeout);
+        end_handle(canvas, leader, range, Speed::Allowance, whole, title.to_owned());
+    }
+}
+
+/// Returns the time in which the leader relied on a lease that had expired or lost its majority.
+fn misuse(group: Group<'_>, lease: TimeRange) -> Option<TimeRange> {
+    let mut end = group.change.relied_until.unwrap_or(lease.to);
+    // Without a successor, the leader may get a new lease after its late response.
+    if let (None, Some(response)) = (group.change.next, group.change.until) {
+        end = end.min(response);
+    }
+    Some(TimeRange::new(group.change.alone_until().min(lease.to), end))
+        .filter(|range| !range.is_empty())
+}
+
+/// Draws a follower's last promise to the leader not to vote for anyone else.
+pub(super) fn promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
+    let (change, bar, timeout) = (group.change, follower.lease_bar, group.info.election_timeout);
+    let promise = group.history.promises.iter().rfind(|promise| {
+        (promise.replica, promise.leader) == (follower.process, change.old.replica)
+            && change.until.is_none_or(|until| promise.range.from <= until)
+    });
+    let Some(promise) = promise else { return };
+    // The election of a successor ends the promise.
+    let election = change.next.map_or(Instant::MAX, |next| next.range.from);
+    let range = TimeRange::new(promise.range.from, promise.range.to.min(election));
+    canvas.bar(TimeRange::new(Instant::ZERO, range.from), bar, "promise past");
+    canvas.bar(range, bar, "promise");
+    ruler(canvas, group, follower, range, bar.0, Class::default());
+
+    let name = canvas.info.name(follower.process);
+    let short = format!("{name} votes for nobody else");
+    let (long, actual) = (format!("{short} for {}", duration(timeout)), duration(range.length()));
+    let texts = if range.from == Instant::ZERO {
+        // It began before the run, so its length is not visible.
+        vec![short]
+    } else if range.length() == timeout {
+        texts!["{long} after a heartbeat", "{long}", "{short}"]
+    } else {
+        texts![
+            "{long} after a heartbeat. Really that is {actual}",
+            "{long}, really {actual}",
+            "{short}"
+        ]
+    };
+    let ending = [format!("until {}", canvas.frame.precise_time(range.to))];
+    caption(canvas, range, bar.1 - px(8), &texts, &ending, Tone::Plain);
+
+    if range == promise.range && lasts(follower, range, timeout) {
+        let title = format!("The end of {name}'s promise. Drag it to change {name}'s clock");
+        end_handle(canvas, follower, range, Speed::Clock(follower.index), timeout, title);
+    }
+}
+
+fn true_duration(replica: &Replica, local: Duration) -> Duration {
+    Duration::from_micros(local.micros() * MILLION / replica.clock_speed())
+}
+
+/// Returns whether `range` has its full length. Only then does its end depend on a clock rate.
+fn lasts(replica: &Replica, range: TimeRange, local: Duration) -> bool {
+    range.length().micros().abs_diff(true_duration(replica, local).micros()) < 1000
+}
+
+fn end_handle(
+    canvas: &mut Canvas<'_>,
+    replica: &Replica,
+    range: TimeRange,
+    speed: Speed,
+    whole: Duration,
+    title: String,
+) {
+    let (frame, end) = (canvas.frame, canvas.frame.along(range.to));
+    if frame.scale.range().contains(range.to) {
+        canvas.handle(Handle {
+            item: TimelineItem::ScaleEnd(ScaleEnd { process: replica.process, speed, whole }),
+            area: frame.orientation.area((end - px(10), end + px(10)), replica.lease_bar),
+            range,
+            length: None,
+            record: None,
+            test_id: format!("scale-end-{}", canvas.info.name(replica.process)),
+            name: None,
+            title,
+        });
+    }
+}
+
+/// Draws a tick along `edge` for each heartbeat interval on the replica's clock, and a post at the
+/// end of `range`.
+fn ruler(
+    canvas: &mut Canvas<'_>,
+    group: Group<'_>,
+    replica: &Replica,
+    range: TimeRange,
+    edge: Px,
+    color: Class,
+) {
+    let (frame, bar) = (canvas.frame, replica.lease_bar);
+    let interval = true_duration(replica, group.info.heartbeat).micros().max(1);
+    let count = range.length().micros() / interval;
+    // Long ticks would touch the text on a thin bar.
+    let across = (edge, edge.towards(center(bar), if bar.1 - bar.0 < px(20) { 0.25 } else { 0.5 }));
+    if count <= MAX_TICKS {
+        let times = (1..=count).map(|n| range.from + Duration::from_micros(interval * n));
+        let ticks: Vec<_> = times.map(|at| frame.line_at(at, across)).collect();
+        canvas.add(Depth::Lines, Shape::lines(ticks, "tick"));
+    }
+    if frame.scale.range().contains(range.to) {
+        let post = frame.line_at(range.to, (bar.0 - px(2), bar.1 + px(2)));
+        canvas.add(Depth::Lines, Shape::lines([post], color.with("post")));
+    }
+}
+
+/// Writes `ending` at the end of a bar, and one of `texts` in the remaining space.
+fn caption(
+    canvas: &mut Canvas<'_>,
+    range: TimeRange,
+    across: Px,
+    texts: &[String],
+    ending: &[String],
+    tone: Tone,
+) {
+    let (frame, (start, end)) = (canvas.frame, canvas.frame.span(range));
+    let (start, end) = (start + px(8), end - px(8));
+    let ending = frame.fit(ending, (start, end), across, Anchor::End, Tone::Strong);
+    let end = ending.as_ref().map_or(end, |label| end - Font::STRONG.width(&label.text) - px(16));
+    canvas.extend(Depth::BarText, ending);
+    canvas.extend(Depth::BarText, frame.fit(texts, (start, end), across, Anchor::Start, tone));
+}

@@ -1,0 +1,190 @@
+//! The lanes of a Raft group and its clients.
+//!
+//! The leader's lease faces its followers' promises not to vote for anyone else. The background is
+//! green while a majority is bound by a promise, and yellow while two leaders would serve reads.
+
+mod backdrop;
+mod client;
+mod lease;
+mod link;
+mod replica;
+
+#[cfg(test)]
+mod tests;
+
+use leaseline::Run;
+use leaseline::id::ProcessId;
+use leaseline::property::LeaderChange;
+use leaseline::trace::GroupInfo;
+use leaseline::trace::history::GroupHistory;
+
+use super::resource::ResourceTrack;
+use super::scene::CoordinatorLanes;
+use super::{Canvas, Look, Metrics, Px, Span, center, px};
+
+const MILLION: u64 = 1_000_000;
+
+/// Positions across the time axis.
+pub(super) struct Tracks<'a> {
+    /// The strip of confirmed values, unless the group writes to an external resource.
+    strip: Option<Span>,
+    clients: Vec<Row>,
+    /// The leader whose lease is drawn comes first.
+    replicas: Vec<Replica>,
+    /// The lanes of all replicas.
+    group: Span,
+    read_modes: Vec<(Row, &'a Run)>,
+}
+
+/// A row of requests.
+#[derive(Clone, Copy)]
+struct Row {
+    lane: Span,
+    line: Px,
+}
+
+struct Replica {
+    process: ProcessId,
+    /// The replica's index in the scenario.
+    index: usize,
+    rate_ppm: i32,
+    lane: Span,
+    role_bar: Span,
+    /// The leader's lease or a follower's promise.
+    lease_bar: Span,
+    /// The gap between the previous replica and this one.
+    link: Span,
+}
+
+/// The Raft-specific results of a run in which a leader was elected.
+#[derive(Clone, Copy)]
+struct Group<'a> {
+    info: &'a GroupInfo,
+    history: &'a GroupHistory,
+    change: &'a LeaderChange,
+}
+
+impl<'a> Tracks<'a> {
+    pub(super) fn new(
+        run: &Run,
+        group: &GroupInfo,
+        metrics: &Metrics,
+        read_modes: &'a [Run],
+    ) -> Self {
+        let (info, sizes) = (&run.plan.run_info, &metrics.raft);
+        let row = |start: Px, index: usize| {
+            let [line, size] = sizes.client;
+            let start = start + px(size * index as i32);
+            Row { lane: (start, start + px(size)), line: start + px(line) }
+        };
+        let [before, size, after] = sizes.strip.map(px);
+        let start = metrics.origin + before;
+        let strip = (!group.writes_outside).then_some((start, start + size));
+        let start = strip.map_or(start, |strip| strip.1) + after;
+        let clients = (0..info.n_clients).map(|index| row(start, index)).collect();
+
+        let [margin, head, foot] = sizes.padding.map(px);
+        let [lease_gap, promise_gap] = sizes.gaps.map(px);
+        let bar = |start: Px, size| (start, start + px(size));
+        let start = row(start, info.n_clients).lane.0 + margin;
+        let leader = Group::of(run).map(|group| group.change.old.replica);
+        let mut order: Vec<_> = info.nodes().enumerate().collect();
+        order.sort_by_key(|(_, process)| Some(*process) != leader);
+        let (mut replicas, mut end) = (Vec::<Replica>::new(), start);
+        for (index, process) in order {
+            let slot = start + head + px(sizes.pitch * replicas.len() as i32);
+            let link = (end, slot + promise_gap);
+            let (edge, role_bar, lease_bar) = if let Some(previous) = replicas.last_mut() {
+                previous.lane.1 = center(link);
+                let promise = bar(link.1, sizes.lease_bar);
+                (center(link), bar(promise.1 + promise_gap, sizes.role_bar), promise)
+            } else {
+                let role = bar(slot, sizes.role_bar);
+                (start, role, bar(role.1 + lease_gap, sizes.lease_bar))
+            };
+            end = role_bar.1.max(lease_bar.1);
+            let (rate_ppm, lane) = (group.rates_ppm[index], (edge, end + foot));
+            replicas.push(Replica { process, index, rate_ppm, lane, role_bar, lease_bar, link });
+        }
+        let group = (start, end + foot);
+        let runs = read_modes.iter().filter(|_| metrics.extras).enumerate();
+        let read_modes = runs.map(|(index, run)| (row(group.1 + px(4), index), run)).collect();
+        Self { strip, clients, replicas, group, read_modes }
+    }
+
+    fn replica(&self, process: ProcessId) -> Option<&Replica> {
+        self.replicas.iter().find(|replica| replica.process == process)
+    }
+}
+
+impl CoordinatorLanes for Tracks<'_> {
+    fn end(&self) -> Px {
+        self.read_modes.last().map_or(self.group.1, |(row, _)| row.lane.1)
+    }
+
+    fn draw(&self, canvas: &mut Canvas<'_>, resources: &[ResourceTrack]) {
+        let group = Group::of(canvas.run);
+        for (client, row) in canvas.info.clients().zip(&self.clients) {
+            client::lane(canvas, client, *row);
+            if let Some(group) = group {
+                client::requests(canvas, group, self, client, resources);
+            }
+        }
+        for replica in &self.replicas {
+            let drifts =
+                group.is_some_and(|group| replica.exceeds_allowance(group, &self.replicas));
+            replica::lane(canvas, replica, drifts);
+            let Some(group) = group else { continue };
+            replica::roles(canvas, group, replica);
+            link::heartbeats(canvas, group, replica, &self.replicas);
+            if replica.process == group.change.old.replica {
+                lease::lease(canvas, group, replica);
+            } else {
+                link::partitions(canvas, group.change.old.replica, replica);
+                lease::promise(canvas, group, replica);
+            }
+        }
+        canvas.select(None);
+        backdrop::draw(canvas, group, self.group);
+        let Some(group) = group else { return };
+        client::confirmed_values(canvas, group, self);
+        for (row, run) in &self.read_modes {
+            client::read_mode(canvas, group, run, *row);
+        }
+    }
+}
+
+impl<'a> Group<'a> {
+    fn of(run: &'a Run) -> Option<Self> {
+        Some(Self {
+            info: run.plan.run_info.group.as_ref()?,
+            history: run.report.history.group.as_ref()?,
+            change: run.report.leader_change.as_ref()?,
+        })
+    }
+}
+
+impl Replica {
+    const fn look(&self) -> Look {
+        Look::nth(self.index as u8)
+    }
+
+    /// Returns the microseconds that the replica's clock counts per true second.
+    fn clock_speed(&self) -> u64 {
+        MILLION.saturating_add_signed(self.rate_ppm.into()).max(1)
+    }
+
+    /// Returns whether this clock is to blame for a promise that can expire before the lease. Of
+    /// the leader and the follower, the one with the larger error is to blame.
+    fn exceeds_allowance(&self, group: Group<'_>, replicas: &[Self]) -> bool {
+        let [leader, followers @ ..] = replicas else { return false };
+        let limit = leader.clock_speed() * (MILLION + u64::from(group.info.drift_allowance_ppm));
+        followers.iter().filter(|follower| follower.clock_speed() * MILLION > limit).any(
+            |follower| {
+                let worse =
+                    if leader.rate_ppm.abs() > follower.rate_ppm.abs() { leader } else { follower };
+                worse.process == self.process
+            },
+        )
+    }
+}

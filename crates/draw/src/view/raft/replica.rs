@@ -1,0 +1,151 @@
+//! A replica's lane: its clock, roles, pauses and crashes.
+
+use leaseline::protocol::ReplicaRole;
+use leaseline::time::TimeRange;
+use leaseline::trace::history::RoleSpan;
+use leaseline::trace::words;
+
+use super::{Group, Replica};
+use crate::view::gesture::TimelineItem;
+use crate::view::{
+    Anchor, Area, Canvas, Depth, Handle, Heading, Shape, Tone, center, fault, pause, px,
+};
+
+/// Begins a replica's lane. `drifts` highlights its clock rate as unsafe.
+pub(super) fn lane(canvas: &mut Canvas<'_>, replica: &Replica, drifts: bool) {
+    let Replica { process, role_bar: bar, .. } = *replica;
+    let (frame, name) = (canvas.frame, canvas.info.name(process));
+    let error = words::percent(replica.rate_ppm.unsigned_abs());
+    let (long, short) = match replica.rate_ppm {
+        ..0 => (format!("clock {error} % slow"), format!("−{error} %")),
+        0 => ("clock exact".to_owned(), "exact".to_owned()),
+        1.. => (format!("clock {error} % fast"), format!("+{error} %")),
+    };
+    let heading = Heading {
+        lane: replica.lane,
+        baseline: center(bar) - px(1),
+        indent: bar.0 - replica.lane.0 - px(14),
+        names: vec![name.to_owned()],
+        look: Some(replica.look()),
+        notes: vec![long],
+        short_note: Some(short),
+        warns: drifts,
+        ..Heading::default()
+    };
+    canvas.begin_lane(process, name, center(bar), heading, name.to_owned());
+
+    let overhang = px(canvas.metrics.raft.gaps[1] - 1);
+    pause::draw(canvas, process, (bar.0 - overhang, bar.1 + overhang));
+    for crash in fault::find(canvas, |span, info| {
+        span.process == process && info.cuts.is_empty() && frame.shows(info.at)
+    }) {
+        let (from, to) = frame.line_at(crash.info.at, bar);
+        crash.add_handle(canvas, Area::between(from, to));
+    }
+    for outage in canvas.history.outages_of(process) {
+        canvas.bar_text(&texts!["{name} is down", "down"], outage.range, bar, Tone::Bad, "halo");
+    }
+}
+
+/// Draws the bar of a replica's roles, and its leader transfers.
+pub(super) fn roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
+    let (bar, look) = (replica.role_bar, replica.look());
+    let roles = group.history.roles.iter().filter(|span| span.replica == replica.process);
+    for span in roles.clone() {
+        let (uncovered, term) = (uncovered(canvas, replica, span.range), span.term);
+        match span.role {
+            ReplicaRole::Leader => leader(canvas, group, replica, span),
+            ReplicaRole::Candidate => {
+                let wins = roles.clone().any(|next| {
+                    next.range.from == span.range.to && next.role == ReplicaRole::Leader
+                });
+                let texts = if wins {
+                    texts!["asks for votes"]
+                } else {
+                    texts![
+                        "asks for votes, but gets no majority",
+                        "gets no majority",
+                        "no majority"
+                    ]
+                };
+                canvas.bar(span.range, bar, look.tint());
+                canvas.bar_text(&texts, uncovered, bar, Tone::Holder(look.hue), "");
+            }
+            ReplicaRole::Follower => {
+                let texts = texts!["Follower, term {term}", "term {term}"];
+                canvas.bar(span.range, bar, "follower");
+                canvas.bar_text(&texts, uncovered, bar, Tone::Faint, "");
+            }
+        }
+    }
+
+    let (frame, name) = (canvas.frame, canvas.info.name(replica.process));
+    let transfers = group.history.hand_overs.iter().filter(|transfer| frame.shows(transfer.at));
+    for transfer in transfers.filter(|transfer| transfer.leader == replica.process) {
+        let (at, target) = (transfer.at, canvas.info.name(transfer.to));
+        let line = frame.line_at(at, bar);
+        canvas.add(Depth::Lines, Shape::lines([line], "hands-over"));
+        let end =
+            roles.clone().find(|span| span.range.contains(at)).map_or(at, |span| span.range.to);
+        let texts = texts!["hands over to {target}", "to {target}"];
+        let range = TimeRange::new(at, end);
+        canvas.bar_text(
+            &texts,
+            uncovered(canvas, replica, range),
+            bar,
+            Tone::Name,
+            look.on_solid(),
+        );
+        // A scenario has at most one transfer per replica.
+        if let Some(index) = group.info.transfers.iter().position(|from| *from == replica.process) {
+            let name = format!("{name} hands over to {target}");
+            canvas.handle(Handle {
+                item: TimelineItem::Transfer(index),
+                area: Area::between(line.0, line.1),
+                range: TimeRange::new(at, at),
+                length: None,
+                record: Some(transfer.record),
+                test_id: format!("transfer-{}", index + 1),
+                title: format!("{name} at {}. Drag it to another time", frame.time(at)),
+                name: Some(name),
+            });
+        }
+    }
+}
+
+/// Returns the first part of `range` that no pause covers.
+fn uncovered(canvas: &Canvas<'_>, replica: &Replica, mut range: TimeRange) -> TimeRange {
+    for pause in canvas.history.pauses_of(replica.process).map(|pause| pause.range) {
+        if pause.from <= range.from {
+            range.from = range.from.max(pause.to);
+        } else {
+            range.to = range.to.min(pause.from);
+        }
+    }
+    range
+}
+
+fn leader(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica, span: &RoleSpan) {
+    let (frame, bar, look, term) = (canvas.frame, replica.role_bar, replica.look(), span.term);
+    canvas.bar(span.range, bar, look.solid());
+    let (start, mut end) = frame.span(uncovered(canvas, replica, span.range));
+    // The color fades once the leader stops relying on its lease.
+    if let Some(until) = group.change.relied_until
+        && group.change.old.record == span.record
+    {
+        let rest = TimeRange::new(until, span.range.to);
+        let texts = texts!["still leader, must ask a majority first", "must ask first"];
+        canvas.bar(rest, bar, "paper");
+        canvas.bar(rest, bar, look.tint());
+        canvas.bar_text(&texts, uncovered(canvas, replica, rest), bar, Tone::Holder(look.hue), "");
+        end = end.min(frame.along(until));
+    }
+    if end - start > px(24) {
+        let at = frame.orientation.point(start + px(14), center(bar));
+        canvas.add(Depth::BarText, Shape::Badge { at, look, class: look.on_solid() });
+    }
+    let (texts, along) =
+        (texts!["Leader, term {term}", "term {term}"], (start + px(25), end - px(9)));
+    let label = frame.fit(&texts, along, center(bar), Anchor::Start, Tone::Name);
+    canvas.extend(Depth::BarText, label.map(|label| label.with_class(look.on_solid())));
+}

@@ -1,0 +1,181 @@
+//! The drawings of the gallery's Raft groups.
+
+use leaseline::Run;
+use leaseline::scenario::gallery_entry;
+use serde_json::{Value, json};
+
+use crate::view::gesture::{Speed, TimelineItem};
+use crate::view::tests::{gallery_run, gallery_runs, has_text, points, rects, run_text};
+use crate::view::{Area, Depth, Lane, Layout, Look, Point, Scene, Shape, Sign, Tone, px};
+
+fn wide(run: &Run) -> Scene {
+    Scene::new(run, &Layout::full(1300))
+}
+
+fn gallery(name: &str) -> Scene {
+    wide(&gallery_run(name))
+}
+
+fn edited(name: &str, edit: impl FnOnce(&mut Value)) -> Run {
+    let mut value = serde_json::from_str(gallery_entry(name).unwrap().json).unwrap();
+    edit(&mut value);
+    run_text(&value.to_string())
+}
+
+fn groups() -> impl Iterator<Item = (String, Run)> {
+    gallery_runs().into_iter().filter(|(_, run)| run.plan.run_info.group.is_some())
+}
+
+fn signs(scene: &Scene) -> Vec<Sign> {
+    let sign =
+        |shape: &Shape| if let Shape::Sign { sign, .. } = shape { Some(*sign) } else { None };
+    scene.shapes().filter_map(sign).collect()
+}
+
+#[test]
+fn late_write_is_marked_for_client_and_resource() {
+    use Sign::{Accepted, Rejected, Stale};
+    let fenced = gallery("term-as-token");
+    assert_eq!(signs(&fenced), [Rejected, Accepted, Accepted, Rejected]);
+    assert_eq!(points(&fenced, "step").len(), 4, "the fence rises once");
+    let storage = fenced.lanes.last().unwrap();
+    let ids: Vec<_> = storage.figures().filter_map(|figure| figure.test_id.as_deref()).collect();
+    assert_eq!(ids[1..], ["write-writer-2-1", "write-writer-1-1"]);
+
+    let unfenced = gallery("term-as-token, term not checked");
+    assert_eq!(signs(&unfenced), [Stale, Accepted, Accepted, Stale]);
+    assert!(has_text(&unfenced, "accepted: term 7 after 8"));
+}
+
+#[test]
+fn concurrent_read_is_neither_stale_nor_fresh() {
+    assert_eq!(signs(&gallery("leader-paused")), [Sign::Concurrent, Sign::Stale, Sign::Accepted]);
+}
+
+#[test]
+fn crash_ends_the_lease_but_not_the_promises() {
+    let crash = json!({ "at": "700ms", "crash": { "process": "A" } });
+    let add_crash = |file: &mut Value| file["faults"].as_array_mut().unwrap().push(crash);
+    let scene = wide(&edited("drift-within-allowance", add_crash));
+    assert!(has_text(&scene, "ends 0.70") && has_text(&scene, "nobody can lead before 1.15"));
+}
+
+#[test]
+fn leader_transfer_has_a_label_and_a_handle() {
+    let scene = gallery("leader-transfer");
+    let handle = scene.handle(TimelineItem::Transfer(0)).unwrap();
+    assert_eq!(handle.range.from.micros(), 510_000);
+    assert_eq!(handle.name.as_deref(), Some("A hands over to B"));
+    assert!(has_text(&scene, "to B"));
+}
+
+#[test]
+fn clock_is_red_only_if_it_exceeds_the_allowance() {
+    let red = |rates: [i32; 3]| {
+        let scene = wide(&edited("fast-follower-clock", |file| {
+            for (index, rate) in rates.into_iter().enumerate() {
+                file["group"]["replicas"][index]["clock"] = json!({ "rate_ppm": rate });
+            }
+        }));
+        [2, 3, 4].map(|lane| scene.lanes[lane].labels().nth(1).unwrap().tone == Tone::Bad)
+    };
+    assert_eq!(red([0, -300_000, 300_000]), [false, false, true], "a slow follower is safe");
+    assert_eq!(red([-90_000, 90_000, 0]), [false, true, false], "the errors add up");
+    assert_eq!(red([300_000, 400_000, 0]), [false, false, false]);
+    assert_eq!(red([-240_000, 0, 0]), [true, false, false], "the leader is slow");
+}
+
+#[test]
+fn partition_handles_are_in_the_followers_lanes() {
+    let scene = gallery("fast-follower-clock");
+    for (fault, lane) in [(0, 4), (1, 3)] {
+        let area = scene.handle(TimelineItem::Fault(fault)).unwrap().area;
+        assert!(scene.lanes[lane].area.covers(area));
+    }
+}
+
+#[test]
+fn lease_ends_have_handles_if_they_depend_on_a_rate() {
+    let ends = |name| -> Vec<_> {
+        let lanes = gallery(name).lanes;
+        let ends = lanes.iter().flat_map(|lane| lane.handles.iter()).filter_map(|handle| {
+            let TimelineItem::ScaleEnd(end) = handle.item else { return None };
+            Some((end.speed, end.percent(handle.range.length())))
+        });
+        ends.collect()
+    };
+    let allowance = (Speed::Allowance, 10);
+    // C's promise began before the run.
+    assert_eq!(ends("fast-follower-clock"), [allowance, (Speed::Clock(1), 30)]);
+    let exact = [1, 2].map(|index| (Speed::Clock(index), 0));
+    assert_eq!(ends("leader-paused"), [allowance, exact[0], exact[1]]);
+    assert_eq!(ends("leader-paused, read-index"), exact);
+}
+
+#[test]
+fn text_avoids_grips_and_hatches_and_ends_with_the_axis() {
+    let obstacles = |lane: &Lane| {
+        let faults =
+            lane.handles.iter().filter(|handle| handle.name.is_some() && !handle.is_pause());
+        let grips = faults.flat_map(|fault| {
+            [fault.area.x, fault.area.right()].map(|x| Point::new(x, fault.area.y))
+        });
+        grips.map(|at| Area::around(at, px(5))).chain(rects(lane, "bare")).collect::<Vec<_>>()
+    };
+    for (name, run) in groups() {
+        for width in [1300, 1026, 900] {
+            let scene = Scene::new(&run, &Layout::full(width));
+            let obstacles: Vec<_> = scene.lanes.iter().flat_map(obstacles).collect();
+            let sections = scene.stacks().filter_map(|stack| stack.get(Depth::BarText));
+            for label in sections.flat_map(|shapes| shapes.iter()).filter_map(Shape::as_label) {
+                let is_covered = obstacles.iter().any(|area| area.overlaps(label.area()));
+                let fits = label.area().right() <= scene.frame.scale.end();
+                assert!(fits && !is_covered, "{name} at {width}: {}", label.text);
+            }
+        }
+    }
+}
+
+/// An embed is 420 px high, of which the title takes 34 and the verdict 47.
+#[test]
+fn three_replicas_fit_in_an_embed_and_on_a_phone() {
+    for (name, run) in groups().filter(|(_, run)| run.plan.run_info.n_nodes == 3) {
+        assert!(Scene::new(&run, &Layout::min(760)).frame.size.y <= px(339), "{name}");
+        assert_eq!(Scene::new(&run, &Layout::full(390)).frame.size.x, px(390), "{name}");
+    }
+}
+
+/// A is paused past its lease, but C's promise prevents an election until A resumes.
+#[test]
+fn expired_lease_is_drawn_even_if_a_new_one_follows() {
+    let clock = json!({ "rate_ppm": 300_000 });
+    let scene =
+        wide(&edited("leader-paused", |file| file["group"]["replicas"][1]["clock"] = clock));
+    assert!(has_text(&scene, "ends 1.11") && has_text(&scene, "used 0.54\u{a0}s after its end"));
+}
+
+#[test]
+fn unused_lease_is_labeled() {
+    let is_unused = |name| has_text(&gallery(name), "reads do not use it");
+    assert!(is_unused("leader-paused, read-index") && !is_unused("leader-paused"));
+}
+
+/// C still hears from A and denies B its vote.
+#[test]
+fn failed_election_is_labeled_and_only_one_promise_ends() {
+    let scene = wide(&edited("fast-follower-clock", |file| {
+        file["faults"].as_array_mut().unwrap().retain(|fault| !fault.to_string().contains("\"C\""));
+    }));
+    assert!(has_text(&scene, "gets no majority"));
+    assert_eq!(points(&scene, "post").len(), 2);
+    assert_eq!(points(&scene, Look::nth(0).stroke().with("post")), []);
+}
+
+/// Only early-reader gets a response.
+#[test]
+fn explanation_and_headline_refer_to_the_same_read() {
+    let pauses = json!([{ "at": "950ms", "for": "1.3s" }]);
+    let run = edited("leader-paused", |file| file["group"]["replicas"][0]["pauses"] = pauses);
+    assert!(run.report.sentence.contains("answered"), "{}", run.report.sentence);
+    assert!(!run.report.chain.iter().any(|link| link.sentence.contains("got no answer")));
+}

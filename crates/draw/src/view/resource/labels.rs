@@ -1,0 +1,86 @@
+//! Labels for the outcomes and values of operations.
+
+use leaseline::protocol::Reason;
+use leaseline::trace::history::Operation;
+
+use super::highest_accepted;
+use crate::view::{
+    Anchor, Area, Canvas, Density, Font, Label, Point, Priority, Room, Sign, Site, Tone, px,
+};
+
+/// Labels an operation unless it simply succeeded.
+pub(super) fn outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
+    // Staleness cannot be explained without tokens.
+    if op.stale && !canvas.layout.layers.tokens {
+        return;
+    }
+    let (tone, texts) = match Sign::of(op.outcome, op.stale) {
+        Sign::Stale if !op.is_write => (Tone::Outcome, texts!["a stale read", "stale"]),
+        Sign::Stale => {
+            let token = op.token.filter(|_| canvas.shows_tokens(op.resource));
+            let long = token.zip(highest_accepted(canvas.history, op)).map(|(old, new)| {
+                texts!["{old} after {new}: accepted anyway", "{old} after {new}: accepted"]
+            });
+            let short = texts!["stale, accepted anyway", "stale"];
+            (Tone::Outcome, [long.unwrap_or_default(), short].concat())
+        }
+        Sign::Rejected => {
+            let long = match op.reason {
+                Some(Reason::StaleToken) => {
+                    op.token.map(|token| format!("{token} < {}: rejected", op.highest_before))
+                }
+                reason => reason.map(|reason| format!("rejected: {}", reason.word())),
+            };
+            (Tone::Outcome, long.into_iter().chain(texts!["rejected"]).collect())
+        }
+        Sign::Deduplicated => {
+            (Tone::Strong, texts!["seen before: not applied again", "deduplicated"])
+        }
+        _ => return,
+    };
+    canvas.label(Priority::Outcome, Site::Outcome(at), tone, texts);
+}
+
+/// Labels the written values. Adjacent writes share a label, because separate labels could not be
+/// matched to their signs.
+pub(super) fn values(canvas: &mut Canvas<'_>, mut ops: Vec<(Point, &Operation)>) {
+    if canvas.layout.density == Density::Min || canvas.metrics.room == Room::Tight {
+        return;
+    }
+    ops.dedup_by(|(_, a), (_, b)| a.client == b.client && a.value == b.value);
+    ops.retain(|(_, op)| op.is_write && !op.value.is_empty());
+    let quoted =
+        |op: &Operation, width| format!("“{}”", Font::LABEL.shortened(&op.value, px(width)));
+    let are_adjacent = |(a, first): &(Point, &Operation), (b, second): &(Point, &Operation)| {
+        let width = Font::LABEL.width(&quoted(first, 120)) + px(40);
+        first.client == second.client && a.y == b.y && b.x - a.x < width
+    };
+    let mut labeled = Vec::new();
+    for series in ops.chunk_by(are_adjacent) {
+        let ((from, first), (to, last)) = (series[0], series[series.len() - 1]);
+        let values: Vec<_> = series.iter().map(|(_, write)| &write.value).collect();
+        let mut texts = match series.len() {
+            1 => [220, 120, 70].map(|width| quoted(first, width)).into(),
+            _ if labeled.contains(&values) => texts!["the same again", "again"],
+            n => {
+                let word = if n == 2 { "and" } else { "to" };
+                let both =
+                    |width| format!("{} {word} {}", quoted(first, width), quoted(last, width));
+                vec![both(160), both(100), format!("{n} writes")]
+            }
+        };
+        texts.dedup();
+        labeled.push(values);
+        canvas.label(Priority::Remark, Site::Values(from, to), Tone::Plain, texts);
+    }
+}
+
+/// Wraps or truncates a text to fit into an area.
+pub(super) fn wrapped(text: &str, area: Area, tone: Tone) -> Option<Label> {
+    let (at, width) = (Point::new(area.x + px(5), area.y + px(13)), area.w - px(8));
+    let short = Some(Font::LABEL.shortened(text, width)).filter(|text| text.chars().count() > 3);
+    let texts = [Font::LABEL.wrapped(text, width).join("\n")].into_iter().chain(short);
+    texts
+        .map(|text| Label::new(&text, at, Anchor::Start, tone))
+        .find(|label| area.covers(label.area()))
+}

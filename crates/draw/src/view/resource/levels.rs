@@ -1,0 +1,132 @@
+//! The token axis of a resource's chart.
+
+use leaseline::Run;
+use leaseline::id::{FencingToken, ProcessId};
+use leaseline::trace::history::{History, Operation};
+
+use super::writes;
+use crate::view::{Font, Layout, Px};
+
+const MAX_DIGITS: usize = 7;
+const MAX_TICKS: usize = 6;
+
+/// The tokens of a run in ascending order, evenly spaced regardless of their values.
+#[derive(Default)]
+pub(in crate::view) struct Levels {
+    tokens: Vec<u64>,
+    /// The positions of the lowest and the highest token.
+    low: Px,
+    high: Px,
+    /// The minimum distance between ticks.
+    spacing: Px,
+    /// Whether the levels are grant numbers, because the lock service issues no tokens.
+    pub ordinals: bool,
+    /// The text before each number on the axis.
+    pub prefix: &'static str,
+}
+
+impl Levels {
+    /// Collects the tokens of a resource's chart. The result is empty if tokens are hidden.
+    pub(in crate::view) fn of(run: &Run, resource: ProcessId, layout: &Layout) -> Self {
+        let (info, history) = (&run.plan.run_info, &run.report.history);
+        if !layout.layers.tokens || !info.sees_tokens(resource) {
+            return Self::default();
+        }
+        let (grants, writes) = (history.grants.iter(), writes(history, resource));
+        let mut tokens: Vec<_> = grants.clone().filter_map(|grant| grant.token).collect();
+        tokens.extend(writes.clone().filter_map(|write| write.token));
+        if tokens.is_empty() {
+            return Self::new(grants.map(|grant| grant.ordinal.0.get().into()).collect(), true);
+        }
+        if info.compares_tokens(resource) {
+            tokens.extend(writes.clone().next().map(|write| write.highest_before));
+            tokens.extend(writes.map(|write| write.highest_after));
+        }
+        Self::new(tokens.into_iter().map(|token| token.0).collect(), false)
+    }
+
+    fn new(mut tokens: Vec<u64>, ordinals: bool) -> Self {
+        tokens.sort_unstable();
+        tokens.dedup();
+        Self { tokens, ordinals, prefix: if ordinals { "grant " } else { "" }, ..Self::default() }
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.tokens.len()
+    }
+
+    pub(super) fn arrange(&mut self, low: Px, high: Px, spacing: Px) {
+        (self.low, self.high, self.spacing) = (low, high, spacing);
+    }
+
+    /// Returns the level of an operation: its own token, or that of its client's grant.
+    pub(super) fn token_of(&self, history: &History, op: &Operation) -> FencingToken {
+        match op.grant.and_then(|grant| history.grants.get(grant.index())) {
+            Some(grant) if self.ordinals => FencingToken(grant.ordinal.0.get().into()),
+            grant => op.token.or_else(|| grant?.token).unwrap_or_default(),
+        }
+    }
+
+    /// Returns the position of a token, rounding down if it is not on the axis.
+    pub(super) fn across(&self, token: FencingToken) -> Px {
+        self.position(self.tokens.partition_point(|&known| known <= token.0).saturating_sub(1))
+    }
+
+    /// Returns the position of the highest token.
+    pub(in crate::view) fn top(&self) -> Px {
+        self.position(self.len().saturating_sub(1))
+    }
+
+    fn position(&self, rank: usize) -> Px {
+        let share = if self.len() > 1 { rank as f64 / (self.len() - 1) as f64 } else { 0.5 };
+        self.low.towards(self.high, share)
+    }
+
+    /// Formats a token. Long tokens keep their last digits, which are the ones that differ.
+    pub(super) fn text(&self, token: u64) -> String {
+        let digits = token.to_string();
+        match digits.len().saturating_sub(MAX_DIGITS) {
+            0 => format!("{}{digits}", self.prefix),
+            excess => format!("…{}", &digits[excess + 1..]),
+        }
+    }
+
+    /// Returns the width of the widest label.
+    pub(in crate::view) fn width(&self) -> Px {
+        self.tokens.last().map_or(Px::ZERO, |token| Font::SMALL.width(&self.text(*token)))
+    }
+
+    /// Returns the labeled tokens and their positions.
+    pub(super) fn ticks(&self) -> impl Iterator<Item = (u64, Px)> {
+        let room = (self.low - self.high).0.abs() / self.spacing.0.max(1) + 1;
+        let step = self.len().div_ceil(MAX_TICKS.min(room as usize)).max(1);
+        (0..self.len())
+            .rev()
+            .step_by(step)
+            .rev()
+            .map(|rank| (self.tokens[rank], self.position(rank)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::view::px;
+
+    #[test]
+    fn tokens_stand_in_their_order_however_far_apart_their_numbers_are() {
+        let mut levels = Levels::new(vec![4821, 33, 4821, 32], false);
+        levels.arrange(px(100), px(48), px(14));
+        let places = [32, 33, 4821].map(|token| levels.across(FencingToken(token)));
+        assert_eq!(places, [100, 74, 48].map(px));
+        assert_eq!(levels.across(FencingToken(40)), px(74), "between two: the lower");
+    }
+
+    #[test]
+    fn an_axis_of_many_tokens_shows_few_numbers_and_always_the_highest() {
+        let mut levels = Levels::new((1..=50).collect(), false);
+        levels.arrange(px(100), Px::ZERO, px(14));
+        let numbers: Vec<_> = levels.ticks().map(|(token, _)| token).collect();
+        assert!(numbers.len() <= MAX_TICKS && numbers.last() == Some(&50), "{numbers:?}");
+    }
+}

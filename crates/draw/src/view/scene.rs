@@ -1,0 +1,286 @@
+//! The finished layout of a run.
+
+use std::rc::Rc;
+
+use leaseline::Run;
+use leaseline::id::{ProcessId, RecordNo};
+use leaseline::property::Report;
+use leaseline::protocol::MessageName;
+use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::trace::{Trace, words};
+
+use super::gesture::TimelineItem;
+use super::orientation::Content;
+use super::resource::{Levels, ResourceTrack};
+use super::{
+    Area, Arrow, Canvas, Depth, Figure, Folding, Folds, Font, Frame, Gaps, Label, Layout, Metrics,
+    Point, Px, Shape, Subject, axis, lock, px, raft,
+};
+
+/// Everything that is drawn for one run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Scene {
+    pub frame: Frame,
+    /// Clients, then the lock service or the replicas, then resources.
+    pub lanes: Vec<Lane>,
+    /// Shapes that belong to no lane.
+    pub(crate) background: Stack,
+    /// Stored separately because the playhead hides some of them.
+    pub(crate) tick_labels: Rc<Vec<Label>>,
+    /// A description for screen readers.
+    pub(crate) summary: String,
+}
+
+/// The part of a scene that belongs to one process.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Lane {
+    pub process: ProcessId,
+    pub name: String,
+    /// The whole lane, including its heading.
+    pub area: Area,
+    /// The position of the lane's main line across the time axis.
+    pub line: Px,
+    pub(crate) stack: Stack,
+    pub(crate) handles: Rc<Vec<Handle>>,
+}
+
+/// Something that can be dragged along the time axis.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Handle {
+    pub item: TimelineItem,
+    pub area: Area,
+    /// The time that the item covers in this run. Empty for a point in time.
+    pub range: TimeRange,
+    /// The configured duration, if it can be changed. It may extend past the end of the run.
+    pub(crate) length: Option<Duration>,
+    pub(crate) record: Option<RecordNo>,
+    pub(crate) test_id: String,
+    /// The accessible name, if the handle is a slider.
+    pub(crate) name: Option<String>,
+    pub(crate) title: String,
+}
+
+/// Optional inputs of a scene.
+#[derive(Clone, Copy, Default)]
+pub struct SceneOptions<'a> {
+    /// The complete run, if only its beginning is drawn. Lanes are sized for the complete run.
+    pub complete_run: Option<&'a Run>,
+    /// The same scenario run in each Raft read mode, for comparison below the lanes.
+    pub read_modes: &'a [Run],
+    /// Replacement headings, by lane name.
+    pub headings: &'a [(String, String)],
+    /// A replacement for the word "token".
+    pub token_name: Option<&'a str>,
+    /// Fades the messages sent before this instant, except for those in `highlighted`.
+    pub fade_before: Option<Instant>,
+    pub highlighted: &'a [MessageName],
+}
+
+/// Shapes by [`Depth`].
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Stack([Option<Rc<Vec<Shape>>>; Depth::Folds as usize + 1]);
+
+/// The lanes of a lock service or a Raft group, including those of its clients.
+pub(super) trait CoordinatorLanes {
+    /// Returns the end of the lanes across the time axis.
+    fn end(&self) -> Px;
+
+    fn draw(&self, canvas: &mut Canvas<'_>, resources: &[ResourceTrack]);
+}
+
+impl Scene {
+    /// Lays out a run.
+    pub fn new(run: &Run, layout: &Layout) -> Self {
+        Self::with_options(run, layout, SceneOptions::default())
+    }
+
+    /// Lays out a run with additional inputs.
+    pub fn with_options(run: &Run, layout: &Layout, mut options: SceneOptions<'_>) -> Self {
+        let (info, complete) = (&run.plan.run_info, options.complete_run.unwrap_or(run));
+        let is_used = |_: &ProcessId| info.group.as_ref().is_none_or(|group| group.writes_outside);
+        let levels = |resource| (resource, Levels::of(complete, resource, layout));
+        let mut levels: Vec<_> = info.resources().filter(is_used).map(levels).collect();
+        let metrics = metrics(run, complete, layout, &levels);
+
+        let (coordinator, folding): (Box<dyn CoordinatorLanes>, _) = match &info.group {
+            None => (Box::new(lock::Tracks::new(complete, &metrics)), layout.layers.folds),
+            Some(group) => {
+                options.token_name.get_or_insert("term");
+                if !metrics.terse {
+                    levels.iter_mut().for_each(|(_, levels)| levels.prefix = "term ");
+                }
+                (
+                    Box::new(raft::Tracks::new(run, group, &metrics, options.read_modes)),
+                    Folding::Nothing,
+                )
+            }
+        };
+        let (orientation, scale) = (layout.orientation, metrics.scale);
+        let mut lanes = (metrics.origin, coordinator.end());
+        let mut resources = Vec::new();
+        for (resource, levels) in levels {
+            let track = ResourceTrack::new(info, resource, levels, lanes.1, &metrics, orientation);
+            lanes.1 = track.lane.1;
+            resources.push(track);
+        }
+        let (size, axis) = orientation.strategy().enclose(layout, &scale, lanes);
+        let (until, time_format) = (run.plan.until(), info.time);
+        let frame = Frame { orientation, scale, size, lanes, axis, until, time_format };
+
+        let folds = Folds::new(&run.trace, &run.report, folding);
+        let mut canvas = Canvas::new(run, layout, &options, &frame, &metrics, folds);
+        let tick_labels = Rc::new(axis::draw(&mut canvas));
+        resources.iter().for_each(|resource| resource.draw(&mut canvas));
+        coordinator.draw(&mut canvas, &resources);
+        let (background, lanes) = canvas.finish();
+
+        let names: Vec<_> = lanes.iter().map(|lane| words::process(info, lane.process)).collect();
+        let (from, to) = (frame.time(scale.range().from), frame.time(scale.range().to));
+        let summary = format!("Timeline from {from} to {to}: {}", names.join(", "));
+        Self { frame, lanes, background, tick_labels, summary }
+    }
+
+    /// Reuses the unchanged parts of an earlier scene, so that rendering can skip them by
+    /// comparing pointers.
+    pub fn sharing(mut self, earlier: &Self) -> Self {
+        share(&mut self.tick_labels, &earlier.tick_labels);
+        self.background.share(&earlier.background);
+        for (new, old) in self.lanes.iter_mut().zip(&earlier.lanes) {
+            new.stack.share(&old.stack);
+            share(&mut new.handles, &old.handles);
+        }
+        self
+    }
+
+    pub fn lane(&self, process: ProcessId) -> Option<&Lane> {
+        self.lanes.iter().find(|lane| lane.process == process)
+    }
+
+    /// Returns the process whose lane contains a point.
+    pub fn lane_at(&self, at: Point) -> Option<ProcessId> {
+        let point = Area::around(at, Px::ZERO);
+        self.lanes.iter().find(|lane| lane.area.covers(point)).map(|lane| lane.process)
+    }
+
+    /// Returns the first handle of an item, if it is visible.
+    pub fn handle(&self, item: TimelineItem) -> Option<&Handle> {
+        self.lanes.iter().flat_map(|lane| lane.handles.iter()).find(|handle| handle.item == item)
+    }
+
+    /// Returns the first arrow of a message, if it is visible.
+    pub fn message(&self, name: MessageName) -> Option<Arrow> {
+        self.lane(name.client)?.figures().find_map(|figure| match figure.subject {
+            Subject::Message(arrow) if arrow.name == name => Some(arrow),
+            _ => None,
+        })
+    }
+
+    /// Iterates over all figures, starting with those of the background.
+    pub fn figures(&self) -> impl Iterator<Item = &Figure> {
+        self.stacks().flat_map(Stack::iter).filter_map(Shape::as_figure)
+    }
+
+    /// Iterates over all shapes, replacing each figure with its parts.
+    pub fn shapes(&self) -> impl Iterator<Item = &Shape> {
+        self.stacks().flat_map(Stack::iter).flat_map(Shape::parts)
+    }
+
+    /// Iterates over all text.
+    pub fn labels(&self) -> impl Iterator<Item = &Label> {
+        self.shapes().filter_map(Shape::as_label).chain(self.tick_labels.iter())
+    }
+
+    /// Returns the time range of the whole run.
+    pub fn whole(&self) -> TimeRange {
+        TimeRange::new(Instant::ZERO, self.frame.until)
+    }
+
+    pub(crate) fn stacks(&self) -> impl Iterator<Item = &Stack> {
+        [&self.background].into_iter().chain(self.lanes.iter().map(|lane| &lane.stack))
+    }
+}
+
+impl Lane {
+    pub fn figures(&self) -> impl Iterator<Item = &Figure> {
+        self.stack.iter().filter_map(Shape::as_figure)
+    }
+
+    /// Iterates over the lane's text, starting with its heading.
+    pub fn labels(&self) -> impl Iterator<Item = &Label> {
+        self.stack.iter().flat_map(Shape::parts).filter_map(Shape::as_label)
+    }
+
+    pub fn pauses(&self) -> impl Iterator<Item = &Handle> {
+        self.handles.iter().filter(|handle| handle.is_pause())
+    }
+}
+
+impl Handle {
+    /// Creates a handle for a point in time.
+    pub(super) fn point(
+        item: TimelineItem,
+        test_id: String,
+        title: String,
+        record: RecordNo,
+        time: Instant,
+        at: Point,
+    ) -> Self {
+        let (area, range) = (Area::around(at, px(9)), TimeRange::new(time, time));
+        Self { item, area, range, length: None, record: Some(record), test_id, name: None, title }
+    }
+
+    pub(crate) const fn is_pause(&self) -> bool {
+        matches!(self.item, TimelineItem::Pause { .. })
+    }
+}
+
+impl Stack {
+    pub(crate) const fn get(&self, depth: Depth) -> Option<&Rc<Vec<Shape>>> {
+        self.0[depth as usize].as_ref()
+    }
+
+    pub(super) fn push(&mut self, depth: Depth, shape: Shape) {
+        Rc::make_mut(self.0[depth as usize].get_or_insert_default()).push(shape);
+    }
+
+    pub(super) fn iter(&self) -> impl Iterator<Item = &Shape> {
+        self.0.iter().flatten().flat_map(|shapes| shapes.iter())
+    }
+
+    fn share(&mut self, earlier: &Self) {
+        self.0.iter_mut().zip(&earlier.0).for_each(|(new, old)| share(new, old));
+    }
+}
+
+fn share<T: Clone + PartialEq>(new: &mut T, old: &T) {
+    if new == old {
+        new.clone_from(old);
+    }
+}
+
+fn metrics(run: &Run, complete: &Run, layout: &Layout, levels: &[(ProcessId, Levels)]) -> Metrics {
+    let (info, until) = (&run.plan.run_info, run.plan.until());
+    let width = |process| Font::NAME.width(&words::heading(info, process));
+    let clients = info.clients().map(|client| width(client) + px(48));
+    let resources = levels.iter().map(|(id, levels)| width(*id) + levels.width() + px(38));
+    let content = Content {
+        range: layout.range.unwrap_or(TimeRange::new(Instant::ZERO, until)),
+        gaps: if layout.collapse { quiet(&run.trace, &run.report, until) } else { Gaps::default() },
+        time_format: info.time,
+        clients: info.n_clients as i32,
+        replicas: info.group.as_ref().map_or(0, |_| info.n_nodes as i32),
+        resources: levels.len() as i32,
+        waiters: complete.report.history.longest_line() as i32,
+        heading_width: clients.chain(resources).max().unwrap_or_default(),
+    };
+    layout.orientation.strategy().metrics(layout, &content)
+}
+
+/// Finds the long intervals in which nothing happens.
+pub fn quiet(trace: &Trace, report: &Report, until: Instant) -> Gaps {
+    let mut busy: Vec<Instant> = trace.records.iter().map(|record| record.at).collect();
+    let held = report.history.grants.iter().flat_map(|grant| &grant.held);
+    let believed = report.history.beliefs().map(|belief| &belief.range);
+    busy.extend(held.chain(believed).map(|range| range.to));
+    Gaps::of(busy, until)
+}
