@@ -4,6 +4,8 @@
 (() => {
   const SVG = "http://www.w3.org/2000/svg";
   const PIXELS = 2; // of a PNG per pixel of the drawing, to be sharp on a slide
+  // XML 1.0 forbids these characters (section 2.2), but XMLSerializer passes them through.
+  const NOT_XML = /[^\t\n\r -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu;
   let address = "";
 
   const element = (name, text, attributes = {}) => {
@@ -23,7 +25,8 @@
       element("style", await answer.text()),
       element("rect", "", { class: "paper", width: "100%", height: "100%" }),
     );
-    return new Blob([new XMLSerializer().serializeToString(svg), "\n"], { type: "image/svg+xml" });
+    const xml = new XMLSerializer().serializeToString(svg).replace(NOT_XML, "\ufffd");
+    return new Blob([xml, "\n"], { type: "image/svg+xml" });
   }
 
   /** The drawing as PNG. */

@@ -460,6 +460,15 @@ fn a_sweep_is_printed_as_a_table_as_lines_and_as_a_map() {
 }
 
 #[test]
+fn pictures_are_well_formed_xml_with_any_title() {
+    let scenario = br#"{ "leaseline": 1, "title": "a\uffff<&]]>",
+        "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }] }"#;
+    for arguments in [&["svg", "-"][..], &["sweep", "-", "--over", "ttl=1s..2s/1s", "--svg"]] {
+        roxmltree::Document::parse(&stdout(&with_input(arguments, scenario), 0)).unwrap();
+    }
+}
+
+#[test]
 fn a_sweep_that_makes_no_sense_is_refused() {
     for (over, why) in [
         ("ttl", "must look like ttl=5s..60s"),
