@@ -164,8 +164,9 @@ fn a_scenario_that_does_not_exist_is_refused_with_the_gallery() {
 }
 
 #[test]
-fn all_errors_of_a_file_are_printed_with_their_place() {
-    let wrong = one_write("{}").replace("\"token\"", "\"tokn\"").replace("\"acquire\"", "\"acq\"");
+fn all_validation_errors_are_printed_with_their_path() {
+    let wrong = r#"{ "leaseline": 1, "resources": [{ "name": "storage", "check": [] }],
+        "clients": [{ "name": "A", "steps": [{ "read": { "from": "disk" } }] }] }"#;
     let run = with_input(&["run", "-"], wrong.as_bytes());
     refused(&run, &["standard input: resources[0].check", "standard input: clients[0].steps[0]"]);
 }

@@ -47,7 +47,7 @@ pub use model::{
 pub use names::ProcessName;
 pub use outcome::write_outcome;
 pub use patch::{Op, Operation};
-pub use plan::*;
+pub use plan::Plan;
 pub use program::{step_names, step_place};
 pub use quantity::duration as parse_duration;
 pub use rules::{
@@ -55,7 +55,7 @@ pub use rules::{
     MAX_TOKEN, objection,
 };
 pub use run::Run;
-pub use simulate::*;
+pub use simulate::{Rest, Simulator, simulate};
 pub use sweep::{Axis, Sweep, SweptRun};
 
 use crate::codec::quoted;
