@@ -1,5 +1,6 @@
 //! `leaseline cases`: generates the data for the page about real incidents.
 
+use leaseline::Verdict;
 use leaseline::scenario::link;
 use leaseline::trace::words::plain;
 use serde::Serialize;
@@ -24,6 +25,7 @@ struct Case {
     runs: Vec<CaseRun>,
 }
 
+/// Unlike in a scenario file, a missing URL is written as `null`.
 #[derive(Serialize)]
 struct Source {
     label: String,
@@ -34,7 +36,7 @@ struct Source {
 struct CaseRun {
     /// The variant's title, or `None` for the base scenario.
     title: Option<String>,
-    verdict: &'static str,
+    verdict: Verdict,
     sentence: String,
     link: String,
 }
@@ -50,7 +52,7 @@ fn case(file: &str) -> Result<Case> {
         let report = input.run(scenario)?.report;
         runs.push(CaseRun {
             title: variant.map(|variant| variant.title.as_ref().unwrap_or(&variant.name).clone()),
-            verdict: report.verdict.word(),
+            verdict: report.verdict,
             sentence: plain(&report.sentence),
             link: link::encode(scenario).map_err(|error| input.error(error))?,
         });

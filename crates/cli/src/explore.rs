@@ -11,10 +11,10 @@ use crate::input::{Input, ScenarioArgs};
 use crate::output::Output;
 use crate::progress::Progress;
 use leaseline::explore::{Clocks, Explorer, Phase};
-use leaseline::scenario::{parse_duration, print};
+use leaseline::scenario::parse_duration;
 use leaseline::time::Duration;
 use leaseline::trace::words;
-use leaseline::{Conclusion, Options, Scenario};
+use leaseline::{Answer, Conclusion, Options, Scenario};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
@@ -44,19 +44,19 @@ const SLICE: u64 = 1_000_000;
 
 #[derive(Serialize)]
 struct ConclusionJson {
-    answer: &'static str,
+    answer: Answer,
     tried: u64,
     moves: u8,
     within_us: u64,
     sentence: String,
-    nearest: Option<Value>,
+    nearest: Option<Scenario>,
     remedies: Vec<RemedyJson>,
 }
 
 #[derive(Serialize)]
 struct RemedyJson {
     id: &'static str,
-    answer: &'static str,
+    answer: Answer,
     sentence: String,
     patch: Value,
 }
@@ -109,17 +109,17 @@ pub(crate) fn explore_in_parallel(
 fn to_json(scenario: &Scenario, conclusion: &Conclusion) -> ConclusionJson {
     let remedies = conclusion.remedies.iter().map(|remedy| RemedyJson {
         id: remedy.id,
-        answer: remedy.answer.word(),
+        answer: remedy.answer,
         sentence: format!("{}. {}", remedy.title, words::plain(&remedy.sentence)),
         patch: remedy.patch(scenario),
     });
     ConclusionJson {
-        answer: conclusion.answer.word(),
+        answer: conclusion.answer,
         tried: conclusion.coverage.schedules,
         moves: conclusion.coverage.moves,
         within_us: conclusion.coverage.bounds.longest.micros(),
         sentence: words::plain(&conclusion.sentence),
-        nearest: conclusion.counterexample.as_ref().map(print),
+        nearest: conclusion.counterexample.clone(),
         remedies: remedies.collect(),
     }
 }

@@ -3,7 +3,6 @@
 //! The worker is a separate WebAssembly module, optimized for speed and loaded on demand. This
 //! library holds its messages and the logic that needs no browser.
 
-mod adapter;
 mod message;
 
 use std::rc::Rc;

@@ -15,7 +15,7 @@ pub type RequestId = u32;
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 pub enum WorkerRequest {
     /// Explores a scenario.
-    Design(RequestId, #[serde(with = "crate::adapter")] Rc<Scenario>),
+    Design(RequestId, Rc<Scenario>),
     /// Computes a safety map, even while paused.
     Map(RequestId, MapRequest),
     /// Pauses or resumes the exploration, to keep drags and playback smooth.
@@ -35,7 +35,6 @@ pub enum WorkerResponse {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct MapRequest {
     /// The scenario, with the varied values normalized so that a drag needs no new request.
-    #[serde(with = "crate::adapter")]
     pub scenario: Rc<Scenario>,
     /// The fault to vary.
     pub of: MapOf,
@@ -43,7 +42,6 @@ pub struct MapRequest {
     #[serde(skip)]
     pub sent: Vec<Instant>,
     /// The maximum of the horizontal and vertical axes.
-    #[serde(with = "crate::adapter")]
     pub most: (Duration, Duration),
     /// The number of columns and rows.
     pub size: (usize, usize),
@@ -53,7 +51,6 @@ pub struct MapRequest {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct DesignState {
     /// The answer, or `None` if there is none yet.
-    #[serde(with = "crate::adapter")]
     pub answer: Option<Answer>,
     /// The reason for the answer.
     pub sentence: String,
@@ -66,7 +63,6 @@ pub struct DesignState {
     /// A list of what the search did and did not cover.
     pub coverage: Vec<String>,
     /// The harmful schedule closest to the scenario.
-    #[serde(with = "crate::adapter")]
     pub counterexample: Option<Rc<Scenario>>,
     /// Whether every remedy has been evaluated.
     pub remedies_complete: bool,
@@ -82,17 +78,15 @@ pub struct Proposal {
     /// A short description of the change.
     pub title: String,
     /// The answer for the changed scenario.
-    #[serde(with = "crate::adapter")]
     pub answer: Answer,
     /// The effect of the change.
     pub sentence: String,
     /// The changed scenario.
-    #[serde(with = "crate::adapter")]
     pub scenario: Rc<Scenario>,
 }
 
-// Both directions go through `serde_json::Value`, as scenario files do. Otherwise the WebAssembly
-// would contain a second copy of the derived code for `Scenario`.
+// Both directions go through `serde_json::Value`, as scenario files do, so the WebAssembly needs
+// only one instantiation of the JSON parser and printer.
 
 /// Serializes a message as JSON.
 pub fn encode(message: &impl Serialize) -> String {

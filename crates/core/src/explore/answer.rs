@@ -1,5 +1,7 @@
 //! Turns the results of a search into an answer.
 
+use serde::{Deserialize, Serialize};
+
 use crate::explore::counterexample::Counterexample;
 use crate::explore::runner::Starved;
 use crate::explore::search::{Baseline, Search};
@@ -12,6 +14,8 @@ use crate::setting::word_enums;
 
 word_enums! {
     /// Whether a design is protected.
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "kebab-case")]
     pub enum Answer {
         /// No schedule within the bounds does harm.
         Protected = "protected",

@@ -126,7 +126,7 @@ impl Harness {
     }
 
     fn add(&mut self, mv: &Move) {
-        self.plan.kernel.until = self.plan.kernel.until + self.extension(mv);
+        self.plan.kernel.until += self.extension(mv);
         match *mv {
             Move::Resize { process, index, length, .. } => {
                 let first =

@@ -166,7 +166,7 @@ impl Search {
     }
 
     /// Returns the shortest harmful length of the scenario's only pause, provided that a shorter
-    /// pause is harmless.
+    /// pause is harmless and the budget suffices to find it.
     pub(super) fn pause_limit(&self) -> Option<Duration> {
         let Harness { scenario, plan, strategy, .. } = self.original();
         let processes = plan.run_info.clients().chain(plan.run_info.nodes());
@@ -179,9 +179,13 @@ impl Search {
         let mut sweep =
             Sweep::new(Family { from: Instant::ZERO, last: Instant::ZERO, first, longest });
         let (mut runner, mut harness) = (Runner::default(), self.original().clone());
-        let (harmful, _) = std::iter::from_fn(|| sweep.next(&mut runner, &mut harness, &[]))
-            .find(|(_, summary)| summary.harm.is_some())?;
-        harmful.length().filter(|length| length.micros() > strategy.min_length)
+        while runner.n_records < self.max_records {
+            let (resize, summary) = sweep.next(&mut runner, &mut harness, &[])?;
+            if summary.harm.is_some() {
+                return resize.length().filter(|length| length.micros() > strategy.min_length);
+            }
+        }
+        None
     }
 
     /// Returns the current stage's baseline, first move and earliest time for another move.

@@ -232,6 +232,14 @@ fn the_patch_of_a_remedy_makes_the_scenario_that_was_explored() {
     }
 }
 
+#[test]
+fn the_budget_also_bounds_the_search_for_a_pause_limit() {
+    let budget = Budget { singles: 0, pairs: 0, shards: 1 };
+    let options = Options { budget, ..Options::default() };
+    let conclusion = scenario("paused-holder", "fencing off").explore(options).unwrap();
+    says(&conclusion.remedies, "renew", "Does not help");
+}
+
 #[track_caller]
 fn says(remedies: &[Remedy], id: &str, sentence: &str) {
     let remedy = remedies.iter().find(|it| it.id == id).unwrap_or_else(|| panic!("no {id}"));
