@@ -157,7 +157,7 @@ impl Strategy for Horizontal {
             Site::FenceRise(at) => [4, -13, 20].map(|dy| near(at, -14, dy, End)).into(),
             Site::Lane(lane) => vec![near(Point::new(frame.scale.start(), lane.1), 8, -8, Start)],
             Site::Request(at) => vec![near(at, -8, 4, End)],
-            Site::Pending(at) => vec![near(at, 10, -5, Start), near(at, -8, 4, End)],
+            Site::Pending(at) => vec![near(at, -8, 4, End), near(at, 10, -5, Start)],
             Site::Response(at) => vec![near(at, 13, 4, Start)],
         }
     }

@@ -112,7 +112,7 @@ impl Strategy for Vertical {
     }
 
     fn wrap(&self, text: &str, tone: Tone, lane: Span) -> String {
-        tone.font().wrapped(text, lane.1 - lane.0 - px(24)).join("\n")
+        tone.font().wrapped(text, (lane.1 - lane.0 - px(24)).max(px(54))).join("\n")
     }
 
     fn places(&self, frame: &Frame, site: Site) -> Vec<Place> {

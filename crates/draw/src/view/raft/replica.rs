@@ -43,7 +43,8 @@ pub(super) fn lane(canvas: &mut Canvas<'_>, replica: &Replica, drifts: bool) {
         crash.add_handle(canvas, Area::between(from, to));
     }
     for outage in canvas.history.outages_of(process) {
-        canvas.bar_text(&texts!["{name} is down", "down"], outage.range, bar, Tone::Bad, "halo");
+        let texts = texts!["{name} is down", "down"];
+        canvas.bar_text(&texts, outage.range, bar, Tone::Bad, "halo");
     }
 }
 
