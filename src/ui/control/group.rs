@@ -9,7 +9,6 @@ use crate::ui::control::word_menu;
 use crate::ui::panel::{click, other_run};
 use leaseline::lease::systems_that_read_by;
 use leaseline::protocol::ReadMode;
-use leaseline::setting::Word as _;
 use leaseline::time::Duration;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
@@ -23,11 +22,8 @@ pub fn group_fields(app: &App, act: &Callback<Command>) -> Html {
     let Some(group) = app.scenario().group.as_ref().filter(|_| app.settings.edit) else {
         return Html::default();
     };
-    let of_reads = Path::default().key("group").key("reads");
     let reads = group.reads.unwrap_or_default();
-    let choose = act.reform(move |mode: ReadMode| {
-        Command::Edit(Edit::Value(of_reads.clone(), ValueEdit::Put(mode.format_word().into())))
-    });
+    let choose = act.reform(set_read_mode);
     let clocks = group.replicas.iter().enumerate().map(|(n, replica)| {
         let rate = replica.clock.rate_ppm.unwrap_or_default();
         slider(format!("clock of {}", replica.name), Speed::Clock(n), rate, act)
@@ -53,6 +49,11 @@ pub fn group_fields(app: &App, act: &Callback<Command>) -> Html {
             { (reads == ReadMode::Lease).then(|| slider("lease allows for".to_owned(), Speed::Allowance, allowance, act)) }
         </section>
     }
+}
+
+fn set_read_mode(mode: ReadMode) -> Command {
+    let path = Path::default().key("group").key("reads");
+    Command::Edit(Edit::Value(path, ValueEdit::Put(mode.word().into())))
 }
 
 /// A slider for a speed in per cent. It shows what comes of each position while it is moved.
@@ -104,8 +105,6 @@ fn all_ways((shown, act): &(Shared<Shown>, Callback<Command>)) -> Html {
 /// What a way to read comes to, with a button that makes it the one on display.
 fn way(mode: ReadMode, run: &Run, act: &Callback<Command>) -> Html {
     let word = mode.word();
-    let reads = Path::default().key("group").key("reads");
-    let edit = Edit::Value(reads, ValueEdit::Put(word.into()));
     html! {
         <div key={word} class="way">
             <div>
@@ -116,7 +115,7 @@ fn way(mode: ReadMode, run: &Run, act: &Callback<Command>) -> Html {
                 <small>{ format!("In use: {}.", systems_that_read_by(mode)) }</small>
             </div>
             <button type="button" class="button" aria-label={format!("Use {word}")}
-                onclick={click(act, Command::Edit(edit))}>{ "Use" }</button>
+                onclick={click(act, set_read_mode(mode))}>{ "Use" }</button>
         </div>
     }
 }

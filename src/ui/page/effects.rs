@@ -5,13 +5,33 @@ use crate::ui::control::{CLOSE, TEXT_FIELD, download};
 use crate::ui::lesson::task_announcement;
 use crate::ui::pending::Pending;
 use crate::web;
-use gloo_events::EventListener;
+use gloo_events::{EventListener, EventListenerOptions};
 use gloo_timers::callback::Timeout;
 use leaseline_draw::Shared;
 use std::rc::Rc;
-use wasm_bindgen::JsCast as _;
+use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, HtmlInputElement, KeyboardEvent};
 use yew::prelude::*;
+
+/// Listens for an event on the window, using the handler from the component's first render.
+#[hook]
+pub(super) fn use_window_event<E, F>(name: &'static str, handler: F)
+where
+    E: JsCast + 'static,
+    F: Fn(&E) + 'static,
+{
+    use_effect_with((), move |()| {
+        let options = EventListenerOptions::enable_prevent_default();
+        let listener = web_sys::window().map(|window| {
+            EventListener::new_with_options(&window, name, options, move |event| {
+                if let Some(event) = event.dyn_ref() {
+                    handler(event);
+                }
+            })
+        });
+        move || drop(listener)
+    });
+}
 
 /// Applies the theme. Without the attribute, the style sheet follows the system setting.
 #[hook]
@@ -25,17 +45,12 @@ pub(super) fn use_theme(theme: Theme) {
 #[hook]
 pub(super) fn use_popstate(act: &Callback<Command>) {
     let act = act.clone();
-    use_effect_with((), move |()| {
-        let listener = web_sys::window().map(|window| {
-            EventListener::new(&window, "popstate", move |_| {
-                if let Some(draft) = web::session::entry_draft() {
-                    act.emit(Command::OpenDraft(Box::new(draft)));
-                } else if let Some(link) = web::url::parse().link {
-                    act.emit(Command::OpenLink(link));
-                }
-            })
-        });
-        move || drop(listener)
+    use_window_event("popstate", move |_: &Event| {
+        if let Some(draft) = web::session::entry_draft() {
+            act.emit(Command::OpenDraft(Box::new(draft)));
+        } else if let Some(link) = web::url::parse().link {
+            act.emit(Command::OpenLink(link));
+        }
     });
 }
 
@@ -119,23 +134,16 @@ impl Followed {
 #[hook]
 pub(super) fn use_undo_keys(act: &Callback<Command>) {
     let act = act.clone();
-    use_effect_with((), move |()| {
-        let page = web::document();
-        let listener = page.map(|document| {
-            let options = gloo_events::EventListenerOptions::enable_prevent_default();
-            EventListener::new_with_options(&document, "keydown", options, move |event| {
-                let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
-                if let Some(command) = undo_key(event) {
-                    event.prevent_default();
-                    let field =
-                        event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
-                    // A field that is left shows the value that it has.
-                    let _ = field.filter(|it| it.matches(NUMBER) == Ok(true)).map(|it| it.blur());
-                    act.emit(command);
-                }
-            })
-        });
-        move || drop(listener)
+    use_window_event("keydown", move |event: &KeyboardEvent| {
+        let Some(command) = undo_key(event) else { return };
+        event.prevent_default();
+        // A focused field would keep showing the typed text.
+        if let Some(field) = event.target_dyn_into::<HtmlInputElement>()
+            && field.matches(NUMBER) == Ok(true)
+        {
+            let _ = field.blur();
+        }
+        act.emit(command);
     });
 }
 
@@ -193,17 +201,10 @@ pub(super) fn use_card_focus(panels: &PanelState, edits_text: bool) {
 /// Whether a media query matches, kept up to date.
 #[hook]
 pub(super) fn use_media(query: &'static str) -> bool {
-    let holds = use_state_eq(|| super::media(query));
-    {
-        let holds = holds.clone();
-        use_effect_with((), move |()| {
-            let listener = web_sys::window().map(|window| {
-                EventListener::new(&window, "resize", move |_| holds.set(super::media(query)))
-            });
-            move || drop(listener)
-        });
-    }
-    *holds
+    let matches = use_state_eq(|| super::media(query));
+    let setter = matches.setter();
+    use_window_event("resize", move |_: &Event| setter.set(super::media(query)));
+    *matches
 }
 
 /// The scenario as a download: file name and address.

@@ -1,10 +1,9 @@
 //! The `postMessage` protocol between a frame and its parent, as described in `docs/embedding.md`.
 
 use crate::app::{App, Command, TaskState, Theme};
-use crate::ui::page::effects::use_settled;
+use crate::ui::page::effects::{use_settled, use_window_event};
 use crate::ui::page::size::ResizeListener;
 use crate::web;
-use gloo_events::EventListener;
 use js_sys::{JSON, Object, Reflect};
 use leaseline::setting::Word as _;
 use serde::{Deserialize, Serialize};
@@ -66,27 +65,25 @@ pub(super) fn use_parent(app: &App, act: &Callback<Command>) {
     };
     let (act, latest) = (act.clone(), use_mut_ref(|| change.clone()));
     latest.replace(change.clone());
-    use_effect_with((), move |()| {
-        let messages = parent().and(web_sys::window()).map(|window| {
-            EventListener::new(&window, "message", move |event| match receive(event) {
-                Some(Incoming::Ping) => {
-                    // The parent will resize the frame to fit the content (see `page.css`).
-                    web::set_root_data("height", Some("own"));
-                    post(&Outgoing::Pong);
-                    post_height();
-                    post(&latest.borrow());
-                }
-                Some(Incoming::Set { theme }) => {
-                    if let Some(theme) = Theme::from_format_word(&theme) {
-                        act.emit(Command::SetTheme(theme));
-                    }
-                }
-                None => {}
-            })
-        });
+    use_window_event("message", move |event: &Event| match receive(event) {
+        Some(Incoming::Ping) => {
+            // The parent will resize the frame to fit the content (see `page.css`).
+            web::set_root_data("height", Some("own"));
+            post(&Outgoing::Pong);
+            post_height();
+            post(&latest.borrow());
+        }
+        Some(Incoming::Set { theme }) => {
+            if let Some(theme) = Theme::from_format_word(&theme) {
+                act.emit(Command::SetTheme(theme));
+            }
+        }
+        None => {}
+    });
+    use_effect_with((), |()| {
         let resizes = parent().and_then(|_| ResizeListener::new(&web::mount()?, post_height));
         post(&Outgoing::Ready);
-        move || drop((messages, resizes))
+        move || drop(resizes)
     });
     use_effect_with(change, post);
 }

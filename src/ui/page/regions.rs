@@ -1,9 +1,9 @@
 //! F6 leads from one part of the page to the next, as it does in other programs with several.
 
+use crate::ui::page::effects::use_window_event;
 use crate::web;
-use gloo_events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast as _;
-use web_sys::{Document, Element, HtmlElement, KeyboardEvent};
+use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
 /// The parts, in the order in which they are read.
@@ -24,23 +24,16 @@ const STOPS: &str = "a[href],button:not([disabled]),select,input,summary,[tabind
 /// Listens to F6, and with Shift back, everywhere on the page.
 #[hook]
 pub(super) fn use_regions() {
-    use_effect_with((), |()| {
-        let page = web::document();
-        let listener = page.map(|page| {
-            let options = EventListenerOptions::enable_prevent_default();
-            EventListener::new_with_options(&page.clone(), "keydown", options, move |event| {
-                let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
-                if event.key() == "F6" && go_on(&page, event.shift_key()).is_some() {
-                    event.prevent_default();
-                }
-            })
-        });
-        move || drop(listener)
+    use_window_event("keydown", |event: &KeyboardEvent| {
+        if event.key() == "F6" && focus_next(event.shift_key()).is_some() {
+            event.prevent_default();
+        }
     });
 }
 
-/// Gives the focus to the next part that is there; none: the page has no such parts.
-fn go_on(page: &Document, back: bool) -> Option<()> {
+/// Focuses the next or previous region. Returns `None` if the page has no regions.
+fn focus_next(back: bool) -> Option<()> {
+    let page = web::document()?;
     let parts = PARTS.iter().filter_map(|part| page.query_selector(part).ok().flatten());
     let stops: Vec<(Element, HtmlElement)> =
         parts.filter_map(|part| Some((part.clone(), first_stop(&part)?))).collect();
