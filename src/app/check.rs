@@ -1,8 +1,8 @@
 //! The scenario as a check that can be kept: with what it comes to now as its expectation.
 
 use crate::app::Version;
+use leaseline::property::Protection;
 use leaseline::scenario::write_outcome;
-use serde_json::json;
 
 impl Version {
     /// The scenario's text with its present outcome in `expect`. A protected design is to stay so: every
@@ -10,8 +10,8 @@ impl Version {
     pub fn as_check(&self, is_protected: bool) -> Option<String> {
         let mut value = self.written();
         if is_protected {
-            let expect = value.as_object_mut()?.entry("expect").or_insert_with(|| json!({}));
-            expect["protected"] = json!({ "moves": 1 });
+            let protection = Protection { moves: Some(1), ..Protection::default() };
+            value["expect"]["protected"] = serde_json::to_value(protection).ok()?;
         }
         // What is displayed runs, so all that can fail is that the file becomes too long.
         write_outcome(&serde_json::to_string_pretty(&value).ok()?).ok()
