@@ -2,8 +2,7 @@
 //!
 //!     cargo run --example embeds -- https://a.example/v1/
 
-use leaseline_web::app::snippet::{HEIGHT, LinkTarget, Snippet, Tool};
-use leaseline_web::app::{Settings, Ui};
+use leaseline_web::{HEIGHT, LinkTarget, Settings, Snippet, Tool, Ui};
 use serde_json::{Map, Value};
 
 fn main() {

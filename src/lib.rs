@@ -3,9 +3,14 @@
 //! `app` holds the state and needs no browser, `web` connects it to the URL, the session history
 //! and storage, and `ui` renders it with Yew.
 
-pub mod app;
-pub mod ui;
-pub mod web;
+mod app;
+mod ui;
+mod web;
+
+// Used by the build scripts.
+pub use app::snippet::{HEIGHT, LinkTarget, Snippet, Tool};
+pub use app::{Settings, Ui};
+pub use ui::lesson::first_step;
 
 /// Mounts the page.
 ///

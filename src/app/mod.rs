@@ -46,30 +46,34 @@ mod version;
 mod viewport;
 pub mod words;
 
-pub use additions::*;
-pub use address::*;
-pub use causal_links::*;
+pub use additions::additions;
+pub use address::{Address, Theme};
+pub use address::{Settings, Ui};
+pub use causal_links::CausalLinks;
 pub use checklist::Advice;
-pub use command::*;
-pub use compare::*;
+pub use command::{Command, Direction};
+pub use compare::{Compared, differing};
 pub use design::{MapAxes, MapSpot, SafetyMap, pause_limit};
 pub use draft::{Draft, Navigation};
 pub use edit::{Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, ValueEdit};
-pub use event::*;
-pub use group::*;
-pub use history::*;
-pub use lesson::*;
-pub use lesson_field::*;
-pub use other_runs::*;
-pub use panels::*;
-pub use playback::*;
-pub use run::*;
-pub use selection::*;
+pub use event::EventKind;
+pub use group::{
+    PERCENT, after_checks, cost_of_reading, meaning, move_transfer, remove_transfer, set_speed,
+    ways_to_read, with_election_timeout,
+};
+pub use lesson::{LESSONS, LessonCommand, OpenLesson, TaskState, marked};
+pub use lesson_field::{FieldValue, TaskField};
+pub use panels::{Card, Compare, Detail, Embed, Filter, PanelState, Refusal};
+pub use playback::{Playback, Speed};
+pub use run::{Run, Shown};
+pub use selection::{
+    Selection, edit_of, editable_processes, item_span, process_name, process_to_disturb,
+};
 pub use source::{Problem, Source as SourceText};
-pub use state::*;
-pub use status::*;
+pub use state::App;
+pub use status::announcement;
 pub use systems::Replay;
-pub use version::{Source, Version, gallery_titles};
+pub use version::{Version, gallery_titles};
 
 /// The page with a scenario of the gallery.
 #[cfg(test)]

@@ -1,7 +1,8 @@
 //! A run's history on random runs: it agrees with the monitors, which see each record once and
 //! store nothing, and the page's event table tells what the report says.
 
-use crate::app::{Decided, Run};
+use crate::app::Run;
+use crate::app::event::Decided;
 use leaseline::id::ProcessId;
 use leaseline::kernel::Thread;
 use leaseline::protocol::Outcome;

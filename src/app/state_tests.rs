@@ -1,6 +1,6 @@
 //! What commands do to the page's state.
 
-use crate::app::edit::{PauseEdit, PauseRef, default_pause};
+use crate::app::edit::{PauseEdit, PauseRef, new_pause};
 use crate::app::{
     Address, App, Command, Direction, Draft, Edit, LessonCommand, OpenLesson, Selection, Settings,
     Ui,
@@ -9,6 +9,7 @@ use leaseline::id::ResourceNo;
 use leaseline::property::Verdict;
 use leaseline::protocol::Ttl;
 use leaseline::resource::Check;
+use leaseline::scenario::Scenario;
 use leaseline::time::{Duration, Instant, TimeRange};
 use proptest::prelude::*;
 
@@ -263,7 +264,7 @@ fn edit() -> impl Strategy<Value = Edit> {
         }),
         pause().prop_map(Edit::RemovePause),
         (0usize..3, millis.clone()).prop_map(|(client, start)| {
-            Edit::AddPause { client, pause: default_pause(at(start), Duration::from_seconds(1)) }
+            Edit::AddPause { client, pause: new_pause(&Scenario::default(), at(start)) }
         }),
         (1u64..60).prop_map(|ttl| Edit::Ttl(Ttl::After(Duration::from_seconds(ttl)))),
         any::<bool>().prop_map(Edit::Fencing),

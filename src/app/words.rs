@@ -7,7 +7,11 @@ use leaseline::scenario::PauseCause;
 use leaseline::setting::Value;
 use leaseline::time::{Duration, Instant, LocalTime};
 
-pub use leaseline::trace::words::*;
+use leaseline::trace::words::pause_cause;
+pub use leaseline::trace::words::{
+    EventWords, TimeFormat, activity, capitalized, duration, heading, list, lower_first, process,
+    request, service_heading, session, time_of_day, token_of, typeset,
+};
 
 /// What a clock shows, and how far that is from true time if it differs.
 pub fn reading(shows: LocalTime, at: Instant) -> (String, Option<String>) {

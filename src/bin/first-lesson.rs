@@ -3,7 +3,7 @@
 //! The build inlines it in `index.html`, so visitors can read while the WebAssembly loads.
 
 use leaseline_draw::part::text_of;
-use leaseline_web::ui::lesson::first_step;
+use leaseline_web::first_step;
 
 fn main() {
     println!("{}", text_of((), |()| first_step()));

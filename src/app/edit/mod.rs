@@ -13,8 +13,8 @@ mod system;
 mod value;
 
 pub use fault::{FaultEdit, fault_time};
-pub use message::{MessageEdit, MessageFaults, faults};
-pub use pause::{MIN_PAUSE, PauseEdit, PauseRef, default_pause, new_pause};
+pub use message::{MessageEdit, faults};
+pub use pause::{MIN_PAUSE, PauseEdit, PauseRef, new_pause};
 pub use step::{WorkBefore, work_before};
 pub(crate) use system::hands_out_tokens;
 pub use value::{Key, Path, ValueEdit};

@@ -72,7 +72,7 @@ impl PauseEdit {
 }
 
 /// A new pause: a garbage collection.
-pub fn default_pause(at: Instant, length: Duration) -> Pause {
+fn default_pause(at: Instant, length: Duration) -> Pause {
     Pause {
         start: PauseStart::At(at),
         length,

@@ -1,8 +1,5 @@
 //! Controls: menus, fields, switches and the bars that hold them.
 
-// The fields are the properties of its parts; their names say what they are.
-#![allow(missing_docs)]
-
 mod compare;
 mod cut_off;
 mod design;

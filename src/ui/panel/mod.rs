@@ -1,8 +1,5 @@
 //! What the page says about a run.
 
-// The fields are the properties of its parts; their names say what they are.
-#![allow(missing_docs)]
-
 mod button;
 mod code;
 mod events;
