@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 /// One thing that can be added.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Addition {
+pub(crate) struct Addition {
     /// Its name for tests: `pause B`, `crash`.
     pub word: String,
     /// What the menu says.
@@ -38,7 +38,7 @@ const REPLICA_FAULTS: [(&str, &str); 2] =
 
 /// Another client, a pause for each client or replica, faults of the selected one (or of the first), and
 /// faults of the lock service or of the group.
-pub fn additions(app: &App, at: Instant) -> Vec<Addition> {
+pub(crate) fn additions(app: &App, at: Instant) -> Vec<Addition> {
     let scenario = app.scenario();
     let selected = process_to_disturb(app.selection(), scenario);
     let name = process_name(scenario, selected);

@@ -46,7 +46,7 @@ pub struct Settings {
 
 /// What an address asks for. Values that are not understood are ignored.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Address {
+pub(crate) struct Address {
     /// The link behind `#`, if there is one. It takes precedence over the query.
     pub link: Option<String>,
     /// The gallery scenario's name.
@@ -90,13 +90,13 @@ impl Theme {
 
 impl Address {
     /// Whether it says what to show, and not only how.
-    pub fn names_something(&self) -> bool {
+    pub(crate) fn names_something(&self) -> bool {
         let names = [&self.link, &self.scenario, &self.variant];
         names.iter().any(|name| name.is_some()) || self.lesson.is_some() || self.at.is_some()
     }
 
     /// Reads a query, given a function that looks up its values.
-    pub fn read(query: impl Fn(&str) -> Option<String>) -> Self {
+    pub(crate) fn read(query: impl Fn(&str) -> Option<String>) -> Self {
         fn word<T: Word + Default>(text: Option<String>) -> T {
             text.and_then(|text| T::from_format_word(&text)).unwrap_or_default()
         }

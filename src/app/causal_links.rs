@@ -6,7 +6,7 @@ use leaseline::trace::{Record, Trace, What};
 
 /// The causes and effects of one record.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct CausalLinks {
+pub(crate) struct CausalLinks {
     /// Its cause, the cause of that, and so on.
     pub causes: Vec<RecordNo>,
     /// Its direct and indirect effects, in order of time.
@@ -15,7 +15,7 @@ pub struct CausalLinks {
 
 impl CausalLinks {
     /// Finds the causes and effects of a record.
-    pub fn new(trace: &Trace, of: RecordNo) -> Self {
+    pub(crate) fn new(trace: &Trace, of: RecordNo) -> Self {
         let mut links = Self::default();
         let causes = causes(trace);
         let mut open: Vec<RecordNo> =

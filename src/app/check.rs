@@ -7,7 +7,7 @@ use leaseline::scenario::write_outcome;
 impl Version {
     /// The scenario's text with its present outcome in `expect`. A protected design is to stay so: every
     /// single disturbance is tried again whenever the check runs.
-    pub fn as_check(&self, is_protected: bool) -> Option<String> {
+    pub(crate) fn as_check(&self, is_protected: bool) -> Option<String> {
         let mut value = self.written();
         if is_protected {
             let protection = Protection { moves: Some(1), ..Protection::default() };
@@ -18,7 +18,7 @@ impl Version {
     }
 
     /// What its file is called, without the ending.
-    pub fn file_name(&self) -> String {
+    pub(crate) fn file_name(&self) -> String {
         if let Some(name) = &self.source.name {
             return name.clone();
         }

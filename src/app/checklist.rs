@@ -12,7 +12,7 @@ use leaseline::trace::history::{Operation, PauseSpan};
 
 /// A piece of advice, whether the scenario follows it, and what shows that.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Advice {
+pub(crate) struct Advice {
     /// What to do.
     pub advice: &'static str,
     /// Whether the scenario does it.
@@ -25,7 +25,7 @@ pub struct Advice {
 
 impl Shown {
     /// The five pieces of advice, in the order in which they help.
-    pub fn checklist(&self) -> Vec<Advice> {
+    pub(crate) fn checklist(&self) -> Vec<Advice> {
         vec![self.fenced(), self.long_ttl(), self.stops_in_time(), self.cancels(), self.relies_on()]
     }
 

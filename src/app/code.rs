@@ -17,7 +17,7 @@ const MOST: usize = 14;
 
 /// One process in code.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Code {
+pub(crate) struct Code {
     /// Whose code.
     pub title: String,
     /// Its lines.
@@ -26,7 +26,7 @@ pub struct Code {
 
 /// One line of code.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Line {
+pub(crate) struct Line {
     /// The code.
     pub text: String,
     /// The values in it, where it is being executed.
@@ -34,7 +34,7 @@ pub struct Line {
 }
 
 /// The code of the lock service, of the client that acts, and of each resource.
-pub fn code(run: &Run, at: Instant) -> Vec<Code> {
+pub(crate) fn code(run: &Run, at: Instant) -> Vec<Code> {
     let run_info = &run.plan.run_info;
     let events = run.events();
     let now = events.passed(at).checked_sub(1).map(|place| &events.steps[place]);

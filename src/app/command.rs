@@ -13,7 +13,7 @@ use leaseline_draw::view::Folding;
 
 /// A command to the page. Pointer, keys, menus, links and tests all use these.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Command {
+pub(crate) enum Command {
     /// Shows a gallery scenario, by its name.
     SelectScenario(String),
     /// Shows a variant of the scenario, or the scenario itself.
@@ -89,7 +89,7 @@ pub enum Command {
 
 /// Which way to step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Direction {
+pub(crate) enum Direction {
     /// Towards the beginning.
     Back,
     /// Towards the end.

@@ -11,7 +11,7 @@ use leaseline_draw::Shared;
 
 /// Another run, drawn below the one on display and in outlines inside it.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Compared {
+pub(crate) struct Compared {
     /// What it is.
     pub title: String,
     /// The run.
@@ -20,7 +20,7 @@ pub struct Compared {
 
 impl OpenDocument {
     /// What the run on display can be compared with, with the menu's words for it.
-    pub fn comparisons(&self) -> Vec<(Compare, String)> {
+    pub(crate) fn comparisons(&self) -> Vec<(Compare, String)> {
         let version = self.version();
         let mut all = vec![(Compare::Nothing, "nothing".to_owned())];
         if let Some(on) = self.shown().fencing() {
@@ -44,7 +44,7 @@ impl OpenDocument {
     }
 
     /// The run to draw below.
-    pub fn compared(&self, compare: &Compare) -> Option<Compared> {
+    pub(crate) fn compared(&self, compare: &Compare) -> Option<Compared> {
         let (_, title) = self.comparisons().into_iter().find(|(it, _)| it == compare)?;
         let scenario = match compare {
             Compare::Nothing => return None,
@@ -63,7 +63,7 @@ impl OpenDocument {
 
 /// The operations of each run that went another way than in the other one, or that the other one
 /// has not; by the place in the report's list of writes.
-pub fn differing(one: &Report, other: &Report) -> (Vec<usize>, Vec<usize>) {
+pub(crate) fn differing(one: &Report, other: &Report) -> (Vec<usize>, Vec<usize>) {
     let [one, other] = [one, other].map(|report| &report.history.writes[..]);
     (only_in(one, other), only_in(other, one))
 }

@@ -12,7 +12,7 @@ use std::rc::Rc;
 ///
 /// Every scenario in it compiles. Methods that return an error leave it unchanged.
 #[derive(Clone, Debug)]
-pub struct OpenDocument {
+pub(crate) struct OpenDocument {
     version: Version,
     history: Rc<History<Version>>,
     preview: Option<Preview>,
@@ -37,7 +37,7 @@ impl OpenDocument {
     }
 
     /// Returns the committed version, which excludes the edit in progress.
-    pub fn version(&self) -> &Version {
+    pub(crate) fn version(&self) -> &Version {
         &self.version
     }
 
@@ -51,22 +51,22 @@ impl OpenDocument {
     }
 
     /// Describes the latest change in one sentence.
-    pub fn last_change(&self) -> &str {
+    pub(crate) fn last_change(&self) -> &str {
         &self.last_change
     }
 
     /// Returns `true` if the committed version has been edited.
-    pub fn is_edited(&self) -> bool {
+    pub(crate) fn is_edited(&self) -> bool {
         self.version.edited
     }
 
     /// Returns `true` if an edit is in progress.
-    pub fn is_previewing(&self) -> bool {
+    pub(crate) fn is_previewing(&self) -> bool {
         self.preview.is_some()
     }
 
     /// Returns `true` if the edit in progress is a pointer drag.
-    pub fn is_dragging(&self) -> bool {
+    pub(crate) fn is_dragging(&self) -> bool {
         self.preview.as_ref().is_some_and(|preview| preview.is_drag)
     }
 
@@ -76,12 +76,12 @@ impl OpenDocument {
     }
 
     /// Returns `true` if there is a change to undo.
-    pub fn can_undo(&self) -> bool {
+    pub(crate) fn can_undo(&self) -> bool {
         self.history.can_undo() || self.is_previewing()
     }
 
     /// Returns `true` if there is a change to redo.
-    pub fn can_redo(&self) -> bool {
+    pub(crate) fn can_redo(&self) -> bool {
         self.history.can_redo()
     }
 

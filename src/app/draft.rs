@@ -16,7 +16,7 @@ use std::rc::Rc;
 /// The keys must stay stable: browsers hold drafts from earlier releases, and `index.html` reads
 /// them to choose its placeholder.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Draft {
+pub(crate) struct Draft {
     #[serde(rename = "draft")]
     format_version: u32,
     /// The name of the gallery scenario, in the workbench.
@@ -35,14 +35,14 @@ pub struct Draft {
 
 impl Draft {
     /// Captures the state on display, including the edit in progress.
-    pub fn new(app: &App) -> Self {
+    pub(crate) fn new(app: &App) -> Self {
         let version = app.document.version();
         let is_edited = version.edited || version.scenario != *app.scenario();
         Self::with_edits(app, is_edited.then_some(app.scenario()))
     }
 
     /// Captures the state without the edit in progress.
-    pub fn committed(app: &App) -> Self {
+    pub(crate) fn committed(app: &App) -> Self {
         let version = app.document.version();
         Self::with_edits(app, version.edited.then_some(&version.scenario))
     }
@@ -113,7 +113,7 @@ impl App {
     /// 2. The target of the URL.
     /// 3. `latest`, the most recent draft from any tab.
     /// 4. The first lesson.
-    pub fn visit(address: &Address, entry: Option<&Draft>, latest: Option<&Draft>) -> Self {
+    pub(crate) fn visit(address: &Address, entry: Option<&Draft>, latest: Option<&Draft>) -> Self {
         let mut app = Self::new(address);
         let draft = match (entry, latest) {
             _ if address.settings.embedded() => None,
@@ -139,7 +139,7 @@ impl App {
 
 /// The effect of a state change on the browser's session history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Navigation {
+pub(crate) enum Navigation {
     /// Another scenario, variant or lesson step was opened and gets a new entry.
     Push,
     /// The current entry was edited.
@@ -148,7 +148,7 @@ pub enum Navigation {
 
 impl Navigation {
     /// Classifies a change. Returns `None` if there is nothing to save, or a drag is unfinished.
-    pub fn between(before: &App, after: &App) -> Option<Self> {
+    pub(crate) fn between(before: &App, after: &App) -> Option<Self> {
         let step = |app: &App| app.lesson().map(OpenLesson::address);
         let (old, new) = (before.document.version(), after.document.version());
         if !old.is_of_same_document(new) || step(before) != step(after) {

@@ -15,7 +15,7 @@ use std::ops::Range;
 
 /// One thing that happened to one process, in words.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Row {
+pub(crate) struct Row {
     /// When.
     pub at: Instant,
     /// To whom.
@@ -64,7 +64,7 @@ word_enums! {
 
 /// Everything that happened at one instant: one step of the playhead.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Event {
+pub(crate) struct Event {
     /// When.
     pub at: Instant,
     /// The rows about it.
@@ -73,7 +73,7 @@ pub struct Event {
 
 /// A run's rows and the steps they make.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Events {
+pub(crate) struct Events {
     /// What happened, in order.
     pub rows: Vec<Row>,
     /// By instant.
@@ -82,7 +82,7 @@ pub struct Events {
 
 impl Events {
     /// Tells a run.
-    pub fn new(run_info: &RunInfo, trace: &Trace, report: &Report) -> Self {
+    pub(crate) fn new(run_info: &RunInfo, trace: &Trace, report: &Report) -> Self {
         let words =
             EventWords { run_info, history: &report.history, time: words::TimeFormat::instant };
         let groups = trace.records.chunk_by(|a, b| a.at == b.at && a.process == b.process);
@@ -104,7 +104,7 @@ impl Events {
     }
 
     /// The same with one row for requests that are refused in a row, as the drawing folds them.
-    pub fn folded(&self, run_info: &RunInfo, trace: &Trace, report: &Report) -> Self {
+    pub(crate) fn folded(&self, run_info: &RunInfo, trace: &Trace, report: &Report) -> Self {
         let folds = Folds::new(trace, report, Folding::Repeats);
         let mut told = Vec::new();
         let fold = |row: &Row| {
@@ -130,28 +130,28 @@ impl Events {
     }
 
     /// The row that tells of a record.
-    pub fn row_of(&self, record: RecordNo) -> Option<&Row> {
+    pub(crate) fn row_of(&self, record: RecordNo) -> Option<&Row> {
         self.rows.iter().find(|row| row.records.0 <= record && record <= row.records.1)
     }
 
     /// How many steps lie at or before that instant.
-    pub fn passed(&self, at: Instant) -> usize {
+    pub(crate) fn passed(&self, at: Instant) -> usize {
         self.steps.partition_point(|step| step.at <= at)
     }
 
     /// The instant of the next step after, if any.
-    pub fn next(&self, at: Instant) -> Option<Instant> {
+    pub(crate) fn next(&self, at: Instant) -> Option<Instant> {
         self.steps.get(self.passed(at)).map(|step| step.at)
     }
 
     /// The instant of the nearest step before, if any.
-    pub fn previous(&self, at: Instant) -> Option<Instant> {
+    pub(crate) fn previous(&self, at: Instant) -> Option<Instant> {
         let before = self.steps.partition_point(|step| step.at < at);
         before.checked_sub(1).map(|place| self.steps[place].at)
     }
 
     /// What happens at that instant, or what happened last before it.
-    pub fn sentence(&self, at: Instant) -> String {
+    pub(crate) fn sentence(&self, at: Instant) -> String {
         let Some(step) = self.passed(at).checked_sub(1).map(|place| &self.steps[place]) else {
             return "Nothing has happened yet".to_owned();
         };

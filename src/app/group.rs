@@ -11,13 +11,13 @@ use leaseline_draw::view::gesture::Speed;
 use serde_json::Value;
 
 /// The run in each way to read; none without a group.
-pub fn ways_to_read(shown: &Shown) -> Vec<(ReadMode, Run)> {
+pub(crate) fn ways_to_read(shown: &Shown) -> Vec<(ReadMode, Run)> {
     let all = shown.scenario.in_every_way_to_read().into_iter();
     all.filter_map(|(mode, scenario)| Some((mode, Run::of(&scenario).ok()?))).collect()
 }
 
 /// What the last read of a run cost: how many rounds of messages among replicas, and how long it took.
-pub fn cost_of_reading(run: &Run) -> Option<String> {
+pub(crate) fn cost_of_reading(run: &Run) -> Option<String> {
     let group = run.report.history.group.as_ref()?;
     let read = group.reads().next_back()?;
     // The sentence above it may be about the read of another client.
@@ -33,7 +33,7 @@ pub fn cost_of_reading(run: &Run) -> Option<String> {
 
 /// The scenario with another election timeout. How long each replica waits at first goes with it, because
 /// nobody waits for less than that.
-pub fn with_election_timeout(shown: &Shown, new: Duration) -> Scenario {
+pub(crate) fn with_election_timeout(shown: &Shown, new: Duration) -> Scenario {
     let mut scenario = Scenario::clone(&shown.scenario);
     let old = shown.plan().coordinator.raft().map_or(new, |group| group.election_timeout);
     if let Some(group) = &mut scenario.group {
@@ -48,10 +48,10 @@ pub fn with_election_timeout(shown: &Shown, new: Duration) -> Scenario {
 }
 
 /// How many parts per million one per cent is.
-pub const PERCENT: i32 = 10_000;
+pub(crate) const PERCENT: i32 = 10_000;
 
 /// Sets a speed to so many per cent.
-pub fn set_speed(speed: Speed, percent: i32) -> Edit {
+pub(crate) fn set_speed(speed: Speed, percent: i32) -> Edit {
     Edit::Value(path_of(speed), ValueEdit::Put((percent * PERCENT).into()))
 }
 
@@ -61,13 +61,13 @@ fn path_of_transfer(place: usize) -> Path {
 }
 
 /// Lets a leader hand over at another time.
-pub fn move_transfer(place: usize, at: Instant) -> Edit {
+pub(crate) fn move_transfer(place: usize, at: Instant) -> Edit {
     let at = at.min(Instant::ZERO + HORIZON).to_string();
     Edit::Value(path_of_transfer(place).key("at"), ValueEdit::Put(at.into()))
 }
 
 /// Removes a leader's handing over.
-pub fn remove_transfer(place: usize) -> Edit {
+pub(crate) fn remove_transfer(place: usize) -> Edit {
     Edit::Value(path_of_transfer(place), ValueEdit::Remove)
 }
 
@@ -109,7 +109,7 @@ pub(super) fn group_said(scenario: &Scenario, path: &Path, value: &Value) -> Opt
 
 /// When a replica would have just checked its lease for a read, and not yet answered, if nothing held it
 /// up. A pause that begins there is the one that can make an answer stale.
-pub fn after_checks(shown: &Shown, replica: ProcessId) -> Vec<Instant> {
+pub(crate) fn after_checks(shown: &Shown, replica: ProcessId) -> Vec<Instant> {
     let Some(group) = shown.plan().coordinator.raft() else { return Vec::new() };
     let messages = shown.run().report.history.messages.iter();
     let reads = messages
@@ -119,7 +119,7 @@ pub fn after_checks(shown: &Shown, replica: ProcessId) -> Vec<Instant> {
 }
 
 /// What a way to read means, for somebody who does not know its name.
-pub const fn meaning(mode: ReadMode) -> &'static str {
+pub(crate) const fn meaning(mode: ReadMode) -> &'static str {
     match mode {
         ReadMode::ReadIndex => {
             "The leader asks a majority whether it still leads, and then answers."

@@ -1,11 +1,11 @@
 //! Undo and redo.
 
 /// How many changes can be undone.
-pub const MAX_UNDO: usize = 1000;
+pub(crate) const MAX_UNDO: usize = 1000;
 
 /// The states before each change, and the states that were undone. The newest is last in both.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct History<T> {
+pub(crate) struct History<T> {
     undo: Vec<T>,
     redo: Vec<T>,
     /// Whether changes older than those in `undo` were dropped.
@@ -20,7 +20,7 @@ impl<T> Default for History<T> {
 
 impl<T> History<T> {
     /// Records the state before a change. Undone changes can no longer be redone.
-    pub fn record(&mut self, before: T) {
+    pub(crate) fn record(&mut self, before: T) {
         if self.undo.len() == MAX_UNDO {
             self.undo.remove(0);
             self.is_cut = true;
@@ -31,37 +31,37 @@ impl<T> History<T> {
 
     /// Undoes the newest change: replaces `now` by the state before it. Returns whether there was
     /// one.
-    pub fn undo(&mut self, now: &mut T) -> bool {
+    pub(crate) fn undo(&mut self, now: &mut T) -> bool {
         Self::exchange(&mut self.undo, &mut self.redo, now)
     }
 
     /// Redoes the change that was undone last. Returns whether there was one.
-    pub fn redo(&mut self, now: &mut T) -> bool {
+    pub(crate) fn redo(&mut self, now: &mut T) -> bool {
         Self::exchange(&mut self.redo, &mut self.undo, now)
     }
 
     /// The state before the newest change.
-    pub fn before(&self) -> Option<&T> {
+    pub(crate) fn before(&self) -> Option<&T> {
         self.undo.last()
     }
 
     /// The states before each change, the newest first.
-    pub fn past(&self) -> impl Iterator<Item = &T> {
+    pub(crate) fn past(&self) -> impl Iterator<Item = &T> {
         self.undo.iter().rev()
     }
 
     /// Whether there were changes that can no longer be undone.
-    pub fn is_cut(&self) -> bool {
+    pub(crate) fn is_cut(&self) -> bool {
         self.is_cut
     }
 
     /// Whether there is something to undo.
-    pub fn can_undo(&self) -> bool {
+    pub(crate) fn can_undo(&self) -> bool {
         !self.undo.is_empty()
     }
 
     /// Whether there is something to redo.
-    pub fn can_redo(&self) -> bool {
+    pub(crate) fn can_redo(&self) -> bool {
         !self.redo.is_empty()
     }
 

@@ -15,7 +15,7 @@ use serde_json::Value;
 use std::rc::Rc;
 
 /// The gallery's scenarios that have a lesson, in the order in which they teach.
-pub const LESSONS: [&str; 9] = [
+pub(crate) const LESSONS: [&str; 9] = [
     "two-holders",
     "crashed-holder",
     "renew-every-third",
@@ -29,7 +29,7 @@ pub const LESSONS: [&str; 9] = [
 
 /// What can be done in a lesson.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum LessonCommand {
+pub(crate) enum LessonCommand {
     /// Opens a lesson of the gallery, or that of the scenario on display, at a step counted from 0.
     Open(Option<String>, usize),
     /// Goes to a step, counted from 0.
@@ -50,7 +50,7 @@ pub enum LessonCommand {
 
 /// A lesson that is open.
 #[derive(Clone, Debug)]
-pub struct OpenLesson {
+pub(crate) struct OpenLesson {
     /// The document that tells it.
     pub(crate) source: Rc<Source>,
     /// The step on display, counted from 0.
@@ -84,7 +84,7 @@ pub(crate) struct StepProgress {
 
 /// How far a task is.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct TaskState {
+pub(crate) struct TaskState {
     /// What the run must come to, and whether it does.
     pub checks: Vec<(String, bool)>,
     /// What the run comes to, as a sentence.
@@ -92,7 +92,7 @@ pub struct TaskState {
 }
 
 /// A name for a lesson's step, as an address has it: the scenario's name, and the step from 1.
-pub type LessonPlace = (String, usize);
+pub(crate) type LessonPlace = (String, usize);
 
 impl OpenLesson {
     pub(crate) fn new(source: Rc<Source>, place: usize) -> Option<Self> {
@@ -112,95 +112,95 @@ impl OpenLesson {
     }
 
     /// All steps.
-    pub fn steps(&self) -> &[LessonStep] {
+    pub(crate) fn steps(&self) -> &[LessonStep] {
         self.source.document.lesson.as_ref().map_or(&[], |lesson| &lesson.steps)
     }
 
     /// The step on display.
-    pub fn step(&self) -> &LessonStep {
+    pub(crate) fn step(&self) -> &LessonStep {
         &self.steps()[self.place]
     }
 
     /// Its place, counted from 0.
-    pub fn place(&self) -> usize {
+    pub(crate) fn place(&self) -> usize {
         self.place
     }
 
     /// Whether a frame leads to the step before: course notes can begin with any step.
-    pub fn goes_back_in_frame(&self) -> bool {
+    pub(crate) fn goes_back_in_frame(&self) -> bool {
         self.place > self.first
     }
 
     /// The question that the lesson answers.
-    pub fn title(&self) -> &str {
+    pub(crate) fn title(&self) -> &str {
         &self.source.document.scenario.title
     }
 
     /// Its place among the gallery's lessons, counted from 0.
-    pub fn number(&self) -> Option<usize> {
+    pub(crate) fn number(&self) -> Option<usize> {
         LESSONS.iter().position(|name| self.source.name.as_deref() == Some(name))
     }
 
     /// The lesson's name, if it is in the gallery, and the step on display, from 1.
-    pub fn address(&self) -> (Option<String>, usize) {
+    pub(crate) fn address(&self) -> (Option<String>, usize) {
         (self.source.name.clone(), self.place + 1)
     }
 
     /// What rows of the drawing are called, by the name of the process.
-    pub fn rows(&self) -> &[(String, String)] {
+    pub(crate) fn rows(&self) -> &[(String, String)] {
         self.source.document.lesson.as_ref().map_or(&[], |lesson| &lesson.rows)
     }
 
     /// Whether the hint is shown.
-    pub fn shows_hint(&self) -> bool {
+    pub(crate) fn shows_hint(&self) -> bool {
         self.done[self.place].hint
     }
 
     /// Until when the drawing shows what happens; none: to the end.
-    pub fn now(&self) -> Option<Instant> {
+    pub(crate) fn now(&self) -> Option<Instant> {
         self.cut.as_ref().map(|shown| shown.plan().until())
     }
 
     /// The run up to that instant, if something is hidden.
-    pub fn cut(&self) -> Option<&Shared<Shown>> {
+    pub(crate) fn cut(&self) -> Option<&Shared<Shown>> {
         self.cut.as_ref()
     }
 
     /// Where time stood before this step, if it runs on from there.
-    pub fn runs_from(&self) -> Option<Instant> {
+    pub(crate) fn runs_from(&self) -> Option<Instant> {
         self.runs_from
     }
 
     /// Whether a new visit returned to it, and nothing was done since.
-    pub fn is_resumed(&self) -> bool {
+    pub(crate) fn is_resumed(&self) -> bool {
         self.is_resumed
     }
 
     /// What the step's task began with.
-    pub fn original(&self) -> Option<&Shared<Shown>> {
+    pub(crate) fn original(&self) -> Option<&Shared<Shown>> {
         self.original.as_ref()
     }
 
     /// The answers given at the step on display, the newest last.
-    pub fn answers(&self) -> &[usize] {
+    pub(crate) fn answers(&self) -> &[usize] {
         &self.done[self.place].answers
     }
 
     /// The answer whose run is shown.
-    pub fn tried(&self) -> Option<&Answer> {
+    pub(crate) fn tried(&self) -> Option<&Answer> {
         let newest = self.answers().last()?;
         self.step().ask.get(*newest).filter(|answer| answer.variant.is_some())
     }
 
     /// Whether the replies to the step's question stand below its answers. Otherwise an answer leads
     /// to the next step, and the reply stands above that one's text.
-    pub fn replies_here(&self) -> bool {
+    pub(crate) fn replies_here(&self) -> bool {
         self.tried().is_some() || (asks_for_several(self.step()) && !self.answers().is_empty())
     }
 
     /// What was answered to the question before this step, if it was wrong and its reply was not
     /// read yet, and the right answer.
-    pub fn truth(&self) -> Option<(Option<&Answer>, &Answer)> {
+    pub(crate) fn truth(&self) -> Option<(Option<&Answer>, &Answer)> {
         let before = self.place.checked_sub(1)?;
         let step = &self.steps()[before];
         if asks_for_several(step) {
@@ -212,7 +212,7 @@ impl OpenLesson {
     }
 
     /// Whether the answer to the question before was right.
-    pub fn was_right(&self) -> bool {
+    pub(crate) fn was_right(&self) -> bool {
         let before = self.place.checked_sub(1);
         before.is_some_and(|before| {
             let newest = self.done[before].answers.last();
@@ -221,17 +221,17 @@ impl OpenLesson {
     }
 
     /// Whether fencing tokens are drawn: from the first step on that names them.
-    pub fn shows_tokens(&self) -> bool {
+    pub(crate) fn shows_tokens(&self) -> bool {
         self.steps()[..=self.place].iter().any(|step| names(step, &Mark::Tokens))
     }
 
     /// Whether it is drawn what the clients believe.
-    pub fn shows_beliefs(&self) -> bool {
+    pub(crate) fn shows_beliefs(&self) -> bool {
         names(self.step(), &Mark::Beliefs)
     }
 
     /// What the text points at in the drawing, in the order of its numbers.
-    pub fn marks(&self) -> Vec<Mark> {
+    pub(crate) fn marks(&self) -> Vec<Mark> {
         if self.tried().is_some() {
             return Vec::new();
         }
@@ -241,13 +241,13 @@ impl OpenLesson {
     }
 
     /// Which parts of the drawing can be dragged.
-    pub fn handles(&self) -> Vec<(TimelineItem, Part)> {
+    pub(crate) fn handles(&self) -> Vec<(TimelineItem, Part)> {
         let change = self.step().task.iter().flat_map(|task| &task.change);
         change.filter_map(|path| pause_part(path)).collect()
     }
 
     /// What can be changed in a field.
-    pub fn fields(&self, scenario: &Scenario) -> Vec<TaskField> {
+    pub(crate) fn fields(&self, scenario: &Scenario) -> Vec<TaskField> {
         let change = self.step().task.iter().flat_map(|task| &task.change);
         let fields = change.filter(|path| pause_part(path).is_none());
         fields.map(|path| TaskField::new(path, scenario)).collect()
@@ -286,7 +286,7 @@ impl OpenLesson {
 
 impl TaskState {
     /// What a run means for the task of a step, if it has one.
-    pub fn new(step: &LessonStep, run: &Run) -> Option<Self> {
+    pub(crate) fn new(step: &LessonStep, run: &Run) -> Option<Self> {
         let holds = |part: &Expectation| compare(part, &run.report, &run.plan.run_info).is_empty();
         let checks = lesson_checks::checks(&step.task.as_ref()?.expect, run.plan.run_info.time);
         let marks = step.say.iter().flatten().filter_map(marked);
@@ -302,13 +302,13 @@ impl TaskState {
     }
 
     /// Whether the task is solved.
-    pub fn is_solved(&self) -> bool {
+    pub(crate) fn is_solved(&self) -> bool {
         self.checks.iter().all(|(_, holds)| *holds)
     }
 }
 
 /// What a piece of text points at.
-pub fn marked(span: &Span) -> Option<&Mark> {
+pub(crate) fn marked(span: &Span) -> Option<&Mark> {
     match span {
         Span::Mark(_, mark) => Some(mark),
         Span::Text(_) | Span::Term(_) => None,

@@ -8,7 +8,7 @@ use leaseline::time::Duration;
 
 /// A field for one value of the scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct TaskField {
+pub(crate) struct TaskField {
     /// The value's place.
     pub path: Path,
     /// What it is called.
@@ -19,7 +19,7 @@ pub struct TaskField {
 
 /// What a field holds.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum FieldValue {
+pub(crate) enum FieldValue {
     /// A length of time.
     Time(Option<Duration>),
     /// One of a few words, each with what is shown for it.

@@ -9,7 +9,11 @@ use serde_json::Value;
 impl Source {
     /// What a frame must name to show the document's lesson from a step on, counted from 0. Without
     /// its answers, even a lesson of the gallery is in the link.
-    pub fn lesson_target(&self, first: usize, answers: bool) -> Result<LinkTarget, LinkError> {
+    pub(crate) fn lesson_target(
+        &self,
+        first: usize,
+        answers: bool,
+    ) -> Result<LinkTarget, LinkError> {
         if let (Some(name), true) = (&self.name, answers) {
             return Ok(LinkTarget::Lesson((name.clone(), first + 1)));
         }

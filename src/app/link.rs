@@ -32,7 +32,7 @@ impl Version {
     }
 
     /// What an address must name to show this.
-    pub fn link_target(&self) -> Result<LinkTarget, LinkError> {
+    pub(crate) fn link_target(&self) -> Result<LinkTarget, LinkError> {
         match &self.source.name {
             Some(name) if !self.edited => {
                 Ok(LinkTarget::Gallery { name: name.clone(), variant: self.variant.clone() })
@@ -42,13 +42,13 @@ impl Version {
     }
 
     /// The scenario as the text of a file; if it was not edited, as its author wrote it.
-    pub fn text(&self) -> String {
+    pub(crate) fn text(&self) -> String {
         format!("{:#}", self.written())
     }
 
     /// A link that holds the scenario itself, also if it is in the gallery; with its lesson, if it
     /// is somebody's own.
-    pub fn link(&self) -> Result<String, LinkError> {
+    pub(crate) fn link(&self) -> Result<String, LinkError> {
         let as_written = !self.edited && self.variant.is_none();
         match self.own_lesson().filter(|_| as_written) {
             Some(source) => link::encode_lesson(&source.document),
@@ -66,14 +66,14 @@ impl Version {
 impl App {
     /// Whether a shared link has somebody's own lesson in it; none if there is nothing to choose. What
     /// was changed after the lesson was left is a solution, and that is shared by itself.
-    pub fn shares_lesson(&self) -> Option<bool> {
+    pub(crate) fn shares_lesson(&self) -> Option<bool> {
         self.document.version().own_lesson()?;
         let is_solution = self.document.is_edited() && self.left_lesson().is_some();
         Some(self.panels.layout.share_lesson.unwrap_or(!is_solution))
     }
 
     /// The link that is shared.
-    pub fn shared_link(&self) -> Result<String, LinkError> {
+    pub(crate) fn shared_link(&self) -> Result<String, LinkError> {
         let version = self.document.version();
         match self.shares_lesson() {
             None => version.link(),
@@ -85,7 +85,7 @@ impl App {
     }
 
     /// What an address must name to show this. It leads to a lesson's task as its author wrote it.
-    pub fn link_target(&self) -> Result<LinkTarget, LinkError> {
+    pub(crate) fn link_target(&self) -> Result<LinkTarget, LinkError> {
         match self.lesson() {
             None => self.document.version().link_target(),
             Some(lesson) => match lesson.address() {

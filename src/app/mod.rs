@@ -8,15 +8,15 @@ mod address;
 mod causal_links;
 mod check;
 mod checklist;
-pub mod code;
+pub(crate) mod code;
 mod command;
 mod compare;
 mod design;
 mod document;
 mod draft;
-pub mod edit;
+pub(crate) mod edit;
 mod event;
-pub mod form;
+pub(crate) mod form;
 mod group;
 mod history;
 mod lesson;
@@ -33,7 +33,7 @@ mod run;
 #[cfg(test)]
 mod run_tests;
 mod selection;
-pub mod snippet;
+pub(crate) mod snippet;
 #[cfg(test)]
 mod snippet_tests;
 mod source;
@@ -44,36 +44,36 @@ mod status;
 mod systems;
 mod version;
 mod viewport;
-pub mod words;
+pub(crate) mod words;
 
-pub use additions::additions;
-pub use address::{Address, Theme};
+pub(crate) use additions::additions;
+pub(crate) use address::{Address, Theme};
 pub use address::{Settings, Ui};
-pub use causal_links::CausalLinks;
-pub use checklist::Advice;
-pub use command::{Command, Direction};
-pub use compare::{Compared, differing};
-pub use design::{MapAxes, MapSpot, SafetyMap, pause_limit};
-pub use draft::{Draft, Navigation};
-pub use edit::{Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, ValueEdit};
-pub use event::EventKind;
-pub use group::{
+pub(crate) use causal_links::CausalLinks;
+pub(crate) use checklist::Advice;
+pub(crate) use command::{Command, Direction};
+pub(crate) use compare::{Compared, differing};
+pub(crate) use design::{MapAxes, MapSpot, SafetyMap, pause_limit};
+pub(crate) use draft::{Draft, Navigation};
+pub(crate) use edit::{Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, ValueEdit};
+pub(crate) use event::EventKind;
+pub(crate) use group::{
     PERCENT, after_checks, cost_of_reading, meaning, move_transfer, remove_transfer, set_speed,
     ways_to_read, with_election_timeout,
 };
-pub use lesson::{LESSONS, LessonCommand, OpenLesson, TaskState, marked};
-pub use lesson_field::{FieldValue, TaskField};
-pub use panels::{Card, Compare, Detail, Embed, Filter, PanelState, Refusal};
-pub use playback::{Playback, Speed};
-pub use run::{Run, Shown};
-pub use selection::{
+pub(crate) use lesson::{LESSONS, LessonCommand, OpenLesson, TaskState, marked};
+pub(crate) use lesson_field::{FieldValue, TaskField};
+pub(crate) use panels::{Card, Compare, Detail, Embed, Filter, PanelState, Refusal};
+pub(crate) use playback::{Playback, Speed};
+pub(crate) use run::{Run, Shown};
+pub(crate) use selection::{
     Selection, edit_of, editable_processes, item_span, process_name, process_to_disturb,
 };
-pub use source::{Problem, Source as SourceText};
-pub use state::App;
-pub use status::announcement;
-pub use systems::Replay;
-pub use version::{Version, gallery_titles};
+pub(crate) use source::{Problem, Source as SourceText};
+pub(crate) use state::App;
+pub(crate) use status::announcement;
+pub(crate) use systems::Replay;
+pub(crate) use version::{Version, gallery_titles};
 
 /// The page with a scenario of the gallery.
 #[cfg(test)]

@@ -9,7 +9,7 @@ use leaseline_draw::Shared;
 
 /// A run that ended too early.
 #[derive(Debug)]
-pub struct CutOff {
+pub(crate) struct CutOff {
     /// When it ended, and who would still write.
     pub sentence: String,
     /// What lets the run go on.
@@ -18,7 +18,7 @@ pub struct CutOff {
 
 impl Shown {
     /// The run with the fencing switch the other way; none where the switch can change nothing.
-    pub fn what_if(&self) -> Option<&Shared<Run>> {
+    pub(crate) fn what_if(&self) -> Option<&Shared<Run>> {
         let run = || {
             let mut other = Scenario::clone(&self.scenario);
             Edit::Fencing(!self.fencing()?).apply(&mut other).ok()?;
@@ -28,7 +28,7 @@ impl Shown {
     }
 
     /// Whether a longer run of the scenario would bring more writes.
-    pub fn cut_off(&self) -> Option<&CutOff> {
+    pub(crate) fn cut_off(&self) -> Option<&CutOff> {
         self.cut_off.get_or_init(|| self.find_cut_off()).as_ref()
     }
 

@@ -13,7 +13,7 @@ use leaseline::setting::word_enums;
 
 /// The state of everything around the timeline.
 #[derive(Clone, Debug, Default)]
-pub struct Panels {
+pub(crate) struct Panels {
     /// The open panels and their options.
     pub layout: PanelState,
     /// A message that stays until it is dismissed or the scenario changes.
@@ -28,7 +28,7 @@ pub struct Panels {
 
 /// An invalid form value. It stays in its field, next to the error.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Refusal {
+pub(crate) struct Refusal {
     /// The path of the field.
     pub path: Path,
     /// The user's input.
@@ -70,7 +70,7 @@ impl Panels {
 
 /// Which panels are open, and their settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct PanelState {
+pub(crate) struct PanelState {
     /// Whether the list of keys is shown.
     pub help: bool,
     /// Whether single letters and signs are shortcuts.
@@ -103,7 +103,7 @@ pub struct PanelState {
 
 impl PanelState {
     /// The command that makes a change to these.
-    pub fn arrange(&self, change: impl FnOnce(&mut Self)) -> Command {
+    pub(crate) fn arrange(&self, change: impl FnOnce(&mut Self)) -> Command {
         let mut panels = self.clone();
         change(&mut panels);
         Command::SetPanels(panels)
@@ -112,7 +112,7 @@ impl PanelState {
 
 /// What the run on display is compared with.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Compare {
+pub(crate) enum Compare {
     /// No other run.
     Nothing,
     /// The same scenario with the fencing switch the other way.
@@ -125,7 +125,7 @@ pub enum Compare {
 
 /// Which events the table shows.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Filter {
+pub(crate) struct Filter {
     /// Only events of this process.
     pub process: Option<ProcessId>,
     /// Only events of this kind.
@@ -136,7 +136,7 @@ pub struct Filter {
 
 impl Filter {
     /// Whether an event passes the filter.
-    pub fn matches(&self, row: &Row) -> bool {
+    pub(crate) fn matches(&self, row: &Row) -> bool {
         self.process.is_none_or(|process| process == row.process)
             && self.kind.is_none_or(|kind| row.kinds.contains(&kind))
             && row.text.to_ascii_lowercase().contains(&self.text.to_ascii_lowercase())
@@ -145,7 +145,7 @@ impl Filter {
 
 /// A card over the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Card {
+pub(crate) enum Card {
     /// A link to the scenario.
     Share,
     /// A text that embeds it in course notes.
@@ -160,7 +160,7 @@ pub enum Card {
 
 /// For which tool the text for course notes is, and how the frame shows the scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Embed {
+pub(crate) struct Embed {
     /// The tool that the notes are made with.
     pub tool: Tool,
     /// The settings of the frame.

@@ -4,11 +4,11 @@ use leaseline::time::{Duration, Instant};
 
 /// How fast simulated time passes compared with real time, in quarters: 4 is 1×.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Speed(u32);
+pub(crate) struct Speed(u32);
 
 /// Whether the run is being played, and how fast.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Playback {
+pub(crate) struct Playback {
     /// Whether it is being played.
     pub playing: bool,
     /// How fast.
@@ -23,10 +23,10 @@ impl Default for Speed {
 
 impl Speed {
     /// The speeds in the menu.
-    pub const ALL: [Self; 5] = [Self(1), Self(2), Self(4), Self(8), Self(40)];
+    pub(crate) const ALL: [Self; 5] = [Self(1), Self(2), Self(4), Self(8), Self(40)];
 
     /// The menu's label.
-    pub const fn label(self) -> &'static str {
+    pub(crate) const fn label(self) -> &'static str {
         match self.0 {
             1 => "¼×",
             2 => "½×",
@@ -37,13 +37,18 @@ impl Speed {
     }
 
     /// How much simulated time passes in some real time.
-    pub const fn simulated(self, watched: Duration) -> Duration {
+    pub(crate) const fn simulated(self, watched: Duration) -> Duration {
         Duration::from_micros(watched.micros() * self.0 as u64 / 4)
     }
 }
 
 /// The playhead's position after playing for some real time, and whether the run continues.
-pub fn advance(at: Instant, speed: Speed, watched: Duration, until: Instant) -> (Instant, bool) {
+pub(crate) fn advance(
+    at: Instant,
+    speed: Speed,
+    watched: Duration,
+    until: Instant,
+) -> (Instant, bool) {
     let there = at + speed.simulated(watched);
     (there.min(until), there < until)
 }

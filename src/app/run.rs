@@ -13,7 +13,7 @@ use std::rc::Rc;
 
 /// A [`leaseline::Run`] with lazily computed views of it.
 #[derive(Debug)]
-pub struct Run {
+pub(crate) struct Run {
     inner: leaseline::Run,
     events: OnceCell<Events>,
     folded: OnceCell<Events>,
@@ -23,7 +23,7 @@ pub struct Run {
 /// A scenario on display with its run, and other runs that say more about it. Each is made when
 /// first asked for.
 #[derive(Debug)]
-pub struct Shown {
+pub(crate) struct Shown {
     /// The scenario.
     pub scenario: Rc<Scenario>,
     plan: Plan,
@@ -49,32 +49,32 @@ impl Deref for Run {
 
 impl Run {
     /// The events, in the steps in which the playhead moves; computed when first asked for.
-    pub fn events(&self) -> &Events {
+    pub(crate) fn events(&self) -> &Events {
         self.events.get_or_init(|| Events::new(&self.plan.run_info, &self.trace, &self.report))
     }
 
     /// The events as the drawing shows them: with each request, or with those that were refused in a
     /// row as one.
-    pub fn steps(&self, unfolds: bool) -> &Events {
+    pub(crate) fn steps(&self, unfolds: bool) -> &Events {
         let fold = || self.events().folded(&self.plan.run_info, &self.trace, &self.report);
         if unfolds { self.events() } else { self.folded.get_or_init(fold) }
     }
 
     /// Whether there are long stretches in which nothing happens.
-    pub fn has_gaps(&self) -> bool {
+    pub(crate) fn has_gaps(&self) -> bool {
         let find = || !view::quiet(&self.trace, &self.report, self.plan.until()).is_empty();
         *self.has_gaps.get_or_init(find)
     }
 
     /// Compiles and runs a scenario.
-    pub fn of(scenario: &Scenario) -> Result<Self, Errors> {
+    pub(crate) fn of(scenario: &Scenario) -> Result<Self, Errors> {
         scenario.run().map(Self::from)
     }
 }
 
 impl Shown {
     /// Prepares a scenario to be run when first asked for.
-    pub fn new(scenario: Rc<Scenario>) -> Result<Self, Errors> {
+    pub(crate) fn new(scenario: Rc<Scenario>) -> Result<Self, Errors> {
         let scenario::Compiled { plan, warnings, .. } = scenario::compile(&scenario)?;
         Ok(Self::of_plan(scenario, plan, warnings))
     }
@@ -98,12 +98,12 @@ impl Shown {
     }
 
     /// The plan of the run.
-    pub fn plan(&self) -> &Plan {
+    pub(crate) fn plan(&self) -> &Plan {
         &self.plan
     }
 
     /// Its run.
-    pub fn run(&self) -> &Shared<Run> {
+    pub(crate) fn run(&self) -> &Shared<Run> {
         self.run.get_or_init(|| {
             let warnings = self.warnings.clone();
             Shared::new(leaseline::Run { warnings, ..self.plan.clone().run() }.into())
@@ -111,7 +111,7 @@ impl Shown {
     }
 
     /// The TTL of the lock service's leases.
-    pub fn ttl(&self) -> Ttl {
+    pub(crate) fn ttl(&self) -> Ttl {
         let service = &self.scenario.service;
         service.ttl.unwrap_or(service.system.ttl)
     }

@@ -12,7 +12,7 @@ use std::ops::Range;
 
 /// One part of a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Selection {
+pub(crate) enum Selection {
     /// A pause.
     Pause(PauseRef),
     /// A message.
@@ -38,7 +38,7 @@ pub enum Selection {
 
 impl Selection {
     /// Whether the scenario (still) has it.
-    pub fn is_in(self, scenario: &Scenario) -> bool {
+    pub(crate) fn is_in(self, scenario: &Scenario) -> bool {
         match self {
             Self::Pause(pause) => pause.get(scenario).is_some(),
             Self::Message(name) => scenario.clients.len() > name.client.index(),
@@ -54,7 +54,7 @@ impl Selection {
     }
 
     /// The selected pause.
-    pub const fn pause(self) -> Option<PauseRef> {
+    pub(crate) const fn pause(self) -> Option<PauseRef> {
         match self {
             Self::Pause(pause) => Some(pause),
             _ => None,
@@ -62,13 +62,13 @@ impl Selection {
     }
 
     /// The selected handing over.
-    pub fn transfer(self, scenario: &Scenario) -> Option<&Transfer> {
+    pub(crate) fn transfer(self, scenario: &Scenario) -> Option<&Transfer> {
         let Self::Transfer(place) = self else { return None };
         scenario.group.as_ref()?.transfers.get(place)
     }
 
     /// Returns the index of the client or replica that the selection belongs to.
-    pub fn process(self, scenario: &Scenario) -> Option<usize> {
+    pub(crate) fn process(self, scenario: &Scenario) -> Option<usize> {
         let find = |name: &str| {
             editable_processes(scenario).find(|process| process_name(scenario, *process) == name)
         };
@@ -114,7 +114,7 @@ impl Selection {
     }
 
     /// The edit that removes it, if it can be removed.
-    pub fn removal(self) -> Option<Edit> {
+    pub(crate) fn removal(self) -> Option<Edit> {
         match self {
             Self::Pause(pause) => Some(Edit::RemovePause(pause)),
             Self::Fault(place) => Some(Edit::RemoveFault(place)),
@@ -124,7 +124,7 @@ impl Selection {
     }
 
     /// What it is in the timeline; none for a whole row.
-    pub fn item(self) -> Option<TimelineItem> {
+    pub(crate) fn item(self) -> Option<TimelineItem> {
         Some(match self {
             Self::Pause(PauseRef { client, place }) => {
                 TimelineItem::Pause { process: ProcessId(client as u8), place }
@@ -140,7 +140,7 @@ impl Selection {
     }
 
     /// Returns the selection for a process's lane.
-    pub fn row(shown: &Shown, process: ProcessId) -> Self {
+    pub(crate) fn row(shown: &Shown, process: ProcessId) -> Self {
         match shown.plan().run_info.role(process) {
             Role::Resource(resource) => Self::Resource(resource.index()),
             _ if editable_processes(&shown.scenario).contains(&process.index()) => {
@@ -154,12 +154,12 @@ impl Selection {
 /// Returns the indices of the processes that can be selected and paused: clients, then replicas.
 ///
 /// The nodes of a lock service are edited together, as [`Selection::Service`].
-pub fn editable_processes(scenario: &Scenario) -> Range<usize> {
+pub(crate) fn editable_processes(scenario: &Scenario) -> Range<usize> {
     0..scenario.clients.len() + scenario.group.as_ref().map_or(0, |group| group.replicas.len())
 }
 
 /// Returns the name of a client or node, or an empty string if the index is out of range.
-pub fn process_name(scenario: &Scenario, process: usize) -> &str {
+pub(crate) fn process_name(scenario: &Scenario, process: usize) -> &str {
     let clients = scenario.clients.iter().map(|client| client.name.as_str());
     let nodes = scenario.nodes().iter().map(|node| node.name.as_str());
     clients.chain(nodes).nth(process).unwrap_or_default()
@@ -167,7 +167,7 @@ pub fn process_name(scenario: &Scenario, process: usize) -> &str {
 
 /// The process that a new pause or fault is for: that of the selection, or else the first client; in a
 /// group, where pauses of replicas are what matters, the first replica.
-pub fn process_to_disturb(selected: Option<Selection>, scenario: &Scenario) -> usize {
+pub(crate) fn process_to_disturb(selected: Option<Selection>, scenario: &Scenario) -> usize {
     let first = if scenario.group.is_some() { scenario.clients.len() } else { 0 };
     selected.and_then(|selection| selection.process(scenario)).unwrap_or(first)
 }
@@ -189,7 +189,7 @@ impl From<TimelineItem> for Selection {
 
 /// The edit that a gesture makes. It changes only what was moved: a pause that follows a step still
 /// does when its end is dragged.
-pub fn edit_of(part: Part, change: Change) -> Edit {
+pub(crate) fn edit_of(part: Part, change: Change) -> Edit {
     let Change { item, start, length } = change;
     let range = TimeRange::new(start, start + length);
     match item {
@@ -221,7 +221,7 @@ pub fn edit_of(part: Part, change: Change) -> Edit {
 /// The beginning and length of the time span that dragging an item changes. `at` is when a pause or
 /// a step begins in the run, or when a message arrives. The length is what the edit sets: a
 /// message's delay, or the work before a step.
-pub fn item_span(
+pub(crate) fn item_span(
     scenario: &Scenario,
     item: TimelineItem,
     at: Instant,

@@ -65,7 +65,7 @@ pub struct Snippet {
 pub const HEIGHT: u32 = 520;
 
 /// The height for a lesson, whose longest step has a question with four answers.
-pub const LESSON_HEIGHT: u32 = 640;
+pub(crate) const LESSON_HEIGHT: u32 = 640;
 
 impl LinkTarget {
     /// The address of the page with this scenario and these settings.

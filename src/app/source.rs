@@ -5,7 +5,7 @@ use std::ops::Range;
 
 /// A text with its errors.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Source {
+pub(crate) struct Source {
     /// The text.
     pub text: String,
     /// Its errors; empty if it is a valid scenario.
@@ -14,7 +14,7 @@ pub struct Source {
 
 /// One error in a text.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Problem {
+pub(crate) struct Problem {
     /// The line of the text, from 1.
     pub line: usize,
     /// The part of the text with the error, in UTF-16 units, as browsers count.
@@ -25,7 +25,7 @@ pub struct Problem {
 
 impl Source {
     /// Checks a text.
-    pub fn new(text: &str) -> Self {
+    pub(crate) fn new(text: &str) -> Self {
         let mut problems: Vec<Problem> = match Document::parse(text) {
             Ok(_) => Vec::new(),
             Err(errors) => errors.0.iter().map(|error| problem(text, error)).collect(),

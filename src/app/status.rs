@@ -9,7 +9,7 @@ fn happened(run: &Run) -> String {
 }
 
 /// The announcement: what was changed, and the verdict that follows.
-pub fn announcement(change: &str, before: &Run, after: &Run) -> String {
+pub(crate) fn announcement(change: &str, before: &Run, after: &Run) -> String {
     let sentence = happened(after);
     // Of another scenario that says nothing.
     let is_same = before.plan.run_info.names == after.plan.run_info.names;

@@ -13,7 +13,7 @@ use std::rc::Rc;
 
 /// The same clients and pauses with one lock service.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Replay {
+pub(crate) struct Replay {
     /// The lock service.
     pub system: System,
     /// The scenario with it.
@@ -24,7 +24,7 @@ pub struct Replay {
 
 impl Replay {
     /// Runs a scenario with that lock service.
-    pub fn new(scenario: &Scenario, system: System) -> Self {
+    pub(crate) fn new(scenario: &Scenario, system: System) -> Self {
         let mut scenario = scenario.clone();
         // As it is, where nothing changes.
         if scenario.service.system != system {
@@ -57,7 +57,7 @@ impl OpenDocument {
     }
 
     /// If the newest change was another lock service: what has changed beside it, in a sentence.
-    pub fn changed_with_system(&self) -> Option<String> {
+    pub(crate) fn changed_with_system(&self) -> Option<String> {
         let (before, now) = (&self.history().before()?.scenario, &self.version().scenario);
         let is_change = before.service.system != now.service.system
             && before.clients.iter().map(|it| &it.steps).eq(now.clients.iter().map(|it| &it.steps));

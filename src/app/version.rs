@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 /// An author's document, to which "Reset" returns.
 #[derive(Debug)]
-pub struct Source {
+pub(crate) struct Source {
     /// Its name in the gallery; none for a document that was opened.
     pub name: Option<String>,
     /// The document with its variants.
@@ -16,7 +16,7 @@ pub struct Source {
 
 /// A scenario with its origin: one state of the undo history.
 #[derive(Clone, Debug)]
-pub struct Version {
+pub(crate) struct Version {
     /// The author's document behind it.
     pub source: Rc<Source>,
     /// The variant shown, or edited.
@@ -81,7 +81,7 @@ impl Version {
     }
 
     /// The lesson that is told of the scenario on display, as JSON.
-    pub fn lesson_value(&self) -> Option<Value> {
+    pub(crate) fn lesson_value(&self) -> Option<Value> {
         self.lesson_document().get("lesson").cloned()
     }
 
@@ -102,7 +102,7 @@ impl Version {
 
     /// The document whose lesson is told of the scenario on display; none without a lesson, or if an
     /// edit made it wrong.
-    pub fn lesson_source(&self) -> Option<Rc<Source>> {
+    pub(crate) fn lesson_source(&self) -> Option<Rc<Source>> {
         if !self.edited {
             return Some(self.source.clone()).filter(|source| source.document.lesson.is_some());
         }
@@ -126,7 +126,7 @@ impl Version {
 }
 
 /// The gallery: each scenario's name and title.
-pub fn gallery_titles() -> Vec<(&'static str, String)> {
+pub(crate) fn gallery_titles() -> Vec<(&'static str, String)> {
     let title = |json| Document::parse(json).map(|document| document.scenario.title);
     let entries = scenario::gallery().iter();
     entries.map(|entry| (entry.name, title(entry.json).unwrap_or_default())).collect()

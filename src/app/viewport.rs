@@ -10,7 +10,7 @@ use leaseline_draw::view::{Folding, Px, TimeScale, px};
 
 /// The state of the timeline. It is neither saved nor affected by undo.
 #[derive(Clone, Debug)]
-pub struct Viewport {
+pub(crate) struct Viewport {
     /// The end of the run.
     pub end: Instant,
     /// The playhead's position, never past `end`.
@@ -47,13 +47,13 @@ impl Viewport {
     }
 
     /// Returns the visible time range, or `None` if the whole run is visible.
-    pub fn window(&self) -> Option<TimeRange> {
+    pub(crate) fn window(&self) -> Option<TimeRange> {
         let window = self.window.filter(|window| window.from < self.end)?;
         Some(TimeRange::new(window.from, window.to.min(self.end)))
     }
 
     /// Returns `true` if some repeated requests are drawn individually.
-    pub fn unfolds(&self) -> bool {
+    pub(crate) fn unfolds(&self) -> bool {
         self.folding != Folding::Repeats
     }
 

@@ -8,13 +8,13 @@ use leaseline::setting::Value;
 use leaseline::time::{Duration, Instant, LocalTime};
 
 use leaseline::trace::words::pause_cause;
-pub use leaseline::trace::words::{
-    EventWords, TimeFormat, activity, capitalized, duration, heading, list, lower_first, process,
-    request, service_heading, session, time_of_day, token_of, typeset,
+pub(crate) use leaseline::trace::words::{
+    TimeFormat, activity, capitalized, duration, heading, list, lower_first, process,
+    service_heading, session, time_of_day, token_of, typeset,
 };
 
 /// What a clock shows, and how far that is from true time if it differs.
-pub fn reading(shows: LocalTime, at: Instant) -> (String, Option<String>) {
+pub(crate) fn reading(shows: LocalTime, at: Instant) -> (String, Option<String>) {
     let micros = shows.micros();
     let sign = if micros < 0 { "−" } else { "" };
     let text = format!("{sign}{}", duration(Duration::from_micros(micros.unsigned_abs())));
@@ -25,14 +25,14 @@ pub fn reading(shows: LocalTime, at: Instant) -> (String, Option<String>) {
 }
 
 /// A length of time for screen readers: `2.5 seconds`.
-pub fn spoken(length: Duration) -> String {
+pub(crate) fn spoken(length: Duration) -> String {
     let text = seconds_text(length);
     let unit = if text == "1" { "second" } else { "seconds" };
     format!("{text} {unit}")
 }
 
 /// A length of time as a plain number of seconds, for fields.
-pub fn seconds_text(length: Duration) -> String {
+pub(crate) fn seconds_text(length: Duration) -> String {
     let micros = length.micros();
     let fraction = format!("{:06}", micros % 1_000_000);
     match fraction.trim_end_matches('0') {
@@ -42,7 +42,7 @@ pub fn seconds_text(length: Duration) -> String {
 }
 
 /// What a setting that is left alone means: `default 60 s`.
-pub fn default(value: Value) -> String {
+pub(crate) fn default(value: Value) -> String {
     match value {
         Value::Duration(length) => format!("default {} s", seconds_text(length)),
         value => format!("default {value}"),
@@ -50,7 +50,7 @@ pub fn default(value: Value) -> String {
 }
 
 /// Reads a plain number of seconds, with a point or a comma. Digits below a microsecond are cut off.
-pub fn seconds_from_text(text: &str) -> Option<Duration> {
+pub(crate) fn seconds_from_text(text: &str) -> Option<Duration> {
     let (whole, fraction) = text.trim().split_once(['.', ',']).unwrap_or((text.trim(), ""));
     // Some write a thousand and a half like this, and others one and a half.
     if text.contains(',') && fraction.len() == 3 {
@@ -70,12 +70,12 @@ pub fn seconds_from_text(text: &str) -> Option<Duration> {
 }
 
 /// A pause's cause as people say it.
-pub fn cause(cause: PauseCause) -> &'static str {
+pub(crate) fn cause(cause: PauseCause) -> &'static str {
     pause_cause(cause.word())
 }
 
 /// The new fault of a message, as a sentence.
-pub fn message_edit(name: &str, edit: MessageEdit) -> String {
+pub(crate) fn message_edit(name: &str, edit: MessageEdit) -> String {
     match edit {
         MessageEdit::Delay(Duration::ZERO) => format!("{name} is not delayed."),
         MessageEdit::Delay(by) => format!("{name} is delayed by {}.", duration(by)),
@@ -89,12 +89,12 @@ pub fn message_edit(name: &str, edit: MessageEdit) -> String {
 }
 
 /// How long the work or wait before a step takes, as a sentence.
-pub fn work_before(client: &str, step: u16, length: Duration) -> String {
+pub(crate) fn work_before(client: &str, step: u16, length: Duration) -> String {
     format!("Step {step} of {client} begins {} later than the step before.", duration(length))
 }
 
 /// What a pause freezes.
-pub const fn scope(scope: Thread) -> &'static str {
+pub(crate) const fn scope(scope: Thread) -> &'static str {
     match scope {
         Thread::Any => "whole process",
         Thread::Worker => "worker only",
@@ -103,7 +103,7 @@ pub const fn scope(scope: Thread) -> &'static str {
 }
 
 /// What a resource checks, for a menu.
-pub const fn check(check: Check) -> &'static str {
+pub(crate) const fn check(check: Check) -> &'static str {
     match check {
         Check::None => "Unchecked",
         Check::Token => "Fenced by token",
@@ -117,31 +117,31 @@ pub const fn check(check: Check) -> &'static str {
 }
 
 /// All that a resource checks, as a phrase.
-pub fn checks(checks: &[Check]) -> String {
+pub(crate) fn checks(checks: &[Check]) -> String {
     let names: Vec<&str> = checks.iter().map(|it| check(*it)).collect();
     list(&names)
 }
 
 /// A number in a sentence: a small one is a word.
-pub fn count(count: usize) -> String {
+pub(crate) fn count(count: usize) -> String {
     const WORDS: [&str; 10] =
         ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
     WORDS.get(count).map_or_else(|| count.to_string(), |word| (*word).to_owned())
 }
 
 /// A sentence without the "At 4.2 s" in front, for places that show the instant beside it.
-pub fn without_time(text: &str, at: Instant, time: TimeFormat) -> String {
+pub(crate) fn without_time(text: &str, at: Instant, time: TimeFormat) -> String {
     let lead = format!("At {} ", time.instant(at));
     capitalized(&typeset(text.strip_prefix(lead.as_str()).unwrap_or(text)))
 }
 
 /// What a resource holds, as a program would print it.
-pub fn list_of_texts(texts: &[String]) -> String {
+pub(crate) fn list_of_texts(texts: &[String]) -> String {
     format!("{texts:?}")
 }
 
 /// A pause edit as the status line says it.
-pub fn pause_edit(edit: &PauseEdit, time: TimeFormat) -> String {
+pub(crate) fn pause_edit(edit: &PauseEdit, time: TimeFormat) -> String {
     match edit {
         PauseEdit::Move(at) => format!("starts at {}", time.instant(*at)),
         PauseEdit::Length(length) => format!("lasts {}", duration(*length)),

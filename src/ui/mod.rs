@@ -1,12 +1,12 @@
 //! The Yew components of the page.
 
-pub mod lesson;
-pub mod panel;
+pub(crate) mod lesson;
+pub(crate) mod panel;
 
-pub mod control;
+pub(crate) mod control;
 mod page;
 mod pending;
-pub mod setup;
+pub(crate) mod setup;
 
-pub use page::Page;
-pub use pending::is_idle;
+pub(crate) use page::Page;
+pub(crate) use pending::is_idle;

@@ -25,6 +25,6 @@ impl Drop for Pending {
 }
 
 /// Whether no work is pending.
-pub fn is_idle() -> bool {
+pub(crate) fn is_idle() -> bool {
     PENDING.get() == 0
 }

@@ -4,27 +4,27 @@
 //! treated as empty.
 
 mod panic;
-pub mod session;
-pub mod url;
+pub(crate) mod session;
+pub(crate) mod url;
 
-pub use panic::install_panic_hook;
+pub(crate) use panic::install_panic_hook;
 
 use js_sys::{Function, Object, Promise, Reflect};
 use wasm_bindgen::prelude::*;
 use web_sys::{Document, Element, window};
 
 /// Returns the DOM document.
-pub fn document() -> Option<Document> {
+pub(crate) fn document() -> Option<Document> {
     window()?.document()
 }
 
 /// Returns the element that the page is mounted in.
-pub fn mount() -> Option<Element> {
+pub(crate) fn mount() -> Option<Element> {
     document()?.get_element_by_id("app")
 }
 
 /// Sets or removes a `data-*` attribute of the `<html>` element.
-pub fn set_root_data(name: &str, value: Option<&str>) {
+pub(crate) fn set_root_data(name: &str, value: Option<&str>) {
     let Some(root) = document().and_then(|document| document.document_element()) else { return };
     let name = format!("data-{name}");
     let _ = match value {
@@ -34,7 +34,7 @@ pub fn set_root_data(name: &str, value: Option<&str>) {
 }
 
 /// Removes the prerendered placeholder and signals to tests that the page is ready.
-pub fn show_ready() {
+pub(crate) fn show_ready() {
     if let Some(placeholder) = document().and_then(|page| page.get_element_by_id("first-paint")) {
         placeholder.remove();
     }
@@ -42,7 +42,7 @@ pub fn show_ready() {
 }
 
 /// Installs `window.leaseline.idle()` for tests. Its promise resolves when nothing is pending.
-pub fn install_idle(is_idle: fn() -> bool) {
+pub(crate) fn install_idle(is_idle: fn() -> bool) {
     let Some(window) = window() else { return };
     let idle = Closure::<dyn Fn() -> Promise>::new(move || {
         wasm_bindgen_futures::future_to_promise(async move {

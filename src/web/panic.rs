@@ -6,7 +6,7 @@ use gloo_events::{EventListener, EventListenerOptions};
 use leaseline::scenario;
 
 /// Makes a panic show its message, with links to download the scenario, reload or start over.
-pub fn install_panic_hook() {
+pub(crate) fn install_panic_hook() {
     // Yew would overwrite a hook set with `std::panic::set_hook`.
     yew::set_custom_panic_hook(Box::new(|info| {
         let message = info.to_string();

@@ -41,7 +41,7 @@ thread_local! {
 }
 
 /// Restores the state for this page load.
-pub fn open() -> Shared<App> {
+pub(crate) fn open() -> Shared<App> {
     let latest = read(local_storage(), LATEST);
     let app = Shared::new(App::visit(&url::parse(), entry_draft().as_ref(), latest.as_ref()));
     SAVED.set(Some(app.clone()));
@@ -54,7 +54,7 @@ pub fn open() -> Shared<App> {
 }
 
 /// Returns the draft of the current history entry.
-pub fn entry_draft() -> Option<Draft> {
+pub(crate) fn entry_draft() -> Option<Draft> {
     read(session_storage(), &entry_key())
         .or_else(|| Some(entry()?.draft))
         // Earlier releases stored the bare draft.
@@ -62,7 +62,7 @@ pub fn entry_draft() -> Option<Draft> {
 }
 
 /// Saves a change. Embedded pages store nothing.
-pub fn save(app: &Shared<App>, navigation: Navigation) {
+pub(crate) fn save(app: &Shared<App>, navigation: Navigation) {
     if IS_CLOSED.get() {
         return;
     }
@@ -103,7 +103,7 @@ pub(super) fn close() -> Option<Shared<App>> {
 }
 
 /// Returns `true` if the URL and the history entry are up to date.
-pub fn is_flushed() -> bool {
+pub(crate) fn is_flushed() -> bool {
     PENDING.with_borrow(Option::is_none)
 }
 

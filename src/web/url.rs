@@ -5,7 +5,7 @@ use crate::app::{Address, App};
 use web_sys::{UrlSearchParams, window};
 
 /// Parses the current URL.
-pub fn parse() -> Address {
+pub(crate) fn parse() -> Address {
     let Some(location) = window().map(|window| window.location()) else {
         return Address::default();
     };
@@ -53,7 +53,7 @@ pub(super) fn href() -> String {
 }
 
 /// Returns the URL of the page's directory, with a trailing slash.
-pub fn home() -> String {
+pub(crate) fn home() -> String {
     let href = href();
     let path = href.split(['?', '#']).next().unwrap_or_default();
     path.rsplit_once('/').map_or_else(String::new, |(directory, _)| format!("{directory}/"))

@@ -8,11 +8,11 @@ use leaseline::time::Duration;
 use leaseline::{Answer, Scenario};
 use leaseline_worker::{DesignState, MapRequest};
 
-pub use spot::{MapAxes, MapSpot};
+pub(crate) use spot::{MapAxes, MapSpot};
 
 /// A computed safety map.
 #[derive(Clone, Debug, PartialEq)]
-pub struct SafetyMap {
+pub(crate) struct SafetyMap {
     /// The map's parameters.
     pub request: MapRequest,
     /// The outcomes row by row, shortest pause or delay first.
@@ -20,7 +20,10 @@ pub struct SafetyMap {
 }
 
 /// Returns a pause and its shortest harmful length, if the counterexample merely extends that pause.
-pub fn pause_limit(design: &DesignState, scenario: &Scenario) -> Option<(PauseRef, Duration)> {
+pub(crate) fn pause_limit(
+    design: &DesignState,
+    scenario: &Scenario,
+) -> Option<(PauseRef, Duration)> {
     let example =
         design.counterexample.as_ref().filter(|_| design.answer == Some(Answer::Lucky))?;
     let processes = 0..example.clients.len() + example.nodes().len();

@@ -35,7 +35,7 @@ const LEAST: Duration = Duration::from_millis(100);
 
 /// The scenario in its map.
 #[derive(Clone, Debug)]
-pub struct MapSpot {
+pub(crate) struct MapSpot {
     /// The axes on display, and all that can be chosen.
     pub axes: MapAxes,
     /// All axes that this scenario has.
@@ -51,7 +51,7 @@ pub struct MapSpot {
 
 impl MapSpot {
     /// The place of the scenario on display; none: it has nothing that a map could move.
-    pub fn new(app: &App) -> Option<Self> {
+    pub(crate) fn new(app: &App) -> Option<Self> {
         // Without a lock service, there is no TTL that decides.
         if app.scenario().group.is_some() {
             return None;
@@ -72,7 +72,7 @@ impl MapSpot {
     }
 
     /// The change that leads to a place of the map, in steps of a tenth of a second.
-    pub fn moved_to(&self, (x, y): (f64, f64)) -> Edit {
+    pub(crate) fn moved_to(&self, (x, y): (f64, f64)) -> Edit {
         let along = |share: f64, whole: Duration| {
             let tenths = (share.clamp(0.0, 1.0) * whole.micros() as f64 / 1e5).round();
             Duration::from_millis(tenths as u64 * 100)
@@ -113,7 +113,7 @@ impl MapSpot {
     }
 
     /// The change that leads so many cells to the right and up.
-    pub fn moved_by(&self, (right, up): (f64, f64)) -> Edit {
+    pub(crate) fn moved_by(&self, (right, up): (f64, f64)) -> Edit {
         let (columns, rows) = self.request.size;
         let (x, y) = self.share;
         self.moved_to((x + right / columns as f64, y + up / rows as f64))

@@ -7,7 +7,7 @@ use leaseline::time::{Duration, Instant, TimeRange};
 
 /// What is changed about a fault that happens at an instant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum FaultEdit {
+pub(crate) enum FaultEdit {
     /// Begins at this instant; the length stays.
     Move(Instant),
     /// Lasts this long; none: to the end of the run.
@@ -17,7 +17,7 @@ pub enum FaultEdit {
 }
 
 /// When a fault begins and how long it lasts; none for faults of a message.
-pub fn fault_time(fault: &Fault) -> Option<(Instant, Option<Duration>)> {
+pub(crate) fn fault_time(fault: &Fault) -> Option<(Instant, Option<Duration>)> {
     match fault {
         Fault::Delay { .. } | Fault::Drop { .. } | Fault::Duplicate { .. } => None,
         Fault::Partition { at, length, .. }

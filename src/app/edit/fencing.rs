@@ -19,7 +19,7 @@ fn is_fenced(checks: &Checks) -> bool {
 impl Shown {
     /// The position of the fencing switch: on if all resources that it can change check tokens;
     /// none where it can change nothing, and where there are no tokens to check.
-    pub fn fencing(&self) -> Option<bool> {
+    pub(crate) fn fencing(&self) -> Option<bool> {
         let all = self.plan().resources.iter().map(|it| &it.checks);
         let mut checks = all.filter(|it| can_fence(it)).peekable();
         let on = checks.peek().is_some().then(|| checks.all(is_fenced));
@@ -27,14 +27,14 @@ impl Shown {
     }
 
     /// The first resource that the switch can change.
-    pub fn can_check_tokens(&self) -> Option<&str> {
+    pub(crate) fn can_check_tokens(&self) -> Option<&str> {
         let resources = self.plan().run_info.resources().zip(&self.plan().resources);
         let mut able = resources.filter(|(_, settings)| can_fence(&settings.checks));
         able.next().map(|(resource, _)| self.plan().run_info.name(resource))
     }
 
     /// Why the switch can change nothing, and what helps instead.
-    pub fn why_no_fencing(&self) -> Option<String> {
+    pub(crate) fn why_no_fencing(&self) -> Option<String> {
         let run_info = &self.plan().run_info;
         let (resource, settings) = run_info.resources().zip(&self.plan().resources).next()?;
         let name = words::capitalized(run_info.name(resource));

@@ -7,7 +7,7 @@ use leaseline::time::{Duration, HORIZON};
 
 /// What the network does to one message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum MessageEdit {
+pub(crate) enum MessageEdit {
     /// Takes this much longer than usual.
     Delay(Duration),
     /// Is lost, or not.
@@ -18,7 +18,7 @@ pub enum MessageEdit {
 
 /// The faults of one message.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct MessageFaults {
+pub(crate) struct MessageFaults {
     /// How much longer than usual it takes.
     pub delay: Duration,
     /// Whether it is lost.
@@ -34,7 +34,7 @@ pub(super) fn name(scenario: &Scenario, message: MessageName) -> Option<String> 
 }
 
 /// The faults of a message.
-pub fn faults(scenario: &Scenario, message: MessageName) -> MessageFaults {
+pub(crate) fn faults(scenario: &Scenario, message: MessageName) -> MessageFaults {
     let mut faults = MessageFaults::default();
     let Some(name) = name(scenario, message) else { return faults };
     for fault in &scenario.faults {

@@ -12,12 +12,12 @@ mod step;
 mod system;
 mod value;
 
-pub use fault::{FaultEdit, fault_time};
-pub use message::{MessageEdit, faults};
-pub use pause::{MIN_PAUSE, PauseEdit, PauseRef, new_pause};
-pub use step::{WorkBefore, work_before};
+pub(crate) use fault::{FaultEdit, fault_time};
+pub(crate) use message::{MessageEdit, faults};
+pub(crate) use pause::{MIN_PAUSE, PauseEdit, PauseRef, new_pause};
+pub(crate) use step::{WorkBefore, work_before};
 pub(crate) use system::hands_out_tokens;
-pub use value::{Key, Path, ValueEdit};
+pub(crate) use value::{Path, ValueEdit};
 
 use crate::app::group::group_said;
 use crate::app::{process_name, words};
@@ -31,7 +31,7 @@ use std::rc::Rc;
 
 /// One edit of a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Edit {
+pub(crate) enum Edit {
     /// Changes a pause.
     Pause(PauseRef, PauseEdit),
     /// Adds a pause to a client or to a node.
@@ -80,11 +80,11 @@ pub enum Edit {
 /// Why an edit cannot be made.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
-pub struct Refused(pub String);
+pub(crate) struct Refused(pub String);
 
 impl Edit {
     /// Makes the edit.
-    pub fn apply(&self, scenario: &mut Scenario) -> Result<(), Refused> {
+    pub(crate) fn apply(&self, scenario: &mut Scenario) -> Result<(), Refused> {
         match self {
             Self::Pause(at, edit) => edit.apply(at.find(scenario)?),
             Self::AddPause { client, pause } => {
@@ -121,7 +121,7 @@ impl Edit {
     }
 
     /// What the edit changed, as a sentence.
-    pub fn describe(&self, scenario: &Scenario) -> String {
+    pub(crate) fn describe(&self, scenario: &Scenario) -> String {
         let client = |process| process_name(scenario, process);
         match self {
             Self::Pause(at, edit) => {
@@ -177,7 +177,7 @@ impl Edit {
     }
 
     /// Whether this continues the gesture of another edit: both change the same thing.
-    pub fn continues(&self, other: &Self) -> bool {
+    pub(crate) fn continues(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Pause(one, _), Self::Pause(other, _)) => one == other,
             (Self::Message(one, _), Self::Message(other, _)) => one == other,

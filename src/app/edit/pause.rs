@@ -6,11 +6,11 @@ use leaseline::scenario::{Pause, PauseCause, PauseStart, Scenario};
 use leaseline::time::{Duration, HORIZON, Instant, TimeRange};
 
 /// The shortest pause or fault that the page makes: a shorter one could not be dragged.
-pub const MIN_PAUSE: Duration = Duration::from_millis(10);
+pub(crate) const MIN_PAUSE: Duration = Duration::from_millis(10);
 
 /// Identifies a pause of a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct PauseRef {
+pub(crate) struct PauseRef {
     /// The number of its process in a run: a client's place in the scenario, or that of a node behind
     /// all clients.
     pub client: usize,
@@ -20,7 +20,7 @@ pub struct PauseRef {
 
 /// What is changed about a pause.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum PauseEdit {
+pub(crate) enum PauseEdit {
     /// Starts at this instant; the length stays. It no longer follows a step.
     Move(Instant),
     /// Lasts this long. If it follows a step, it still does.
@@ -44,7 +44,7 @@ impl PauseRef {
     }
 
     /// The pause, if it exists.
-    pub fn get(self, scenario: &Scenario) -> Option<&Pause> {
+    pub(crate) fn get(self, scenario: &Scenario) -> Option<&Pause> {
         scenario.pauses(self.client).get(self.place)
     }
 }
@@ -85,7 +85,7 @@ fn default_pause(at: Instant, length: Duration) -> Pause {
 }
 
 /// A new pause that is long enough to matter in a scenario.
-pub fn new_pause(scenario: &Scenario, at: Instant) -> Pause {
+pub(crate) fn new_pause(scenario: &Scenario, at: Instant) -> Pause {
     let length = match &scenario.group {
         // After that, the others may elect somebody else.
         Some(group) => group.election_timeout.unwrap_or(Duration::from_seconds(1)),

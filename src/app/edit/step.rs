@@ -7,7 +7,7 @@ use leaseline::time::{Duration, HORIZON, Instant};
 
 /// What is directly before a step of a client's program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum WorkBefore {
+pub(crate) enum WorkBefore {
     /// Nothing: it is the first step, and the client starts at this time.
     Start(Duration),
     /// Work or a wait of this length.
@@ -18,7 +18,7 @@ pub enum WorkBefore {
 
 impl WorkBefore {
     /// The length of the work or wait; zero if there is none.
-    pub const fn length(self) -> Duration {
+    pub(crate) const fn length(self) -> Duration {
         match self {
             Self::Start(length) | Self::Work(length) => length,
             Self::Nothing => Duration::ZERO,
@@ -27,7 +27,7 @@ impl WorkBefore {
 }
 
 /// What is directly before a step, which is numbered as in the run.
-pub fn work_before(client: &Client, step: StepNo) -> Option<WorkBefore> {
+pub(crate) fn work_before(client: &Client, step: StepNo) -> Option<WorkBefore> {
     let place = step_place(client, step)?;
     if place == [0] {
         return Some(WorkBefore::Start(client.starts.unwrap_or_default().since(Instant::ZERO)));

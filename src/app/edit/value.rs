@@ -12,11 +12,11 @@ use std::fmt;
 
 /// A place in a scenario's JSON: keys, and numbers for items of lists.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Path(Vec<Key>);
+pub(crate) struct Path(Vec<Key>);
 
 /// One step of a [`Path`].
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Key {
+pub(crate) enum Key {
     /// A key of an object.
     Name(String),
     /// An item of a list.
@@ -25,7 +25,7 @@ pub enum Key {
 
 /// A change at a place.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ValueEdit {
+pub(crate) enum ValueEdit {
     /// Sets the value. Missing objects on the way are created.
     Put(Value),
     /// Removes the key or the item.
@@ -38,12 +38,12 @@ pub enum ValueEdit {
 
 impl Path {
     /// The place under a key.
-    pub fn key(&self, key: &str) -> Self {
+    pub(crate) fn key(&self, key: &str) -> Self {
         self.with(Key::Name(key.to_owned()))
     }
 
     /// An item of the list at this place.
-    pub fn item(&self, place: usize) -> Self {
+    pub(crate) fn item(&self, place: usize) -> Self {
         self.with(Key::Item(place))
     }
 
@@ -63,7 +63,7 @@ impl Path {
     }
 
     /// The value at this place.
-    pub fn get<'a>(&self, value: &'a Value) -> Option<&'a Value> {
+    pub(crate) fn get<'a>(&self, value: &'a Value) -> Option<&'a Value> {
         self.0.iter().try_fold(value, |value, key| match key {
             Key::Name(name) => value.get(name),
             Key::Item(place) => value.get(place),
@@ -71,12 +71,12 @@ impl Path {
     }
 
     /// Returns the schema of the value at this path.
-    pub fn field(&self) -> Field {
+    pub(crate) fn field(&self) -> Field {
         self.0.iter().fold(Field::root(), child)
     }
 
     /// Returns the last component, or `""` if it is not the key of an object.
-    pub fn last_key(&self) -> &str {
+    pub(crate) fn last_key(&self) -> &str {
         match self.0.last() {
             Some(Key::Name(key)) => key,
             _ => "",

@@ -12,12 +12,12 @@ static SCHEMA: LazyLock<Value> = LazyLock::new(|| {
 
 /// The schema of one value in a scenario file.
 #[derive(Clone, Copy, Debug)]
-pub struct Field(&'static Value);
+pub(crate) struct Field(&'static Value);
 
 /// The way a value is edited. It follows from the JSON type, unless the schema sets `x-kind`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum FieldKind {
+pub(crate) enum FieldKind {
     /// A line of text.
     String,
     /// One or more paragraphs.
@@ -54,12 +54,12 @@ pub enum FieldKind {
 
 impl Field {
     /// Returns the schema of a whole file.
-    pub fn root() -> Self {
+    pub(crate) fn root() -> Self {
         Self(&SCHEMA)
     }
 
     /// Returns the name of the field's type, such as `Client`, or `""` if it has none.
-    pub fn type_name(self) -> &'static str {
+    pub(crate) fn type_name(self) -> &'static str {
         self.0["$ref"].as_str().unwrap_or_default().trim_start_matches("#/$defs/")
     }
 
@@ -69,7 +69,7 @@ impl Field {
     }
 
     /// Returns the scalar that can abbreviate this list or object.
-    pub fn short_form(self) -> Option<Self> {
+    pub(crate) fn short_form(self) -> Option<Self> {
         self.get("anyOf").get(0).map(Self)
     }
 
@@ -78,39 +78,39 @@ impl Field {
     }
 
     /// Returns the key that this object's short form stands for.
-    pub fn short_key(self) -> Option<&'static str> {
+    pub(crate) fn short_key(self) -> Option<&'static str> {
         self.short_form().and(self.long_form().get("required")[0].as_str())
     }
 
     /// Returns the keys of an object, in the order of the format.
-    pub fn properties(self) -> impl Iterator<Item = (&'static str, Self)> {
+    pub(crate) fn properties(self) -> impl Iterator<Item = (&'static str, Self)> {
         let properties = self.long_form().get("properties").as_object().into_iter().flatten();
         properties.map(|(key, schema)| (key.as_str(), Self(schema)))
     }
 
     /// Returns the schema of a key. An unknown key is treated as a string.
-    pub fn property(self, key: &str) -> Self {
+    pub(crate) fn property(self, key: &str) -> Self {
         Self(&self.long_form().get("properties")[key])
     }
 
     /// Returns the schema of a list's items.
-    pub fn item(self) -> Self {
+    pub(crate) fn item(self) -> Self {
         Self(self.long_form().get("items"))
     }
 
     /// Returns the allowed strings.
-    pub fn choices(self) -> Vec<&'static str> {
+    pub(crate) fn choices(self) -> Vec<&'static str> {
         self.get("enum").as_array().into_iter().flatten().filter_map(Value::as_str).collect()
     }
 
     /// Returns the keys of which an object must have exactly one.
-    pub fn variants(self) -> Vec<&'static str> {
+    pub(crate) fn variants(self) -> Vec<&'static str> {
         let variants = self.get("oneOf").as_array().into_iter().flatten();
         variants.filter_map(|variant| variant["required"][0].as_str()).collect()
     }
 
     /// Returns the way the value is edited.
-    pub fn kind(self) -> FieldKind {
+    pub(crate) fn kind(self) -> FieldKind {
         let parse = |value: &Value| value.as_str().and_then(|_| FieldKind::deserialize(value).ok());
         match parse(self.get("x-kind")) {
             Some(kind) => kind,
@@ -121,7 +121,7 @@ impl Field {
     }
 
     /// Returns whether the value has a form of its own.
-    pub fn is_nested(self) -> bool {
+    pub(crate) fn is_nested(self) -> bool {
         matches!(self.kind(), FieldKind::Object | FieldKind::Array)
     }
 }

@@ -6,7 +6,7 @@ use leaseline::lease::{FaultEffect, System};
 use serde_json::{Value, json};
 
 /// Returns the noun for a type of the schema.
-pub fn noun(kind: &str) -> String {
+pub(crate) fn noun(kind: &str) -> String {
     match kind {
         "ClockStep" => "clock step",
         "LessonStep" => "step",
@@ -17,7 +17,7 @@ pub fn noun(kind: &str) -> String {
 }
 
 /// An item in a few words: its name, or what it is.
-pub fn item_title(kind: &str, place: usize, value: &Value) -> String {
+pub(crate) fn item_title(kind: &str, place: usize, value: &Value) -> String {
     let text = |key: &str| value.get(key).and_then(Value::as_str);
     if let Some(name) = text("name") {
         return name.to_owned();
@@ -57,13 +57,13 @@ fn beginning(text: &str) -> String {
 }
 
 /// What an object is before anything is changed about it, if it cannot begin with a single key.
-pub fn new_object(kind: &str) -> Option<Value> {
+pub(crate) fn new_object(kind: &str) -> Option<Value> {
     let task = r#"{"expect":{"verdict":"safe"},"change":["/clients/0/pauses/0/for"]}"#;
     (kind == "Task").then(|| from_template(task, ""))
 }
 
 /// Returns the names that a scenario can refer to: clients, then replicas or `service`, then resources.
-pub fn process_names(scenario: &Scenario) -> Vec<String> {
+pub(crate) fn process_names(scenario: &Scenario) -> Vec<String> {
     let clients = scenario.clients.iter().map(|client| client.name.as_str());
     let service = scenario.group.is_none().then_some("service");
     let nodes =
@@ -73,7 +73,7 @@ pub fn process_names(scenario: &Scenario) -> Vec<String> {
 }
 
 /// Returns a new list item of the given schema type that fits the scenario.
-pub fn new_item(kind: &str, scenario: &Scenario) -> Value {
+pub(crate) fn new_item(kind: &str, scenario: &Scenario) -> Value {
     let names = process_names(scenario);
     let client = names.first().map_or("A", String::as_str);
     let replicas = scenario.group.iter().flat_map(|group| &group.replicas);
@@ -114,7 +114,7 @@ fn from_template(template: &str, name: &str) -> Value {
 }
 
 /// Copies an item. A copy of a process gets an unused name.
-pub fn copied(kind: &str, item: &Value, processes: &[String]) -> Value {
+pub(crate) fn copied(kind: &str, item: &Value, processes: &[String]) -> Value {
     let mut copy = item.clone();
     let stem = match kind {
         "Client" | "Node" => "",
@@ -136,7 +136,7 @@ fn free_name(processes: &[String], stem: &str) -> String {
 }
 
 /// A step of that kind before anything is changed about it.
-pub fn new_step(action: &str, client: &str) -> Value {
+pub(crate) fn new_step(action: &str, client: &str) -> Value {
     let payload = match action {
         "work" | "wait" => r#""1s""#,
         "wait_until" => r#""10s""#,
@@ -150,7 +150,7 @@ pub fn new_step(action: &str, client: &str) -> Value {
 }
 
 /// A fault of that kind before anything is changed about it.
-pub fn new_fault(fault: &str, client: &str) -> Value {
+pub(crate) fn new_fault(fault: &str, client: &str) -> Value {
     let template = match fault {
         "delay" => r#"{"delay":{"message":"$.write#1","by":"1s"}}"#,
         "drop" => r#"{"drop":{"message":"$.write#1"}}"#,
@@ -165,7 +165,7 @@ pub fn new_fault(fault: &str, client: &str) -> Value {
 }
 
 /// A fault of the lock service before anything is changed about it.
-pub fn new_service_fault(what: &str) -> Value {
+pub(crate) fn new_service_fault(what: &str) -> Value {
     let effect = System::ALL.iter().find_map(|system| system.fault(what)).map(|it| it.effect);
     let template = match effect {
         Some(FaultEffect::Stall) => r#"{"service":"$","at":"1s","for":"2s"}"#,

@@ -9,14 +9,14 @@ use leaseline::resource::Check;
 use leaseline::scenario::Service;
 use leaseline::setting::{Typed as _, Value};
 
-pub use field::{Field, FieldKind};
-pub use item::{
+pub(crate) use field::{Field, FieldKind};
+pub(crate) use item::{
     copied, item_title, new_fault, new_item, new_object, new_service_fault, new_step, noun,
     process_names,
 };
 
 /// Returns the keys of an object, without the settings of other systems.
-pub fn keys(object: Field, system: System) -> impl Iterator<Item = (&'static str, Field)> {
+pub(crate) fn keys(object: Field, system: System) -> impl Iterator<Item = (&'static str, Field)> {
     object.properties().filter(move |(key, _)| {
         let has_key = |system: &System| system.settings.iter().any(|(own, _)| own.key == *key);
         object.type_name() != "Service" || has_key(&system) || !System::ALL.iter().any(has_key)
@@ -24,12 +24,12 @@ pub fn keys(object: Field, system: System) -> impl Iterator<Item = (&'static str
 }
 
 /// Whether a resource can check that with this lock service: not every store can look at the lock.
-pub fn can_check(system: System, check: Check) -> bool {
+pub(crate) fn can_check(system: System, check: Check) -> bool {
     check != Check::LockKey || system.guards_own_store
 }
 
 /// Returns the default of `key` in the object under `parent`, if it depends on the system.
-pub fn default_text(parent: &str, key: &str, service: &Service) -> Option<String> {
+pub(crate) fn default_text(parent: &str, key: &str, service: &Service) -> Option<String> {
     let system = service.system;
     let value = match parent {
         "lease" => {

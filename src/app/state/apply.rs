@@ -21,7 +21,7 @@ const EMPTY: &str = r#"{
 
 impl App {
     /// Executes a command. Failures are reported in a notice.
-    pub fn apply(&mut self, command: Command) {
+    pub(crate) fn apply(&mut self, command: Command) {
         let Self { document, viewport, panels, .. } = self;
         match command {
             Command::SelectScenario(name) => match Version::gallery(&name) {

@@ -11,12 +11,12 @@ use std::rc::Rc;
 
 impl App {
     /// The lesson that is open.
-    pub fn lesson(&self) -> Option<&OpenLesson> {
+    pub(crate) fn lesson(&self) -> Option<&OpenLesson> {
         self.lesson.as_ref().filter(|lesson| !lesson.is_left)
     }
 
     /// The lesson that was left for the workbench, if the workbench shows the same document.
-    pub fn left_lesson(&self) -> Option<&OpenLesson> {
+    pub(crate) fn left_lesson(&self) -> Option<&OpenLesson> {
         let is_same =
             |lesson: &&OpenLesson| Rc::ptr_eq(&lesson.source, &self.document.version().source);
         self.lesson.as_ref().filter(|lesson| lesson.is_left).filter(is_same)

@@ -21,7 +21,7 @@ use std::rc::Rc;
 /// The document, the viewport and the panels do not refer to each other. [`App::apply`] routes each
 /// command to them and keeps them consistent; components only read them.
 #[derive(Clone, Debug)]
-pub struct App {
+pub(crate) struct App {
     /// The scenario and its undo history.
     pub document: OpenDocument,
     /// The playhead, zoom and selection.
@@ -35,7 +35,7 @@ pub struct App {
 
 impl App {
     /// Opens the target of a URL. If it does not exist, opens the default scenario with a notice.
-    pub fn new(address: &Address) -> Self {
+    pub(crate) fn new(address: &Address) -> Self {
         let mut panels = Panels::default();
         let name = address.scenario.as_deref().unwrap_or(DEFAULT_SCENARIO);
         let mut version = Version::gallery(name).unwrap_or_else(|error| {
@@ -68,17 +68,17 @@ impl App {
     }
 
     /// Returns the scenario on display with its runs.
-    pub fn shown(&self) -> &Shared<Shown> {
+    pub(crate) fn shown(&self) -> &Shared<Shown> {
         self.document.shown()
     }
 
     /// Returns the scenario on display, including the edit in progress.
-    pub fn scenario(&self) -> &Rc<Scenario> {
+    pub(crate) fn scenario(&self) -> &Rc<Scenario> {
         &self.shown().scenario
     }
 
     /// Returns the selected item, unless it has been removed.
-    pub fn selection(&self) -> Option<Selection> {
+    pub(crate) fn selection(&self) -> Option<Selection> {
         self.viewport.selection.filter(|selection| selection.is_in(self.scenario()))
     }
 }

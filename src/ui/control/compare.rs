@@ -5,7 +5,7 @@ use crate::ui::control::{Choice, quiet_menu};
 use yew::prelude::*;
 
 /// One menu for everything that a run can be compared with.
-pub fn compare_menu(app: &App, act: &Callback<Command>) -> Html {
+pub(crate) fn compare_menu(app: &App, act: &Callback<Command>) -> Html {
     let all = app.document.comparisons();
     // Identified by position, because a variant may have any name.
     let choices = all.iter().enumerate().map(|(n, (compare, label))| {

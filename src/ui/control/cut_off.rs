@@ -5,7 +5,7 @@ use leaseline::time::Instant;
 use yew::prelude::*;
 
 /// Says who would still write, with a button that lets the run go on to the end.
-pub fn cut_off(shown: &Shown, act: &Callback<Command>) -> Html {
+pub(crate) fn cut_off(shown: &Shown, act: &Callback<Command>) -> Html {
     let Some(cut_off) = shown.cut_off() else { return Html::default() };
     let (act, edit) = (act.clone(), cut_off.edit.clone());
     let onclick = Callback::from(move |_: MouseEvent| {

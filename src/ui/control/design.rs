@@ -19,7 +19,7 @@ const BROKEN_OFF: &str =
     "Other schedules cannot be tried: the program for it did not load, or it has crashed.";
 
 /// The answer, and what would help. `again` is there if the search has broken off, and begins it anew.
-pub fn design(
+pub(crate) fn design(
     app: &App,
     state: Option<&DesignState>,
     again: Option<&Callback<MouseEvent>>,
@@ -211,7 +211,7 @@ fn fence_row(
 }
 
 /// The usual advice, answered for this scenario; an answer leads to the event that shows it.
-pub fn checklist(shown: &Shared<Shown>, act: &Callback<Command>) -> Html {
+pub(crate) fn checklist(shown: &Shared<Shown>, act: &Callback<Command>) -> Html {
     html! {
         <details class="remedies checklist" data-testid="checklist">
             { part((shown.clone(), act.clone()), advice) }

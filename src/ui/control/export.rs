@@ -20,13 +20,13 @@ const REPOSITORY: &str = env!("CARGO_PKG_REPOSITORY");
 const WIDTH: u32 = 1034;
 
 /// A file of a scenario as an address.
-pub fn download(text: &str) -> String {
+pub(crate) fn download(text: &str) -> String {
     format!("data:application/json,{}", js_sys::encode_uri_component(text))
 }
 
 /// Pictures of the run on display, and the scenario's file: its name and its address as a
 /// download.
-pub fn export_card(
+pub(crate) fn export_card(
     app: &App,
     answer: Option<Answer>,
     file: &(AttrValue, AttrValue),

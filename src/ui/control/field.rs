@@ -10,7 +10,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// What [`time_field`] shows.
-pub struct TimeField {
+pub(crate) struct TimeField {
     pub label: AttrValue,
     pub testid: &'static str,
     /// The current value; none: `placeholder` is shown instead.
@@ -29,12 +29,12 @@ pub struct TimeField {
 
 impl TimeField {
     /// A field with this label; `testid` is its name for tests.
-    pub fn new(label: &'static str, testid: &'static str, value: Option<Duration>) -> Self {
+    pub(crate) fn new(label: &'static str, testid: &'static str, value: Option<Duration>) -> Self {
         Self { label: label.into(), testid, value, ..Self::default() }
     }
 
     /// A field for an instant.
-    pub fn of_instant(
+    pub(crate) fn of_instant(
         label: &'static str,
         testid: &'static str,
         value: Option<Instant>,
@@ -63,7 +63,7 @@ impl Default for TimeField {
 /// A field for a number of seconds. `onpreview` gets each number while it is being changed. What
 /// is typed stays as typed until the field is left; a number that is not allowed changes nothing,
 /// and the field says what is allowed.
-pub fn time_field(
+pub(crate) fn time_field(
     field: TimeField,
     onpreview: Callback<Duration>,
     act: &Callback<Command>,

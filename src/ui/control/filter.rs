@@ -10,7 +10,11 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// A menu of processes, a menu of kinds, and a text to look for.
-pub fn event_filter(run_info: &RunInfo, panels: &PanelState, act: &Callback<Command>) -> Html {
+pub(crate) fn event_filter(
+    run_info: &RunInfo,
+    panels: &PanelState,
+    act: &Callback<Command>,
+) -> Html {
     let change = |change: fn(&mut Filter, String)| {
         let panels = panels.clone();
         act.reform(move |word| panels.arrange(|panels| change(&mut panels.filter, word)))

@@ -18,7 +18,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// How leaders answer reads, how fast each clock runs, and what the lease allows for.
-pub fn group_fields(app: &App, act: &Callback<Command>) -> Html {
+pub(crate) fn group_fields(app: &App, act: &Callback<Command>) -> Html {
     let Some(group) = app.scenario().group.as_ref().filter(|_| app.settings.edit) else {
         return Html::default();
     };
@@ -77,7 +77,7 @@ fn slider(label: String, speed: Speed, now_ppm: i32, act: &Callback<Command>) ->
 
 /// This schedule with each read mode. The section is no part of what is drawn again by itself: remedies
 /// appear before it, and Yew loses the place where it would have to begin.
-pub fn ways(shown: &Shared<Shown>, act: &Callback<Command>) -> Html {
+pub(crate) fn ways(shown: &Shared<Shown>, act: &Callback<Command>) -> Html {
     // Where leaders write to a resource outside, nobody reads.
     if shown.scenario.group.as_ref().is_none_or(|group| group.writes_to.is_some()) {
         return Html::default();

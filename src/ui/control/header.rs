@@ -23,7 +23,12 @@ const INCIDENTS: &str = " incidents";
 const VARIANT: &str = " variant ";
 
 /// The page's first line. `onpick` gets the file that was picked; `menus` stand beside the name.
-pub fn header(app: &App, act: &Callback<Command>, onpick: Callback<Event>, menus: Html) -> Html {
+pub(crate) fn header(
+    app: &App,
+    act: &Callback<Command>,
+    onpick: Callback<Event>,
+    menus: Html,
+) -> Html {
     let share = (app.panels.layout.card != Some(Card::Share)).then_some(Card::Share);
     let share = app.panels.layout.arrange(|panels| (panels.card, panels.copied) = (share, None));
     html! {
@@ -85,7 +90,7 @@ fn more_menu(app: &App, act: &Callback<Command>, onpick: Callback<Event>) -> Htm
 }
 
 /// Menus for scenario and variant, and a button that discards all edits.
-pub fn scenario_menus((version, act): &(Version, Callback<Command>)) -> Html {
+pub(crate) fn scenario_menus((version, act): &(Version, Callback<Command>)) -> Html {
     let name = version.source.name.clone().unwrap_or_default();
     let mut scenarios = gallery_choices();
     if version.source.name.is_none() {

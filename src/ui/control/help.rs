@@ -27,7 +27,7 @@ const KEYS: [(&[&str], &str); 18] = [
 ];
 
 /// The list of keys, over the page.
-pub fn help(panels: &PanelState, act: &Callback<Command>) -> Html {
+pub(crate) fn help(panels: &PanelState, act: &Callback<Command>) -> Html {
     let switch = panels.arrange(|panels| panels.shortcuts = !panels.shortcuts);
     let close = panels.arrange(|panels| panels.help = false);
     let rows = KEYS.iter().map(|(keys, what)| {

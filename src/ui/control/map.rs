@@ -19,7 +19,7 @@ const PLOT: (f64, f64) = (296.0, 112.0);
 const LEFT: f64 = 30.0;
 
 /// The map; until `known` answers the present question, it shows the cells of the one before.
-pub fn safety_map(
+pub(crate) fn safety_map(
     app: &App,
     known: Option<&Shared<SafetyMap>>,
     design: Option<&DesignState>,

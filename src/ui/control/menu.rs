@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 /// One choice.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Choice {
+pub(crate) struct Choice {
     /// Its value.
     pub value: AttrValue,
     /// Its label.
@@ -18,18 +18,18 @@ pub struct Choice {
 
 impl Choice {
     /// A choice.
-    pub fn new(value: impl Into<AttrValue>, label: impl Into<AttrValue>) -> Self {
+    pub(crate) fn new(value: impl Into<AttrValue>, label: impl Into<AttrValue>) -> Self {
         Self { value: value.into(), label: label.into(), group: AttrValue::default() }
     }
 
     /// The same choice in a group.
-    pub fn in_group(self, group: impl Into<AttrValue>) -> Self {
+    pub(crate) fn in_group(self, group: impl Into<AttrValue>) -> Self {
         Self { group: group.into(), ..self }
     }
 }
 
 /// A menu with a label in front of it. `onchoose` gets the value of what was chosen.
-pub fn menu(
+pub(crate) fn menu(
     label: impl Into<AttrValue>,
     testid: &'static str,
     value: &str,
@@ -40,7 +40,7 @@ pub fn menu(
 }
 
 /// A menu of all values that have words; `name` gives the labels.
-pub fn word_menu<T: Word>(
+pub(crate) fn word_menu<T: Word>(
     label: impl Into<AttrValue>,
     testid: &'static str,
     value: T,
@@ -51,7 +51,7 @@ pub fn word_menu<T: Word>(
 }
 
 /// As [`word_menu`], without the values that mean nothing here.
-pub fn some_words_menu<T: Word>(
+pub(crate) fn some_words_menu<T: Word>(
     label: impl Into<AttrValue>,
     testid: &'static str,
     (value, has_meaning): (T, impl Fn(T) -> bool),
@@ -69,7 +69,7 @@ pub fn some_words_menu<T: Word>(
 }
 
 /// A menu whose label only screen readers read.
-pub fn quiet_menu(
+pub(crate) fn quiet_menu(
     label: impl Into<AttrValue>,
     testid: &'static str,
     value: &str,
@@ -81,7 +81,7 @@ pub fn quiet_menu(
 
 /// Passes on what is chosen in a menu. The browser changes the menu by itself, but the choice may be
 /// refused. So this resets it to `value`; if the choice is accepted, the next drawing shows it.
-pub fn choosing(value: &str, onchoose: impl Fn(String) + 'static) -> Callback<Event> {
+pub(crate) fn choosing(value: &str, onchoose: impl Fn(String) + 'static) -> Callback<Event> {
     let value = value.to_owned();
     Callback::from(move |event: Event| {
         let select = event.target_unchecked_into::<HtmlSelectElement>();

@@ -17,7 +17,7 @@ use yew::prelude::*;
 const LESSON: &str = "lesson";
 
 /// The card with a link to the scenario. `home` is the page's address, ending in `/`.
-pub fn share_card(app: &App, home: &str, act: &Callback<Command>) -> Html {
+pub(crate) fn share_card(app: &App, home: &str, act: &Callback<Command>) -> Html {
     let children = match app.shared_link() {
         Err(error) => {
             html! { <p data-testid="copy-result">{ capitalized(&error.to_string()) }{ "." }</p> }
@@ -56,7 +56,7 @@ fn with_lesson(panels: &PanelState, with: bool, act: &Callback<Command>) -> Html
 }
 
 /// The card with texts that embed the scenario, or its lesson, in course notes.
-pub fn embed_card(app: &App, home: &str, act: &Callback<Command>) -> Html {
+pub(crate) fn embed_card(app: &App, home: &str, act: &Callback<Command>) -> Html {
     let Embed { tool, settings, step, answers, .. } = app.panels.layout.embed;
     // What was changed in a task stays out of the notes.
     let source = match app.lesson() {

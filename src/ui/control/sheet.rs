@@ -5,10 +5,10 @@ use crate::ui::panel::{Picture, click, icon};
 use yew::prelude::*;
 
 /// The id of the button that closes a card: it gets the focus when the card opens.
-pub const CLOSE: &str = "close-card";
+pub(crate) const CLOSE: &str = "close-card";
 
 /// A card over the page. `close` closes it. Escape does, too, because the focus goes to its close button.
-pub fn sheet(
+pub(crate) fn sheet(
     title: &'static str,
     testid: &'static str,
     act: &Callback<Command>,

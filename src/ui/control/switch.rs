@@ -5,7 +5,7 @@ use crate::ui::panel::click;
 use yew::prelude::*;
 
 /// Fencing on or off; where no resource can check tokens, disabled with the reason.
-pub fn fencing_switch(shown: &Shown, act: &Callback<Command>) -> Html {
+pub(crate) fn fencing_switch(shown: &Shown, act: &Callback<Command>) -> Html {
     let position = shown.fencing();
     let on = position.unwrap_or_default();
     let onclick = click(act, Command::Edit(Edit::Fencing(!on)));

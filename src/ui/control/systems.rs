@@ -13,7 +13,7 @@ use yew::prelude::*;
 
 /// What is to be known of the lock service on display. Its text is loaded when the card is there
 /// (`www/system-card.js`).
-pub fn about_system(app: &App, act: &Callback<Command>) -> Html {
+pub(crate) fn about_system(app: &App, act: &Callback<Command>) -> Html {
     if !app.panels.layout.about_system {
         return Html::default();
     }
@@ -36,7 +36,7 @@ pub fn about_system(app: &App, act: &Callback<Command>) -> Html {
 }
 
 /// The run on display with every lock service, as far as they have been run.
-pub fn every_system(app: &App, replays: &[Replay], act: &Callback<Command>) -> Html {
+pub(crate) fn every_system(app: &App, replays: &[Replay], act: &Callback<Command>) -> Html {
     let close = app.panels.layout.arrange(|panels| panels.card = None);
     let now = app.scenario().service.system;
     let left = System::ALL.len() - replays.len();

@@ -9,10 +9,10 @@ use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
 /// The id of the text field.
-pub const TEXT_FIELD: &str = "source-text";
+pub(crate) const TEXT_FIELD: &str = "source-text";
 
 /// The text with its errors.
-pub fn text_card((source, act): &(SourceText, Callback<Command>)) -> Html {
+pub(crate) fn text_card((source, act): &(SourceText, Callback<Command>)) -> Html {
     let SourceText { text, problems } = source;
     let oninput = act.reform(|event: InputEvent| {
         Command::CheckText(event.target_unchecked_into::<HtmlTextAreaElement>().value())

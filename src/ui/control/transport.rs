@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 /// What [`now`] shows.
 #[derive(Clone, PartialEq)]
-pub struct NowProps {
+pub(crate) struct NowProps {
     pub run: Shared<Run>,
     pub playhead: Instant,
     /// The record that is pointed at: its event is shown instead of the last one.
@@ -20,7 +20,7 @@ pub struct NowProps {
 }
 
 /// Buttons that play and step.
-pub fn transport(playing: bool, act: &Callback<Command>) -> Html {
+pub(crate) fn transport(playing: bool, act: &Callback<Command>) -> Html {
     let step = |direction| {
         act.reform(move |event: MouseEvent| match event.shift_key() {
             true => Command::StepThrough(direction),
@@ -37,7 +37,7 @@ pub fn transport(playing: bool, act: &Callback<Command>) -> Html {
 }
 
 /// The event at the playhead.
-pub fn now(props: &NowProps) -> Html {
+pub(crate) fn now(props: &NowProps) -> Html {
     let (events, at) = (props.run.events(), props.playhead);
     let pointed = props.pointed.and_then(|record| events.row_of(record));
     // Time, sentence and number all belong to the highlighted event, or else to the last one.
@@ -55,7 +55,7 @@ pub fn now(props: &NowProps) -> Html {
 }
 
 /// Zooming and panning without a wheel or keys, and how fast the run is played.
-pub fn view_menu(app: &App, act: &Callback<Command>) -> Html {
+pub(crate) fn view_menu(app: &App, act: &Callback<Command>) -> Html {
     let button = |testid: &'static str,
                   label: &'static str,
                   sign: &'static str,
@@ -99,7 +99,7 @@ pub fn view_menu(app: &App, act: &Callback<Command>) -> Html {
 }
 
 /// Plays, and stops playing.
-pub fn play_button(playing: bool, act: &Callback<Command>) -> Html {
+pub(crate) fn play_button(playing: bool, act: &Callback<Command>) -> Html {
     let (label, picture) =
         if playing { ("Stop playing", Picture::PAUSE) } else { ("Play", Picture::PLAY) };
     html! {

@@ -13,7 +13,7 @@ use std::rc::Rc;
 
 /// What a lesson's step wants of the timeline.
 #[derive(Clone, PartialEq)]
-pub struct LessonDrawing {
+pub(crate) struct LessonDrawing {
     /// The whole run. Lanes have the size that it needs, so that nothing moves between steps.
     pub whole: Shared<Shown>,
     /// What comes later is hidden; none: nothing is.
@@ -42,7 +42,7 @@ pub struct LessonDrawing {
 
 impl LessonDrawing {
     /// The drawing of the step on display.
-    pub fn new(lesson: &OpenLesson, whole: &Shared<Shown>, invites: bool) -> Self {
+    pub(crate) fn new(lesson: &OpenLesson, whole: &Shared<Shown>, invites: bool) -> Self {
         Self {
             whole: whole.clone(),
             now: lesson.now(),
@@ -60,12 +60,12 @@ impl LessonDrawing {
     }
 
     /// Whether a part of something can be dragged.
-    pub fn allows(&self, item: TimelineItem, part: Part) -> bool {
+    pub(crate) fn allows(&self, item: TimelineItem, part: Part) -> bool {
         self.handles.contains(&(item, part))
     }
 
     /// Lays out a run over the time of the whole one.
-    pub fn lay_out(&self, run: &Run, layout: &Layout) -> Scene {
+    pub(crate) fn lay_out(&self, run: &Run, layout: &Layout) -> Scene {
         let whole = TimeRange::new(Instant::ZERO, self.whole.plan().until());
         // Where time runs down, a question fits below the drawing.
         let length = Some(300);

@@ -10,7 +10,7 @@ use crate::ui::panel::logo;
 use yew::prelude::*;
 
 /// A lesson in a frame; `timeline` is its drawing, `full_page` the address of the whole page.
-pub fn lesson_frame(
+pub(crate) fn lesson_frame(
     app: &App,
     lesson: &OpenLesson,
     timeline: Html,

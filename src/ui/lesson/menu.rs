@@ -16,7 +16,11 @@ struct MenuProps {
 
 /// A button that opens the list of lessons. The browser opens and closes it. While a lesson is open,
 /// `panels` are given, and it can be presented and embedded from here.
-pub fn lesson_menu(label: String, panels: Option<&PanelState>, act: &Callback<Command>) -> Html {
+pub(crate) fn lesson_menu(
+    label: String,
+    panels: Option<&PanelState>,
+    act: &Callback<Command>,
+) -> Html {
     part(MenuProps { label, panels: panels.cloned(), act: act.clone() }, menu)
 }
 
@@ -66,7 +70,7 @@ fn for_teachers(panels: &PanelState, act: &Callback<Command>) -> Html {
 
 /// A button that opens the lesson of the scenario on display, where it has one, or leads back to the
 /// step at which it was left.
-pub fn lesson_link(app: &App, act: &Callback<Command>) -> Html {
+pub(crate) fn lesson_link(app: &App, act: &Callback<Command>) -> Html {
     let source = &app.document.version().source;
     if source.document.lesson.is_none() {
         return Html::default();

@@ -13,10 +13,10 @@ mod present;
 mod question;
 mod task;
 
-pub use drawing::LessonDrawing;
+pub(crate) use drawing::LessonDrawing;
 pub use first::first_step;
-pub use frame::lesson_frame;
-pub use menu::{lesson_link, lesson_menu};
-pub use page::{lesson_page, use_lesson_focus};
-pub use present::use_clicker;
-pub use task::task_announcement;
+pub(crate) use frame::lesson_frame;
+pub(crate) use menu::{lesson_link, lesson_menu};
+pub(crate) use page::{lesson_page, use_lesson_focus};
+pub(crate) use present::use_clicker;
+pub(crate) use task::task_announcement;

@@ -14,7 +14,7 @@ use yew::prelude::*;
 impl LessonDrawing {
     /// Everything that lies over the timeline. An answer's number answers when it is clicked; the
     /// keyboard has the answers themselves.
-    pub fn overlay(&self, scene: &Scene, run: &Run, act: &Callback<Command>) -> Html {
+    pub(crate) fn overlay(&self, scene: &Scene, run: &Run, act: &Callback<Command>) -> Html {
         let (w, h) = (scene.frame.size.x, scene.frame.size.y);
         let numbers = places(scene, &self.marks, &run.plan.run_info);
         html! {

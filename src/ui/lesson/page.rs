@@ -14,7 +14,7 @@ use yew::prelude::*;
 pub(super) const TEXT: &str = "lesson-text";
 
 /// The page of a lesson; `timeline` is its drawing.
-pub fn lesson_page(
+pub(crate) fn lesson_page(
     app: &App,
     lesson: &OpenLesson,
     timeline: Html,

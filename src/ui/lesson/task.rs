@@ -63,7 +63,7 @@ pub(super) fn outcome(lesson: &OpenLesson, state: &TaskState) -> Html {
 }
 
 /// What a screen reader says after a change.
-pub fn task_announcement(app: &App) -> Option<String> {
+pub(crate) fn task_announcement(app: &App) -> Option<String> {
     let step = app.lesson()?.step();
     let state = TaskState::new(step, app.shown().run())?;
     let rest = if state.is_solved() { step.task.as_ref()?.done.as_deref()? } else { &state.found };

@@ -7,7 +7,7 @@ use leaseline::time::Instant;
 use yew::prelude::*;
 
 /// A click that gives a command.
-pub fn click(act: &Callback<Command>, command: Command) -> Callback<MouseEvent> {
+pub(crate) fn click(act: &Callback<Command>, command: Command) -> Callback<MouseEvent> {
     act.reform(move |_| command.clone())
 }
 
@@ -25,7 +25,7 @@ pub(super) fn show_record(
 }
 
 /// A button that shows only an icon. Without `onclick` it is disabled.
-pub fn icon_button(
+pub(crate) fn icon_button(
     testid: &'static str,
     label: &'static str,
     title: impl Into<Option<&'static str>>,

@@ -7,7 +7,7 @@ use leaseline_draw::Shared;
 use yew::prelude::*;
 
 /// Each process in code, with the executing lines and their values.
-pub fn code_cards((run, at): &(Shared<Run>, Instant)) -> Html {
+pub(crate) fn code_cards((run, at): &(Shared<Run>, Instant)) -> Html {
     code(run, *at).iter().map(card).collect()
 }
 

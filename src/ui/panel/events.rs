@@ -10,7 +10,7 @@ const ROWS: usize = 400;
 
 /// Properties of [`event_table`].
 #[derive(Clone, PartialEq)]
-pub struct EventTableProps {
+pub(crate) struct EventTableProps {
     pub run: Shared<Run>,
     /// Whether requests that were refused in a row have a row each.
     pub unfolds: bool,
@@ -23,7 +23,7 @@ pub struct EventTableProps {
 }
 
 /// Time, process, event, token and decision, row by row, under the controls that say which rows.
-pub fn event_table(props: &EventTableProps, controls: Html) -> Html {
+pub(crate) fn event_table(props: &EventTableProps, controls: Html) -> Html {
     let (run, events) = (&props.run, props.run.steps(props.unfolds));
     let current = props.passed.checked_sub(1).map(|place| events.steps[place].rows.clone());
     let happened = match (&current, props.playing) {

@@ -6,7 +6,7 @@ use leaseline_draw::Shared;
 use yew::prelude::*;
 
 /// The list of findings; each moves the playhead to where it was found.
-pub fn findings((run, act): &(Shared<Run>, Callback<Command>)) -> Html {
+pub(crate) fn findings((run, act): &(Shared<Run>, Callback<Command>)) -> Html {
     let findings = &run.report.findings;
     let items = findings.iter().enumerate().map(|(place, finding)| {
         let onclick = show_record(act, finding.at, finding.records.last().copied());

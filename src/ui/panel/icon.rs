@@ -5,40 +5,43 @@ use yew::prelude::*;
 
 /// An icon of 16 by 16: its outline, and its filled parts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Picture(&'static str, &'static str);
+pub(crate) struct Picture(&'static str, &'static str);
 
 impl Picture {
-    pub const UNDO: Self = Self("M6 3.5 3 6.5l3 3M3.2 6.5h6a3.6 3.6 0 0 1 0 7.2H6.5", "");
-    pub const REDO: Self = Self("m10 3.5 3 3-3 3M12.8 6.5h-6a3.6 3.6 0 0 0 0 7.2h2.7", "");
-    pub const EXPORT: Self = Self("M8 2.5v7M5.2 7 8 9.7 10.8 7M3 11.5v2h10v-2", "");
-    pub const SHARE: Self = Self(
+    pub(crate) const UNDO: Self = Self("M6 3.5 3 6.5l3 3M3.2 6.5h6a3.6 3.6 0 0 1 0 7.2H6.5", "");
+    pub(crate) const REDO: Self = Self("m10 3.5 3 3-3 3M12.8 6.5h-6a3.6 3.6 0 0 0 0 7.2h2.7", "");
+    pub(crate) const EXPORT: Self = Self("M8 2.5v7M5.2 7 8 9.7 10.8 7M3 11.5v2h10v-2", "");
+    pub(crate) const SHARE: Self = Self(
         "M7 9.2a2.6 2.6 0 0 0 3.9.2l2-2a2.6 2.6 0 0 0-3.7-3.7l-1 1M9 6.8a2.6 2.6 0 0 0-3.9-.2l-2 2a2.6 2.6 0 0 0 3.7 3.7l1-1",
         "",
     );
-    pub const EMBED: Self = Self("M5.5 4.5 2 8l3.5 3.5M10.5 4.5 14 8l-3.5 3.5", "");
-    pub const OPEN: Self = Self("M8 9.7v-7M5.2 5.3 8 2.5l2.8 2.8M3 11.5v2h10v-2", "");
-    pub const PLAY: Self = Self("", "M5 3.3v9.4L12.5 8z");
-    pub const PAUSE: Self = Self("", "M4.5 3.5h2.6v9H4.5zM8.9 3.5h2.6v9H8.9z");
-    pub const BACK: Self = Self("M4 4v8", "M11 3.8v8.4L5.5 8z");
-    pub const FORWARD: Self = Self("M12 4v8", "M5 3.8v8.4L10.5 8z");
-    pub const COPY: Self = Self("M6 6h7v7H6zM10 6V3H3v7h3", "");
-    pub const UP: Self = Self("M8 13V3.5M4.5 7 8 3.5 11.5 7", "");
-    pub const TEXT: Self = Self("M4 2.5h8v11H4zM6 6h4M6 8.5h4M6 11h2.5", "");
-    pub const PRESENT: Self = Self("M2.5 6V2.5H6M10 2.5h3.5V6M13.5 10v3.5H10M6 13.5H2.5V10", "");
-    pub const DOWN: Self = Self("M4.5 6.5 8 10l3.5-3.5", "");
-    pub const THEME: Self =
+    pub(crate) const EMBED: Self = Self("M5.5 4.5 2 8l3.5 3.5M10.5 4.5 14 8l-3.5 3.5", "");
+    pub(crate) const OPEN: Self = Self("M8 9.7v-7M5.2 5.3 8 2.5l2.8 2.8M3 11.5v2h10v-2", "");
+    pub(crate) const PLAY: Self = Self("", "M5 3.3v9.4L12.5 8z");
+    pub(crate) const PAUSE: Self = Self("", "M4.5 3.5h2.6v9H4.5zM8.9 3.5h2.6v9H8.9z");
+    pub(crate) const BACK: Self = Self("M4 4v8", "M11 3.8v8.4L5.5 8z");
+    pub(crate) const FORWARD: Self = Self("M12 4v8", "M5 3.8v8.4L10.5 8z");
+    pub(crate) const COPY: Self = Self("M6 6h7v7H6zM10 6V3H3v7h3", "");
+    pub(crate) const UP: Self = Self("M8 13V3.5M4.5 7 8 3.5 11.5 7", "");
+    pub(crate) const TEXT: Self = Self("M4 2.5h8v11H4zM6 6h4M6 8.5h4M6 11h2.5", "");
+    pub(crate) const PRESENT: Self =
+        Self("M2.5 6V2.5H6M10 2.5h3.5V6M13.5 10v3.5H10M6 13.5H2.5V10", "");
+    pub(crate) const DOWN: Self = Self("M4.5 6.5 8 10l3.5-3.5", "");
+    pub(crate) const THEME: Self =
         Self("M8 2.5a5.5 5.5 0 1 0 0 11 5.5 5.5 0 1 0 0-11", "M8 2.5a5.5 5.5 0 0 1 0 11z");
-    pub const HELP: Self = Self("M5.6 6a2.4 2.4 0 1 1 3.6 2.1c-.8.5-1.2.9-1.2 1.9M8 12.4v.2", "");
-    pub const MORE: Self = Self("", "M3 6.8h2.4v2.4H3zM6.8 6.8h2.4v2.4H6.8zM10.6 6.8H13v2.4h-2.4z");
-    pub const CLOSE: Self = Self("m4 4 8 8M12 4l-8 8", "");
-    pub const PLUS: Self = Self("M8 3v10M3 8h10", "");
-    pub const BIN: Self =
+    pub(crate) const HELP: Self =
+        Self("M5.6 6a2.4 2.4 0 1 1 3.6 2.1c-.8.5-1.2.9-1.2 1.9M8 12.4v.2", "");
+    pub(crate) const MORE: Self =
+        Self("", "M3 6.8h2.4v2.4H3zM6.8 6.8h2.4v2.4H6.8zM10.6 6.8H13v2.4h-2.4z");
+    pub(crate) const CLOSE: Self = Self("m4 4 8 8M12 4l-8 8", "");
+    pub(crate) const PLUS: Self = Self("M8 3v10M3 8h10", "");
+    pub(crate) const BIN: Self =
         Self("M3 4.5h10M6.5 4.5v-1h3v1M4.5 4.5l.6 8.5h5.8l.6-8.5M7 7v4M9 7v4", "");
-    pub const RESET: Self = Self("M3.5 3v3.5H7M3.7 6.3a5 5 0 1 1-.6 3", "");
+    pub(crate) const RESET: Self = Self("M3.5 3v3.5H7M3.7 6.3a5 5 0 1 1-.6 3", "");
 }
 
 /// An icon as a drawing.
-pub fn icon(Picture(outline, solid): Picture) -> Html {
+pub(crate) fn icon(Picture(outline, solid): Picture) -> Html {
     html! {
         <svg class="icon" viewBox="0 0 16 16" width="16" height="16" aria-hidden="true">
             if !outline.is_empty() { <path d={outline} /> }
@@ -48,7 +51,7 @@ pub fn icon(Picture(outline, solid): Picture) -> Html {
 }
 
 /// The logo: four clients, and one line that orders them.
-pub fn logo() -> Html {
+pub(crate) fn logo() -> Html {
     html! {
         <svg class="logo" viewBox="0 0 20 20" width="20" height="20" aria-hidden="true">
             <path d="M3 18V7.5M7.6 18V7.5M12.3 18V3M17 18V3" />
@@ -58,7 +61,7 @@ pub fn logo() -> Html {
 }
 
 /// The sign of a verdict, in this many pixels. Signs differ in shape, not only in color.
-pub fn verdict_glyph(verdict: property::Verdict, size: u32) -> Html {
+pub(crate) fn verdict_glyph(verdict: property::Verdict, size: u32) -> Html {
     let size = size.to_string();
     let (class, inside) = match verdict {
         property::Verdict::Safe => (

@@ -14,7 +14,7 @@ use yew::prelude::*;
 
 /// Properties of [`state_card`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct StateCardProps {
+pub(crate) struct StateCardProps {
     pub run: Shared<Run>,
     pub at: Instant,
     pub panels: PanelState,
@@ -22,7 +22,7 @@ pub struct StateCardProps {
 }
 
 /// The lock service, each client, each resource: what it knows at that instant.
-pub fn state_card(props: &StateCardProps) -> Html {
+pub(crate) fn state_card(props: &StateCardProps) -> Html {
     let run = &props.run;
     let open = props.panels.clocks;
     let onclick = click(&props.act, props.panels.arrange(|panels| panels.clocks = !open));

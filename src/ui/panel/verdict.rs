@@ -9,12 +9,12 @@ use leaseline_draw::Shared;
 use yew::prelude::*;
 
 /// What happened, in one sentence with its sign.
-pub fn verdict(run: &Shared<Run>) -> Html {
+pub(crate) fn verdict(run: &Shared<Run>) -> Html {
     sentence(run, Some(verdict_glyph(run.report.verdict, 28)))
 }
 
 /// What happened, in one sentence, and for how long nobody could work.
-pub fn outcome(run: &Shared<Run>) -> Html {
+pub(crate) fn outcome(run: &Shared<Run>) -> Html {
     let idle = run.report.metrics.longest_unavailable;
     // A leader without a majority may still answer reads from its lease.
     let who = match run.report.history.group {
@@ -61,7 +61,7 @@ fn first_clause(text: &str) -> usize {
 
 /// What [`why`] shows.
 #[derive(Clone, PartialEq)]
-pub struct WhyProps {
+pub(crate) struct WhyProps {
     pub shown: Shared<Shown>,
     /// The last link that the playhead has reached.
     pub current: Option<usize>,
@@ -71,7 +71,7 @@ pub struct WhyProps {
 }
 
 /// The causal chain. A click on a sentence moves the playhead to its event.
-pub fn why(props: &WhyProps) -> Html {
+pub(crate) fn why(props: &WhyProps) -> Html {
     let (shown, run) = (&props.shown, props.shown.run());
     let n_shown = if props.playing { props.current.map_or(0, |it| it + 1) } else { usize::MAX };
     let links = run.report.chain.iter().enumerate().take(n_shown).map(|(place, link)| {
@@ -117,7 +117,7 @@ fn data(run: &Run) -> impl Iterator<Item = Html> + '_ {
 }
 
 /// What another run of the scenario came to, in a sentence.
-pub fn other_run(condition: &str, testid: &'static str, other: &Run) -> Html {
+pub(crate) fn other_run(condition: &str, testid: &'static str, other: &Run) -> Html {
     // Where no read is answered, nothing is wrong, and nothing works.
     let reads = other.report.history.group.iter().flat_map(|group| group.reads());
     let is_silent = reads.map(|read| read.answered.is_none()).reduce(|all, one| all && one);

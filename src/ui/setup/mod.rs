@@ -14,7 +14,7 @@ use yew::prelude::*;
 
 /// What [`setup`] shows.
 #[derive(Clone, PartialEq)]
-pub struct SetupProps {
+pub(crate) struct SetupProps {
     /// The scenario, without a gesture's preview.
     pub scenario: Rc<Scenario>,
     /// The lesson that is told of it.
@@ -60,7 +60,7 @@ impl Sheet {
 }
 
 /// The scenario as a form.
-pub fn setup(props: &SetupProps) -> Html {
+pub(crate) fn setup(props: &SetupProps) -> Html {
     let scenario = &props.scenario;
     let mut value = scenario::print(scenario);
     if let Some(lesson) = &props.lesson {

@@ -16,7 +16,7 @@ use crate::ui::panel::click;
 use yew::prelude::*;
 
 /// What is selected, its fields, and the menu that adds pauses and faults.
-pub fn strip(app: &App, act: &Callback<Command>) -> Html {
+pub(crate) fn strip(app: &App, act: &Callback<Command>) -> Html {
     let shown = app.shown();
     let fields = match app.selection() {
         Some(Selection::Pause(at)) => pause::fields(shown, act, at),
