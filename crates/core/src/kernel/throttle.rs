@@ -44,10 +44,9 @@ impl Throttle {
         let target = self.elapsed_cpu(now) + left.micros();
         // Subtract one, because a slice includes its end.
         let slices = (target - 1) / self.run;
-        let within = slices * self.period() + target - slices * self.run;
-        let at = self.from + Duration::from_micros(within);
-        if at <= self.until {
-            return at;
+        let elapsed = Duration::from_micros(slices.saturating_mul(self.stall).saturating_add(target));
+        if elapsed <= self.until.since(self.from) {
+            return self.from + elapsed;
         }
         self.until + left.saturating_sub(self.cpu_time(now, self.until))
     }
@@ -205,6 +204,12 @@ mod tests {
         assert_eq!(one.stalled_until(Thread::Worker, at(11)), Some(at(100)));
         assert_eq!(one.stalled_until(Thread::Worker, at(100)), None);
         assert_eq!(one.cpu_time(at(5), at(205)), micros(20));
+    }
+
+    #[test]
+    fn long_work_with_long_stalls_does_not_overflow() {
+        let one = Throttles(vec![throttle(0, 1000, 1, 1 << 40, Thread::Any)]);
+        assert_eq!(one.finishes_at(at(0), micros(1 << 40)), at(999 + (1 << 40)));
     }
 
     #[test]
