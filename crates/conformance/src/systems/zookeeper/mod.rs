@@ -104,7 +104,7 @@ type InSession<T> = Result<Option<T>>;
 
 impl LockClient {
     /// Sends a request within the session, reconnecting if necessary.
-    fn ask<T>(&mut self, request: impl Fn(&mut Session) -> Result<T>) -> InSession<T> {
+    fn request<T>(&mut self, request: impl Fn(&mut Session) -> Result<T>) -> InSession<T> {
         let Some(session) = &mut self.session else { return Ok(None) };
         if let Ok(response) = request(session) {
             return Ok(Some(response));
