@@ -63,7 +63,7 @@ pub fn input(seed: u64, is_valid: impl Fn(&str) -> bool) -> String {
     }
     for remaining in (0..rng.u8(1..12)).rev() {
         let mut mutant = file.clone();
-        mutate(rng, &mut mutant);
+        if rng.u8(..8) == 0 { distort_time(rng, &mut mutant) } else { mutate(rng, &mut mutant) }
         if remaining == 0 || is_valid(&mutant.to_string()) {
             file = mutant;
         }
@@ -117,7 +117,7 @@ fn donor(rng: &mut Rng, context: &str) -> Value {
 fn mutate(rng: &mut Rng, file: &mut Value) {
     let (pointer, _) = pick(rng, descendants(file));
     let context = context(&pointer);
-    let value = file.pointer_mut(&pointer).expect("the pointer comes from this file");
+    let value = at(file, &pointer);
     match (rng.u8(..20), &mut *value) {
         (0, _) => {
             let unrelated = pick(rng, CORPUS.donors.keys());
@@ -152,12 +152,30 @@ fn mutate(rng: &mut Rng, file: &mut Value) {
             // Replace every occurrence, so that references to a renamed process stay valid.
             let old = value.clone();
             for (pointer, _) in descendants(&file.clone()).iter().filter(|(_, v)| **v == old) {
-                *file.pointer_mut(pointer).expect("the pointer comes from this file") = new.clone();
+                *at(file, pointer) = new.clone();
             }
         }
         (_, Value::Bool(flag)) => *flag = !*flag,
         _ => *value = pick(rng, NUMBERS.split(' ')).parse().expect("a JSON number"),
     }
+}
+
+/// Sets many durations to valid extremes, because an overflow usually takes more than one.
+fn distort_time(rng: &mut Rng, file: &mut Value) {
+    let one_in = rng.u8(1..6);
+    for (pointer, value) in descendants(&file.clone()) {
+        if value.as_str().is_some_and(|text| parse_duration(text).is_ok()) && rng.u8(..one_in) == 0 {
+            *at(file, &pointer) = json!(pick(rng, ["1us", "1us", "3us", "1ms", "100h", "720h"]));
+        }
+    }
+    if file.is_object() {
+        // Without an explicit end, the run would exceed the time limit.
+        file["until"] = json!(pick(rng, ["5ms", "5s", "30s", "720h"]));
+    }
+}
+
+fn at<'a>(file: &'a mut Value, pointer: &str) -> &'a mut Value {
+    file.pointer_mut(pointer).expect("the pointer is valid")
 }
 
 /// Copies one item until the array is near one of the format's size limits.

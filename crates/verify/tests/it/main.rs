@@ -8,6 +8,7 @@ mod errors;
 mod explore;
 mod fingerprints;
 mod format;
+mod fuzz;
 mod gallery;
 mod golden;
 mod group;

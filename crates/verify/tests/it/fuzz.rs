@@ -1,0 +1,18 @@
+//! A short, fixed sample of `./dev fuzz`.
+
+use std::panic::catch_unwind;
+
+use leaseline_verify::fuzz;
+
+#[test]
+fn every_input_ends_in_a_result_or_a_clear_error() {
+    let check = |seed| {
+        catch_unwind(|| fuzz::check(seed, &|_| {}))
+            .unwrap_or_else(|_| panic!("reproduce with `./dev fuzz {seed} 1`"))
+    };
+    let valid: Vec<_> = (0..200).filter_map(check).collect();
+    assert!((50..170).contains(&valid.len()), "{} of 200 inputs are valid", valid.len());
+    for key in ["service", "group", "variants", "lesson"] {
+        assert!(valid.iter().any(|file| file.value.get(key).is_some()), "no input has `{key}`");
+    }
+}
