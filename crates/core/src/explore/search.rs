@@ -343,3 +343,24 @@ fn without_faults(scenario: &Scenario) -> Scenario {
     }
     scenario
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::explore::Options;
+    use crate::scenario::{DEFAULT_SCENARIO, Document, gallery_entry};
+
+    #[test]
+    fn pause_limit_respects_the_budget() {
+        let json = gallery_entry(DEFAULT_SCENARIO).unwrap().json;
+        let mut scenario = Document::parse(json).unwrap().scenario;
+        scenario.resources[0].check = None;
+        let bounds = Options::default().bounds(&scenario).unwrap();
+        let limit = |records| {
+            let budget = Budget { singles: records, pairs: records, shards: 1 };
+            Search::new(&scenario, bounds, budget).unwrap().pause_limit()
+        };
+        assert!(limit(1_000_000).is_some());
+        assert_eq!(limit(1), None);
+    }
+}

@@ -44,7 +44,8 @@ impl Throttle {
         let target = self.elapsed_cpu(now) + left.micros();
         // Subtract one, because a slice includes its end.
         let slices = (target - 1) / self.run;
-        let elapsed = Duration::from_micros(slices.saturating_mul(self.stall).saturating_add(target));
+        let elapsed =
+            Duration::from_micros(slices.saturating_mul(self.stall).saturating_add(target));
         if elapsed <= self.until.since(self.from) {
             return self.from + elapsed;
         }

@@ -29,7 +29,8 @@ impl Scenario {
     /// # Errors
     ///
     /// Returns every validation error, each with its path. A scenario that comes unchanged from
-    /// [`Document::parse`](crate::Document::parse) is always valid.
+    /// [`Document::parse`](crate::Document::parse) fails only if it omits `until` and would run for
+    /// more than 30 days.
     pub fn run(&self) -> Result<Run, Errors> {
         let Compiled { plan, warnings, .. } = compile(self)?;
         Ok(Run { warnings, ..plan.run() })

@@ -17,8 +17,8 @@ use leaseline::{Document, Run, Scenario};
 use leaseline_draw::pictures::{Picture, Theme, svg};
 use leaseline_draw::view::{Layout, Scene};
 
-/// The number of trace records that the search may simulate for one input.
-const EXPLORE_BUDGET: u64 = 5_000;
+/// The number of trace records that the search may simulate per phase.
+const EXPLORE_BUDGET: u64 = 2_000;
 
 /// What the fuzzer is about to do. The last report before a hang or a crash locates it.
 #[derive(Clone, Copy, Debug)]
@@ -112,6 +112,6 @@ fn assert_draws(scenario: &Scenario, run: &Run, layout: &Layout) {
 }
 
 fn explore(scenario: &Scenario) {
-    let budget = Budget { singles: EXPLORE_BUDGET, pairs: 0, shards: 1 };
+    let budget = Budget { singles: EXPLORE_BUDGET, pairs: EXPLORE_BUDGET, shards: 1 };
     accept(scenario.explore(Options { budget, ..Options::default() }));
 }

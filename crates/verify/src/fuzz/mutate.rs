@@ -63,7 +63,11 @@ pub fn input(seed: u64, is_valid: impl Fn(&str) -> bool) -> String {
     }
     for remaining in (0..rng.u8(1..12)).rev() {
         let mut mutant = file.clone();
-        if rng.u8(..8) == 0 { distort_time(rng, &mut mutant) } else { mutate(rng, &mut mutant) }
+        if rng.u8(..8) == 0 {
+            distort_time(rng, &mut mutant)
+        } else {
+            mutate(rng, &mut mutant)
+        }
         if remaining == 0 || is_valid(&mutant.to_string()) {
             file = mutant;
         }
@@ -164,7 +168,8 @@ fn mutate(rng: &mut Rng, file: &mut Value) {
 fn distort_time(rng: &mut Rng, file: &mut Value) {
     let one_in = rng.u8(1..6);
     for (pointer, value) in descendants(&file.clone()) {
-        if value.as_str().is_some_and(|text| parse_duration(text).is_ok()) && rng.u8(..one_in) == 0 {
+        if value.as_str().is_some_and(|text| parse_duration(text).is_ok()) && rng.u8(..one_in) == 0
+        {
             *at(file, &pointer) = json!(pick(rng, ["1us", "1us", "3us", "1ms", "100h", "720h"]));
         }
     }

@@ -7,6 +7,9 @@ use crate::scenario::lesson::{Answer, Lesson, LessonStep, Task};
 use crate::scenario::names::{Names, SERVICE};
 use crate::scenario::{Errors, Scenario, Variant, patch, rules};
 
+/// Bounds the cost of checking a lesson, which simulates the scenario for each step.
+const MAX_STEPS: usize = 100;
+
 pub(in crate::scenario) fn resolve(
     lesson: Lesson<String, String>,
     base: &Scenario,
@@ -33,6 +36,9 @@ pub(in crate::scenario) fn resolve(
     let place = place.key("steps");
     if lesson.steps.is_empty() {
         errors.add(place, "must have at least one step (found none)");
+    } else if lesson.steps.len() > MAX_STEPS {
+        let found = lesson.steps.len();
+        errors.add(place, format!("may have at most {MAX_STEPS} steps (found {found})"));
     }
     let mut resolver = Resolver { base, variants, current: None, errors };
     let steps = lesson.steps.into_iter().enumerate();

@@ -120,6 +120,12 @@ mod tests {
     }
 
     #[test]
+    fn the_number_of_steps_is_limited() {
+        let steps = [r#"{ "say": "Again." }"#; 101].join(",");
+        assert_eq!(wrong(&steps), ["lesson.steps: may have at most 100 steps (found 101)"]);
+    }
+
+    #[test]
     fn a_task_must_be_open_and_its_answer_must_solve_it() {
         let task = TASK.replace("VALUE", "14s");
         let found = wrong(&format!(r#"{{ "say": "Shorten it.", {task} }}"#));
