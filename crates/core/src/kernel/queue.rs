@@ -52,9 +52,13 @@ const INSTANT_BITS: u32 = 42;
 const CLASS_BITS: u32 = 3;
 const ORDINAL_BITS: u32 = 38;
 
+/// The largest time that a key can hold, about 51 days. Later events saturate to it and are never
+/// due: handling them early would requeue timers and deferred events forever.
+const NEVER: Instant = Instant::from_micros((1 << INSTANT_BITS) - 1);
+
 impl Key {
     fn new(at: Instant, class: Class, due: u64, due_class: u64, ordinal: u64) -> Self {
-        let mut key = at.micros().min((1 << INSTANT_BITS) - 1) as u128;
+        let mut key = at.min(NEVER).micros() as u128;
         key = key << CLASS_BITS | class as u128;
         key = key << INSTANT_BITS | due as u128;
         key = key << CLASS_BITS | due_class as u128;
@@ -204,7 +208,7 @@ impl Queue {
     /// Takes the next event that is due at or before `until`.
     pub(crate) fn pop(&mut self, until: Instant) -> Option<(Key, Event)> {
         let first = self.near.last().or_else(|| self.heap.peek().map(|first| &first.0))?;
-        if first.key.at() > until {
+        if first.key.at() > until || first.key.at() == NEVER {
             return None;
         }
         let entry = match self.near.pop() {
@@ -279,6 +283,13 @@ mod tests {
             }
         }
         assert_eq!(taken, expected);
+    }
+
+    #[test]
+    fn events_beyond_the_range_of_a_key_are_never_due() {
+        let mut queue = Queue::default();
+        queue.push(Instant::from_micros(1 << 50), Class::Timer, step(0));
+        assert!(queue.pop(Instant::MAX).is_none());
     }
 
     #[test]
