@@ -26,7 +26,7 @@ fn may_use(module: &str, used: &str) -> bool {
 
 /// Finds paths that start at the crate root, in source code formatted by rustfmt.
 struct Scanner {
-    /// Comments, strings, and top-level items that are compiled only for tests.
+    /// Comments, strings, test-only items, and the `super` with which an inline module names its file.
     ignored: Regex,
     prefix: Regex,
     token: Regex,
@@ -37,7 +37,7 @@ impl Scanner {
         let regex = |pattern| Regex::new(pattern).expect("a valid pattern");
         Self {
             ignored: regex(
-                r#"(?m)//.*|'\\?"'|(?s:"(\\.|[^"\\])*")|^#\[cfg\(test\)\]\n(.*;$|(?s:.*?)^\})"#,
+                r#"(?m)//.*|^ +use super::|'\\?"'|(?s:"(\\.|[^"\\])*")|^#\[cfg\(test\)\]\n(.*;$|(?s:.*?)^\})"#,
             ),
             prefix: regex(r"\bcrate::|\b(super::)+"),
             token: regex(r"\w+|\S"),
