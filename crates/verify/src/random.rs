@@ -321,7 +321,7 @@ impl<'a> Generator<'a> {
             "value": self.pick(&STRINGS),
             "to": self.maybe_pick(self.resources),
             "idempotency_key": self.maybe_pick(&STRINGS),
-            "token": self.maybe_word::<TokenChoice>().filter(|token| !self.is_group || *token != "reread"),
+            "token": self.maybe_word::<TokenChoice>(),
             "depends_on_read": self.maybe_pick(&[false, true]),
             "else": self.maybe_word::<WriteElse>(),
         })

@@ -553,10 +553,8 @@ fn a_group_rejects_lock_only_settings_and_unbounded_replicas() {
             { "name": "B", "pauses": [throttled, throttled] },
             { "name": "service" },
         ] },
-        "resources": [{ "name": "storage", "check": "lock-key" }],
         "clients": [{ "name": "P", "steps": [
             { "read": { "served_by": "own-copy" } },
-            { "write": { "value": "x", "token": "reread" } },
         ] }],
     });
     let errors = Document::from_value(file).unwrap_err();
@@ -567,9 +565,7 @@ fn a_group_rejects_lock_only_settings_and_unbounded_replicas() {
             "group.replicas[0].clock.rate_ppm",
             "group.replicas[1].pauses",
             "group.replicas[2].name",
-            "resources[0].check",
             "clients[0].steps[0].read.served_by",
-            "clients[0].steps[1].write.token"
         ]
     );
 }

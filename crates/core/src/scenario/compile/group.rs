@@ -1,13 +1,39 @@
 //! The group of replicas that keep a register.
 
+use crate::client::{self, Op, OpKind, TokenChoice};
 use crate::id::ProcessId;
 use crate::protocol::SafetyRule;
 use crate::raft::{ReplicaStart, Settings};
+use crate::resource::{self, Check};
 use crate::scenario::Group;
 use crate::scenario::compile::{Compiler, defaults};
 use crate::trace::GroupInfo;
 
 impl Compiler<'_> {
+    /// Warns about settings that cannot work without a lock service.
+    pub(super) fn warn_about_lock_settings(
+        &mut self,
+        clients: &[client::Settings],
+        resources: &[resource::Settings],
+    ) {
+        let rereads = |op: &Op| match &op.kind {
+            OpKind::Write(write) => write.token == TokenChoice::Reread,
+            _ => false,
+        };
+        for (index, client) in clients.iter().enumerate() {
+            if client.program.iter().any(rereads) {
+                let message = "\"reread\" always times out in a Raft group, which has no lock";
+                self.warn(&format!("clients[{index}].steps"), message);
+            }
+        }
+        for (index, resource) in resources.iter().enumerate() {
+            if resource.checks.has(Check::LockKey) {
+                let message = "\"lock-key\" rejects every write in a Raft group, which has no lock";
+                self.warn(&format!("resources[{index}].check"), message);
+            }
+        }
+    }
+
     pub(super) fn group(&mut self, group: &Group) -> Settings {
         let leader = group.start.leader.as_deref().and_then(|name| self.names.node(name));
         let resources = self.run_info.resources().zip(&self.scenario.resources);

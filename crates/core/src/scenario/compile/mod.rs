@@ -109,6 +109,9 @@ impl<'a> Compiler<'a> {
         self.forwarded_writes(&clients);
         let resources = self.resources();
         let group = self.scenario.group.as_ref().map(|group| self.group(group));
+        if group.is_some() {
+            self.warn_about_lock_settings(&clients, &resources);
+        }
         Compiled {
             plan: Plan {
                 // Nobody in a group asks for a lease.

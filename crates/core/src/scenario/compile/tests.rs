@@ -272,3 +272,17 @@ fn a_deadline_that_is_set_is_kept_and_one_that_is_ignored_is_a_warning() {
     let neither = with_lease(r#""safety_margin": "0s""#);
     assert_eq!(neither.plan.clients[0].lease.loss.detection, LearnsOfLoss::Reply);
 }
+
+#[test]
+fn lock_settings_in_a_raft_group_are_warnings() {
+    let Compiled { plan, warnings } = compiled(
+        r#"{ "leaseline": 1, "until": "2s",
+             "group": { "replicas": [{ "name": "A" }, { "name": "B" }, { "name": "C" }] },
+             "resources": [{ "name": "storage", "check": "lock-key" }],
+             "clients": [{ "name": "P",
+                           "steps": [{ "write": { "value": "x", "token": "reread" } }] }] }"#,
+    );
+    let paths: Vec<_> = warnings.iter().filter_map(|warning| warning.split(':').next()).collect();
+    assert_eq!(paths, ["clients[0].steps", "resources[0].check"]);
+    plan.run();
+}

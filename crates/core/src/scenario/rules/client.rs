@@ -1,6 +1,6 @@
 //! Rules for clients, their programs and their pauses.
 
-use crate::client::{ROUND_SLOTS, TokenChoice};
+use crate::client::ROUND_SLOTS;
 use crate::protocol::LeaseChoices;
 use crate::scenario::compile::defaults::{lease, slices};
 use crate::scenario::error::Place;
@@ -100,9 +100,6 @@ impl<'a> Rules<'a> {
         self.text(&if is_short { *place } else { place.key("value") }, &write.value);
         if let Some(key) = &write.idempotency_key {
             self.text(&place.key("idempotency_key"), key);
-        }
-        if write.token == Some(TokenChoice::Reread) {
-            self.require_lock_service(&place.key("token"));
         }
         self.resource(place, "to", write.to.as_deref());
     }

@@ -21,9 +21,6 @@ impl Rules<'_> {
         if checks.is_empty() {
             self.errors.add(place, "must have at least one check (found an empty list)");
         }
-        if checks.contains(&Check::LockKey) {
-            self.require_lock_service(place);
-        }
         if checks.contains(&Check::LockKey) && !self.system.guards_own_store {
             let message = format!(
                 "cannot be \"lock-key\" with {}: no transaction there covers both the lock and other \
