@@ -15,7 +15,7 @@ test("the menu leads to the incidents, and each of them opens as a timeline", as
   const cases = page.getByRole("article");
   const files = ["cases", "group"].flatMap((folder) => readdirSync(`scenarios/${folder}`));
   assert.equal(await cases.count(), files.length);
-  const one = cases.filter({ hasText: "Cleaning up deletes the next one's lock" });
+  const one = cases.filter({ hasText: "Cleaning up deletes the next holder's lock" });
   await one.getByRole("link", { name: "What happened" }).click();
   await ready(page);
   assert.equal(await verdict(page), "violated");

@@ -108,5 +108,5 @@ test("the browser's Back button returns to the scenario before, with its edits",
   assert.ok(await page.getByTestId("reset").isVisible(), "it was edited");
   assert.equal(await travel("goBack"), first);
   assert.equal(await travel("goForward"), second);
-  assert.equal(await travel("goForward"), "A payment is charged twice at somebody else's API");
+  assert.equal(await travel("goForward"), "A payment is charged twice at a third-party API");
 });

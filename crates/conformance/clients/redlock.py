@@ -1,4 +1,4 @@
-"""Does with a lock what it is told, a line each, and answers yes or no. Arguments: the servers."""
+"""Runs one lock command per input line and prints yes or no. Arguments: the server addresses."""
 
 import logging
 import sys
@@ -8,26 +8,27 @@ from redis import Redis
 from redis.backoff import NoBackoff
 from redis.retry import Retry
 
-# Servers that are down are no news here.
+# Unreachable servers are expected here.
 logging.disable()
 
-# A server that does not answer must not keep the client from asking the others again.
-once = {"socket_timeout": 0.2, "socket_connect_timeout": 0.2, "retry": Retry(NoBackoff(), 0)}
-servers = {Redis(host, int(port), **once) for host, port in (it.split(":") for it in sys.argv[1:])}
+# An unresponsive server must not block retries on the others.
+options = {"socket_timeout": 0.2, "socket_connect_timeout": 0.2, "retry": Retry(NoBackoff(), 0)}
+addresses = (address.split(":") for address in sys.argv[1:])
+servers = {Redis(host, int(port), **options) for host, port in addresses}
 
 
 def new_lock(seconds):
     return Redlock(key="lock", masters=servers, auto_release_time=seconds, num_extensions=1000)
 
 
-def do(what, seconds=0):
+def execute(command, seconds=0):
     global lock
-    if what == "acquire":
-        wanted = new_lock(float(seconds))
-        if not wanted.acquire(blocking=False):
+    if command == "acquire":
+        candidate = new_lock(float(seconds))
+        if not candidate.acquire(blocking=False):
             return False
-        lock = wanted
-    elif what == "extend":
+        lock = candidate
+    elif command == "extend":
         lock.extend()
     else:
         lock.release()
@@ -38,7 +39,7 @@ lock = new_lock(1)
 print("yes", flush=True)
 for line in sys.stdin:
     try:
-        answer = do(*line.split())
+        answer = execute(*line.split())
     except (ExtendUnlockedLock, ReleaseUnlockedLock):
         answer = False
     print("yes" if answer else "no", flush=True)

@@ -1,8 +1,8 @@
-"""Who gets past a lock-delay? Argument: where Consul answers.
+"""Can a request bypass the lock-delay? Argument: Consul's address.
 
-Consul looks for a lock-delay when a request comes, and decides whether the lock is free when the
-request is written to its log. So a request gets past that comes while the end of the holder's
-session is on its way to the log.
+Consul checks the lock-delay when a request arrives, but checks whether the lock is free when the
+request is written to its log. A request bypasses the delay if it arrives while the holder's
+session invalidation is still being written.
 """
 
 import http.client
@@ -14,38 +14,38 @@ import time
 ROUNDS = 25
 
 
-def ask(connection, path, body=""):
+def put(connection, path, body=""):
     connection.request("PUT", f"/v1/{path}", body)
     return json.loads(connection.getresponse().read())
 
 
-def gets_past(number):
+def bypasses_delay(number):
     key = f"kv/lock-{number}?acquire="
     connection, other = (http.client.HTTPConnection(sys.argv[1]) for _ in range(2))
-    holder, next_one = (
-        ask(connection, "session/create", json.dumps({"LockDelay": "2s"}))["ID"] for _ in range(2)
+    holder, successor = (
+        put(connection, "session/create", json.dumps({"LockDelay": "2s"}))["ID"] for _ in range(2)
     )
-    assert ask(connection, key + holder)
-    is_over = threading.Event()
-    answers = []
+    assert put(connection, key + holder)
+    stop = threading.Event()
+    responses = []
 
-    def ask_again_and_again():
-        while not (is_over.is_set() or any(answers)):
-            answers.append(ask(other, key + next_one))
+    def poll():
+        while not (stop.is_set() or any(responses)):
+            responses.append(put(other, key + successor))
             time.sleep(0.001)
 
-    asking = threading.Thread(target=ask_again_and_again)
-    asking.start()
+    poller = threading.Thread(target=poll)
+    poller.start()
     time.sleep(0.1)
-    ask(connection, f"session/destroy/{holder}")
+    put(connection, f"session/destroy/{holder}")
     time.sleep(0.2)
-    is_over.set()
-    asking.join()
-    return any(answers)
+    stop.set()
+    poller.join()
+    return any(responses)
 
 
-passed = sum(gets_past(number) for number in range(ROUNDS))
+passed = sum(bypasses_delay(number) for number in range(ROUNDS))
 print(
     f"Of {ROUNDS} locks with a lock-delay of 2 s, the next client got {passed} without waiting for it, "
-    f"by asking every millisecond"
+    f"by retrying every millisecond"
 )

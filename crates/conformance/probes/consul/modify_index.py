@@ -1,4 +1,4 @@
-"""Which of a key's numbers survives its deletion? Argument: where Consul answers."""
+"""Which of a key's numbers survives its deletion? Argument: Consul's address."""
 
 import sys
 
@@ -8,7 +8,7 @@ host, port = sys.argv[1].split(":")
 client = consul.Consul(host, int(port))
 
 
-def take():
+def acquire():
     session = client.session.create(ttl=30)
     assert client.kv.put("locks/report", "", acquire=session)
     key = client.kv.get("locks/report")[1]
@@ -16,10 +16,10 @@ def take():
     return key
 
 
-take()
-before = take()
+acquire()
+before = acquire()
 client.kv.delete("locks/report")
-after = take()
+after = acquire()
 lock, modify = ([key[name] for key in (before, after)] for name in ("LockIndex", "ModifyIndex"))
 grew = "grew" if modify[1] > modify[0] else "did not grow"
 print(f"When the key was deleted, LockIndex went from {lock[0]} to {lock[1]}; ModifyIndex {grew}")

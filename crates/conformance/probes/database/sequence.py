@@ -1,4 +1,4 @@
-"""Does a sequence go back with its transaction? Argument: where PostgreSQL answers."""
+"""Does a sequence roll back with its transaction? Argument: PostgreSQL's address."""
 
 import sys
 

@@ -1,4 +1,4 @@
-"""Does a lease have a revision of its own? Argument: where etcd answers."""
+"""Does a lease have a revision of its own? Argument: etcd's address."""
 
 import sys
 

@@ -1,4 +1,4 @@
-"""Is a key's mod_revision a fencing token? Argument: where etcd answers."""
+"""Is a key's mod_revision a fencing token? Argument: etcd's address."""
 
 import sys
 

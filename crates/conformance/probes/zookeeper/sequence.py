@@ -1,4 +1,4 @@
-"""Do the numbers in the names of lock nodes grow for ever? Argument: where ZooKeeper answers."""
+"""Do lock node sequence numbers always increase? Argument: ZooKeeper's address."""
 
 import sys
 
@@ -16,5 +16,5 @@ def number():
 
 before = [number(), number()][-1]
 client.delete("/report-lock")
-print(f"After the locks' folder was deleted and made anew, their numbers went from {before} to {number()}")
+print(f"After the locks' parent node was deleted and recreated, sequence numbers went from {before} to {number()}")
 client.stop()

@@ -1,4 +1,4 @@
-"""Is a lock node's version a fencing token? Argument: where ZooKeeper answers."""
+"""Is a lock node's version a fencing token? Argument: ZooKeeper's address."""
 
 import sys
 
@@ -11,5 +11,5 @@ for _ in range(2):
     lock = client.Lock("/locks/report")
     with lock:
         versions.append(client.exists(f"{lock.path}/{lock.node}").version)
-print("Two holders in a row had lock nodes of version {} and {}".format(*versions))
+print("Two successive holders had lock nodes with versions {} and {}".format(*versions))
 client.stop()

@@ -1,4 +1,4 @@
-"""Takes an advisory lock and prints a fencing token for it. Argument: where PostgreSQL answers."""
+"""Takes an advisory lock and prints a fencing token for it. Argument: PostgreSQL's address."""
 
 import sys
 

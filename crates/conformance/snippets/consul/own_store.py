@@ -1,5 +1,5 @@
-"""Writes into Consul only while the lock is held. Prints how many of two writes were applied: the
-holder's, and a late one of the holder before. Argument: where Consul answers."""
+"""Writes to Consul only while the lock is held. Prints whether each write was applied: the
+holder's, and the previous holder's late one. Argument: Consul's address."""
 
 import sys
 from base64 import b64encode
@@ -23,13 +23,13 @@ def write(value, session):
 # end
 
 
-def take():
+def acquire():
     session = client.session.create(ttl=30)
     assert client.kv.put("locks/report", "a client", acquire=session)
     return session
 
 
-old = take()
+old = acquire()
 client.kv.put("locks/report", "", release=old)
-new = take()
+new = acquire()
 print(int(write(b"new", new)), int(write(b"old", old)))

@@ -1,4 +1,4 @@
-"""Takes a lock in Consul and prints its fencing token. Argument: where Consul answers."""
+"""Takes a lock in Consul and prints its fencing token. Argument: Consul's address."""
 
 import sys
 
@@ -9,12 +9,12 @@ host, port = sys.argv[1].split(":")
 client = consul.Consul(host, int(port))
 session = client.session.create(ttl=30)
 if not client.kv.put("locks/report", "client A", acquire=session):
-    sys.exit("somebody else has the lock")
+    sys.exit("another client holds the lock")
 _, key = client.kv.get("locks/report", consistency="consistent")
 if key is None or key.get("Session") != session:
-    sys.exit("the lock is lost already")
-token = key["LockIndex"]  # never delete the key: this would begin again at 1
-# Nothing renews the session by itself: call client.session.renew(session) every 10 s.
+    sys.exit("the lock was already lost")
+token = key["LockIndex"]  # never delete the key: that resets this to 1
+# Nothing renews the session automatically: call client.session.renew(session) every 10 s.
 # end
 print(token)
 client.kv.put("locks/report", "", release=session)

@@ -1,5 +1,5 @@
-// Writes with fencing tokens into PostgreSQL, and prints for each how many rows were changed.
-// Arguments: where PostgreSQL answers, and the tokens.
+// Writes with fencing tokens to PostgreSQL and prints how many rows each write changed.
+// Arguments: PostgreSQL's address, then the tokens.
 package main
 
 import (

@@ -1,5 +1,5 @@
-"""Writes with fencing tokens into PostgreSQL, and prints for each how many rows were changed.
-Arguments: where PostgreSQL answers, and the tokens."""
+"""Writes with fencing tokens to PostgreSQL and prints how many rows each write changed.
+Arguments: PostgreSQL's address, then the tokens."""
 
 import sys
 
@@ -14,7 +14,7 @@ db.execute("INSERT INTO report VALUES (1, '', 0)")
 
 # shown, with psycopg
 def write(body, token):
-    """Writes unless a later holder has written; false: the lock is lost."""
+    """Writes unless a later holder has written. Returns False if the lock was lost."""
     changed = db.execute(
         "UPDATE report SET body = %s, fence = %s WHERE id = %s AND fence <= %s",
         [body, token, 1, token])

@@ -1,5 +1,5 @@
-"""Charges a customer twice with one idempotency key, and prints how often that did something.
-Argument: where PostgreSQL answers."""
+"""Charges a customer twice with one idempotency key, and prints whether each charge applied.
+Argument: PostgreSQL's address."""
 
 import sys
 
@@ -13,7 +13,7 @@ db.execute("CREATE TABLE charge (key text PRIMARY KEY, cents int)")
 
 # shown, with psycopg
 def charge(customer, month, cents):
-    """Charges once, whoever asks and however often. The key names the effect, not the attempt."""
+    """Charges once, even if retried by anyone. The key identifies the effect, not the attempt."""
     done = db.execute(
         "INSERT INTO charge (key, cents) VALUES (%s, %s) ON CONFLICT (key) DO NOTHING",
         [f"{customer} {month}", cents])

@@ -1,5 +1,5 @@
-"""Writes into PostgreSQL only while the lease row is held. Prints how many of two writes were applied:
-the holder's, and a late one of the holder before. Argument: where PostgreSQL answers."""
+"""Writes to PostgreSQL only while the lease row is held. Prints whether each write was applied:
+the holder's, and the previous holder's late one. Argument: PostgreSQL's address."""
 
 import sys
 
@@ -15,7 +15,7 @@ db.execute("INSERT INTO my_report VALUES ('')")
 
 # shown, with psycopg
 def write(body, token):
-    """Writes if the lease is still the one of this token. The lock keeps others from taking it."""
+    """Writes if this token's lease is still valid. The row lock blocks a takeover."""
     with db.transaction():
         mine = db.execute("""SELECT FROM my_lease
             WHERE version = %s AND expires > clock_timestamp() FOR UPDATE""", [token])

@@ -1,4 +1,4 @@
-"""Takes a lease row in PostgreSQL and prints its fencing token. Argument: where it answers."""
+"""Takes a lease row in PostgreSQL and prints its fencing token. Argument: its address."""
 
 import sys
 
@@ -16,7 +16,7 @@ row = db.execute("""
     WHERE expires <= clock_timestamp()
     RETURNING version""", ["client A"]).fetchone()
 if row is None:
-    sys.exit("somebody else has the lease")
+    sys.exit("another client holds the lease")
 token = row[0]
 # end
 print(token)

@@ -1,5 +1,5 @@
-// Writes into etcd only while the lock is held. Prints how many of two writes were applied: the
-// holder's, and a late one of the holder before. Argument: where etcd answers.
+// Writes to etcd only while the lock is held. Prints whether each write was applied: the
+// holder's, and the previous holder's late one. Argument: etcd's address.
 package main
 
 import (

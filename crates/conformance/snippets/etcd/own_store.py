@@ -1,5 +1,5 @@
-"""Writes into etcd only while the lock is held. Prints how many of two writes were applied: the
-holder's, and a late one of the holder before. Argument: where etcd answers."""
+"""Writes to etcd only while the lock is held. Prints whether each write was applied: the
+holder's, and the previous holder's late one. Argument: etcd's address."""
 
 import sys
 from base64 import b64encode
@@ -24,13 +24,13 @@ def write(value, lock_key, token):
 # end
 
 
-def take():
+def acquire():
     lock = client.lock("report", ttl=30)
     assert lock.acquire()
     return lock, int(client.get(lock.key, metadata=True)[0][1]["create_revision"])
 
 
-old, old_token = take()
+old, old_token = acquire()
 old.lease.revoke()
-new, new_token = take()
+new, new_token = acquire()
 print(int(write("new", new.key, new_token)), int(write("old", old.key, old_token)))

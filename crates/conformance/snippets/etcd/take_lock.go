@@ -1,4 +1,4 @@
-// Takes a lock in etcd and prints its fencing token. Argument: where etcd answers.
+// Takes a lock in etcd and prints its fencing token. Argument: etcd's address.
 package main
 
 import (
@@ -29,7 +29,7 @@ func main() {
 	answer, err := client.Get(ctx, mutex.Key())
 	must(err)
 	if len(answer.Kvs) == 0 {
-		log.Fatal("the lock is lost already")
+		log.Fatal("the lock was already lost")
 	}
 	token := answer.Kvs[0].CreateRevision
 	// end

@@ -1,4 +1,4 @@
-"""Takes a lock in etcd and prints its fencing token. Argument: where etcd answers."""
+"""Takes a lock in etcd and prints its fencing token. Argument: etcd's address."""
 
 import sys
 
@@ -9,12 +9,12 @@ host, port = sys.argv[1].split(":")
 client = Etcd3Client(host, port)
 lock = client.lock("report", ttl=30)
 if not lock.acquire():
-    sys.exit("somebody else has the lock")
+    sys.exit("another client holds the lock")
 found = client.get(lock.key, metadata=True)
 if not found or found[0][0] != lock.uuid.encode():
-    sys.exit("the lock is lost already")
+    sys.exit("the lock was already lost")
 token = int(found[0][1]["create_revision"])
-# Nothing renews the lock by itself: call lock.refresh() every 10 s.
+# Nothing renews the lock automatically: call lock.refresh() every 10 s.
 # end
 print(token)
 lock.release()

@@ -1,5 +1,5 @@
-"""Writes into Redis only with the newest token. Prints how many of two writes were applied: the
-holder's, and a late one of the holder before. Argument: where Redis answers."""
+"""Writes to Redis only with the newest token. Prints whether each write was applied: the
+holder's, and the previous holder's late one. Argument: Redis's address."""
 
 import sys
 

@@ -1,4 +1,4 @@
-// Takes a lock in Redis and prints its fencing token. Argument: where Redis answers.
+// Takes a lock in Redis and prints its fencing token. Argument: Redis's address.
 package main
 
 import (
@@ -29,7 +29,7 @@ func main() {
 	must(err)
 	token, err := redis.Int64(take.Do(client, "lock:report", "token:report", hex.EncodeToString(me), 30000))
 	if err == redis.ErrNil {
-		log.Fatal("somebody else has the lock")
+		log.Fatal("another client holds the lock")
 	}
 	must(err)
 	// end

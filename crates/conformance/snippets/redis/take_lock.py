@@ -1,4 +1,4 @@
-"""Takes a lock in Redis and prints its fencing token. Argument: where Redis answers."""
+"""Takes a lock in Redis and prints its fencing token. Argument: Redis's address."""
 
 import sys
 import uuid
@@ -15,7 +15,7 @@ take = client.register_script("""
 me = uuid.uuid4().hex
 token = take(keys=["lock:report", "token:report"], args=[me, 30_000])
 if token is None:
-    sys.exit("somebody else has the lock")
+    sys.exit("another client holds the lock")
 # end
 print(token)
 client.delete("lock:report")

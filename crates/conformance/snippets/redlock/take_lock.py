@@ -1,5 +1,5 @@
-"""Takes a lock on several Redis servers and prints a fencing token for it. Arguments: where the servers
-answer, and last where PostgreSQL does."""
+"""Takes a lock on several Redis servers and prints a fencing token for it. Arguments: the Redis
+addresses, then PostgreSQL's."""
 
 import sys
 
@@ -7,7 +7,7 @@ import psycopg
 from pottery import Redlock
 from redis import Redis
 
-*servers, database = (place.split(":") for place in sys.argv[1:])
+*servers, database = (address.split(":") for address in sys.argv[1:])
 servers = {Redis(host, int(port)) for host, port in servers}
 host, port = database
 db = psycopg.connect(host=host, port=port, user="postgres", autocommit=True)
@@ -15,11 +15,11 @@ db.execute("CREATE SEQUENCE IF NOT EXISTS report_fence")
 # shown, with pottery
 lock = Redlock(key="report", masters=servers, auto_release_time=30)
 if not lock.acquire(blocking=False):
-    sys.exit("somebody else has the lock")
-# Redlock has no token. The database that is written to can give one.
+    sys.exit("another client holds the lock")
+# Redlock has no token. The database you write to can issue one.
 token = db.execute("SELECT nextval('report_fence')").fetchone()[0]
 if not lock.locked():  # after a pause, the token could be newer than the next holder's
-    sys.exit("the lock is lost already")
+    sys.exit("the lock was already lost")
 # end
 print(token)
 lock.release()

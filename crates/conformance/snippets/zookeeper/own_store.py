@@ -1,5 +1,5 @@
-"""Writes into ZooKeeper only while the lock is held. Prints how many of two writes were applied: the
-holder's, and a late one of the holder before. Argument: where ZooKeeper answers."""
+"""Writes to ZooKeeper only while the lock is held. Prints whether each write was applied: the
+holder's, and the previous holder's late one. Argument: ZooKeeper's address."""
 
 import sys
 
@@ -21,14 +21,14 @@ def write(value, lock_node):
 # end
 
 
-def take():
+def acquire():
     lock = client.Lock("/locks/report", "a client")
     lock.acquire()
     return f"{lock.path}/{lock.node}"
 
 
-old = take()
+old = acquire()
 client.delete(old)
-new = take()
+new = acquire()
 print(int(write(b"new", new)), int(write(b"old", old)))
 client.stop()

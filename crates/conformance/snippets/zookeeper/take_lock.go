@@ -1,4 +1,4 @@
-// Takes a lock in ZooKeeper and prints its fencing token. Argument: where ZooKeeper answers.
+// Takes a lock in ZooKeeper and prints its fencing token. Argument: ZooKeeper's address.
 package main
 
 import (
@@ -27,7 +27,7 @@ func main() {
 	exists, stat, err := client.Exists(node)
 	must(err)
 	if !exists || stat.EphemeralOwner != client.SessionID() {
-		log.Fatal("the lock is lost already")
+		log.Fatal("the lock was already lost")
 	}
 	token := stat.Czxid
 	// end

@@ -1,4 +1,4 @@
-"""Takes a lock in ZooKeeper and prints its fencing token. Argument: where ZooKeeper answers."""
+"""Takes a lock in ZooKeeper and prints its fencing token. Argument: ZooKeeper's address."""
 
 import sys
 
@@ -12,7 +12,7 @@ lock = client.Lock("/locks/report", "client A")
 lock.acquire()
 stat = client.exists(f"{lock.path}/{lock.node}")
 if stat is None:
-    sys.exit("the lock is lost already")
+    sys.exit("the lock was already lost")
 token = stat.czxid
 # end
 print(token)
