@@ -7,7 +7,7 @@ use crate::app::{
 };
 use leaseline::id::ProcessId;
 use leaseline::time::Instant;
-use leaseline::trace::words::capitalized;
+use leaseline::trace::describe::capitalized;
 use serde_json::{Value, json};
 
 /// One thing that can be added.

@@ -1,7 +1,7 @@
 //! The usual advice on leases, answered for the scenario on display.
 
+use crate::app::describe;
 use crate::app::run::Shown;
-use crate::app::words;
 use leaseline::client::OpKind;
 use leaseline::id::{ProcessId, RecordNo};
 use leaseline::protocol::{ClockKind, InFlight, LearnsOfLoss, LeaseSettings, OnLoss, Outcome};
@@ -48,7 +48,7 @@ impl Shown {
             Outcome::Deduplicated => "recognized",
         };
         let at = self.plan().run_info.time.instant(write.decided);
-        words::capitalized(&format!("{resource} {did} {client}'s write at {at}"))
+        describe::capitalized(&format!("{resource} {did} {client}'s write at {at}"))
     }
 
     fn fenced(&self) -> Advice {
@@ -60,7 +60,7 @@ impl Shown {
         let shows = if open.is_some() { self.late() } else { refused };
         let why = match open {
             Some(open) => {
-                let name = words::capitalized(run_info.name(open));
+                let name = describe::capitalized(run_info.name(open));
                 format!("{name} does not compare tokens")
             }
             None if run_info.resources().all(refuses) => {
@@ -99,7 +99,7 @@ impl Shown {
         let (followed, why) = match (ttl, renews, lasts) {
             (None, ..) => (false, "Leases never expire".to_owned()),
             (Some(ttl), _, Some(pause)) if pause >= ttl => {
-                let (ttl, pause) = (words::duration(ttl), words::duration(pause));
+                let (ttl, pause) = (describe::duration(ttl), describe::duration(pause));
                 (
                     false,
                     format!(
@@ -110,13 +110,13 @@ impl Shown {
             (Some(ttl), Some(renews), _) => {
                 let text = format!(
                     "The TTL is {}, renewed every {}",
-                    words::duration(ttl),
-                    words::duration(renews)
+                    describe::duration(ttl),
+                    describe::duration(renews)
                 );
                 (renews.times(2) < ttl, text)
             }
             (Some(ttl), None, _) => {
-                (false, format!("The TTL is {}, and nobody renews", words::duration(ttl)))
+                (false, format!("The TTL is {}, and nobody renews", describe::duration(ttl)))
             }
         };
         let event = longest.filter(|_| !followed).map(|pause| (pause.range.from, pause.began));
@@ -173,7 +173,7 @@ impl Shown {
         let why = match (fenced, both) {
             (true, Some(both)) => format!(
                 "Two clients believed for {}, and that was harmless",
-                words::duration(both.length())
+                describe::duration(both.length())
             ),
             (true, None) => "An outdated or repeated write would change nothing".to_owned(),
             (false, _) => "Nothing but the lease keeps the data correct".to_owned(),

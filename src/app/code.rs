@@ -1,8 +1,8 @@
 //! The lock service, a client and a resource in a few lines of code, with the line that is being
 //! executed at an instant and the values in it.
 
+use crate::app::describe;
 use crate::app::run::Run;
-use crate::app::words;
 use leaseline::client::{Op, OpKind, TokenChoice};
 use leaseline::id::ProcessId;
 use leaseline::lease::{CodeLine, CodeValue};
@@ -95,7 +95,7 @@ fn service(run: &Run, at: Instant) -> Code {
     if run.plan.clients.iter().any(|client| client.lease.renew_every.is_some()) {
         lines.extend(lit(system.renew_code, renews));
     }
-    Code { title: words::service_heading(&run.plan.run_info), lines }
+    Code { title: describe::service_heading(&run.plan.run_info), lines }
 }
 
 fn held_by(run: &Run, at: Instant) -> Option<String> {
@@ -118,7 +118,7 @@ fn now(run: &Run, at: Instant) -> impl Iterator<Item = &Record> {
 
 /// A client's program, step by step, around the step it is at.
 fn client(run: &Run, client: ProcessId, at: Instant) -> Code {
-    let title = words::heading(&run.plan.run_info, client);
+    let title = describe::heading(&run.plan.run_info, client);
     let Some(settings) = run.plan.clients.get(client.index()) else {
         return Code { title, lines: Vec::new() };
     };
@@ -126,7 +126,7 @@ fn client(run: &Run, client: ProcessId, at: Instant) -> Code {
     let begun = history.clients[client.index()].steps.iter().take_while(|step| step.at <= at);
     let step = begun.last().map(|begun| begun.step.index());
     let activity = history.activity_at(client, at);
-    let doing = words::activity(&run.plan.run_info, client, activity);
+    let doing = describe::activity(&run.plan.run_info, client, activity);
     let first = step.unwrap_or(0).saturating_sub(MOST / 2);
     let all = settings.program.iter().enumerate().skip(first).take(MOST);
     let lines = all.map(|(n, op)| Line {
@@ -141,7 +141,7 @@ fn client(run: &Run, client: ProcessId, at: Instant) -> Code {
 /// What keeps a client's lease alive, if anything does.
 fn keep_alive(run: &Run, client: ProcessId, at: Instant) -> Option<Line> {
     let lease = &run.plan.clients.get(client.index())?.lease;
-    let every = words::duration(lease.renew_every?);
+    let every = describe::duration(lease.renew_every?);
     let text = match lease.renewal.sender {
         RenewedBy::Thread => {
             format!("spawn(|| loop {{ sleep({every}); lock.renew(lease) }});")
@@ -166,8 +166,8 @@ fn statement(run: &Run, op: &Op) -> String {
     match &op.kind {
         OpKind::Acquire { .. } => "let lease = lock.acquire();".to_owned(),
         OpKind::TryAcquire { .. } => "let lease = lock.try_acquire()?;".to_owned(),
-        OpKind::Work(length) => format!("work({});", words::duration(*length)),
-        OpKind::Wait(length) => format!("sleep({});", words::duration(*length)),
+        OpKind::Work(length) => format!("work({});", describe::duration(*length)),
+        OpKind::Wait(length) => format!("sleep({});", describe::duration(*length)),
         OpKind::WaitUntil(at) => format!("sleep_until({});", run.plan.run_info.time.instant(*at)),
         OpKind::CheckLocal { .. } => "if my_clock() > lease.deadline { stop }".to_owned(),
         OpKind::CheckService { .. } => "if !lock.still_holds(lease) { stop }".to_owned(),
@@ -225,7 +225,7 @@ fn resource(run: &Run, process: ProcessId, at: Instant, now: Option<Instant>) ->
         };
         lines[line].values = Some(values);
     }
-    Code { title: words::heading(run_info, process), lines }
+    Code { title: describe::heading(run_info, process), lines }
 }
 
 /// The lines of a check: the one that refuses, and the one that remembers what was accepted.

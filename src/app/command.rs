@@ -1,11 +1,11 @@
 //! Everything that can be done on the page.
 
-use crate::app::address::Theme;
 use crate::app::draft::Draft;
 use crate::app::edit::Edit;
 use crate::app::lesson::LessonCommand;
 use crate::app::panels::PanelState;
 use crate::app::playback::Speed;
+use crate::app::route::Theme;
 use crate::app::selection::Selection;
 use leaseline::id::RecordNo;
 use leaseline::time::{Duration, Instant, TimeRange};

@@ -5,8 +5,8 @@ use crate::app::panels::Compare;
 use crate::app::run::Run;
 use crate::app::version::Version;
 use leaseline::property::Report;
+use leaseline::trace::describe::capitalized;
 use leaseline::trace::history::Operation;
-use leaseline::trace::words::capitalized;
 use leaseline_draw::Shared;
 
 /// Another run, drawn below the one on display and in outlines inside it.

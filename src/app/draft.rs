@@ -1,9 +1,9 @@
 //! Drafts: the part of the state that survives a reload.
 
-use crate::app::address::Address;
 use crate::app::command::Command;
 use crate::app::edit::Edit;
 use crate::app::lesson::{LESSONS, LessonCommand, OpenLesson};
+use crate::app::route::Address;
 use crate::app::state::App;
 use crate::app::version::Version;
 use leaseline::scenario::{self, Document, Scenario};

@@ -1,6 +1,6 @@
 //! What happened, as the steps of the playhead and the rows of the event table.
 
-use crate::app::words;
+use crate::app::describe;
 use leaseline::id::{FencingToken, ProcessId, RecordNo};
 use leaseline::property::Report;
 use leaseline::protocol::{
@@ -8,7 +8,7 @@ use leaseline::protocol::{
 };
 use leaseline::setting::word_enums;
 use leaseline::time::Instant;
-use leaseline::trace::words::EventWords;
+use leaseline::trace::describe::EventWords;
 use leaseline::trace::{Record, RunInfo, Trace, What};
 use leaseline_draw::view::{FoldedRow, Folding, Folds, Repeated};
 use std::ops::Range;
@@ -84,7 +84,7 @@ impl Events {
     /// Tells a run.
     pub(crate) fn new(run_info: &RunInfo, trace: &Trace, report: &Report) -> Self {
         let words =
-            EventWords { run_info, history: &report.history, time: words::TimeFormat::instant };
+            EventWords { run_info, history: &report.history, time: describe::TimeFormat::instant };
         let groups = trace.records.chunk_by(|a, b| a.at == b.at && a.process == b.process);
         let skips = run_info.group.is_some();
         let groups = groups.filter(|group| !skips || !group.iter().all(is_heartbeat));
@@ -124,7 +124,7 @@ impl Events {
             told.push(place);
             let (text, decision) = repeated(run_info, &folded);
             let decision = decision.or(row.decision);
-            Some(Row { text: words::typeset(&text), decision, ..row.clone() })
+            Some(Row { text: describe::typeset(&text), decision, ..row.clone() })
         });
         Self::of_rows(rows.collect())
     }
@@ -157,13 +157,13 @@ impl Events {
         };
         let texts: Vec<_> =
             self.rows[step.rows.clone()].iter().map(|row| row.text.as_str()).collect();
-        words::capitalized(&texts.join("; "))
+        describe::capitalized(&texts.join("; "))
     }
 }
 
 /// What came of requests in a row, in one sentence.
 fn repeated(run_info: &RunInfo, row: &FoldedRow) -> (String, Option<Decided>) {
-    let (who, n) = (words::process(run_info, row.bracket.client), row.hidden);
+    let (who, n) = (describe::process(run_info, row.bracket.client), row.hidden);
     match row.bracket.result {
         Repeated::Refused => (
             format!("{who} asks for the lock {n} more times and is refused"),
@@ -172,7 +172,7 @@ fn repeated(run_info: &RunInfo, row: &FoldedRow) -> (String, Option<Decided>) {
         Repeated::Renewed => (format!("{who} renews its lease {n} more times"), None),
         Repeated::RenewalLost => (format!("{n} more renewals of {who} are lost"), None),
         Repeated::Written => {
-            let to = words::process(run_info, row.bracket.to);
+            let to = describe::process(run_info, row.bracket.to);
             (format!("{to} accepts {n} more writes of {who}"), Some(Decided::Accepted))
         }
     }
@@ -248,10 +248,10 @@ fn rows<'a>(words: &'a EventWords<'a>, group: &'a [Record]) -> impl Iterator<Ite
 
 fn row(words: &EventWords<'_>, part: &[Record], shown: impl Fn(&Record) -> bool) -> Option<Row> {
     let process = part[0].process;
-    let who = words::process(words.run_info, process);
+    let who = describe::process(words.run_info, process);
     let mut texts: Vec<String> = Vec::new();
     for record in part.iter().filter(|record| shown(record)) {
-        let text = words::typeset(&words.clause(record, who));
+        let text = describe::typeset(&words.clause(record, who));
         if !texts.contains(&text) {
             texts.push(text);
         }
@@ -289,10 +289,10 @@ fn token(words: &EventWords<'_>, record: &Record) -> Option<FencingToken> {
     let (run_info, history) = (words.run_info, words.history);
     let sees_tokens = |process| run_info.sees_tokens(process);
     match &record.what {
-        What::Sent { to, payload, .. } => words::token_of(payload).filter(|_| sees_tokens(*to)),
+        What::Sent { to, payload, .. } => describe::token_of(payload).filter(|_| sees_tokens(*to)),
         What::Lost { message, .. } => {
             let lost = history.message(*message)?;
-            words::token_of(&lost.payload).filter(|_| sees_tokens(lost.to))
+            describe::token_of(&lost.payload).filter(|_| sees_tokens(lost.to))
         }
         What::Note { note, .. } => match note {
             Note::Believed { token, .. } | Note::Granted { token, .. } => *token,

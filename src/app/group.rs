@@ -6,7 +6,7 @@ use leaseline::id::ProcessId;
 use leaseline::protocol::{ReadMode, RequestKind};
 use leaseline::scenario::Scenario;
 use leaseline::time::{Duration, HORIZON, Instant};
-use leaseline::trace::words;
+use leaseline::trace::describe;
 use leaseline_draw::view::gesture::Speed;
 use serde_json::Value;
 
@@ -23,11 +23,11 @@ pub(crate) fn cost_of_reading(run: &Run) -> Option<String> {
     // The sentence above it may be about the read of another client.
     let which = match group.reads().all(|it| it.client == read.client) {
         true => "The last read".to_owned(),
-        false => words::capitalized(&format!("{}'s read", run.plan.run_info.name(read.client))),
+        false => describe::capitalized(&format!("{}'s read", run.plan.run_info.name(read.client))),
     };
     let Some(answered) = read.answered else { return Some(format!("{which} got no answer.")) };
     let rounds = if read.asked_majority { "1 round" } else { "no round" };
-    let took = words::duration(answered.since(read.sent));
+    let took = describe::duration(answered.since(read.sent));
     Some(format!("{which} took {took} and {rounds}."))
 }
 

@@ -4,7 +4,7 @@ use crate::app::edit::PauseRef;
 use crate::app::lesson_field::TaskField;
 use crate::app::run::{Run, Shown};
 use crate::app::version::{Source, Version};
-use crate::app::{lesson_checks, words};
+use crate::app::{describe, lesson_checks};
 use leaseline::id::ProcessId;
 use leaseline::property::{Expectation, compare};
 use leaseline::scenario::{Answer, LessonStep, Mark, Scenario, Span, print};
@@ -297,7 +297,7 @@ impl TaskState {
         let found = past_fence.or_else(instead);
         Some(Self {
             checks: checks.into_iter().map(|(text, part)| (text, holds(&part))).collect(),
-            found: found.unwrap_or_else(|| words::capitalized(&run.report.sentence)),
+            found: found.unwrap_or_else(|| describe::capitalized(&run.report.sentence)),
         })
     }
 

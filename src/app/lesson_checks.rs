@@ -1,7 +1,7 @@
 //! What a task expects of the run, as a checklist in words.
 
 use crate::app::Run;
-use crate::app::words::{TimeFormat, capitalized, count, duration, list};
+use crate::app::describe::{TimeFormat, capitalized, count, duration, list};
 use leaseline::property::{
     Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedWrite, Metric,
 };

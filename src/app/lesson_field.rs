@@ -1,8 +1,8 @@
 //! The fields in which a task is solved.
 
+use crate::app::describe::capitalized;
 use crate::app::edit::Path;
 use crate::app::form::FieldKind;
-use crate::app::words::capitalized;
 use leaseline::scenario::{Scenario, parse_duration, print};
 use leaseline::time::Duration;
 

@@ -1,11 +1,11 @@
 //! Links to scenarios.
 
 use crate::app::command::Command;
+use crate::app::describe;
 use crate::app::lesson::LessonCommand;
 use crate::app::snippet::LinkTarget;
 use crate::app::state::App;
 use crate::app::version::{Source, Version};
-use crate::app::words;
 use leaseline::scenario::link::{self, LinkError};
 use leaseline::scenario::{self, Document, Errors};
 use std::rc::Rc;
@@ -106,7 +106,7 @@ impl App {
                 }
             }
             Err(error) => {
-                let reason = words::capitalized(&error.to_string());
+                let reason = describe::capitalized(&error.to_string());
                 self.panels.notify(format!("This link could not be opened. {reason}."));
             }
         }

@@ -4,13 +4,13 @@
 //! [`Edit`] changes the scenario; everything else is computed from that ([`Run`]) and never stored.
 
 mod additions;
-mod address;
 mod causal_links;
 mod check;
 mod checklist;
 pub(crate) mod code;
 mod command;
 mod compare;
+pub(crate) mod describe;
 mod design;
 mod document;
 mod draft;
@@ -29,6 +29,7 @@ mod link;
 mod other_runs;
 mod panels;
 mod playback;
+mod route;
 mod run;
 #[cfg(test)]
 mod run_tests;
@@ -44,11 +45,8 @@ mod status;
 mod systems;
 mod version;
 mod viewport;
-pub(crate) mod words;
 
 pub(crate) use additions::additions;
-pub(crate) use address::{Address, Theme};
-pub use address::{Settings, Ui};
 pub(crate) use causal_links::CausalLinks;
 pub(crate) use checklist::Advice;
 pub(crate) use command::{Command, Direction};
@@ -65,6 +63,8 @@ pub(crate) use lesson::{LESSONS, LessonCommand, OpenLesson, TaskState, marked};
 pub(crate) use lesson_field::{FieldValue, TaskField};
 pub(crate) use panels::{Card, Compare, Detail, Embed, Filter, PanelState, Refusal};
 pub(crate) use playback::{Playback, Speed};
+pub(crate) use route::{Address, Theme};
+pub use route::{Settings, Ui};
 pub(crate) use run::{Run, Shown};
 pub(crate) use selection::{
     Selection, edit_of, editable_processes, item_span, process_name, process_to_disturb,

@@ -4,7 +4,7 @@ use crate::app::edit::{Edit, Path, ValueEdit};
 use crate::app::run::{Run, Shown};
 use leaseline::scenario::Scenario;
 use leaseline::time::{HORIZON, Instant};
-use leaseline::trace::words;
+use leaseline::trace::describe;
 use leaseline_draw::Shared;
 
 /// A run that ended too early.
@@ -59,7 +59,7 @@ impl Shown {
                 [first, .., _] if names.len() > 4 => {
                     format!("{first} and {} others", names.len() - 1)
                 }
-                _ => words::list(&names),
+                _ => describe::list(&names),
             };
             let end = self.plan().run_info.time.instant(end);
             let sentence = format!("The run was cut off at {end}, before {names} had finished.");

@@ -1,10 +1,10 @@
 //! The panels around the timeline. None of this is part of the scenario.
 
 use crate::app::MapAxes;
-use crate::app::address::{Settings, Ui};
 use crate::app::command::Command;
 use crate::app::edit::{Edit, Path, ValueEdit};
 use crate::app::event::{EventKind, Row};
+use crate::app::route::{Settings, Ui};
 use crate::app::snippet::Tool;
 use crate::app::source::Source as SourceText;
 use crate::app::version::Version;

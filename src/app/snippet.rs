@@ -1,8 +1,8 @@
 //! Texts that embed a timeline in course notes, for various tools.
 //! `docs/embedding.md` shows the same texts; a test compares them.
 
-use crate::app::address::{Settings, Theme};
 use crate::app::lesson::LessonPlace;
+use crate::app::route::{Settings, Theme};
 use leaseline::scenario::picture_name;
 use leaseline::setting::word_enums;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};

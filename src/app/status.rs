@@ -1,11 +1,11 @@
 //! What screen readers announce after a change.
 
+use crate::app::describe;
 use crate::app::run::Run;
-use crate::app::words;
 
 /// What happened, as a sentence.
 fn happened(run: &Run) -> String {
-    words::capitalized(&words::typeset(&run.report.sentence))
+    describe::capitalized(&describe::typeset(&run.report.sentence))
 }
 
 /// The announcement: what was changed, and the verdict that follows.

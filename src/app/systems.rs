@@ -1,9 +1,9 @@
 //! The scenario on display with another lock service.
 
+use crate::app::describe;
 use crate::app::document::OpenDocument;
 use crate::app::edit::{Edit, hands_out_tokens};
 use crate::app::run::Run;
-use crate::app::words;
 use leaseline::lease::System;
 use leaseline::protocol::LeaseChoices;
 use leaseline::resource::Check;
@@ -105,14 +105,14 @@ fn what_else(before: &Scenario, now: &Scenario) -> String {
     if was.plan.ttl != is.plan.ttl {
         let ttl = is.plan.ttl.map_or_else(
             || "never ends".to_owned(),
-            |it| format!("ends after {}", words::duration(it)),
+            |it| format!("ends after {}", describe::duration(it)),
         );
         said.push(format!("With {name}, a lease that is not renewed {ttl}."));
     }
     let renewals = |run: &Run| run.plan.clients.first().and_then(|client| client.lease.renew_every);
     match (renewals(&was), renewals(&is)) {
         (before, Some(every)) if before != Some(every) => {
-            let every = words::duration(every);
+            let every = describe::duration(every);
             said.push(format!("The usual client of {name} renews every {every}."));
         }
         (Some(_), None) => said.push(format!("The usual client of {name} does not renew.")),

@@ -2,7 +2,7 @@
 
 use leaseline::Verdict;
 use leaseline::scenario::link;
-use leaseline::trace::words::plain;
+use leaseline::trace::describe::plain;
 use serde::Serialize;
 
 use crate::input::Input;

@@ -10,7 +10,7 @@ use crate::{Error, Result, try_map_all};
 use leaseline::explore::Coverage;
 use leaseline::property::{Expectation, Mismatch, compare};
 use leaseline::scenario::{verify_lesson, write_outcome};
-use leaseline::trace::words;
+use leaseline::trace::describe;
 use leaseline::{Answer, Conclusion, Options};
 
 #[derive(Debug, clap::Args)]
@@ -93,7 +93,11 @@ fn expect_protected(conclusion: &Conclusion) -> Result<String, Mismatch> {
         return Err(Mismatch {
             path: "protected".to_owned(),
             expected: Answer::Protected.word().to_owned(),
-            found: format!("{}. {}", conclusion.answer.word(), words::plain(&conclusion.sentence)),
+            found: format!(
+                "{}. {}",
+                conclusion.answer.word(),
+                describe::plain(&conclusion.sentence)
+            ),
         });
     }
     let Coverage { schedules, moves, bounds, .. } = conclusion.coverage;

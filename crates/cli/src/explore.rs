@@ -13,7 +13,7 @@ use crate::progress::Progress;
 use leaseline::explore::{Clocks, Explorer, Phase};
 use leaseline::scenario::parse_duration;
 use leaseline::time::Duration;
-use leaseline::trace::words;
+use leaseline::trace::describe;
 use leaseline::{Answer, Conclusion, Options, Scenario};
 
 #[derive(Debug, clap::Args)]
@@ -75,7 +75,7 @@ pub(crate) fn explore(arguments: &Arguments) -> Result<Output> {
     Ok(if arguments.json {
         Output::json(&to_json(scenario, &conclusion))
     } else {
-        Output::text(words::plain(&to_text(&conclusion)))
+        Output::text(describe::plain(&to_text(&conclusion)))
     })
 }
 
@@ -110,7 +110,7 @@ fn to_json(scenario: &Scenario, conclusion: &Conclusion) -> ConclusionJson {
     let remedies = conclusion.remedies.iter().map(|remedy| RemedyJson {
         id: remedy.id,
         answer: remedy.answer,
-        sentence: format!("{}. {}", remedy.title, words::plain(&remedy.sentence)),
+        sentence: format!("{}. {}", remedy.title, describe::plain(&remedy.sentence)),
         patch: remedy.patch(scenario),
     });
     ConclusionJson {
@@ -118,7 +118,7 @@ fn to_json(scenario: &Scenario, conclusion: &Conclusion) -> ConclusionJson {
         tried: conclusion.coverage.schedules,
         moves: conclusion.coverage.moves,
         within_us: conclusion.coverage.bounds.longest.micros(),
-        sentence: words::plain(&conclusion.sentence),
+        sentence: describe::plain(&conclusion.sentence),
         nearest: conclusion.counterexample.clone(),
         remedies: remedies.collect(),
     }

@@ -5,7 +5,7 @@ use crate::input::{Input, ScenarioArgs};
 use crate::output::Output;
 use crate::text::report_text;
 use leaseline::property::Heading;
-use leaseline::trace::words::plain;
+use leaseline::trace::describe::plain;
 use leaseline::trace::{ascii, listing};
 
 #[derive(Debug, clap::Args)]

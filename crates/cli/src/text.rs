@@ -6,8 +6,8 @@ use leaseline::Run;
 use leaseline::property::Heading;
 use leaseline::protocol::Outcome;
 use leaseline::time::Instant;
+use leaseline::trace::describe;
 use leaseline::trace::history::{Grant, Operation, RegisterOperation, RoleSpan};
-use leaseline::trace::words;
 
 /// Formats a run's report, omitting empty sections.
 pub(crate) fn report_text(run: &Run, heading: &Heading<'_>) -> String {
@@ -35,7 +35,7 @@ pub(crate) fn report_text(run: &Run, heading: &Heading<'_>) -> String {
     section(&mut text, "Reads", report.history.reads.iter().map(|read| operation_line(run, read)));
     let data = run.plan.run_info.resources().map(|resource| {
         let values = report.history.data_at(resource, Instant::MAX);
-        let values: Vec<String> = values.iter().map(|value| words::quoted(value)).collect();
+        let values: Vec<String> = values.iter().map(|value| describe::quoted(value)).collect();
         let values = if values.is_empty() { "nothing".to_owned() } else { values.join(", ") };
         format!("{}: {values}", run.plan.run_info.name(resource))
     });
@@ -69,12 +69,12 @@ fn register_line(run: &Run, operation: &RegisterOperation) -> String {
     let client = run.plan.run_info.name(operation.client);
     let verb = if operation.is_write { "writes" } else { "reads" };
     let (at, value) =
-        (run.plan.run_info.time.hundredths(operation.sent), words::quoted(&operation.value));
+        (run.plan.run_info.time.hundredths(operation.sent), describe::quoted(&operation.value));
     let Some(answered) = operation.answered else {
         let value = if operation.is_write { format!(" {value}") } else { String::new() };
         return format!("{at:>8}  {client} {verb}{value}: no answer");
     };
-    let latency = words::duration(answered.since(operation.sent));
+    let latency = describe::duration(answered.since(operation.sent));
     let by = operation.by.map_or("", |by| run.plan.run_info.name(by));
     let how = match (operation.is_write, operation.asked_majority) {
         (true, _) | (false, true) => "a majority was asked",
@@ -87,7 +87,7 @@ fn grant_line(run: &Run, grant: &Grant) -> String {
     let token = grant.token.map_or("no token".to_owned(), |token| format!("token {token}"));
     let end = match grant.ended {
         Some((at, by)) => {
-            format!("to {}: {}", run.plan.run_info.time.instant(at), words::grant_end(by))
+            format!("to {}: {}", run.plan.run_info.time.instant(at), describe::grant_end(by))
         }
         None => "to the end of the run".to_owned(),
     };

@@ -1,6 +1,6 @@
 //! Relates the worker's results to the scenario on display.
 
-mod spot;
+mod safety_map;
 
 use crate::app::edit::PauseRef;
 use leaseline::explore::Cell;
@@ -8,7 +8,7 @@ use leaseline::time::Duration;
 use leaseline::{Answer, Scenario};
 use leaseline_worker::{DesignState, MapRequest};
 
-pub(crate) use spot::{MapAxes, MapSpot};
+pub(crate) use safety_map::{MapAxes, MapSpot};
 
 /// A computed safety map.
 #[derive(Clone, Debug, PartialEq)]

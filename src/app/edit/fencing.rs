@@ -1,8 +1,8 @@
 //! The fencing switch: whether resources check tokens.
 
+use crate::app::describe;
 use crate::app::edit::hands_out_tokens;
 use crate::app::run::Shown;
-use crate::app::words;
 use leaseline::resource::{Check, Checks};
 use leaseline::scenario::Scenario;
 
@@ -37,7 +37,7 @@ impl Shown {
     pub(crate) fn why_no_fencing(&self) -> Option<String> {
         let run_info = &self.plan().run_info;
         let (resource, settings) = run_info.resources().zip(&self.plan().resources).next()?;
-        let name = words::capitalized(run_info.name(resource));
+        let name = describe::capitalized(run_info.name(resource));
         let has_no_tokens = hands_out_tokens(self.run()) == Some(false);
         self.fencing().is_none().then(|| match settings.checks.as_slice() {
             [Check::None] if has_no_tokens => format!(
@@ -51,7 +51,7 @@ impl Shown {
             ),
             checks => format!(
                 "{name} does not look at tokens. It has another check: {}.",
-                words::lower_first(&words::checks(checks))
+                describe::lower_first(&describe::checks(checks))
             ),
         })
     }

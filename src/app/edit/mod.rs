@@ -20,7 +20,7 @@ pub(crate) use system::hands_out_tokens;
 pub(crate) use value::{Path, ValueEdit};
 
 use crate::app::group::group_said;
-use crate::app::{process_name, words};
+use crate::app::{describe, process_name};
 use leaseline::id::StepNo;
 use leaseline::lease::System;
 use leaseline::protocol::{MessageName, Ttl};
@@ -128,17 +128,17 @@ impl Edit {
                 format!(
                     "The pause of {} {}.",
                     client(at.client),
-                    words::pause_edit(edit, scenario.time_format())
+                    describe::pause_edit(edit, scenario.time_format())
                 )
             }
             Self::AddPause { client: at, .. } => format!("Added a pause to {}.", client(*at)),
             Self::RemovePause(at) => format!("Removed a pause of {}.", client(at.client)),
             Self::Message(at, edit) => {
                 let name = message::name(scenario, *at).unwrap_or_default();
-                words::message_edit(&name, *edit)
+                describe::message_edit(&name, *edit)
             }
             Self::WorkBefore { client: at, step, length } => {
-                words::work_before(client(*at), step.0 + 1, *length)
+                describe::work_before(client(*at), step.0 + 1, *length)
             }
             Self::Fault(place, _) => match scenario.faults.get(*place).and_then(fault_time) {
                 Some((at, Some(length))) => format!(
@@ -152,19 +152,19 @@ impl Edit {
                 None => String::new(),
             },
             Self::RemoveFault(_) => "Removed a fault.".to_owned(),
-            Self::Ttl(Ttl::After(ttl)) => format!("The TTL is {}.", words::duration(*ttl)),
+            Self::Ttl(Ttl::After(ttl)) => format!("The TTL is {}.", describe::duration(*ttl)),
             Self::Ttl(Ttl::Never) => "The lease never expires.".to_owned(),
             Self::System(system) => format!("The lock service is {}.", system.name),
             Self::Check { resource, check } => {
                 let name = scenario.resources.get(*resource).map_or("", |it| it.name.as_str());
-                format!("{}: {}.", words::capitalized(name), words::check(*check))
+                format!("{}: {}.", describe::capitalized(name), describe::check(*check))
             }
             Self::Fencing(true) => "Fencing is on.".to_owned(),
             Self::Fencing(false) => "Fencing is off.".to_owned(),
             Self::Whole(_, what) => format!("{what}."),
             Self::Value(path, ValueEdit::Put(value)) => {
                 let value_said = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-                let said = || format!("{}: {value_said}.", words::capitalized(&path.spoken()));
+                let said = || format!("{}: {value_said}.", describe::capitalized(&path.spoken()));
                 group_said(scenario, path, value).unwrap_or_else(said)
             }
             Self::Value(path, ValueEdit::Remove) => format!("Removed: {}.", path.spoken()),

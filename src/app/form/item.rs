@@ -1,6 +1,6 @@
 //! Items of the format's lists: what a new one is, what a copy is, and how one is called.
 
-use crate::app::words;
+use crate::app::describe;
 use leaseline::Scenario;
 use leaseline::lease::{FaultEffect, System};
 use serde_json::{Value, json};
@@ -46,7 +46,7 @@ pub(crate) fn item_title(kind: &str, place: usize, value: &Value) -> String {
             _ => format!("{} {}", noun(kind), place + 1),
         },
     };
-    words::capitalized(&what)
+    describe::capitalized(&what)
 }
 
 /// The first words of a text.

@@ -3,11 +3,11 @@
 mod apply;
 mod lesson;
 
-use crate::app::address::{Address, Settings};
 use crate::app::document::OpenDocument;
 use crate::app::lesson::{LessonCommand, OpenLesson};
 use crate::app::panels::Panels;
 use crate::app::playback::Speed;
+use crate::app::route::{Address, Settings};
 use crate::app::run::Shown;
 use crate::app::selection::Selection;
 use crate::app::version::{Version, built_in};

@@ -1,6 +1,6 @@
 //! The design in all other schedules: whether it is protected, and what would protect it.
 
-use crate::app::{Advice, App, Card, Command, Edit, Shown, words};
+use crate::app::{Advice, App, Card, Command, Edit, Shown, describe};
 use crate::ui::panel::click;
 use leaseline::explore::{Answer, READS, grouped};
 use leaseline::property::Verdict;
@@ -101,7 +101,7 @@ fn answer(
             { sign(answer, 32) }
             <div>
                 <h2>{ title(answer) }</h2>
-                <p>{ words::typeset(&state.sentence) }</p>
+                <p>{ describe::typeset(&state.sentence) }</p>
                 if answer == Some(Answer::Protected) && nobody_writes(app) {
                     <p>{ "But nobody writes anything yet, so there is nothing to protect." }</p>
                 }
@@ -197,9 +197,9 @@ fn fence_row(
         <li key="fence">
             { sign(answer, 16) }
             <div>
-                <b>{ words::capitalized(&format!("{name} checks the token")) }</b>
+                <b>{ describe::capitalized(&format!("{name} checks the token")) }</b>
                 { match said {
-                    Some(said) => html! { <span>{ words::typeset(&said) }</span> },
+                    Some(said) => html! { <span>{ describe::typeset(&said) }</span> },
                     None if on || compared => Html::default(),
                     None => html! { <span>{ "Not tried yet." }</span> },
                 } }
@@ -233,7 +233,7 @@ fn advice((shown, act): &(Shared<Shown>, Callback<Command>)) -> Html {
         html! {
             <li key={it.advice}>
                 { sign(it.followed.then_some(Answer::Protected), 16) }
-                <div><b>{ it.advice }</b><span>{ words::typeset(&it.why) }{ "." }</span></div>
+                <div><b>{ it.advice }</b><span>{ describe::typeset(&it.why) }{ "." }</span></div>
                 if let Some(onclick) = shows { <button type="button" class="plain" {onclick}>{ "Show" }</button> }
             </li>
         }
@@ -258,7 +258,7 @@ fn remedy(one: &Proposal, compared: bool, protects: bool, act: &Callback<Command
     html! {
         <li key={one.id.clone()} data-testid={format!("remedy-{}", one.id)} data-answer={word(one.answer)}>
             { sign(Some(if protects { Answer::Protected } else { one.answer }), 16) }
-            <div><b>{ words::typeset(&one.title) }</b><span>{ words::typeset(&one.sentence) }</span></div>
+            <div><b>{ describe::typeset(&one.title) }</b><span>{ describe::typeset(&one.sentence) }</span></div>
             if compared || protects || one.answer == Answer::Protected {
                 <button type="button" class="button" onclick={click(act, Command::Edit(edit))}>
                     { match (protects, one.id.as_str()) {

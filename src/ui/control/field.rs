@@ -1,6 +1,6 @@
 //! Fields for lengths of time, in seconds.
 
-use crate::app::words::{self, seconds_from_text, seconds_text};
+use crate::app::describe::{self, seconds_from_text, seconds_text};
 use crate::app::{Command, Edit};
 use crate::web;
 use leaseline::scenario::{parse_duration, parse_time_of_day, since_beginning};
@@ -38,7 +38,7 @@ impl TimeField {
         label: &'static str,
         testid: &'static str,
         value: Option<Instant>,
-        time: words::TimeFormat,
+        time: describe::TimeFormat,
     ) -> Self {
         let value = value.map(|at| at.since(Instant::ZERO));
         Self { began: time.began, ..Self::new(label, testid, value) }
@@ -71,7 +71,7 @@ pub(crate) fn time_field(
     let TimeField { label, testid, value, placeholder, min, step, clears, began } = field;
     let typed = being_typed(testid);
     let write = move |time: Duration| match began {
-        Some(began) => words::time_of_day(began + time),
+        Some(began) => describe::time_of_day(began + time),
         None => seconds_text(time),
     };
     let read = move |text: &str| match (began, parse_time_of_day(text.trim())) {

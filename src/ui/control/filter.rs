@@ -5,7 +5,7 @@ use crate::ui::control::{Choice, quiet_menu};
 use leaseline::id::ProcessId;
 use leaseline::setting::Word as _;
 use leaseline::trace::RunInfo;
-use leaseline::trace::words;
+use leaseline::trace::describe;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -23,7 +23,7 @@ pub(crate) fn event_filter(
     let mut processes = vec![Choice::new("", "everywhere")];
     processes.extend(
         (0..run_info.names.len())
-            .map(|n| Choice::new(n.to_string(), words::heading(run_info, ProcessId(n as u8)))),
+            .map(|n| Choice::new(n.to_string(), describe::heading(run_info, ProcessId(n as u8)))),
     );
     let mut kinds = vec![Choice::new("", "everything")];
     kinds.extend(EventKind::ALL.map(|kind| Choice::new(kind.word(), kind.word())));

@@ -1,8 +1,8 @@
 //! A group of replicas: what can be changed with one hand, and other runs of the same schedule.
 
 use crate::app::{
-    App, Command, Edit, PERCENT, Path, Run, Shown, ValueEdit, cost_of_reading, meaning, set_speed,
-    ways_to_read, with_election_timeout, words,
+    App, Command, Edit, PERCENT, Path, Run, Shown, ValueEdit, cost_of_reading, describe, meaning,
+    set_speed, ways_to_read, with_election_timeout,
 };
 use crate::ui::control::field::{TimeField, time_field};
 use crate::ui::control::word_menu;
@@ -31,7 +31,7 @@ pub(crate) fn group_fields(app: &App, act: &Callback<Command>) -> Html {
     let shown = app.shown().clone();
     let timeout = shown.plan().coordinator.raft().map(|group| group.election_timeout);
     let choose_timeout = act.reform(move |length: Duration| {
-        let what = format!("The election timeout is {}", words::duration(length));
+        let what = format!("The election timeout is {}", describe::duration(length));
         Command::Preview(Edit::Whole(Rc::new(with_election_timeout(&shown, length)), what))
     });
     let allowance = group.drift_allowance_ppm.map_or(10 * PERCENT, |it| it as i32);
@@ -110,7 +110,7 @@ fn way(mode: ReadMode, run: &Run, act: &Callback<Command>) -> Html {
             <div>
                 { other_run(word, "way", run) }
                 <small>
-                    { meaning(mode) }{ " " }{ cost_of_reading(run).map(|cost| words::typeset(&cost)) }
+                    { meaning(mode) }{ " " }{ cost_of_reading(run).map(|cost| describe::typeset(&cost)) }
                 </small>
                 <small>{ format!("In use: {}.", systems_that_read_by(mode)) }</small>
             </div>

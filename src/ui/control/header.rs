@@ -1,6 +1,6 @@
 //! The top of the page: scenario menus, undo and redo, colors, files.
 
-use crate::app::{App, Card, Command, LESSONS, LessonCommand, Version, gallery_titles, words};
+use crate::app::{App, Card, Command, LESSONS, LessonCommand, Version, describe, gallery_titles};
 use crate::ui::control::{Choice, compare_menu, quiet_menu};
 use crate::ui::lesson::lesson_menu;
 use crate::ui::panel::{Picture, click, icon, icon_button, logo};
@@ -165,7 +165,7 @@ fn gallery_choices() -> Vec<Choice> {
             Choice::new(name, format!("{title}{mark}")).in_group(entry.group)
         })
         .collect();
-    let all = format!("All {} lessons", words::count(LESSONS.len()));
+    let all = format!("All {} lessons", describe::count(LESSONS.len()));
     choices.insert(1, Choice::new(ALL_LESSONS, all).in_group(gallery()[0].group));
     choices.push(
         Choice::new(INCIDENTS, "Public reports, simulated").in_group("What happened to people?"),

@@ -1,7 +1,7 @@
 //! The safety map: which lengths of a pause do harm, by its beginning or by the TTL, or which delays of a
 //! write. Its cross-hair is the scenario.
 
-use crate::app::{App, Command, MapAxes, MapSpot, SafetyMap, words};
+use crate::app::{App, Command, MapAxes, MapSpot, SafetyMap, describe};
 use crate::ui::control::menu::{Choice, quiet_menu};
 use leaseline::explore::{Answer, Cell, MapOf};
 use leaseline::property::Verdict;
@@ -35,7 +35,7 @@ pub(crate) fn safety_map(
     let (bottom, right) = (PLOT.1, LEFT + PLOT.0);
     let press = drag(spot.clone(), act);
     let choices = spot.choices.iter();
-    let choices = choices.map(|it| Choice::new(it.word(), words::capitalized(it.word())));
+    let choices = choices.map(|it| Choice::new(it.word(), describe::capitalized(it.word())));
     let panels = app.panels.layout.clone();
     let choose = act.reform(move |word: String| {
         let axes = MapAxes::ALL.into_iter().find(|it| it.word() == word);
@@ -83,7 +83,7 @@ fn cells(known: &Option<Shared<SafetyMap>>) -> Html {
         return html! { <svg class="cells" viewBox={view_box()} aria-hidden="true" /> };
     };
     let MapRequest { most, .. } = map.request;
-    let number = |at: Duration| words::seconds_text(at);
+    let number = |at: Duration| describe::seconds_text(at);
     let quarter = |whole: Duration, n: u64| Duration::from_micros(whole.micros() * n / 4);
     let kinds = [
         // With the hatching of the timeline, so that color is never the only difference.

@@ -7,7 +7,7 @@ use crate::ui::pending::Pending;
 use js_sys::Reflect;
 use leaseline::scenario::Lesson;
 use leaseline::scenario::link::LONG_LINK;
-use leaseline::trace::words::capitalized;
+use leaseline::trace::describe::capitalized;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::HtmlInputElement;

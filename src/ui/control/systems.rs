@@ -1,6 +1,6 @@
 //! The card of the lock service, and the same run with every lock service.
 
-use crate::app::{App, Card, Command, Edit, Replay, words};
+use crate::app::{App, Card, Command, Edit, Replay, describe};
 use crate::ui::control::sheet;
 use crate::ui::panel::{Picture, click, icon, verdict_glyph};
 use leaseline::lease::System;
@@ -84,7 +84,7 @@ fn picture(props: &ReplayProps) -> Html {
             let report = &run.report;
             let scene = Scene::new(run, &SMALL);
             let drawing = TimelineProps::picture(Rc::new(scene), format!("replay-{}", system.word));
-            let said = words::capitalized(&words::typeset(&report.sentence));
+            let said = describe::capitalized(&describe::typeset(&report.sentence));
             (said, Some(report.verdict), part(drawing, timeline))
         }
         Err(why) => (why.clone(), None, Html::default()),
@@ -94,7 +94,7 @@ fn picture(props: &ReplayProps) -> Html {
             data-verdict={verdict.map(Verdict::word)}>
             <div class="row">
                 <h3>{ system.name }</h3>
-                if let Some(ttl) = ttl { <span class="default">{ format!("TTL {}", words::duration(ttl)) }</span> }
+                if let Some(ttl) = ttl { <span class="default">{ format!("TTL {}", describe::duration(ttl)) }</span> }
                 if let Some(onclick) = choose {
                     <button type="button" class="button" {onclick} aria-label={format!("Show the run with {}", system.name)}>{ "Show" }</button>
                 } else {

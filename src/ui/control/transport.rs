@@ -1,6 +1,6 @@
 //! Playback controls, and the event at the playhead.
 
-use crate::app::{App, Command, Direction, Run, Speed, words};
+use crate::app::{App, Command, Direction, Run, Speed, describe};
 use crate::ui::control::drop_down::drop_down;
 use crate::ui::control::{Choice, menu};
 use crate::ui::panel::{Picture, click, icon, icon_button};
@@ -47,7 +47,7 @@ pub(crate) fn now(props: &NowProps) -> Html {
         <p class="now">
             <b class="time">{ props.run.plan.run_info.time.instant(last.unwrap_or(at)) }</b>
             <span class="what" data-testid="current-event">
-                { pointed.map_or_else(|| events.sentence(at), |row| words::capitalized(&row.text)) }
+                { pointed.map_or_else(|| events.sentence(at), |row| describe::capitalized(&row.text)) }
             </span>
             <span class="count">{ format!("event {n_passed} of {}", events.steps.len()) }</span>
         </p>

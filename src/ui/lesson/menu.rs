@@ -33,7 +33,7 @@ fn menu(props: &MenuProps) -> Html {
         html! {
             <li key={*name}>
                 <button type="button" class="plain" popovertarget="lesson-list" {onclick}>
-                    <span class="number">{ n + 1 }</span>{ crate::app::words::typeset(title) }
+                    <span class="number">{ n + 1 }</span>{ crate::app::describe::typeset(title) }
                 </button>
             </li>
         }

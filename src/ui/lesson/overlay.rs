@@ -5,7 +5,7 @@ use crate::app::{Command, LessonCommand, Run};
 use crate::ui::lesson::LessonDrawing;
 use crate::ui::lesson::numbers::places;
 use leaseline::scenario::Mark;
-use leaseline::trace::words;
+use leaseline::trace::describe;
 use leaseline_draw::render::plain;
 use leaseline_draw::view::gesture::{Part, TimelineItem};
 use leaseline_draw::view::{Anchor, Area, Point, Px, Scene, Shape, Subject, Tone, px};
@@ -54,8 +54,8 @@ impl LessonDrawing {
         let [start, turn, end] = [(now, from), (along, from), (along, to)]
             .map(|(along, across)| orientation.point(along, across));
         let short = end.towards(turn, 18.0 / end.distance(turn).max(18.0));
-        let who = words::process(&self.whole.plan().run_info, message.from);
-        let text = format!("{who}’s {}", words::request(name.kind));
+        let who = describe::process(&self.whole.plan().run_info, message.from);
+        let text = format!("{who}’s {}", describe::request(name.kind));
         let at = turn.shifted(px(8), px(-4));
         let d = format!("M{} {}L{} {}L{} {}", start.x, start.y, turn.x, turn.y, short.x, short.y);
         Some(html! {

@@ -1,6 +1,6 @@
 //! A question with its answers.
 
-use crate::app::words::typeset;
+use crate::app::describe::typeset;
 use crate::app::{Command, LessonCommand, OpenLesson};
 use crate::ui::lesson::text::Numbers;
 use leaseline::scenario::{Answer, Span};

@@ -1,6 +1,6 @@
 //! A task: what may be changed, and how far the run is from what it must come to.
 
-use crate::app::words::typeset;
+use crate::app::describe::typeset;
 use crate::app::{
     App, Command, Edit, FieldValue, LessonCommand, OpenLesson, TaskField, TaskState, ValueEdit,
 };

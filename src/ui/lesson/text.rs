@@ -1,7 +1,7 @@
 //! The text of a step. Words that point at the drawing carry the number that stands there.
 
 use crate::app::OpenLesson;
-use crate::app::words::{count, typeset};
+use crate::app::describe::{count, typeset};
 use leaseline::scenario::{LessonStep, Paragraph, Span};
 use yew::prelude::*;
 

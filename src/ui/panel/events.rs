@@ -1,6 +1,6 @@
 //! The run as a table: the same content as the picture.
 
-use crate::app::{Command, PanelState, Run, words};
+use crate::app::{Command, PanelState, Run, describe};
 use crate::ui::panel::click;
 use leaseline_draw::Shared;
 use yew::prelude::*;
@@ -43,8 +43,8 @@ pub(crate) fn event_table(props: &EventTableProps, controls: Html) -> Html {
             <tr key={place} {onclick} class={classes!(here.then_some("current"))}
                 aria-current={here.then_some("step")}>
                 <td class="time">{ run.plan.run_info.time.instant(row.at) }</td>
-                <td>{ words::heading(&run.plan.run_info, row.process) }</td>
-                <td>{ words::capitalized(&row.text) }</td>
+                <td>{ describe::heading(&run.plan.run_info, row.process) }</td>
+                <td>{ describe::capitalized(&row.text) }</td>
                 <td class="number">{ row.token.map(|token| token.to_string()) }</td>
                 <td class={classes!("decision", decision)}>{ decision }</td>
             </tr>

@@ -1,6 +1,6 @@
 //! The list of findings.
 
-use crate::app::{Command, Run, words};
+use crate::app::{Command, Run, describe};
 use crate::ui::panel::button::show_record;
 use leaseline_draw::Shared;
 use yew::prelude::*;
@@ -16,7 +16,7 @@ pub(crate) fn findings((run, act): &(Shared<Run>, Callback<Command>)) -> Html {
                 <button type="button" {onclick}>
                     <span class="mark" aria-hidden="true" />
                     <span class="time">{ run.plan.run_info.time.instant(finding.at) }</span>
-                    <span>{ words::capitalized(&words::typeset(&finding.sentence)) }</span>
+                    <span>{ describe::capitalized(&describe::typeset(&finding.sentence)) }</span>
                 </button>
             </li>
         }

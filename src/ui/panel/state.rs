@@ -1,6 +1,6 @@
 //! Who knows what at the playhead.
 
-use crate::app::{Command, PanelState, Run, words};
+use crate::app::{Command, PanelState, Run, describe};
 use crate::ui::panel::click;
 use leaseline::id::{FencingToken, ProcessId};
 use leaseline::kernel::readings_at;
@@ -49,7 +49,7 @@ pub(crate) fn state_card(props: &StateCardProps) -> Html {
 /// Both clocks of every process, beside true time.
 fn clocks(run: &Run, at: Instant) -> Html {
     let cell = |shows: LocalTime| {
-        let (text, off) = words::reading(shows, at);
+        let (text, off) = describe::reading(shows, at);
         html! { <td>{ text }if let Some(off) = off { <i class="wrong">{ off }</i> }</td> }
     };
     let (run_info, setup, records) = (&run.plan.run_info, &run.plan.kernel, &run.trace.records);
@@ -58,7 +58,7 @@ fn clocks(run: &Run, at: Instant) -> Html {
         let now = readings_at(setup, records, process, at);
         html! {
             <tr key={place} data-testid={format!("clock-{}", run_info.name(process))}>
-                <th scope="row">{ words::heading(run_info, process) }</th>
+                <th scope="row">{ describe::heading(run_info, process) }</th>
                 { cell(now.monotonic) }
                 { cell(now.wall) }
             </tr>
@@ -120,10 +120,10 @@ fn service(run: &Run, at: Instant) -> Html {
         rows.push(("next", names.into_iter().collect()));
     }
     if let Some((given, asked)) = history.ttl_given().zip(run.plan.config().ttl) {
-        let asked = format!(" (asked for {})", words::duration(asked));
-        rows.push(("TTL", html! { <>{ words::duration(given) }<i>{ asked }</i></> }));
+        let asked = format!(" (asked for {})", describe::duration(asked));
+        rows.push(("TTL", html! { <>{ describe::duration(given) }<i>{ asked }</i></> }));
     }
-    part(usize::MAX, html! { words::service_heading(&run.plan.run_info) }, rows)
+    part(usize::MAX, html! { describe::service_heading(&run.plan.run_info) }, rows)
 }
 
 /// Until when the lock is not free, and why.
@@ -131,7 +131,7 @@ fn not_free(run: &Run, why: NotFree, at: Instant) -> (&'static str, Html) {
     match why {
         NotFree::Held { until: None, .. } => ("expires", html! { "never" }),
         NotFree::Held { until: Some(until), .. } => {
-            let left = format!(" in {}", words::duration(until.since(at)));
+            let left = format!(" in {}", describe::duration(until.since(at)));
             ("expires", html! { <>{ run.plan.run_info.time.instant(until) }<i>{ left }</i></> })
         }
         NotFree::Overdue { since, until, .. } => {
@@ -169,14 +169,14 @@ fn client(run: &Run, client: ProcessId, at: Instant) -> Html {
         None => vec![("believes it holds", html! { "no" })],
     };
     let session = history.session_at(client, at);
-    let session = session.map_or("", |state| words::session(&run_info.errors.session, state));
+    let session = session.map_or("", |state| describe::session(&run_info.errors.session, state));
     if !session.is_empty() {
         rows.push(("session", html! { session }));
     }
-    let doing = words::activity(run_info, client, history.activity_at(client, at));
+    let doing = describe::activity(run_info, client, history.activity_at(client, at));
     rows.push(("doing", html! { doing }));
     let heading = html! {
-        <>{ badge_icon(Look::of(client)) }{ words::heading(run_info, client) }</>
+        <>{ badge_icon(Look::of(client)) }{ describe::heading(run_info, client) }</>
     };
     part(client.index(), heading, rows)
 }
@@ -199,7 +199,7 @@ fn resource(run: &Run, process: ProcessId, at: Instant) -> Html {
         rows.push(("highest token", highest));
     }
     let data = history.data_at(process, at);
-    rows.push(("data", html! { <code>{ words::list_of_texts(&data) }</code> }));
+    rows.push(("data", html! { <code>{ describe::list_of_texts(&data) }</code> }));
     if let Some(operation) = history.last_operation_at(process, at) {
         let when = operation.decided;
         let shown = operation.token.filter(|_| run_info.sees_tokens(process));
@@ -222,7 +222,7 @@ fn resource(run: &Run, process: ProcessId, at: Instant) -> Html {
             },
         ));
     }
-    part(process.index(), html! { words::heading(run_info, process) }, rows)
+    part(process.index(), html! { describe::heading(run_info, process) }, rows)
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! The verdict, and the causal chain behind it.
 
-use crate::app::{Command, Run, Shown, words};
+use crate::app::{Command, Run, Shown, describe};
 use crate::ui::panel::button::show_record;
 use crate::ui::panel::verdict_glyph;
 use leaseline::property::Verdict;
@@ -25,7 +25,7 @@ pub(crate) fn outcome(run: &Shared<Run>) -> Html {
         <>
             { sentence(run, None) }
             if idle > Duration::ZERO {
-                <p class="idle">{ format!("{who} for {}", words::duration(idle)) }</p>
+                <p class="idle">{ format!("{who} for {}", describe::duration(idle)) }</p>
             }
         </>
     }
@@ -33,7 +33,7 @@ pub(crate) fn outcome(run: &Shared<Run>) -> Html {
 
 fn sentence(run: &Shared<Run>, glyph: Option<Html>) -> Html {
     let report = &run.report;
-    let text = words::capitalized(&words::typeset(&report.sentence));
+    let text = describe::capitalized(&describe::typeset(&report.sentence));
     // The first clause says what happened, the rest why.
     let (what, why) = text.split_at(first_clause(&text));
     html! {
@@ -82,7 +82,7 @@ pub(crate) fn why(props: &WhyProps) -> Html {
                 <button type="button" {onclick} aria-current={current.then_some("step")}>
                     <span class="number">{ place + 1 }</span>
                     <span class="time">{ run.plan.run_info.time.instant(link.at) }</span>
-                    <span>{ words::without_time(&link.sentence, link.at, run.plan.run_info.time) }</span>
+                    <span>{ describe::without_time(&link.sentence, link.at, run.plan.run_info.time) }</span>
                 </button>
             </li>
         }
@@ -109,8 +109,8 @@ fn data(run: &Run) -> impl Iterator<Item = Html> + '_ {
         let data = run.report.history.data_at(resource, Instant::MAX);
         html! {
             <div key={name}>
-                <dt>{ format!("{} at the end", words::capitalized(name)) }</dt>
-                <dd><code data-testid={format!("{name}-data")}>{ words::list_of_texts(&data) }</code></dd>
+                <dt>{ format!("{} at the end", describe::capitalized(name)) }</dt>
+                <dd><code data-testid={format!("{name}-data")}>{ describe::list_of_texts(&data) }</code></dd>
             </div>
         }
     })
@@ -135,7 +135,7 @@ pub(crate) fn other_run(condition: &str, testid: &'static str, other: &Run) -> H
             <span role="img" aria-label={meaning}>{ verdict_glyph(verdict, 16) }</span>
             <span>
                 <b>{ condition }{ ":" }</b>
-                { " " }{ words::typeset(&other.report.sentence) }
+                { " " }{ describe::typeset(&other.report.sentence) }
             </span>
         </p>
     }

@@ -1,7 +1,7 @@
 //! An object of the format, key by key.
 
 use crate::app::form::{self, FieldKind, default_text, keys};
-use crate::app::{Path, ValueEdit, words};
+use crate::app::{Path, ValueEdit, describe};
 use crate::ui::setup::{Sheet, field, fold, list};
 use leaseline::resource::Check;
 use leaseline::setting::Word as _;
@@ -31,7 +31,7 @@ pub(super) fn heading(key: &str) -> String {
         "ttl" => "TTL".to_owned(),
         "rate_ppm" => "Rate, ppm".to_owned(),
         "url" => "Address".to_owned(),
-        _ => words::capitalized(&key.replace('_', " ")),
+        _ => describe::capitalized(&key.replace('_', " ")),
     }
 }
 
@@ -177,7 +177,7 @@ fn read(text: &str, kind: FieldKind) -> Option<Value> {
 
 /// Seconds are what a bare number means everywhere on the page.
 pub(super) fn time_or_text(text: &str) -> String {
-    if words::seconds_from_text(text).is_some() { format!("{text}s") } else { text.to_owned() }
+    if describe::seconds_from_text(text).is_some() { format!("{text}s") } else { text.to_owned() }
 }
 
 /// The two ends of a link.

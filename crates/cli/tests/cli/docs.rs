@@ -2,7 +2,7 @@
 
 use leaseline_verify::files;
 
-const DOCUMENTS: [&str; 3] = ["README.md", "ARCHITECTURE.md", "CHANGELOG.md"];
+const DOCUMENTS: [&str; 3] = ["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md"];
 
 fn documents() -> Vec<String> {
     let mut documents: Vec<_> = DOCUMENTS.map(str::to_owned).into();

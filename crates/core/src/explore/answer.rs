@@ -3,9 +3,9 @@
 use serde::{Deserialize, Serialize};
 
 use crate::explore::counterexample::Counterexample;
+use crate::explore::describe::Words;
 use crate::explore::runner::Starved;
 use crate::explore::search::{Baseline, Search};
-use crate::explore::words::Words;
 use crate::explore::{Bounds, Remedy};
 use crate::id::ProcessId;
 use crate::property::{Found, Verdict};

@@ -8,6 +8,7 @@
 
 mod answer;
 mod counterexample;
+mod describe;
 mod driver;
 mod families;
 mod harness;
@@ -22,11 +23,10 @@ mod runner;
 mod search;
 mod strategy;
 mod sweep;
-mod words;
 
 pub use answer::{Answer, Conclusion, Coverage};
+pub use describe::grouped;
 pub use driver::{Explorer, Phase, Task};
 pub use map::{Cell, MapOf, safety_map};
 pub use options::{Bounds, Budget, Clocks, Options};
 pub use remedy::{READS, Remedy};
-pub use words::grouped;

@@ -10,7 +10,7 @@ use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
 use crate::time::{Duration, Instant};
-use crate::trace::words;
+use crate::trace::describe;
 
 /// The keys whose values are instants.
 const INSTANTS: [&str; 4] = ["until", "at", "starts", "wait_until"];
@@ -74,7 +74,7 @@ impl Began {
     pub(super) fn put_times(&self, value: &mut Value) {
         change(value, &|text| {
             let since = crate::scenario::parse_duration(text).ok()?;
-            let time = words::time_of_day(self.time() + since);
+            let time = describe::time_of_day(self.time() + since);
             (self.since(&time) == Some(since)).then_some(time)
         });
     }

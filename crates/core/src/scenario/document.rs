@@ -6,7 +6,7 @@ use crate::codec::quoted;
 use crate::property::Expectation;
 use crate::scenario::error::Place;
 use crate::scenario::format::{File, VariantKeys, decode};
-use crate::scenario::{Errors, Lesson, Operation, Scenario, json, lesson, patch, rules};
+use crate::scenario::{Errors, Lesson, Operation, Scenario, json, lesson, patch, validate};
 
 /// The maximum number of variants in a file.
 pub(super) const MAX_VARIANTS: usize = 64;
@@ -67,9 +67,9 @@ impl Document {
     fn checked(value: Value, mut errors: Errors) -> Result<Self, Errors> {
         let Some(file) = errors.collect(File::from_value(&value)) else { return Err(errors) };
         let File { scenario, variants, expect, lesson, .. } = file;
-        errors.0.extend(rules::judge(&scenario).0);
+        errors.0.extend(validate::judge(&scenario).0);
         if let Some(expect) = &expect {
-            rules::expectation(expect, &Place::Root.key("expect"), &scenario, &mut errors);
+            validate::expectation(expect, &Place::Root.key("expect"), &scenario, &mut errors);
         }
         let variants = resolve_variants(variants, &value, &mut errors);
         let lesson =
@@ -124,13 +124,13 @@ fn resolve_variants(
             break;
         }
         let place = place.key(&name);
-        rules::text(&place.key("title"), title.as_deref().unwrap_or_default(), errors);
-        rules::text(&place, &name, errors);
+        validate::text(&place.key("title"), title.as_deref().unwrap_or_default(), errors);
+        validate::text(&place, &name, errors);
         let Some(patched) = errors.collect(patch::apply(file, &patch, &place.key("patch"))) else {
             continue;
         };
         let (own_errors, scenario) = match File::from_value(&patched) {
-            Ok(file) => (rules::judge(&file.scenario), Some(file.scenario)),
+            Ok(file) => (validate::judge(&file.scenario), Some(file.scenario)),
             Err(errors) => (errors, None),
         };
         for error in own_errors.0.into_iter().filter(|error| !inherited.0.contains(error)) {
@@ -140,7 +140,7 @@ fn resolve_variants(
         let place = place.key("expect");
         let expect = expect
             .and_then(|expect| errors.collect(decode(&expect, &place, scenario.began.as_ref())))
-            .inspect(|expect| rules::expectation(expect, &place, &scenario, errors));
+            .inspect(|expect| validate::expectation(expect, &place, &scenario, errors));
         variants.push(Variant { name, title, patch, expect, scenario });
     }
     variants

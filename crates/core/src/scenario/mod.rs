@@ -21,10 +21,10 @@ mod patch;
 mod plan;
 mod program;
 mod quantity;
-mod rules;
 mod run;
 mod simulate;
 mod sweep;
+mod validate;
 
 pub use crate::codec::closest;
 pub use crate::setting::Word;
@@ -50,12 +50,12 @@ pub use patch::{Op, Operation};
 pub use plan::Plan;
 pub use program::{step_names, step_place};
 pub use quantity::duration as parse_duration;
-pub use rules::{
-    MAX_CLIENTS, MAX_FAULTS, MAX_PAUSES, MAX_RATE_PPM, MAX_RESOURCES, MAX_STEPS, MAX_TEXT,
-    MAX_TOKEN, objection,
-};
 pub use run::Run;
 pub use simulate::{Rest, Simulator, simulate};
 pub use sweep::{Axis, Sweep, SweptRun};
+pub use validate::{
+    MAX_CLIENTS, MAX_FAULTS, MAX_PAUSES, MAX_RATE_PPM, MAX_RESOURCES, MAX_STEPS, MAX_TEXT,
+    MAX_TOKEN, objection,
+};
 
 use crate::codec::quoted;

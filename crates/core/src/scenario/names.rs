@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::codec::listed;
 use crate::id::{ProcessId, ResourceNo};
 use crate::protocol::{MessageName, RequestKind};
-use crate::scenario::rules::MAX_NAME;
+use crate::scenario::validate::MAX_NAME;
 use crate::scenario::{Node, Scenario};
 
 /// The name of a client, node, replica or resource, made of letters, digits, `-` and `_`.

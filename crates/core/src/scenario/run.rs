@@ -3,7 +3,7 @@
 use crate::property::Report;
 use crate::scenario::{Began, Compiled, Errors, Plan, Scenario, compile, simulate};
 use crate::trace::Trace;
-use crate::trace::words::TimeFormat;
+use crate::trace::describe::TimeFormat;
 
 /// One simulated execution of a scenario.
 #[derive(Debug)]

@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use crate::time::Instant;
+use crate::trace::describe::{EventWords, TimeFormat};
 use crate::trace::history::History;
-use crate::trace::words::{EventWords, TimeFormat};
 use crate::trace::{Record, Role, RunInfo, Trace, What};
 
 /// How many columns a line may have.

@@ -4,10 +4,10 @@
 #![allow(missing_docs)]
 
 mod ascii;
+pub mod describe;
 mod hash;
 pub mod history;
 mod listing;
-pub mod words;
 
 pub use ascii::ascii;
 pub use listing::listing;
@@ -52,7 +52,7 @@ pub struct RunInfo {
     /// What clients report when the lock service, or its own store, says no.
     pub errors: ErrorNames,
     /// The format of instants in text about this run.
-    pub time: words::TimeFormat,
+    pub time: describe::TimeFormat,
     /// The nodes are not those of a lock service, but replicas that keep a register.
     pub group: Option<GroupInfo>,
 }

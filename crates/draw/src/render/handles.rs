@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use leaseline::time::Instant;
-use leaseline::trace::words;
+use leaseline::trace::describe;
 use yew::virtual_dom::VTag;
 use yew::{Html, html};
 
@@ -98,7 +98,8 @@ pub(super) fn pause(props: &PauseProps) -> Html {
     let (hit, ring) = (rect(pause.area, Px::ZERO, "hit"), rect(ring, px(6), "ring ring-body"));
     let body = if allows(Part::Body) {
         let mut group = item_group(pause.item, "grip", format!("{}-body", pause.test_id));
-        let (start, length) = (pause.range.from, words::duration(pause.length.unwrap_or_default()));
+        let (start, length) =
+            (pause.range.from, describe::duration(pause.length.unwrap_or_default()));
         slider(&mut group, frame, name, [Instant::ZERO, start, frame.until]);
         group.add_attribute(
             "aria-valuetext",

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use leaseline::trace::words::typeset;
+use leaseline::trace::describe::typeset;
 use yew::html::IntoPropValue;
 
 use yew::{AttrValue, Html, html};

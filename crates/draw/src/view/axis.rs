@@ -1,7 +1,7 @@
 //! The time axis, the grid, and the playhead's chip.
 
 use leaseline::time::Instant;
-use leaseline::trace::words;
+use leaseline::trace::describe;
 
 use super::ticks::{ticks, without_unit};
 use super::{Area, Canvas, Depth, Frame, Label, Px, Shape, Tone, center, px};
@@ -25,7 +25,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Vec<Label> {
     for gap in frame.scale.gaps().iter() {
         let Some(area) = frame.area(gap, frame.lanes) else { continue };
         canvas.add(Depth::Grid, Shape::rect(area, "break"));
-        let length = words::duration(gap.length());
+        let length = describe::duration(gap.length());
         labels.push(strategy.tick_label(frame, center(frame.span(gap)), &length));
     }
     labels

@@ -6,7 +6,7 @@ use leaseline::Run;
 use leaseline::id::{ProcessId, RecordNo};
 use leaseline::time::TimeRange;
 use leaseline::trace::history::{History, Operation, StepBegun};
-use leaseline::trace::{Role, RunInfo, words};
+use leaseline::trace::{Role, RunInfo, describe};
 
 use super::gesture::TimelineItem;
 use super::orientation::Strategy;
@@ -118,7 +118,7 @@ impl<'a> Canvas<'a> {
         baseline: Px,
         notes: Vec<String>,
     ) -> Heading {
-        let mut names = vec![words::heading(self.info, process)];
+        let mut names = vec![describe::heading(self.info, process)];
         names.push(match self.info.role(process) {
             Role::Service if self.info.n_nodes <= 1 => "Lock".to_owned(),
             _ => self.info.name(process).to_owned(),
@@ -138,7 +138,7 @@ impl<'a> Canvas<'a> {
         summary: String,
     ) {
         if let Some((_, title)) = self.options.headings.iter().find(|(lane, _)| lane == name) {
-            let title = words::capitalized(title);
+            let title = describe::capitalized(title);
             let spare = heading.lane.1 - heading.lane.0 - px(6) - Tone::Name.font().width(&title);
             (heading.names, heading.indent) = (vec![title], heading.indent.min(spare));
         }

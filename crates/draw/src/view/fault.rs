@@ -3,7 +3,7 @@
 use leaseline::id::{ProcessId, RecordNo};
 use leaseline::time::TimeRange;
 use leaseline::trace::history::FaultSpan;
-use leaseline::trace::{FaultInfo, words};
+use leaseline::trace::{FaultInfo, describe};
 
 use super::gesture::TimelineItem;
 use super::{Area, Canvas, Depth, Figure, Handle, Priority, Shape, Site, Tone, px};
@@ -74,7 +74,7 @@ impl Fault<'_> {
     }
 
     fn title(&self, canvas: &Canvas<'_>) -> String {
-        let name = words::capitalized(&self.info.phrase);
+        let name = describe::capitalized(&self.info.phrase);
         let [from, to] = [self.range.from, self.range.to].map(|at| canvas.frame.time(at));
         if self.info.instant {
             format!("{name} at {from}")

@@ -1,7 +1,7 @@
 //! The coordinate system of a scene.
 
 use leaseline::time::{Instant, TimeRange};
-use leaseline::trace::words::TimeFormat;
+use leaseline::trace::describe::TimeFormat;
 
 use super::{Anchor, Area, Label, Orientation, Point, Px, Span, TimeScale, Tone, center};
 

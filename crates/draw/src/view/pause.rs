@@ -4,7 +4,7 @@ use leaseline::id::ProcessId;
 use leaseline::kernel::Thread;
 use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline::trace::history::PauseSpan;
-use leaseline::trace::{PauseInfo, words};
+use leaseline::trace::{PauseInfo, describe};
 
 use super::gesture::TimelineItem;
 use super::{
@@ -58,7 +58,7 @@ fn block(
         .add(Depth::Pauses, Figure::new(vec![rect, Shape::lines(due, "due")]).record(pause.began));
 
     let length = pause.ends.since(range.from);
-    let (cause, time) = (words::pause_cause(info.cause), words::duration(length));
+    let (cause, time) = (describe::pause_cause(info.cause), describe::duration(length));
     let texts = texts!["{thread}{cause}, {time}", "{cause}, {time}", "{time}"];
     let written = write_on(canvas, area, &texts, &delayed);
     if canvas.metrics.room > Room::Tight {
@@ -71,10 +71,10 @@ fn block(
         canvas.label(Priority::State, Site::Pause(area), Tone::Strong, missing);
     }
 
-    let subject = words::capitalized(&words::pause_subject(info, canvas.info.name(process)));
+    let subject = describe::capitalized(&describe::pause_subject(info, canvas.info.name(process)));
     let (from, to) = (frame.time(range.from), frame.time(pause.ends));
     let mut title =
-        format!("{subject} is {}, from {from} to {to}", words::pause_effect(info, length));
+        format!("{subject} is {}, from {from} to {to}", describe::pause_effect(info, length));
     title.extend(delayed.iter().map(|(_, texts)| format!("; {}", texts[0])));
     canvas.handle(Handle {
         item: TimelineItem::Pause { process, place: info.place },
@@ -156,8 +156,10 @@ impl Scene {
         }
         let (_, across) = frame.orientation.spans(pause.area);
         let area = frame.area(TimeRange::new(pause.range.to, end), across)?;
-        let text =
-            format!("{} longer does harm", words::duration(harmful.saturating_sub(pause.length?)));
+        let text = format!(
+            "{} longer does harm",
+            describe::duration(harmful.saturating_sub(pause.length?))
+        );
         let background = self.background.iter().filter_map(Shape::as_label);
         let taken: Vec<_> = lane.labels().chain(background).map(Label::area).collect();
         let places = frame.orientation.strategy().places(frame, Site::Limit(area));

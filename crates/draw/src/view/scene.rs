@@ -7,7 +7,7 @@ use leaseline::id::{ProcessId, RecordNo};
 use leaseline::property::Report;
 use leaseline::protocol::MessageName;
 use leaseline::time::{Duration, Instant, TimeRange};
-use leaseline::trace::{Trace, words};
+use leaseline::trace::{Trace, describe};
 
 use super::gesture::TimelineItem;
 use super::orientation::Content;
@@ -134,7 +134,8 @@ impl Scene {
         coordinator.draw(&mut canvas, &resources);
         let (background, lanes) = canvas.finish();
 
-        let names: Vec<_> = lanes.iter().map(|lane| words::process(info, lane.process)).collect();
+        let names: Vec<_> =
+            lanes.iter().map(|lane| describe::process(info, lane.process)).collect();
         let (from, to) = (frame.time(scale.range().from), frame.time(scale.range().to));
         let summary = format!("Timeline from {from} to {to}: {}", names.join(", "));
         Self { frame, lanes, background, tick_labels, summary }
@@ -260,7 +261,7 @@ fn share<T: Clone + PartialEq>(new: &mut T, old: &T) {
 
 fn metrics(run: &Run, complete: &Run, layout: &Layout, levels: &[(ProcessId, Levels)]) -> Metrics {
     let (info, until) = (&run.plan.run_info, run.plan.until());
-    let width = |process| Font::NAME.width(&words::heading(info, process));
+    let width = |process| Font::NAME.width(&describe::heading(info, process));
     let clients = info.clients().map(|client| width(client) + px(48));
     let resources = levels.iter().map(|(id, levels)| width(*id) + levels.width() + px(38));
     let content = Content {

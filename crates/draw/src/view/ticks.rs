@@ -2,7 +2,7 @@
 
 use crate::view::TimeScale;
 use leaseline::time::{Duration, Instant};
-use leaseline::trace::words::{self, TimeFormat};
+use leaseline::trace::describe::{self, TimeFormat};
 
 /// One tick of the time axis.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,7 +39,7 @@ pub(super) fn ticks(scale: &TimeScale, time: TimeFormat, apart: f64) -> Vec<Tick
             continue;
         }
         let text = at.is_multiple_of(step).then(|| match began {
-            Some(_) => words::time_of_day(Duration::from_micros(at)),
+            Some(_) => describe::time_of_day(Duration::from_micros(at)),
             None => number(at, step, span),
         });
         list.push(Tick { at: here, text });

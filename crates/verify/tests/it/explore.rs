@@ -243,7 +243,7 @@ fn the_budget_also_bounds_the_search_for_a_pause_limit() {
 #[track_caller]
 fn says(remedies: &[Remedy], id: &str, sentence: &str) {
     let remedy = remedies.iter().find(|it| it.id == id).unwrap_or_else(|| panic!("no {id}"));
-    let found = leaseline::trace::words::plain(&remedy.sentence);
+    let found = leaseline::trace::describe::plain(&remedy.sentence);
     assert!(found.contains(sentence), "{id}: {found}");
 }
 

@@ -19,8 +19,8 @@ mod imports;
 mod links;
 mod metrics;
 mod reference;
-mod rulings;
 mod schema;
+mod semantics;
 mod systems;
 mod warm;
 

@@ -11,7 +11,7 @@ use crate::explore::{Answer, Bounds, Budget, Conclusion, Options, Task, grouped}
 use crate::property::Found;
 use crate::scenario::Scenario;
 use crate::time::Duration;
-use crate::trace::words;
+use crate::trace::describe;
 pub(super) use raft::rule_title;
 use registry::{Candidate, Site};
 
@@ -212,7 +212,7 @@ impl Trial {
             && let Some(old) = old_limit
             && let Some(new) = self.search.pause_limit().filter(|new| *new > old)
         {
-            let (old, new) = (words::duration(old), words::duration(new));
+            let (old, new) = (describe::duration(old), describe::duration(new));
             return Some(format!("Only moves the limit for this pause, from {old} to {new}."));
         }
         let n = grouped(coverage.schedules);

@@ -87,7 +87,7 @@ fn allow_more_drift(site: &mut Site<'_>) -> Option<String> {
 fn check_term(site: &mut Site<'_>) -> Option<String> {
     site.scenario.group.as_ref()?.writes_to.as_ref()?;
     site.check(Check::Token)?;
-    Some(format!("{} checks the term", crate::trace::words::capitalized(&site.resource().name)))
+    Some(format!("{} checks the term", crate::trace::describe::capitalized(&site.resource().name)))
 }
 
 /// Returns each safeguard's id and title, and the scenario without it.

@@ -7,7 +7,7 @@ use crate::scenario::{
     Action, CheckHow, CheckStep, Client, Resource, Scenario, Step, lease_settings,
 };
 use crate::time::Duration;
-use crate::trace::words;
+use crate::trace::describe;
 
 /// A design change that may prevent harm.
 #[derive(Clone, Copy)]
@@ -68,7 +68,7 @@ impl Site<'_> {
         };
         let kept = old.as_slice().iter().copied().filter(can_stay);
         resource.check = Some(kept.chain([check]).collect::<Vec<_>>().into());
-        Some(words::capitalized(&format!("{} {}", resource.name, phrase(check)?)))
+        Some(describe::capitalized(&format!("{} {}", resource.name, phrase(check)?)))
     }
 
     fn is_external(&mut self) -> bool {
@@ -100,7 +100,7 @@ fn add_ttl(site: &mut Site<'_>) -> Option<String> {
     }
     let ttl = Duration::from_seconds(10);
     site.scenario.set_ttl(Ttl::After(ttl));
-    Some(format!("Leases end after {}", words::duration(ttl)))
+    Some(format!("Leases end after {}", describe::duration(ttl)))
 }
 
 fn newer_tokens(site: &mut Site<'_>) -> Option<String> {
@@ -109,7 +109,7 @@ fn newer_tokens(site: &mut Site<'_>) -> Option<String> {
     let newer = |check| if check == Check::TokenEqual { Check::Token } else { check };
     let changed: Vec<_> = checks.as_slice().iter().copied().map(newer).collect();
     resource.check = Some(changed.into());
-    let name = words::capitalized(&resource.name);
+    let name = describe::capitalized(&resource.name);
     checks.has(Check::TokenEqual).then(|| format!("{name} accepts every newer token, too"))
 }
 
@@ -172,7 +172,7 @@ fn longer_ttl(site: &mut Site<'_>) -> Option<String> {
     let enough = site.ttl?.times(4);
     let longer = TTLS.into_iter().map(Duration::from_seconds).find(|ttl| *ttl >= enough)?;
     site.scenario.set_ttl(Ttl::After(longer));
-    Some(format!("Longer TTL: {}", words::duration(longer)))
+    Some(format!("Longer TTL: {}", describe::duration(longer)))
 }
 
 fn renew(site: &mut Site<'_>) -> Option<String> {
@@ -191,8 +191,9 @@ fn renew(site: &mut Site<'_>) -> Option<String> {
         }
         changed |= !renews || !releases;
     }
-    changed
-        .then(|| format!("Renew every {} and release after the last step", words::duration(every)))
+    changed.then(|| {
+        format!("Renew every {} and release after the last step", describe::duration(every))
+    })
 }
 
 fn check_first(site: &mut Site<'_>) -> Option<String> {
@@ -222,7 +223,7 @@ fn stop_in_time(site: &mut Site<'_>) -> Option<String> {
         changed |= client.lease != old;
         changed |= insert_before(&mut client.steps, &writes, &check);
     }
-    changed.then(|| format!("Renew, and stop {} before expiry", words::duration(margin)))
+    changed.then(|| format!("Renew, and stop {} before expiry", describe::duration(margin)))
 }
 
 fn cancel_on_loss(site: &mut Site<'_>) -> Option<String> {

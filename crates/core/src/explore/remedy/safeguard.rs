@@ -4,7 +4,7 @@ use crate::explore::remedy::raft;
 use crate::explore::remedy::registry::{Site, read_first};
 use crate::resource::{Check, Checks};
 use crate::scenario::{Action, Scenario, Step};
-use crate::trace::words;
+use crate::trace::describe;
 
 /// Describes a check as a verb phrase, or returns `None` if it offers no protection.
 pub(super) const fn phrase(check: Check) -> Option<&'static str> {
@@ -64,7 +64,7 @@ pub(super) fn removals(scenario: &Scenario) -> Vec<(&'static str, String, Scenar
             });
             found.push((
                 check.word(),
-                words::capitalized(&format!("{} {phrase}", resource.name)),
+                describe::capitalized(&format!("{} {phrase}", resource.name)),
                 without,
             ));
         }

@@ -11,7 +11,7 @@ use crate::time::{Instant, TimeRange};
 use crate::trace::history::{
     Belief, ClientNote, Grant, History, Operation, PauseSpan, RegisterOperation,
 };
-use crate::trace::{MonitorConfig, PauseInfo, RunInfo, Trace, What, words};
+use crate::trace::{MonitorConfig, PauseInfo, RunInfo, Trace, What, describe};
 
 /// One run, with everything that sentences need to look up.
 #[derive(Clone, Copy)]
@@ -50,7 +50,7 @@ impl<'a> Facts<'a> {
 
     pub(crate) fn names(&self, clients: ClientSet) -> String {
         let names: Vec<&str> = clients.iter().map(|client| self.name(client)).collect();
-        words::list(&names)
+        describe::list(&names)
     }
 
     pub(crate) fn operation(&self, record: Option<RecordNo>) -> Option<&'a Operation> {
@@ -130,7 +130,7 @@ impl<'a> Facts<'a> {
                 format!("another client had already used token {token}")
             }
             (Some(Reason::NotTheHolder), _) => {
-                let error = words::in_brackets(self.run_info.errors.write);
+                let error = describe::in_brackets(self.run_info.errors.write);
                 format!("{client} was not the holder of the lock{error}")
             }
             (Some(Reason::FencedOut), _) => format!("{client} had been fenced out"),
@@ -170,7 +170,7 @@ impl<'a> Facts<'a> {
                 "it looks for keys that it knows, not for tokens".to_owned()
             }
             (Check::LockKey, _) => {
-                format!("{} had the writer as the holder", words::service(self.run_info))
+                format!("{} had the writer as the holder", describe::service(self.run_info))
             }
             _ => "its check let it pass".to_owned(),
         }
@@ -295,14 +295,14 @@ impl<'a> Facts<'a> {
     pub(crate) fn why_stopped_believing(&self, record: RecordNo) -> &'static str {
         let ended = self.trace.get(record);
         let What::Note { note: Note::BeliefEnded { why, .. }, .. } = ended.what else {
-            return words::belief_end(BeliefEnd::Crashed);
+            return describe::belief_end(BeliefEnd::Crashed);
         };
         let mut notes = self.notes_between(ended.process, ended.at, ended.at);
         let exited = notes.find_map(|noted| match noted.note {
-            Note::Exited { why } => Some(words::exit_cause(why)),
+            Note::Exited { why } => Some(describe::exit_cause(why)),
             _ => None,
         });
-        exited.filter(|_| why == BeliefEnd::Exited).unwrap_or(words::belief_end(why))
+        exited.filter(|_| why == BeliefEnd::Exited).unwrap_or(describe::belief_end(why))
     }
 
     /// The read that a write was computed from: the last one whose answer its writer had when it
@@ -373,7 +373,7 @@ impl<'a> Facts<'a> {
             .filter(move |outage| from <= outage.range.from && outage.range.from <= to);
         let crashes = crashes.map(|outage| (outage.began, outage.range.from, "crashed".to_owned()));
         crashes.chain(self.notes_between(client, from, to).filter_map(|noted| match noted.note {
-            Note::Exited { why } => Some((noted.record, noted.at, words::exited(why))),
+            Note::Exited { why } => Some((noted.record, noted.at, describe::exited(why))),
             _ => None,
         }))
     }

@@ -4,8 +4,8 @@
 use crate::property::explain::facts::{Facts, WaitCause};
 use crate::property::{FindingId, Found};
 use crate::time::{Instant, TimeRange};
+use crate::trace::describe;
 use crate::trace::history::Operation;
-use crate::trace::words;
 
 /// Words what was found.
 #[derive(Clone, Copy)]
@@ -22,7 +22,7 @@ impl Facts<'_> {
         // Names keep their spelling, even at the start of a sentence.
         let first = clause.split([' ', '\'']).next().unwrap_or_default();
         let is_name = self.run_info.names.iter().any(|name| name == first);
-        (if is_name { clause } else { words::capitalized(&clause) }) + "."
+        (if is_name { clause } else { describe::capitalized(&clause) }) + "."
     }
 }
 
@@ -40,7 +40,7 @@ impl FindingWords<'_> {
     /// "for 4.2 s, from 11.3 s to 15.5 s"
     pub(super) fn span(&self, found: &Found) -> String {
         let TimeRange { from, to } = found.range();
-        let length = words::duration(to.since(from));
+        let length = describe::duration(to.since(from));
         let times = format!(", from {} to {}", self.facts.time(from), self.facts.time(to));
         format!("for {length}{}", if self.with_times { &times } else { "" })
     }
@@ -163,7 +163,7 @@ impl FindingWords<'_> {
                 format!("under a grant that was over, while {client} held the lease by a newer one")
             }
             Some(length) if length.micros() > 0 => {
-                format!("{} after {client}'s {tenure} ended", words::duration(length))
+                format!("{} after {client}'s {tenure} ended", describe::duration(length))
             }
             _ => format!("at the instant when {client}'s {tenure} ended"),
         };
@@ -198,7 +198,7 @@ impl FindingWords<'_> {
 
     fn duplicate_effect(&self, write: &Operation, first: Option<&Operation>) -> String {
         let facts = &self.facts;
-        let effect = words::quoted(facts.key_of(write.record).unwrap_or(&write.value));
+        let effect = describe::quoted(facts.key_of(write.record).unwrap_or(&write.value));
         let by = |it: &Operation| format!("{}{}", facts.name(it.client), self.at(it.decided));
         let first = first.map_or("another client".to_owned(), by);
         let (resource, second) = (facts.name(write.resource), by(write));
@@ -207,7 +207,7 @@ impl FindingWords<'_> {
 
     fn repeated_write(&self, write: &Operation, first: Option<&Operation>) -> String {
         let facts = &self.facts;
-        let (resource, value) = (facts.name(write.resource), words::quoted(&write.value));
+        let (resource, value) = (facts.name(write.resource), describe::quoted(&write.value));
         let by = |it: &Operation| format!("{}{}", facts.name(it.client), self.at(it.decided));
         let from = match first.filter(|first| first.client != write.client) {
             Some(first) => format!("from {} and from {}", by(first), by(write)),
@@ -218,22 +218,22 @@ impl FindingWords<'_> {
 
     fn write_swallowed(&self, write: &Operation, first: Option<&Operation>) -> String {
         let facts = &self.facts;
-        let key = facts.key_of(write.record).map_or(String::new(), words::quoted);
+        let key = facts.key_of(write.record).map_or(String::new(), describe::quoted);
         format!(
             "{} did not apply {}'s write {}{}: it took it for a repetition of {}, because both had the \
              key {key}",
             facts.name(write.resource),
             facts.name(write.client),
-            words::quoted(&write.value),
+            describe::quoted(&write.value),
             self.at(write.decided),
-            first.map_or("another".to_owned(), |it| words::quoted(&it.value)),
+            first.map_or("another".to_owned(), |it| describe::quoted(&it.value)),
         )
     }
 
     fn unavailability(&self, found: &Found) -> String {
         let (when, waiting) = (self.span(found), self.facts.names(found.clients));
         let ttl = self.facts.config.ttl.map_or(String::new(), |ttl| {
-            format!(", longer than one TTL ({}),", words::duration(ttl))
+            format!(", longer than one TTL ({}),", describe::duration(ttl))
         });
         match self.facts.wait_cause(found) {
             WaitCause::Holder => format!(

@@ -4,8 +4,8 @@ use crate::property::explain::findings::FindingWords;
 use crate::property::explain::{Facts, chain};
 use crate::property::{ChainLink, FindingId, Found, Severity, Verdict};
 use crate::protocol::{ExitCause, Note, Outcome};
+use crate::trace::describe;
 use crate::trace::history::Operation;
-use crate::trace::words;
 
 /// The one thing that a verdict's sentence and its causal chain are about.
 #[derive(Clone, Copy)]
@@ -129,7 +129,7 @@ fn quiet(facts: &Facts<'_>) -> String {
     });
     match stopped.min_by_key(|(record, ..)| *record) {
         Some((_, client, why)) => {
-            format!("no write reached a resource; {} {}", facts.name(client), words::exited(why))
+            format!("no write reached a resource; {} {}", facts.name(client), describe::exited(why))
         }
         None => "no write reached a resource, so there was nothing to protect".to_owned(),
     }

@@ -4,7 +4,7 @@
 use crate::copy::clone_in_place;
 use crate::id::RecordNo;
 use crate::kernel::Thread;
-use crate::property::monitors::stretch::{Mark, Stretch, Stretches};
+use crate::property::monitors::interval::{Mark, Stretch, Stretches};
 use crate::property::{ClientSet, FindingId, Found};
 use crate::protocol::Note;
 use crate::time::{Duration, Instant};

@@ -2,7 +2,7 @@
 
 use crate::copy::clone_in_place;
 use crate::id::{GrantNo, ProcessId, RecordNo};
-use crate::property::monitors::stretch::{Mark, Stretches};
+use crate::property::monitors::interval::{Mark, Stretches};
 use crate::property::monitors::truth::Truth;
 use crate::property::{ClientSet, FindingId, Found};
 use crate::time::{Duration, Instant};

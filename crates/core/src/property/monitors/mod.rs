@@ -8,13 +8,13 @@ mod confirmed;
 mod coordinator;
 mod effects;
 mod handover;
+mod interval;
 mod leaders;
 mod linearizable;
 mod lock;
 mod register;
 mod resources;
 mod set;
-mod stretch;
 #[cfg(test)]
 mod tests;
 mod truth;
@@ -28,8 +28,8 @@ use crate::time::{Duration, Instant, TimeRange};
 use crate::trace::{MonitorConfig, Record, RunInfo, Trace, What};
 
 use coordinator::CoordinatorMonitor;
+use interval::Stretch;
 use resources::{Judged, Resources};
-use stretch::Stretch;
 
 pub(super) use linearizable::counterexample;
 pub use linearizable::is_linearizable;

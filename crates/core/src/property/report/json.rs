@@ -6,7 +6,7 @@ use serde_json::{Map, Value};
 use crate::id::ProcessId;
 use crate::property::{Metric, Report};
 use crate::time::{Instant, TimeRange};
-use crate::trace::words::plain;
+use crate::trace::describe::plain;
 use crate::trace::{RunInfo, Trace, history};
 
 /// What `run --json` prints beside the report.

@@ -17,7 +17,7 @@ use crate::protocol::MessageName;
 use crate::resource::{self, Kind};
 use crate::scenario::compile::network::is_hosted;
 use crate::scenario::names::Names;
-use crate::scenario::{Clock, Coordinator, Errors, FenceOn, Plan, Scenario, rules};
+use crate::scenario::{Clock, Coordinator, Errors, FenceOn, Plan, Scenario, validate};
 use crate::time::{Duration, HORIZON, Instant};
 use crate::trace::{RunInfo, Trace, What};
 use crate::{client as lease_client, kernel};
@@ -33,7 +33,7 @@ pub struct Compiled {
 
 /// Makes a scenario ready to run, or tells everything that is wrong with it.
 pub fn compile(scenario: &Scenario) -> Result<Compiled, Errors> {
-    rules::judge(scenario).or(())?;
+    validate::judge(scenario).or(())?;
     let until = until::until(scenario);
     if until.since(Instant::ZERO) > HORIZON {
         let message = "must be given: without it this run would last longer than 30 days";

@@ -5,7 +5,7 @@ use crate::scenario::error::Place;
 use crate::scenario::lesson::text::{paragraphs, spans};
 use crate::scenario::lesson::{Answer, Lesson, LessonStep, Task};
 use crate::scenario::names::{Names, SERVICE};
-use crate::scenario::{Errors, Scenario, Variant, patch, rules};
+use crate::scenario::{Errors, Scenario, Variant, patch, validate};
 
 /// Bounds the cost of checking a lesson, which simulates the scenario for each step.
 const MAX_STEPS: usize = 100;
@@ -67,7 +67,7 @@ impl<'a> Resolver<'a> {
         if let Some(name) = &step.variant {
             self.current = self.variant(name, place);
         }
-        rules::text(&place.key("say"), &step.say, self.errors);
+        validate::text(&place.key("say"), &step.say, self.errors);
         let list = place.key("ask");
         if !step.ask.is_empty() && !step.ask.iter().any(|answer| answer.right) {
             self.errors.add(list, "must have an answer that is \"right\"");
@@ -111,7 +111,7 @@ impl<'a> Resolver<'a> {
     }
 
     fn task(&mut self, mut task: Task, place: &Place<'_>) -> Task {
-        rules::expectation(&task.expect, &place.key("expect"), self.scenario(), self.errors);
+        validate::expectation(&task.expect, &place.key("expect"), self.scenario(), self.errors);
         if task.expect.protected.is_some() {
             let message = "cannot be expected of a task, which is judged by one run at every move";
             self.errors.add(place.key("expect").key("protected"), message);

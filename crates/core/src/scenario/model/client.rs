@@ -8,7 +8,7 @@ use crate::codec::is_default;
 use crate::kernel::Thread;
 use crate::protocol::LeaseChoices;
 use crate::scenario::format::{EmptyObject, Integer, RunsOrStops, Shorthand};
-use crate::scenario::rules::MAX_STEPS;
+use crate::scenario::validate::MAX_STEPS;
 use crate::scenario::{Clock, ProcessName};
 use crate::setting::{Word, word_enums};
 use crate::time::{Duration, Instant};

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use crate::codec::is_default;
 use crate::protocol::{ReadMode, SafetyRule};
 use crate::scenario::format::Integer;
-use crate::scenario::rules::{MAX_RATE_PPM, MAX_TERM, REPLICAS};
+use crate::scenario::validate::{MAX_RATE_PPM, MAX_TERM, REPLICAS};
 use crate::scenario::{Node, ProcessName};
 use crate::time::{Duration, Instant};
 

@@ -22,7 +22,7 @@ use crate::lease::System;
 use crate::protocol::{ReadMode, Ttl};
 use crate::resource::{Checks, Kind};
 use crate::scenario::format::{Integer, Shorthand, SystemSettings};
-use crate::scenario::rules::{MAX_CLIENTS, MAX_FAULTS, MAX_RATE_PPM, MAX_RESOURCES, MAX_TOKEN};
+use crate::scenario::validate::{MAX_CLIENTS, MAX_FAULTS, MAX_RATE_PPM, MAX_RESOURCES, MAX_TOKEN};
 use crate::scenario::{Began, ProcessName};
 use crate::setting::{self, word_enums};
 use crate::time::{Duration, Instant, Offset};

@@ -8,9 +8,9 @@ use std::fmt::Write as _;
 use crate::id::{ProcessId, RecordNo};
 use crate::protocol::{Note, Outcome, RequestKind};
 use crate::time::{Duration, Instant, TimeRange};
+use crate::trace::describe::TimeFormat;
 use crate::trace::history::{History, PlaceInLine};
 use crate::trace::listing::{COLUMNS, LONGEST_NAME, events};
-use crate::trace::words::TimeFormat;
 use crate::trace::{Role, RunInfo, Trace};
 
 const LEGEND: &str = "

@@ -8,8 +8,8 @@
 mod activity;
 mod build;
 mod group;
-mod line;
 mod parts;
+mod series;
 #[cfg(test)]
 mod tests;
 
@@ -17,13 +17,13 @@ pub use activity::{Activity, Doing};
 pub use group::{
     CommittedWrite, GroupHistory, HandOver, LeaseSpan, Promise, RegisterOperation, RoleSpan,
 };
-pub use line::PlaceInLine;
 use parts::ResourceHistory;
 pub use parts::{
     Arrival, Belief, ClientHistory, ClientNote, ClockStep, FaultSpan, Fence, Grant, Message,
     NotFree, Operation, Outage, PauseSpan, RefusedRequest, ServiceState, SessionChange,
     SessionState, StepBegun, Wait, Waiter,
 };
+pub use series::PlaceInLine;
 
 use crate::id::{GrantNo, ProcessId, RecordNo};
 use crate::protocol::{LossSign, Note, Outcome, Payload};

@@ -3,8 +3,8 @@
 use leaseline::id::ProcessId;
 use leaseline::kernel::Thread;
 use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::trace::describe;
 use leaseline::trace::history::{Belief, History, SessionState};
-use leaseline::trace::words;
 
 use super::{ClientTrack, events};
 use crate::view::{
@@ -15,10 +15,10 @@ use crate::view::{
 pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ClientTrack, lease_bar: Span) {
     let Canvas { frame, info, history, metrics, .. } = *canvas;
     let ClientTrack { process: client, lane, line, .. } = *track;
-    let note = latency(history, client).map(|time| format!("{} one way", words::duration(time)));
+    let note = latency(history, client).map(|time| format!("{} one way", describe::duration(time)));
     let heading = canvas.heading(client, lane, line, Vec::from_iter(note));
     let heading = Heading { look: Some(Look::of(client)), ..heading };
-    canvas.begin_lane(client, info.name(client), line, heading, words::heading(info, client));
+    canvas.begin_lane(client, info.name(client), line, heading, describe::heading(info, client));
     canvas.separator();
     fault::draw(canvas, client);
     pause::draw(canvas, client, track.pause);
@@ -116,7 +116,7 @@ fn belief_band(canvas: &mut Canvas<'_>, track: &ClientTrack, belief: &Belief, le
         (canvas.frame, canvas.info.name(belief.client), Look::of(belief.client));
     for (range, is_correct) in canvas.history.belief_parts(belief) {
         let Some(area) = canvas.reserve(range, track.belief) else { continue };
-        let time = words::duration(range.length());
+        let time = describe::duration(range.length());
         let (band, title, priority, tone, texts) = if is_correct {
             let title = format!("{name} believes that it holds the lease, and it does: {time}");
             let texts = texts!["believes it is the holder", "believes"];
@@ -171,7 +171,7 @@ fn session(canvas: &mut Canvas<'_>, track: &ClientTrack) {
         for (part, is_correct) in history.belief_parts(belief) {
             let range = TimeRange::new(part.from.max(change.at), part.to.min(end));
             if let Some(area) = frame.area(range, track.belief).filter(|_| is_correct) {
-                let (name, time) = (info.name(track.process), words::duration(range.length()));
+                let (name, time) = (info.name(track.process), describe::duration(range.length()));
                 let title = format!("{name} is not sure of its session for {time}");
                 canvas.add(
                     Depth::Activity,

@@ -2,8 +2,8 @@
 
 use leaseline::protocol::{BeliefEnd, ExitCause, Note, Payload, RequestKind};
 use leaseline::time::Instant;
+use leaseline::trace::describe;
 use leaseline::trace::history::Message;
-use leaseline::trace::words;
 
 use super::ClientTrack;
 use crate::view::{Canvas, Priority, Room, Site, Tone, px};
@@ -115,7 +115,7 @@ fn delayed_write(canvas: &mut Canvas<'_>, track: &ClientTrack, at: Instant) {
             && message.name.kind == RequestKind::Write
     });
     let token = write.filter(|write| canvas.shows_tokens(write.to));
-    let token = token.and_then(|write| words::token_of(&write.payload));
+    let token = token.and_then(|write| describe::token_of(&write.payload));
     let with =
         token.map_or(String::new(), |token| format!(" with {} {token}", canvas.token_name()));
     label(canvas, track, Priority::Fault, at, texts!["wakes and writes{with}", "wakes, writes"]);
@@ -146,12 +146,14 @@ fn note_texts(canvas: &Canvas<'_>, note: &Note) -> Vec<String> {
         },
         Note::Exited { .. } if !layers.remarks => Vec::new(),
         Note::Exited { why: ExitCause::Step } => texts!["exits"],
-        Note::Exited { why } => vec![format!("exits: {}", words::exit_cause(why)), "exits".into()],
+        Note::Exited { why } => {
+            vec![format!("exits: {}", describe::exit_cause(why)), "exits".into()]
+        }
         Note::BeliefEnded { why: BeliefEnd::Released, .. } => {
             texts!["releases the lease", "releases"]
         }
         Note::TimedOut { request, .. } => {
-            let request = words::request(request.kind);
+            let request = describe::request(request.kind);
             texts!["no answer yet to its {request}", "no answer yet"]
         }
         _ => Vec::new(),

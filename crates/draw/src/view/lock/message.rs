@@ -4,8 +4,8 @@ use leaseline::id::ProcessId;
 use leaseline::protocol::{Outcome, Payload};
 use leaseline::time::Instant;
 use leaseline::trace::Role;
+use leaseline::trace::describe::{self, EventWords};
 use leaseline::trace::history::Message;
-use leaseline::trace::words::{self, EventWords};
 
 use super::Tracks;
 use crate::view::gesture::TimelineItem;
@@ -155,14 +155,14 @@ fn title(canvas: &Canvas<'_>, message: &Message, end: Instant, fate: Fate) -> St
         Payload::Write(write) => write.token = None,
         _ => {}
     }
-    let words = EventWords { run_info: info, history, time: words::TimeFormat::instant };
-    let event = words.sent(&message, words::process(info, message.from));
+    let words = EventWords { run_info: info, history, time: describe::TimeFormat::instant };
+    let event = words.sent(&message, describe::process(info, message.from));
     let end = match fate {
         Fate::Arrived => format!("arrives {}", frame.time(end)),
         Fate::Lost => format!("lost {}", frame.time(end)),
         Fate::InFlight => "still in flight".to_owned(),
     };
-    format!("{} (sent {}, {end})", words::capitalized(&event), frame.time(message.sent))
+    format!("{} (sent {}, {end})", describe::capitalized(&event), frame.time(message.sent))
 }
 
 /// Draws the token of a grant or write in a box on its arrow.
@@ -171,7 +171,7 @@ pub(super) fn token_tag(canvas: &mut Canvas<'_>, message: &Message, arrow: Arrow
         && canvas.metrics.room > Room::Tight
         && canvas.shows_tokens(message.to)
         && !matches!(message.payload, Payload::NewestToken { .. });
-    let Some(token) = words::token_of(&message.payload).filter(|_| is_shown) else { return };
+    let Some(token) = describe::token_of(&message.payload).filter(|_| is_shown) else { return };
     let (text, look) = (token.to_string(), Look::of(arrow.name.client));
     let width = Font::SMALL_BOLD.width(&text) + px(8);
     // Tags are easiest to compare when they line up next to the lease bars.

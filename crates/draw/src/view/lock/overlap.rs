@@ -1,6 +1,6 @@
 //! Intervals in which several clients believe they hold the lease.
 
-use leaseline::trace::words;
+use leaseline::trace::describe;
 
 use super::ClientTrack;
 use crate::view::{
@@ -18,7 +18,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &[ClientTrack]) {
         let ends = [overlap.range.from, overlap.range.to];
         let names: Vec<_> = overlap.clients.iter().map(|client| info.name(*client)).collect();
         let ([from, to], time) =
-            (ends.map(|at| frame.time(at)), words::duration(overlap.range.length()));
+            (ends.map(|at| frame.time(at)), describe::duration(overlap.range.length()));
         let clients = names.join(" and ");
         let title = format!("{clients} believe they hold the lease, from {from} to {to}: {time}");
         let edges = Shape::lines(ends.map(|at| frame.line_at(at, across)), "wash-edge");

@@ -2,8 +2,8 @@
 
 use leaseline::protocol::GrantEnd;
 use leaseline::time::{Instant, TimeRange};
+use leaseline::trace::describe;
 use leaseline::trace::history::{Grant, RefusedRequest};
-use leaseline::trace::words;
 
 use super::Tracks;
 use crate::view::{
@@ -15,9 +15,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     let Canvas { history, layout, .. } = *canvas;
     let (service, bar) = (canvas.info.service(), tracks.lease_bar);
     let (requested, granted) = (canvas.run.plan.ttl, history.ttl_given());
-    let ttl = |ttl| format!("TTL {}", words::duration(ttl));
+    let ttl = |ttl| format!("TTL {}", describe::duration(ttl));
     let mut notes = vec![granted.or(requested).map_or("leases never expire".to_owned(), ttl)];
-    notes.extend(granted.and(requested).map(|ttl| format!("asked: {}", words::duration(ttl))));
+    notes.extend(granted.and(requested).map(|ttl| format!("asked: {}", describe::duration(ttl))));
     let heading = canvas.heading(service, tracks.service, center(bar), notes);
     let heading = Heading { short_note: granted.map(ttl), ..heading };
     let summary = "Lock service: who really holds the lease".to_owned();
@@ -54,7 +54,7 @@ fn lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span) {
         grant.overtime().filter(|over| over.to == held.to && over.from < frame.until)
     {
         range.to = overtime.from;
-        let (expiry, length) = (frame.time(overtime.from), words::duration(overtime.length()));
+        let (expiry, length) = (frame.time(overtime.from), describe::duration(overtime.length()));
         title += &format!(". Its TTL was over at {expiry}, {length} before");
         if let Some(area) = frame.area(overtime, bar) {
             shapes.push(Shape::rect(area, look.tint().with("overtime")));
@@ -160,8 +160,8 @@ fn denial(canvas: &mut Canvas<'_>, denied: &RefusedRequest, across: Px) {
         return;
     }
     let holder = canvas.history.holder_at(denied.at).map(|grant| info.name(grant.client));
-    let (client, request) = (info.name(denied.client), words::request(denied.request));
-    let reason = words::refusal(&info.errors, denied.why, holder);
+    let (client, request) = (info.name(denied.client), describe::request(denied.request));
+    let reason = describe::refusal(&info.errors, denied.why, holder);
     let title = format!("{}: {client}'s {request} is refused: {reason}", frame.time(denied.at));
     let at = frame.point(denied.at, across);
     let slash = Shape::lines([(at.shifted(px(-3), px(3)), at.shifted(px(3), px(-3)))], "");
@@ -214,7 +214,8 @@ fn queue(canvas: &mut Canvas<'_>, rows: &[Span]) {
             let at = frame.orientation.point(start + px(8), center(row));
             shapes.extend(look.map(|look| Shape::Badge { at, look, class: look.ink() }));
         }
-        let (clients, wait) = (words::list(&names), if look.is_some() { "waits" } else { "wait" });
+        let (clients, wait) =
+            (describe::list(&names), if look.is_some() { "waits" } else { "wait" });
         let (from, to) = (frame.time(range.from), frame.time(range.to));
         let title = format!("{clients} {wait} in line, {position}, from {from} to {to}");
         canvas.add(Depth::Bars, Figure::new(shapes).test_id("in-line").title(title));
@@ -231,7 +232,7 @@ fn vacancies(canvas: &mut Canvas<'_>, bar: Span) {
     for next in taken {
         let along = (frame.along(free_from), frame.along(next.from));
         if frame.shows(free_from) && along.1 - along.0 > px(1) {
-            let time = words::duration(next.from.since(free_from));
+            let time = describe::duration(next.from.since(free_from));
             let site = Site::Vacancy(frame.orientation.area(along, bar));
             canvas.label(Priority::Remark, site, Tone::Plain, texts!["free for {time}", "free"]);
         }

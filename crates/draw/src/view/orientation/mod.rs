@@ -5,7 +5,7 @@ mod horizontal;
 mod vertical;
 
 use leaseline::time::TimeRange;
-use leaseline::trace::words::TimeFormat;
+use leaseline::trace::describe::TimeFormat;
 
 use super::{
     Area, Frame, Gaps, Hatch, Label, Layout, Look, Place, Point, Priority, Px, Shape, Span,

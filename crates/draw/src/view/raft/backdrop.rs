@@ -1,7 +1,7 @@
 //! The shading behind the replicas: when only one of them can lead, and when two serve reads.
 
 use leaseline::time::TimeRange;
-use leaseline::trace::words;
+use leaseline::trace::describe;
 
 use super::Group;
 use crate::view::{Anchor, Canvas, Depth, Figure, Shape, Span, Tone, px};
@@ -56,7 +56,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Option<Group<'_>>, lanes: Spa
         canvas.add(Depth::Backdrop, Shape::rect(area, "wash"));
         let edges = [from, to].map(|at| frame.line_at(at, across));
         canvas.add(Depth::Shading, Shape::lines(edges, "wash-edge"));
-        let time = words::duration(both.length());
+        let time = describe::duration(both.length());
         let texts = texts!["both would answer: {time}", "both: {time}"];
         let inside = caption(&texts, frame.span(both), Anchor::Middle, "on-wash");
         let after = || caption(&texts, (frame.along(to), frame.scale.end()), Anchor::Start, "halo");

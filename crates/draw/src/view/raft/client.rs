@@ -3,8 +3,8 @@
 use leaseline::Run;
 use leaseline::id::ProcessId;
 use leaseline::time::{Instant, TimeRange};
+use leaseline::trace::describe::{duration, quoted};
 use leaseline::trace::history::{History, Operation, RegisterOperation};
-use leaseline::trace::words::{duration, quoted};
 
 use super::{Group, Replica, Row, Tracks};
 use crate::view::resource::{ResourceTrack, highest_accepted};

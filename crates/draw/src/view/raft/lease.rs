@@ -2,7 +2,7 @@
 
 use leaseline::protocol::ReadMode;
 use leaseline::time::{Duration, Instant, TimeRange};
-use leaseline::trace::words::duration;
+use leaseline::trace::describe::duration;
 
 use super::{Group, MILLION, Replica};
 use crate::view::gesture::{ScaleEnd, Speed, TimelineItem};

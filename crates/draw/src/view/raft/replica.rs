@@ -2,8 +2,8 @@
 
 use leaseline::protocol::ReplicaRole;
 use leaseline::time::TimeRange;
+use leaseline::trace::describe;
 use leaseline::trace::history::RoleSpan;
-use leaseline::trace::words;
 
 use super::{Group, Replica};
 use crate::view::gesture::TimelineItem;
@@ -15,7 +15,7 @@ use crate::view::{
 pub(super) fn lane(canvas: &mut Canvas<'_>, replica: &Replica, drifts: bool) {
     let Replica { process, role_bar: bar, .. } = *replica;
     let (frame, name) = (canvas.frame, canvas.info.name(process));
-    let error = words::percent(replica.rate_ppm.unsigned_abs());
+    let error = describe::percent(replica.rate_ppm.unsigned_abs());
     let (long, short) = match replica.rate_ppm {
         ..0 => (format!("clock {error} % slow"), format!("−{error} %")),
         0 => ("clock exact".to_owned(), "exact".to_owned()),

@@ -8,7 +8,7 @@ use leaseline::protocol::Outcome;
 use leaseline::resource::Check;
 use leaseline::time::TimeRange;
 use leaseline::trace::history::{History, Operation};
-use leaseline::trace::{RunInfo, words};
+use leaseline::trace::{RunInfo, describe};
 
 use super::{
     Area, Canvas, Depth, Figure, Heading, Look, Metrics, Orientation, Point, Priority, Px,
@@ -67,8 +67,8 @@ impl ResourceTrack {
             && info.compares_tokens(resource)
             && !self.levels.ordinals;
         let checks =
-            words::resource_checks(info.checks(resource)).replace("token", canvas.token_name());
-        let summary = format!("{}: {checks}", words::heading(info, resource));
+            describe::resource_checks(info.checks(resource)).replace("token", canvas.token_name());
+        let summary = format!("{}: {checks}", describe::heading(info, resource));
         let heading = canvas.heading(resource, self.lane, center(self.lane) - px(6), vec![checks]);
         let heading = Heading { reserved: self.levels.width() + px(10), ..heading };
         let first = writes(history, resource).next().filter(|_| !is_fenced);

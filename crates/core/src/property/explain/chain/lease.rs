@@ -8,7 +8,7 @@ use crate::property::explain::findings::both_believed;
 use crate::protocol::{GrantEnd, LossSign, Note, Outcome, Payload, ReleaseChecks, RequestKind};
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::{Belief, Grant, Operation};
-use crate::trace::{Record, What, words};
+use crate::trace::{Record, What, describe};
 
 impl Chain<'_> {
     /// Summarizes an uneventful run: each grant, its first write and its end.
@@ -85,7 +85,8 @@ impl Chain<'_> {
             (Some(at), _) | (_, Some(at)) => format!("until {}", time(at)),
             (None, None) => "with no expiry".to_owned(),
         };
-        let (service, name) = (words::service(self.facts.run_info), self.facts.name(grant.client));
+        let (service, name) =
+            (describe::service(self.facts.run_info), self.facts.name(grant.client));
         let clause = format!("{service} granted {name} the lease{with}, {until}");
         self.add(weight, grant.record, clause);
     }
@@ -100,7 +101,7 @@ impl Chain<'_> {
             (_, Some(sent))
                 if let What::Sent { payload: Payload::Release { checks, .. }, .. } = sent.what =>
             {
-                let service = words::service(facts.run_info);
+                let service = describe::service(facts.run_info);
                 let why = match checks {
                     ReleaseChecks::Nothing => &format!("{service} did not ask whose it was"),
                     _ => "both have the same identity",
@@ -119,7 +120,7 @@ impl Chain<'_> {
                 format!("{taker} was granted {name}'s lease, because both have the same identity")
             }
             (GrantEnd::Takeover, _) => format!("{taker} took {name}'s lease over"),
-            _ => format!("{name}'s lease ended: {}", words::grant_end(by)),
+            _ => format!("{name}'s lease ended: {}", describe::grant_end(by)),
         };
         self.add(weight, record, clause + suffix);
     }
@@ -141,14 +142,14 @@ impl Chain<'_> {
         };
         let mut is_explained = sent < over || frozen.is_some() || learned.is_some();
         if let Some((how, record)) = learned {
-            let how = words::loss_sign(how);
+            let how = describe::loss_sign(how);
             let clause = format!("{name} learned that its lease was gone ({how}), and went on");
             self.add(Helpful, record, clause);
         }
         let steps = facts.history.clock_steps.iter().filter(|step| step.process == grant.client);
         for step in steps.filter(|step| (grant.at..=sent).contains(&step.at)) {
             is_explained = true;
-            let by = words::clock_step(step.by);
+            let by = describe::clock_step(step.by);
             self.add(Helpful, step.record, format!("{name}'s wall clock was set {by}"));
         }
         self.lost_renewal(if is_explained { Aside } else { Helpful }, grant, over);
@@ -174,7 +175,7 @@ impl Chain<'_> {
         } else if operation.decided == over {
             format!("; at the same instant the {noun} arrived")
         } else {
-            let took = words::duration(operation.decided.since(operation.sent));
+            let took = describe::duration(operation.decided.since(operation.sent));
             format!("; the {noun} was under way, and the network took {took} to deliver it")
         }
     }
@@ -204,7 +205,7 @@ impl Chain<'_> {
             .filter(|sent| (sent.name.kind, sent.name.client) == (RequestKind::Renew, grant.client))
             .flat_map(|message| message.arrivals())
             .filter(|arrival| arrival.record > last && arrival.at <= over)
-            .filter_map(|arrival| Some((arrival.record, words::loss_cause(arrival.lost?))));
+            .filter_map(|arrival| Some((arrival.record, describe::loss_cause(arrival.lost?))));
         if let Some((record, why)) = lost.min() {
             let name = self.facts.name(grant.client);
             self.add(weight, record, format!("a message of {name}'s renewal was lost {why}"));

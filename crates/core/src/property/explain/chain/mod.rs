@@ -10,7 +10,7 @@ use crate::property::explain::facts::{Facts, Pause};
 use crate::property::explain::headline::Subject;
 use crate::property::{ChainLink, FindingId};
 use crate::time::Instant;
-use crate::trace::words;
+use crate::trace::describe;
 
 const MAX_LINKS: usize = 7;
 
@@ -74,8 +74,8 @@ impl Chain<'_> {
 
     /// Adds "A was frozen for 11.0 s (GC pause){suffix}".
     fn pause(&mut self, weight: Weight, Pause { info, span }: Pause<'_>, suffix: &str) {
-        let subject = words::pause_subject(info, self.facts.name(span.process));
-        let effect = words::pause_effect(info, span.ends.since(span.range.from));
+        let subject = describe::pause_subject(info, self.facts.name(span.process));
+        let effect = describe::pause_effect(info, span.ends.since(span.range.from));
         self.add(weight, span.began, format!("{subject} was {effect}{suffix}"));
     }
 }

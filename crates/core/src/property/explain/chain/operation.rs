@@ -7,8 +7,8 @@ use crate::property::explain::chain::Weight::{self, Helpful, Needed};
 use crate::protocol::{Note, Outcome, RequestKind};
 use crate::resource::Check;
 use crate::time::Instant;
+use crate::trace::describe;
 use crate::trace::history::Operation;
-use crate::trace::words;
 
 impl Chain<'_> {
     pub(super) fn operation(&mut self, found: Option<&Found>, operation: &Operation) {
@@ -36,7 +36,7 @@ impl Chain<'_> {
                     && Some(denial.record) < operation.sent_record
             });
             if let Some(denial) = denial {
-                let service = words::service(facts.run_info);
+                let service = describe::service(facts.run_info);
                 let clause = format!("{service} refused {name} the lock, and {name} went on");
                 self.add(Needed, denial.record, clause);
             }

@@ -6,8 +6,8 @@ use crate::property::explain::raft::Raft;
 use crate::protocol::{Note, Outcome, Payload, RaftMessage, RaftNote, ReadMode};
 use crate::time::{Duration, Instant};
 use crate::trace::What;
+use crate::trace::describe::{duration, list, quoted};
 use crate::trace::history::{Operation, RegisterOperation, RoleSpan};
-use crate::trace::words::{duration, list, quoted};
 
 impl Chain<'_> {
     /// Adds the group's part of the story. `subject` is the operation that is already explained.

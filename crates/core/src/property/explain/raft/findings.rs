@@ -6,8 +6,8 @@ use crate::property::monitors::counterexample;
 use crate::property::{FindingId, Found};
 use crate::protocol::ReadMode;
 use crate::time::{Duration, TimeRange};
+use crate::trace::describe::{duration, quoted};
 use crate::trace::history::{RegisterOperation, RoleSpan};
-use crate::trace::words::{duration, quoted};
 
 impl Raft<'_> {
     /// Returns the clause for a finding about the group itself, or `None` for any other finding.

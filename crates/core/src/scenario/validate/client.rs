@@ -5,7 +5,7 @@ use crate::protocol::LeaseChoices;
 use crate::scenario::compile::defaults::{lease, slices};
 use crate::scenario::error::Place;
 use crate::scenario::program::{Flat, FlatKind, find, flatten};
-use crate::scenario::rules::Rules;
+use crate::scenario::validate::Rules;
 use crate::scenario::{Action, Client, Pause, PauseStart, Scenario, ServedBy, Step, Write, quoted};
 
 impl<'a> Rules<'a> {

@@ -7,8 +7,8 @@ use leaseline::scenario::PauseCause;
 use leaseline::setting::Value;
 use leaseline::time::{Duration, Instant, LocalTime};
 
-use leaseline::trace::words::pause_cause;
-pub(crate) use leaseline::trace::words::{
+use leaseline::trace::describe::pause_cause;
+pub(crate) use leaseline::trace::describe::{
     TimeFormat, activity, capitalized, duration, heading, list, lower_first, process,
     service_heading, session, time_of_day, token_of, typeset,
 };

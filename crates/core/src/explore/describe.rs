@@ -11,7 +11,7 @@ use crate::property::{FindingId, Found};
 use crate::protocol::{MessageName, ReadMode, RequestKind};
 use crate::scenario::{Plan, Scenario};
 use crate::time::Duration;
-use crate::trace::words;
+use crate::trace::describe;
 
 /// The context needed to explain an answer.
 pub(super) struct Words<'a> {
@@ -38,12 +38,12 @@ impl Words<'_> {
         let rules =
             group.filter(|group| !uses_quorum(group.reads)).map_or(&[][..], |group| &group.without);
         let rules: Vec<String> =
-            rules.iter().map(|rule| words::lower_first(rule_title(*rule))).collect();
+            rules.iter().map(|rule| describe::lower_first(rule_title(*rule))).collect();
         match rules.is_empty() {
             true => String::new(),
             false => format!(
                 " That holds for these clients. Others may need what is left out here: {}.",
-                words::list(&rules)
+                describe::list(&rules)
             ),
         }
     }
@@ -64,7 +64,7 @@ impl Words<'_> {
             // The drift exceeds the allowance, so another workload may be unsafe.
             drift if drift > allowance => ", as long as the clocks run as they do here".to_owned(),
             drift => {
-                let most = words::percent(drift);
+                let most = describe::percent(drift);
                 format!(", as long as no clock gains more than {most} % on another{stops}")
             }
         }
@@ -72,7 +72,7 @@ impl Words<'_> {
 
     pub(super) fn cause(&self, cause: &Cause) -> String {
         let (faults, verb, them) = self.own_faults().unwrap_or_default();
-        let faults = words::capitalized(faults);
+        let faults = describe::capitalized(faults);
         match cause {
             Cause::Design(summary) if faults.is_empty() => {
                 format!("It needs no pause and no fault: {summary}")
@@ -87,7 +87,7 @@ impl Words<'_> {
                 format!(
                     "{faults} and {} are the cause: without the one or the other, this run does \
                      no harm.",
-                    words::list(&clocks)
+                    describe::list(&clocks)
                 )
             }
             Cause::Faults => {
@@ -126,19 +126,23 @@ impl Words<'_> {
                 "Let it run on until {} and {harm}.",
                 self.plan.run_info.time.instant(nearest.harm.at)
             ),
-            [change] => format!("{} and {harm}.", words::capitalized(change)),
-            more => format!("{}, and {harm}.", words::capitalized(&more.join(", "))),
+            [change] => format!("{} and {harm}.", describe::capitalized(change)),
+            more => format!("{}, and {harm}.", describe::capitalized(&more.join(", "))),
         }
     }
 
     /// Describes a move in the imperative.
     fn change(&self, mv: &Move) -> String {
-        let length = words::duration(mv.length().unwrap_or_default());
+        let length = describe::duration(mv.length().unwrap_or_default());
         let at = |at| self.plan.run_info.time.instant(at);
         match *mv {
             Move::Resize { process, was, length, .. } => {
                 let word = if length > was { "longer" } else { "shorter" };
-                format!("pause {} {} {word}", self.name(process), words::duration(mv.magnitude()))
+                format!(
+                    "pause {} {} {word}",
+                    self.name(process),
+                    describe::duration(mv.magnitude())
+                )
             }
             Move::Pause { process, start: Start::At(begin), .. } => {
                 format!("freeze {} for {length} at {}", self.name(process), at(begin))
@@ -180,7 +184,7 @@ impl Words<'_> {
                 format!("suspend {name} and its clock for {length} at {}", at(begin))
             }
             Move::Drift { replica, rate_ppm, .. } => {
-                let percent = words::percent(rate_ppm.unsigned_abs().next_multiple_of(1000));
+                let percent = describe::percent(rate_ppm.unsigned_abs().next_multiple_of(1000));
                 let direction = if rate_ppm < 0 { "slow" } else { "fast" };
                 format!("let {}'s clock run {percent} % {direction}", self.name(replica))
             }
@@ -189,7 +193,7 @@ impl Words<'_> {
             }
             Move::Service { node, at: begin, by: Some(by), .. } => {
                 let way = if by.micros() < 0 { "back" } else { "forward" };
-                let by = words::duration(Duration::from_micros(by.micros().unsigned_abs()));
+                let by = describe::duration(Duration::from_micros(by.micros().unsigned_abs()));
                 format!("set {}'s clock {way} by {by} at {}", self.name(node), at(begin))
             }
             Move::Service { fault, at: begin, length: lasts, .. } => {
@@ -249,7 +253,7 @@ impl Words<'_> {
         let condition = blocked
             .after_crash_of
             .map_or(String::new(), |client| format!(" after {} has crashed", self.name(client)));
-        format!("No harm found, but {} never {verb} {goal}{condition}.", words::list(&names))
+        format!("No harm found, but {} never {verb} {goal}{condition}.", describe::list(&names))
     }
 
     pub(super) fn not_known(&self) -> String {
@@ -262,7 +266,7 @@ impl Words<'_> {
             );
         }
         if coverage.moves >= coverage.bounds.moves {
-            let longest = words::duration(coverage.bounds.longest);
+            let longest = describe::duration(coverage.bounds.longest);
             return format!(
                 "None of {n} schedules does harm, but pauses were at most {longest} long, less than \
                  twice the {}.",
@@ -282,7 +286,7 @@ impl Words<'_> {
 impl Coverage {
     /// Describes what the search did and did not cover, one item per line.
     pub fn lines(&self) -> Vec<String> {
-        let longest = words::duration(self.bounds.longest);
+        let longest = describe::duration(self.bounds.longest);
         let harmful = match self.harmful {
             0 => "none does harm".to_owned(),
             1 => "1 does harm".to_owned(),
@@ -318,7 +322,7 @@ impl Coverage {
             "A leader that hands over".to_owned(),
             format!(
                 "A clock that gains or loses up to {} % on the others",
-                words::percent(drift_ppm)
+                describe::percent(drift_ppm)
             ),
         ];
         if may_stop {

@@ -101,7 +101,7 @@ pub fn percent(ppm: u32) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::trace::words::plain;
+    use crate::trace::describe::plain;
 
     #[test]
     fn times_are_rounded_to_what_matters() {

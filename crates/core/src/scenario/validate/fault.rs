@@ -2,7 +2,7 @@
 
 use crate::codec::one_of;
 use crate::scenario::error::Place;
-use crate::scenario::rules::Rules;
+use crate::scenario::validate::Rules;
 use crate::scenario::{Cut, Fault, quoted};
 use crate::time::{Duration, Instant};
 

@@ -3,7 +3,7 @@
 use crate::codec::listed;
 use crate::scenario::compile::defaults;
 use crate::scenario::error::Place;
-use crate::scenario::rules::{MAX_RATE_PPM, Rules, too_large};
+use crate::scenario::validate::{MAX_RATE_PPM, Rules, too_large};
 use crate::scenario::{Group, Scenario, Service, quoted};
 
 /// How many replicas a group may have. With fewer than three, none may fail.

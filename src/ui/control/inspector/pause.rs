@@ -1,7 +1,7 @@
 //! The selected pause.
 
 use crate::app::edit::MIN_PAUSE;
-use crate::app::{Command, Edit, PauseEdit, PauseRef, Shown, words};
+use crate::app::{Command, Edit, PauseEdit, PauseRef, Shown, describe};
 use crate::ui::control::drop_down::drop_down;
 use crate::ui::control::{Choice, TimeField, menu, time_field, word_menu};
 use crate::ui::panel::{Picture, click, icon_button};
@@ -25,10 +25,10 @@ pub(super) fn fields(shown: &Shown, act: &Callback<Command>, at: PauseRef) -> Ht
     let length = TimeField::new("lasts", "pause-length", Some(pause.length));
     let length = TimeField { min: MIN_PAUSE, ..length };
     let cause = pause.cause.unwrap_or(PauseCause::Gc);
-    let cause_name = |cause| words::capitalized(words::cause(cause));
+    let cause_name = |cause| describe::capitalized(describe::cause(cause));
     let choose_cause = act.reform(move |it| Command::Edit(Edit::Pause(at, PauseEdit::Cause(it))));
     let scope = pause.scope.unwrap_or_default();
-    let scope_name = |scope| words::scope(scope).to_owned();
+    let scope_name = |scope| describe::scope(scope).to_owned();
     let choose_scope = act.reform(move |it| Command::Edit(Edit::Pause(at, PauseEdit::Scope(it))));
     let more = html! {
         <div class="card">

@@ -7,11 +7,11 @@ use crate::protocol::{
     Reason, Refusal, RequestKind, Ttl,
 };
 use crate::time::Instant;
-use crate::trace::history::{History, Message, PauseSpan};
-use crate::trace::words::{
+use crate::trace::describe::{
     TimeFormat, clock_step, duration, exit_cause, grant_end, group, loss_cause, loss_sign,
     pause_effect, pause_subject, process, quoted, refusal,
 };
+use crate::trace::history::{History, Message, PauseSpan};
 use crate::trace::{Record, RunInfo, What};
 
 /// Words the events of one run: "A asks for the lease".

@@ -2,7 +2,7 @@
 
 use crate::app::edit::faults;
 use crate::app::{Command, Edit, MessageEdit, Shown};
-use crate::ui::control::strip::toggle;
+use crate::ui::control::inspector::toggle;
 use crate::ui::control::{TimeField, time_field};
 use crate::ui::panel::click;
 use leaseline::protocol::MessageName;

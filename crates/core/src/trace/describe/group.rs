@@ -3,7 +3,7 @@
 use crate::id::ValueId;
 use crate::protocol::{Command, RaftMessage, RaftNote, ReplicaRole};
 use crate::trace::RunInfo;
-use crate::trace::words::quoted;
+use crate::trace::describe::quoted;
 
 /// What one replica says to another, after "A to B:".
 pub(super) fn said(message: &RaftMessage) -> String {

@@ -1,6 +1,6 @@
 //! The lock service: which one, how long its leases last, and the settings only it has.
 
-use crate::app::words;
+use crate::app::describe;
 use crate::app::{App, Command, Edit, Path, Shown, ValueEdit};
 use crate::ui::control::drop_down::drop_down;
 use crate::ui::control::{Choice, TimeField, menu, time_field, word_menu};
@@ -45,13 +45,13 @@ pub(super) fn fields(app: &App, act: &Callback<Command>) -> Html {
 /// What the choice of the lock service has changed beside it.
 pub(super) fn changed(app: &App) -> Html {
     app.document.changed_with_system().map_or_else(Html::default, |said| {
-        html! { <p class="changed" role="status" data-testid="changed">{ words::typeset(&said) }</p> }
+        html! { <p class="changed" role="status" data-testid="changed">{ describe::typeset(&said) }</p> }
     })
 }
 
 fn ttl_field(shown: &Shown, act: &Callback<Command>) -> Html {
     let service = &shown.scenario.service;
-    let default = words::default(service.system.ttl.to_value());
+    let default = describe::default(service.system.ttl.to_value());
     let (value, ttl) = (service.ttl.and_then(Ttl::length), shown.ttl().length());
     let preview = act.reform(|ttl| Command::Preview(Edit::Ttl(Ttl::After(ttl))));
     let end = ttl.unwrap_or_default().max(SLIDER_END);
@@ -60,7 +60,7 @@ fn ttl_field(shown: &Shown, act: &Callback<Command>) -> Html {
         let value = event.target_unchecked_into::<HtmlInputElement>().value();
         SLIDER_STEP.times(value.parse().unwrap_or(1))
     });
-    let spoken = ttl.map_or_else(|| "never expires".to_owned(), words::spoken);
+    let spoken = ttl.map_or_else(|| "never expires".to_owned(), describe::spoken);
     let placeholder = match service.ttl {
         Some(Ttl::Never) => "never".to_owned(),
         _ => default.clone(),
@@ -94,14 +94,14 @@ fn renewal_field(shown: &Shown, act: &Callback<Command>) -> Html {
     let first = chosen.next().flatten();
     let is_one = chosen.all(|other| other == first);
     let field = TimeField {
-        placeholder: if is_one { words::default(usual) } else { "differs".to_owned() },
+        placeholder: if is_one { describe::default(usual) } else { "differs".to_owned() },
         min: Duration::from_millis(1),
         ..TimeField::new("Clients renew every", "all-renew", first.flatten().filter(|_| is_one))
     };
     let preview = act.reform(move |every: Duration| {
         let mut scenario = Scenario::clone(&scenario);
         scenario.clients.iter_mut().for_each(|it| it.lease.renew_every = Some(Some(every)));
-        let what = format!("The clients renew every {}", words::duration(every));
+        let what = format!("The clients renew every {}", describe::duration(every));
         Command::Preview(Edit::Whole(Rc::new(scenario), what))
     });
     time_field(field, preview, act)
@@ -112,8 +112,8 @@ fn own_field(shown: &Shown, setting: &Setting, default: Value, act: &Callback<Co
     let service = &shown.scenario.service;
     let chosen = service.settings.iter().find(|(key, _)| *key == setting.key).map(|(_, it)| *it);
     let path = Path::default().key("service").key(setting.key);
-    let label = words::capitalized(&setting.key.replace('_', " "));
-    let usual = words::default(default);
+    let label = describe::capitalized(&setting.key.replace('_', " "));
+    let usual = describe::default(default);
     match setting.kind {
         Kind::Word(all) => {
             let now = chosen.unwrap_or(default).to_string();

@@ -3,7 +3,7 @@
 use crate::protocol::Ttl;
 use crate::scenario::error::Place;
 use crate::scenario::names::{NODE_NAMES, SERVICE};
-use crate::scenario::rules::{MAX_NAME, Rules, too_large};
+use crate::scenario::validate::{MAX_NAME, Rules, too_large};
 use crate::scenario::{Node, PauseStart, Service, quoted};
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;

@@ -1,7 +1,7 @@
 //! Where a scenario lies in its safety map, and the change that leads to another place there.
 
 use crate::app::edit::{MessageEdit, faults};
-use crate::app::{App, Edit, PauseEdit, PauseRef, Run, Selection, words};
+use crate::app::{App, Edit, PauseEdit, PauseRef, Run, Selection, describe};
 use leaseline::explore::MapOf;
 use leaseline::id::ProcessId;
 use leaseline::protocol::{MessageName, RequestKind, Ttl};
@@ -90,7 +90,7 @@ impl MapSpot {
                 let mut new = Scenario::clone(&self.scenario);
                 new.set_ttl(Ttl::After(ttl));
                 new.clients[*client].pauses[*place].length = length;
-                let (ttl, length) = (words::duration(ttl), words::duration(length));
+                let (ttl, length) = (describe::duration(ttl), describe::duration(length));
                 Edit::Whole(Rc::new(new), format!("The TTL is {ttl}, and the pause lasts {length}"))
             }
             MapOf::Writes(writes) => {
@@ -106,7 +106,7 @@ impl MapSpot {
                 // Where there are too many faults, nothing changes.
                 let _ = Edit::Message(write, delay).apply(&mut new);
                 let client = new.clients.get(write.client.index()).map_or("", |it| &it.name);
-                let said = words::message_edit(&write.text(client), delay);
+                let said = describe::message_edit(&write.text(client), delay);
                 Edit::Whole(Rc::new(new), said.trim_end_matches('.').to_owned())
             }
         }
@@ -151,8 +151,8 @@ fn of_pause(app: &App, at: PauseRef, axes: MapAxes, choices: Vec<MapAxes>) -> Op
         "Pause of {}: starts at {}, lasts {}; the TTL is {}. Drag it or use the arrow keys.",
         scenario.clients[at.client].name,
         app.shown().plan().run_info.time.instant(start),
-        words::duration(pause.length),
-        words::duration(ttl)
+        describe::duration(pause.length),
+        describe::duration(ttl)
     );
     Some(MapSpot {
         axes,
@@ -262,7 +262,7 @@ fn of_writes(app: &App, late: LateWrites, choices: Vec<MapAxes>) -> Option<MapSp
         "{}, sent at {}, arrives {} late. Drag it or use the arrow keys.",
         write.text(&scenario.clients.get(write.client.index())?.name),
         app.shown().plan().run_info.time.instant(sent),
-        words::duration(by)
+        describe::duration(by)
     );
     let (names, sent): (Vec<_>, Vec<_>) = writes.into_iter().unzip();
     Some(MapSpot {

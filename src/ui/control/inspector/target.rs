@@ -1,6 +1,6 @@
 //! The menu that says what is being edited: everything that can also be clicked in the timeline.
 
-use crate::app::{Command, PauseRef, Selection, Shown, editable_processes, process_name, words};
+use crate::app::{Command, PauseRef, Selection, Shown, describe, editable_processes, process_name};
 use crate::ui::control::{Choice, quiet_menu};
 use leaseline::id::ProcessId;
 use yew::prelude::*;
@@ -62,18 +62,18 @@ fn name(shown: &Shown, part: Selection) -> String {
         }
         Selection::Fault(place) => {
             let info = run_info.faults.iter().rfind(|info| info.place == place);
-            words::capitalized(info.map_or("fault", |info| &info.phrase))
+            describe::capitalized(info.map_or("fault", |info| &info.phrase))
         }
         Selection::Transfer(_) => part.transfer(scenario).map_or_else(String::new, |transfer| {
             format!("{} hands over to {}", transfer.from, transfer.to)
         }),
         Selection::Process(index) if index < scenario.clients.len() => {
-            words::heading(run_info, ProcessId(index as u8))
+            describe::heading(run_info, ProcessId(index as u8))
         }
         Selection::Process(index) => format!("Replica {}", process(index)),
         Selection::Service => "Lock service".to_owned(),
         Selection::Resource(place) => {
-            words::capitalized(scenario.resources.get(place).map_or("", |it| it.name.as_str()))
+            describe::capitalized(scenario.resources.get(place).map_or("", |it| it.name.as_str()))
         }
     }
 }

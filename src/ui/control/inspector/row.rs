@@ -1,6 +1,6 @@
 //! A whole row: the settings of a client or of a resource.
 
-use crate::app::words;
+use crate::app::describe;
 use crate::app::{Command, Edit, Path, Shown, ValueEdit, form};
 use crate::ui::control::{TimeField, some_words_menu, time_field};
 use leaseline::scenario::{parse_duration, print};
@@ -18,7 +18,7 @@ pub(super) fn client(shown: &Shown, act: &Callback<Command>, client: usize) -> H
                  min: Duration| {
         let text = path.get(&value).and_then(|it| it.as_str());
         let default = default.map(|text| match parse_duration(&text) {
-            Ok(length) => words::default(Value::Duration(length)),
+            Ok(length) => describe::default(Value::Duration(length)),
             Err(_) => format!("default {text}"),
         });
         let placeholder = default.unwrap_or_default();
@@ -50,7 +50,7 @@ pub(super) fn resource(shown: &Shown, act: &Callback<Command>, resource: usize) 
     // Several checks at one resource are chosen in the form of every key.
     let settings = shown.plan().resources.get(resource);
     let Some(check) = settings.and_then(|it| it.checks.only()) else { return Html::default() };
-    let name = |check| words::check(check).to_owned();
+    let name = |check| describe::check(check).to_owned();
     let choose = act.reform(move |check| Command::Edit(Edit::Check { resource, check }));
     let system = shown.scenario.service.system;
     let can_be = move |check| form::can_check(system, check);
