@@ -52,14 +52,15 @@ pub(super) fn lane(canvas: &mut Canvas<'_>, replica: &Replica, drifts: bool) {
 pub(super) fn roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
     let (bar, look) = (replica.role_bar, replica.look());
     let roles = group.history.roles.iter().filter(|span| span.replica == replica.process);
-    for span in roles.clone() {
+    let mut remaining = roles.clone();
+    while let Some(span) = remaining.next() {
         let (uncovered, term) = (uncovered(canvas, replica, span.range), span.term);
         match span.role {
             ReplicaRole::Leader => leader(canvas, group, replica, span),
             ReplicaRole::Candidate => {
-                let wins = roles.clone().any(|next| {
-                    next.range.from == span.range.to && next.role == ReplicaRole::Leader
-                });
+                let mut adjacent =
+                    remaining.clone().take_while(|next| next.range.from == span.range.to);
+                let wins = adjacent.any(|next| next.role == ReplicaRole::Leader);
                 let texts = if wins {
                     texts!["asks for votes"]
                 } else {
