@@ -10,7 +10,7 @@ use leaseline_verify::slow_search;
 use leaseline::explore::{Budget, Options};
 use leaseline::scenario::{Document, Errors, Scenario, gallery};
 use leaseline::time::Duration;
-use slow_search::{Chance, Changeable, Changes, Grid, Slow, undisturbed};
+use slow_search::{Changeable, Changes, Grid, Slow, undisturbed};
 
 /// Around the design without a disturbance, and as many around the run shown.
 const PAIRS: usize = 500_000;
@@ -52,22 +52,22 @@ fn compare(scenario: &Scenario, sample: Option<usize>) -> Result<String, Errors>
     }
     let mut grid =
         Grid { step: Duration::from_millis(100), longest: conclusion.coverage.bounds.longest };
-    let mut chance = Chance(1);
+    let mut rng = fastrand::Rng::with_seed(1);
     for base in [undisturbed(scenario), scenario.clone()] {
-        while Changes::new(&base, &grid).len() > MOST {
+        while Changes::new(&base, &grid).count() > MOST {
             grid.step = grid.step.times(2);
         }
         let changes = Changes::new(&base, &grid);
         let mut base = Changeable::new(&base, grid.longest);
-        for place in 0..sample.unwrap_or(changes.len()) {
-            let place = if sample.is_some() { chance.below(changes.len()) } else { place };
+        for place in 0..sample.unwrap_or(changes.count()) {
+            let place = if sample.is_some() { rng.usize(..changes.count()) } else { place };
             let change = [changes.get(place)];
             if slow.does_harm(&mut base, &change) {
                 return Ok(format!("WRONG, {title}, but this does harm: {change:?}"));
             }
         }
         for _ in 0..sample.unwrap_or(PAIRS) {
-            let pair = [0, 1].map(|_| changes.get(chance.below(changes.len())));
+            let pair = [0, 1].map(|_| changes.get(rng.usize(..changes.count())));
             if slow.does_harm(&mut base, &pair) {
                 return Ok(format!("WRONG, {title}, but this does harm: {pair:?}"));
             }

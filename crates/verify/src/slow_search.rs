@@ -159,7 +159,7 @@ impl Changes {
     }
 
     /// How many there are.
-    pub fn len(&self) -> usize {
+    pub fn count(&self) -> usize {
         self.n_at_instants() + self.messages.len() * (2 * self.n_lengths + 1)
     }
 
@@ -185,18 +185,5 @@ impl Changes {
         let at = Instant::from_micros(self.instants[place / self.n_clients]);
         let client = ProcessId((place % self.n_clients) as u8);
         if n == 0 { Change::Crash(client, at) } else { Change::Pause(client, at, lasting(n)) }
-    }
-}
-
-/// Numbers that look like chance and are the same every time (SplitMix64).
-pub struct Chance(pub u64);
-
-impl Chance {
-    /// A number below `n`.
-    pub fn below(&mut self, n: usize) -> usize {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut mixed = (self.0 ^ self.0 >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        mixed = (mixed ^ mixed >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
-        ((mixed ^ mixed >> 31) % n as u64) as usize
     }
 }

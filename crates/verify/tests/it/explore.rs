@@ -9,7 +9,7 @@ use leaseline::scenario::{
 };
 use leaseline::time::Duration;
 
-use leaseline_verify::slow_search::{Chance, Change, Changeable, Changes, Grid, Slow, undisturbed};
+use leaseline_verify::slow_search::{Change, Changeable, Changes, Grid, Slow, undisturbed};
 
 /// A scenario of the gallery, or a variant of it.
 fn scenario(name: &str, variant: &str) -> Scenario {
@@ -58,7 +58,7 @@ const ANSWERS: [(&str, &str, Answer); 14] = [
 #[test]
 fn a_slow_search_finds_no_harm_where_none_is_said_to_be() {
     let mut slow = Slow::default();
-    let mut chance = Chance(1);
+    let mut rng = fastrand::Rng::with_seed(1);
     for (name, variant, expected) in ANSWERS {
         let scenario = scenario(name, variant);
         let conclusion = explore(&scenario);
@@ -79,7 +79,7 @@ fn a_slow_search_finds_no_harm_where_none_is_said_to_be() {
             let changes = Changes::new(&base, &grid);
             let mut base = Changeable::new(&base, grid.longest);
             for _ in 0..300 {
-                let change = changes.get(chance.below(changes.len()));
+                let change = changes.get(rng.usize(..changes.count()));
                 assert!(!slow.does_harm(&mut base, &[change]), "{name}, {variant}: {change:?}");
             }
         }
@@ -93,9 +93,9 @@ fn a_change_of_the_slow_search_is_the_scenario_with_one_more_pause_or_fault() {
     let base = undisturbed(&scenario("paused-holder", ""));
     let changes = Changes::new(&base, &Grid { step: Duration::from_millis(500), longest });
     let mut changeable = Changeable::new(&base, longest);
-    let mut chance = Chance(1);
+    let mut rng = fastrand::Rng::with_seed(1);
     for _ in 0..500 {
-        let change = changes.get(chance.below(changes.len()));
+        let change = changes.get(rng.usize(..changes.count()));
         let changed = changeable.with(&[change]);
         let mut written = Scenario { until: Some(changed.until()), ..base.clone() };
         let name = |client: ProcessId| changed.run_info.name(client).to_owned();
