@@ -1,37 +1,37 @@
-// Whether the design is protected, and what would protect it.
+// The design panel: search results, remedies and the safety map.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { idle, ready, useBrowser } from "./support/browser.mjs";
 import { drag, edit, outcome, press, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser({ searches: true });
-const answered = (page, answer) => page.locator(`[data-testid=answer][data-answer=${answer}]`).waitFor();
-/** Until all remedies are there, the page grows above the map. */
-const compared = (page) => page.locator("[data-testid=no-remedy] li button").first().waitFor({ state: "attached" });
+const waitForAnswer = (page, answer) => page.locator(`[data-testid=answer][data-answer=${answer}]`).waitFor();
+/** Waits for all remedies. Until then, the map keeps moving down. */
+const waitForRemedies = (page) => page.locator("[data-testid=no-remedy] li button").first().waitFor({ state: "attached" });
 
 test("with a fence the design is protected; without it a remedy is applied in one step", async (t) => {
   const page = await open(t);
-  await answered(page, "protected");
+  await waitForAnswer(page, "protected");
   await press(page, "fencing");
   assert.equal(await verdict(page), "violated");
-  await answered(page, "unsafe");
+  await waitForAnswer(page, "unsafe");
   const remedy = page.locator("[data-testid^=remedy-][data-answer=protected]").first();
   await remedy.waitFor();
   await remedy.getByRole("button").click();
   await idle(page);
   assert.equal(await verdict(page), "safe");
-  await answered(page, "protected");
+  await waitForAnswer(page, "protected");
   await press(page, "undo");
   assert.equal(await verdict(page), "violated");
 });
 
-test("a run that was only lucky is told so, and the harm next to it is shown", async (t) => {
+test("a lucky run is flagged, with a link to a nearby violation", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
   await page.getByTestId("pause-length").fill("3");
   await page.getByTestId("pause-length").press("Enter");
   await idle(page);
   assert.equal(await verdict(page), "safe");
-  await answered(page, "lucky");
+  await waitForAnswer(page, "lucky");
   assert.match(await page.getByTestId("limit").textContent(), /longer does harm/);
   await press(page, "show-harm");
   assert.equal(await verdict(page), "violated");
@@ -39,11 +39,11 @@ test("a run that was only lucky is told so, and the harm next to it is shown", a
   assert.equal(await verdict(page), "safe");
 });
 
-test("in a laptop's window, reasons, answer, remedies and map are seen without scrolling", async (t) => {
+test("causes, result, remedies and map fit a laptop screen without scrolling", async (t) => {
   const viewport = { width: 1366, height: 650 };
   const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off", viewport });
-  await answered(page, "unsafe");
-  await compared(page);
+  await waitForAnswer(page, "unsafe");
+  await waitForRemedies(page);
   const parts = [".why .chain li:last-child", ".design-answer", "[data-testid=no-remedy] summary", ".map .plot"];
   for (const part of parts) {
     const { y, height } = await page.locator(part).first().boundingBox();
@@ -51,17 +51,17 @@ test("in a laptop's window, reasons, answer, remedies and map are seen without s
   }
 });
 
-test("the answer leads to a check for CI", async (t) => {
+test("a protected design offers a CI check", async (t) => {
   const page = await open(t, { query: "?scenario=kubernetes-split-brain" });
-  await answered(page, "unsafe");
-  assert.equal(await page.getByTestId("to-ci").count(), 0, "a check of harm would be green as long as it is done");
+  await waitForAnswer(page, "unsafe");
+  assert.equal(await page.getByTestId("to-ci").count(), 0, "a check that expects harm would pass on an unsafe design");
   await press(page, "fencing");
-  await answered(page, "protected");
+  await waitForAnswer(page, "protected");
   await press(page, "to-ci");
   assert.match(await page.getByTestId("about-check").innerText(), /leaseline check kubernetes-split-brain-check.json/);
 });
 
-test("another client is added, also beside a group of replicas", async (t) => {
+test("adds a client, with or without a replica group", async (t) => {
   for (const [query, name] of [["?scenario=paused-holder", "C"], ["?scenario=leader-paused", "D"]]) {
     const page = await open(t, { query });
     await page.getByTestId("add").selectOption("client");
@@ -70,61 +70,61 @@ test("another client is added, also beside a group of replicas", async (t) => {
   }
 });
 
-test("harm that is done without the pause, too, is not blamed on it", async (t) => {
+test("the pause is not blamed for harm that also occurs without it", async (t) => {
   const page = await open(t, { query: "?scenario=billing-twice" });
-  await answered(page, "unsafe");
+  await waitForAnswer(page, "unsafe");
   await page.getByTestId("answer").getByText("The pause is not the cause").waitFor();
   assert.equal(await page.getByTestId("fencing").count(), 0, "an outside API cannot be fenced");
   await page.getByTestId("remedy-idempotency-key").waitFor();
 });
 
-test("a search that cannot begin or breaks off is told, and can be tried again", async (t) => {
-  const page = await open(t, { complains: true });
-  const again = page.getByTestId("search-again");
-  const program = `**/${await page.locator("meta[name=explorer]").getAttribute("content")}`;
-  await page.route(program, (route) => route.abort());
+test("a search that fails to start or crashes is reported and can be retried", async (t) => {
+  const page = await open(t, { expectErrors: true });
+  const retry = page.getByTestId("search-again");
+  const workerUrl = `**/${await page.locator("meta[name=explorer]").getAttribute("content")}`;
+  await page.route(workerUrl, (route) => route.abort());
   await page.reload();
   await ready(page);
-  await answered(page, "not-known");
-  await page.unroute(program);
-  await again.click();
-  await answered(page, "protected");
-  assert.equal(await again.count(), 0);
+  await waitForAnswer(page, "not-known");
+  await page.unroute(workerUrl);
+  await retry.click();
+  await waitForAnswer(page, "protected");
+  assert.equal(await retry.count(), 0);
   await page.workers()[0].evaluate(() => void setTimeout(() => { throw new Error("a crash"); }));
-  await again.click();
+  await retry.click();
   await press(page, "fencing");
-  await answered(page, "unsafe");
-  assert.equal(await again.count(), 0);
+  await waitForAnswer(page, "unsafe");
+  assert.equal(await retry.count(), 0);
 });
 
-test("dragging in the map moves the pause, and the other way round", async (t) => {
+test("dragging in the map moves the pause, and the marker follows", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
-  await compared(page);
+  await waitForRemedies(page);
   const map = page.getByTestId("map");
-  const spot = () => map.locator(".plot circle").evaluate((it) => [it.cx.baseVal.value, it.cy.baseVal.value]);
-  const [x, y] = await spot();
+  const markerPosition = () => map.locator(".plot circle").evaluate((element) => [element.cx.baseVal.value, element.cy.baseVal.value]);
+  const [x, y] = await markerPosition();
   await drag(page, map.locator(".plot circle"), { x: 0, y: 40 }, async () => {
     assert.equal(await verdict(page), "safe", "a shorter pause, while dragging");
   });
-  assert.ok((await spot())[1] > y);
+  assert.ok((await markerPosition())[1] > y);
   assert.equal(await outcome(page, "A"), "accepted");
   await press(page, "undo");
-  assert.deepEqual(await spot(), [x, y], "one undo takes the whole drag back");
+  assert.deepEqual(await markerPosition(), [x, y], "one undo reverts the whole drag");
   await map.locator(".plot").focus();
   await page.keyboard.press("ArrowRight");
   await idle(page);
-  assert.ok((await spot())[0] > x);
+  assert.ok((await markerPosition())[0] > x);
 });
 
-test("over TTL and length, the map changes both in one step", async (t) => {
+test("the TTL map changes TTL and pause duration in one undo step", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
-  await compared(page);
+  await waitForRemedies(page);
   const map = page.getByTestId("map");
-  const lasts = await page.getByTestId("pause-length").inputValue();
+  const duration = await page.getByTestId("pause-length").inputValue();
   await page.getByTestId("map-axes").selectOption({ label: "TTL × length" });
   await drag(page, map.locator(".plot circle"), { x: 80, y: 40 });
   assert.equal(await verdict(page), "safe", "a longer TTL and a shorter pause");
-  assert.ok(Number(await page.getByTestId("pause-length").inputValue()) < Number(lasts));
+  assert.ok(Number(await page.getByTestId("pause-length").inputValue()) < Number(duration));
   await edit(page, "Lock service");
   assert.ok(Number(await page.getByTestId("ttl").inputValue()) > 10);
   await press(page, "undo");

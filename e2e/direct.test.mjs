@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { idle, useBrowser } from "./support/browser.mjs";
-import { drag, middle, outcome, press, reveal, secondOnScreen, verdict } from "./support/leaseline.mjs";
+import { drag, center, outcome, press, reveal, pixelsPerSecond, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const fill = async (page, testId, value) => {
@@ -11,27 +11,27 @@ const fill = async (page, testId, value) => {
   await page.getByTestId(testId).press("Enter");
   await idle(page);
 };
-/** When a client's write was decided, read from the event table. */
-const decided = async (page, client) => {
+/** Returns the time at which a client's write was accepted or rejected, in seconds. */
+const decisionTime = async (page, client) => {
   await press(page, "open-events");
   const rows = await page.getByTestId("event-table").locator("tbody tr").allInnerTexts();
-  const row = rows.find((it) => new RegExp(`(accepts|rejects|refuses) ${client}’s write`, "i").test(it));
+  const row = rows.find((text) => new RegExp(`(accepts|rejects|refuses) ${client}’s write`, "i").test(text));
   assert.ok(row, `no decision about ${client}'s write in ${rows.join("\n")}`);
   return Number.parseFloat(row);
 };
 
-test("a message is delayed by its head, and one undo brings it in time", async (t) => {
+test("dragging an arrowhead delays the message, and one undo reverts it", async (t) => {
   const page = await open(t);
-  const second = await secondOnScreen(page, "pause-A-1", 11);
-  const before = await decided(page, "B");
-  await drag(page, page.getByTestId("head-B.write#1"), { x: 2 * second.x, y: 0 });
-  assert.equal(await decided(page, "B"), before + 2);
+  const scale = await pixelsPerSecond(page, "pause-A-1", 11);
+  const before = await decisionTime(page, "B");
+  await drag(page, page.getByTestId("head-B.write#1"), { x: 2 * scale.x, y: 0 });
+  assert.equal(await decisionTime(page, "B"), before + 2);
   assert.equal(await page.getByTestId("message-delay").inputValue(), "2");
   await press(page, "undo");
-  assert.equal(await decided(page, "B"), before);
+  assert.equal(await decisionTime(page, "B"), before);
 });
 
-test("a delay long enough makes a write late: nobody pauses", async (t) => {
+test("a long network delay makes a write stale without any pause", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
   await page.getByTestId("pause-A-1-body").focus();
   await page.keyboard.press("Delete");
@@ -46,7 +46,7 @@ test("a delay long enough makes a write late: nobody pauses", async (t) => {
   assert.equal(await verdict(page), "safe");
 });
 
-test("a message can be lost, and can arrive twice", async (t) => {
+test("a message can be dropped or duplicated", async (t) => {
   const page = await open(t);
   await page.getByTestId("head-B.write#1").click({ force: true });
   await idle(page);
@@ -59,21 +59,21 @@ test("a message can be lost, and can arrive twice", async (t) => {
   assert.equal(await page.getByTestId("message-B.write#1.again").count(), 0);
 });
 
-test("a write is dragged later: the work before it grows", async (t) => {
+test("dragging a write later extends the preceding work", async (t) => {
   const page = await open(t);
-  const second = await secondOnScreen(page, "pause-A-1", 11);
-  const before = await decided(page, "B");
-  await drag(page, page.getByTestId("hold-B-3"), { x: 3 * second.x, y: 0 });
-  assert.equal(await decided(page, "B"), before + 3);
+  const scale = await pixelsPerSecond(page, "pause-A-1", 11);
+  const before = await decisionTime(page, "B");
+  await drag(page, page.getByTestId("hold-B-3"), { x: 3 * scale.x, y: 0 });
+  assert.equal(await decisionTime(page, "B"), before + 3);
   assert.equal(await page.getByTestId("step-work-before").inputValue(), "3.4");
   await press(page, "undo");
-  assert.equal(await decided(page, "B"), before);
+  assert.equal(await decisionTime(page, "B"), before);
 });
 
-test("Escape gives a drag up and nothing has changed", async (t) => {
+test("Escape cancels a drag", async (t) => {
   const page = await open(t);
-  const before = await decided(page, "B");
-  const from = await middle(page.getByTestId("hold-B-3"));
+  const before = await decisionTime(page, "B");
+  const from = await center(page.getByTestId("hold-B-3"));
   await page.mouse.move(from.x, from.y);
   await page.mouse.down();
   await page.mouse.move(from.x + 120, from.y, { steps: 4 });
@@ -82,35 +82,35 @@ test("Escape gives a drag up and nothing has changed", async (t) => {
   await idle(page);
   await page.mouse.up();
   await idle(page);
-  assert.equal(await decided(page, "B"), before);
+  assert.equal(await decisionTime(page, "B"), before);
   assert.ok(await page.getByTestId("undo").isDisabled());
 });
 
-test("a step is put in and taken out", async (t) => {
+test("inserts and removes a step", async (t) => {
   const page = await open(t);
-  const before = await decided(page, "B");
+  const before = await decisionTime(page, "B");
   await page.getByTestId("hold-B-3").click({ force: true });
   await idle(page);
   await press(page, "step-insert");
-  assert.equal(await decided(page, "B"), before + 1);
+  assert.equal(await decisionTime(page, "B"), before + 1);
   await press(page, "step-remove");
   await press(page, "undo");
   await press(page, "undo");
-  assert.equal(await decided(page, "B"), before);
+  assert.equal(await decisionTime(page, "B"), before);
 });
 
-test("a partition comes from the menu, moves and grows with the pointer, and goes by key", async (t) => {
+test("adds, moves, resizes and deletes a partition", async (t) => {
   const page = await open(t);
-  const second = await secondOnScreen(page, "pause-A-1", 11);
+  const scale = await pixelsPerSecond(page, "pause-A-1", 11);
   await page.locator(".chain button").first().click();
   await page.getByTestId("add").selectOption("partition");
   await idle(page);
   const bar = page.getByTestId("fault-1");
   assert.equal(await bar.count(), 1);
   assert.equal(await page.getByTestId("fault-start").inputValue(), "0.5", "at the playhead");
-  await drag(page, bar.locator("[data-grip=body]"), { x: 2 * second.x, y: 0 });
+  await drag(page, bar.locator("[data-grip=body]"), { x: 2 * scale.x, y: 0 });
   assert.equal(await page.getByTestId("fault-start").inputValue(), "2.5");
-  await drag(page, bar.locator("[data-grip=end]"), { x: 3 * second.x, y: 0 });
+  await drag(page, bar.locator("[data-grip=end]"), { x: 3 * scale.x, y: 0 });
   assert.equal(await page.getByTestId("fault-length").inputValue(), "5");
   assert.equal(await bar.getAttribute("tabindex"), "0", "the keyboard reaches it");
   await bar.focus();
@@ -121,7 +121,7 @@ test("a partition comes from the menu, moves and grows with the pointer, and goe
   assert.ok(await page.getByTestId("undo").isDisabled(), "each was one step");
 });
 
-test("a crash and a fault of the lock service stand on their lanes", async (t) => {
+test("crashes and lock service faults appear on their lanes", async (t) => {
   const page = await open(t);
   await page.locator(".chain button").first().click();
   await page.getByTestId("add").selectOption("crash");
@@ -134,7 +134,7 @@ test("a crash and a fault of the lock service stand on their lanes", async (t) =
   assert.equal(await page.getByTestId("fault-2").count(), 0);
 });
 
-test("a pause is pinned after a step, and moved out of it again", async (t) => {
+test("pins a pause to a step and unpins it", async (t) => {
   const page = await open(t);
   await reveal(page, "pause-pin");
   await page.getByTestId("pause-pin").selectOption("check#1");
@@ -149,19 +149,19 @@ test("a pause is pinned after a step, and moved out of it again", async (t) => {
   assert.equal(await page.getByTestId("pause-clock").inputValue(), "stops");
 });
 
-test("time is zoomed by wheel, buttons and keys, panned, and fitted again", async (t) => {
+test("zooms, pans and fits the time axis", async (t) => {
   const page = await open(t);
-  const second = async () => (await secondOnScreen(page, "pause-A-1", 11)).x;
-  const fits = await second();
-  const at = await middle(page.getByTestId("pause-A-1-body"));
+  const scale = async () => (await pixelsPerSecond(page, "pause-A-1", 11)).x;
+  const fittedScale = await scale();
+  const at = await center(page.getByTestId("pause-A-1-body"));
   await page.mouse.move(at.x, at.y);
   await page.keyboard.down("Control");
   await page.mouse.wheel(0, -70);
   await page.keyboard.up("Control");
   await idle(page);
-  assert.ok((await second()) > fits * 1.2);
+  assert.ok((await scale()) > fittedScale * 1.2);
   await press(page, "fit");
-  assert.ok(Math.abs((await second()) - fits) < 0.2);
+  assert.ok(Math.abs((await scale()) - fittedScale) < 0.2);
   await page.getByTestId("playhead").focus();
   await page.keyboard.press("+");
   await idle(page);
@@ -176,7 +176,7 @@ test("time is zoomed by wheel, buttons and keys, panned, and fitted again", asyn
   assert.equal(await page.getByTestId("fit").count(), 0, "a wheel alone scrolls the page");
 });
 
-test("a long quiet stretch is skipped on request", async (t) => {
+test("long idle periods can be collapsed", async (t) => {
   const page = await open(t);
   const scenario = JSON.parse(readFileSync("scenarios/paused-holder.json", "utf8"));
   scenario.until = "1830s";
@@ -190,17 +190,17 @@ test("a long quiet stretch is skipped on request", async (t) => {
   }, JSON.stringify(scenario));
   await idle(page);
   assert.equal(await page.getByTestId("collapse").count(), 1);
-  const apart = async () => {
-    const [from, to] = [await middle(page.getByTestId("hold-B-1")), await middle(page.getByTestId("hold-B-3"))];
+  const distance = async () => {
+    const [from, to] = [await center(page.getByTestId("hold-B-1")), await center(page.getByTestId("hold-B-3"))];
     return to.x - from.x;
   };
-  const before = await apart();
+  const before = await distance();
   await press(page, "collapse");
-  assert.ok((await apart()) > 10 * before, "what happens has the room");
+  assert.ok((await distance()) > 10 * before, "the active period expands");
   assert.match(await page.getByTestId("timeline").innerHTML(), /class="break"/);
 });
 
-test("presenting shows the timeline large, and Leave leads back", async (t) => {
+test("enters and leaves presentation mode", async (t) => {
   const page = await open(t);
   await press(page, "present");
   assert.ok(await page.getByTestId("presentation").isVisible());
@@ -211,7 +211,7 @@ test("presenting shows the timeline large, and Leave leads back", async (t) => {
   assert.equal(await page.getByTestId("event-table").count(), 1);
 });
 
-test("a lesson is presented with larger letters, and a clicker leads through it", async (t) => {
+test("a presented lesson uses larger text and responds to clicker keys", async (t) => {
   const page = await open(t, { query: "?lesson=two-holders" });
   const lesson = page.getByTestId("lesson");
   const size = () => lesson.evaluate((element) => parseFloat(getComputedStyle(element).fontSize));

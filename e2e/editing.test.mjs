@@ -1,9 +1,9 @@
-// Everything that can be done to the selected pause and to the settings, without dragging.
+// Editing the selected pause and the settings without dragging.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
-import { address, idle, ready, useBrowser } from "./support/browser.mjs";
-import { edit, middle, outcome, press, verdict } from "./support/leaseline.mjs";
+import { currentUrl, idle, ready, useBrowser } from "./support/browser.mjs";
+import { edit, center, outcome, press, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 
@@ -17,23 +17,23 @@ const fill = async (page, testId, value) => {
   await idle(page);
 };
 const status = (page) => page.getByTestId("status").innerText();
-const now = async (locator) => Number(await locator.getAttribute("aria-valuenow"));
+const sliderValue = async (locator) => Number(await locator.getAttribute("aria-valuenow"));
 
-test("number fields do what dragging does, and one undo takes each back", async (t) => {
+test("number fields edit the pause, one undo step each", async (t) => {
   const page = await open(t);
   await fill(page, "pause-length", "3");
   assert.equal(await outcome(page, "A"), "accepted");
-  assert.equal(await now(page.getByTestId("pause-A-1-end")), 7.2);
+  assert.equal(await sliderValue(page.getByTestId("pause-A-1-end")), 7.2);
   await fill(page, "pause-start", "1");
-  assert.equal(await now(page.getByTestId("pause-A-1-start")), 1);
+  assert.equal(await sliderValue(page.getByTestId("pause-A-1-start")), 1);
   await press(page, "undo");
-  assert.equal(await now(page.getByTestId("pause-A-1-start")), 4.2);
+  assert.equal(await sliderValue(page.getByTestId("pause-A-1-start")), 4.2);
   await press(page, "undo");
   assert.equal(await outcome(page, "A"), "rejected");
   assert.ok(await page.getByTestId("undo").isDisabled());
 });
 
-test("a number that is not allowed changes nothing and is marked", async (t) => {
+test("an invalid number is flagged and ignored", async (t) => {
   const page = await open(t);
   const length = page.getByTestId("pause-length");
   await length.fill("0");
@@ -58,7 +58,7 @@ test("the TTL is a number field and a slider", async (t) => {
   assert.equal(await page.getByTestId("ttl").inputValue(), "10");
 });
 
-test("the fencing switch and the storage's check are one state", async (t) => {
+test("the fencing switch and the resource's check stay in sync", async (t) => {
   const page = await open(t);
   await edit(page, "Storage");
   await press(page, "fencing");
@@ -76,10 +76,10 @@ test("a cause that stops the clock is chosen from the menu", async (t) => {
   assert.match(await page.getByTestId("timeline").innerHTML(), /VM migration/);
 });
 
-test("pauses come by double click, by key and by button, and go by key and by button", async (t) => {
+test("adds and removes pauses by mouse, keyboard and menu", async (t) => {
   const page = await open(t);
   const lane = await page.getByTestId("lane-B").boundingBox();
-  const { x } = await middle(page.getByTestId("pause-A-1-end"));
+  const { x } = await center(page.getByTestId("pause-A-1-end"));
   await page.mouse.dblclick(x + 100, lane.y + lane.height / 3);
   await idle(page);
   assert.equal(await page.getByTestId("pause-B-1").count(), 1);
@@ -97,56 +97,56 @@ test("pauses come by double click, by key and by button, and go by key and by bu
   assert.equal(await page.locator("[data-grip=body]").count(), 2);
 });
 
-test("one status message a commit, none during a drag", async (t) => {
+test("announces one status message per commit and none during a drag", async (t) => {
   const page = await open(t);
   await page.evaluate(() => {
-    window.said = [];
-    const observer = new MutationObserver(() => window.said.push(document.querySelector("[role=status]").textContent));
+    window.announcements = [];
+    const observer = new MutationObserver(() => window.announcements.push(document.querySelector("[role=status]").textContent));
     observer.observe(document.querySelector("[role=status]"), { characterData: true, childList: true, subtree: true });
   });
-  const from = await middle(page.getByTestId("pause-A-1-end"));
+  const from = await center(page.getByTestId("pause-A-1-end"));
   await page.mouse.move(from.x, from.y);
   await page.mouse.down();
   for (let step = 1; step <= 10; step++) await page.mouse.move(from.x - 30 * step, from.y);
   await idle(page);
-  assert.deepEqual(await page.evaluate(() => window.said), []);
+  assert.deepEqual(await page.evaluate(() => window.announcements), []);
   await page.mouse.up();
   await idle(page);
-  const said = await page.evaluate(() => window.said);
-  assert.equal(said.length, 1, said.join(" | "));
-  assert.match(said[0], /^The pause of A lasts \S+\ss\. ./);
+  const announcements = await page.evaluate(() => window.announcements);
+  assert.equal(announcements.length, 1, announcements.join(" | "));
+  assert.match(announcements[0], /^A['’]s pause lasts \S+\ss\. ./);
 });
 
 test("the playhead is dragged, clicked and stepped, and the panels follow", async (t) => {
   const page = await open(t);
   await press(page, "open-state");
   const playhead = page.getByTestId("playhead");
-  const began = await now(playhead);
+  const initial = await sliderValue(playhead);
   await press(page, "previous-event");
-  assert.ok((await now(playhead)) < began);
+  assert.ok((await sliderValue(playhead)) < initial);
   await page.getByTestId("verdict").waitFor();
   await page.locator(".chain button").first().click();
   await idle(page);
-  assert.equal(await now(playhead), 0.5);
+  assert.equal(await sliderValue(playhead), 0.5);
   assert.match(await page.getByTestId("state").innerText(), /State at 0\.5/);
-  const at = await middle(playhead);
+  const at = await center(playhead);
   await page.mouse.move(at.x, at.y);
   await page.mouse.down();
   await page.mouse.move(at.x + 200, at.y, { steps: 5 });
   await page.mouse.up();
   await idle(page);
-  assert.ok((await now(playhead)) > 4);
+  assert.ok((await sliderValue(playhead)) > 4);
   await playhead.focus();
   await page.keyboard.press("Home");
   await page.keyboard.press(".");
   await idle(page);
-  assert.equal(await now(playhead), 0.4);
+  assert.equal(await sliderValue(playhead), 0.4);
 });
 
-test("an edit survives a reload, and reset brings the author's scenario back", async (t) => {
+test("an edit survives a reload, and Reset restores the original", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
   await fill(page, "pause-length", "3");
-  assert.equal((await address(page)).search, "", "the address promises nothing that is not shown");
+  assert.equal((await currentUrl(page)).search, "", "the URL no longer names the gallery scenario");
   await page.reload();
   await page.waitForFunction(() => document.documentElement.dataset.leaseline === "ready");
   assert.equal(await page.getByTestId("pause-length").inputValue(), "3");
@@ -155,7 +155,7 @@ test("an edit survives a reload, and reset brings the author's scenario back", a
   assert.equal(await verdict(page), "violated", "the variant that was edited");
 });
 
-test("a scenario that is too large for a link survives a reload, whatever another tab did", async (t) => {
+test("a scenario too large for a link survives a reload despite edits in another tab", async (t) => {
   const page = await open(t);
   const label = (n) => createHash("sha256").update(`${n}`).digest("base64url").slice(0, 40);
   const steps = Array.from({ length: 900 }, (_, n) => ({ work: "1s", label: `s${label(n)}`.slice(0, 40) }));
@@ -163,9 +163,9 @@ test("a scenario that is too large for a link survives a reload, whatever anothe
   await press(page, "open-text");
   await page.locator("#source-text").fill(text);
   await press(page, "text-show");
-  assert.equal((await address(page)).hash, "", "no link can hold it");
+  assert.equal((await currentUrl(page)).hash, "", "no link can hold it");
   const other = await page.context().newPage();
-  await other.goto((await address(page)).origin + (await address(page)).pathname + "?scenario=any-ttl");
+  await other.goto((await currentUrl(page)).origin + (await currentUrl(page)).pathname + "?scenario=any-ttl");
   await ready(other);
   await fill(other, "pause-length", "3");
   await other.close();
@@ -174,9 +174,9 @@ test("a scenario that is too large for a link survives a reload, whatever anothe
   assert.equal(await page.locator("#title").textContent(), "Large");
 });
 
-test("F6 leads from part to part, and a closed card gives the focus back", async (t) => {
+test("F6 cycles through regions, and closing a dialog restores focus", async (t) => {
   const page = await open(t);
-  const within = (selector) => page.evaluate((it) => Boolean(document.activeElement.closest(it)), selector);
+  const within = (selector) => page.evaluate((css) => Boolean(document.activeElement.closest(css)), selector);
   await page.getByTestId("undo").evaluate(() => document.activeElement.blur());
   for (const part of [".top", ".stage", ".strip", ".why"]) {
     await page.keyboard.press("F6");
@@ -193,10 +193,10 @@ test("F6 leads from part to part, and a closed card gives the focus back", async
   assert.ok(await within("[data-testid=share]"));
 });
 
-test("Back leads past a link that was put into the address", async (t) => {
+test("Back works after pasting a link into the address bar", async (t) => {
   const page = await open(t, { query: "?scenario=any-ttl" });
   await fill(page, "pause-length", "3");
-  const { hash } = await address(page);
+  const { hash } = await currentUrl(page);
   await choose(page, "gallery", "two-holders-fenced");
   await page.evaluate((link) => (location.hash = link), hash);
   await page.waitForFunction(() => document.getElementById("title").textContent === "No TTL is long enough");
@@ -206,37 +206,37 @@ test("Back leads past a link that was put into the address", async (t) => {
   assert.notEqual(await page.locator("#title").textContent(), "No TTL is long enough");
 });
 
-test("keys act only inside the timeline, and can be listed and switched off", async (t) => {
+test("shortcuts are scoped to the timeline and can be listed and disabled", async (t) => {
   const page = await open(t);
   const playhead = page.getByTestId("playhead");
-  const began = await now(playhead);
+  const initial = await sliderValue(playhead);
   await page.getByTestId("undo").evaluate(() => document.activeElement.blur());
   await page.keyboard.press("j");
   await idle(page);
-  assert.equal(await now(playhead), began, "outside");
+  assert.equal(await sliderValue(playhead), initial, "outside");
   await playhead.focus();
   await page.keyboard.press("j");
   await idle(page);
-  assert.ok((await now(playhead)) < began, "inside");
+  assert.ok((await sliderValue(playhead)) < initial, "inside");
   await page.keyboard.press("?");
   await page.getByTestId("help").getByRole("checkbox").uncheck();
   await page.getByTestId("help").getByRole("button", { name: "Close" }).click();
-  const stepped = await now(playhead);
+  const stepped = await sliderValue(playhead);
   await playhead.focus();
   await page.keyboard.press("j");
   await idle(page);
-  assert.equal(await now(playhead), stepped, "switched off");
+  assert.equal(await sliderValue(playhead), stepped, "switched off");
   const focused = () => page.evaluate(() => document.activeElement.dataset.testid);
   await page.keyboard.press("Alt+ArrowDown");
   const first = await focused();
-  assert.match(first, /^(head|hold|fault)-/, "marks are reached without letters");
+  assert.match(first, /^(head|hold|fault)-/, "marks are reachable without character shortcuts");
   await page.keyboard.press("Alt+ArrowDown");
   assert.notEqual(await focused(), first);
   await page.keyboard.press("Alt+ArrowUp");
   assert.equal(await focused(), first);
 });
 
-test("undo and redo by their usual keys", async (t) => {
+test("undo and redo use the standard shortcuts", async (t) => {
   const page = await open(t);
   await press(page, "fencing");
   assert.equal(await verdict(page), "violated");
@@ -249,7 +249,7 @@ test("undo and redo by their usual keys", async (t) => {
   assert.match(await status(page), /Redone/);
 });
 
-test("the event table tells what the picture shows", async (t) => {
+test("the event table matches the drawing", async (t) => {
   const page = await open(t);
   await press(page, "open-events");
   const rows = await page.getByTestId("event-table").locator("tbody tr").allInnerTexts();
@@ -260,7 +260,7 @@ test("the event table tells what the picture shows", async (t) => {
   assert.equal(rows.filter((row) => /\trefused$/.test(row.trimEnd())).length, refusals);
 });
 
-test("a row is selected by its name, and its settings stand below the timeline", async (t) => {
+test("clicking a lane's name shows its settings below the timeline", async (t) => {
   const page = await open(t);
   await page.getByTestId("lane-service").locator("text").first().click();
   await idle(page);

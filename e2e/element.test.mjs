@@ -1,5 +1,4 @@
-// www/embed.js in other pages, with a frame that sends what the test wants. frame.test.mjs tests the
-// real page in a frame.
+// Tests www/embed.js against a stub frame. frame.test.mjs covers the real page.
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import { readFile } from "node:fs/promises";
@@ -9,14 +8,14 @@ import { launch } from "./support/browser.mjs";
 
 const SCRIPT = await readFile(new URL("../www/embed.js", import.meta.url));
 const POLICY = "default-src 'none'; script-src 'self'; frame-src 'self'; img-src data:";
-const STILL = `<a href="./"><img alt="still" width="40" height="30" src="data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg'/%3E"></a>`;
+const PLACEHOLDER = `<a href="./"><img alt="still" width="40" height="30" src="data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg'/%3E"></a>`;
 // A frame that records its messages, answers a ping, and can send anything.
 const FRAME = `<!doctype html><title>frame</title><script>
-  const heard = window.heard = [];
-  window.say = (said) => parent.postMessage(said, "*");
+  const received = window.received = [];
+  window.send = (message) => parent.postMessage(message, "*");
   addEventListener("message", ({ data }) => {
-    heard.push(data.leaseline);
-    if (data.leaseline.type === "ping") say({ leaseline: { v: 1, type: "pong" } });
+    received.push(data.leaseline);
+    if (data.leaseline.type === "ping") send({ leaseline: { v: 1, type: "pong" } });
   });
 </script>`;
 
@@ -47,31 +46,31 @@ after(async () => {
   shared.server?.closeAllConnections();
 });
 
-/** Opens a page with this in its body. */
-async function host(t, body, { html = "", ...context } = {}) {
+/** Opens a host page with the given body. */
+async function openHost(t, body, { html = "", ...context } = {}) {
   const name = `/host-${shared.bodies.size}.html`;
   shared.bodies.set(
     name,
     `<!doctype html><html lang="en" ${html}><title>notes</title><script src="/v1/embed.js"></script>
     <body>${body}</body></html>`,
   );
-  const opened = await shared.browser.newContext(context);
-  const page = await opened.newPage();
-  const complaints = [];
-  page.on("pageerror", (error) => complaints.push(String(error)));
+  const browserContext = await shared.browser.newContext(context);
+  const page = await browserContext.newPage();
+  const errors = [];
+  page.on("pageerror", (error) => errors.push(String(error)));
   page.on("console", (message) => {
-    if (message.type() === "error") complaints.push(message.text());
+    if (message.type() === "error") errors.push(message.text());
   });
   t.after(async () => {
-    await opened.close();
-    assert.deepEqual(complaints, []);
+    await browserContext.close();
+    assert.deepEqual(errors, []);
   });
   await page.goto(shared.url + name);
   return page;
 }
 
-/** The element's frame, once it lives. */
-async function live(page, element = "lease-timeline") {
+/** Waits until the element is live and returns its frame. */
+async function liveFrame(page, element = "lease-timeline") {
   await page.waitForFunction((name) => document.querySelector(name).hasAttribute("live"), element);
   const frame = await page.evaluateHandle((name) => document.querySelector(name).shadowRoot.querySelector("iframe"), element);
   return (await frame.asElement()).contentFrame();
@@ -80,24 +79,24 @@ async function live(page, element = "lease-timeline") {
 const height = (page) =>
   page.evaluate(() => document.querySelector("lease-timeline").shadowRoot.querySelector("iframe").offsetHeight);
 
-/** Sends a message from the frame, and returns when the page around has drawn its effect. */
-async function say(page, frame, said) {
-  await frame.evaluate((what) => window.say(what), said);
+/** Posts a message from the frame and waits for the host page to render. */
+async function postFromFrame(page, frame, payload) {
+  await frame.evaluate((data) => window.send(data), payload);
   await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
 }
 
-test("it weighs at most 3 kB gzipped", () => {
+test("embed.js is at most 3 kB gzipped", () => {
   const size = gzipSync(SCRIPT, { level: 9 }).length;
   console.log(`embed.js: ${size} bytes gzipped`);
   assert.ok(size <= 3000);
 });
 
-test("the frame's address says what the attributes say", async (t) => {
-  const page = await host(
+test("attributes map to the frame's query parameters", async (t) => {
+  const page = await openHost(
     t,
-    `<lease-timeline scenario="paused-holder" variant="fencing off" theme="dark" t="15.4s" edit="0">${STILL}</lease-timeline>`,
+    `<lease-timeline scenario="paused-holder" variant="fencing off" theme="dark" t="15.4s" edit="0">${PLACEHOLDER}</lease-timeline>`,
   );
-  const url = new URL((await live(page)).url());
+  const url = new URL((await liveFrame(page)).url());
   assert.equal(url.pathname, "/v1/");
   assert.deepEqual(Object.fromEntries(url.searchParams), {
     scenario: "paused-holder",
@@ -109,66 +108,66 @@ test("the frame's address says what the attributes say", async (t) => {
   });
 });
 
-test("a link is put behind the page's own address", async (t) => {
-  const page = await host(t, `<lease-timeline src="#1.abc" ui="none" theme="light"></lease-timeline>`);
-  const url = new URL((await live(page)).url());
+test("a fragment in src is appended to the frame's URL", async (t) => {
+  const page = await openHost(t, `<lease-timeline src="#1.abc" ui="none" theme="light"></lease-timeline>`);
+  const url = new URL((await liveFrame(page)).url());
   assert.equal(`${url.pathname}${url.search}${url.hash}`, "/v1/?ui=none&theme=light#1.abc");
 });
 
-test("the picture stands until the frame answers, and comes back in print", async (t) => {
-  const page = await host(t, `<lease-timeline scenario="x" loading="touch">${STILL}</lease-timeline>`);
-  const still = page.getByAltText("still");
-  assert.ok(await still.isVisible());
+test("the placeholder shows until the frame responds, and in print", async (t) => {
+  const page = await openHost(t, `<lease-timeline scenario="x" loading="touch">${PLACEHOLDER}</lease-timeline>`);
+  const placeholder = page.getByAltText("still");
+  assert.ok(await placeholder.isVisible());
   assert.equal(page.frames().length, 1, "it waits to be touched");
-  await still.hover();
-  await live(page);
-  assert.ok(!(await still.isVisible()));
+  await placeholder.hover();
+  await liveFrame(page);
+  assert.ok(!(await placeholder.isVisible()));
   await page.emulateMedia({ media: "print" });
-  assert.ok(await still.isVisible());
+  assert.ok(await placeholder.isVisible());
 });
 
-test("without a script the picture and its link are the page", async (t) => {
-  const page = await host(t, `<lease-timeline scenario="x">${STILL}</lease-timeline>`, { javaScriptEnabled: false });
+test("the placeholder and its link show without JavaScript", async (t) => {
+  const page = await openHost(t, `<lease-timeline scenario="x">${PLACEHOLDER}</lease-timeline>`, { javaScriptEnabled: false });
   assert.ok(await page.getByAltText("still").isVisible());
   assert.ok(await page.getByRole("link").isVisible());
 });
 
-test("frames far down are not loaded before the reader comes near", async (t) => {
+test("offscreen frames load lazily", async (t) => {
   const gap = `<svg width="10" height="9000"></svg>`;
-  const far = await host(t, `${gap}<lease-timeline scenario="x">${STILL}</lease-timeline>`);
-  await far.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
-  assert.equal(far.frames().length, 1);
-  await far.evaluate(() => document.querySelector("lease-timeline").scrollIntoView());
-  await live(far);
+  const page = await openHost(t, `${gap}<lease-timeline scenario="x">${PLACEHOLDER}</lease-timeline>`);
+  await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
+  assert.equal(page.frames().length, 1);
+  await page.evaluate(() => document.querySelector("lease-timeline").scrollIntoView());
+  await liveFrame(page);
 });
 
-test("the height follows the frame, within bounds, and nothing else", async (t) => {
-  const page = await host(t, `<lease-timeline scenario="x" loading="eager"></lease-timeline>`);
-  const frame = await live(page);
-  const resize = (height, v = 1) => say(page, frame, { leaseline: { v, type: "resize", height } });
-  for (const [said, becomes] of [[640, 640], [5, 120], [99_999, 2000], [333.2, 334]]) {
-    await resize(said);
-    assert.equal(await height(page), becomes);
+test("the height is clamped and only follows valid messages from the frame", async (t) => {
+  const page = await openHost(t, `<lease-timeline scenario="x" loading="eager"></lease-timeline>`);
+  const frame = await liveFrame(page);
+  const resize = (height, v = 1) => postFromFrame(page, frame, { leaseline: { v, type: "resize", height } });
+  for (const [payload, expected] of [[640, 640], [5, 120], [99_999, 2000], [333.2, 334]]) {
+    await resize(payload);
+    assert.equal(await height(page), expected);
   }
-  for (const [said, v] of [["500", 1], [null, 1], [Number.NaN, 1], [Infinity, 1], [500, 2]]) {
-    await resize(said, v);
-    assert.equal(await height(page), 334, `${said}, version ${v}`);
+  for (const [payload, v] of [["500", 1], [null, 1], [Number.NaN, 1], [Infinity, 1], [500, 2]]) {
+    await resize(payload, v);
+    assert.equal(await height(page), 334, `${payload}, version ${v}`);
   }
-  for (const said of [null, 7, "resize", {}, { leaseline: null }, { leaseline: { v: 1 } }]) await say(page, frame, said);
+  for (const payload of [null, 7, "resize", {}, { leaseline: null }, { leaseline: { v: 1 } }]) await postFromFrame(page, frame, payload);
   // The same message from the page itself must have no effect.
   await page.evaluate(() => window.postMessage({ leaseline: { v: 1, type: "resize", height: 700 } }, "*"));
-  await say(page, frame, {});
+  await postFromFrame(page, frame, {});
   assert.equal(await height(page), 334);
 });
 
-test("a change becomes an event, and only one that has its shape", async (t) => {
-  const page = await host(t, `<lease-timeline scenario="x" loading="eager"></lease-timeline>`);
-  const frame = await live(page);
+test("only well-formed change messages dispatch an event", async (t) => {
+  const page = await openHost(t, `<lease-timeline scenario="x" loading="eager"></lease-timeline>`);
+  const frame = await liveFrame(page);
   await page.evaluate(() => {
     window.changes = [];
     document.addEventListener("leaseline-change", ({ detail }) => window.changes.push(detail));
   });
-  const change = (fields) => say(page, frame, { leaseline: { v: 1, type: "change", ...fields } });
+  const change = (fields) => postFromFrame(page, frame, { leaseline: { v: 1, type: "change", ...fields } });
   await change({ verdict: "violated", findings: ["overlap", 7, "stale-write-accepted"] });
   await change({ verdict: 3, findings: [] });
   await change({ verdict: "safe" });
@@ -178,31 +177,31 @@ test("a change becomes an event, and only one that has its shape", async (t) => 
 });
 
 const HOSTS = [
-  ["mdBook", (word) => ["documentElement", "class", { dark: "coal", light: "rust" }[word]]],
-  ["Docusaurus", (word) => ["documentElement", "data-theme", word]],
-  ["Material for MkDocs", (word) => ["body", "data-md-color-scheme", { dark: "slate", light: "default" }[word]]],
-  ["Quarto", (word) => ["body", "class", `quarto-${word}`]],
+  ["mdBook", (theme) => ["documentElement", "class", { dark: "coal", light: "rust" }[theme]]],
+  ["Docusaurus", (theme) => ["documentElement", "data-theme", theme]],
+  ["Material for MkDocs", (theme) => ["body", "data-md-color-scheme", { dark: "slate", light: "default" }[theme]]],
+  ["Quarto", (theme) => ["body", "class", `quarto-${theme}`]],
 ];
 
 for (const [name, mark] of HOSTS) {
-  test(`colors follow the page around: ${name}`, async (t) => {
-    const page = await host(t, `<lease-timeline scenario="x" loading="eager"></lease-timeline>`, { colorScheme: "light" });
-    const frame = await live(page);
-    for (const word of ["dark", "light"]) {
-      const [element, attribute, value] = mark(word);
+  test(`the theme follows the host page: ${name}`, async (t) => {
+    const page = await openHost(t, `<lease-timeline scenario="x" loading="eager"></lease-timeline>`, { colorScheme: "light" });
+    const frame = await liveFrame(page);
+    for (const theme of ["dark", "light"]) {
+      const [element, attribute, value] = mark(theme);
       await page.evaluate(([e, a, v]) => document[e].setAttribute(a, v), [element, attribute, value]);
-      await say(page, frame, {});
-      const last = await frame.evaluate(() => window.heard.filter((it) => it.type === "set").at(-1));
-      assert.deepEqual(last, { v: 1, type: "set", theme: word });
+      await postFromFrame(page, frame, {});
+      const last = await frame.evaluate(() => window.received.filter((message) => message.type === "set").at(-1));
+      assert.deepEqual(last, { v: 1, type: "set", theme: theme });
     }
   });
 }
 
-test("where the page around says nothing, its system's colors count", async (t) => {
-  const page = await host(t, `<lease-timeline scenario="x" loading="eager"></lease-timeline>`, { colorScheme: "dark" });
-  const frame = await live(page);
+test("the theme falls back to the system preference", async (t) => {
+  const page = await openHost(t, `<lease-timeline scenario="x" loading="eager"></lease-timeline>`, { colorScheme: "dark" });
+  const frame = await liveFrame(page);
   assert.equal(new URL(frame.url()).searchParams.get("theme"), "dark");
   await page.emulateMedia({ colorScheme: "light" });
-  await say(page, frame, {});
-  assert.equal(await frame.evaluate(() => window.heard.at(-1).theme), "light");
+  await postFromFrame(page, frame, {});
+  assert.equal(await frame.evaluate(() => window.received.at(-1).theme), "light");
 });

@@ -1,4 +1,4 @@
-// The Export card: the scenario as a file, and pictures that are those of the command line.
+// The Export dialog: scenario files, and images that match the CLI's.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFile } from "node:fs/promises";
@@ -9,71 +9,71 @@ import { press } from "./support/leaseline.mjs";
 const open = useBrowser();
 const PNG = [0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a];
 
-/** What a press of this saves. */
-async function saved(page, locator) {
+/** Clicks an element and returns the downloaded file. */
+async function clickAndDownload(page, locator) {
   const [download] = await Promise.all([page.waitForEvent("download"), locator.click()]);
   return { name: download.suggestedFilename(), bytes: await readFile(await download.path()) };
 }
 
-/** An SVG as its parts: tags with attributes in order, texts; what ids are called does not count. */
-const parts = (page, svg) =>
+/** Flattens an SVG into tags and text, with attributes sorted and ids normalized. */
+const flattenSvg = (page, svg) =>
   page.evaluate((text) => {
     const parsed = new DOMParser().parseFromString(text, "image/svg+xml");
-    const wrong = parsed.querySelector("parsererror");
-    if (wrong) throw new Error(wrong.textContent);
+    const error = parsed.querySelector("parsererror");
+    if (error) throw new Error(error.textContent);
     const ids = [...parsed.querySelectorAll("[id]")].map((element) => element.id);
-    const plain = (value) => ids.reduce((rest, id, n) => (rest === id ? `id${n}` : rest.replace(`#${id})`, `#id${n})`)), value);
-    const told = [];
+    const normalizeIds = (value) => ids.reduce((rest, id, n) => (rest === id ? `id${n}` : rest.replace(`#${id})`, `#id${n})`)), value);
+    const tokens = [];
     const walk = (node) => {
-      if (node.nodeType !== Node.ELEMENT_NODE) return told.push(node.nodeValue);
+      if (node.nodeType !== Node.ELEMENT_NODE) return tokens.push(node.nodeValue);
       const attributes = [...node.attributes].filter(({ value }) => value !== "");
-      told.push(`${node.localName} ${attributes.map(({ name, value }) => `${name}=${plain(value)}`).sort().join(" ")}`);
+      tokens.push(`${node.localName} ${attributes.map(({ name, value }) => `${name}=${normalizeIds(value)}`).sort().join(" ")}`);
       node.normalize();
       node.childNodes.forEach(walk);
-      told.push(`/${node.localName}`);
+      tokens.push(`/${node.localName}`);
     };
     walk(parsed.documentElement);
-    return told;
+    return tokens;
   }, svg);
 
-const drawn = (...args) =>
+const renderWithCli = (...args) =>
   execFileSync("cargo", ["run", "--quiet", "--bin", "leaseline", "--", "svg", ...args], { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] });
 
 for (const theme of ["light", "dark", "print"]) {
-  test(`the picture in ${theme} is the one that the command line draws`, async (t) => {
+  test(`the exported SVG matches the CLI's: ${theme}`, async (t) => {
     const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
     await press(page, "export");
-    assert.equal(await page.getByTestId("export-theme").inputValue(), "light", "unless told otherwise");
+    assert.equal(await page.getByTestId("export-theme").inputValue(), "light", "the default theme");
     await page.getByTestId("export-theme").selectOption(theme);
-    const { name, bytes } = await saved(page, page.locator("[data-picture=svg]"));
+    const { name, bytes } = await clickAndDownload(page, page.locator("[data-picture=svg]"));
     assert.equal(name, "paused-holder.svg");
     const svg = bytes.toString("utf8");
     assert.match(svg, /^<svg xmlns="http:\/\/www\.w3\.org\/2000\/svg" /);
     assert.doesNotMatch(svg, /var\(/);
-    const theirs = drawn("paused-holder", "--variant", "fencing off", "--theme", theme);
-    assert.deepEqual(await parts(page, svg), await parts(page, theirs));
+    const expected = renderWithCli("paused-holder", "--variant", "fencing off", "--theme", theme);
+    assert.deepEqual(await flattenSvg(page, svg), await flattenSvg(page, expected));
   });
 }
 
-test("the picture in dots has twice the drawing's size", async (t) => {
+test("the PNG is twice the size of the drawing", async (t) => {
   const page = await open(t, { query: "?scenario=tokens-33-34" });
   await press(page, "export");
   const size = await page.locator(".picture svg").evaluate((svg) => [svg.width.baseVal.value, svg.height.baseVal.value]);
-  const { name, bytes } = await saved(page, page.locator("[data-picture=png]"));
+  const { name, bytes } = await clickAndDownload(page, page.locator("[data-picture=png]"));
   assert.equal(name, "tokens-33-34.png");
   assert.deepEqual([...bytes.subarray(0, 8)], PNG);
   assert.deepEqual([bytes.readUInt32BE(16), bytes.readUInt32BE(20)], size.map((length) => Math.round(length * 2)));
   assert.equal(await page.locator("[data-export] [role=status]").innerText(), "Saved.");
 });
 
-test("the scenario is saved as a file that opens as what was shown", async (t) => {
+test("exports the edited scenario as JSON and as a check", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder" });
   await press(page, "fencing");
   await press(page, "export");
-  const { name, bytes } = await saved(page, page.getByTestId("export-json"));
+  const { name, bytes } = await clickAndDownload(page, page.getByTestId("export-json"));
   assert.match(name, /\.json$/);
   assert.equal(JSON.parse(bytes.toString("utf8")).leaseline, 1);
-  const check = await saved(page, page.getByTestId("export-check"));
+  const check = await clickAndDownload(page, page.getByTestId("export-check"));
   assert.equal(JSON.parse(check.bytes.toString("utf8")).expect.verdict, "violated");
   await page.keyboard.press("Escape");
   assert.equal(await page.getByTestId("sheet").count(), 0);

@@ -1,15 +1,15 @@
-// A crash of the page: it says so, lets the scenario be saved and offers to start again.
+// Recovery from an internal error.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { useBrowser } from "./support/browser.mjs";
 
 const open = useBrowser();
 
-test("a failure inside the page keeps the scenario and offers a way back", async (t) => {
-  const page = await open(t, { complains: true });
+test("an internal error preserves the scenario and offers a reload", async (t) => {
+  const page = await open(t, { expectErrors: true });
   await page.getByTestId("pause-length").fill("3");
   await page.getByTestId("pause-length").press("Enter");
-  // Something that the page relies on fails once.
+  // Make a DOM call fail once.
   await page.evaluate(() => {
     const set = Element.prototype.setAttribute;
     Element.prototype.setAttribute = function (name, value) {
@@ -26,7 +26,7 @@ test("a failure inside the page keeps the scenario and offers a way back", async
   const file = await card.getByRole("link", { name: "Save the scenario" }).getAttribute("href");
   const saved = JSON.parse(decodeURIComponent(file.slice(file.indexOf(",") + 1)));
   assert.equal(saved.clients[0].pauses[0].for, "3s");
-  await card.getByRole("link", { name: "Load the page again" }).click();
+  await card.getByRole("link", { name: "Reload the page" }).click();
   await page.waitForFunction(() => document.documentElement.dataset.leaseline === "ready");
   assert.equal(await page.getByTestId("pause-length").inputValue(), "3", "the draft is there");
 });

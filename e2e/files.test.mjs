@@ -1,4 +1,4 @@
-// Scenarios from files and texts, and the form of every key.
+// Opening scenarios from files and text, and editing them in the form.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -9,63 +9,63 @@ const open = useBrowser();
 const TOKENS = readFileSync("scenarios/tokens-33-34.json", "utf8");
 const title = (page) => page.locator("#title").innerText();
 
-/** Lets go of something over the page, or pastes it, as the browser would. */
-const give = (page, event, { text, file }) =>
+/** Dispatches a drop or paste event with the given text or file. */
+const dispatchData = (page, event, { text, file }) =>
   page.evaluate(({ event, text, file }) => {
     const data = new DataTransfer();
     if (text) data.setData("text/plain", text);
     if (file) data.items.add(new File([file], "mine.json", { type: "application/json" }));
     const options = { bubbles: true, cancelable: true };
-    const given = event === "drop"
+    const domEvent = event === "drop"
       ? new DragEvent("drop", { ...options, dataTransfer: data })
       : new ClipboardEvent("paste", { ...options, clipboardData: data });
-    document.body.dispatchEvent(given);
+    document.body.dispatchEvent(domEvent);
   }, { event, text, file });
 
-test("a file that is no UTF-8 is refused, and what was shown stays", async (t) => {
+test("rejects a file that is not UTF-8 and keeps the current scenario", async (t) => {
   const page = await open(t);
   const before = await page.locator("#title").textContent();
   const text = '{ "leaseline": 1, "title": "B\u00f6rse", "clients": [] }';
   await reveal(page, "open-file");
   const file = { name: "latin1.json", mimeType: "application/json", buffer: Buffer.from(text, "latin1") };
   await page.getByTestId("open-file").setInputFiles(file);
-  await page.getByText("is no text in UTF-8").waitFor();
+  await page.getByText("is not UTF-8").waitFor();
   assert.equal(await page.locator("#title").textContent(), before);
 });
 
-test("a file is picked, and undo brings back what was shown", async (t) => {
+test("opens a file from the picker, and undo restores the previous scenario", async (t) => {
   const page = await open(t);
   const before = await title(page);
   await press(page, "more");
   await page.getByTestId("open-file").setInputFiles("scenarios/tokens-33-34.json");
-  await page.waitForFunction((was) => document.querySelector("#title").innerText !== was, before);
+  await page.waitForFunction((previous) => document.querySelector("#title").innerText !== previous, before);
   assert.equal(await title(page), JSON.parse(TOKENS).title);
   await press(page, "undo");
   assert.equal(await title(page), before);
 });
 
-test("a file is dropped, a text and a link are pasted", async (t) => {
+test("opens a dropped file, pasted text and a pasted link", async (t) => {
   const page = await open(t);
   const before = await title(page);
-  await give(page, "drop", { file: TOKENS });
-  await page.waitForFunction((was) => document.querySelector("#title").innerText !== was, before);
+  await dispatchData(page, "drop", { file: TOKENS });
+  await page.waitForFunction((previous) => document.querySelector("#title").innerText !== previous, before);
   await press(page, "undo");
-  await give(page, "paste", { text: TOKENS });
+  await dispatchData(page, "paste", { text: TOKENS });
   await idle(page);
   assert.equal(await title(page), JSON.parse(TOKENS).title);
   const link = await page.evaluate(() => location.href);
   await press(page, "undo");
-  await give(page, "paste", { text: link });
+  await dispatchData(page, "paste", { text: link });
   await idle(page);
   assert.equal(await title(page), JSON.parse(TOKENS).title);
 });
 
-test("a scenario that says when it began is shown and edited in times of day", async (t) => {
+test("a scenario with a start timestamp uses wall-clock times", async (t) => {
   const page = await open(t);
   const scenario = JSON.parse(readFileSync("scenarios/paused-holder.json", "utf8"));
   scenario.began = "2026-12-01T03:00:00Z";
   scenario.clients[0].pauses = [{ at: "03:00:04.2", for: "11s" }];
-  await give(page, "paste", { text: JSON.stringify(scenario) });
+  await dispatchData(page, "paste", { text: JSON.stringify(scenario) });
   await idle(page);
   assert.equal(await verdict(page), "safe");
   const texts = await page.getByTestId("timeline").locator("text").allTextContents();
@@ -73,25 +73,25 @@ test("a scenario that says when it began is shown and edited in times of day", a
   await page.getByTestId("pause-A-1-body").focus();
   await page.keyboard.press("ArrowRight");
   await idle(page);
-  const says = await page.getByTestId("pause-A-1-body").getAttribute("aria-valuetext");
-  assert.match(says, /03:00:04\.3/);
+  const valueText = await page.getByTestId("pause-A-1-body").getAttribute("aria-valuetext");
+  assert.match(valueText, /03:00:04\.3/);
 });
 
-test("a frame takes no files: it belongs to the page around", async (t) => {
+test("an embedded page ignores drop and paste", async (t) => {
   const page = await open(t, { query: "?ui=min" });
   const before = await page.locator("h1").innerText();
   for (const event of ["drop", "paste"]) {
-    await give(page, event, { text: TOKENS });
+    await dispatchData(page, event, { text: TOKENS });
     await idle(page);
     assert.equal(await page.locator("h1").innerText(), before, event);
   }
 });
 
-test("a file with errors opens as a text with its errors, and the last scenario stays drawn", async (t) => {
+test("an invalid file opens in the editor with its errors, and the drawing is unchanged", async (t) => {
   const page = await open(t);
   const before = await title(page);
   const broken = TOKENS.replace('"token"', '"tokens"');
-  await give(page, "paste", { text: broken });
+  await dispatchData(page, "paste", { text: broken });
   await idle(page);
   assert.equal(await title(page), before);
   const text = page.getByTestId("text").getByRole("textbox");
@@ -99,8 +99,8 @@ test("a file with errors opens as a text with its errors, and the last scenario 
   const problem = page.getByTestId("text").locator("li button").first();
   assert.match(await problem.innerText(), /^Line \d+: resources\[0\]/);
   await problem.click();
-  const marked = await text.evaluate((it) => it.value.slice(it.selectionStart, it.selectionEnd));
-  assert.equal(marked, '"tokens"');
+  const selected = await text.evaluate((element) => element.value.slice(element.selectionStart, element.selectionEnd));
+  assert.equal(selected, '"tokens"');
   await page.keyboard.type('"none"');
   await idle(page);
   assert.match(await page.getByTestId("text").innerText(), /No errors/);
@@ -109,7 +109,7 @@ test("a file with errors opens as a text with its errors, and the last scenario 
   assert.equal(await page.getByTestId("text").count(), 0);
 });
 
-test("every key has a field: a change is one step, what does not fit stays with its reason", async (t) => {
+test("a form edit is one undo step, and invalid input stays next to its error", async (t) => {
   const page = await open(t);
   await press(page, "open-setup");
   const setup = page.getByTestId("setup");
@@ -152,16 +152,16 @@ test("clients, steps and resources are added, copied, moved and removed", async 
   assert.ok(await page.getByTestId("undo").isDisabled());
 });
 
-test("the flagship's violation from an empty document, by keyboard only", async (t) => {
+test("builds the flagship violation from an empty document by keyboard", async (t) => {
   const page = await open(t);
-  // With Tab and the focused element, as a person would.
-  const go = async (name, role = "button") => {
+  // Activates a control with the keyboard.
+  const activate = async (name, role = "button") => {
     await page.getByRole(role, { name, exact: true }).first().focus();
     await page.keyboard.press("Enter");
     await idle(page);
   };
-  await go("More");
-  await go("New scenario");
+  await activate("More");
+  await activate("New scenario");
   const type = async (locator, text) => {
     await locator.focus();
     await page.keyboard.press("Control+a");
@@ -175,14 +175,14 @@ test("the flagship's violation from an empty document, by keyboard only", async 
     await page.keyboard.press("Enter");
     await idle(page);
   };
-  await go("Setup: every part of the scenario");
+  await activate("Setup: all scenario settings");
   const setup = page.getByTestId("setup");
-  const unfold = async (place) => {
-    await setup.getByTestId(`fold-${place}`).locator("> summary").focus();
+  const unfold = async (path) => {
+    await setup.getByTestId(`fold-${path}`).locator("> summary").focus();
     await page.keyboard.press("Enter");
   };
-  const add = async (place) => {
-    await setup.getByTestId(`add-${place}`).focus();
+  const add = async (path) => {
+    await setup.getByTestId(`add-${path}`).focus();
     await page.keyboard.press("Enter");
     await idle(page);
   };
@@ -206,7 +206,7 @@ test("the flagship's violation from an empty document, by keyboard only", async 
   assert.equal(await verdict(page), "violated");
 });
 
-test("the same by taps and fields only", async (t) => {
+test("builds the flagship violation from an empty document by touch", async (t) => {
   const page = await open(t, { hasTouch: true });
   const tap = async (testId) => {
     await page.getByTestId(testId).tap();
@@ -216,7 +216,7 @@ test("the same by taps and fields only", async (t) => {
   await tap("new");
   await tap("open-setup");
   const setup = page.getByTestId("setup");
-  const unfold = (place) => setup.getByTestId(`fold-${place}`).locator("> summary").tap();
+  const unfold = (path) => setup.getByTestId(`fold-${path}`).locator("> summary").tap();
   await unfold("clients");
   await unfold("clients[0]");
   await unfold("clients[0].steps");

@@ -1,24 +1,24 @@
-// Groups of replicas: pauses and clocks of replicas, cut links, and one schedule with each read mode.
+// Replica groups: pauses, clock drift, partitions and read modes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { idle, PHONE, useBrowser } from "./support/browser.mjs";
-import { finger } from "./support/hands.mjs";
-import { drag, middle, press, secondOnScreen, verdict } from "./support/leaseline.mjs";
+import { touch } from "./support/input.mjs";
+import { drag, center, press, pixelsPerSecond, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 
 /** Opens a scenario of the gallery with a group of replicas. */
-async function group(t, name, options) {
+async function openGroup(t, name, options) {
   const page = await open(t, { query: `?scenario=${name}`, ...options });
   await page.getByTestId("group").waitFor();
   return page;
 }
 
-test("a shorter pause of the leader makes the read fresh, and so does asking a majority", async (t) => {
-  const page = await group(t, "leader-paused");
+test("a shorter leader pause or a quorum read prevents the stale read", async (t) => {
+  const page = await openGroup(t, "leader-paused");
   assert.equal(await verdict(page), "violated");
-  const second = await secondOnScreen(page, "pause-A-1", 1.3975);
-  await drag(page, page.getByTestId("pause-A-1-end"), { x: -0.5 * second.x, y: 0 }, async () => {
+  const scale = await pixelsPerSecond(page, "pause-A-1", 1.3975);
+  await drag(page, page.getByTestId("pause-A-1-end"), { x: -0.5 * scale.x, y: 0 }, async () => {
     assert.equal(await verdict(page), "safe", "while dragging");
   });
   await press(page, "undo");
@@ -29,30 +29,30 @@ test("a shorter pause of the leader makes the read fresh, and so does asking a m
 });
 
 test("on a phone time runs down, and the leader's pause is dragged by touch", async (t) => {
-  const page = await group(t, "leader-paused", { viewport: PHONE, hasTouch: true, isMobile: true });
+  const page = await openGroup(t, "leader-paused", { viewport: PHONE, hasTouch: true, isMobile: true });
   assert.equal(await verdict(page), "violated");
-  const second = await secondOnScreen(page, "pause-A-1", 1.3975);
-  assert.ok(second.y > 100 && Math.abs(second.x) < 1, `a second is ${second.x}, ${second.y}`);
+  const scale = await pixelsPerSecond(page, "pause-A-1", 1.3975);
+  assert.ok(scale.y > 100 && Math.abs(scale.x) < 1, `a second is ${scale.x}, ${scale.y}`);
   // A tap selects it, so that swiping can scroll.
-  await finger.press(page, page.getByTestId("pause-A-1-body"));
-  await finger.drag(page, page.getByTestId("pause-A-1-end"), -0.5, second);
+  await touch.press(page, page.getByTestId("pause-A-1-body"));
+  await touch.drag(page, page.getByTestId("pause-A-1-end"), -0.5, scale);
   assert.equal(await verdict(page), "safe");
 });
 
-test("a clock is made faster until the read is stale", async (t) => {
-  const page = await group(t, "drift-within-allowance");
+test("a faster follower clock makes the read stale", async (t) => {
+  const page = await openGroup(t, "drift-within-allowance");
   assert.equal(await verdict(page), "safe");
-  const clock = page.getByRole("slider", { name: /^clock of B/ });
+  const clock = page.getByRole("slider", { name: /^B’s clock/ });
   await clock.fill("30");
   await idle(page);
   assert.equal(await verdict(page), "violated");
-  assert.equal(await page.getByTestId("ways").getByTestId("way").count(), 5, "one line for each way to read");
+  assert.equal(await page.getByTestId("ways").getByTestId("way").count(), 5, "one row per read mode");
 });
 
-test("a replica gets a pause by double click, by key and by button, and loses it again", async (t) => {
-  const page = await group(t, "drift-within-allowance");
+test("adds and removes a replica's pause by mouse, keyboard and menu", async (t) => {
+  const page = await openGroup(t, "drift-within-allowance");
   const pause = page.getByTestId("pause-B-1");
-  const lane = await middle(page.getByTestId("lane-B"));
+  const lane = await center(page.getByTestId("lane-B"));
   await page.mouse.dblclick(lane.x, lane.y);
   await idle(page);
   assert.equal(await pause.count(), 1);
@@ -75,49 +75,49 @@ test("a replica gets a pause by double click, by key and by button, and loses it
 });
 
 test("a read that is sent before the newer value was confirmed may miss it", async (t) => {
-  const page = await group(t, "leader-paused");
-  const second = await secondOnScreen(page, "pause-A-1", 1.3975);
-  const held = page.getByTestId("hold-reader-1");
-  await drag(page, held, { x: -0.4 * second.x, y: 0 });
+  const page = await openGroup(t, "leader-paused");
+  const scale = await pixelsPerSecond(page, "pause-A-1", 1.3975);
+  const handle = page.getByTestId("hold-reader-1");
+  await drag(page, handle, { x: -0.4 * scale.x, y: 0 });
   assert.equal(await verdict(page), "safe", "sent at 1.1 s; confirmed at 1.24 s");
   await press(page, "undo");
   assert.equal(await verdict(page), "violated");
   await page.getByTestId("election-timeout").fill("3");
   await idle(page);
-  assert.equal(await verdict(page), "safe", "nobody else is elected while A is frozen");
+  assert.equal(await verdict(page), "safe", "no new leader is elected while A is paused");
 });
 
-test("a link is cut later, so that the follower cannot be elected before the read", async (t) => {
-  const page = await group(t, "fast-follower-clock");
+test("delaying a partition prevents an election before the read", async (t) => {
+  const page = await openGroup(t, "fast-follower-clock");
   assert.equal(await verdict(page), "violated");
-  const grid = await page.getByTestId("fault-2").evaluate((it) => it.getBoundingClientRect().width);
+  const width = await page.getByTestId("fault-2").evaluate((element) => element.getBoundingClientRect().width);
   // The cut lasts from 0.25 s to the end, at 1.4 s.
-  const second = grid / 1.15;
+  const scale = width / 1.15;
   const pill = page.getByTestId("fault-2").locator(".pill");
-  await drag(page, pill, { x: 0.5 * second, y: 0 });
+  await drag(page, pill, { x: 0.5 * scale, y: 0 });
   assert.equal(await verdict(page), "safe");
   await press(page, "undo");
   assert.equal(await verdict(page), "violated");
 });
 
-test("the end of a promise is dragged to make a clock faster, and that of the lease to make it shorter", async (t) => {
-  const page = await group(t, "drift-within-allowance");
+test("dragging a promise's end changes the clock rate, and dragging the lease's end shortens it", async (t) => {
+  const page = await openGroup(t, "drift-within-allowance");
   assert.equal(await verdict(page), "safe");
   // From 0.25 s to the end, at 1.4 s.
-  const second = await page.getByTestId("fault-2").evaluate((it) => it.getBoundingClientRect().width / 1.15);
+  const scale = await page.getByTestId("fault-2").evaluate((element) => element.getBoundingClientRect().width / 1.15);
   const value = (name) => page.getByRole("slider", { name }).inputValue();
-  await drag(page, page.getByTestId("scale-end-B"), { x: -0.18 * second, y: 0 }, async () => {
+  await drag(page, page.getByTestId("scale-end-B"), { x: -0.18 * scale, y: 0 }, async () => {
     assert.equal(await verdict(page), "violated", "while dragging");
   });
-  const faster = Number(await value(/^clock of B/));
+  const faster = Number(await value(/^B’s clock/));
   assert.ok(faster > 25 && faster < 35, `${faster} %`);
-  await drag(page, page.getByTestId("scale-end-A"), { x: -0.2 * second, y: 0 });
-  assert.ok(Number(await value(/^lease allows for/)) > 30);
-  assert.equal(await verdict(page), "safe", "a lease that allows for it is over in time");
+  await drag(page, page.getByTestId("scale-end-A"), { x: -0.2 * scale, y: 0 });
+  assert.ok(Number(await value(/^drift allowance/)) > 30);
+  assert.equal(await verdict(page), "safe", "a lease that allows for the drift expires in time");
 });
 
-test("what was typed into a field for a time is undone by the usual key, and the answer follows", async (t) => {
-  const page = await group(t, "leader-paused", { searches: true });
+test("Ctrl+Z undoes an edit in a duration field, and the search result updates", async (t) => {
+  const page = await openGroup(t, "leader-paused", { searches: true });
   const field = page.getByTestId("election-timeout");
   await field.fill("3");
   await field.press("Enter");
@@ -130,34 +130,34 @@ test("what was typed into a field for a time is undone by the usual key, and the
   await page.locator("[data-testid=answer][data-answer=unsafe]").waitFor();
 });
 
-test("a pause that is dropped near the check of the lease begins just after it", async (t) => {
-  const page = await group(t, "leader-paused");
-  const second = await secondOnScreen(page, "pause-A-1", 1.3975);
+test("a pause dropped near the lease check snaps to just after it", async (t) => {
+  const page = await openGroup(t, "leader-paused");
+  const scale = await pixelsPerSecond(page, "pause-A-1", 1.3975);
   const start = () => page.getByTestId("pause-start").inputValue();
-  await drag(page, page.getByTestId("pause-A-1-body"), { x: 0.1 * second.x, y: 0 });
+  await drag(page, page.getByTestId("pause-A-1-body"), { x: 0.1 * scale.x, y: 0 });
   assert.equal(await start(), "0.35");
-  await drag(page, page.getByTestId("pause-A-1-body"), { x: -0.09 * second.x, y: 0 });
+  await drag(page, page.getByTestId("pause-A-1-body"), { x: -0.09 * scale.x, y: 0 });
   assert.equal(await start(), "0.2525");
 });
 
-test("the key explains the marks of groups", async (t) => {
-  const page = await group(t, "term-as-token");
+test("the legend explains replica group marks", async (t) => {
+  const page = await openGroup(t, "term-as-token");
   await press(page, "key");
-  assert.match(await page.getByTestId("legend").innerText(), /lower terms are refused/);
+  assert.match(await page.getByTestId("legend").innerText(), /lower terms are rejected/);
 });
 
-test("a leader's handing over is added, dragged and removed", async (t) => {
-  const page = await group(t, "leader-paused");
+test("adds, drags and removes a leader transfer", async (t) => {
+  const page = await openGroup(t, "leader-paused");
   await page.getByTestId("add").selectOption("transfer B");
   await idle(page);
   const at = page.getByTestId("transfer-at");
   const mark = page.getByTestId("transfer-1");
-  // At the playhead A is frozen.
+  // At the playhead A is paused.
   await at.fill("0.1");
   await at.press("Enter");
   await idle(page);
-  const second = await secondOnScreen(page, "pause-A-1", 1.3975);
-  await drag(page, mark.locator(".pill"), { x: 0.05 * second.x, y: 0 });
+  const scale = await pixelsPerSecond(page, "pause-A-1", 1.3975);
+  await drag(page, mark.locator(".pill"), { x: 0.05 * scale.x, y: 0 });
   const moved = Number(await at.inputValue());
   assert.ok(moved > 0.1 && moved < 0.2, `${moved}`);
   await press(page, "transfer-remove");

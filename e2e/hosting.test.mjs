@@ -1,4 +1,4 @@
-// The built page on any file server: its content policy, and several versions on one site.
+// Static hosting: the content security policy, link previews and versioned directories.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -7,48 +7,48 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { addressed, nameGallery, protect } from "../scripts/hosting.mjs";
+import { setPreviewUrls, injectGallery, addContentSecurityPolicy } from "../scripts/hosting.mjs";
 
 const SITE = fileURLToPath(new URL("../scripts/site.mjs", import.meta.url));
 
-test("every script inside the page is allowed by its hash, and no other", () => {
-  const inside = "import init from './a.js'; init();";
-  const page = `<head><meta charset="utf-8"><script type="module">${inside}</script><script src="b.js"></script></head>`;
-  const policy = /content="([^"]*)"/.exec(protect(page))[1];
-  const hash = createHash("sha256").update(inside).digest("base64");
+test("the policy allows inline scripts by hash only", () => {
+  const inlineScript = "import init from './a.js'; init();";
+  const page = `<head><meta charset="utf-8"><script type="module">${inlineScript}</script><script src="b.js"></script></head>`;
+  const policy = /content="([^"]*)"/.exec(addContentSecurityPolicy(page))[1];
+  const hash = createHash("sha256").update(inlineScript).digest("base64");
   assert.ok(policy.includes(`script-src 'self' 'wasm-unsafe-eval' 'sha256-${hash}';`), policy);
   assert.equal(policy.match(/sha256-/g).length, 1);
   assert.ok(policy.startsWith("default-src 'none'"));
   assert.doesNotMatch(policy.replace(/style-src [^;]*;/, ""), /unsafe-inline/);
   assert.doesNotMatch(policy, /'unsafe-eval'|\*|https?:/);
-  assert.throws(() => protect("<head></head>"), /charset/);
+  assert.throws(() => addContentSecurityPolicy("<head></head>"), /charset/);
 });
 
-test("a page that trunk serves may run the reload script that trunk rewrites with every answer", () => {
+test("the policy allows the reload script of trunk serve", () => {
   const reload = "const address = '{{__TRUNK_ADDRESS__}}';";
-  const policy = /content="([^"]*)"/.exec(protect(`<meta charset="utf-8"><script>${reload}</script>`))[1];
+  const policy = /content="([^"]*)"/.exec(addContentSecurityPolicy(`<meta charset="utf-8"><script>${reload}</script>`))[1];
   // If there is a hash, browsers ignore 'unsafe-inline'.
   assert.match(policy, /script-src 'self' 'wasm-unsafe-eval' 'unsafe-inline';/);
 });
 
-test("titles in the page's own script cannot end it", () => {
-  const html = nameGallery("<script>const g = {/* gallery */};</script>", { x: { title: "</script>$&", pictures: {} } });
+test("a gallery title cannot close the inline script", () => {
+  const html = injectGallery("<script>const g = {/* gallery */};</script>", { x: { title: "</script>$&", pictures: {} } });
   assert.equal(html, '<script>const g = {"x":{"title":"\\u003c/script>$&","pictures":{}}};</script>');
-  assert.throws(() => nameGallery("", {}), /gallery/);
+  assert.throws(() => injectGallery("", {}), /gallery/);
 });
 
-test("a preview has a whole address where the page's own is known", () => {
+test("preview URLs are absolute when the home URL is known", () => {
   const html = '<meta property="og:image" content="preview.png">';
-  assert.equal(addressed(html, undefined), html);
-  assert.match(addressed(html, "https://a.example/v1/"), /og:url" content="https:\/\/a\.example\/v1\/"[\s\S]*og:image" content="https:\/\/a\.example\/v1\/preview\.png"/);
-  assert.throws(() => addressed(html, "https://a.example/v1"), /end in \//);
+  assert.equal(setPreviewUrls(html, undefined), html);
+  assert.match(setPreviewUrls(html, "https://a.example/v1/"), /og:url" content="https:\/\/a\.example\/v1\/"[\s\S]*og:image" content="https:\/\/a\.example\/v1\/preview\.png"/);
+  assert.throws(() => setPreviewUrls(html, "https://a.example/v1"), /end in \//);
 });
 
-test("the page names a manifest, icons and a preview, and they are what they say", () => {
+test("the manifest, icons and preview exist and have their declared sizes", () => {
   const dist = new URL("../dist/", import.meta.url);
   const html = readFileSync(new URL("index.html", dist), "utf8");
   const meta = (name) => new RegExp(`property="og:${name}" content="([^"]+)"`).exec(html)[1];
-  /** Width and height, as the file's head says. */
+  /** Reads the dimensions from a PNG header. */
   const size = (file) => {
     const bytes = readFileSync(new URL(file, dist));
     assert.equal(bytes.toString("latin1", 1, 4), "PNG", file);
@@ -63,16 +63,16 @@ test("the page names a manifest, icons and a preview, and they are what they say
   for (const { src, sizes } of manifest.icons) assert.equal(size(src), sizes);
 });
 
-test("a new version leaves what was published as it was, and the root leads to it", (t) => {
-  const folder = mkdtempSync(path.join(tmpdir(), "leaseline-site-"));
-  t.after(() => rmSync(folder, { recursive: true }));
+test("publishing a version preserves older ones and redirects the root", (t) => {
+  const dir = mkdtempSync(path.join(tmpdir(), "leaseline-site-"));
+  t.after(() => rmSync(dir, { recursive: true }));
   const build = (name, text) => {
-    mkdirSync(path.join(folder, name, "pictures"), { recursive: true });
-    writeFileSync(path.join(folder, name, "index.html"), text);
-    writeFileSync(path.join(folder, name, "pictures", "x.svg"), text);
-    return path.join(folder, name);
+    mkdirSync(path.join(dir, name, "pictures"), { recursive: true });
+    writeFileSync(path.join(dir, name, "index.html"), text);
+    writeFileSync(path.join(dir, name, "pictures", "x.svg"), text);
+    return path.join(dir, name);
   };
-  const site = (name) => path.join(folder, name);
+  const site = (name) => path.join(dir, name);
   const assemble = (...args) => execFileSync(process.execPath, [SITE, ...args], { encoding: "utf8", stdio: "pipe" });
   const [one, two] = [build("v1", "first \0 bytes"), build("v2", "second")];
   assemble(site("before"), "v1", one);
@@ -84,6 +84,6 @@ test("a new version leaves what was published as it was, and the root leads to i
   const root = readFileSync(path.join(site("after"), "index.html"), "utf8");
   assert.match(root, /location\.replace\("v2\/" \+ location\.search \+ location\.hash\)/);
   assert.match(root, /<a href="v2\/">/);
-  assert.throws(() => assemble(site("after"), "v1", one), /is there already/);
+  assert.throws(() => assemble(site("after"), "v1", one), /already exists/);
   assert.throws(() => assemble(site("third"), "v3", one), /no build for v3/);
 });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { idle, useBrowser } from "./support/browser.mjs";
-import { drag, middle, press, secondOnScreen } from "./support/leaseline.mjs";
+import { drag, center, press, pixelsPerSecond } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const focused = (page) => page.evaluate(() => document.activeElement?.dataset.testid);
@@ -11,7 +11,7 @@ const choose = async (page, testId, value) => {
   await idle(page);
 };
 
-test("scenarios follow each other whatever was selected", async (t) => {
+test("switching scenarios works regardless of the selection", async (t) => {
   const page = await open(t, { query: "?scenario=one-identity-two-processes" });
   await choose(page, "gallery", "release-without-owner-check");
   await choose(page, "gallery", "one-identity-two-processes");
@@ -20,28 +20,28 @@ test("scenarios follow each other whatever was selected", async (t) => {
   assert.ok(await page.getByTestId("timeline").isVisible());
 });
 
-test("Escape ends the drag of a pause that was not selected, and keys go on", async (t) => {
+test("Escape cancels dragging an unselected pause, which keeps keyboard focus", async (t) => {
   const page = await open(t);
   await page.getByTestId("head-B.write#1").click({ force: true });
   await idle(page);
   const body = page.getByTestId("pause-A-1-body");
-  const began = await body.getAttribute("aria-valuenow");
+  const initial = await body.getAttribute("aria-valuenow");
   await drag(page, body, { x: 60, y: 0 }, async () => {
-    assert.notEqual(await body.getAttribute("aria-valuenow"), began);
+    assert.notEqual(await body.getAttribute("aria-valuenow"), initial);
     await page.keyboard.press("Escape");
     await idle(page);
   });
-  assert.equal(await body.getAttribute("aria-valuenow"), began);
+  assert.equal(await body.getAttribute("aria-valuenow"), initial);
   assert.equal(await focused(page), "pause-A-1-body");
   await page.keyboard.press("ArrowLeft");
   await idle(page);
-  assert.notEqual(await body.getAttribute("aria-valuenow"), began);
+  assert.notEqual(await body.getAttribute("aria-valuenow"), initial);
 });
 
-test("a drag is given up when the layout changes under it", async (t) => {
+test("a layout change cancels a drag", async (t) => {
   const page = await open(t);
   const end = page.getByTestId("pause-A-1-end");
-  const at = await middle(end);
+  const at = await center(end);
   await page.mouse.move(at.x, at.y);
   await page.mouse.down();
   await page.mouse.move(at.x - 60, at.y);
@@ -54,12 +54,12 @@ test("a drag is given up when the layout changes under it", async (t) => {
   assert.equal(await end.getAttribute("aria-valuenow"), "15.2");
 });
 
-test("a drag ends when the browser goes back to another scenario under it", async (t) => {
+test("navigating back to another scenario cancels a drag", async (t) => {
   const page = await open(t, { query: "?scenario=billing-twice" });
   const length = () => page.getByTestId("pause-cron-1-1-end").getAttribute("aria-valuenow");
-  const asWritten = await length();
+  const original = await length();
   await choose(page, "gallery", "paused-holder");
-  const at = await middle(page.getByTestId("pause-A-1-end"));
+  const at = await center(page.getByTestId("pause-A-1-end"));
   await page.mouse.move(at.x, at.y);
   await page.mouse.down();
   await page.mouse.move(at.x - 60, at.y);
@@ -69,14 +69,14 @@ test("a drag ends when the browser goes back to another scenario under it", asyn
   await page.mouse.move(at.x - 120, at.y);
   await page.mouse.up();
   await idle(page);
-  assert.equal(await length(), asWritten);
+  assert.equal(await length(), original);
 });
 
-test("a pause that was just added goes away again by a key", async (t) => {
+test("Delete removes a newly added pause", async (t) => {
   const page = await open(t);
-  const second = await secondOnScreen(page, "pause-A-1", 11);
-  const lane = await middle(page.getByTestId("pause-A-1-end"));
-  await page.mouse.dblclick(lane.x + 3 * second.x, lane.y);
+  const scale = await pixelsPerSecond(page, "pause-A-1", 11);
+  const lane = await center(page.getByTestId("pause-A-1-end"));
+  await page.mouse.dblclick(lane.x + 3 * scale.x, lane.y);
   await idle(page);
   assert.equal(await page.getByTestId("pause-A-2").count(), 1);
   await page.keyboard.press("Delete");
@@ -85,7 +85,7 @@ test("a pause that was just added goes away again by a key", async (t) => {
   assert.equal(await page.getByTestId("pause-A-1").count(), 1);
 });
 
-test("what is zoomed out of view leaves its keys to the drawing", async (t) => {
+test("focus moves to the drawing when zooming hides the focused item", async (t) => {
   const page = await open(t);
   await page.getByTestId("pause-A-1-end").focus();
   await page.keyboard.press("m");
@@ -101,30 +101,30 @@ test("what is zoomed out of view leaves its keys to the drawing", async (t) => {
   assert.notEqual(await page.getByTestId("timeline").textContent(), zoomed);
 });
 
-test("the line below tells one event: its time, its sentence and its number", async (t) => {
+test("the current event's time and number match the event table", async (t) => {
   const page = await open(t);
   const line = async () => (await page.locator(".now").innerText()).replace(/\s+/g, " ");
   await press(page, "open-events");
   const rows = await page.getByTestId("event-table").locator("tbody tr").allInnerTexts();
   const times = [...new Set(rows.map((row) => row.split("\t")[0].trim()))];
-  const holds = async () => {
+  const assertConsistent = async () => {
     const [, time, n] = (await line()).match(/^([\d.]+ s) .* event (\d+) of \d+$/) ?? [];
     assert.equal(times[Number(n) - 1]?.replace(/\s/g, " "), time, await line());
   };
-  await holds();
-  const axis = await middle(page.getByTestId("playhead"));
+  await assertConsistent();
+  const axis = await center(page.getByTestId("playhead"));
   await page.mouse.click(axis.x - 73, axis.y);
   await page.mouse.move(5, 5);
   await idle(page);
-  await holds();
+  await assertConsistent();
   await page.getByTestId("head-A.acquire#1").hover({ force: true });
   await idle(page);
-  await holds();
+  await assertConsistent();
 });
 
-test("what is added at the playhead begins at a round time", async (t) => {
+test("a fault added at the playhead starts at a rounded time", async (t) => {
   const page = await open(t);
-  const axis = await middle(page.getByTestId("playhead"));
+  const axis = await center(page.getByTestId("playhead"));
   await page.mouse.click(axis.x - 73, axis.y);
   await idle(page);
   await choose(page, "add", "crash");
@@ -132,7 +132,7 @@ test("what is added at the playhead begins at a round time", async (t) => {
   assert.match(shown, /^\d+(\.\d)?$/);
 });
 
-test("the list of keys closes with Escape", async (t) => {
+test("Escape closes the shortcut list", async (t) => {
   const page = await open(t);
   await page.getByTestId("playhead").focus();
   await page.keyboard.press("?");
@@ -142,16 +142,16 @@ test("the list of keys closes with Escape", async (t) => {
   assert.equal(await page.getByTestId("help").count(), 0);
 });
 
-test("a delay of one message leaves what the client's lane says of its link", async (t) => {
+test("delaying one message does not change the lane's latency label", async (t) => {
   const page = await open(t);
-  const said = async () => (await page.getByTestId("lane-B").textContent()).match(/[\d.]+\s\w+ one way/)?.[0];
-  const before = await said();
+  const latencyLabel = async () => (await page.getByTestId("lane-B").textContent()).match(/[\d.]+\s\w+ one way/)?.[0];
+  const before = await latencyLabel();
   assert.ok(before);
   await drag(page, page.getByTestId("head-B.acquire#1"), { x: 60, y: 0 });
-  assert.equal(await said(), before);
+  assert.equal(await latencyLabel(), before);
 });
 
-test("a number that is not allowed is told so, and nothing on the way to it stands", async (t) => {
+test("an out-of-range number shows the range and reverts partial input", async (t) => {
   const page = await open(t);
   const field = page.getByTestId("pause-length");
   await field.focus();
@@ -167,7 +167,7 @@ test("a number that is not allowed is told so, and nothing on the way to it stan
   assert.equal(await page.getByTestId("undo").isDisabled(), true);
 });
 
-test("a pause that outlasts the run is told with its whole length", async (t) => {
+test("a pause that outlasts the run is labeled with its full duration", async (t) => {
   const page = await open(t);
   const field = page.getByTestId("pause-length");
   await field.fill("40");

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readFileSync } from "node:fs";
-import { barriers } from "./support/axe.mjs";
-import { address, idle, useBrowser, PHONE } from "./support/browser.mjs";
-import { finger, keyboard, mouse } from "./support/hands.mjs";
+import { axeViolations } from "./support/axe.mjs";
+import { currentUrl, idle, useBrowser, PHONE } from "./support/browser.mjs";
+import { touch, keyboard, mouse } from "./support/input.mjs";
 import { drag, edit, press } from "./support/leaseline.mjs";
 
 const open = useBrowser();
@@ -12,10 +12,10 @@ const step = (page) => page.getByTestId("lesson").getAttribute("data-step").then
 const isSolved = async (page) => (await page.getByTestId("task").getAttribute("data-solved")) === "true";
 const title = (page) => page.getByRole("heading", { level: 1 }).innerText();
 const lesson = (name, n = 1) => ({ query: `?lesson=${name}&step=${n}` });
-/** The way one second takes on the screen, measured on a pause that lasts so many. */
-async function secondOf(page, lasts) {
+/** Returns pixels per second as `{ x, y }`, measured on a pause of `duration` seconds. */
+async function measureScale(page, duration) {
   const { width, height } = await page.locator(".pause").first().boundingBox();
-  return width > height ? { x: width / lasts, y: 0 } : { x: 0, y: height / lasts };
+  return width > height ? { x: width / duration, y: 0 } : { x: 0, y: height / duration };
 }
 
 test("lesson 1 from the first to the last step, with one wrong answer and a drag", async (t) => {
@@ -24,13 +24,13 @@ test("lesson 1 from the first to the last step, with one wrong answer and a drag
   assert.equal(await page.getByTestId("write-A-1").count(), 0, "the future is hidden");
   await press(page, "lesson-next");
   await press(page, "lesson-next");
-  assert.match((await address(page)).search, /lesson=two-holders&step=3$/);
+  assert.match((await currentUrl(page)).search, /lesson=two-holders&step=3$/);
   assert.equal(await page.getByTestId("grant-2").count(), 1);
   assert.equal(await page.getByTestId("write-A-1").count(), 0);
-  assert.match(await page.getByTestId("open-question").textContent(), /A’s write/, "a sign stands where it will arrive");
+  assert.match(await page.getByTestId("open-question").textContent(), /A’s write/, "a marker shows where it will arrive");
   await press(page, "answer-1");
   assert.equal(await step(page), 4);
-  assert.match(await page.getByTestId("truth").innerText(), /You thought.*no time has passed.*B’s change is lost/s);
+  assert.match(await page.getByTestId("truth").innerText(), /You answered.*no time has passed.*B’s change is lost/s);
   await press(page, "lesson-back");
   await press(page, "answer-3");
   assert.match(await page.getByTestId("truth").innerText(), /^Right: /);
@@ -41,89 +41,88 @@ test("lesson 1 from the first to the last step, with one wrong answer and a drag
   await press(page, "show-hint");
   assert.match(await page.getByTestId("hint").innerText(), /11\.0/);
   const end = page.getByTestId("pause-A-1-end");
-  const second = await secondOf(page, 11);
-  await drag(page, end, { x: -6 * second.x, y: 0 }, async () => assert.equal(await isSolved(page), true, "judged while dragging"));
+  const scale = await measureScale(page, 11);
+  await drag(page, end, { x: -6 * scale.x, y: 0 }, async () => assert.equal(await isSolved(page), true, "evaluated while dragging"));
   assert.equal(await isSolved(page), true);
   assert.match(await page.getByRole("status").innerText(), /^Solved\./);
   await press(page, "lesson-next");
   assert.equal(await title(page), "What if a lock never expired?");
   await page.goBack();
   await idle(page);
-  assert.equal(await step(page), 5, "the browser's Back leads to the step before");
+  assert.equal(await step(page), 5, "Back returns to the previous step");
 });
 
 const LESSONS = ["two-holders", "crashed-holder", "renew-every-third", "check-then-write", "two-holders-fenced",
   "stop-before-expiry", "billing-twice", "forgotten-counter", "old-leader"];
 
-// What solves each task, by the gesture that its text names: part of a pause that lasts so long is
-// dragged by so many seconds, a field is filled in, or something is chosen from a menu.
+// Solutions by lesson and step: a drag (in seconds), a field value or a menu choice.
 const TASKS = {
-  "two-holders": { 5: { drag: "end", by: -6, lasts: 11 } },
+  "two-holders": { 5: { drag: "end", by: -6, duration: 11 } },
   "crashed-holder": { 4: { field: "6" } },
   "renew-every-third": { 2: { field: "3" }, 3: { field: "20" } },
-  "check-then-write": { 2: { drag: "body", by: -2.5, lasts: 12 } },
-  "two-holders-fenced": { 6: { drag: "end", by: 6, lasts: 3 } },
+  "check-then-write": { 2: { drag: "body", by: -2.5, duration: 12 } },
+  "two-holders-fenced": { 6: { drag: "end", by: 6, duration: 3 } },
   "stop-before-expiry": { 2: { field: "1" }, 4: { choice: "cancel" } },
   "forgotten-counter": { 2: { choice: "restart" } },
   "old-leader": { 6: { field: "1" } },
 };
 
-async function solve(page, hand, { field, choice, drag: part, by, lasts }) {
+async function solve(page, input, { field, choice, drag: part, by, duration }) {
   assert.equal(await isSolved(page), false);
-  if (field) await hand.fill(page, page.getByTestId("task-field"), field);
-  if (choice) await hand.choose(page, page.getByTestId("task-field"), choice);
+  if (field) await input.fill(page, page.getByTestId("task-field"), field);
+  if (choice) await input.choose(page, page.getByTestId("task-field"), choice);
   if (part) {
-    await hand.drag(page, page.getByTestId(`pause-A-1-${part}`), by, await secondOf(page, lasts));
+    await input.drag(page, page.getByTestId(`pause-A-1-${part}`), by, await measureScale(page, duration));
   }
   assert.equal(await isSolved(page), true);
 }
 
-/** Gives a wrong answer and then the right one, and goes on. */
-async function answer(page, hand, ask) {
-  const here = await step(page);
-  const give = (n) => hand.press(page, page.getByTestId(`answer-${n + 1}`));
-  const [wrong, right] = [ask.findIndex((it) => !it.right), ask.findIndex((it) => it.right)];
+/** Gives a wrong answer and then the right one, and continues. */
+async function answer(page, input, ask) {
+  const currentStep = await step(page);
+  const give = (n) => input.press(page, page.getByTestId(`answer-${n + 1}`));
+  const [wrong, right] = [ask.findIndex((option) => !option.right), ask.findIndex((option) => option.right)];
   await give(wrong);
-  if (ask.filter((it) => it.right).length > 1) {
+  if (ask.filter((option) => option.right).length > 1) {
     assert.equal(await page.getByTestId("reply").count(), ask.length, "all replies are worth reading");
   } else {
     if (ask[wrong].variant) {
       assert.match(await page.getByTestId("reply").innerText(), /^No\. /, "the run in which it fails is shown");
     } else {
-      assert.match(await page.getByTestId("truth").innerText(), /^You thought: /);
-      await hand.press(page, page.getByTestId("lesson-back"));
+      assert.match(await page.getByTestId("truth").innerText(), /^You answered: /);
+      await input.press(page, page.getByTestId("lesson-back"));
     }
-    assert.equal(await step(page), here);
+    assert.equal(await step(page), currentStep);
     await give(right);
   }
-  if ((await step(page)) === here) await hand.press(page, page.getByTestId("lesson-next"));
+  if ((await step(page)) === currentStep) await input.press(page, page.getByTestId("lesson-next"));
   else assert.match(await page.getByTestId("truth").innerText(), /^Right: /);
 }
 
-const WAYS = [
+const INPUT_METHODS = [
   ["with a mouse", mouse, {}],
   ["by keyboard only", keyboard, {}],
-  ["on a phone", finger, { viewport: PHONE, hasTouch: true, isMobile: true }],
+  ["on a phone", touch, { viewport: PHONE, hasTouch: true, isMobile: true }],
 ];
-for (const [how, hand, screen] of WAYS) {
-  test(`all nine lessons, ${how}: each question answered and each task solved`, async (t) => {
+for (const [method, input, screen] of INPUT_METHODS) {
+  test(`all nine lessons, ${method}: each question answered and each task solved`, async (t) => {
     const page = await open(t, { ...lesson(LESSONS[0]), ...screen });
     for (const name of LESSONS) {
       const file = new URL(`../scenarios/${name}.json`, import.meta.url);
-      const told = JSON.parse(readFileSync(file, "utf8"));
-      assert.equal(await title(page), told.title.replaceAll("'", "’"));
-      for (const [n, { ask, task }] of told.lesson.steps.entries()) {
+      const scenario = JSON.parse(readFileSync(file, "utf8"));
+      assert.equal(await title(page), scenario.title.replaceAll("'", "’"));
+      for (const [n, { ask, task }] of scenario.lesson.steps.entries()) {
         assert.equal(await step(page), n + 1, name);
-        if (ask) await answer(page, hand, ask);
-        if (task) await solve(page, hand, TASKS[name][n + 1]);
-        if (!ask) await hand.press(page, page.getByTestId("lesson-next"));
+        if (ask) await answer(page, input, ask);
+        if (task) await solve(page, input, TASKS[name][n + 1]);
+        if (!ask) await input.press(page, page.getByTestId("lesson-next"));
       }
     }
     assert.equal(await page.getByTestId("lesson").count(), 0, "the last step leads to the workbench");
   });
 }
 
-test("the arrow keys lead through steps and answers, and the focus follows", async (t) => {
+test("arrow keys navigate steps and answers, and focus follows", async (t) => {
   const page = await open(t, lesson("two-holders", 2));
   const focused = () => page.evaluate(() => document.activeElement.dataset.testid ?? document.activeElement.id);
   await page.getByTestId("lesson-next").focus();
@@ -142,7 +141,7 @@ test("an answer can be given in the drawing", async (t) => {
   assert.match(await page.getByTestId("truth").innerText(), /^Right: 12\.0 s/);
 });
 
-test("skipping opens the workbench with the scenario, whole and as it was changed", async (t) => {
+test("leaving a lesson opens the edited scenario in the workbench", async (t) => {
   const page = await open(t, lesson("crashed-holder", 4));
   await page.getByTestId("task-field").fill("6");
   await idle(page);
@@ -150,7 +149,7 @@ test("skipping opens the workbench with the scenario, whole and as it was change
   await edit(page, "Lock service");
   assert.equal(await page.getByTestId("ttl").inputValue(), "6");
   await press(page, "open-lesson");
-  assert.equal(await step(page), 4, "back to where it was left");
+  assert.equal(await step(page), 4, "resumes at the same step");
   assert.equal(await isSolved(page), true);
 });
 
@@ -160,17 +159,17 @@ test("the list of lessons opens each of them", async (t) => {
   await page.getByRole("button", { name: "May a leader answer from memory?" }).click();
   await idle(page);
   assert.equal(await title(page), "May a leader answer from memory?");
-  assert.match((await address(page)).search, /lesson=old-leader&step=1$/);
+  assert.match((await currentUrl(page)).search, /lesson=old-leader&step=1$/);
 });
 
-test("nothing in a lesson keeps anybody out, on a desk, in the dark and on a phone", async (t) => {
+test("lessons pass axe on a desktop, in dark mode and on a phone", async (t) => {
   const screens = [{}, { colorScheme: "dark" }, { viewport: PHONE, hasTouch: true }];
   for (const screen of screens) {
     const page = await open(t, { ...lesson("two-holders", 3), ...screen });
     for (let n = 3; n <= 5; n++) {
-      assert.deepEqual(await barriers(page), [], `step ${n}`);
-      const over = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
-      assert.ok(over <= 0, `${over} px wider than the window`);
+      assert.deepEqual(await axeViolations(page), [], `step ${n}`);
+      const overflow = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
+      assert.ok(overflow <= 0, `${overflow} px wider than the window`);
       if (n < 5) await press(page, "lesson-next");
     }
   }

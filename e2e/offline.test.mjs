@@ -11,7 +11,7 @@ after(() => shared.browser?.close());
 
 const workers = (page) => page.evaluate(async () => (await navigator.serviceWorker.getRegistrations()).length);
 
-test("a visited page opens without a network, whatever its address names", async (t) => {
+test("any scenario URL opens offline after the first visit", async (t) => {
   const server = await serve();
   const context = await shared.browser.newContext();
   t.after(() => context.close());
@@ -20,13 +20,13 @@ test("a visited page opens without a network, whatever its address names", async
   await ready(page);
   await page.evaluate(() => navigator.serviceWorker.ready.then(() => undefined));
   await page.goto("about:blank");
-  await server.close(); // nobody answers any more
+  await server.close(); // go offline
   await page.goto(`${server.url}?scenario=paused-holder&variant=fencing%20off`);
   await ready(page);
   assert.equal(await verdict(page), "violated");
 });
 
-test("a frame brings no worker along", async (t) => {
+test("a frame does not register a service worker", async (t) => {
   const server = await serve();
   const context = await shared.browser.newContext();
   t.after(async () => {

@@ -2,7 +2,7 @@
 // unload events, so anything that relies on either one fails every time.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { address, idle, ready, useBrowser } from "./support/browser.mjs";
+import { currentUrl, idle, ready, useBrowser } from "./support/browser.mjs";
 
 const open = useBrowser();
 const GALLERY = { query: "?scenario=paused-holder" };
@@ -66,7 +66,7 @@ test("edits to a shared link survive a reload and do not affect the link", async
   const author = await open(t);
   await edit(author, "7");
   await idle(author);
-  const link = await address(author);
+  const link = await currentUrl(author);
   const page = await open(t, { hash: link.hash });
   await holdTimers(page);
   await edit(page, "3", "4");
@@ -111,7 +111,7 @@ test("edits survive Back and Forward", async (t) => {
   await title(page, "No TTL");
   await page.evaluate(() => releaseTimers());
   await idle(page);
-  assert.equal((await address(page)).search, "?scenario=any-ttl");
+  assert.equal((await currentUrl(page)).search, "?scenario=any-ttl");
   await page.goForward();
   await title(page, "Paused holder");
   assert.equal(await field(page).inputValue(), "4");
@@ -129,7 +129,7 @@ test("a burst of edits is throttled, and survives a browser that drops history u
   assert.ok((await page.evaluate(() => window.updates)) <= 1);
   await page.evaluate(() => releaseTimers());
   assert.equal(await lengthAfterReload(page), "4");
-  assert.match((await address(page)).hash, /^#1\./, "the URL catches up");
+  assert.match((await currentUrl(page)).hash, /^#1\./, "the URL catches up");
 });
 
 test("edits survive a reload when storage is full", async (t) => {
@@ -145,7 +145,7 @@ test("edits survive a reload when storage is full", async (t) => {
 });
 
 test("an edit survives a panic while it is rendered, even if another tab saves later", async (t) => {
-  const page = await open(t, { complains: true });
+  const page = await open(t, { expectErrors: true });
   const other = await newTab(page, page.url());
   await holdTimers(page);
   await page.evaluate(() => {
@@ -157,7 +157,7 @@ test("an edit survives a panic while it is rendered, even if another tab saves l
   });
   await page.getByTestId("fencing").click();
   await edit(other, "3");
-  const reload = page.getByRole("link", { name: "Load the page again" });
+  const reload = page.getByRole("link", { name: "Reload the page" });
   await Promise.all([page.waitForEvent("load"), reload.click()]);
   await ready(page);
   assert.equal(await page.getByTestId("verdict").getAttribute("data-verdict"), "violated");

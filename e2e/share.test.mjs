@@ -1,41 +1,44 @@
-// Links to scenarios: in the address, in the clipboard, in the browser's history.
+// Scenario links in the URL, the clipboard and the browser history.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
-import { address, idle, ready, useBrowser } from "./support/browser.mjs";
+import { currentUrl, idle, ready, useBrowser } from "./support/browser.mjs";
 import { outcome, press, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
-const fragment = async (page) => (await address(page)).hash;
+const fragment = async (page) => (await currentUrl(page)).hash;
 
-/** The hostile links that the native tests use, made by the same code. */
+/** Returns the same malicious links that the native tests use. */
 function hostileLinks() {
-  const args = ["run", "--quiet", "--example", "hostile_links"];
-  return JSON.parse(execFileSync("cargo", args, { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] }));
+  // With --workspace, Cargo reuses the build of the native tests. `cargo run` has no such flag.
+  const args = ["build", "--quiet", "--workspace", "--example", "hostile_links", "--message-format", "json"];
+  const options = { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"], maxBuffer: 1e8 };
+  const messages = execFileSync("cargo", args, options).trim().split("\n").map((line) => JSON.parse(line));
+  return JSON.parse(execFileSync(messages.find((message) => message.executable).executable, options));
 }
 
-test("the address follows every edit, and opens as what it showed", async (t) => {
+test("the URL updates on every edit and restores the scenario", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&theme=dark" });
   assert.equal(await fragment(page), "");
   await press(page, "fencing");
-  const { href } = await address(page);
-  assert.match(href, /\?theme=dark#1\.[\w-]+$/, "no scenario is named beside the link");
+  const { href } = await currentUrl(page);
+  assert.match(href, /\?theme=dark#1\.[\w-]+$/, "the fragment replaces the scenario parameter");
   await page.goto("about:blank");
   await page.goto(href);
   await ready(page);
   assert.equal(await verdict(page), "violated");
   assert.equal(await outcome(page, "A"), "accepted");
   await press(page, "fencing");
-  assert.notEqual((await address(page)).href, href);
+  assert.notEqual((await currentUrl(page)).href, href);
 });
 
-test("undoing all edits leads the address back to the gallery's scenario", async (t) => {
+test("undoing all edits restores the gallery URL", async (t) => {
   const page = await open(t);
   await press(page, "fencing");
   assert.match(await fragment(page), /^#1\./);
   await press(page, "undo");
   assert.equal(await fragment(page), "");
-  assert.equal((await address(page)).searchParams.get("scenario"), "paused-holder");
+  assert.equal((await currentUrl(page)).searchParams.get("scenario"), "paused-holder");
 });
 
 test("Share copies a link that opens", async (t) => {
@@ -51,7 +54,7 @@ test("Share copies a link that opens", async (t) => {
   assert.equal(await page.getByTestId("sheet").count(), 0);
 });
 
-test("a link pasted into the address of an open page is opened", async (t) => {
+test("opens a link pasted into the address bar", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder" });
   await press(page, "fencing");
   const link = await fragment(page);
@@ -61,35 +64,35 @@ test("a link pasted into the address of an open page is opened", async (t) => {
   await page.waitForFunction(() => document.querySelector('[data-testid="verdict"]').dataset.verdict === "violated");
 });
 
-test("hostile links are answered, and the page stays usable", async (t) => {
+test("malicious links show an error and leave the page usable", async (t) => {
   const page = await open(t);
   let slowest = [0, ""];
   for (const { name, link } of hostileLinks()) {
-    // Browsers remove control characters from addresses; the rest is tried anyway.
-    const took = await page.evaluate(async (hash) => {
-      const began = performance.now();
+    // Browsers remove control characters from URLs; the rest is tried anyway.
+    const elapsed = await page.evaluate(async (hash) => {
+      const start = performance.now();
       location.hash = hash;
       await new Promise((resolve) => addEventListener("hashchange", resolve, { once: true }));
       await window.leaseline.idle();
-      return performance.now() - began;
+      return performance.now() - start;
     }, link);
-    if (took > slowest[0]) slowest = [took, name];
+    if (elapsed > slowest[0]) slowest = [elapsed, name];
     assert.match(await page.getByRole("alert").first().innerText(), /could not be opened/, name);
     assert.equal(await verdict(page), "safe", name);
   }
-  console.log(`the slowest answer, to ${slowest[1]}: ${slowest[0].toFixed(0)} ms, two frames included`);
+  console.log(`the slowest response, to ${slowest[1]}: ${slowest[0].toFixed(0)} ms, two frames included`);
   await press(page, "fencing");
   assert.equal(await verdict(page), "violated");
   await idle(page);
 });
 
-test("a page opened with a damaged link shows its scenario and says what is wrong", async (t) => {
+test("a corrupt link shows an error and falls back to the named scenario", async (t) => {
   const page = await open(t, { query: "?scenario=tokens-33-34", hash: "#1.abc" });
   assert.match(await page.getByRole("alert").first().innerText(), /could not be opened/);
   assert.equal(await verdict(page), "safe");
 });
 
-test("the browser's Back button returns to the scenario before, with its edits", async (t) => {
+test("Back returns to the previous scenario with its edits", async (t) => {
   const page = await open(t);
   const title = () => page.locator("h1#title").innerText();
   const first = await title();
@@ -99,14 +102,14 @@ test("the browser's Back button returns to the scenario before, with its edits",
   await press(page, "fencing");
   await page.getByTestId("gallery").selectOption("external-api");
   await idle(page);
-  const travel = async (way) => {
-    await page[way]();
+  const navigate = async (method) => {
+    await page[method]();
     await idle(page);
     return title();
   };
-  assert.equal(await travel("goBack"), second);
+  assert.equal(await navigate("goBack"), second);
   assert.ok(await page.getByTestId("reset").isVisible(), "it was edited");
-  assert.equal(await travel("goBack"), first);
-  assert.equal(await travel("goForward"), second);
-  assert.equal(await travel("goForward"), "A payment is charged twice at a third-party API");
+  assert.equal(await navigate("goBack"), first);
+  assert.equal(await navigate("goForward"), second);
+  assert.equal(await navigate("goForward"), "A payment is charged twice at a third-party API");
 });

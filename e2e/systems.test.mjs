@@ -1,4 +1,4 @@
-// Lock services: choosing one, its card, and the same run with every one.
+// Choosing a lock service, viewing its card and comparing all services.
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { test } from "node:test";
@@ -14,19 +14,19 @@ async function choose(page, system) {
   await idle(page);
 }
 
-test("another lock service keeps clients and pauses, and the page says what else changes", async (t) => {
+test("switching lock service keeps clients and pauses and lists other changes", async (t) => {
   const page = await open(t);
-  const lasts = await page.getByTestId("pause-length").inputValue();
+  const duration = await page.getByTestId("pause-length").inputValue();
   await choose(page, "dynamodb");
-  assert.match(await page.getByTestId("changed").innerText(), /DynamoDB has no token: storage has nothing to check\./);
+  assert.match(await page.getByTestId("changed").innerText(), /DynamoDB issues no tokens, so storage has nothing to check\./);
   await edit(page, "Pause of A");
-  assert.equal(await page.getByTestId("pause-length").inputValue(), lasts);
+  assert.equal(await page.getByTestId("pause-length").inputValue(), duration);
   await press(page, "undo");
   assert.equal(await page.getByTestId("changed").count(), 0);
   assert.equal(await outcome(page, "A"), "rejected");
 });
 
-test("a setting left alone shows the default's value", async (t) => {
+test("an unset field shows its default", async (t) => {
   const page = await open(t);
   await press(page, "new");
   await choose(page, "kubernetes");
@@ -36,10 +36,10 @@ test("a setting left alone shows the default's value", async (t) => {
   assert.equal(await page.getByTestId("all-renew").getAttribute("placeholder"), "default 2 s");
   await page.getByTestId("all-renew").press("Escape");
   assert.equal(await page.getByTestId("all-renew").isVisible(), false);
-  assert.ok(await more.evaluate((it) => it === document.activeElement), "the keyboard goes on from there");
+  assert.ok(await more.evaluate((item) => item === document.activeElement), "focus returns to the summary");
 });
 
-test("the card says what the token is, what was run and what not", async (t) => {
+test("the card describes the token and marks untested code", async (t) => {
   const page = await open(t);
   await choose(page, "kubernetes");
   await press(page, "about-system");
@@ -57,10 +57,10 @@ test("the card says what the token is, what was run and what not", async (t) => 
 
 test("every lock service has a card that can be loaded", async (t) => {
   const page = await open(t);
-  const words = await page.evaluate(async (cards) => Promise.all(cards.map(async (it) => (await (await fetch(`cards/${it}.json`)).json()).token)), cards);
-  assert.ok(words.every((text) => text.length > 3), words);
+  const tokens = await page.evaluate(async (cards) => Promise.all(cards.map(async (item) => (await (await fetch(`cards/${item}.json`)).json()).token)), cards);
+  assert.ok(tokens.every((text) => text.length > 3), tokens);
   await edit(page, "Lock service");
-  const offered = await page.getByTestId("service").locator("option").evaluateAll((all) => all.map((it) => it.value));
+  const offered = await page.getByTestId("service").locator("option").evaluateAll((all) => all.map((item) => item.value));
   assert.deepEqual([...offered].sort(), [...cards].sort());
 });
 
@@ -82,7 +82,7 @@ test("the run is shown with every lock service, and one of them can be opened", 
   assert.equal(await page.getByTestId("service").inputValue(), "generic");
 });
 
-test("on a phone the card stands below the timeline", async (t) => {
+test("on a phone the card appears below the timeline", async (t) => {
   const page = await open(t, { viewport: PHONE, hasTouch: true });
   await choose(page, "redis");
   await press(page, "about-system");

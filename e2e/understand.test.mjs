@@ -1,45 +1,45 @@
-// What the page says about a run: causes and effects, suggestions, comparisons, code, events.
+// Explanations of a run: causes and effects, suggestions, comparisons, code and events.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { idle, PHONE, useBrowser } from "./support/browser.mjs";
-import { drag, edit, middle, outcome, press, reveal } from "./support/leaseline.mjs";
+import { drag, edit, center, outcome, press, reveal } from "./support/leaseline.mjs";
 
 const open = useBrowser();
-const lit = (page, word) => page.locator(`.stage [data-light="${word}"]`);
+const highlighted = (page, role) => page.locator(`.stage [data-light="${role}"]`);
 
-test("a mark under the pointer lights what led to it and what came of it, and is told", async (t) => {
+test("hovering over a mark describes it and highlights its causes and effects", async (t) => {
   const page = await open(t);
-  const { x, y } = await middle(page.getByTestId("head-A.write#1"));
+  const { x, y } = await center(page.getByTestId("head-A.write#1"));
   await page.mouse.move(x, y);
   await idle(page);
-  assert.ok((await lit(page, "self").count()) > 0);
-  assert.ok((await lit(page, "cause").count()) > 0);
+  assert.ok((await highlighted(page, "self").count()) > 0);
+  assert.ok((await highlighted(page, "cause").count()) > 0);
   assert.equal(await page.getByTestId("step-A-5").getAttribute("data-light"), "cause", "the write step");
-  assert.equal(await page.getByTestId("write-B-1").getAttribute("data-light"), null, "B's write is another story");
+  assert.equal(await page.getByTestId("write-B-1").getAttribute("data-light"), null, "B's write is unrelated");
   assert.match(await page.getByTestId("current-event").innerText(), /write/i);
   await page.mouse.move(5, 5);
   await idle(page);
   assert.equal(await page.locator("[data-light]").count(), 0);
 });
 
-test("after a drag nothing turns pale until the pointer has left what it dragged", async (t) => {
+test("after a drag, highlighting is suppressed until the pointer leaves the handle", async (t) => {
   const page = await open(t);
   const handle = page.getByTestId("pause-A-1-end");
   await drag(page, handle, { x: -40, y: 0 });
-  const { x, y } = await middle(handle);
+  const { x, y } = await center(handle);
   await page.mouse.move(x + 1, y);
   await idle(page);
-  assert.equal(await lit(page, "self").count(), 0);
+  assert.equal(await highlighted(page, "self").count(), 0);
   await page.mouse.move(5, 5);
   await page.mouse.move(x, y);
   await idle(page);
-  assert.ok((await lit(page, "self").count()) > 0);
+  assert.ok((await highlighted(page, "self").count()) > 0);
 });
 
-test("a click draws the requests of one bracket, and Escape draws them as one again", async (t) => {
+test("a click expands grouped requests, and Escape collapses them", async (t) => {
   const page = await open(t, { query: "?scenario=stop-before-expiry" });
   const shown = async () => {
-    const names = await page.locator(".fold").evaluateAll((folds) => folds.map((it) => it.dataset.testid));
+    const names = await page.locator(".fold").evaluateAll((folds) => folds.map((element) => element.dataset.testid));
     return names.sort().join(" ");
   };
   assert.equal(await shown(), "fold-A fold-B fold-storage");
@@ -51,14 +51,14 @@ test("a click draws the requests of one bracket, and Escape draws them as one ag
   assert.equal(await shown(), "fold-A fold-B fold-storage");
 });
 
-test("a sentence of the chain moves the playhead and lights its marks", async (t) => {
+test("clicking a sentence in the causal chain highlights its marks", async (t) => {
   const page = await open(t);
   await page.locator(".chain button").last().click();
   await idle(page);
-  assert.ok((await lit(page, "self").count()) > 0);
+  assert.ok((await highlighted(page, "self").count()) > 0);
 });
 
-test("marks are reached by keys, in order of time, and can be edited there", async (t) => {
+test("marks can be navigated chronologically and edited by keyboard", async (t) => {
   const page = await open(t);
   await page.getByTestId("playhead").focus();
   await page.keyboard.press("m");
@@ -79,7 +79,7 @@ test("marks are reached by keys, in order of time, and can be edited there", asy
   assert.equal(await page.getByTestId("step-work-before").inputValue(), "0.4");
 });
 
-test("a run that is cut off says so, and goes on at a click", async (t) => {
+test("a truncated run is flagged and can be extended", async (t) => {
   const page = await open(t);
   assert.equal(await page.getByTestId("cut-off").count(), 0);
   for (const [row, field, seconds] of [["Lock service", "ttl", "60"], ["Pause of A", "pause-length", "90"]]) {
@@ -105,7 +105,7 @@ test("the code of each process shows the executing line with its values", async 
   assert.ok(now.some((line) => /token 33, holder A/.test(line)), now.join("\n"));
 });
 
-test("the event table shows a part on request", async (t) => {
+test("the event table can be filtered", async (t) => {
   const page = await open(t);
   await press(page, "open-events");
   const rows = () => page.getByTestId("event-table").locator("tbody tr").allInnerTexts();
@@ -117,7 +117,7 @@ test("the event table shows a part on request", async (t) => {
   assert.ok(storage.every((row) => /accepted|rejected/.test(row)));
   await page.getByTestId("filter-kind").selectOption("pauses and faults");
   await idle(page);
-  assert.deepEqual((await rows()).map((row) => /is frozen|wakes/.test(row)), [true, true]);
+  assert.deepEqual((await rows()).map((row) => /is paused|resumes/.test(row)), [true, true]);
   await page.getByTestId("filter-kind").selectOption("");
   await page.getByTestId("filter-process").selectOption("1");
   await idle(page);
@@ -130,7 +130,7 @@ test("the event table shows a part on request", async (t) => {
   assert.deepEqual(await rows(), all);
 });
 
-test("two runs stand on one axis, and what went another way has a square around it", async (t) => {
+test("compared runs share an axis, and their differences are marked", async (t) => {
   const page = await open(t);
   const compare = async (label) => {
     const options = page.getByTestId("compare").locator("option", { hasText: label });
@@ -140,12 +140,12 @@ test("two runs stand on one axis, and what went another way has a square around 
   await compare(/^variant: .*fencing/i);
   const beside = page.getByTestId("beside");
   assert.equal(await beside.getByTestId("verdict").getAttribute("data-verdict"), "violated");
-  const drawn = page.getByTestId("timeline");
-  assert.equal(await drawn.count(), 2);
+  const timelines = page.getByTestId("timeline");
+  assert.equal(await timelines.count(), 2);
   assert.equal(await page.locator(".differs").count(), 2, "A's write, in both");
-  const left = await drawn.evaluateAll((all) => all.map((it) => it.querySelector(".axis").getBoundingClientRect().left));
+  const left = await timelines.evaluateAll((all) => all.map((element) => element.querySelector(".axis").getBoundingClientRect().left));
   assert.equal(left[0], left[1]);
-  const { x, y } = await middle(beside.getByTestId("write-B-1"));
+  const { x, y } = await center(beside.getByTestId("write-B-1"));
   await page.mouse.move(x, y);
   await idle(page);
   assert.equal(await page.locator("[data-light]").count(), 0, "its records are those of another run");
@@ -153,19 +153,19 @@ test("two runs stand on one axis, and what went another way has a square around 
   await page.getByTestId("pause-length").press("Enter");
   await idle(page);
   await compare(/before/);
-  assert.match(await beside.innerText(), /What was shown before/);
+  assert.match(await beside.innerText(), /The previous run/);
   await compare(/original/);
   const outlines = page.getByTestId("as-written");
   assert.equal(await outlines.locator("rect").count(), 1, "the pause as it was");
-  const was = await outlines.locator("rect").boundingBox();
+  const previous = await outlines.locator("rect").boundingBox();
   const now = await page.getByTestId("pause-A-1-body").first().boundingBox();
-  assert.ok(was.width > 3 * now.width);
-  assert.ok((await outlines.locator("circle").count()) > 0, "and A's write, refused");
+  assert.ok(previous.width > 3 * now.width);
+  assert.ok((await outlines.locator("circle").count()) > 0, "and A's rejected write");
   await compare("Compare with…");
   assert.equal(await beside.count() + (await outlines.count()), 0);
 });
 
-test("a drag shows in outlines what it began with", async (t) => {
+test("a drag outlines the original position", async (t) => {
   const page = await open(t);
   await drag(page, page.getByTestId("pause-A-1-end"), { x: -200, y: 0 }, async () => {
     assert.equal(await page.getByTestId("as-written").locator("rect").count(), 1);
@@ -173,28 +173,28 @@ test("a drag shows in outlines what it began with", async (t) => {
   assert.equal(await page.getByTestId("as-written").count(), 0);
 });
 
-test("a pause is among what led to the late write, and a tap tells what a mark is", async (t) => {
+test("tapping the late write describes it and highlights the pause as a cause", async (t) => {
   const page = await open(t, { viewport: PHONE, hasTouch: true, isMobile: true });
-  const write = await middle(page.getByTestId("write-A-1"));
+  const write = await center(page.getByTestId("write-A-1"));
   await page.touchscreen.tap(write.x, write.y);
   await idle(page);
-  assert.match(await page.getByTestId("current-event").innerText(), /refuses A’s write/);
-  const lights = await page.getByTestId("pause-A-1").evaluate((it) => it.dataset.light);
+  assert.match(await page.getByTestId("current-event").innerText(), /rejects A’s write/);
+  const lights = await page.getByTestId("pause-A-1").evaluate((element) => element.dataset.light);
   assert.equal(lights, "cause");
   assert.equal(await page.getByTestId("grant-1").first().getAttribute("data-light"), "cause", "it carries its token");
   assert.equal(await page.getByTestId("grant-2").first().getAttribute("data-light"), null);
 });
 
-test("the clocks of each process are read at the playhead, on request", async (t) => {
+test("shows each process's clocks at the playhead", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&t=10s" });
   await press(page, "open-state");
   assert.equal(await page.getByTestId("clocks").count(), 0);
   await press(page, "open-clocks");
-  const of = (name) => page.getByTestId(`clock-${name}`).innerText();
-  assert.match(await of("A"), /10\.0\ss\s+10\.0\ss$/);
+  const clockText = (name) => page.getByTestId(`clock-${name}`).innerText();
+  assert.match(await clockText("A"), /10\.0\ss\s+10\.0\ss$/);
   await reveal(page, "pause-clock");
   await page.getByTestId("pause-clock").selectOption("stops");
   await idle(page);
-  assert.match(await of("A"), /4\.2\ss\s*5\.8\ss behind\s+10\.0\ss$/, "the monotonic clock stands still");
-  assert.match(await of("B"), /10\.0\ss\s+10\.0\ss$/);
+  assert.match(await clockText("A"), /4\.2\ss\s*5\.8\ss behind\s+10\.0\ss$/, "the monotonic clock stands still");
+  assert.match(await clockText("B"), /10\.0\ss\s+10\.0\ss$/);
 });

@@ -1,4 +1,4 @@
-// What opens at an address that names nothing: the first time, and later.
+// The home URL on first and later visits.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { idle, ready, useBrowser } from "./support/browser.mjs";
@@ -6,35 +6,35 @@ import { idle, ready, useBrowser } from "./support/browser.mjs";
 const open = useBrowser();
 const heading = (page) => page.locator(".lesson-head").innerText();
 
-test("the first visit opens the first lesson, and later ones where the person was", async (t) => {
+test("the first visit opens lesson 1, and later visits resume where the user left off", async (t) => {
   const page = await open(t, { firstVisit: true });
-  const bare = page.url();
-  const again = async () => {
+  const homeUrl = page.url();
+  const revisit = async () => {
     await page.goto("about:blank");
-    await page.goto(bare);
+    await page.goto(homeUrl);
     await ready(page);
   };
   const step = () => page.getByTestId("lesson").getAttribute("data-step");
   assert.equal(await step(), "1");
   await page.getByTestId("lesson-next").click();
   await idle(page);
-  await again();
+  await revisit();
   assert.equal(await step(), "2");
   await page.getByTestId("leave-lesson").click();
   await idle(page);
-  await again();
+  await revisit();
   assert.equal(await page.getByTestId("lesson").count(), 0);
   assert.equal(await page.getByTestId("gallery").inputValue(), "two-holders");
 });
 
-test("the first step can be read before the program runs, and stays where it is", async (t) => {
+test("the first lesson step is prerendered without a layout shift", async (t) => {
   const page = await open(t, { firstVisit: true });
   const text = page.locator(".lesson-text > p").first();
-  const seen = async () => [await heading(page), await text.innerText(), await text.boundingBox()];
-  const drawn = await seen();
-  await page.route("**/*.wasm", () => {}); // it is never answered
+  const snapshot = async () => [await heading(page), await text.innerText(), await text.boundingBox()];
+  const drawn = await snapshot();
+  await page.route("**/*.wasm", () => {}); // never responds
   await page.reload({ waitUntil: "domcontentloaded" });
-  assert.deepEqual(await seen(), drawn);
+  assert.deepEqual(await snapshot(), drawn);
 });
 
 test("the gallery's menu begins with the lessons", async (t) => {

@@ -1,4 +1,4 @@
-//! Prints the texts of the Embed button for each tool as JSON, for `scripts/embeds.mjs`:
+//! Prints the embed snippet for each tool as JSON, for `scripts/embeds.mjs`:
 //!
 //!     cargo run --example embeds -- https://a.example/v1/
 
@@ -6,12 +6,12 @@ use leaseline_web::{HEIGHT, LinkTarget, Settings, Snippet, Tool, Ui};
 use serde_json::{Map, Value};
 
 fn main() {
-    let Some(home) = std::env::args().nth(1).filter(|home| home.ends_with('/')) else {
-        eprintln!("usage: embeds HOME, the page's address, ending in /");
+    let Some(base_url) = std::env::args().nth(1).filter(|base_url| base_url.ends_with('/')) else {
+        eprintln!("usage: embeds BASE_URL (must end in /)");
         std::process::exit(2);
     };
     let snippet = Snippet {
-        home,
+        base_url,
         target: LinkTarget::Gallery {
             name: "paused-holder".to_owned(),
             variant: Some("fencing off".to_owned()),
@@ -20,9 +20,9 @@ fn main() {
         settings: Settings { ui: Ui::Min, ..Settings::default() },
         height: HEIGHT,
     };
-    let texts: Map<String, Value> = Tool::ALL
+    let snippets: Map<String, Value> = Tool::ALL
         .iter()
-        .map(|tool| (tool.word().to_owned(), Value::from(snippet.text(*tool))))
+        .map(|tool| (tool.keyword().to_owned(), Value::from(snippet.text(*tool))))
         .collect();
-    println!("{}", Value::Object(texts));
+    println!("{}", Value::Object(snippets));
 }

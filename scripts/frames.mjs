@@ -1,16 +1,15 @@
-// How long a drag's frame takes, measured in Chromium on the built page: 200 pointer moves drag
-// the first pause's end to and fro. Printed, never asserted; build the page first.
+// Measures frame times in Chromium while 200 pointer moves drag the end of the first pause. Prints
+// the timings without asserting on them. Build the page first.
 //
 //   node scripts/frames.mjs [QUERY OR FRAGMENT]…      e.g. "?scenario=paused-holder"
 //
-// Without one it measures the opening scenario, 4 clients with about 200 records and 16 clients
+// By default it measures the opening scenario, 4 clients with about 200 records and 16 clients
 // with about 2,000.
 //
-// "script" runs from the page's being told of the move until the document is changed; "work" until
-// the end of the frame that shows it, as far as a page can see: with style, layout and paint
-// records. "from input" also counts the wait for that frame, from the time stamp that the browser
-// gave the move. "its thread" is what the page's thread itself worked in such a frame: what is more
-// in "work", it waited for a processor, which it shares with the drawing of pixels and this program.
+// script:      from the pointer event until the DOM is updated
+// work:        from the pointer event until the frame ends, including style, layout and paint
+// from input:  like "work", but from the event's timestamp, so it includes queueing
+// main thread: CPU time in the frame, which excludes waiting for a processor
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
@@ -20,24 +19,24 @@ import { serve } from "../e2e/support/server.mjs";
 
 const MOVES = 200;
 
-/** Runs in the page: takes the times of each move, and where the handle is then. */
+/** Records the timings and handle position for each move. Runs in the page. */
 function watchFrames(handle) {
   const times = [];
   const { port1, port2 } = new MessageChannel();
   let pending = null;
-  // A message posted in a frame's callbacks is handled when that frame is through.
+  // A message posted in a frame's callbacks is handled when that frame has finished.
   port1.onmessage = () => {
     const now = performance.now();
-    times.push({ script: pending.changed - pending.told, work: now - pending.told, fromInput: now - pending.stamped });
+    times.push({ script: pending.changed - pending.received, work: now - pending.received, fromInput: now - pending.stamped });
     pending = null;
-    window.takenPlaces.add(handle.getAttribute("aria-valuenow"));
+    window.handlePositions.add(handle.getAttribute("aria-valuenow"));
   };
-  window.takenPlaces = new Set();
+  window.handlePositions = new Set();
   window.addEventListener(
     "pointermove",
     (event) => {
       if (pending) return;
-      pending = { told: performance.now(), stamped: event.timeStamp };
+      pending = { received: performance.now(), stamped: event.timeStamp };
       requestAnimationFrame(() => {
         pending.changed = performance.now();
         port2.postMessage(null);
@@ -45,29 +44,29 @@ function watchFrames(handle) {
     },
     { capture: true },
   );
-  window.takenTimes = times;
+  window.frameTimes = times;
 }
 
-/** How long the page's thread worked in each frame in which it handled a move, in milliseconds. */
-function ownWork(trace) {
+/** Returns the main thread's CPU time for each frame that handled a move, in milliseconds. */
+function mainThreadTimes(trace) {
   const { traceEvents } = JSON.parse(trace);
   const threads = traceEvents.filter((event) => event.name === "thread_name" && event.args.name === "CrRendererMain");
-  const ofPage = new Set(threads.map((event) => `${event.pid} ${event.tid}`));
-  const events = traceEvents.filter((event) => event.ph === "X" && ofPage.has(`${event.pid} ${event.tid}`));
+  const threadIds = new Set(threads.map((event) => `${event.pid} ${event.tid}`));
+  const events = traceEvents.filter((event) => event.ph === "X" && threadIds.has(`${event.pid} ${event.tid}`));
   const moves = events.filter((event) => event.name === "EventDispatch" && event.args.data?.type === "pointermove");
   const frames = events.filter((event) => event.name === "ProxyMain::BeginMainFrame");
-  const has = (frame) => moves.some((move) => move.ts >= frame.ts && move.ts < frame.ts + frame.dur);
-  return frames.filter(has).map((frame) => frame.tdur / 1000);
+  const hasMove = (frame) => moves.some((move) => move.ts >= frame.ts && move.ts < frame.ts + frame.dur);
+  return frames.filter(hasMove).map((frame) => frame.tdur / 1000);
 }
 
 function line(name, values) {
   const sorted = [...values].sort((a, b) => a - b);
-  const at = (share) => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))].toFixed(2);
-  return `  ${name}: median ${at(0.5)} ms, 95th percentile ${at(0.95)} ms, most ${at(1)} ms`;
+  const at = (quantile) => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * quantile))].toFixed(2);
+  return `  ${name}: median ${at(0.5)} ms, 95th percentile ${at(0.95)} ms, max ${at(1)} ms`;
 }
 
-/** Clients that take turns for one lease, work and write; the first one is paused. */
-function crowd(clients, rounds) {
+/** Returns a scenario in which clients contend for one lease and the first one pauses. */
+function contendedScenario(clients, rounds) {
   const names = Array.from({ length: clients }, (_, n) => `C${n + 1}`);
   return JSON.stringify({
     leaseline: 1,
@@ -107,17 +106,17 @@ async function show(page, scenario) {
 }
 
 /** Moves the pointer over 240 px, never twice to the same place in a row. */
-async function toAndFro(page, x, y) {
+async function sweep(page, x, y) {
   for (let move = 0; move < MOVES; move++) {
     const phase = move % 96;
     await page.mouse.move(x - 5 * Math.min(phase, 96 - phase) - 1, y);
   }
 }
 
-async function measure(browser, address, scenario) {
+async function measure(browser, url, scenario) {
   const context = await browser.newContext({ viewport: DESKTOP });
   const page = await context.newPage();
-  await page.goto(address);
+  await page.goto(url);
   await ready(page);
   if (scenario) console.log(`${await show(page, scenario)} records`);
   const handle = page.locator('[data-testid^="pause-"][data-testid$="-end"]').first();
@@ -127,39 +126,39 @@ async function measure(browser, address, scenario) {
   await handle.evaluate(watchFrames);
   await page.mouse.move(x, y);
   await page.mouse.down();
-  await toAndFro(page, x, y);
-  const { times, places } = await page.evaluate(() => ({ times: window.takenTimes, places: window.takenPlaces.size }));
-  // Once more for this measure alone: taking it costs time, too.
+  await sweep(page, x, y);
+  const { times, positions } = await page.evaluate(() => ({ times: window.frameTimes, positions: window.handlePositions.size }));
+  // Trace in a separate pass, because tracing adds overhead.
   await browser.startTracing(page, { categories: ["cc", "devtools.timeline"] });
-  await toAndFro(page, x, y);
-  const own = ownWork((await browser.stopTracing()).toString());
+  await sweep(page, x, y);
+  const cpuTimes = mainThreadTimes((await browser.stopTracing()).toString());
   await page.mouse.up();
   await context.close();
-  console.log(`${times.length} frames for ${MOVES} moves, ${places} places of the handle`);
+  console.log(`${times.length} frames for ${MOVES} moves, ${positions} positions of the handle`);
   console.log(line("script", times.map((time) => time.script)));
   console.log(line("work", times.map((time) => time.work)));
   console.log(line("from input", times.map((time) => time.fromInput)));
-  console.log(line("its thread", own));
-  if (places < MOVES / 10) throw new Error("the handle hardly moved, so these times mean nothing");
+  console.log(line("main thread", cpuTimes));
+  if (positions < MOVES / 10) throw new Error("the handle hardly moved, so these times mean nothing");
 }
 
 const server = await serve();
 // The first visit would open a lesson.
-const opening = `${server.url}?scenario=paused-holder`;
+const defaultUrl = `${server.url}?scenario=paused-holder`;
 const browser = await launch();
 try {
   console.log(`Chromium ${browser.version()} on ${cpus().length} x ${cpus()[0].model.trim()}`);
-  const addresses = process.argv.slice(2);
-  for (const address of addresses) {
-    console.log(address);
-    await measure(browser, server.url + address);
+  const urls = process.argv.slice(2);
+  for (const url of urls) {
+    console.log(url);
+    await measure(browser, server.url + url);
   }
-  if (addresses.length === 0) {
+  if (urls.length === 0) {
     console.log("the opening scenario");
-    await measure(browser, opening);
+    await measure(browser, defaultUrl);
     for (const [clients, rounds] of [[4, 2], [16, 4]]) {
       console.log(`${clients} clients`);
-      await measure(browser, opening, crowd(clients, rounds));
+      await measure(browser, defaultUrl, contendedScenario(clients, rounds));
     }
   }
 } finally {

@@ -1,5 +1,5 @@
-// Draws the PNG pictures in www/ with Chromium: the icons from www/icon.svg, and the preview that
-// other sites show from docs/paused-holder.svg. They are kept, because a build has no browser.
+// Renders the icons and the link preview in www/ with Chromium. The PNGs are checked in so that
+// the build does not need a browser.
 //
 //   node scripts/images.mjs
 import { readFileSync } from "node:fs";
@@ -19,7 +19,7 @@ try {
     await page.screenshot({ path: file });
     console.log(`${file}: ${size.width} x ${size.height}`);
   };
-  // Room around the mark: a system may cut an icon round.
+  // Pad the logo, because some platforms crop icons to a circle.
   for (const side of [192, 512]) {
     await draw(`www/icon-${side}.png`, { width: side, height: side }, "width: 64%", "www/icon.svg");
   }

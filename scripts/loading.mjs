@@ -1,6 +1,5 @@
-// How soon the built page can be read and used, measured in Chromium on a slow line (1.6 Mbit/s, 150 ms
-// there and back) with a processor four times slower than this one, and then without either. Printed,
-// never asserted; build the page first.
+// Measures load time in Chromium with and without throttling (1.6 Mbit/s, 150 ms round trip, 4x CPU
+// slowdown). Prints the timings without asserting on them. Build the page first.
 //
 //   node scripts/loading.mjs [QUERY]…      e.g. "?scenario=paused-holder"
 import { DESKTOP, launch } from "../e2e/support/browser.mjs";
@@ -9,8 +8,8 @@ import { serve } from "../e2e/support/server.mjs";
 const VISITS = 5;
 const SLOW = { offline: false, latency: 150, downloadThroughput: 1_638_400 / 8, uploadThroughput: 750_000 / 8 };
 
-/** One visit without any cache: milliseconds to the first picture and until the page is ready. */
-async function visit(browser, address, slow) {
+/** Loads the page uncached and returns the milliseconds until first paint and until ready. */
+async function visit(browser, url, slow) {
   const context = await browser.newContext({ viewport: DESKTOP, serviceWorkers: "block" });
   const page = await context.newPage();
   const control = await context.newCDPSession(page);
@@ -19,7 +18,7 @@ async function visit(browser, address, slow) {
     await control.send("Network.emulateNetworkConditions", SLOW);
     await control.send("Emulation.setCPUThrottlingRate", { rate: 4 });
   }
-  await page.goto(address, { waitUntil: "commit" });
+  await page.goto(url, { waitUntil: "commit" });
   const times = await page.evaluate(async () => {
     const frame = () => new Promise(requestAnimationFrame);
     while (document.documentElement.dataset.leaseline !== "ready") await frame();
@@ -40,8 +39,8 @@ for (const query of queries.length > 0 ? queries : ["", "?scenario=paused-holder
   for (const slow of [true, false]) {
     const visits = [];
     for (let n = 0; n < VISITS; n++) visits.push(await visit(browser, server.url + query, slow));
-    const [seen, ready] = ["seen", "ready"].map((key) => (median(visits.map((it) => it[key])) / 1000).toFixed(1));
-    console.log(`${query || "first visit"}, ${slow ? "slow" : "fast"}: first picture after ${seen} s, ready after ${ready} s`);
+    const [seen, ready] = ["seen", "ready"].map((key) => (median(visits.map((times) => times[key])) / 1000).toFixed(1));
+    console.log(`${query || "first visit"}, ${slow ? "slow" : "fast"}: first paint after ${seen} s, ready after ${ready} s`);
   }
 }
 await browser.close();

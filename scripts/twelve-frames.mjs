@@ -1,6 +1,5 @@
-// What a page of notes with twelve timelines costs, measured in Chromium on the built page: twelve
-// <lease-timeline> elements with their pictures, one below the other, text between them. Printed,
-// never asserted; build the page first.
+// Measures CPU and memory use in Chromium for a page with twelve <lease-timeline> elements. Prints
+// the results without asserting on them. Build the page first.
 //
 //   node scripts/twelve-frames.mjs
 import { readdirSync, readFileSync } from "node:fs";
@@ -9,8 +8,8 @@ import { DESKTOP, launch } from "../e2e/support/browser.mjs";
 import { serve } from "../e2e/support/server.mjs";
 
 const COUNT = 12;
-const TEXT = `<p>${"A paragraph of the notes stands here. ".repeat(60)}</p>`;
-const say = (what, value) => console.log(`  ${`${what}:`.padEnd(46)}${value}`);
+const TEXT = `<p>${"A paragraph of the notes goes here. ".repeat(60)}</p>`;
+const report = (label, value) => console.log(`  ${`${label}:`.padEnd(46)}${value}`);
 
 // The first twelve scenarios of the gallery; a variant's picture has a second dot in its name.
 const scenarios = readdirSync(new URL("../dist/pictures/", import.meta.url))
@@ -18,7 +17,7 @@ const scenarios = readdirSync(new URL("../dist/pictures/", import.meta.url))
   .map((file) => file.replace(/\.svg$/, ""))
   .slice(0, COUNT);
 
-/** Notes of which each timeline comes to life when `loading` says. */
+/** Returns a host page whose timelines use the given `loading` mode. */
 const notes = (loading) => {
   const element = (name) =>
     `<lease-timeline scenario="${name}" loading="${loading}"><a href="./?scenario=${name}"><img src="pictures/${name}.svg" alt="${name}" width="760"></a></lease-timeline>`;
@@ -26,7 +25,7 @@ const notes = (loading) => {
     <script src="embed.js" async></script><body>${scenarios.map((name) => TEXT + element(name)).join("\n")}</body></html>`;
 };
 
-/** Memory of the processes that show pages. What several share is divided among them. */
+/** Formats the total proportional set size (PSS) of the renderer processes. */
 async function memory(browser) {
   const session = await browser.newBrowserCDPSession();
   const { processInfo } = await session.send("SystemInfo.getProcessInfo");
@@ -39,20 +38,20 @@ async function memory(browser) {
     }
   });
   const sum = sizes.reduce((total, size) => total + size, 0);
-  return Number.isNaN(sum) ? "this system does not tell" : `${(sum / 1024).toFixed(0)} MB in ${sizes.length} process(es)`;
+  return Number.isNaN(sum) ? "unavailable" : `${(sum / 1024).toFixed(0)} MB in ${sizes.length} process(es)`;
 }
 
-/** Opens the notes in a fresh browser, waits for all pictures, and goes on with `then`. */
-async function measure(server, loading, then) {
+/** Opens the host page in a fresh browser, waits for all images and calls `callback`. */
+async function measure(server, loading, callback) {
   const browser = await launch();
   try {
     const context = await browser.newContext({ viewport: DESKTOP });
     const page = await context.newPage();
     const cdp = await context.newCDPSession(page);
     await cdp.send("Performance.enable", { timeDomain: "threadTicks" });
-    let programs = 0;
+    let wasmFetches = 0;
     page.on("response", (response) => {
-      programs += response.url().endsWith(".wasm") ? 1 : 0;
+      wasmFetches += response.url().endsWith(".wasm") ? 1 : 0;
     });
     await page.route("**/notes.html", (route) => route.fulfill({ contentType: "text/html", body: notes(loading) }));
     await page.goto(`${server.url}notes.html`, { waitUntil: "commit" });
@@ -62,52 +61,52 @@ async function measure(server, loading, then) {
     );
     const metric = async (name) => {
       const { metrics } = await cdp.send("Performance.getMetrics");
-      return `${(metrics.find((each) => each.name === name).value * 1000).toFixed(1)} ms`;
+      return `${(metrics.find((entry) => entry.name === name).value * 1000).toFixed(1)} ms`;
     };
-    await then({ browser, page, metric, programs: () => programs });
+    await callback({ browser, page, metric, wasmFetches: () => wasmFetches });
   } finally {
     await browser.close();
   }
 }
 
-/** Twice a frame, so that what was under way has been drawn. */
-const drawn = (page) =>
+/** Waits two animation frames for pending rendering. */
+const waitForPaint = (page) =>
   page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
-/** Every timeline that has begun to come to life is alive. */
-const alive = (page) =>
+/** Waits until every timeline that has started loading is live. */
+const waitUntilLive = (page) =>
   page.waitForFunction(() => {
     const all = [...document.querySelectorAll("lease-timeline")];
-    return all.every((one) => !one.shadowRoot.querySelector("iframe") || one.hasAttribute("live"));
+    return all.every((timeline) => !timeline.shadowRoot.querySelector("iframe") || timeline.hasAttribute("live"));
   });
-const living = (page) => page.locator("lease-timeline[live]").count();
+const liveCount = (page) => page.locator("lease-timeline[live]").count();
 
 const server = await serve();
 try {
   console.log(`${cpus().length} x ${cpus()[0].model.trim()}, ${(totalmem() / 2 ** 30).toFixed(0)} GB; window of ${DESKTOP.width} x ${DESKTOP.height}`);
   console.log(`${COUNT} timelines, each a picture until it is touched`);
-  await measure(server, "touch", async ({ browser, page, metric, programs }) => {
-    await drawn(page);
+  await measure(server, "touch", async ({ browser, page, metric, wasmFetches }) => {
+    await waitForPaint(page);
     const first = await page.evaluate(() => performance.getEntriesByName("first-contentful-paint")[0]?.startTime ?? NaN);
-    say("first paint", `${first.toFixed(0)} ms after the start of loading`);
-    say("script until all pictures are drawn", await metric("ScriptDuration"));
-    say("all work of the main thread until then", await metric("TaskDuration"));
-    say("timelines that fetched their program", programs());
-    say("memory", await memory(browser));
+    report("first paint", `${first.toFixed(0)} ms after the start of loading`);
+    report("script until all pictures are drawn", await metric("ScriptDuration"));
+    report("all work of the main thread until then", await metric("TaskDuration"));
+    report("timelines that fetched the WebAssembly", wasmFetches());
+    report("memory", await memory(browser));
   });
-  console.log(`${COUNT} timelines, each coming to life when the reader is near`);
-  await measure(server, "lazy", async ({ browser, page, programs }) => {
-    await drawn(page);
-    await alive(page);
-    say("alive before any scrolling", `${await living(page)}; programs fetched: ${programs()}`);
-    say("memory", await memory(browser));
+  console.log(`${COUNT} timelines, loaded lazily`);
+  await measure(server, "lazy", async ({ browser, page, wasmFetches }) => {
+    await waitForPaint(page);
+    await waitUntilLive(page);
+    report("live before any scrolling", `${await liveCount(page)}; WebAssembly fetches: ${wasmFetches()}`);
+    report("memory", await memory(browser));
     for (let n = 0; n < COUNT; n += 1) {
-      const one = page.locator("lease-timeline").nth(n);
-      await one.scrollIntoViewIfNeeded();
+      const timeline = page.locator("lease-timeline").nth(n);
+      await timeline.scrollIntoViewIfNeeded();
       await page.locator(`lease-timeline >> nth=${n}`).and(page.locator("[live]")).waitFor();
     }
-    await alive(page);
-    say("alive after scrolling to the end", `${await living(page)}; programs fetched: ${programs()}`);
-    say("memory", await memory(browser));
+    await waitUntilLive(page);
+    report("live after scrolling to the end", `${await liveCount(page)}; WebAssembly fetches: ${wasmFetches()}`);
+    report("memory", await memory(browser));
   });
 } finally {
   await server.close();

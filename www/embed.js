@@ -5,22 +5,22 @@
   const NAME = "lease-timeline";
   const script = document.currentScript ?? document.querySelector('script[src*="embed.js"]');
   const HOME = new URL(".", script?.src ?? location.href);
-  const [LOWEST, HIGHEST] = [120, 2000];
-  const PING_EVERY = 250;
-  const PATIENCE = 40; // pings
+  const [MIN_HEIGHT, MAX_HEIGHT] = [120, 2000];
+  const PING_INTERVAL_MS = 250;
+  const MAX_PINGS = 40;
   const DARK = /^(dark|slate|coal|navy|ayu|quarto-dark)$/;
   const LIGHT = /^(light|default|rust|quarto-light)$/;
   const system = matchMedia("(prefers-color-scheme: dark)");
-  const all = new Set();
+  const instances = new Set();
 
-  /** The theme of the page around, or else of the system. */
+  /** Returns the host page's theme, falling back to the system preference. */
   const hostTheme = () => {
     for (const element of [document.documentElement, document.body]) {
       const data = element.dataset;
-      const words = [data.theme, data.bsTheme, data.mdColorScheme, data.colorMode, ...element.classList];
-      for (const word of words) {
-        if (DARK.test(word)) return "dark";
-        if (LIGHT.test(word)) return "light";
+      const names = [data.theme, data.bsTheme, data.mdColorScheme, data.colorMode, ...element.classList];
+      for (const name of names) {
+        if (DARK.test(name)) return "dark";
+        if (LIGHT.test(name)) return "light";
       }
     }
     return system.matches ? "dark" : "light";
@@ -42,8 +42,8 @@
 
     #frame = null;
     #timer = 0;
-    #near = new IntersectionObserver(
-      (seen) => seen.some((one) => one.isIntersecting) && this.load(),
+    #observer = new IntersectionObserver(
+      (entries) => entries.some((entry) => entry.isIntersecting) && this.load(),
       { rootMargin: "50% 0px" },
     );
 
@@ -52,37 +52,37 @@
       const root = this.attachShadow({ mode: "open" });
       root.adoptedStyleSheets = [style];
       root.append(document.createElement("slot"));
-      // A touch loads it, too, also if it is set to wait for one.
-      for (const touch of ["pointerenter", "pointerdown", "focusin"]) {
-        this.addEventListener(touch, () => this.load());
+      // Interaction triggers loading in every `loading` mode.
+      for (const type of ["pointerenter", "pointerdown", "focusin"]) {
+        this.addEventListener(type, () => this.load());
       }
     }
 
     connectedCallback() {
-      all.add(this);
+      instances.add(this);
       const loading = this.getAttribute("loading");
       if (loading === "eager") this.load();
-      else if (loading !== "touch") this.#near.observe(this);
+      else if (loading !== "touch") this.#observer.observe(this);
     }
 
     disconnectedCallback() {
-      all.delete(this);
-      this.#drop();
+      instances.delete(this);
+      this.#unload();
     }
 
     attributeChangedCallback(name, before, after) {
       if (before === after || !this.#frame) return;
       if (name === "theme") return this.follow();
-      this.#drop();
+      this.#unload();
       this.load();
     }
 
     get theme() {
-      const said = this.getAttribute("theme");
-      return said === "light" || said === "dark" ? said : hostTheme();
+      const data = this.getAttribute("theme");
+      return data === "light" || data === "dark" ? data : hostTheme();
     }
 
-    /** The address of the frame. */
+    /** The frame's URL. */
     get address() {
       const url = new URL(this.getAttribute("src") ?? "", HOME);
       for (const name of ["scenario", "variant", "lesson", "step", "ui", "edit", "t"]) {
@@ -96,29 +96,29 @@
     /** Loads the timeline. */
     load() {
       if (this.#frame || !this.isConnected) return;
-      this.#near.disconnect();
+      this.#observer.disconnect();
       const frame = document.createElement("iframe");
       frame.src = this.address;
       frame.title = this.getAttribute("label") ?? `Lease timeline ${this.getAttribute("scenario") ?? ""}`.trim();
       frame.allow = "clipboard-write";
       frame.classList.toggle("still", this.childElementCount > 0);
-      // Messages are lost until the frame's program listens, so ask until it answers.
+      // Messages are lost until the frame starts listening, so ping until it responds.
       frame.addEventListener("load", () => {
-        let left = PATIENCE;
+        let left = MAX_PINGS;
         clearInterval(this.#timer);
         this.#timer = setInterval(() => {
           if (left-- > 0) return this.#post({ type: "ping" });
           clearInterval(this.#timer);
-          this.toggleAttribute("live", true); // better than a still picture, whatever it shows
-        }, PING_EVERY);
+          this.toggleAttribute("live", true); // timed out: show the frame anyway
+        }, PING_INTERVAL_MS);
       });
       this.#frame = frame;
       this.shadowRoot.prepend(frame);
     }
 
-    #drop() {
+    #unload() {
       clearInterval(this.#timer);
-      this.#near.disconnect();
+      this.#observer.disconnect();
       this.#frame?.remove();
       this.#frame = null;
       this.removeAttribute("live");
@@ -137,30 +137,30 @@
     /** Handles a message; returns whether it came from this element's frame. */
     handle(event) {
       if (event.source !== this.#frame?.contentWindow) return false;
-      const said = event.data?.leaseline;
-      if (said?.v !== 1) return true;
-      if (said.type === "ready" || said.type === "pong") {
+      const data = event.data?.leaseline;
+      if (data?.v !== 1) return true;
+      if (data.type === "ready" || data.type === "pong") {
         clearInterval(this.#timer);
         this.toggleAttribute("live", true);
         this.follow();
-      } else if (said.type === "resize" && Number.isFinite(said.height)) {
-        this.#frame.style.height = `${Math.min(HIGHEST, Math.max(LOWEST, Math.ceil(said.height)))}px`;
-      } else if (said.type === "change" && typeof said.verdict === "string" && Array.isArray(said.findings)) {
-        const findings = said.findings.filter((id) => typeof id === "string");
-        const detail = { verdict: said.verdict, findings };
-        if (typeof said.solved === "boolean") detail.solved = said.solved;
+      } else if (data.type === "resize" && Number.isFinite(data.height)) {
+        this.#frame.style.height = `${Math.min(MAX_HEIGHT, Math.max(MIN_HEIGHT, Math.ceil(data.height)))}px`;
+      } else if (data.type === "change" && typeof data.verdict === "string" && Array.isArray(data.findings)) {
+        const findings = data.findings.filter((id) => typeof id === "string");
+        const detail = { verdict: data.verdict, findings };
+        if (typeof data.solved === "boolean") detail.solved = data.solved;
         this.dispatchEvent(new CustomEvent("leaseline-change", { bubbles: true, composed: true, detail }));
       }
       return true;
     }
   }
 
-  const follow = () => all.forEach((element) => element.follow());
+  const follow = () => instances.forEach((element) => element.follow());
   const start = () => {
     const changes = new MutationObserver(follow);
     for (const element of [document.documentElement, document.body]) changes.observe(element, { attributes: true });
     system.addEventListener("change", follow);
-    addEventListener("message", (event) => [...all].some((element) => element.handle(event)));
+    addEventListener("message", (event) => [...instances].some((element) => element.handle(event)));
     customElements.define(NAME, LeaseTimeline);
   };
   if (customElements.get(NAME)) return;

@@ -1,42 +1,42 @@
-// Starts the program that tries other schedules (crates/worker): in a worker, or in the page's own
-// thread where the browser allows none. Returns the function that asks it something. `onanswer` gets each
-// answer, and null when the program has crashed or cannot be loaded.
-window.leaselineExplorer = (onanswer) => {
-  const program = new URL(document.querySelector("meta[name=explorer]").content, document.baseURI).href;
-  const early = [];
-  let ask = (question) => early.push(question);
-  const talk = (port) => {
-    port.onmessage = ({ data }) => onanswer(data);
-    ask = (question) => port.postMessage(question);
-    early.forEach(ask);
+// Starts the schedule search (crates/worker) in a web worker, falling back to the main thread.
+// Returns a function that sends a request. `onResponse` receives each response, or null if the
+// search crashes or fails to load.
+window.leaselineExplorer = (onResponse) => {
+  const scriptUrl = new URL(document.querySelector("meta[name=explorer]").content, document.baseURI).href;
+  const queue = [];
+  let send = (request) => queue.push(request);
+  const connect = (port) => {
+    port.onmessage = ({ data }) => onResponse(data);
+    send = (request) => port.postMessage(request);
+    queue.forEach(send);
   };
-  const here = () => {
-    // It crashed here before, and a module runs only once.
-    if (window.leaselinePort) return setTimeout(onanswer, 0, null);
-    const { port1: near, port2: far } = new MessageChannel();
-    window.leaselinePort = far;
-    talk(near);
-    import(program).catch(() => {
+  const runOnMainThread = () => {
+    // A module runs only once, so it cannot restart after a crash on the main thread.
+    if (window.leaselinePort) return setTimeout(onResponse, 0, null);
+    const { port1: pagePort, port2: workerPort } = new MessageChannel();
+    window.leaselinePort = workerPort;
+    connect(pagePort);
+    import(scriptUrl).catch(() => {
       delete window.leaselinePort;
-      onanswer(null);
+      onResponse(null);
     });
   };
   try {
-    const worker = new Worker(program, { type: "module" });
+    const worker = new Worker(scriptUrl, { type: "module" });
     worker.onerror = (event) => {
       event.preventDefault();
-      here();
+      runOnMainThread();
     };
-    // Its first message says that it listens.
+    // The first message signals that the worker is ready.
     worker.onmessage = () => {
       worker.onerror = () => {
         worker.terminate();
-        onanswer(null);
+        onResponse(null);
       };
-      talk(worker);
+      connect(worker);
     };
   } catch {
-    here(); // a sandboxed frame
+    runOnMainThread(); // a sandboxed frame
   }
-  return (question) => ask(question);
+  return (request) => send(request);
 };

@@ -6,36 +6,36 @@
 // build.
 const FILES = [/* files */];
 const VERSION = "/* version */";
-const MINE = `leaseline ${registration.scope} `;
+const CACHE_PREFIX = `leaseline ${registration.scope} `;
 
 addEventListener("install", (event) => {
   const fresh = FILES.map((file) => new Request(file, { cache: "reload" }));
-  event.waitUntil(caches.open(MINE + VERSION).then((cache) => cache.addAll(fresh)).then(() => skipWaiting()));
+  event.waitUntil(caches.open(CACHE_PREFIX + VERSION).then((cache) => cache.addAll(fresh)).then(() => skipWaiting()));
 });
 
 addEventListener("activate", (event) => {
-  const old = (name) => name.startsWith(MINE) && name !== MINE + VERSION;
-  event.waitUntil(caches.keys().then((names) => Promise.all(names.filter(old).map((name) => caches.delete(name)))));
+  const isOutdated = (name) => name.startsWith(CACHE_PREFIX) && name !== CACHE_PREFIX + VERSION;
+  event.waitUntil(caches.keys().then((names) => Promise.all(names.filter(isOutdated).map((name) => caches.delete(name)))));
 });
 
-/** The cached answer to a request. All queries share one HTML page. */
-const kept = async (request) =>
-  (await caches.open(MINE + VERSION)).match(request, { ignoreSearch: request.mode === "navigate" });
+/** Returns the cached response to a request. All queries share one HTML page. */
+const fromCache = async (request) =>
+  (await caches.open(CACHE_PREFIX + VERSION)).match(request, { ignoreSearch: request.mode === "navigate" });
 
-const hashed = (url) => /-[0-9a-f]{8,}(_bg)?\.\w+$/.test(url);
+const isHashed = (url) => /-[0-9a-f]{8,}(_bg)?\.\w+$/.test(url);
 
-async function answer(request) {
-  if (hashed(request.url)) return (await kept(request)) ?? fetch(request);
+async function respond(request) {
+  if (isHashed(request.url)) return (await fromCache(request)) ?? fetch(request);
   try {
     return await fetch(request);
   } catch (error) {
-    const answer = await kept(request);
-    if (answer) return answer;
+    const response = await fromCache(request);
+    if (response) return response;
     throw error;
   }
 }
 
 addEventListener("fetch", (event) => {
   const { request } = event;
-  if (request.method === "GET" && request.url.startsWith(registration.scope)) event.respondWith(answer(request));
+  if (request.method === "GET" && request.url.startsWith(registration.scope)) event.respondWith(respond(request));
 });

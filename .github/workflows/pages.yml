@@ -1,8 +1,7 @@
-# Publishes the page. Each release puts its build into the folder named in FOLDER and leaves the
-# other folders as they are, so that course notes which point at them keep working for years.
+# Publishes each release to the FOLDER directory. Other versions are preserved, so existing links
+# and embeds keep working.
 #
-# FOLDER goes up only when an address that worked would no longer show what it showed: a display
-# setting dropped, a link format no longer read. That has not happened so far.
+# Bump FOLDER only for changes that break URLs, such as dropping a parameter or a link format.
 name: pages
 on:
   push:
@@ -29,16 +28,16 @@ jobs:
         with:
           node-version: 22
       - run: ./dev test
-      # Previews on other sites want whole addresses.
+      # Link previews need absolute URLs.
       - run: ./dev build
         env:
           LEASELINE_HOME: https://${{ github.repository_owner }}.github.io/${{ github.event.repository.name }}/${{ env.FOLDER }}/
-      # What is published is kept with the release, and comes back from there.
+      # Attach the build to the release so that later deployments can restore it.
       - run: tar --sort=name --owner=0 --group=0 --numeric-owner -czf "leaseline-$FOLDER.tar.gz" -C dist .
       - run: gh release create "$GITHUB_REF_NAME" --generate-notes "leaseline-$FOLDER.tar.gz"
         env:
           GH_TOKEN: ${{ github.token }}
-      # The newest build of every folder there ever was.
+      # Download the latest build of every version.
       - run: |
           set -o pipefail
           mkdir -p builds

@@ -8,8 +8,8 @@ import { serve } from "./server.mjs";
 export const DESKTOP = { width: 1440, height: 1000 };
 export const PHONE = { width: 390, height: 844 };
 
-/** What a visit leaves in the browser's storage that ended with the workbench as it opens. */
-const LEFT = { name: "leaseline.draft.1", value: '{"draft":1,"of":"paused-holder"}' };
+/** The stored draft of a returning visitor, which opens the workbench instead of a lesson. */
+const SAVED_DRAFT = { name: "leaseline.draft.1", value: '{"draft":1,"of":"paused-holder"}' };
 
 const ARGUMENTS = [
   "--no-sandbox",
@@ -25,15 +25,14 @@ export function launch() {
   return chromium.launch({ executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium", args: ARGUMENTS });
 }
 
-/** In the page: nobody tries other schedules of the scenario. That would keep a processor busy all the time. */
-function searchNothing() {
-  const ask = () => {};
-  Object.defineProperty(window, "leaselineExplorer", { get: () => () => ask, set: () => {} });
+/** Init script that stubs out the schedule search, which would keep a CPU busy. */
+function disableSearch() {
+  const send = () => {};
+  Object.defineProperty(window, "leaselineExplorer", { get: () => () => send, set: () => {} });
 }
 
-/** Starts the browser and the server before this file's tests and stops them after. Tests of the design's answer
-    need a page that `searches`. */
-export function useBrowser(usual = {}) {
+/** Runs a browser and a server for this file's tests. `searches` enables the schedule search. */
+export function useBrowser(defaults = {}) {
   const shared = {};
   before(async () => {
     shared.server = await serve();
@@ -43,20 +42,19 @@ export function useBrowser(usual = {}) {
     await shared.browser?.close();
     await shared.server?.close();
   });
-  /** Opens the page for one test, which fails if the page complains or asks another host; a test
-      that breaks the page on purpose `complains`. The page was visited before, and left in the
-      workbench, unless this is the `firstVisit`. */
-  return async function open(t, { query = "", hash = "", complains = false, firstVisit = false, searches = usual.searches, ...context } = {}) {
+  /** Opens the page for one test. Errors and cross-origin requests fail the test unless
+      `expectErrors` is set. Simulates a returning visitor unless `firstVisit` is set. */
+  return async function open(t, { query = "", hash = "", expectErrors = false, firstVisit = false, searches = defaults.searches, ...context } = {}) {
     const { origin } = new URL(shared.server.url);
-    const storageState = { cookies: [], origins: firstVisit ? [] : [{ origin, localStorage: [LEFT] }] };
-    const opened = await shared.browser.newContext({ viewport: DESKTOP, serviceWorkers: "block", storageState, ...context });
-    const page = await opened.newPage();
-    const complaints = watch(page, origin);
-    if (!searches) await opened.addInitScript(searchNothing);
+    const storageState = { cookies: [], origins: firstVisit ? [] : [{ origin, localStorage: [SAVED_DRAFT] }] };
+    const browserContext = await shared.browser.newContext({ viewport: DESKTOP, serviceWorkers: "block", storageState, ...context });
+    const page = await browserContext.newPage();
+    const errors = collectErrors(page, origin);
+    if (!searches) await browserContext.addInitScript(disableSearch);
     t.after(async () => {
-      await opened.close();
-      if (complains) assert.notDeepEqual(complaints, [], "the page was to complain");
-      else assert.deepEqual(complaints, [], "the page complained, or asked another host");
+      await browserContext.close();
+      if (expectErrors) assert.notDeepEqual(errors, [], "expected the page to report an error");
+      else assert.deepEqual(errors, [], "unexpected errors or cross-origin requests");
     });
     await page.goto(shared.server.url + query + hash, { waitUntil: "load" });
     await ready(page);
@@ -64,27 +62,27 @@ export function useBrowser(usual = {}) {
   };
 }
 
-/** Collects errors and warnings of the console, failed requests, and requests to other hosts. */
-function watch(page, origin) {
-  const complaints = [];
+/** Collects console errors and warnings, failed requests and cross-origin requests. */
+function collectErrors(page, origin) {
+  const errors = [];
   page.on("console", (message) => {
     if (/Service Worker registration blocked/.test(message.text())) return; // by the tests themselves
-    if (["error", "warning"].includes(message.type())) complaints.push(`${message.type()}: ${message.text()}`);
+    if (["error", "warning"].includes(message.type())) errors.push(`${message.type()}: ${message.text()}`);
   });
-  page.on("pageerror", (error) => complaints.push(`uncaught: ${error}`));
+  page.on("pageerror", (error) => errors.push(`uncaught: ${error}`));
   page.on("request", (request) => {
     const url = new URL(request.url());
-    if (url.origin !== origin && !["blob:", "data:"].includes(url.protocol)) complaints.push(`request to ${url}`);
+    if (url.origin !== origin && !["blob:", "data:"].includes(url.protocol)) errors.push(`request to ${url}`);
   });
   page.on("response", (response) => {
-    if (response.status() >= 400) complaints.push(`${response.status()} for ${response.url()}`);
+    if (response.status() >= 400) errors.push(`${response.status()} for ${response.url()}`);
   });
   page.on("requestfailed", (request) => {
-    // A reload aborts pending requests, which is no failure.
-    const why = request.failure()?.errorText;
-    if (why !== "net::ERR_ABORTED") complaints.push(`failed (${why}): ${request.url()}`);
+    // A reload aborts pending requests, which is not a failure.
+    const reason = request.failure()?.errorText;
+    if (reason !== "net::ERR_ABORTED") errors.push(`failed (${reason}): ${request.url()}`);
   });
-  return complaints;
+  return errors;
 }
 
 export async function ready(page) {
@@ -92,8 +90,8 @@ export async function ready(page) {
   await idle(page);
 }
 
-/** The page's address, as the page itself sees it. */
-export const address = async (page) => new URL(await page.evaluate(() => location.href));
+/** Returns the page's current `location`. */
+export const currentUrl = async (page) => new URL(await page.evaluate(() => location.href));
 
 /** Returns once the page has nothing pending. */
 export async function idle(page) {

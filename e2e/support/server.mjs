@@ -1,5 +1,4 @@
-// A plain file server for dist/ on the loopback: no fallback page, no rewriting. The page is in a
-// subfolder, as it may be on a site.
+// A static file server without fallbacks or rewrites. It serves from a subdirectory, as hosts may.
 import { createServer } from "node:http";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
@@ -7,7 +6,7 @@ import { gzipSync } from "node:zlib";
 import { fileURLToPath } from "node:url";
 
 const DIST = fileURLToPath(new URL("../../dist/", import.meta.url));
-const FOLDER = "/notes/leaseline/";
+const BASE_PATH = "/notes/leaseline/";
 const TYPES = {
   ".css": "text/css",
   ".html": "text/html; charset=utf-8",
@@ -20,13 +19,12 @@ const TYPES = {
   ".webmanifest": "application/manifest+json",
 };
 
-/** Serves dist/, or another folder, on a free port, compressed if wanted; `url` is its address,
-    `close()` stops it. */
+/** Serves `root` on a free loopback port and returns `{ url, close }`. */
 export async function serve(root = DIST, { gzip = false } = {}) {
   const server = createServer(async (request, response) => {
     const { pathname } = new URL(request.url, "http://localhost");
-    const inside = pathname.startsWith(FOLDER) ? decodeURIComponent(pathname.slice(FOLDER.length)) : null;
-    const file = inside === null ? null : path.join(root, /(^|\/)$/.test(inside) ? `${inside}index.html` : inside);
+    const relativePath = pathname.startsWith(BASE_PATH) ? decodeURIComponent(pathname.slice(BASE_PATH.length)) : null;
+    const file = relativePath === null ? null : path.join(root, /(^|\/)$/.test(relativePath) ? `${relativePath}index.html` : relativePath);
     try {
       if (!file?.startsWith(root)) throw new Error("outside");
       const plain = await readFile(file);
@@ -44,7 +42,7 @@ export async function serve(root = DIST, { gzip = false } = {}) {
     server.listen(0, "127.0.0.1", resolve);
   });
   return {
-    url: `http://127.0.0.1:${server.address().port}${FOLDER}`,
+    url: `http://127.0.0.1:${server.address().port}${BASE_PATH}`,
     close: () =>
       new Promise((resolve) => {
         server.close(resolve);

@@ -1,28 +1,27 @@
-//! What can be added to a scenario at an instant: clients, pauses, faults.
+//! The options of the Add menu: clients, pauses and faults.
 
 use crate::app::edit::new_pause;
 use crate::app::{
-    App, Edit, Path, Selection, ValueEdit, editable_processes, form, process_name,
-    process_to_disturb,
+    App, Edit, Path, Selection, ValueEdit, editable_processes, fault_target, form, process_name,
 };
 use leaseline::id::ProcessId;
 use leaseline::time::Instant;
 use leaseline::trace::describe::capitalized;
 use serde_json::{Value, json};
 
-/// One thing that can be added.
+/// An option of the Add menu.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Addition {
-    /// Its name for tests: `pause B`, `crash`.
-    pub word: String,
-    /// What the menu says.
+    /// The name that tests use, such as `pause B` or `crash`.
+    pub test_id: String,
+    /// The menu label.
     pub label: String,
     /// The change to the scenario.
     pub edit: Edit,
-    /// What is selected then, so that it can be changed.
-    pub selects: Option<Selection>,
-    /// Whether it begins at the instant.
-    pub has_instant: bool,
+    /// The item to select after the edit.
+    pub selection: Option<Selection>,
+    /// Whether the item starts at the requested instant.
+    pub is_timed: bool,
 }
 
 /// The faults of a client, with their labels.
@@ -32,104 +31,113 @@ const CLIENT_FAULTS: [(&str, &str); 3] = [
     ("crash", "crash"),
 ];
 
-/// The same of a replica.
+/// The faults of a replica, with their labels.
 const REPLICA_FAULTS: [(&str, &str); 2] =
-    [("isolation", "cut off from everybody"), ("crash", "crash")];
+    [("isolation", "isolate from the network"), ("crash", "crash")];
 
-/// Another client, a pause for each client or replica, faults of the selected one (or of the first), and
-/// faults of the lock service or of the group.
+/// Returns everything that can be added at `at`: a client, a pause for each client or replica,
+/// faults of the selected process, and faults of the lock service or group.
 pub(crate) fn additions(app: &App, at: Instant) -> Vec<Addition> {
     let scenario = app.scenario();
-    let selected = process_to_disturb(app.selection(), scenario);
+    let selected = fault_target(app.selection(), scenario);
     let name = process_name(scenario, selected);
-    let process_fault = |(word, label): (&str, &str)| {
-        fault(app, at, word, format!("{name}: {label}"), form::new_fault(word, name))
+    let process_fault = |(keyword, label): (&str, &str)| {
+        fault(app, at, keyword, format!("{name}: {label}"), form::new_fault(keyword, name))
     };
-    let mut all = vec![client(app)];
-    all.extend(editable_processes(scenario).map(|process| {
+    let mut options = vec![client(app)];
+    options.extend(editable_processes(scenario).map(|process| {
         let name = process_name(scenario, process);
         Addition {
-            word: format!("pause {name}"),
+            test_id: format!("pause {name}"),
             label: format!("Pause of {name}"),
-            edit: Edit::AddPause { client: process, pause: new_pause(scenario, at) },
-            selects: None,
-            has_instant: true,
+            edit: Edit::AddPause { process, pause: new_pause(scenario, at) },
+            selection: None,
+            is_timed: true,
         }
     }));
     if scenario.group.is_none() {
-        all.extend(CLIENT_FAULTS.map(process_fault));
-        all.extend(scenario.service.system.faults().map(|kind| {
-            fault(app, at, kind.word, capitalized(kind.title), form::new_service_fault(kind.word))
+        options.extend(CLIENT_FAULTS.map(process_fault));
+        options.extend(scenario.service.system.faults().map(|kind| {
+            fault(
+                app,
+                at,
+                kind.keyword,
+                capitalized(kind.title),
+                form::new_service_fault(kind.keyword),
+            )
         }));
     } else if selected >= scenario.clients.len() {
-        all.extend(REPLICA_FAULTS.map(process_fault));
+        options.extend(REPLICA_FAULTS.map(process_fault));
     }
-    all.extend(among_replicas(app, at, ProcessId(selected as u8)));
-    all
+    options.extend(replica_faults(app, at, ProcessId(selected as u8)));
+    options
 }
 
 fn client(app: &App) -> Addition {
-    let n_clients = app.scenario().clients.len();
-    let path = Path::default().key("clients").item(n_clients);
+    let client_count = app.scenario().clients.len();
+    let path = Path::default().key("clients").item(client_count);
     Addition {
-        word: "client".to_owned(),
+        test_id: "client".to_owned(),
         label: "Another client".to_owned(),
         edit: Edit::Value(path, ValueEdit::Insert(form::new_item("Client", app.scenario()))),
-        selects: Some(Selection::Process(n_clients)),
-        has_instant: false,
+        selection: Some(Selection::Process(client_count)),
+        is_timed: false,
     }
 }
 
-fn fault(app: &App, at: Instant, word: &str, label: String, mut value: Value) -> Addition {
-    let n_faults = app.scenario().faults.len();
+fn fault(app: &App, at: Instant, test_id: &str, label: String, mut value: Value) -> Addition {
+    let fault_count = app.scenario().faults.len();
     value["at"] = at.to_string().into();
-    let path = Path::default().key("faults").item(n_faults);
+    let path = Path::default().key("faults").item(fault_count);
     Addition {
-        word: word.to_owned(),
+        test_id: test_id.to_owned(),
         label,
         edit: Edit::Value(path, ValueEdit::Insert(value)),
-        selects: Some(Selection::Fault(n_faults)),
-        has_instant: true,
+        selection: Some(Selection::Fault(fault_count)),
+        is_timed: true,
     }
 }
 
-/// What can happen between the first leader and the selected replica, or any other if the leader is
-/// selected: their link is cut, or the leader hands over.
-fn among_replicas(app: &App, at: Instant, selected: ProcessId) -> Vec<Addition> {
+/// Returns a partition and a leader transfer between the initial leader and the selected follower,
+/// or each follower if none is selected.
+fn replica_faults(app: &App, at: Instant, selected: ProcessId) -> Vec<Addition> {
     let run_info = &app.shown().plan().run_info;
     let group = app.scenario().group.as_ref();
-    let Some((group, leader)) = group.and_then(|it| Some((it, it.start.leader.as_deref()?))) else {
+    let Some((group, leader)) =
+        group.and_then(|group| Some((group, group.start.leader.as_deref()?)))
+    else {
         return Vec::new();
     };
-    let followers: Vec<_> = run_info.nodes().filter(|it| run_info.name(*it) != leader).collect();
+    let followers: Vec<_> =
+        run_info.nodes().filter(|node| run_info.name(*node) != leader).collect();
     let is_follower = followers.contains(&selected);
-    let others = followers.iter().filter(|it| !is_follower || **it == selected);
-    let others = others.map(|it| run_info.name(*it));
-    let both = others.flat_map(|other| {
+    let others = followers.iter().filter(|node| !is_follower || **node == selected);
+    let others = others.map(|node| run_info.name(*node));
+    let pairs = others.flat_map(|other| {
         let cut = json!({ "partition": { "between": [leader, other] }, "for": "1s" });
-        let label = format!("Link between {leader} and {other} is cut");
-        // A leader hands over only once.
-        let place = group.transfers.iter().position(|it| it.from == leader);
+        let label = format!("Partition between {leader} and {other}");
+        // A leader can have only one transfer, so a new one replaces it.
+        let index = group.transfers.iter().position(|transfer| transfer.from == leader);
         let path = Path::default().key("group").key("transfers");
         let transfer = json!({ "at": at.to_string(), "from": leader, "to": other });
-        let selects = Some(Selection::Transfer(place.unwrap_or(group.transfers.len())));
-        let edit = match place {
-            Some(place) => Edit::Value(path.item(place), ValueEdit::Put(transfer)),
+        let selection = Some(Selection::Transfer(index.unwrap_or(group.transfers.len())));
+        let edit = match index {
+            Some(index) => Edit::Value(path.item(index), ValueEdit::Put(transfer)),
             None => Edit::Value(path.item(group.transfers.len()), ValueEdit::Insert(transfer)),
         };
         let transfer = Addition {
-            word: format!("transfer {other}"),
-            label: match place {
-                Some(_) => format!("{leader} hands over to {other} instead"),
-                None => format!("{leader} hands over to {other}"),
+            test_id: format!("transfer {other}"),
+            label: match index {
+                Some(_) => format!("Leader transfer to {other} instead"),
+                None => format!("Leader transfer to {other}"),
             },
             edit,
-            selects,
-            has_instant: true,
+            selection,
+            is_timed: true,
         };
         [fault(app, at, &format!("link {other}"), label, cut), transfer]
     });
-    both.collect()
+    pairs.collect()
 }
 
 #[cfg(test)]
@@ -139,29 +147,33 @@ mod tests {
     use leaseline::scenario::gallery;
 
     #[test]
-    fn whatever_can_be_added_fits_into_every_scenario_of_the_gallery() {
+    fn every_addition_is_valid_in_every_gallery_scenario() {
         for entry in gallery() {
             let app = page(entry.name);
-            for one in additions(&app, Instant::from_micros(500_000)) {
+            for addition in additions(&app, Instant::from_micros(500_000)) {
                 let mut changed = app.clone();
-                changed.apply(Command::Edit(one.edit));
-                let said = changed.panels.notice.as_ref();
-                assert_eq!(said, None, "{}: {}", entry.name, one.label);
-                assert!(changed.scenario() != app.scenario(), "{}: {}", entry.name, one.label);
+                changed.apply(Command::Edit(addition.edit));
+                let notice = changed.panels.notice.as_ref();
+                assert_eq!(notice, None, "{}: {}", entry.name, addition.label);
+                assert!(changed.scenario() != app.scenario(), "{}: {}", entry.name, addition.label);
             }
         }
     }
 
     #[test]
-    fn a_leaders_links_are_cut_and_it_hands_over() {
-        let words = |app: &App| -> Vec<String> {
-            let all = additions(app, Instant::from_micros(500_000));
-            all.into_iter().map(|it| it.word).filter(|it| it.contains(['B', 'C'])).collect()
+    fn offers_partitions_and_transfers_for_the_leader() {
+        let ids = |app: &App| -> Vec<String> {
+            let options = additions(app, Instant::from_micros(500_000));
+            options
+                .into_iter()
+                .map(|addition| addition.test_id)
+                .filter(|addition| addition.contains(['B', 'C']))
+                .collect()
         };
         let mut app = page("leader-paused");
-        let of_leader = ["pause B", "pause C", "link B", "transfer B", "link C", "transfer C"];
-        assert_eq!(words(&app), of_leader, "the pause of A is selected");
+        let for_leader = ["pause B", "pause C", "link B", "transfer B", "link C", "transfer C"];
+        assert_eq!(ids(&app), for_leader, "A's pause is selected");
         app.apply(Command::Select(Some(Selection::Process(app.scenario().clients.len() + 2))));
-        assert_eq!(words(&app), ["pause B", "pause C", "link C", "transfer C"]);
+        assert_eq!(ids(&app), ["pause B", "pause C", "link C", "transfer C"]);
     }
 }

@@ -1,40 +1,46 @@
-//! The usual advice on leases, answered for the scenario on display.
+//! Checks the current scenario against best practices for leases.
 
 use crate::app::describe;
-use crate::app::run::Shown;
+use crate::app::run::ShownScenario;
 use leaseline::client::OpKind;
-use leaseline::id::{ProcessId, RecordNo};
-use leaseline::protocol::{ClockKind, InFlight, LearnsOfLoss, LeaseSettings, OnLoss, Outcome};
+use leaseline::id::{ProcessId, RecordId};
+use leaseline::protocol::{ClockKind, InFlight, LeaseSettings, LossDetection, OnLoss, Outcome};
 use leaseline::resource::Check;
 use leaseline::time::{Duration, Instant};
 use leaseline::trace::Role;
 use leaseline::trace::history::{Operation, PauseSpan};
 
-/// A piece of advice, whether the scenario follows it, and what shows that.
+/// A best practice and the scenario's result for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Advice {
-    /// What to do.
+    /// The recommendation.
     pub advice: &'static str,
-    /// Whether the scenario does it.
+    /// Whether the scenario follows it.
     pub followed: bool,
-    /// What shows it.
-    pub why: String,
-    /// The event that shows it, if the run has one.
-    pub event: Option<(Instant, RecordNo)>,
+    /// An explanation of the result.
+    pub evidence: String,
+    /// The event that illustrates the result, if any.
+    pub event: Option<(Instant, RecordId)>,
 }
 
-impl Shown {
-    /// The five pieces of advice, in the order in which they help.
+impl ShownScenario {
+    /// Evaluates the five best practices, most effective first.
     pub(crate) fn checklist(&self) -> Vec<Advice> {
-        vec![self.fenced(), self.long_ttl(), self.stops_in_time(), self.cancels(), self.relies_on()]
+        vec![
+            self.fenced(),
+            self.long_ttl(),
+            self.stops_in_time(),
+            self.cancels(),
+            self.relies_on_fence(),
+        ]
     }
 
     fn leases(&self) -> impl Iterator<Item = &LeaseSettings> {
         self.plan().clients.iter().map(|client| &client.lease)
     }
 
-    /// The first write that was accepted though its sender's lease was over.
-    fn late(&self) -> Option<&Operation> {
+    /// Returns the first write that was accepted after its sender's lease had ended.
+    fn first_late_write(&self) -> Option<&Operation> {
         let mut writes = self.run().report.history.writes.iter();
         writes.find(|write| write.late && write.outcome == Outcome::Accepted)
     }
@@ -42,43 +48,48 @@ impl Shown {
     fn write(&self, write: &Operation) -> String {
         let run_info = &self.plan().run_info;
         let (resource, client) = (run_info.name(write.resource), run_info.name(write.client));
-        let did = match write.outcome {
+        let verb = match write.outcome {
             Outcome::Accepted => "accepted",
-            Outcome::Rejected => "refused",
-            Outcome::Deduplicated => "recognized",
+            Outcome::Rejected => "rejected",
+            Outcome::Deduplicated => "deduplicated",
         };
         let at = self.plan().run_info.time.instant(write.decided);
-        describe::capitalized(&format!("{resource} {did} {client}'s write at {at}"))
+        describe::capitalized(&format!("{resource} {verb} {client}'s write at {at}"))
     }
 
     fn fenced(&self) -> Advice {
         let (run_info, history) = (&self.plan().run_info, &self.run().report.history);
-        // A resource that compares versions refuses outdated writes, too.
-        let refuses = |it| run_info.compares_tokens(it) || run_info.has_check(it, Check::Version);
-        let open = run_info.resources().find(|it| !refuses(*it) && !self.knows_repetitions(*it));
-        let refused = history.writes.iter().find(|write| write.outcome == Outcome::Rejected);
-        let shows = if open.is_some() { self.late() } else { refused };
-        let why = match open {
-            Some(open) => {
-                let name = describe::capitalized(run_info.name(open));
+        // A version check also rejects stale writes.
+        let rejects_stale = |resource| {
+            run_info.compares_tokens(resource) || run_info.has_check(resource, Check::Version)
+        };
+        let unprotected = run_info
+            .resources()
+            .find(|resource| !rejects_stale(*resource) && !self.deduplicates(*resource));
+        let rejected = history.writes.iter().find(|write| write.outcome == Outcome::Rejected);
+        let example = if unprotected.is_some() { self.first_late_write() } else { rejected };
+        let evidence = match unprotected {
+            Some(unprotected) => {
+                let name = describe::capitalized(run_info.name(unprotected));
                 format!("{name} does not compare tokens")
             }
-            None if run_info.resources().all(refuses) => {
-                "Each resource refuses what is outdated".to_owned()
+            None if run_info.resources().all(rejects_stale) => {
+                "Every resource rejects stale writes".to_owned()
             }
-            None => "What cannot compare tokens recognizes repetitions by their key".to_owned(),
+            None => "Resources that cannot check tokens deduplicate writes by key".to_owned(),
         };
-        let why = shows.map_or(why.clone(), |write| format!("{why}. {}", self.write(write)));
+        let evidence =
+            example.map_or(evidence.clone(), |write| format!("{evidence}. {}", self.write(write)));
         Advice {
             advice: "Fence every write",
-            followed: open.is_none(),
-            why,
-            event: shows.map(|write| (write.decided, write.record)),
+            followed: unprotected.is_none(),
+            evidence,
+            event: example.map(|write| (write.decided, write.record)),
         }
     }
 
-    /// Whether a resource recognizes repetitions, and everything that is written to it has a key.
-    fn knows_repetitions(&self, resource: ProcessId) -> bool {
+    /// Returns `true` if the resource checks idempotency keys and every write to it has one.
+    fn deduplicates(&self, resource: ProcessId) -> bool {
         let (clients, role) = (&self.plan().clients, self.plan().run_info.role(resource));
         let mut writes =
             clients.iter().flat_map(|client| &client.program).filter_map(|op| match &op.kind {
@@ -91,12 +102,12 @@ impl Shown {
 
     fn long_ttl(&self) -> Advice {
         let history = &self.run().report.history;
-        let lasts = |pause: &PauseSpan| pause.ends.since(pause.range.from);
-        let longest = history.pauses.iter().max_by_key(|pause| lasts(pause));
-        let renews = self.leases().filter_map(|lease| lease.renew_every).max();
-        let ttl = self.ttl().length();
-        let lasts = longest.map(lasts);
-        let (followed, why) = match (ttl, renews, lasts) {
+        let pause_duration = |pause: &PauseSpan| pause.ends.since(pause.range.from);
+        let longest = history.pauses.iter().max_by_key(|pause| pause_duration(pause));
+        let renew_interval = self.leases().filter_map(|lease| lease.renew_every).max();
+        let ttl = self.ttl().duration();
+        let pause_duration = longest.map(pause_duration);
+        let (followed, evidence) = match (ttl, renew_interval, pause_duration) {
             (None, ..) => (false, "Leases never expire".to_owned()),
             (Some(ttl), _, Some(pause)) if pause >= ttl => {
                 let (ttl, pause) = (describe::duration(ttl), describe::duration(pause));
@@ -107,45 +118,44 @@ impl Shown {
                     ),
                 )
             }
-            (Some(ttl), Some(renews), _) => {
+            (Some(ttl), Some(renew_interval), _) => {
                 let text = format!(
                     "The TTL is {}, renewed every {}",
                     describe::duration(ttl),
-                    describe::duration(renews)
+                    describe::duration(renew_interval)
                 );
-                (renews.times(2) < ttl, text)
+                (renew_interval.times(2) < ttl, text)
             }
             (Some(ttl), None, _) => {
-                (false, format!("The TTL is {}, and nobody renews", describe::duration(ttl)))
+                (false, format!("The TTL is {}, and no client renews", describe::duration(ttl)))
             }
         };
-        let event = longest.filter(|_| !followed).map(|pause| (pause.range.from, pause.began));
+        let event =
+            longest.filter(|_| !followed).map(|pause| (pause.range.from, pause.start_record));
         Advice {
-            advice: "Choose a TTL well above the renewal interval and the usual pauses",
+            advice: "Choose a TTL well above the renewal interval and typical pauses",
             followed,
-            why,
+            evidence,
             event,
         }
     }
 
     fn stops_in_time(&self) -> Advice {
         let stops = |lease: &LeaseSettings| {
-            lease.loss.detection >= LearnsOfLoss::Deadline
+            lease.loss.detection >= LossDetection::Deadline
                 && lease.deadline.safety_margin > Duration::ZERO
                 && lease.deadline.clock == ClockKind::Monotonic
         };
         let followed = self.leases().all(stops);
-        let why = match (followed, self.late()) {
+        let evidence = match (followed, self.first_late_write()) {
             (_, Some(write)) => {
                 format!("{}, after its sender's lease had ended", self.write(write))
             }
-            (true, None) => {
-                "Each client stops by its monotonic clock, with a safety margin".to_owned()
-            }
-            (false, None) => "A client may write until its lease ends, or longer".to_owned(),
+            (true, None) => "Every client uses a monotonic clock and a safety margin".to_owned(),
+            (false, None) => "A client may keep writing up to or past expiry".to_owned(),
         };
-        let event = self.late().map(|write| (write.decided, write.record));
-        Advice { advice: "Stop work before the lease expires", followed, why, event }
+        let event = self.first_late_write().map(|write| (write.decided, write.record));
+        Advice { advice: "Stop work before the lease expires", followed, evidence, event }
     }
 
     fn cancels(&self) -> Advice {
@@ -153,35 +163,35 @@ impl Shown {
             lease.loss.action != OnLoss::Ignore && lease.loss.in_flight == InFlight::Cancel
         };
         let followed = self.leases().all(cancels);
-        let why = if followed {
-            "Each client cancels what it has begun"
+        let evidence = if followed {
+            "Every client cancels its in-flight work"
         } else {
-            "A client finishes what it has begun"
+            "A client finishes its in-flight work"
         };
         Advice {
             advice: "When the lease is lost, cancel the work",
             followed,
-            why: why.to_owned(),
+            evidence: evidence.to_owned(),
             event: None,
         }
     }
 
-    fn relies_on(&self) -> Advice {
+    fn relies_on_fence(&self) -> Advice {
         let report = &self.run().report;
-        let both = report.overlaps.first().map(|both| both.range);
+        let overlap = report.overlaps.first().map(|overlap| overlap.range);
         let fenced = self.fenced().followed;
-        let why = match (fenced, both) {
-            (true, Some(both)) => format!(
-                "Two clients believed for {}, and that was harmless",
-                describe::duration(both.length())
+        let evidence = match (fenced, overlap) {
+            (true, Some(overlap)) => format!(
+                "For {}, two clients believed they held the lock, but no harm was done",
+                describe::duration(overlap.duration())
             ),
-            (true, None) => "An outdated or repeated write would change nothing".to_owned(),
-            (false, _) => "Nothing but the lease keeps the data correct".to_owned(),
+            (true, None) => "A stale or duplicate write would have no effect".to_owned(),
+            (false, _) => "Correctness depends on the lease alone".to_owned(),
         };
         Advice {
             advice: "Use the lease for efficiency, and the fence for correctness",
             followed: fenced,
-            why,
+            evidence,
             event: None,
         }
     }
@@ -189,19 +199,19 @@ impl Shown {
 
 #[cfg(test)]
 mod tests {
-    use crate::app::{Address, App};
+    use crate::app::{App, Route};
 
     fn followed(scenario: &str, variant: Option<&str>) -> Vec<bool> {
-        let app = App::new(&Address {
+        let app = App::new(&Route {
             scenario: Some(scenario.to_owned()),
             variant: variant.map(str::to_owned),
-            ..Address::default()
+            ..Route::default()
         });
-        app.shown().checklist().iter().map(|it| it.followed).collect()
+        app.shown().checklist().iter().map(|advice| advice.followed).collect()
     }
 
     #[test]
-    fn each_piece_of_advice_is_followed_where_the_scenario_does_it() {
+    fn reports_which_advice_a_scenario_follows() {
         assert_eq!(followed("paused-holder", None), [true, false, false, false, true]);
         assert_eq!(
             followed("paused-holder", Some("fencing off")),

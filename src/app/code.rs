@@ -1,5 +1,5 @@
-//! The lock service, a client and a resource in a few lines of code, with the line that is being
-//! executed at an instant and the values in it.
+//! Pseudocode for the lock service, a client and the resources. The lines that execute at the
+//! playhead are annotated with their values.
 
 use crate::app::describe;
 use crate::app::run::Run;
@@ -10,17 +10,17 @@ use leaseline::protocol::{MessageName, Note, Outcome, Reason, RenewedBy, Request
 use leaseline::resource::Check;
 use leaseline::time::Instant;
 use leaseline::trace::history::Operation;
-use leaseline::trace::{Record, Role, What};
+use leaseline::trace::{Record, RecordKind, Role};
 
-/// So many lines of a client's program are shown at most.
-const MOST: usize = 14;
+/// The maximum number of lines shown from a client's program.
+const MAX_PROGRAM_LINES: usize = 14;
 
-/// One process in code.
+/// The pseudocode of one process.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Code {
-    /// Whose code.
+    /// The heading, which names the process.
     pub title: String,
-    /// Its lines.
+    /// The lines of code.
     pub lines: Vec<Line>,
 }
 
@@ -29,20 +29,23 @@ pub(crate) struct Code {
 pub(crate) struct Line {
     /// The code.
     pub text: String,
-    /// The values in it, where it is being executed.
+    /// The current values, if the line is executing.
     pub values: Option<String>,
 }
 
-/// The code of the lock service, of the client that acts, and of each resource.
+/// Returns the code of the lock service, the most recently active client and each resource.
 pub(crate) fn code(run: &Run, at: Instant) -> Vec<Code> {
     let run_info = &run.plan.run_info;
     let events = run.events();
-    let now = events.passed(at).checked_sub(1).map(|place| &events.steps[place]);
+    let now = events.steps_until(at).checked_sub(1).map(|index| &events.steps[index]);
     let last = events.rows[..now.map_or(0, |step| step.rows.end)].iter().rev();
     let mut acting = last.map(|row| row.process);
-    let acting = acting.find(|it| run_info.role(*it) == Role::Client).unwrap_or(ProcessId(0));
+    let acting =
+        acting.find(|process| run_info.role(*process) == Role::Client).unwrap_or(ProcessId(0));
     let mut list = vec![service(run, at), client(run, acting, at)];
-    list.extend(run_info.resources().map(|it| resource(run, it, at, now.map(|step| step.at))));
+    list.extend(
+        run_info.resources().map(|process| resource(run, process, at, now.map(|step| step.at))),
+    );
     list
 }
 
@@ -50,15 +53,15 @@ fn lines(texts: &[&str]) -> Vec<Line> {
     texts.iter().map(|text| Line { text: (*text).to_owned(), values: None }).collect()
 }
 
-/// The lock service's own pseudo-code, with the values of what it does now.
 fn service(run: &Run, at: Instant) -> Code {
     let run_info = &run.plan.run_info;
     let system = run.plan.coordinator.lock().map(|service| service.system).unwrap_or_default();
     let mut values: Vec<(CodeValue, String)> = Vec::new();
     let mut renews = false;
-    let own = now(run, at).filter(|it| run_info.role(it.process) == Role::Service);
-    for record in own {
-        let What::Note { note, refers_to } = record.what else { continue };
+    let records =
+        current_records(run, at).filter(|record| run_info.role(record.process) == Role::Service);
+    for record in records {
+        let RecordKind::Note { note, refers_to } = record.kind else { continue };
         let expires = refers_to.map(|at| {
             (CodeValue::Expires, format!("expires {}", run.plan.run_info.time.instant(at)))
         });
@@ -73,27 +76,27 @@ fn service(run: &Run, at: Instant) -> Code {
                 renews = true;
                 values.extend(expires);
             }
-            Note::Refused { client, request: RequestKind::Renew, .. } => {
+            Note::Denied { client, request: RequestKind::Renew, .. } => {
                 renews = true;
-                let asks = format!("asked by {}", run_info.name(client));
-                values.push((CodeValue::RenewalRefused, asks));
+                let requester = format!("requested by {}", run_info.name(client));
+                values.push((CodeValue::RenewalDenied, requester));
             }
-            Note::Refused { request: RequestKind::Acquire, .. } => {
+            Note::Denied { request: RequestKind::Acquire, .. } => {
                 values.extend(held_by(run, at).map(|held| (CodeValue::HeldBy, held)));
             }
             _ => {}
         }
     }
-    let lit = |code: &[CodeLine], is_lit: bool| -> Vec<Line> {
-        let line = |&CodeLine(text, shows): &CodeLine| {
-            let value = values.iter().find(|(value, _)| is_lit && Some(*value) == shows);
+    let annotate = |code: &[CodeLine], is_active: bool| -> Vec<Line> {
+        let line = |&CodeLine(text, annotation): &CodeLine| {
+            let value = values.iter().find(|(value, _)| is_active && Some(*value) == annotation);
             Line { text: text.to_owned(), values: value.map(|(_, text)| text.clone()) }
         };
         code.iter().map(line).collect()
     };
-    let mut lines = lit(system.acquire_code, !renews);
+    let mut lines = annotate(system.acquire_code, !renews);
     if run.plan.clients.iter().any(|client| client.lease.renew_every.is_some()) {
-        lines.extend(lit(system.renew_code, renews));
+        lines.extend(annotate(system.renew_code, renews));
     }
     Code { title: describe::service_heading(&run.plan.run_info), lines }
 }
@@ -101,60 +104,60 @@ fn service(run: &Run, at: Instant) -> Code {
 fn held_by(run: &Run, at: Instant) -> Option<String> {
     let holding = run.report.history.holder_at(at)?;
     let until = run.report.history.service_at(at).expires.map_or_else(
-        || "for ever".to_owned(),
+        || "forever".to_owned(),
         |expires| format!("until {}", run.plan.run_info.time.instant(expires)),
     );
     Some(format!("held by {} {until}", run.plan.run_info.name(holding.client)))
 }
 
-/// The records of the last instant at or before `at` at which something is told.
-fn now(run: &Run, at: Instant) -> impl Iterator<Item = &Record> {
+/// Returns the records of the latest event at or before `at`.
+fn current_records(run: &Run, at: Instant) -> impl Iterator<Item = &Record> {
     let events = run.events();
-    let step = events.passed(at).checked_sub(1).map(|place| events.steps[place].at);
+    let step = events.steps_until(at).checked_sub(1).map(|index| events.steps[index].at);
     let records = &run.trace.records;
     let from = records.partition_point(|record| Some(record.at) < step);
     records[from..].iter().take_while(move |record| Some(record.at) == step)
 }
 
-/// A client's program, step by step, around the step it is at.
+/// Returns the part of a client's program around its current step.
 fn client(run: &Run, client: ProcessId, at: Instant) -> Code {
     let title = describe::heading(&run.plan.run_info, client);
     let Some(settings) = run.plan.clients.get(client.index()) else {
         return Code { title, lines: Vec::new() };
     };
     let history = &run.report.history;
-    let begun = history.clients[client.index()].steps.iter().take_while(|step| step.at <= at);
-    let step = begun.last().map(|begun| begun.step.index());
+    let started = history.clients[client.index()].steps.iter().take_while(|step| step.at <= at);
+    let step = started.last().map(|started| started.step.index());
     let activity = history.activity_at(client, at);
-    let doing = describe::activity(&run.plan.run_info, client, activity);
-    let first = step.unwrap_or(0).saturating_sub(MOST / 2);
-    let all = settings.program.iter().enumerate().skip(first).take(MOST);
+    let status = describe::activity(&run.plan.run_info, client, activity);
+    let first = step.unwrap_or(0).saturating_sub(MAX_PROGRAM_LINES / 2);
+    let all = settings.program.iter().enumerate().skip(first).take(MAX_PROGRAM_LINES);
     let lines = all.map(|(n, op)| Line {
         text: statement(run, op),
-        values: (step == Some(n)).then(|| doing.clone()),
+        values: (step == Some(n)).then(|| status.clone()),
     });
     let mut lines: Vec<Line> = lines.collect();
     lines.extend(keep_alive(run, client, at));
     Code { title, lines }
 }
 
-/// What keeps a client's lease alive, if anything does.
+/// Returns the line that renews the client's lease, if it renews at all.
 fn keep_alive(run: &Run, client: ProcessId, at: Instant) -> Option<Line> {
     let lease = &run.plan.clients.get(client.index())?.lease;
-    let every = describe::duration(lease.renew_every?);
+    let interval = describe::duration(lease.renew_every?);
     let text = match lease.renewal.sender {
         RenewedBy::Thread => {
-            format!("spawn(|| loop {{ sleep({every}); lock.renew(lease) }});")
+            format!("spawn(|| loop {{ sleep({interval}); lock.renew(lease) }});")
         }
-        RenewedBy::Worker => format!("// between steps, every {every}: lock.renew(lease);"),
+        RenewedBy::Worker => format!("// between steps, every {interval}: lock.renew(lease);"),
     };
-    let mut own = now(run, at).filter(|record| record.process == client);
-    let values = own.find_map(|record| match record.what {
-        What::Sent { label, .. } => {
+    let mut records = current_records(run, at).filter(|record| record.process == client);
+    let values = records.find_map(|record| match record.kind {
+        RecordKind::Sent { label, .. } => {
             let name = MessageName::from_label(label);
-            (name.kind == RequestKind::Renew && !name.reply).then_some("it asks")
+            (name.kind == RequestKind::Renew && !name.reply).then_some("renewing")
         }
-        What::Note { note: Note::RenewalHeard { .. }, .. } => Some("renewed"),
+        RecordKind::Note { note: Note::RenewalConfirmed { .. }, .. } => Some("renewed"),
         _ => None,
     });
     Some(Line { text, values: values.map(str::to_owned) })
@@ -162,16 +165,16 @@ fn keep_alive(run: &Run, client: ProcessId, at: Instant) -> Option<Line> {
 
 fn statement(run: &Run, op: &Op) -> String {
     let run_info = &run.plan.run_info;
-    let resource = |it| run_info.name(run_info.resource(it)).to_owned();
+    let resource = |id| run_info.name(run_info.resource(id)).to_owned();
     match &op.kind {
         OpKind::Acquire { .. } => "let lease = lock.acquire();".to_owned(),
         OpKind::TryAcquire { .. } => "let lease = lock.try_acquire()?;".to_owned(),
-        OpKind::Work(length) => format!("work({});", describe::duration(*length)),
-        OpKind::Wait(length) => format!("sleep({});", describe::duration(*length)),
+        OpKind::Work(duration) => format!("work({});", describe::duration(*duration)),
+        OpKind::Wait(duration) => format!("sleep({});", describe::duration(*duration)),
         OpKind::WaitUntil(at) => format!("sleep_until({});", run.plan.run_info.time.instant(*at)),
         OpKind::CheckLocal { .. } => "if my_clock() > lease.deadline { stop }".to_owned(),
         OpKind::CheckService { .. } => "if !lock.still_holds(lease) { stop }".to_owned(),
-        OpKind::Read { own_copy: true, .. } => "let data = my_copy();".to_owned(),
+        OpKind::Read { cached: true, .. } => "let data = my_copy();".to_owned(),
         OpKind::Read { from, .. } => format!("let data = {}.read();", resource(*from)),
         OpKind::Write(write) => {
             let token = match write.token {
@@ -182,7 +185,8 @@ fn statement(run: &Run, op: &Op) -> String {
             let key =
                 write.key.map_or(String::new(), |key| format!(", key: {:?}", run_info.key(key)));
             let compares = run.plan.resources.get(write.to.index());
-            let compares = compares.is_some_and(|it| it.checks.has(Check::Version));
+            let compares =
+                compares.is_some_and(|settings| settings.checks.contains(Check::Version));
             let version = if compares { ", data.version" } else { "" };
             let (to, value) = (resource(write.to), run_info.value(write.value));
             format!("{to}.write({value:?}{token}{version}{key});")
@@ -190,45 +194,47 @@ fn statement(run: &Run, op: &Op) -> String {
         OpKind::FenceOut { client, .. } => format!("fence_out({});", run_info.name(*client)),
         OpKind::Release => "lock.release(lease);".to_owned(),
         OpKind::Exit => "exit();".to_owned(),
-        OpKind::RoundsBegin { .. } => "// rounds begin".to_owned(),
-        OpKind::RoundDue { .. } => "// the next round".to_owned(),
+        OpKind::RepeatStart { .. } => "// start of loop".to_owned(),
+        OpKind::RoundDue { .. } => "// next iteration".to_owned(),
     }
 }
 
 fn resource(run: &Run, process: ProcessId, at: Instant, now: Option<Instant>) -> Code {
     let run_info = &run.plan.run_info;
-    let place = process.index() - run_info.n_clients - run_info.n_nodes;
-    let checks = run.plan.resources.get(place).map_or(&[][..], |it| it.checks.as_slice());
-    let (refuses, remembers): (Vec<&str>, Vec<&str>) =
-        checks.iter().map(|it| check_lines(*it)).unzip();
+    let index = process.index() - run_info.client_count - run_info.node_count;
+    let checks =
+        run.plan.resources.get(index).map_or(&[][..], |settings| settings.checks.as_slice());
+    let (guards, updates): (Vec<&str>, Vec<&str>) =
+        checks.iter().map(|check| check_lines(*check)).unzip();
     let mut texts = vec!["fn write(request) {"];
-    texts.extend(refuses.into_iter().chain(remembers).filter(|text| !text.is_empty()));
+    texts.extend(guards.into_iter().chain(updates).filter(|text| !text.is_empty()));
     texts.extend(["    data.push(request.value); return Accepted", "}"]);
     let mut lines = lines(&texts);
     let history = &run.report.history;
-    let decided = history.last_operation_at(process, at).filter(|it| Some(it.decided) == now);
+    let decided =
+        history.last_operation_at(process, at).filter(|operation| Some(operation.decided) == now);
     if let Some(decision) = decided {
         let highest = history.fence_at(process, at).map(|fence| fence.highest);
-        let refused = decision.outcome != Outcome::Accepted;
-        let accepts = lines.len() - 2;
-        let decisive = checks.iter().filter(|check| !check.is_nothing());
-        let refused_at = decisive.clone().position(|check| refuses_for(*check, decision));
-        let line = refused_at.filter(|_| refused).map_or(accepts, |place| place + 1);
+        let rejected = decision.outcome != Outcome::Accepted;
+        let accept_line = lines.len() - 2;
+        let decisive = checks.iter().filter(|check| !check.is_noop());
+        let failed_check = decisive.clone().position(|check| is_rejected_by(*check, decision));
+        let line = failed_check.filter(|_| rejected).map_or(accept_line, |index| index + 1);
         let fenced = checks.iter().any(|check| check.is_fence());
         let values = match (fenced, decision.token, highest) {
-            (true, Some(token), Some(highest)) if refused && token < highest => {
+            (true, Some(token), Some(highest)) if rejected && token < highest => {
                 format!("{token} < {highest}")
             }
-            (true, Some(token), _) if !refused => format!("token {token} passes"),
+            (true, Some(token), _) if !rejected => format!("token {token} passes"),
             (_, Some(token), _) => format!("token {token}"),
-            _ => decision.outcome.word().to_owned(),
+            _ => decision.outcome.keyword().to_owned(),
         };
         lines[line].values = Some(values);
     }
     Code { title: describe::heading(run_info, process), lines }
 }
 
-/// The lines of a check: the one that refuses, and the one that remembers what was accepted.
+/// Returns two lines for a check: its guard, and its state update for accepted writes.
 const fn check_lines(check: Check) -> (&'static str, &'static str) {
     match check {
         Check::None | Check::External => ("", ""),
@@ -251,8 +257,8 @@ const fn check_lines(check: Check) -> (&'static str, &'static str) {
     }
 }
 
-/// Whether this check is the one that did not let an operation pass.
-fn refuses_for(check: Check, operation: &Operation) -> bool {
+/// Returns `true` if `check` rejected or deduplicated the operation.
+fn is_rejected_by(check: Check, operation: &Operation) -> bool {
     match operation.reason {
         None => check == Check::IdempotencyKey,
         Some(Reason::VersionChanged) => check == Check::Version,
@@ -264,57 +270,64 @@ fn refuses_for(check: Check, operation: &Operation) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::{Address, App, page};
+    use crate::app::{App, Route, page};
 
-    fn lit(at: u64) -> Vec<(String, String)> {
-        lit_in(&App::new(&Address::default()), Instant::from_micros(at * 1000))
+    fn highlighted(at: u64) -> Vec<(String, String)> {
+        highlighted_in(&App::new(&Route::default()), Instant::from_micros(at * 1000))
     }
 
-    fn lit_in(app: &App, at: Instant) -> Vec<(String, String)> {
+    fn highlighted_in(app: &App, at: Instant) -> Vec<(String, String)> {
         let cards = code(app.shown().run(), at);
         let lines = cards.into_iter().flat_map(|card| card.lines);
         lines.filter_map(|line| Some((line.text.trim().to_owned(), line.values?))).collect()
     }
 
     #[test]
-    fn the_executing_line_of_each_is_lit_with_its_values() {
-        let granted = lit(500);
+    fn highlights_the_current_line_with_its_values() {
+        let granted = highlighted(500);
         assert!(
             granted.contains(&("token += 1; holder = client;".into(), "token 33, holder A".into()))
         );
-        let refused = lit(2000);
-        let held = ("if held && now < expires { return Refused }", "held by A until 10.5\u{a0}s");
-        assert!(refused.contains(&(held.0.into(), held.1.into())), "{refused:?}");
-        let late = lit(15_300);
+        let denied = highlighted(2000);
+        let held = ("if held && now < expires { return Denied }", "held by A until 10.5\u{a0}s");
+        assert!(denied.contains(&(held.0.into(), held.1.into())), "{denied:?}");
+        let late = highlighted(15_300);
         let fence = ("if request.token < highest { return Rejected }", "33 < 34");
         assert!(late.contains(&(fence.0.into(), fence.1.into())), "{late:?}");
         assert!(late.iter().any(|(line, _)| line.starts_with("storage.write(")), "{late:?}");
     }
 
     #[test]
-    fn what_keeps_a_lease_alive_is_shown_where_there_is_such_a_thing() {
+    fn shows_renewal_code_only_if_the_client_renews() {
         let app = page("renew-every-third");
         let mut records = app.shown().run().trace.records.iter();
-        let renewed =
-            |it: &&Record| matches!(it.what, What::Note { note: Note::Renewed { .. }, .. });
-        let at = records.find(renewed).expect("it renews").at;
-        let lines = lit_in(&app, at);
+        let renewed = |record: &&Record| {
+            matches!(record.kind, RecordKind::Note { note: Note::Renewed { .. }, .. })
+        };
+        let at = records.find(renewed).expect("a renewal").at;
+        let lines = highlighted_in(&app, at);
         assert!(lines.iter().any(|(_, values)| values.starts_with("expires ")), "{lines:?}");
-        let none = code(App::new(&Address::default()).shown().run(), at);
-        assert!(none.iter().flat_map(|it| &it.lines).all(|it| !it.text.contains("renew")));
+        let without_renewal = code(App::new(&Route::default()).shown().run(), at);
+        assert!(
+            without_renewal
+                .iter()
+                .flat_map(|item| &item.lines)
+                .all(|item| !item.text.contains("renew"))
+        );
     }
 
     #[test]
-    fn who_writes_sends_the_version_that_storage_compares() {
+    fn write_includes_the_version_if_storage_checks_it() {
         let mut app = page("paused-holder");
         let check = crate::app::Edit::Check { resource: 0, check: Check::Version };
         app.apply(crate::app::Command::Edit(check));
-        let mut lines = code(app.shown().run(), Instant::ZERO).into_iter().flat_map(|it| it.lines);
+        let mut lines =
+            code(app.shown().run(), Instant::ZERO).into_iter().flat_map(|card| card.lines);
         assert!(lines.any(|line| line.text.contains(", lease.token, data.version);")));
     }
 
     #[test]
-    fn before_anything_happens_no_line_is_lit() {
-        assert_eq!(lit(0), []);
+    fn highlights_nothing_before_the_first_event() {
+        assert_eq!(highlighted(0), []);
     }
 }

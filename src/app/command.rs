@@ -1,4 +1,4 @@
-//! Everything that can be done on the page.
+//! The commands that change the application state.
 
 use crate::app::draft::Draft;
 use crate::app::edit::Edit;
@@ -7,35 +7,34 @@ use crate::app::panels::PanelState;
 use crate::app::playback::Speed;
 use crate::app::route::Theme;
 use crate::app::selection::Selection;
-use leaseline::id::RecordNo;
+use leaseline::id::RecordId;
 use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline_draw::view::Folding;
 
-/// A command to the page. Pointer, keys, menus, links and tests all use these.
+/// A state change requested by the pointer, keyboard, a menu, a link or a test.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Command {
-    /// Shows a gallery scenario, by its name.
+    /// Opens a gallery scenario by name.
     SelectScenario(String),
-    /// Shows a variant of the scenario, or the scenario itself.
+    /// Opens a variant, or the base scenario for `None`.
     SelectVariant(Option<String>),
-    /// Shows a scenario given as JSON. If it has errors, opens the text with its errors instead.
+    /// Opens a scenario from JSON. Invalid input opens in the text editor instead.
     Load(String),
-    /// Opens the scenario as a text to edit.
+    /// Opens the text editor.
     OpenText,
     /// Checks the edited text for errors without running it.
     CheckText(String),
-    /// Closes the text.
+    /// Closes the text editor.
     CloseText,
-    /// Shows a new scenario.
+    /// Opens a new scenario.
     New,
-    /// Shows what a link holds.
+    /// Opens the scenario encoded in a link.
     OpenLink(String),
-    /// Shows a draft from the browser's history.
+    /// Opens a draft from the browser's history.
     OpenDraft(Box<Draft>),
-    /// Makes one edit, as one undo step.
+    /// Applies an edit as one undo step.
     Edit(Edit),
-    /// Shows the result of an edit while a gesture lasts. Each preview starts from the scenario
-    /// that the gesture began with.
+    /// Shows the result of an edit during a gesture. Each preview replaces the previous one.
     Preview(Edit),
     /// Like `Preview`, for a pointer drag. Nothing is saved until the drag ends.
     Drag(Edit),
@@ -43,43 +42,43 @@ pub(crate) enum Command {
     Commit,
     /// Ends a gesture and discards its previews.
     Cancel,
-    /// Undoes the newest change.
+    /// Undoes the latest change.
     Undo,
     /// Redoes the change that was undone last.
     Redo,
-    /// Returns to the scenario as its author wrote it.
+    /// Restores the unedited scenario.
     Reset,
-    /// Moves the playhead, as near as the run allows.
+    /// Moves the playhead, clamped to the end of the run.
     SetPlayhead(Instant),
     /// Moves the playhead to the next or previous event.
     StepEvent(Direction),
-    /// The same, and stops at each of the refused requests that are drawn as one bracket, too.
+    /// Like `StepEvent`, but also stops at requests that are folded into a bracket.
     StepThrough(Direction),
-    /// Starts or stops playing.
+    /// Starts or stops playback.
     Play(bool),
-    /// Advances the playhead while playing, by the real time that has passed.
+    /// Advances playback by the elapsed wall-clock time.
     Tick(Duration),
-    /// Sets the speed of playing.
+    /// Sets the playback speed.
     SetSpeed(Speed),
-    /// Selects a part of the scenario, or nothing.
+    /// Sets or clears the selection.
     Select(Option<Selection>),
-    /// Highlights a record with its causes and effects, or none.
-    PointAt(Option<RecordNo>),
-    /// Sets the time range that is drawn; none: the whole run.
+    /// Highlights a record with its causes and effects, or clears the highlight.
+    Highlight(Option<RecordId>),
+    /// Sets the visible time range. `None` shows the whole run.
     SetWindow(Option<TimeRange>),
     /// Zooms in (above 1) or out around the playhead.
     Zoom(f64),
-    /// Moves the drawn time range by this multiple of its length; negative: to the left.
+    /// Shifts the visible range by a fraction of its length. Negative values pan left.
     Pan(f64),
-    /// Shortens long stretches in which nothing happens, or draws them at full length.
+    /// Sets whether long idle periods are shortened.
     CollapseGaps(bool),
-    /// Sets which requests in a row are drawn as one bracket.
+    /// Sets which repeated requests are drawn as one bracket.
     Fold(Folding),
     /// Sets which panels are open.
     SetPanels(PanelState),
-    /// Sets the colors.
+    /// Sets the color theme.
     SetTheme(Theme),
-    /// Goes on in a lesson, or opens or leaves one.
+    /// Opens, navigates or leaves a lesson.
     Lesson(LessonCommand),
     /// Shows a notice.
     ShowNotice(String),
@@ -87,11 +86,11 @@ pub(crate) enum Command {
     DismissNotice,
 }
 
-/// Which way to step.
+/// The direction of a playhead step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Direction {
-    /// Towards the beginning.
+    /// Toward the start.
     Back,
-    /// Towards the end.
+    /// Toward the end.
     Forward,
 }

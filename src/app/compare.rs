@@ -1,4 +1,4 @@
-//! The run that the one on display is compared with.
+//! Compares the current run with another one.
 
 use crate::app::document::OpenDocument;
 use crate::app::panels::Compare;
@@ -9,125 +9,130 @@ use leaseline::trace::describe::capitalized;
 use leaseline::trace::history::Operation;
 use leaseline_draw::Shared;
 
-/// Another run, drawn below the one on display and in outlines inside it.
+/// A second run, drawn below the current one and overlaid on it in outline.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Compared {
-    /// What it is.
+pub(crate) struct ComparedRun {
+    /// The heading.
     pub title: String,
     /// The run.
     pub run: Shared<Run>,
 }
 
 impl OpenDocument {
-    /// What the run on display can be compared with, with the menu's words for it.
+    /// Returns the available comparisons with their menu labels.
     pub(crate) fn comparisons(&self) -> Vec<(Compare, String)> {
         let version = self.version();
-        let mut all = vec![(Compare::Nothing, "nothing".to_owned())];
+        let mut options = vec![(Compare::Nothing, "nothing".to_owned())];
         if let Some(on) = self.shown().fencing() {
             let other = if on { "off" } else { "on" };
-            all.push((Compare::Fencing, format!("the same with fencing {other}")));
+            options.push((Compare::Fencing, format!("this run with fencing {other}")));
         }
         if self.history().can_undo() {
-            all.push((Compare::Before, "what was shown before".to_owned()));
+            options.push((Compare::Previous, "the previous run".to_owned()));
         }
-        let variants = version.source.document.variants.iter().map(|it| {
-            (Some(it.name.clone()), format!("variant: {}", it.title.as_ref().unwrap_or(&it.name)))
+        let variants = version.source.document.variants.iter().map(|variant| {
+            (
+                Some(variant.name.clone()),
+                format!("variant: {}", variant.title.as_ref().unwrap_or(&variant.name)),
+            )
         });
-        for (name, label) in [(None, "as written".to_owned())].into_iter().chain(variants) {
+        for (name, label) in [(None, "the base scenario".to_owned())].into_iter().chain(variants) {
             match (name == version.variant, version.edited) {
                 (true, false) => {}
-                (true, true) => all.push((Compare::Variant(name), "the original".to_owned())),
-                (false, _) => all.push((Compare::Variant(name), label)),
+                (true, true) => options.push((Compare::Variant(name), "the original".to_owned())),
+                (false, _) => options.push((Compare::Variant(name), label)),
             }
         }
-        all
+        options
     }
 
-    /// The run to draw below.
-    pub(crate) fn compared(&self, compare: &Compare) -> Option<Compared> {
-        let (_, title) = self.comparisons().into_iter().find(|(it, _)| it == compare)?;
+    /// Returns the run to compare with, if that comparison is available.
+    pub(crate) fn compared(&self, compare: &Compare) -> Option<ComparedRun> {
+        let (_, title) = self.comparisons().into_iter().find(|(option, _)| option == compare)?;
         let scenario = match compare {
             Compare::Nothing => return None,
             Compare::Fencing => {
-                let run = self.shown().what_if()?.clone();
-                return Some(Compared { title: capitalized(&title), run });
+                let run = self.shown().toggled_fencing_run()?.clone();
+                return Some(ComparedRun { title: capitalized(&title), run });
             }
-            Compare::Before => self.history().before()?.scenario.clone(),
+            Compare::Previous => self.history().previous()?.scenario.clone(),
             Compare::Variant(name) => {
-                Version::of(self.version().source.clone(), name.clone()).ok()?.scenario
+                Version::new(self.version().source.clone(), name.clone()).ok()?.scenario
             }
         };
-        Some(Compared { title: capitalized(&title), run: Shared::new(Run::of(&scenario).ok()?) })
+        Some(ComparedRun {
+            title: capitalized(&title),
+            run: Shared::new(Run::from_scenario(&scenario).ok()?),
+        })
     }
 }
 
-/// The operations of each run that went another way than in the other one, or that the other one
-/// has not; by the place in the report's list of writes.
-pub(crate) fn differing(one: &Report, other: &Report) -> (Vec<usize>, Vec<usize>) {
+/// Returns, for each report, the indices of the writes that differ or are missing in the other.
+pub(crate) fn differing_writes(one: &Report, other: &Report) -> (Vec<usize>, Vec<usize>) {
     let [one, other] = [one, other].map(|report| &report.history.writes[..]);
     (only_in(one, other), only_in(other, one))
 }
 
 fn only_in(one: &[Operation], other: &[Operation]) -> Vec<usize> {
-    // A client's n-th write is compared with its n-th write.
-    let nth = |list: &[Operation], place: usize| {
-        let client = list[place].client;
-        list[..place].iter().filter(|it| it.client == client).count()
+    // Writes are paired by client and by position among that client's writes.
+    let nth = |list: &[Operation], index: usize| {
+        let client = list[index].client;
+        list[..index].iter().filter(|write| write.client == client).count()
     };
-    let same = |place: &usize| {
-        let mut others = other.iter().filter(|it| it.client == one[*place].client);
-        let other = others.nth(nth(one, *place));
-        let faults = |it: &Operation| (it.outcome, it.stale, it.token, it.value.clone());
-        other.is_some_and(|it| faults(it) == faults(&one[*place]))
+    let same = |index: &usize| {
+        let mut others = other.iter().filter(|write| write.client == one[*index].client);
+        let other = others.nth(nth(one, *index));
+        let signature =
+            |write: &Operation| (write.outcome, write.stale, write.token, write.value.clone());
+        other.is_some_and(|write| signature(write) == signature(&one[*index]))
     };
-    (0..one.len()).filter(|place| !same(place)).collect()
+    (0..one.len()).filter(|index| !same(index)).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::{Address, App, Command, Edit, PanelState};
+    use crate::app::{App, Command, Edit, PanelState, Route};
 
     fn comparing(compare: Compare) -> App {
-        let mut app = App::new(&Address::default());
+        let mut app = App::new(&Route::default());
         app.apply(Command::SetPanels(PanelState { compare, ..PanelState::default() }));
         app
     }
 
     #[test]
-    fn a_variant_differs_where_its_writes_went_another_way() {
+    fn finds_the_writes_that_differ_in_a_variant() {
         let app = comparing(Compare::Variant(Some("fencing off".to_owned())));
-        let other =
-            app.document.compared(&app.panels.layout.compare).expect("there is such a variant");
-        let (here, there) = differing(&app.shown().run().report, &other.run.report);
-        let client = |report: &Report, place: usize| report.history.writes[place].client.0;
-        assert_eq!((here.len(), there.len()), (1, 1));
-        assert_eq!(client(&app.shown().run().report, here[0]), 0, "A's late write");
-        assert_eq!(client(&other.run.report, there[0]), 0);
+        let other = app.document.compared(&app.panels.layout.compare).expect("the variant exists");
+        let (ours, theirs) = differing_writes(&app.shown().run().report, &other.run.report);
+        let client = |report: &Report, index: usize| report.history.writes[index].client.0;
+        assert_eq!((ours.len(), theirs.len()), (1, 1));
+        assert_eq!(client(&app.shown().run().report, ours[0]), 0, "A's late write");
+        assert_eq!(client(&other.run.report, theirs[0]), 0);
     }
 
     #[test]
     fn an_edited_run_is_compared_with_its_original() {
         let mut app = comparing(Compare::Variant(None));
-        assert_eq!(app.document.compared(&app.panels.layout.compare), None, "it is what is shown");
+        assert_eq!(app.document.compared(&app.panels.layout.compare), None, "not edited yet");
         app.apply(Command::Edit(Edit::Fencing(false)));
         assert!(
             app.document
                 .compared(&app.panels.layout.compare)
-                .is_some_and(|it| it.title == "The original")
+                .is_some_and(|compared| compared.title == "The original")
         );
     }
 
     #[test]
-    fn what_was_shown_before_can_be_another_document() {
-        let mut app = comparing(Compare::Before);
-        assert_eq!(app.document.compared(&app.panels.layout.compare), None, "nothing came before");
+    fn previous_run_can_belong_to_another_document() {
+        let mut app = comparing(Compare::Previous);
+        assert_eq!(app.document.compared(&app.panels.layout.compare), None, "no previous run");
         app.apply(Command::Edit(Edit::Fencing(false)));
-        let (here, _) = differing(
+        let (ours, _) = differing_writes(
             &app.shown().run().report,
             &app.document.compared(&app.panels.layout.compare).expect("before").run.report,
         );
-        assert_eq!(here.len(), 1);
+        assert_eq!(ours.len(), 1);
         app.apply(Command::SelectScenario("tokens-33-34".to_owned()));
         assert!(app.document.compared(&app.panels.layout.compare).is_some());
     }

@@ -1,4 +1,4 @@
-//! Numbers and names in the words of the page.
+//! Formats numbers, names and edits for display.
 
 use crate::app::edit::{MessageEdit, PauseEdit};
 use leaseline::kernel::Thread;
@@ -13,26 +13,27 @@ pub(crate) use leaseline::trace::describe::{
     service_heading, session, time_of_day, token_of, typeset,
 };
 
-/// What a clock shows, and how far that is from true time if it differs.
-pub(crate) fn reading(shows: LocalTime, at: Instant) -> (String, Option<String>) {
-    let micros = shows.micros();
+/// Formats a clock reading and its offset from true time, if any.
+pub(crate) fn clock_reading(local: LocalTime, at: Instant) -> (String, Option<String>) {
+    let micros = local.micros();
     let sign = if micros < 0 { "−" } else { "" };
     let text = format!("{sign}{}", duration(Duration::from_micros(micros.unsigned_abs())));
     let ahead = micros - LocalTime::from_micros(at.micros() as i64).micros();
-    let far = duration(Duration::from_micros(ahead.unsigned_abs()));
-    let off = (ahead != 0).then(|| format!("{far} {}", if ahead > 0 { "ahead" } else { "behind" }));
-    (text, off)
+    let distance = duration(Duration::from_micros(ahead.unsigned_abs()));
+    let offset =
+        (ahead != 0).then(|| format!("{distance} {}", if ahead > 0 { "ahead" } else { "behind" }));
+    (text, offset)
 }
 
-/// A length of time for screen readers: `2.5 seconds`.
-pub(crate) fn spoken(length: Duration) -> String {
-    let text = seconds_text(length);
+/// Formats a duration for screen readers: `2.5 seconds`.
+pub(crate) fn spoken_duration(length: Duration) -> String {
+    let text = format_seconds(length);
     let unit = if text == "1" { "second" } else { "seconds" };
     format!("{text} {unit}")
 }
 
-/// A length of time as a plain number of seconds, for fields.
-pub(crate) fn seconds_text(length: Duration) -> String {
+/// Formats a duration in seconds without a unit, for input fields.
+pub(crate) fn format_seconds(length: Duration) -> String {
     let micros = length.micros();
     let fraction = format!("{:06}", micros % 1_000_000);
     match fraction.trim_end_matches('0') {
@@ -41,18 +42,18 @@ pub(crate) fn seconds_text(length: Duration) -> String {
     }
 }
 
-/// What a setting that is left alone means: `default 60 s`.
+/// Formats the default value of a setting: `default 60 s`.
 pub(crate) fn default(value: Value) -> String {
     match value {
-        Value::Duration(length) => format!("default {} s", seconds_text(length)),
+        Value::Duration(length) => format!("default {} s", format_seconds(length)),
         value => format!("default {value}"),
     }
 }
 
-/// Reads a plain number of seconds, with a point or a comma. Digits below a microsecond are cut off.
-pub(crate) fn seconds_from_text(text: &str) -> Option<Duration> {
+/// Parses a number of seconds with a decimal point or comma, truncating to microseconds.
+pub(crate) fn parse_seconds(text: &str) -> Option<Duration> {
     let (whole, fraction) = text.trim().split_once(['.', ',']).unwrap_or((text.trim(), ""));
-    // Some write a thousand and a half like this, and others one and a half.
+    // "1,500" is ambiguous: it means 1500 or 1.5 depending on the locale.
     if text.contains(',') && fraction.len() == 3 {
         return None;
     }
@@ -69,31 +70,31 @@ pub(crate) fn seconds_from_text(text: &str) -> Option<Duration> {
     Some(Duration::from_micros(seconds * 1_000_000 + micros))
 }
 
-/// A pause's cause as people say it.
+/// Returns the display name of a pause's cause.
 pub(crate) fn cause(cause: PauseCause) -> &'static str {
-    pause_cause(cause.word())
+    pause_cause(cause.keyword())
 }
 
-/// The new fault of a message, as a sentence.
+/// Describes a message edit in one sentence.
 pub(crate) fn message_edit(name: &str, edit: MessageEdit) -> String {
     match edit {
         MessageEdit::Delay(Duration::ZERO) => format!("{name} is not delayed."),
         MessageEdit::Delay(by) => format!("{name} is delayed by {}.", duration(by)),
         MessageEdit::Lost(true) => format!("{name} is lost."),
         MessageEdit::Lost(false) => format!("{name} is not lost."),
-        MessageEdit::Again(Some(after)) => {
+        MessageEdit::Duplicate(Some(after)) => {
             format!("{name} arrives again {} later.", duration(after))
         }
-        MessageEdit::Again(None) => format!("{name} arrives once."),
+        MessageEdit::Duplicate(None) => format!("{name} arrives once."),
     }
 }
 
-/// How long the work or wait before a step takes, as a sentence.
+/// Describes the duration of the work or wait before a step in one sentence.
 pub(crate) fn work_before(client: &str, step: u16, length: Duration) -> String {
-    format!("Step {step} of {client} begins {} later than the step before.", duration(length))
+    format!("Step {step} of {client} starts {} after the previous step.", duration(length))
 }
 
-/// What a pause freezes.
+/// Returns the label for a pause's scope.
 pub(crate) const fn scope(scope: Thread) -> &'static str {
     match scope {
         Thread::Any => "whole process",
@@ -102,7 +103,7 @@ pub(crate) const fn scope(scope: Thread) -> &'static str {
     }
 }
 
-/// What a resource checks, for a menu.
+/// Returns the menu label for a check.
 pub(crate) const fn check(check: Check) -> &'static str {
     match check {
         Check::None => "Unchecked",
@@ -116,42 +117,46 @@ pub(crate) const fn check(check: Check) -> &'static str {
     }
 }
 
-/// All that a resource checks, as a phrase.
+/// Lists a resource's checks in prose.
 pub(crate) fn checks(checks: &[Check]) -> String {
-    let names: Vec<&str> = checks.iter().map(|it| check(*it)).collect();
+    let names: Vec<&str> = checks.iter().map(|kind| check(*kind)).collect();
     list(&names)
 }
 
-/// A number in a sentence: a small one is a word.
+/// Formats a count, spelling out numbers below ten.
 pub(crate) fn count(count: usize) -> String {
     const WORDS: [&str; 10] =
         ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
     WORDS.get(count).map_or_else(|| count.to_string(), |word| (*word).to_owned())
 }
 
-/// A sentence without the "At 4.2 s" in front, for places that show the instant beside it.
+/// Strips the leading "At 4.2 s" from a sentence whose time is displayed separately.
 pub(crate) fn without_time(text: &str, at: Instant, time: TimeFormat) -> String {
-    let lead = format!("At {} ", time.instant(at));
-    capitalized(&typeset(text.strip_prefix(lead.as_str()).unwrap_or(text)))
+    let prefix = format!("At {} ", time.instant(at));
+    capitalized(&typeset(text.strip_prefix(prefix.as_str()).unwrap_or(text)))
 }
 
-/// What a resource holds, as a program would print it.
-pub(crate) fn list_of_texts(texts: &[String]) -> String {
-    format!("{texts:?}")
+/// Formats a resource's contents as a list literal.
+pub(crate) fn string_list(strings: &[String]) -> String {
+    format!("{strings:?}")
 }
 
-/// A pause edit as the status line says it.
+/// Describes a pause edit as a verb phrase for the status line.
 pub(crate) fn pause_edit(edit: &PauseEdit, time: TimeFormat) -> String {
     match edit {
         PauseEdit::Move(at) => format!("starts at {}", time.instant(*at)),
-        PauseEdit::Length(length) => format!("lasts {}", duration(*length)),
+        PauseEdit::Duration(length) => format!("lasts {}", duration(*length)),
         PauseEdit::Range(range) => {
-            format!("starts at {} and lasts {}", time.instant(range.from), duration(range.length()))
+            format!(
+                "starts at {} and lasts {}",
+                time.instant(range.from),
+                duration(range.duration())
+            )
         }
         PauseEdit::Pin(step) => format!("starts after {step}"),
-        PauseEdit::Cause(why) => format!("is now: {}", cause(*why)),
-        PauseEdit::Scope(what) => format!("freezes {}", scope(*what)),
-        PauseEdit::StopsClock(None) => "stops the clock or not, depending on its cause".to_owned(),
+        PauseEdit::Cause(new_cause) => format!("has a new cause: {}", cause(*new_cause)),
+        PauseEdit::Scope(new_scope) => format!("has a new scope: {}", scope(*new_scope)),
+        PauseEdit::StopsClock(None) => "may stop the clock, depending on its cause".to_owned(),
         PauseEdit::StopsClock(Some(true)) => "stops the clock".to_owned(),
         PauseEdit::StopsClock(Some(false)) => "lets the clock run".to_owned(),
     }
@@ -162,35 +167,35 @@ mod tests {
     use super::*;
 
     #[test]
-    fn seconds_are_read_as_they_are_written() {
-        let read = |text| seconds_from_text(text).map(Duration::micros);
-        assert_eq!(read("4.25"), Some(4_250_000));
-        assert_eq!(read("11"), Some(11_000_000));
-        assert_eq!(read(".5"), Some(500_000));
-        assert_eq!(read("4,2"), Some(4_200_000));
-        assert_eq!(read("0.0000019"), Some(1));
-        for wrong in ["", ".", "-1", "1e3", "1,500", "x", "9999999999"] {
-            assert_eq!(read(wrong), None, "{wrong:?}");
+    fn seconds_round_trip() {
+        let parse = |text| parse_seconds(text).map(Duration::micros);
+        assert_eq!(parse("4.25"), Some(4_250_000));
+        assert_eq!(parse("11"), Some(11_000_000));
+        assert_eq!(parse(".5"), Some(500_000));
+        assert_eq!(parse("4,2"), Some(4_200_000));
+        assert_eq!(parse("0.0000019"), Some(1));
+        for invalid in ["", ".", "-1", "1e3", "1,500", "x", "9999999999"] {
+            assert_eq!(parse(invalid), None, "{invalid:?}");
         }
         for micros in [0, 1, 250, 3_400_000, 22_000_000] {
-            let text = seconds_text(Duration::from_micros(micros));
-            assert_eq!(seconds_from_text(&text), Some(Duration::from_micros(micros)));
+            let text = format_seconds(Duration::from_micros(micros));
+            assert_eq!(parse_seconds(&text), Some(Duration::from_micros(micros)));
         }
     }
 
     #[test]
-    fn an_instant_that_stands_beside_a_sentence_is_not_said_in_it() {
+    fn without_time_strips_the_leading_timestamp() {
         let at = Instant::from_micros(500_000);
         let time = TimeFormat::default();
-        let said = format!("At {} the lock service granted A’s wish.", time.instant(at));
-        assert_eq!(without_time(&said, at, time), "The lock service granted A’s wish.");
-        assert_eq!(without_time("A's wish was granted.", at, time), "A’s wish was granted.");
+        let sentence = format!("At {} the lock service granted A’s lease.", time.instant(at));
+        assert_eq!(without_time(&sentence, at, time), "The lock service granted A’s lease.");
+        assert_eq!(without_time("A's lease was granted.", at, time), "A’s lease was granted.");
     }
 
     #[test]
-    fn a_clock_that_is_not_right_says_how_far_it_is_off() {
+    fn clock_reading_includes_the_offset() {
         let at = Instant::from_micros(2_000_000);
-        let read = |micros| reading(LocalTime::from_micros(micros), at);
+        let read = |micros| clock_reading(LocalTime::from_micros(micros), at);
         assert_eq!(read(2_000_000), ("2.0\u{a0}s".to_owned(), None));
         assert_eq!(read(2_250_000).1.as_deref(), Some("0.25\u{a0}s ahead"));
         let behind = ("−1.0\u{a0}s".to_owned(), Some("3.0\u{a0}s behind".to_owned()));

@@ -2,7 +2,7 @@
 
 use crate::app::edit::Edit;
 use crate::app::history::History;
-use crate::app::run::Shown;
+use crate::app::run::ShownScenario;
 use crate::app::version::Version;
 use leaseline::scenario::{Errors, Scenario};
 use leaseline_draw::Shared;
@@ -17,7 +17,7 @@ pub(crate) struct OpenDocument {
     history: Rc<History<Version>>,
     preview: Option<Preview>,
     /// `version` with `preview` applied.
-    shown: Shared<Shown>,
+    shown: Shared<ShownScenario>,
     last_change: String,
 }
 
@@ -31,7 +31,7 @@ struct Preview {
 impl OpenDocument {
     /// Opens a version with an empty undo history.
     pub(super) fn new(version: Version) -> Result<Self, Errors> {
-        let shown = Shared::new(Shown::new(version.scenario.clone())?);
+        let shown = Shared::new(ShownScenario::new(version.scenario.clone())?);
         let last_change = version.name();
         Ok(Self { version, history: Rc::default(), preview: None, shown, last_change })
     }
@@ -42,7 +42,7 @@ impl OpenDocument {
     }
 
     /// Returns the scenario on display, which includes the edit in progress.
-    pub(super) fn shown(&self) -> &Shared<Shown> {
+    pub(super) fn shown(&self) -> &Shared<ShownScenario> {
         &self.shown
     }
 
@@ -87,7 +87,7 @@ impl OpenDocument {
 
     /// Switches to another version as one undo step.
     pub(super) fn replace(&mut self, version: Version, description: String) -> Result<(), Errors> {
-        self.shown = Shared::new(Shown::new(version.scenario.clone())?);
+        self.shown = Shared::new(ShownScenario::new(version.scenario.clone())?);
         self.preview = None;
         self.record(version, description);
         Ok(())
@@ -100,7 +100,7 @@ impl OpenDocument {
         scenario: Scenario,
         is_drag: bool,
     ) -> Result<(), Errors> {
-        self.shown = Shared::new(Shown::new(Rc::new(scenario))?);
+        self.shown = Shared::new(ShownScenario::new(Rc::new(scenario))?);
         self.preview = Some(Preview { edit, is_drag });
         Ok(())
     }
@@ -162,7 +162,7 @@ impl OpenDocument {
     }
 
     fn show_version(&mut self) {
-        let shown = Shown::new(self.version.scenario.clone());
+        let shown = ShownScenario::new(self.version.scenario.clone());
         self.shown = Shared::new(shown.expect("the version compiled when it was recorded"));
         self.preview = None;
     }

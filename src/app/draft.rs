@@ -3,7 +3,7 @@
 use crate::app::command::Command;
 use crate::app::edit::Edit;
 use crate::app::lesson::{LESSONS, LessonCommand, OpenLesson};
-use crate::app::route::Address;
+use crate::app::route::Route;
 use crate::app::state::App;
 use crate::app::version::Version;
 use leaseline::scenario::{self, Document, Scenario};
@@ -49,7 +49,7 @@ impl Draft {
 
     fn with_edits(app: &App, edited: Option<&Scenario>) -> Self {
         let Version { source, variant, .. } = app.document.version();
-        let step = app.lesson().map(|lesson| lesson.place() + 1);
+        let step = app.lesson().map(|lesson| lesson.index() + 1);
         Self {
             format_version: 1,
             gallery: source.name.clone().filter(|_| step.is_none()),
@@ -78,7 +78,7 @@ impl Draft {
         }
         // An attempt that the lesson still remembers is at least as recent as the draft's.
         if let Some(attempt) = attempt.filter(|_| !app.document.is_edited()) {
-            app.apply(Command::Edit(Edit::Whole(attempt, "Restored your changes".to_owned())));
+            app.apply(Command::Edit(Edit::Replace(attempt, "Restored your changes".to_owned())));
         }
     }
 
@@ -86,9 +86,9 @@ impl Draft {
         let parse = |value: &Option<Value>| Document::from_value(value.clone()?).ok();
         let original = match self.gallery.as_ref().or(self.lesson.as_ref()) {
             Some(name) => Version::gallery(name).ok()?,
-            None => Version::of_document(parse(&self.base)?).ok()?,
+            None => Version::from_document(parse(&self.base)?).ok()?,
         };
-        let original = Version::of(original.source, self.variant.clone()).ok()?;
+        let original = Version::new(original.source, self.variant.clone()).ok()?;
         Some(match parse(&self.scenario) {
             Some(edited) => {
                 Version { edited: true, scenario: Rc::new(edited.scenario), ..original }
@@ -113,15 +113,15 @@ impl App {
     /// 2. The target of the URL.
     /// 3. `latest`, the most recent draft from any tab.
     /// 4. The first lesson.
-    pub(crate) fn visit(address: &Address, entry: Option<&Draft>, latest: Option<&Draft>) -> Self {
-        let mut app = Self::new(address);
+    pub(crate) fn visit(route: &Route, entry: Option<&Draft>, latest: Option<&Draft>) -> Self {
+        let mut app = Self::new(route);
         let draft = match (entry, latest) {
-            _ if address.settings.embedded() => None,
+            _ if route.settings.is_embedded() => None,
             // If the URL is current, keep its playhead and its errors.
             (Some(entry), _) => Some(entry).filter(|entry| **entry != Draft::new(&app)),
             // Unlike the link, the draft includes the original that "Reset" returns to.
-            _ if address.link.is_some() => latest.filter(|latest| latest.matches_link(&app)),
-            _ if address.names_something() => None,
+            _ if route.link.is_some() => latest.filter(|latest| latest.matches_link(&app)),
+            _ if route.has_target() => None,
             (None, Some(latest)) => Some(latest),
             (None, None) => {
                 app.apply(Command::Lesson(LessonCommand::Open(Some(LESSONS[0].to_owned()), 0)));
@@ -149,9 +149,9 @@ pub(crate) enum Navigation {
 impl Navigation {
     /// Classifies a change. Returns `None` if there is nothing to save, or a drag is unfinished.
     pub(crate) fn between(before: &App, after: &App) -> Option<Self> {
-        let step = |app: &App| app.lesson().map(OpenLesson::address);
+        let step = |app: &App| app.lesson().map(OpenLesson::route);
         let (old, new) = (before.document.version(), after.document.version());
-        if !old.is_of_same_document(new) || step(before) != step(after) {
+        if !old.has_same_origin(new) || step(before) != step(after) {
             return Some(Self::Push);
         }
         let changed = old != new || before.shown() != after.shown();
@@ -166,8 +166,8 @@ mod tests {
     use leaseline::time::Duration;
 
     fn pause_for(seconds: u64) -> Edit {
-        let length = PauseEdit::Length(Duration::from_seconds(seconds));
-        Edit::Pause(PauseRef { client: 0, place: 0 }, length)
+        let length = PauseEdit::Duration(Duration::from_seconds(seconds));
+        Edit::Pause(PauseRef { process: 0, index: 0 }, length)
     }
 
     fn after(command: Command) -> App {
@@ -178,7 +178,7 @@ mod tests {
 
     fn load(json: &str) -> App {
         let draft = serde_json::from_str(json).expect("valid draft");
-        App::visit(&Address::default(), None, Some(&draft))
+        App::visit(&Route::default(), None, Some(&draft))
     }
 
     fn round_trip(draft: &Draft) -> App {
@@ -204,36 +204,36 @@ mod tests {
 
     #[test]
     fn restores_an_attempt_at_a_task() {
-        let mut app = App::visit(&Address::default(), None, None);
+        let mut app = App::visit(&Route::default(), None, None);
         let steps = app.lesson().expect("first lesson").steps();
         let task = steps.iter().position(|step| step.task.is_some()).expect("has a task");
         app.apply(Command::Lesson(LessonCommand::GoTo(task)));
         app.apply(Command::Edit(pause_for(5)));
         assert!(app.document.is_edited());
         let restored = round_trip(&Draft::new(&app));
-        assert_eq!(restored.lesson().map(OpenLesson::place), Some(task));
+        assert_eq!(restored.lesson().map(OpenLesson::index), Some(task));
         assert_eq!(restored.scenario(), app.scenario());
     }
 
     #[test]
     fn entry_overrides_a_stale_url_and_other_tabs() {
         let [older, newer] = [3, 4].map(|seconds| after(Command::Edit(pause_for(seconds))));
-        for address in [
-            Address::default(),
-            Address { scenario: Some("paused-holder".to_owned()), ..Address::default() },
-            Address { link: older.document.version().link().ok(), ..Address::default() },
+        for route in [
+            Route::default(),
+            Route { scenario: Some("paused-holder".to_owned()), ..Route::default() },
+            Route { link: older.document.version().link().ok(), ..Route::default() },
         ] {
-            let app = App::visit(&address, Some(&Draft::new(&newer)), Some(&Draft::new(&older)));
-            assert_eq!(app.scenario(), newer.scenario(), "{address:?}");
+            let app = App::visit(&route, Some(&Draft::new(&newer)), Some(&Draft::new(&older)));
+            assert_eq!(app.scenario(), newer.scenario(), "{route:?}");
         }
     }
 
     #[test]
     fn link_uses_the_latest_draft_only_if_it_matches() {
         let [linked, other] = [3, 4].map(|seconds| after(Command::Edit(pause_for(seconds))));
-        let address = Address { link: linked.document.version().link().ok(), ..Address::default() };
+        let route = Route { link: linked.document.version().link().ok(), ..Route::default() };
         for (latest, original) in [(&linked, Some("paused-holder")), (&other, None)] {
-            let app = App::visit(&address, None, Some(&Draft::new(latest)));
+            let app = App::visit(&route, None, Some(&Draft::new(latest)));
             assert_eq!(app.scenario(), linked.scenario());
             assert_eq!(app.document.version().source.name.as_deref(), original);
         }
@@ -242,7 +242,7 @@ mod tests {
     #[test]
     fn loads_drafts_from_earlier_releases() {
         let app = load(r#"{"draft":1,"lesson":"two-holders","base":null,"step":3}"#);
-        assert_eq!(app.lesson().map(OpenLesson::place), Some(2));
+        assert_eq!(app.lesson().map(OpenLesson::index), Some(2));
         let app = load(
             r#"{"draft":1,"of":"paused-holder","base":null,"variant":"fencing off","scenario":null}"#,
         );

@@ -1,61 +1,61 @@
-//! What happened, as the steps of the playhead and the rows of the event table.
+//! Groups trace records into event table rows and playhead steps.
 
 use crate::app::describe;
-use leaseline::id::{FencingToken, ProcessId, RecordNo};
+use leaseline::id::{FencingToken, ProcessId, RecordId};
 use leaseline::property::Report;
 use leaseline::protocol::{
     BeliefEnd, MessageName, Note, Outcome, Payload, RaftMessage, RaftNote, RequestKind,
 };
-use leaseline::setting::word_enums;
+use leaseline::setting::keyword_enums;
 use leaseline::time::Instant;
-use leaseline::trace::describe::EventWords;
-use leaseline::trace::{Record, RunInfo, Trace, What};
-use leaseline_draw::view::{FoldedRow, Folding, Folds, Repeated};
+use leaseline::trace::describe::EventFormatter;
+use leaseline::trace::{Record, RecordKind, RunInfo, Trace};
+use leaseline_draw::view::{Fold, FoldKind, Folding, Folds};
 use std::ops::Range;
 
-/// One thing that happened to one process, in words.
+/// A row of the event table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Row {
-    /// When.
+    /// The time of the event.
     pub at: Instant,
-    /// To whom.
+    /// The process at which it occurred.
     pub process: ProcessId,
-    /// What, as a sentence without its full stop.
+    /// The description, without a final period.
     pub text: String,
-    /// The token it is about.
+    /// The fencing token involved, if any.
     pub token: Option<FencingToken>,
-    /// What was decided.
-    pub decision: Option<Decided>,
-    /// What it is about; nothing where a program only goes on.
+    /// The outcome, if any.
+    pub decision: Option<EventOutcome>,
+    /// The categories for filtering. Empty if the row only reports a program's progress.
     pub kinds: Vec<EventKind>,
-    /// The first and the last record behind it.
-    pub records: (RecordNo, RecordNo),
+    /// The first and last record that the row covers.
+    pub records: (RecordId, RecordId),
 }
 
-word_enums! {
-    /// What an event is about, in the words of the menu.
+keyword_enums! {
+    /// A category in the event table's filter menu.
     pub enum EventKind {
-        /// Who holds the lease, and who believes so.
+        /// Changes to grants and beliefs.
         Lease = "lease",
-        /// What is sent, arrives or is lost.
+        /// Messages that are sent, delivered or lost.
         Messages = "messages",
-        /// What resources decide.
+        /// Operations on resources.
         Storage = "storage",
         /// Pauses, crashes and other faults.
         Pauses = "pauses and faults",
     }
 
-    /// What the lock service or a resource decided.
-    pub enum Decided {
+    /// The outcome of a request.
+    pub enum EventOutcome {
         /// The lease was granted.
         Granted = "granted",
-        /// The lease was refused.
+        /// The lock request was denied.
         Refused = "refused",
         /// The write or read was accepted.
         Accepted = "accepted",
         /// The write or read was rejected.
         Rejected = "rejected",
-        /// The write was recognized as a repetition.
+        /// The write was recognized as a duplicate.
         Deduplicated = "deduplicated",
         /// The message was lost.
         Lost = "lost",
@@ -65,94 +65,102 @@ word_enums! {
 /// Everything that happened at one instant: one step of the playhead.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Event {
-    /// When.
+    /// The time of the event.
     pub at: Instant,
-    /// The rows about it.
+    /// The event's indices in [`Events::rows`].
     pub rows: Range<usize>,
 }
 
-/// A run's rows and the steps they make.
+/// The event table of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Events {
-    /// What happened, in order.
+    /// The rows in chronological order.
     pub rows: Vec<Row>,
-    /// By instant.
+    /// The rows grouped by instant.
     pub steps: Vec<Event>,
 }
 
 impl Events {
-    /// Tells a run.
+    /// Builds the event table.
     pub(crate) fn new(run_info: &RunInfo, trace: &Trace, report: &Report) -> Self {
-        let words =
-            EventWords { run_info, history: &report.history, time: describe::TimeFormat::instant };
+        let describer = EventFormatter {
+            run_info,
+            history: &report.history,
+            time: describe::TimeFormat::instant,
+        };
         let groups = trace.records.chunk_by(|a, b| a.at == b.at && a.process == b.process);
-        let skips = run_info.group.is_some();
-        let groups = groups.filter(|group| !skips || !group.iter().all(is_heartbeat));
-        let rows: Vec<Row> = groups.flat_map(|group| rows(&words, group)).collect();
-        Self::of_rows(rows)
+        let skips_heartbeats = run_info.group.is_some();
+        let groups = groups.filter(|group| !skips_heartbeats || !group.iter().all(is_heartbeat));
+        let rows: Vec<Row> = groups.flat_map(|group| rows(&describer, group)).collect();
+        Self::from_rows(rows)
     }
 
-    fn of_rows(rows: Vec<Row>) -> Self {
+    fn from_rows(rows: Vec<Row>) -> Self {
         let mut steps: Vec<Event> = Vec::new();
-        for (place, row) in rows.iter().enumerate() {
+        for (index, row) in rows.iter().enumerate() {
             match steps.last_mut() {
-                Some(step) if step.at == row.at => step.rows.end = place + 1,
-                _ => steps.push(Event { at: row.at, rows: place..place + 1 }),
+                Some(step) if step.at == row.at => step.rows.end = index + 1,
+                _ => steps.push(Event { at: row.at, rows: index..index + 1 }),
             }
         }
         Self { rows, steps }
     }
 
-    /// The same with one row for requests that are refused in a row, as the drawing folds them.
+    /// Returns a copy in which repeated requests are folded into one row, as in the timeline.
     pub(crate) fn folded(&self, run_info: &RunInfo, trace: &Trace, report: &Report) -> Self {
         let folds = Folds::new(trace, report, Folding::Repeats);
-        let mut told = Vec::new();
+        let mut seen = Vec::new();
         let fold = |row: &Row| {
             let records = &trace.records[row.records.0.index()..=row.records.1.index()];
-            let places = records.iter().map(|it| folds.row_of(request_of(trace, it)?));
-            let places: Vec<_> = places.collect();
-            let first = places.iter().flatten().next().copied()?;
-            // Who gets no answer notes that, too.
-            let may_note = first.1.bracket.result == Repeated::RenewalLost;
-            places.iter().all(|it| *it == Some(first) || may_note && it.is_none()).then_some(first)
+            let memberships = records.iter().map(|record| folds.find(request_of(trace, record)?));
+            let memberships: Vec<_> = memberships.collect();
+            let first = memberships.iter().flatten().next().copied()?;
+            // A lost renewal also produces client notes that belong to no request.
+            let allows_notes = first.1.bracket.result == FoldKind::RenewalLost;
+            memberships
+                .iter()
+                .all(|membership| {
+                    *membership == Some(first) || allows_notes && membership.is_none()
+                })
+                .then_some(first)
         };
         let rows = self.rows.iter().filter_map(|row| {
-            let Some((place, folded)) = fold(row) else { return Some(row.clone()) };
-            if told.contains(&place) {
+            let Some((index, folded)) = fold(row) else { return Some(row.clone()) };
+            if seen.contains(&index) {
                 return None;
             }
-            told.push(place);
-            let (text, decision) = repeated(run_info, &folded);
+            seen.push(index);
+            let (text, decision) = describe_repeats(run_info, &folded);
             let decision = decision.or(row.decision);
             Some(Row { text: describe::typeset(&text), decision, ..row.clone() })
         });
-        Self::of_rows(rows.collect())
+        Self::from_rows(rows.collect())
     }
 
-    /// The row that tells of a record.
-    pub(crate) fn row_of(&self, record: RecordNo) -> Option<&Row> {
+    /// Returns the row that covers a record.
+    pub(crate) fn row_of(&self, record: RecordId) -> Option<&Row> {
         self.rows.iter().find(|row| row.records.0 <= record && record <= row.records.1)
     }
 
-    /// How many steps lie at or before that instant.
-    pub(crate) fn passed(&self, at: Instant) -> usize {
+    /// Returns the number of steps at or before `at`.
+    pub(crate) fn steps_until(&self, at: Instant) -> usize {
         self.steps.partition_point(|step| step.at <= at)
     }
 
-    /// The instant of the next step after, if any.
+    /// Returns the time of the first step after `at`.
     pub(crate) fn next(&self, at: Instant) -> Option<Instant> {
-        self.steps.get(self.passed(at)).map(|step| step.at)
+        self.steps.get(self.steps_until(at)).map(|step| step.at)
     }
 
-    /// The instant of the nearest step before, if any.
+    /// Returns the time of the last step before `at`.
     pub(crate) fn previous(&self, at: Instant) -> Option<Instant> {
         let before = self.steps.partition_point(|step| step.at < at);
-        before.checked_sub(1).map(|place| self.steps[place].at)
+        before.checked_sub(1).map(|index| self.steps[index].at)
     }
 
-    /// What happens at that instant, or what happened last before it.
+    /// Describes the latest step at or before `at`.
     pub(crate) fn sentence(&self, at: Instant) -> String {
-        let Some(step) = self.passed(at).checked_sub(1).map(|place| &self.steps[place]) else {
+        let Some(step) = self.steps_until(at).checked_sub(1).map(|index| &self.steps[index]) else {
             return "Nothing has happened yet".to_owned();
         };
         let texts: Vec<_> =
@@ -161,97 +169,109 @@ impl Events {
     }
 }
 
-/// What came of requests in a row, in one sentence.
-fn repeated(run_info: &RunInfo, row: &FoldedRow) -> (String, Option<Decided>) {
-    let (who, n) = (describe::process(run_info, row.bracket.client), row.hidden);
+/// Returns the description and outcome of a series of folded requests.
+fn describe_repeats(run_info: &RunInfo, row: &Fold) -> (String, Option<EventOutcome>) {
+    let (name, n) = (describe::process(run_info, row.bracket.client), row.hidden);
     match row.bracket.result {
-        Repeated::Refused => (
-            format!("{who} asks for the lock {n} more times and is refused"),
-            Some(Decided::Refused),
+        FoldKind::Denied => (
+            format!("{name} requests the lock {n} more times and is denied"),
+            Some(EventOutcome::Refused),
         ),
-        Repeated::Renewed => (format!("{who} renews its lease {n} more times"), None),
-        Repeated::RenewalLost => (format!("{n} more renewals of {who} are lost"), None),
-        Repeated::Written => {
+        FoldKind::Renewed => (format!("{name} renews its lease {n} more times"), None),
+        FoldKind::RenewalLost => (format!("{n} more renewals from {name} are lost"), None),
+        FoldKind::Written => {
             let to = describe::process(run_info, row.bracket.to);
-            (format!("{to} accepts {n} more writes of {who}"), Some(Decided::Accepted))
+            (format!("{to} accepts {n} more writes from {name}"), Some(EventOutcome::Accepted))
         }
     }
 }
 
-/// The sending of the request that a record is about.
+/// Returns the `Sent` record of the request that `record` belongs to.
 fn request_of<'a>(trace: &'a Trace, record: &'a Record) -> Option<&'a Record> {
-    let is_answer = |it: &Record| matches!(it.what, What::Sent { label, .. } if MessageName::from_label(label).reply);
-    let sent = match record.what {
-        What::Sent { .. } if !is_answer(record) => return Some(record),
-        _ => trace.request_behind(record)?,
+    let is_response = |record: &Record| matches!(record.kind, RecordKind::Sent { label, .. } if MessageName::from_label(label).reply);
+    let sent = match record.kind {
+        RecordKind::Sent { .. } if !is_response(record) => return Some(record),
+        _ => trace.originating_request(record)?,
     };
-    if is_answer(sent) { trace.request_behind(sent) } else { Some(sent) }
+    if is_response(sent) { trace.originating_request(sent) } else { Some(sent) }
 }
 
-/// Whether a record only says that a leader still leads.
+/// Returns `true` if the record is routine Raft heartbeat traffic.
 fn is_heartbeat(record: &Record) -> bool {
-    match &record.what {
-        What::Sent { payload: Payload::Raft(message), .. } => matches!(
+    match &record.kind {
+        RecordKind::Sent { payload: Payload::Raft(message), .. } => matches!(
             message,
             RaftMessage::AppendEntries { entry: None, .. }
                 | RaftMessage::AppendEntriesResponse { success: true, .. }
         ),
-        What::Delivered { label, .. } => MessageName::from_label(*label).kind == RequestKind::Peer,
-        What::Note { note: Note::Raft(note), .. } => {
+        RecordKind::Delivered { label, .. } => {
+            MessageName::from_label(*label).kind == RequestKind::Peer
+        }
+        RecordKind::Note { note: Note::Raft(note), .. } => {
             matches!(note, RaftNote::Promised { .. } | RaftNote::RoundAcked { .. })
         }
         _ => false,
     }
 }
 
-/// How much a record says to somebody who reads the table.
+/// The importance of a record in the event table.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Weight {
-    /// Records beside it say the same.
-    Nothing,
-    /// It is shown only if nothing else happened to the process at that instant.
-    Aside,
-    /// It is always shown.
-    Event,
+enum Importance {
+    /// Never shown, because adjacent records carry the same information.
+    Redundant,
+    /// Shown only if nothing else happened to the process at that instant.
+    Minor,
+    /// Always shown.
+    Major,
 }
 
-fn weight(record: &Record) -> Weight {
-    match &record.what {
-        What::Sent { label, .. } if MessageName::from_label(*label).reply => Weight::Aside,
-        What::Delivered { .. } => Weight::Aside,
-        What::Note { note, .. } => match note {
-            Note::StepBegan { .. } | Note::WaitBegan | Note::WaitEnded => Weight::Nothing,
-            Note::BeliefEnded { why: BeliefEnd::Released | BeliefEnd::Lost(_), .. }
-            | Note::ProgramEnded => Weight::Aside,
+fn importance(record: &Record) -> Importance {
+    match &record.kind {
+        RecordKind::Sent { label, .. } if MessageName::from_label(*label).reply => {
+            Importance::Minor
+        }
+        RecordKind::Delivered { .. } => Importance::Minor,
+        RecordKind::Note { note, .. } => match note {
+            Note::StepStarted { .. } | Note::WaitStarted | Note::WaitEnded => Importance::Redundant,
+            Note::BeliefEnded { reason: BeliefEnd::Released | BeliefEnd::Lost(_), .. }
+            | Note::ProgramEnded => Importance::Minor,
             // The exit, the crash and the new grant have records of their own.
-            Note::BeliefEnded { .. } => Weight::Nothing,
-            _ => Weight::Event,
+            Note::BeliefEnded { .. } => Importance::Redundant,
+            _ => Importance::Major,
         },
-        _ => Weight::Event,
+        _ => Importance::Major,
     }
 }
 
-/// The rows for what happened to one process at one instant: one, or one for each decision.
-fn rows<'a>(words: &'a EventWords<'a>, group: &'a [Record]) -> impl Iterator<Item = Row> + 'a {
-    let most = group.iter().map(weight).max().filter(|weight| *weight > Weight::Nothing);
-    let shown = move |record: &Record| Some(weight(record)) == most;
+/// Builds the rows for one process at one instant, with at most one decision per row.
+fn rows<'a>(
+    describer: &'a EventFormatter<'a>,
+    group: &'a [Record],
+) -> impl Iterator<Item = Row> + 'a {
+    let max =
+        group.iter().map(importance).max().filter(|importance| *importance > Importance::Redundant);
+    let shown = move |record: &Record| Some(importance(record)) == max;
     let decides = move |record: &Record| shown(record) && decision(record).is_some();
     let mut is_decided = decides(&group[0]);
-    // A further decision begins a row of its own.
+    // Each decision after the first starts a new row.
     let parts = group.chunk_by(move |_, next| {
         let splits = is_decided && decides(next);
         is_decided |= decides(next);
         !splits
     });
-    parts.filter_map(move |part| row(words, part, shown))
+    parts.filter_map(move |part| row(describer, part, shown))
 }
 
-fn row(words: &EventWords<'_>, part: &[Record], shown: impl Fn(&Record) -> bool) -> Option<Row> {
+fn row(
+    describer: &EventFormatter<'_>,
+    part: &[Record],
+    shown: impl Fn(&Record) -> bool,
+) -> Option<Row> {
     let process = part[0].process;
-    let who = describe::process(words.run_info, process);
+    let name = describe::process(describer.run_info, process);
     let mut texts: Vec<String> = Vec::new();
     for record in part.iter().filter(|record| shown(record)) {
-        let text = describe::typeset(&words.clause(record, who));
+        let text = describe::typeset(&describer.clause(record, name));
         if !texts.contains(&text) {
             texts.push(text);
         }
@@ -262,40 +282,41 @@ fn row(words: &EventWords<'_>, part: &[Record], shown: impl Fn(&Record) -> bool)
         at: part[0].at,
         process,
         text: texts.join("; "),
-        token: first.filter_map(|record| token(words, record)).next(),
+        token: first.filter_map(|record| token(describer, record)).next(),
         decision: decided.map(|(_, decision)| decision),
         kinds: kinds(part),
         records: (part[0].number, part[part.len() - 1].number),
     })
 }
 
-/// What a record says was decided.
-const fn decision(record: &Record) -> Option<Decided> {
-    Some(match &record.what {
-        What::Lost { .. } => Decided::Lost,
-        What::Note { note: Note::Granted { .. }, .. } => Decided::Granted,
-        What::Note { note: Note::Refused { .. }, .. } => Decided::Refused,
-        What::Note { note: Note::Decided(decision), .. } => match decision.outcome {
-            Outcome::Accepted => Decided::Accepted,
-            Outcome::Rejected => Decided::Rejected,
-            Outcome::Deduplicated => Decided::Deduplicated,
+const fn decision(record: &Record) -> Option<EventOutcome> {
+    Some(match &record.kind {
+        RecordKind::Lost { .. } => EventOutcome::Lost,
+        RecordKind::Note { note: Note::Granted { .. }, .. } => EventOutcome::Granted,
+        RecordKind::Note { note: Note::Denied { .. }, .. } => EventOutcome::Refused,
+        RecordKind::Note { note: Note::Decided(decision), .. } => match decision.outcome {
+            Outcome::Accepted => EventOutcome::Accepted,
+            Outcome::Rejected => EventOutcome::Rejected,
+            Outcome::Deduplicated => EventOutcome::Deduplicated,
         },
         _ => return None,
     })
 }
 
-/// The token that a record is about.
-fn token(words: &EventWords<'_>, record: &Record) -> Option<FencingToken> {
-    let (run_info, history) = (words.run_info, words.history);
+/// Returns the token in a record, unless the receiver cannot see tokens.
+fn token(describer: &EventFormatter<'_>, record: &Record) -> Option<FencingToken> {
+    let (run_info, history) = (describer.run_info, describer.history);
     let sees_tokens = |process| run_info.sees_tokens(process);
-    match &record.what {
-        What::Sent { to, payload, .. } => describe::token_of(payload).filter(|_| sees_tokens(*to)),
-        What::Lost { message, .. } => {
+    match &record.kind {
+        RecordKind::Sent { to, payload, .. } => {
+            describe::token_of(payload).filter(|_| sees_tokens(*to))
+        }
+        RecordKind::Lost { message, .. } => {
             let lost = history.message(*message)?;
             describe::token_of(&lost.payload).filter(|_| sees_tokens(lost.to))
         }
-        What::Note { note, .. } => match note {
-            Note::Believed { token, .. } | Note::Granted { token, .. } => *token,
+        RecordKind::Note { note, .. } => match note {
+            Note::BeliefStarted { token, .. } | Note::Granted { token, .. } => *token,
             Note::GrantEnded { grant, .. } => history.grant(*grant)?.token,
             Note::Decided(decision) => decision.token.filter(|_| sees_tokens(record.process)),
             _ => None,
@@ -306,7 +327,7 @@ fn token(words: &EventWords<'_>, record: &Record) -> Option<FencingToken> {
 
 fn kinds(group: &[Record]) -> Vec<EventKind> {
     let mut kinds: Vec<EventKind> = Vec::new();
-    for kind in group.iter().filter_map(EventKind::of) {
+    for kind in group.iter().filter_map(EventKind::from_record) {
         if !kinds.contains(&kind) {
             kinds.push(kind);
         }
@@ -315,23 +336,23 @@ fn kinds(group: &[Record]) -> Vec<EventKind> {
 }
 
 impl EventKind {
-    fn of(record: &Record) -> Option<Self> {
-        Some(match record.what {
-            What::Sent { .. } | What::Delivered { .. } | What::Lost { .. } => Self::Messages,
-            What::PauseBegan { .. }
-            | What::PauseEnded { .. }
-            | What::Crashed
-            | What::Restarted
-            | What::ClockStepped { .. }
-            | What::FaultBegan { .. }
-            | What::FaultEnded { .. } => Self::Pauses,
-            What::CutShort => return None,
-            What::Note { note, .. } => match note {
-                Note::Decided(_) | Note::FencedOut { .. } | Note::OwnCopyRead { .. } => {
-                    Self::Storage
-                }
+    fn from_record(record: &Record) -> Option<Self> {
+        Some(match record.kind {
+            RecordKind::Sent { .. } | RecordKind::Delivered { .. } | RecordKind::Lost { .. } => {
+                Self::Messages
+            }
+            RecordKind::PauseStarted { .. }
+            | RecordKind::PauseEnded { .. }
+            | RecordKind::Crashed
+            | RecordKind::Restarted
+            | RecordKind::ClockStepped { .. }
+            | RecordKind::FaultStarted { .. }
+            | RecordKind::FaultEnded { .. } => Self::Pauses,
+            RecordKind::Truncated => return None,
+            RecordKind::Note { note, .. } => match note {
+                Note::Decided(_) | Note::FencedOut { .. } | Note::CacheRead { .. } => Self::Storage,
                 Note::TimedOut { .. } => Self::Messages,
-                Note::StepBegan { .. }
+                Note::StepStarted { .. }
                 | Note::ProgramEnded
                 | Note::Exited { .. }
                 | Note::ProgramRestarted => return None,
@@ -344,7 +365,7 @@ impl EventKind {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::{Address, App, Command, Direction, Filter, Run, page};
+    use crate::app::{App, Command, Direction, Filter, Route, Run, page};
     use leaseline::scenario::Document;
 
     fn shown(app: &App, filter: &Filter) -> Vec<String> {
@@ -353,32 +374,32 @@ mod tests {
     }
 
     #[test]
-    fn the_table_shows_one_kind_of_event_on_request() {
-        let app = App::new(&Address::default());
-        let of = |kind| shown(&app, &Filter { kind: Some(kind), ..Filter::default() });
+    fn filters_by_kind() {
+        let app = App::new(&Route::default());
+        let rows_of = |kind| shown(&app, &Filter { kind: Some(kind), ..Filter::default() });
         let all = shown(&app, &Filter::default());
-        assert_eq!(of(EventKind::Pauses).len(), 2, "A stops, and wakes");
-        assert!(of(EventKind::Lease).iter().any(|it| it.contains("lease expires")));
-        assert_eq!(of(EventKind::Storage).len(), 2, "two writes are decided");
+        assert_eq!(rows_of(EventKind::Pauses).len(), 2, "A pauses and resumes");
+        assert!(rows_of(EventKind::Lease).iter().any(|text| text.contains("lease expires")));
+        assert_eq!(rows_of(EventKind::Storage).len(), 2, "two writes are decided");
         for kind in EventKind::ALL {
-            assert!(!of(kind).is_empty() && of(kind).len() < all.len(), "{kind:?}");
+            assert!(!rows_of(kind).is_empty() && rows_of(kind).len() < all.len(), "{kind:?}");
         }
     }
 
     #[test]
-    fn the_table_shows_one_process_and_finds_a_text() {
-        let app = App::new(&Address::default());
-        let late = Filter { text: "LEASE".to_owned(), ..Filter::default() };
-        assert!(shown(&app, &late).iter().all(|it| it.to_lowercase().contains("lease")));
-        let one = Filter { process: Some(ProcessId(1)), ..Filter::default() };
+    fn filters_by_process_and_text() {
+        let app = App::new(&Route::default());
+        let by_text = Filter { text: "LEASE".to_owned(), ..Filter::default() };
+        assert!(shown(&app, &by_text).iter().all(|text| text.to_lowercase().contains("lease")));
+        let by_process = Filter { process: Some(ProcessId(1)), ..Filter::default() };
         let rows = app.shown().run().events().rows.iter();
-        let of_b = rows.filter(|row| row.process == ProcessId(1)).count();
-        assert_eq!(shown(&app, &one).len(), of_b);
+        let expected = rows.filter(|row| row.process == ProcessId(1)).count();
+        assert_eq!(shown(&app, &by_process).len(), expected);
     }
 
     fn texts(scenario: &str) -> Vec<String> {
-        let document = Document::parse(scenario).expect("it is valid");
-        let run = Run::of(&document.scenario).expect("it runs");
+        let document = Document::parse(scenario).expect("valid scenario");
+        let run = Run::from_scenario(&document.scenario).expect("compiles");
         run.events().rows.iter().map(|row| row.text.clone()).collect()
     }
 
@@ -390,16 +411,16 @@ mod tests {
             "pauses":[{"at":"500ms","for":"4s"}]}]}"#,
         );
         let expires = texts.iter().position(|text| text == "A’s lease expires");
-        let revived = texts.iter().position(|text| text.contains("hold again"));
+        let revived = texts.iter().position(|text| text.contains("revives"));
         assert!(expires.is_some() && expires < revived, "{texts:?}");
     }
 
     #[test]
-    fn requests_refused_in_a_row_are_one_row_and_one_step() {
+    fn consecutive_denials_fold_into_one_row_and_step() {
         let mut app = page("stop-before-expiry");
         let run = app.shown().run().clone();
         let (all, folded) = (run.events(), run.steps(false));
-        let is_fold = |row: &&Row| row.text.contains(" more times and is refused");
+        let is_fold = |row: &&Row| row.text.contains(" more times and is denied");
         let rows: Vec<_> = folded.rows.iter().filter(is_fold).collect();
         assert!(
             !rows.is_empty() && folded.rows.len() + 50 < all.rows.len(),
@@ -407,24 +428,24 @@ mod tests {
             folded.rows.len()
         );
         assert!(
-            folded.rows.iter().any(|row| row.decision == Some(Decided::Accepted)),
-            "the rest stays"
+            folded.rows.iter().any(|row| row.decision == Some(EventOutcome::Accepted)),
+            "other rows are kept"
         );
-        let n_steps = |app: &mut App, step: fn(Direction) -> Command| {
+        let count_steps = |app: &mut App, step: fn(Direction) -> Command| {
             app.apply(Command::SetPlayhead(folded.steps[0].at));
             (1..).find(|_| {
                 app.apply(step(Direction::Forward));
                 app.viewport.playhead >= folded.steps[folded.steps.len() - 1].at
             })
         };
-        assert_eq!(n_steps(&mut app, Command::StepEvent), Some(folded.steps.len() - 1));
-        assert_eq!(n_steps(&mut app, Command::StepThrough), Some(all.steps.len() - 1));
+        assert_eq!(count_steps(&mut app, Command::StepEvent), Some(folded.steps.len() - 1));
+        assert_eq!(count_steps(&mut app, Command::StepThrough), Some(all.steps.len() - 1));
         app.apply(Command::Fold(Folding::Nothing));
-        assert_eq!(n_steps(&mut app, Command::StepEvent), Some(all.steps.len() - 1));
+        assert_eq!(count_steps(&mut app, Command::StepEvent), Some(all.steps.len() - 1));
     }
 
     #[test]
-    fn an_outside_api_is_shown_no_tokens() {
+    fn rows_for_an_external_api_have_no_tokens() {
         let app = page("billing-twice");
         let rows = &app.shown().run().events().rows;
         let charges = rows.iter().filter(|row| row.text.contains("payments"));

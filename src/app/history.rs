@@ -1,20 +1,20 @@
 //! Undo and redo.
 
-/// How many changes can be undone.
+/// The maximum number of undo steps.
 pub(crate) const MAX_UNDO: usize = 1000;
 
-/// The states before each change, and the states that were undone. The newest is last in both.
+/// Undo and redo stacks of whole states.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct History<T> {
     undo: Vec<T>,
     redo: Vec<T>,
     /// Whether changes older than those in `undo` were dropped.
-    is_cut: bool,
+    is_truncated: bool,
 }
 
 impl<T> Default for History<T> {
     fn default() -> Self {
-        Self { undo: Vec::new(), redo: Vec::new(), is_cut: false }
+        Self { undo: Vec::new(), redo: Vec::new(), is_truncated: false }
     }
 }
 
@@ -23,51 +23,50 @@ impl<T> History<T> {
     pub(crate) fn record(&mut self, before: T) {
         if self.undo.len() == MAX_UNDO {
             self.undo.remove(0);
-            self.is_cut = true;
+            self.is_truncated = true;
         }
         self.undo.push(before);
         self.redo.clear();
     }
 
-    /// Undoes the newest change: replaces `now` by the state before it. Returns whether there was
-    /// one.
-    pub(crate) fn undo(&mut self, now: &mut T) -> bool {
-        Self::exchange(&mut self.undo, &mut self.redo, now)
+    /// Replaces `current` with the previous state. Returns `false` if there is none.
+    pub(crate) fn undo(&mut self, current: &mut T) -> bool {
+        Self::exchange(&mut self.undo, &mut self.redo, current)
     }
 
-    /// Redoes the change that was undone last. Returns whether there was one.
-    pub(crate) fn redo(&mut self, now: &mut T) -> bool {
-        Self::exchange(&mut self.redo, &mut self.undo, now)
+    /// Replaces `current` with the latest undone state. Returns `false` if there is none.
+    pub(crate) fn redo(&mut self, current: &mut T) -> bool {
+        Self::exchange(&mut self.redo, &mut self.undo, current)
     }
 
-    /// The state before the newest change.
-    pub(crate) fn before(&self) -> Option<&T> {
+    /// Returns the state before the latest change.
+    pub(crate) fn previous(&self) -> Option<&T> {
         self.undo.last()
     }
 
-    /// The states before each change, the newest first.
+    /// Returns the earlier states, newest first.
     pub(crate) fn past(&self) -> impl Iterator<Item = &T> {
         self.undo.iter().rev()
     }
 
-    /// Whether there were changes that can no longer be undone.
-    pub(crate) fn is_cut(&self) -> bool {
-        self.is_cut
+    /// Returns `true` if old states were dropped to stay within [`MAX_UNDO`].
+    pub(crate) fn is_truncated(&self) -> bool {
+        self.is_truncated
     }
 
-    /// Whether there is something to undo.
+    /// Returns `true` if there is a change to undo.
     pub(crate) fn can_undo(&self) -> bool {
         !self.undo.is_empty()
     }
 
-    /// Whether there is something to redo.
+    /// Returns `true` if there is a change to redo.
     pub(crate) fn can_redo(&self) -> bool {
         !self.redo.is_empty()
     }
 
-    fn exchange(from: &mut Vec<T>, to: &mut Vec<T>, now: &mut T) -> bool {
+    fn exchange(from: &mut Vec<T>, to: &mut Vec<T>, current: &mut T) -> bool {
         let Some(other) = from.pop() else { return false };
-        to.push(std::mem::replace(now, other));
+        to.push(std::mem::replace(current, other));
         true
     }
 }
@@ -78,25 +77,25 @@ mod tests {
 
     #[test]
     fn the_thousand_newest_steps_can_be_undone() {
-        let (mut history, mut now) = (History::default(), 0);
+        let (mut history, mut current) = (History::default(), 0);
         for next in 1..=1050 {
-            history.record(now);
-            now = next;
+            history.record(current);
+            current = next;
         }
-        while history.undo(&mut now) {}
-        assert_eq!(now, 50);
-        assert!(history.is_cut());
-        while history.redo(&mut now) {}
-        assert_eq!(now, 1050);
+        while history.undo(&mut current) {}
+        assert_eq!(current, 50);
+        assert!(history.is_truncated());
+        while history.redo(&mut current) {}
+        assert_eq!(current, 1050);
     }
 
     #[test]
-    fn a_new_change_forgets_what_was_undone() {
-        let (mut history, mut now) = (History::default(), "a");
-        history.record(now);
-        now = "b";
-        assert!(history.undo(&mut now) && history.can_redo());
-        history.record(now);
+    fn new_change_clears_the_redo_stack() {
+        let (mut history, mut current) = (History::default(), "a");
+        history.record(current);
+        current = "b";
+        assert!(history.undo(&mut current) && history.can_redo());
+        history.record(current);
         assert!(!history.can_redo());
     }
 }

@@ -1,4 +1,4 @@
-//! What a task expects of the run, as a checklist in words.
+//! Describes a task's expectations as a checklist.
 
 use crate::app::Run;
 use crate::app::describe::{TimeFormat, capitalized, count, duration, list};
@@ -10,54 +10,54 @@ use leaseline::scenario::Mark;
 use leaseline::time::{Duration, Instant};
 use leaseline::trace::history::Operation;
 
-/// Each thing that is expected, as a sentence without its period, and by itself.
+/// Splits an expectation into single requirements, each with a description.
 pub(super) fn checks(expect: &Expectation, time: TimeFormat) -> Vec<(String, Expectation)> {
     let mut checks = Vec::new();
-    let only = Expectation::default;
+    let empty = Expectation::default;
     if let Some(verdict) = expect.verdict {
         let text = format!("The run is {}", verdict.title().to_lowercase());
-        checks.push((text, Expectation { verdict: Some(verdict), ..only() }));
+        checks.push((text, Expectation { verdict: Some(verdict), ..empty() }));
     }
     if let Some(grants) = &expect.grants {
         checks.push((
             grants_text(grants, time),
-            Expectation { grants: Some(grants.clone()), ..only() },
+            Expectation { grants: Some(grants.clone()), ..empty() },
         ));
     }
     if let Some(writes) = &expect.writes {
         checks.push((
             writes_text(writes, time),
-            Expectation { writes: Some(writes.clone()), ..only() },
+            Expectation { writes: Some(writes.clone()), ..empty() },
         ));
     }
     for (name, data) in &expect.data {
         let text = format!("In the end, the {name} holds {}", list(data));
-        checks.push((text, Expectation { data: vec![(name.clone(), data.clone())], ..only() }));
+        checks.push((text, Expectation { data: vec![(name.clone(), data.clone())], ..empty() }));
     }
     for &(metric, bounds) in &expect.metrics {
         let text = metric_text(metric, bounds);
-        checks.push((text, Expectation { metrics: vec![(metric, bounds)], ..only() }));
+        checks.push((text, Expectation { metrics: vec![(metric, bounds)], ..empty() }));
     }
     for id in &expect.findings.has {
-        let text = format!("Found: {}", id.word().replace('-', " "));
+        let text = format!("Found: {}", id.keyword().replace('-', " "));
         let findings = ExpectedFindings { has: vec![*id], lacks: Vec::new() };
-        checks.push((text, Expectation { findings, ..only() }));
+        checks.push((text, Expectation { findings, ..empty() }));
     }
     for id in &expect.findings.lacks {
-        let text = format!("Not found: {}", id.word().replace('-', " "));
+        let text = format!("Not found: {}", id.keyword().replace('-', " "));
         let findings = ExpectedFindings { has: Vec::new(), lacks: vec![*id] };
-        checks.push((text, Expectation { findings, ..only() }));
+        checks.push((text, Expectation { findings, ..empty() }));
     }
     for (at, holder) in &expect.holder_at {
         let name = holder.as_deref().unwrap_or("nobody");
         let text = format!("At {}, {name} holds the lock", time.instant(*at));
-        checks.push((text, Expectation { holder_at: vec![(*at, holder.clone())], ..only() }));
+        checks.push((text, Expectation { holder_at: vec![(*at, holder.clone())], ..empty() }));
     }
     checks
 }
 
-/// Why a fence let a write pass that the text names, as a sentence.
-pub(super) fn past_the_fence(mark: &Mark, run: &Run) -> Option<String> {
+/// Explains why a fenced resource accepted the write that `mark` refers to.
+pub(super) fn explain_accepted_write(mark: &Mark, run: &Run) -> Option<String> {
     let Mark::Message(name) = mark else { return None };
     let (history, run_info) = (&run.report.history, &run.plan.run_info);
     let sent = history.messages.iter().find(|message| message.name == *name)?.record;
@@ -71,16 +71,16 @@ pub(super) fn past_the_fence(mark: &Mark, run: &Run) -> Option<String> {
     })
 }
 
-/// What happened instead of what is expected, as a sentence; none where the run's own sentence says it.
-pub(super) fn instead(expected: &Expectation, run: &Run) -> Option<String> {
-    const MOST: usize = 3;
+/// Describes the actual outcome for an unmet expectation, or `None` if the run's summary suffices.
+pub(super) fn describe_actual(expected: &Expectation, run: &Run) -> Option<String> {
+    const MAX_CLAUSES: usize = 3;
     let (history, run_info) = (&run.report.history, &run.plan.run_info);
-    let late = |it: &&Operation| it.late && it.outcome == Outcome::Accepted;
+    let late = |write: &&Operation| write.late && write.outcome == Outcome::Accepted;
     let metric = expected.metrics.first();
-    let at = |who, what: &str, at| {
-        format!("{}{what} at {}", run_info.name(who), run.plan.run_info.time.instant(at))
+    let at = |process, action: &str, at| {
+        format!("{}{action} at {}", run_info.name(process), run.plan.run_info.time.instant(at))
     };
-    let mut all = match metric {
+    let mut clauses = match metric {
         None if expected.grants.is_some() => {
             let grants = history.grants.iter();
             grants.map(|grant| at(grant.client, " got the lock", grant.at)).collect()
@@ -99,22 +99,25 @@ pub(super) fn instead(expected: &Expectation, run: &Run) -> Option<String> {
         Some((Metric::StaleWritesAccepted, bounds)) if bounds.min > Some(0) => writes(run),
         _ => return None,
     };
-    if all.is_empty() {
-        all.push("Nobody wrote".to_owned());
+    if clauses.is_empty() {
+        clauses.push("Nobody wrote".to_owned());
     }
-    let rest = all.len().saturating_sub(MOST);
-    all.truncate(MOST);
+    let rest = clauses.len().saturating_sub(MAX_CLAUSES);
+    clauses.truncate(MAX_CLAUSES);
     let more = if rest > 0 { ", and so on" } else { "" };
-    Some(format!("{}{more}.", capitalized(&all.join(", then ")).replace(", then its", ", but its")))
+    Some(format!(
+        "{}{more}.",
+        capitalized(&clauses.join(", then ")).replace(", then its", ", but its")
+    ))
 }
 
-/// Each write with what became of it.
+/// Describes the outcome of each write.
 fn writes(run: &Run) -> Vec<String> {
     let write = |write: &Operation| {
         let name = run.plan.run_info.name(write.client);
         format!(
             "{name}'s write was {} at {}",
-            write.outcome.word(),
+            write.outcome.keyword(),
             run.plan.run_info.time.instant(write.decided)
         )
     };
@@ -122,36 +125,36 @@ fn writes(run: &Run) -> Vec<String> {
 }
 
 fn grants_text(grants: &[ExpectedGrant], time: TimeFormat) -> String {
-    let each = grants.iter().enumerate().map(|(n, grant)| {
+    let clauses = grants.iter().enumerate().map(|(n, grant)| {
         let name = grant.client.as_deref().unwrap_or("somebody");
-        let what = if n == 0 { "the lock" } else { "it" };
-        format!("{name} gets {what}{}", when(grant.at, time))
+        let object = if n == 0 { "the lock" } else { "it" };
+        format!("{name} gets {object}{}", time_phrase(grant.at, time))
     });
-    sequence(each.collect(), "Nobody gets the lock")
+    sequence(clauses.collect(), "Nobody gets the lock")
 }
 
 fn writes_text(writes: &[ExpectedWrite], time: TimeFormat) -> String {
     if writes.len() > 1 && writes.iter().all(|write| *write == ExpectedWrite::default()) {
         return capitalized(&format!("{} writes arrive", count(writes.len())));
     }
-    let each = writes.iter().map(|write| {
+    let clauses = writes.iter().map(|write| {
         let name = write.client.as_deref().unwrap_or("somebody");
-        let end = when(write.at, time);
+        let end = time_phrase(write.at, time);
         match write.outcome {
             None => format!("{name} writes{end}"),
             Some(Outcome::Accepted) => format!("{name}'s write is accepted{end}"),
-            Some(Outcome::Rejected) => format!("{name}'s write is refused{end}"),
-            Some(Outcome::Deduplicated) => format!("{name}'s write is recognized{end}"),
+            Some(Outcome::Rejected) => format!("{name}'s write is rejected{end}"),
+            Some(Outcome::Deduplicated) => format!("{name}'s write is deduplicated{end}"),
         }
     });
-    sequence(each.collect(), "Nobody writes")
+    sequence(clauses.collect(), "Nobody writes")
 }
 
-fn sequence(each: Vec<String>, nothing: &str) -> String {
-    if each.is_empty() { nothing.to_owned() } else { capitalized(&each.join(", then ")) }
+fn sequence(clauses: Vec<String>, fallback: &str) -> String {
+    if clauses.is_empty() { fallback.to_owned() } else { capitalized(&clauses.join(", then ")) }
 }
 
-fn when(at: Option<Bounds<Instant>>, time: TimeFormat) -> String {
+fn time_phrase(at: Option<Bounds<Instant>>, time: TimeFormat) -> String {
     let time = |at| time.instant(at);
     match at.map(|at| (at.min, at.max)) {
         Some((Some(min), Some(max))) if min == max => format!(" at {}", time(min)),
@@ -163,44 +166,48 @@ fn when(at: Option<Bounds<Instant>>, time: TimeFormat) -> String {
 }
 
 fn metric_text(metric: Metric, bounds: Bounds) -> String {
-    let (what, many, done) = match metric {
+    let (singular, plural, predicate) = match metric {
         Metric::StaleWritesAccepted => ("outdated write", "outdated writes", "accepted"),
-        Metric::StaleWritesRejected => ("outdated write", "outdated writes", "refused"),
+        Metric::StaleWritesRejected => ("outdated write", "outdated writes", "rejected"),
         Metric::LateWritesAccepted => ("write", "writes", "accepted after the lease has ended"),
         Metric::WritesWithoutLock => ("write", "writes", "accepted without the lock"),
-        Metric::RightfulWritesRefused => ("write by the holder", "writes by the holder", "refused"),
+        Metric::RightfulWritesRefused => {
+            ("write by the holder", "writes by the holder", "rejected")
+        }
         Metric::LostUpdates => ("change", "changes", "lost"),
         Metric::DuplicateEffects => ("action", "actions", "done twice"),
         Metric::StaleReads => ("answer", "answers", "out of date"),
-        Metric::Overlap => return lasts("Several clients believe that they hold the lock", bounds),
-        Metric::LongestUnavailable => return lasts("Nobody can get the lock", bounds),
+        Metric::Overlap => {
+            return duration_text("Several clients believe that they hold the lock", bounds);
+        }
+        Metric::LongestUnavailable => return duration_text("Nobody can get the lock", bounds),
         Metric::BelievedAfterExpiry => {
-            return lasts("A client believes in a lease that has ended", bounds);
+            return duration_text("A client believes it holds an expired lease", bounds);
         }
     };
     let counted = |n: u64| match n {
-        0 | 1 => format!("{} {what} is", count(n as usize)),
-        _ => format!("{} {many} are", count(n as usize)),
+        0 | 1 => format!("{} {singular} is", count(n as usize)),
+        _ => format!("{} {plural} are", count(n as usize)),
     };
     let subject = match (bounds.min, bounds.max) {
         (Some(min), Some(max)) if min == max => counted(min),
         (_, Some(0)) => counted(0),
         (Some(min), None) => format!("at least {}", counted(min)),
         (None, Some(max)) => format!("at most {}", counted(max)),
-        (Some(min), Some(max)) => format!("{min} to {max} {many} are"),
-        (None, None) => format!("any {what} is"),
+        (Some(min), Some(max)) => format!("{min} to {max} {plural} are"),
+        (None, None) => format!("any {singular} is"),
     };
-    capitalized(&format!("{subject} {done}"))
+    capitalized(&format!("{subject} {predicate}"))
 }
 
-fn lasts(what: &str, bounds: Bounds) -> String {
+fn duration_text(condition: &str, bounds: Bounds) -> String {
     let time = |micros| duration(Duration::from_micros(micros));
     match (bounds.min, bounds.max) {
-        (Some(min), Some(max)) if min == max => format!("{what} for {}", time(min)),
-        (Some(min), Some(max)) => format!("{what} for {} to {}", time(min), time(max)),
-        (Some(min), None) => format!("{what} for at least {}", time(min)),
-        (None, Some(max)) => format!("{what} for at most {}", time(max)),
-        (None, None) => what.to_owned(),
+        (Some(min), Some(max)) if min == max => format!("{condition} for {}", time(min)),
+        (Some(min), Some(max)) => format!("{condition} for {} to {}", time(min), time(max)),
+        (Some(min), None) => format!("{condition} for at least {}", time(min)),
+        (None, Some(max)) => format!("{condition} for at most {}", time(max)),
+        (None, None) => condition.to_owned(),
     }
 }
 
@@ -211,11 +218,11 @@ mod tests {
     use crate::app::version::built_in;
 
     #[test]
-    fn the_tasks_of_the_lessons_have_checklists_in_words() {
+    fn describes_every_task_as_a_checklist() {
         let mut texts = Vec::new();
         for name in LESSONS {
             let source = built_in(name).source;
-            let lesson = source.document.lesson.as_ref().expect("it is a lesson");
+            let lesson = source.document.lesson.as_ref().expect("has a lesson");
             let tasks = lesson.steps.iter().filter_map(|step| step.task.as_ref());
             texts.extend(
                 tasks
@@ -233,10 +240,10 @@ mod tests {
                 "A writes, then B writes",
                 "No write is accepted after the lease has ended",
                 "One outdated write is accepted",
-                "One outdated write is refused",
+                "One outdated write is rejected",
                 "No write is accepted after the lease has ended",
                 "No outdated write is accepted",
-                "One outdated write is refused",
+                "One outdated write is rejected",
                 "No answer is out of date",
             ]
         );

@@ -1,4 +1,4 @@
-//! The fields in which a task is solved.
+//! The input fields of a lesson task.
 
 use crate::app::describe::capitalized;
 use crate::app::edit::Path;
@@ -9,27 +9,27 @@ use leaseline::time::Duration;
 /// A field for one value of the scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct TaskField {
-    /// The value's place.
+    /// The path of the value.
     pub path: Path,
-    /// What it is called.
+    /// The field's label.
     pub label: String,
-    /// What it is now.
+    /// The current value.
     pub value: FieldValue,
 }
 
-/// What a field holds.
+/// The value of a [`TaskField`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum FieldValue {
-    /// A length of time.
+    /// A duration.
     Time(Option<Duration>),
-    /// One of a few words, each with what is shown for it.
+    /// The selected keyword, and the options as pairs of keyword and label.
     Choice(String, Vec<(String, String)>),
-    /// Any other text.
+    /// Any other string.
     Text(String),
 }
 
 impl TaskField {
-    /// The field for what a JSON Pointer names.
+    /// Creates the field for the value at a JSON Pointer.
     pub(super) fn new(pointer: &str, scenario: &Scenario) -> Self {
         let path = pointer.split('/').skip(1).fold(Path::default(), |path, key| {
             key.parse().map_or_else(|_| path.key(key), |index| path.item(index))
@@ -40,8 +40,10 @@ impl TaskField {
         let value = match field.kind() {
             FieldKind::Choice if path.last_key() == "service" => {
                 let faults = scenario.service.system.faults();
-                let same = |it: &&leaseline::lease::ServiceFault| it.word.starts_with("restart");
-                let choices = faults.filter(same).map(|it| choice(it.word)).collect();
+                let is_restart =
+                    |fault: &&leaseline::lease::ServiceFault| fault.keyword.starts_with("restart");
+                let choices =
+                    faults.filter(is_restart).map(|fault| choice(fault.keyword)).collect();
                 FieldValue::Choice(text, choices)
             }
             FieldKind::Choice => {
@@ -57,21 +59,21 @@ impl TaskField {
 fn label(key: &str) -> String {
     match key {
         "ttl" => "TTL".to_owned(),
-        "in_flight" => "Work that it has begun".to_owned(),
+        "in_flight" => "Work in progress".to_owned(),
         "service" => "The lock service".to_owned(),
         _ => capitalized(&key.replace('_', " ")),
     }
 }
 
-fn choice(word: &str) -> (String, String) {
-    let shown = match word {
+fn choice(keyword: &str) -> (String, String) {
+    let shown = match keyword {
         "finish" => "Finish it",
         "cancel" => "Cancel it",
         "restart" => "Restarts and remembers everything",
         "restart-without-state" => "Restarts and forgets everything",
-        word => return (word.to_owned(), capitalized(&word.replace('-', " "))),
+        keyword => return (keyword.to_owned(), capitalized(&keyword.replace('-', " "))),
     };
-    (word.to_owned(), shown.to_owned())
+    (keyword.to_owned(), shown.to_owned())
 }
 
 #[cfg(test)]
@@ -80,14 +82,14 @@ mod tests {
     use crate::app::version::built_in;
 
     #[test]
-    fn a_field_knows_what_it_holds() {
+    fn field_has_the_type_and_value_of_its_key() {
         let field = |name: &str, path: &str| TaskField::new(path, &built_in(name).scenario);
         let ttl = field("two-holders", "/service/ttl");
         assert_eq!(ttl.value, FieldValue::Time(Some(Duration::from_seconds(10))));
         assert_eq!((ttl.label.as_str(), ttl.path.to_string().as_str()), ("TTL", "service.ttl"));
         let fault = field("forgotten-counter", "/faults/0/service");
-        let FieldValue::Choice(word, choices) = fault.value else { panic!("a menu") };
-        assert_eq!((word.as_str(), choices.len()), ("restart-without-state", 2));
+        let FieldValue::Choice(keyword, choices) = fault.value else { panic!("expected a choice") };
+        assert_eq!((keyword.as_str(), choices.len()), ("restart-without-state", 2));
         let work = field("stop-before-expiry", "/clients/0/lease/in_flight");
         assert!(matches!(work.value, FieldValue::Choice(..)));
     }

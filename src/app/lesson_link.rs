@@ -1,4 +1,4 @@
-//! Lessons and exercises for course notes: from a step on, and without their answers if wanted.
+//! Links for embedding a lesson from a given step, with or without solutions.
 
 use crate::app::snippet::LinkTarget;
 use crate::app::version::Source;
@@ -7,8 +7,8 @@ use leaseline::scenario::{Document, Lesson};
 use serde_json::Value;
 
 impl Source {
-    /// What a frame must name to show the document's lesson from a step on, counted from 0. Without
-    /// its answers, even a lesson of the gallery is in the link.
+    /// Returns a link target that starts the lesson at step index `first`. Without `answers`, even
+    /// a gallery lesson is encoded in the link, since the gallery's copy includes them.
     pub(crate) fn lesson_target(
         &self,
         first: usize,
@@ -21,18 +21,17 @@ impl Source {
         if let Some(lesson) = &self.document.lesson
             && let Some(steps) = value.pointer_mut("/lesson/steps").and_then(Value::as_array_mut)
         {
-            shorten(lesson, steps, first);
+            drop_steps_before(lesson, steps, first);
             if !answers {
-                steps.iter_mut().for_each(without_answer);
+                steps.iter_mut().for_each(strip_answer);
             }
         }
         link::encode_lesson(&Document::from_value(value)?).map(LinkTarget::Link)
     }
 }
 
-/// Leaves out the steps before one.
-fn shorten(lesson: &Lesson, steps: &mut Vec<Value>, first: usize) {
-    // A step that names no variant shows that of the step before.
+fn drop_steps_before(lesson: &Lesson, steps: &mut Vec<Value>, first: usize) {
+    // Steps inherit the previous step's variant, so make it explicit on the new first step.
     if let (Some(variant), Some(Value::Object(step))) =
         (lesson.steps.get(first).and_then(|step| step.variant.clone()), steps.get_mut(first))
     {
@@ -41,12 +40,12 @@ fn shorten(lesson: &Lesson, steps: &mut Vec<Value>, first: usize) {
     steps.drain(..first.min(steps.len() - 1));
 }
 
-/// Replaces a task's answer by the places that it changes, because only those can be changed.
-fn without_answer(step: &mut Value) {
+/// Removes a task's answer but keeps its paths, which determine what the user may edit.
+fn strip_answer(step: &mut Value) {
     let Some(Value::Object(task)) = step.get_mut("task") else { return };
     let Some(Value::Array(answer)) = task.shift_remove("answer") else { return };
-    let places = answer.iter().filter_map(|operation| operation.get("path").cloned()).collect();
-    task.entry("change").or_insert(Value::Array(places));
+    let paths = answer.iter().filter_map(|operation| operation.get("path").cloned()).collect();
+    task.entry("change").or_insert(Value::Array(paths));
 }
 
 #[cfg(test)]
@@ -56,21 +55,21 @@ mod tests {
     use crate::app::version::built_in;
 
     #[test]
-    fn a_lesson_of_the_gallery_is_named() {
+    fn gallery_lesson_is_linked_by_name() {
         let target = built_in("two-holders").source.lesson_target(4, true).unwrap();
         assert_eq!(target, LinkTarget::Lesson(("two-holders".to_owned(), 5)));
-        let address = "https://a.example/?ui=min&lesson=two-holders&step=5";
-        assert_eq!(target.address("https://a.example/", &["ui=min".to_owned()]), address);
+        let url = "https://a.example/?ui=min&lesson=two-holders&step=5";
+        assert_eq!(target.url("https://a.example/", &["ui=min".to_owned()]), url);
     }
 
     #[test]
-    fn without_its_answer_every_task_of_the_gallery_shows_and_allows_the_same() {
+    fn stripping_the_answer_preserves_the_rest_of_a_task() {
         for name in LESSONS {
             let source = built_in(name).source;
             let steps = &source.document.lesson.as_ref().unwrap().steps;
             for (n, step) in steps.iter().enumerate().filter(|(_, step)| step.task.is_some()) {
                 let LinkTarget::Link(link) = source.lesson_target(n, false).unwrap() else {
-                    panic!("the gallery's file has the answer");
+                    panic!("a gallery link would reveal the answer");
                 };
                 let lesson = link::decode(&link).unwrap().lesson.unwrap();
                 assert_eq!(lesson.steps.len(), steps.len() - n);

@@ -2,22 +2,22 @@ use crate::app::form::{new_item, new_object};
 use crate::app::lesson::{LESSONS, LessonCommand, TaskState};
 use crate::app::version::built_in;
 use crate::app::{
-    Address, App, Command, Draft, Edit, FieldValue, Path, PauseEdit, PauseRef, ValueEdit, page,
+    App, Command, Draft, Edit, FieldValue, Path, PauseEdit, PauseRef, Route, ValueEdit, page,
 };
 use leaseline::protocol::Ttl;
 use leaseline::scenario::{gallery, link};
 use leaseline::time::{Duration, Instant};
 
 fn at_step(name: &str, step: usize) -> App {
-    App::new(&Address { lesson: Some((name.to_owned(), step)), ..Address::default() })
+    App::new(&Route { lesson: Some((name.to_owned(), step)), ..Route::default() })
 }
 
-fn go(app: &mut App, command: LessonCommand) {
+fn send(app: &mut App, command: LessonCommand) {
     app.apply(Command::Lesson(command));
 }
 
-fn place(app: &App) -> usize {
-    app.lesson().expect("a lesson is open").place() + 1
+fn step_number(app: &App) -> usize {
+    app.lesson().expect("a lesson is open").index() + 1
 }
 
 fn task(app: &App) -> TaskState {
@@ -26,65 +26,68 @@ fn task(app: &App) -> TaskState {
 }
 
 const fn pause_length(seconds: u64) -> Edit {
-    let pause = PauseRef { client: 0, place: 0 };
-    Edit::Pause(pause, PauseEdit::Length(Duration::from_seconds(seconds)))
+    let pause = PauseRef { process: 0, index: 0 };
+    Edit::Pause(pause, PauseEdit::Duration(Duration::from_seconds(seconds)))
 }
 
 #[test]
-fn every_lesson_of_the_gallery_has_its_place() {
+fn every_gallery_lesson_is_listed() {
     let has_lesson = |name: &&str| built_in(name).source.document.lesson.is_some();
-    let mut told: Vec<&str> = gallery().iter().map(|entry| entry.name).filter(has_lesson).collect();
+    let mut in_gallery: Vec<&str> =
+        gallery().iter().map(|entry| entry.name).filter(has_lesson).collect();
     let mut listed = LESSONS.to_vec();
-    told.sort_unstable();
+    in_gallery.sort_unstable();
     listed.sort_unstable();
-    assert_eq!(told, listed);
+    assert_eq!(in_gallery, listed);
 }
 
 #[test]
-fn a_step_hides_what_comes_later() {
+fn step_hides_later_events() {
     let app = at_step("two-holders", 1);
-    let cut = app.lesson().unwrap().cut().expect("something is hidden").run();
-    assert_eq!(app.lesson().unwrap().now(), Some(Instant::from_micros(4_000_000)));
-    assert_eq!(cut.report.history.grants.len(), 1);
-    assert!(cut.report.history.writes.is_empty());
-    assert_eq!(app.shown().run().report.history.writes.len(), 2, "the workbench has all of it");
-    assert!(at_step("two-holders", 4).lesson().unwrap().cut().is_none());
+    let truncated = app.lesson().unwrap().truncated().expect("the run is truncated").run();
+    assert_eq!(app.lesson().unwrap().visible_until(), Some(Instant::from_micros(4_000_000)));
+    assert_eq!(truncated.report.history.grants.len(), 1);
+    assert!(truncated.report.history.writes.is_empty());
+    assert_eq!(app.shown().run().report.history.writes.len(), 2, "the full run is kept");
+    assert!(at_step("two-holders", 4).lesson().unwrap().truncated().is_none());
 }
 
 #[test]
-fn an_answer_leads_on_and_the_truth_stands_above_the_next_text() {
+fn answering_advances_and_reveals_the_correct_answer() {
     let mut app = at_step("two-holders", 3);
-    go(&mut app, LessonCommand::Answer(0));
-    assert_eq!(place(&app), 4);
-    let (wrong, right) = app.lesson().unwrap().truth().expect("a question was asked");
+    send(&mut app, LessonCommand::Answer(0));
+    assert_eq!(step_number(&app), 4);
+    let (wrong, right) = app.lesson().unwrap().previous_answers().expect("a question was asked");
     assert!(wrong.is_some() && !app.lesson().unwrap().was_right() && right.right);
-    go(&mut app, LessonCommand::Back);
-    go(&mut app, LessonCommand::Answer(2));
+    send(&mut app, LessonCommand::Back);
+    send(&mut app, LessonCommand::Answer(2));
     let lesson = app.lesson().unwrap();
-    assert!(lesson.was_right() && lesson.truth().unwrap().0.is_none());
-    go(&mut app, LessonCommand::Next);
-    assert!(app.lesson().unwrap().truth().is_none(), "no question before this step");
+    assert!(lesson.was_right() && lesson.previous_answers().unwrap().0.is_none());
+    send(&mut app, LessonCommand::Next);
+    assert!(app.lesson().unwrap().previous_answers().is_none(), "no question before this step");
 }
 
 #[test]
 fn a_wrong_answer_with_a_variant_shows_the_run_in_which_it_fails() {
     let mut app = at_step("check-then-write", 3);
-    go(&mut app, LessonCommand::Answer(1));
+    send(&mut app, LessonCommand::Answer(1));
     assert_eq!(
-        (place(&app), app.document.version().variant.as_deref()),
+        (step_number(&app), app.document.version().variant.as_deref()),
         (3, Some("checked twice"))
     );
-    assert!(app.lesson().unwrap().replies_here() && app.lesson().unwrap().cut().is_none());
-    go(&mut app, LessonCommand::Answer(0));
-    assert_eq!((place(&app), app.document.version().variant.as_deref()), (4, None));
+    assert!(
+        app.lesson().unwrap().shows_replies_inline() && app.lesson().unwrap().truncated().is_none()
+    );
+    send(&mut app, LessonCommand::Answer(0));
+    assert_eq!((step_number(&app), app.document.version().variant.as_deref()), (4, None));
 }
 
 #[test]
-fn a_task_allows_only_its_own_change_and_is_judged_at_every_move() {
+fn task_restricts_edits_and_is_checked_on_every_preview() {
     let mut app = at_step("two-holders", 5);
     assert!(!task(&app).is_solved());
     app.apply(Command::Edit(Edit::Fencing(true)));
-    app.apply(Command::Edit(Edit::RemovePause(PauseRef { client: 0, place: 0 })));
+    app.apply(Command::Edit(Edit::RemovePause(PauseRef { process: 0, index: 0 })));
     assert!(!app.document.is_edited(), "the rest is locked");
     app.apply(Command::Preview(pause_length(5)));
     assert!(task(&app).is_solved());
@@ -93,40 +96,39 @@ fn a_task_allows_only_its_own_change_and_is_judged_at_every_move() {
     app.apply(Command::Cancel);
     let mut reading = at_step("two-holders", 4);
     reading.apply(Command::Edit(pause_length(5)));
-    assert!(!reading.document.is_edited(), "without a task, all of it is");
+    assert!(!reading.document.is_edited(), "steps without a task are read-only");
 }
 
 #[test]
-fn what_was_changed_is_there_after_going_back_and_in_the_workbench() {
+fn edits_survive_going_back_and_leaving() {
     let mut app = at_step("two-holders", 5);
     app.apply(Command::Edit(pause_length(5)));
-    go(&mut app, LessonCommand::Back);
+    send(&mut app, LessonCommand::Back);
     assert!(!app.document.is_edited() && !app.document.can_undo());
-    go(&mut app, LessonCommand::Next);
+    send(&mut app, LessonCommand::Next);
     assert!(task(&app).is_solved());
-    go(&mut app, LessonCommand::Leave);
+    send(&mut app, LessonCommand::Leave);
     assert!(app.lesson().is_none() && app.document.is_edited());
     app.apply(Command::Edit(pause_length(9)));
-    let place = app.left_lesson().expect("it can be gone back to").place();
-    go(&mut app, LessonCommand::Open(Some("two-holders".to_owned()), place));
-    assert!(task(&app).is_solved(), "as it was left; what the workbench changed stays there");
+    let index = app.suspended_lesson().expect("a suspended lesson").index();
+    send(&mut app, LessonCommand::Open(Some("two-holders".to_owned()), index));
+    assert!(task(&app).is_solved(), "workbench edits do not affect the lesson");
 }
 
 #[test]
-fn after_the_last_step_comes_the_next_lesson() {
+fn last_step_advances_to_the_next_lesson() {
     let mut app = at_step("two-holders", 5);
-    go(&mut app, LessonCommand::Next);
+    send(&mut app, LessonCommand::Next);
     assert_eq!(
-        (app.document.version().source.name.as_deref(), place(&app)),
+        (app.document.version().source.name.as_deref(), step_number(&app)),
         (Some("crashed-holder"), 1)
     );
     let mut app = at_step("old-leader", 99);
-    assert_eq!(place(&app), 8);
-    go(&mut app, LessonCommand::Next);
-    assert!(app.lesson().is_none(), "that was the last one");
+    assert_eq!(step_number(&app), 8);
+    send(&mut app, LessonCommand::Next);
+    assert!(app.lesson().is_none(), "no more lessons");
 }
 
-/// Every task can be solved with what the page offers for it: a handle, or a field.
 #[test]
 fn every_task_has_a_handle_or_a_field() {
     for name in LESSONS {
@@ -136,8 +138,8 @@ fn every_task_has_a_handle_or_a_field() {
             let app = at_step(name, n + 1);
             let lesson = app.lesson().unwrap();
             let (handles, fields) = (lesson.handles(), lesson.fields(app.scenario()));
-            let n_ways = handles.len() + fields.len();
-            assert_eq!((n_ways, task.change.len()), (1, 1), "{name}, step {}", n + 1);
+            let control_count = handles.len() + fields.len();
+            assert_eq!((control_count, task.change.len()), (1, 1), "{name}, step {}", n + 1);
             for field in fields {
                 assert!(!matches!(field.value, FieldValue::Text(_)), "{name}: {}", field.path);
             }
@@ -146,16 +148,16 @@ fn every_task_has_a_handle_or_a_field() {
 }
 
 #[test]
-fn the_browsers_history_leads_back_to_a_step() {
+fn browser_history_restores_a_step() {
     let mut app = at_step("two-holders", 2);
     let draft = Draft::new(&app);
-    go(&mut app, LessonCommand::Next);
+    send(&mut app, LessonCommand::Next);
     app.apply(Command::OpenDraft(Box::new(draft.clone())));
-    assert_eq!(place(&app), 2);
-    go(&mut app, LessonCommand::Leave);
+    assert_eq!(step_number(&app), 2);
+    send(&mut app, LessonCommand::Leave);
     let workbench = Draft::new(&app);
     app.apply(Command::OpenDraft(Box::new(draft)));
-    assert_eq!(place(&app), 2);
+    assert_eq!(step_number(&app), 2);
     app.apply(Command::OpenDraft(Box::new(workbench)));
     assert!(app.lesson().is_none());
 }
@@ -164,9 +166,9 @@ const EXERCISE: &str = r#"{ "leaseline": 1, "title": "Wake A in time", "until": 
     "clients": [ { "name": "A", "steps": [ { "acquire": {} } ], "pauses": [ { "at": "1s", "for": "3s" } ] } ],
     "lesson": { "steps": [ { "say": "[A freezes](A.pause#1)." }, { "say": "Then it wakes." } ] } }"#;
 
-/// The page with somebody's own lesson, in the workbench.
-fn own_lesson() -> App {
-    let mut app = App::new(&Address::default());
+/// Loads a custom lesson into the workbench.
+fn custom_lesson() -> App {
+    let mut app = App::new(&Route::default());
     app.apply(Command::Load(EXERCISE.to_owned()));
     app
 }
@@ -180,17 +182,17 @@ fn a_lesson_is_edited_key_by_key() {
     let step = Path::default().key("lesson").key("steps").item(0);
     let mut app = page("two-holders");
     edit_lesson(&mut app, &step.key("say"), ValueEdit::Put("[A asks](A.acquire#1).".into()));
-    let lesson = app.document.version().source.document.lesson.clone().expect("it is still there");
+    let lesson = app.document.version().source.document.lesson.clone().expect("has a lesson");
     assert_eq!((lesson.steps[0].say.len(), lesson.steps.len()), (1, 5));
     assert!(
         !app.document.is_edited() && app.document.version().source.name.is_none(),
-        "it is somebody's own now"
+        "the lesson is now custom"
     );
     let opened = link::decode(&app.document.version().link().unwrap()).unwrap();
-    assert_eq!(opened.lesson.as_ref(), Some(&lesson), "and links carry it");
+    assert_eq!(opened.lesson.as_ref(), Some(&lesson), "links include the lesson");
     edit_lesson(&mut app, &step.key("say"), ValueEdit::Put("[B asks](B.pause#1).".into()));
-    let refusal = app.panels.refusal.as_ref().expect("B has no pause");
-    assert!(refusal.why.starts_with("lesson.steps[0].say: "), "{}", refusal.why);
+    let error = app.panels.field_error.as_ref().expect("B has no pause");
+    assert!(error.message.starts_with("lesson.steps[0].say: "), "{}", error.message);
     app.apply(Command::Undo);
     assert_eq!(
         app.document.version().source.name.as_deref(),
@@ -200,7 +202,7 @@ fn a_lesson_is_edited_key_by_key() {
 }
 
 #[test]
-fn a_scenario_without_a_lesson_gets_one_by_its_first_step() {
+fn adding_the_first_step_creates_a_lesson() {
     let steps = Path::default().key("lesson").key("steps");
     let mut app = page("paused-holder");
     app.apply(Command::Edit(pause_length(5)));
@@ -213,29 +215,29 @@ fn a_scenario_without_a_lesson_gets_one_by_its_first_step() {
     let task = steps.item(0).key("task");
     edit_lesson(&mut app, &task, ValueEdit::Put(new_object("Task").unwrap()));
     assert_eq!(app.panels.notice, None);
-    go(&mut app, LessonCommand::Open(None, 0));
+    send(&mut app, LessonCommand::Open(None, 0));
     assert!(!app.lesson().unwrap().handles().is_empty(), "the pause can be dragged");
 }
 
 #[test]
-fn an_edited_scenario_keeps_ones_own_lesson_as_long_as_it_fits() {
-    let mut app = own_lesson();
+fn edits_keep_a_custom_lesson_while_it_is_valid() {
+    let mut app = custom_lesson();
     app.apply(Command::Edit(pause_length(5)));
     assert_eq!(app.panels.notice, None);
     let shared = |app: &App| link::decode(&app.shared_link().unwrap()).unwrap();
     assert!(shared(&app).lesson.is_some() && shared(&app).scenario == **app.scenario());
-    app.apply(Command::Edit(Edit::RemovePause(PauseRef { client: 0, place: 0 })));
-    let told = &app.panels.notice.as_ref().expect("the lesson names the pause");
-    assert!(told.contains("lesson.steps[0].say"), "{told}");
+    app.apply(Command::Edit(Edit::RemovePause(PauseRef { process: 0, index: 0 })));
+    let notice = &app.panels.notice.as_ref().expect("the lesson refers to the pause");
+    assert!(notice.contains("lesson.steps[0].say"), "{notice}");
     assert!(shared(&app).lesson.is_none());
-    assert!(app.document.version().text().contains("A freezes"), "the text still has it");
+    assert!(app.document.version().text().contains("A freezes"), "the JSON keeps the lesson");
 }
 
 #[test]
 fn a_solution_is_shared_without_the_lesson() {
-    let mut app = own_lesson();
-    go(&mut app, LessonCommand::Open(None, 0));
-    go(&mut app, LessonCommand::Leave);
+    let mut app = custom_lesson();
+    send(&mut app, LessonCommand::Open(None, 0));
+    send(&mut app, LessonCommand::Leave);
     assert_eq!(app.shares_lesson(), Some(true));
     app.apply(Command::Edit(pause_length(5)));
     assert_eq!(app.shares_lesson(), Some(false));
@@ -243,43 +245,46 @@ fn a_solution_is_shared_without_the_lesson() {
 }
 
 #[test]
-fn the_address_of_ones_own_lesson_has_the_step() {
-    let link = own_lesson().document.version().link().unwrap();
-    let address = Address { link: Some(link), step: Some(2), ..Address::default() };
-    let mut app = App::visit(&address, None, None);
-    assert_eq!(place(&app), 2);
-    let left = Draft::new(&app);
-    go(&mut app, LessonCommand::Back);
-    assert_eq!(place(&App::visit(&Address::default(), None, Some(&left))), 2);
+fn custom_lesson_url_includes_the_step() {
+    let link = custom_lesson().document.version().link().unwrap();
+    let route = Route { link: Some(link), step: Some(2), ..Route::default() };
+    let mut app = App::visit(&route, None, None);
+    assert_eq!(step_number(&app), 2);
+    let draft = Draft::new(&app);
+    send(&mut app, LessonCommand::Back);
+    assert_eq!(step_number(&App::visit(&Route::default(), None, Some(&draft))), 2);
     assert_eq!(
-        place(&App::visit(&address, None, Some(&Draft::new(&app)))),
+        step_number(&App::visit(&route, None, Some(&Draft::new(&app)))),
         2,
-        "an address always wins"
+        "the URL takes precedence"
     );
 }
 
 #[test]
-fn starting_again_forgets_what_was_done() {
+fn restart_clears_progress() {
     let mut app = at_step("two-holders", 3);
-    go(&mut app, LessonCommand::Answer(0));
-    go(&mut app, LessonCommand::Restart);
-    assert_eq!(place(&app), 1);
-    go(&mut app, LessonCommand::GoTo(3));
-    assert!(app.lesson().unwrap().truth().unwrap().0.is_none(), "no answer is remembered");
+    send(&mut app, LessonCommand::Answer(0));
+    send(&mut app, LessonCommand::Restart);
+    assert_eq!(step_number(&app), 1);
+    send(&mut app, LessonCommand::GoTo(3));
+    assert!(
+        app.lesson().unwrap().previous_answers().unwrap().0.is_none(),
+        "no answer is remembered"
+    );
 }
 
 #[test]
-fn an_open_task_says_what_happened_instead() {
-    let found = |name, step, edit: Option<Edit>| {
+fn unsolved_task_describes_the_actual_outcome() {
+    let summary = |name, step, edit: Option<Edit>| {
         let mut app = at_step(name, step);
         edit.into_iter().for_each(|edit| app.apply(Command::Edit(edit)));
         assert!(!task(&app).is_solved());
-        task(&app).found.replace('\u{a0}', " ")
+        task(&app).summary.replace('\u{a0}', " ")
     };
     let ttl = |seconds| Some(Edit::Ttl(Ttl::After(Duration::from_seconds(seconds))));
-    let lost = found("crashed-holder", 4, ttl(3));
+    let lost = summary("crashed-holder", 4, ttl(3));
     assert!(lost.starts_with("A got the lock at 0.1 s, then B got the lock at 3."), "{lost}");
-    assert_eq!(found("renew-every-third", 2, None), "B's write was accepted at 11.8 s.");
-    let late = found("renew-every-third", 3, ttl(15));
+    assert_eq!(summary("renew-every-third", 2, None), "B's write was accepted at 11.8 s.");
+    let late = summary("renew-every-third", 3, ttl(15));
     assert_eq!(late, "A's write was accepted at 40.3 s, but its lease had ended at 39.8 s.");
 }

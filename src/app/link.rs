@@ -11,27 +11,27 @@ use leaseline::scenario::{self, Document, Errors};
 use std::rc::Rc;
 
 impl Version {
-    /// The scenario of a link. If the gallery has the same one, it comes with its variants.
-    pub(crate) fn linked(document: Document) -> Result<Self, Errors> {
+    /// Creates a version from a decoded link. A match in the gallery restores its variants.
+    pub(crate) fn from_link(document: Document) -> Result<Self, Errors> {
         if document.lesson.is_some() {
-            return Self::of_document(document);
+            return Self::from_document(document);
         }
         for entry in scenario::gallery() {
             let Ok(version) = Self::gallery(entry.name) else { continue };
             let source = version.source;
             if source.document.scenario == document.scenario {
-                return Self::of(source, None);
+                return Self::new(source, None);
             }
             let mut variants = source.document.variants.iter();
             if let Some(same) = variants.find(|variant| variant.scenario == document.scenario) {
                 let name = same.name.clone();
-                return Self::of(source, Some(name));
+                return Self::new(source, Some(name));
             }
         }
-        Self::of_document(document)
+        Self::from_document(document)
     }
 
-    /// What an address must name to show this.
+    /// Returns the gallery name if the version is unedited, or else an encoded link.
     pub(crate) fn link_target(&self) -> Result<LinkTarget, LinkError> {
         match &self.source.name {
             Some(name) if !self.edited => {
@@ -41,67 +41,67 @@ impl Version {
         }
     }
 
-    /// The scenario as the text of a file; if it was not edited, as its author wrote it.
+    /// Returns the document as pretty-printed JSON.
     pub(crate) fn text(&self) -> String {
-        format!("{:#}", self.written())
+        format!("{:#}", self.to_json())
     }
 
-    /// A link that holds the scenario itself, also if it is in the gallery; with its lesson, if it
-    /// is somebody's own.
+    /// Encodes the scenario in a link, even if it is in the gallery. An unedited custom lesson is
+    /// included.
     pub(crate) fn link(&self) -> Result<String, LinkError> {
-        let as_written = !self.edited && self.variant.is_none();
-        match self.own_lesson().filter(|_| as_written) {
+        let is_original = !self.edited && self.variant.is_none();
+        match self.custom_lesson().filter(|_| is_original) {
             Some(source) => link::encode_lesson(&source.document),
             None => link::encode(&self.scenario),
         }
     }
 
-    /// The document with somebody's own lesson, if it fits the scenario on display.
-    fn own_lesson(&self) -> Option<Rc<Source>> {
-        let is_own = self.source.name.is_none() && self.variant.is_none();
-        self.lesson_source().filter(|_| is_own)
+    /// Returns the document if it has a custom lesson that is valid for this scenario.
+    fn custom_lesson(&self) -> Option<Rc<Source>> {
+        let is_custom = self.source.name.is_none() && self.variant.is_none();
+        self.lesson_source().filter(|_| is_custom)
     }
 }
 
 impl App {
-    /// Whether a shared link has somebody's own lesson in it; none if there is nothing to choose. What
-    /// was changed after the lesson was left is a solution, and that is shared by itself.
+    /// Returns whether a shared link includes the custom lesson, or `None` if there is none. Edits
+    /// made after leaving the lesson count as a solution, which is shared without it by default.
     pub(crate) fn shares_lesson(&self) -> Option<bool> {
-        self.document.version().own_lesson()?;
-        let is_solution = self.document.is_edited() && self.left_lesson().is_some();
+        self.document.version().custom_lesson()?;
+        let is_solution = self.document.is_edited() && self.suspended_lesson().is_some();
         Some(self.panels.layout.share_lesson.unwrap_or(!is_solution))
     }
 
-    /// The link that is shared.
+    /// Returns the link for the Share card.
     pub(crate) fn shared_link(&self) -> Result<String, LinkError> {
         let version = self.document.version();
         match self.shares_lesson() {
             None => version.link(),
             Some(false) => link::encode(&version.scenario),
             Some(true) => version
-                .own_lesson()
+                .custom_lesson()
                 .map_or_else(|| version.link(), |source| link::encode_lesson(&source.document)),
         }
     }
 
-    /// What an address must name to show this. It leads to a lesson's task as its author wrote it.
+    /// Returns the link target for the current state. In a lesson, it omits the user's edits.
     pub(crate) fn link_target(&self) -> Result<LinkTarget, LinkError> {
         match self.lesson() {
             None => self.document.version().link_target(),
-            Some(lesson) => match lesson.address() {
+            Some(lesson) => match lesson.route() {
                 (Some(name), step) => Ok(LinkTarget::Lesson((name, step))),
                 (None, _) => link::encode_lesson(&lesson.source.document).map(LinkTarget::Link),
             },
         }
     }
 
-    /// Shows a link's scenario, or a notice that says why not.
+    /// Opens the scenario in a link, or shows a notice if the link is invalid.
     pub(crate) fn open_link(&mut self, link: &str) {
-        match link::decode(link).and_then(|document| Ok(Version::linked(document)?)) {
+        match link::decode(link).and_then(|document| Ok(Version::from_link(document)?)) {
             Ok(version) => {
-                let tells_lesson = version.source.document.lesson.is_some();
+                let has_lesson = version.source.document.lesson.is_some();
                 self.open(version);
-                if tells_lesson && self.document.version().source.name.is_none() {
+                if has_lesson && self.document.version().source.name.is_none() {
                     self.apply(Command::Lesson(LessonCommand::Open(None, 0)));
                 }
             }
@@ -116,25 +116,25 @@ impl App {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::{Address, Command, Edit};
+    use crate::app::{Command, Edit, Route};
 
     fn opened(link: &str) -> App {
-        App::new(&Address {
+        App::new(&Route {
             link: Some(link.to_owned()),
             scenario: Some("tokens-33-34".to_owned()),
-            ..Address::default()
+            ..Route::default()
         })
     }
 
     fn edited() -> App {
-        let mut app = App::new(&Address::default());
+        let mut app = App::new(&Route::default());
         app.apply(Command::Edit(Edit::Fencing(false)));
         app.apply(Command::Edit(Edit::Ttl(leaseline::protocol::Ttl::Never)));
         app
     }
 
     #[test]
-    fn a_link_beats_the_scenario_that_the_address_names() {
+    fn link_overrides_the_scenario_in_the_query() {
         let edited = edited();
         let link = edited.document.version().link().unwrap();
         assert_eq!(edited.document.version().link_target(), Ok(LinkTarget::Link(link.clone())));
@@ -145,8 +145,8 @@ mod tests {
     }
 
     #[test]
-    fn the_gallerys_own_scenarios_are_recognized_with_their_variants() {
-        let mut app = App::new(&Address::default());
+    fn recognizes_gallery_scenarios_and_variants() {
+        let mut app = App::new(&Route::default());
         let name = app.document.version().source.name.clone().unwrap();
         let variant = app.document.version().source.document.variants[0].name.clone();
         app.apply(Command::SelectVariant(Some(variant.clone())));
@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn a_link_to_ones_own_lesson_opens_the_lesson() {
+    fn link_opens_a_custom_lesson() {
         const EXERCISE: &str = r#"{ "leaseline": 1, "title": "Wake A in time", "clients": [ { "name": "A",
             "steps": [ { "acquire": {} } ] } ], "lesson": { "steps": [ { "say": "[A](A) asks." } ] } }"#;
         let document = Document::parse(EXERCISE).unwrap();
@@ -170,18 +170,18 @@ mod tests {
     }
 
     #[test]
-    fn reset_leads_back_to_what_the_link_held() {
+    fn reset_restores_the_linked_scenario() {
         let link = edited().document.version().link().unwrap();
         let mut app = opened(&link);
-        let held = app.scenario().clone();
+        let original = app.scenario().clone();
         app.apply(Command::Edit(Edit::Fencing(true)));
-        assert_ne!(app.scenario(), &held);
+        assert_ne!(app.scenario(), &original);
         app.apply(Command::Reset);
-        assert_eq!(app.scenario(), &held);
+        assert_eq!(app.scenario(), &original);
     }
 
     #[test]
-    fn a_link_that_cannot_be_opened_is_told_and_changes_nothing() {
+    fn invalid_link_only_shows_a_notice() {
         for link in ["#1.abc", "#2.abc", "#hello", "#1.", &format!("#1.{}", "A".repeat(9_000))] {
             let app = opened(link);
             assert_eq!(

@@ -1,9 +1,10 @@
-//! The page's state, without a browser: the scenario on display, its edits, undo and playback.
+//! The browser-independent application state: the open scenario, edits, undo and playback.
 //!
-//! [`App`] changes only by [`Command`]s, so links, tests and fingers all do the same things. An
-//! [`Edit`] changes the scenario; everything else is computed from that ([`Run`]) and never stored.
+//! [`App`] changes only through [`Command`]s, so user input, links and tests share one code path.
+//! An [`Edit`] changes the scenario. The [`Run`] is derived from the scenario and never saved.
 
 mod additions;
+mod alternative_runs;
 mod causal_links;
 mod check;
 mod checklist;
@@ -26,7 +27,6 @@ mod lesson_link;
 #[cfg(test)]
 mod lesson_tests;
 mod link;
-mod other_runs;
 mod panels;
 mod playback;
 mod route;
@@ -50,24 +50,24 @@ pub(crate) use additions::additions;
 pub(crate) use causal_links::CausalLinks;
 pub(crate) use checklist::Advice;
 pub(crate) use command::{Command, Direction};
-pub(crate) use compare::{Compared, differing};
-pub(crate) use design::{MapAxes, MapSpot, SafetyMap, pause_limit};
+pub(crate) use compare::{ComparedRun, differing_writes};
+pub(crate) use design::{MapAxes, MapPosition, SafetyMap, pause_limit};
 pub(crate) use draft::{Draft, Navigation};
 pub(crate) use edit::{Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, ValueEdit};
 pub(crate) use event::EventKind;
 pub(crate) use group::{
-    PERCENT, after_checks, cost_of_reading, meaning, move_transfer, remove_transfer, set_speed,
-    ways_to_read, with_election_timeout,
+    PPM_PER_PERCENT, describe_read_cost, describe_read_mode, lease_check_instants, move_transfer,
+    read_mode_runs, remove_transfer, set_speed, with_election_timeout,
 };
-pub(crate) use lesson::{LESSONS, LessonCommand, OpenLesson, TaskState, marked};
+pub(crate) use lesson::{LESSONS, LessonCommand, OpenLesson, TaskState, span_mark};
 pub(crate) use lesson_field::{FieldValue, TaskField};
-pub(crate) use panels::{Card, Compare, Detail, Embed, Filter, PanelState, Refusal};
+pub(crate) use panels::{Card, Compare, Detail, Embed, FieldError, Filter, PanelState};
 pub(crate) use playback::{Playback, Speed};
-pub(crate) use route::{Address, Theme};
+pub(crate) use route::{Route, Theme};
 pub use route::{Settings, Ui};
-pub(crate) use run::{Run, Shown};
+pub(crate) use run::{Run, ShownScenario};
 pub(crate) use selection::{
-    Selection, edit_of, editable_processes, item_span, process_name, process_to_disturb,
+    Selection, editable_processes, fault_target, gesture_edit, item_span, process_name,
 };
 pub(crate) use source::{Problem, Source as SourceText};
 pub(crate) use state::App;
@@ -75,8 +75,8 @@ pub(crate) use status::announcement;
 pub(crate) use systems::Replay;
 pub(crate) use version::{Version, gallery_titles};
 
-/// The page with a scenario of the gallery.
+/// Creates an app that shows a gallery scenario.
 #[cfg(test)]
 pub(crate) fn page(scenario: &str) -> App {
-    App::new(&Address { scenario: Some(scenario.to_owned()), ..Address::default() })
+    App::new(&Route { scenario: Some(scenario.to_owned()), ..Route::default() })
 }

@@ -9,7 +9,7 @@ use crate::app::snippet::Tool;
 use crate::app::source::Source as SourceText;
 use crate::app::version::Version;
 use leaseline::id::ProcessId;
-use leaseline::setting::word_enums;
+use leaseline::setting::keyword_enums;
 
 /// The state of everything around the timeline.
 #[derive(Clone, Debug, Default)]
@@ -19,7 +19,7 @@ pub(crate) struct Panels {
     /// A message that stays until it is dismissed or the scenario changes.
     pub notice: Option<String>,
     /// The form value that was last rejected.
-    pub refusal: Option<Refusal>,
+    pub field_error: Option<FieldError>,
     /// The contents of the text editor while it is open.
     pub text: Option<SourceText>,
     /// Text that was closed without being run, and the version it was based on.
@@ -28,13 +28,13 @@ pub(crate) struct Panels {
 
 /// An invalid form value. It stays in its field, next to the error.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Refusal {
+pub(crate) struct FieldError {
     /// The path of the field.
     pub path: Path,
     /// The user's input.
     pub text: String,
     /// The error message.
-    pub why: String,
+    pub message: String,
 }
 
 impl Panels {
@@ -46,13 +46,14 @@ impl Panels {
     pub(super) fn reject(&mut self, edit: &Edit, error: String) {
         if let Edit::Value(path, ValueEdit::Put(value)) = edit {
             let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-            self.refusal = Some(Refusal { path: path.clone(), text, why: error.clone() });
+            self.field_error =
+                Some(FieldError { path: path.clone(), text, message: error.clone() });
         }
         self.notice = Some(error);
     }
 
     pub(super) fn clear_errors(&mut self) {
-        (self.notice, self.refusal) = (None, None);
+        (self.notice, self.field_error) = (None, None);
     }
 
     /// Opens the text editor, restoring any unapplied changes to the same version.
@@ -68,62 +69,62 @@ impl Panels {
     }
 }
 
-/// Which panels are open, and their settings.
+/// The open panels and their options.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct PanelState {
-    /// Whether the list of keys is shown.
+    /// Whether the list of keyboard shortcuts is shown.
     pub help: bool,
-    /// Whether single letters and signs are shortcuts.
+    /// Whether single-character shortcuts are enabled.
     pub shortcuts: bool,
-    /// The card over the page, if there is one.
+    /// The open card, if any.
     pub card: Option<Card>,
-    /// Whether the form with every key is open.
+    /// Whether the setup form is open.
     pub setup: bool,
-    /// Whether the card of the lock service is open.
-    pub about_system: bool,
-    /// What is shown beside the reasons.
+    /// Whether the lock service's description is open.
+    pub system_info: bool,
+    /// The selected detail tab.
     pub detail: Detail,
-    /// Whether the readings of all clocks are open.
+    /// Whether the clock readings are expanded.
     pub clocks: bool,
-    /// Which events the table shows.
+    /// The event table's filter.
     pub filter: Filter,
-    /// The axes of the safety map that were chosen; none: as it suits.
+    /// The axes of the safety map. `None` chooses them automatically.
     pub map_axes: Option<MapAxes>,
-    /// What the run on display is compared with.
+    /// The run to compare with.
     pub compare: Compare,
-    /// Whether the timeline is shown alone and large, for a lecture.
+    /// Whether presentation mode is on, which shows only an enlarged timeline.
     pub presenting: bool,
-    /// For which tool the text for course notes is, and what it shows.
+    /// The options of the Embed card.
     pub embed: Embed,
-    /// Whether a shared link has somebody's own lesson in it; none: as it suits.
+    /// Whether a shared link includes a custom lesson. `None` decides automatically.
     pub share_lesson: Option<bool>,
-    /// The text that was copied last, and whether the browser allowed it.
+    /// The most recently copied text, and whether copying succeeded.
     pub copied: Option<(String, bool)>,
 }
 
 impl PanelState {
-    /// The command that makes a change to these.
-    pub(crate) fn arrange(&self, change: impl FnOnce(&mut Self)) -> Command {
+    /// Returns the command that applies `change` to this state.
+    pub(crate) fn update(&self, change: impl FnOnce(&mut Self)) -> Command {
         let mut panels = self.clone();
         change(&mut panels);
         Command::SetPanels(panels)
     }
 }
 
-/// What the run on display is compared with.
+/// The run to compare the current one with.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Compare {
     /// No other run.
     Nothing,
-    /// The same scenario with the fencing switch the other way.
+    /// The same scenario with fencing toggled.
     Fencing,
-    /// What was shown before the newest change, or before another scenario was opened.
-    Before,
-    /// A variant as its author wrote it; none: the scenario without a variant.
+    /// The previous version in the undo history.
+    Previous,
+    /// An unedited variant, or the base scenario for `None`.
     Variant(Option<String>),
 }
 
-/// Which events the table shows.
+/// A filter for the event table.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Filter {
     /// Only events of this process.
@@ -135,7 +136,7 @@ pub(crate) struct Filter {
 }
 
 impl Filter {
-    /// Whether an event passes the filter.
+    /// Returns `true` if the row passes the filter.
     pub(crate) fn matches(&self, row: &Row) -> bool {
         self.process.is_none_or(|process| process == row.process)
             && self.kind.is_none_or(|kind| row.kinds.contains(&kind))
@@ -143,46 +144,46 @@ impl Filter {
     }
 }
 
-/// A card over the page.
+/// A card that overlays the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Card {
     /// A link to the scenario.
     Share,
-    /// A text that embeds it in course notes.
+    /// A snippet that embeds the scenario in another page.
     Embed,
-    /// Pictures and the scenario's file.
+    /// Image and scenario file downloads.
     Export,
-    /// What the marks of the timeline mean.
-    Key,
-    /// The run with every lock service.
+    /// The timeline's legend.
+    Legend,
+    /// A comparison of the scenario across all lock services.
     Systems,
 }
 
-/// For which tool the text for course notes is, and how the frame shows the scenario.
+/// The options for an embed snippet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Embed {
-    /// The tool that the notes are made with.
+    /// The publishing tool.
     pub tool: Tool,
     /// The settings of the frame.
     pub settings: Settings,
-    /// Whether the frame shows the lesson, where there is one.
+    /// Whether the frame shows the lesson, if there is one.
     pub lesson: bool,
-    /// The step with which the lesson begins, counted from 0; none: the one that is open.
+    /// The index of the first step. `None` uses the current step.
     pub step: Option<usize>,
-    /// Whether the answers of tasks are in the link.
+    /// Whether the link includes the answers to tasks.
     pub answers: bool,
 }
 
-word_enums! {
-    /// What can be looked up about a run, one at a time.
+keyword_enums! {
+    /// A tab of the detail panel.
     pub enum Detail {
-        /// Each process in code, with the executing line.
+        /// Each process's pseudocode, with the current line highlighted.
         Code = "Code",
-        /// Who knows what at the playhead.
+        /// Each process's state at the playhead.
         State = "State",
-        /// Everything that happened.
+        /// The event table.
         Events = "Events",
-        /// What the monitors found.
+        /// The monitors' findings.
         Findings = "Findings",
     }
 }
@@ -194,7 +195,7 @@ impl Default for PanelState {
             shortcuts: true,
             card: None,
             setup: false,
-            about_system: false,
+            system_info: false,
             detail: Detail::Code,
             clocks: false,
             filter: Filter::default(),

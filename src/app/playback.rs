@@ -1,17 +1,17 @@
-//! Playing a run: the playhead moves by itself.
+//! Playback of a run.
 
 use leaseline::time::{Duration, Instant};
 
-/// How fast simulated time passes compared with real time, in quarters: 4 is 1×.
+/// The ratio of simulated time to wall-clock time, in quarters: 4 is 1×.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Speed(u32);
 
-/// Whether the run is being played, and how fast.
+/// The playback state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Playback {
-    /// Whether it is being played.
+    /// Whether the playhead is advancing.
     pub playing: bool,
-    /// How fast.
+    /// The playback speed.
     pub speed: Speed,
 }
 
@@ -25,7 +25,7 @@ impl Speed {
     /// The speeds in the menu.
     pub(crate) const ALL: [Self; 5] = [Self(1), Self(2), Self(4), Self(8), Self(40)];
 
-    /// The menu's label.
+    /// Returns the menu label.
     pub(crate) const fn label(self) -> &'static str {
         match self.0 {
             1 => "¼×",
@@ -36,21 +36,21 @@ impl Speed {
         }
     }
 
-    /// How much simulated time passes in some real time.
-    pub(crate) const fn simulated(self, watched: Duration) -> Duration {
-        Duration::from_micros(watched.micros() * self.0 as u64 / 4)
+    /// Converts wall-clock time to simulated time.
+    pub(crate) const fn simulated(self, elapsed: Duration) -> Duration {
+        Duration::from_micros(elapsed.micros() * self.0 as u64 / 4)
     }
 }
 
-/// The playhead's position after playing for some real time, and whether the run continues.
+/// Returns the playhead's position after `elapsed` wall-clock time, and whether playback continues.
 pub(crate) fn advance(
     at: Instant,
     speed: Speed,
-    watched: Duration,
+    elapsed: Duration,
     until: Instant,
 ) -> (Instant, bool) {
-    let there = at + speed.simulated(watched);
-    (there.min(until), there < until)
+    let next = at + speed.simulated(elapsed);
+    (next.min(until), next < until)
 }
 
 #[cfg(test)]

@@ -1,15 +1,15 @@
-//! What the page's address says: which scenario, and how to show it.
+//! The scenario and display options in the page's URL.
 
-use crate::app::lesson::LessonPlace;
+use crate::app::lesson::LessonPosition;
 use leaseline::scenario;
-use leaseline::setting::{Word, word_enums};
+use leaseline::setting::{Keyword, keyword_enums};
 use leaseline::time::Instant;
 
-word_enums! {
-    /// The colors of the page.
+keyword_enums! {
+    /// The color theme.
     #[derive(Default)]
     pub enum Theme {
-        /// As the system is set.
+        /// The operating system's preference.
         #[default]
         Auto = "auto",
         /// Dark on light.
@@ -19,47 +19,47 @@ word_enums! {
     }
 }
 
-word_enums! {
-    /// How much of the page to show.
+keyword_enums! {
+    /// The amount of user interface around the timeline.
     #[derive(Default)]
     pub enum Ui {
-        /// All of it.
+        /// The whole page.
         #[default]
         Full = "full",
-        /// The timeline, the verdict, the switch and play: for a frame in course notes.
+        /// The timeline, verdict, fencing switch and play button, for embedding.
         Min = "min",
         /// The timeline alone.
         Bare = "none",
     }
 }
 
-/// How the page shows a scenario.
+/// The display options.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Settings {
-    /// The colors.
+    /// The color theme.
     pub theme: Theme,
-    /// How much of the page.
+    /// The amount of user interface.
     pub ui: Ui,
     /// Whether the scenario can be edited.
     pub edit: bool,
 }
 
-/// What an address asks for. Values that are not understood are ignored.
+/// A parsed URL. Invalid values are ignored.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Address {
-    /// The link behind `#`, if there is one. It takes precedence over the query.
+pub(crate) struct Route {
+    /// The encoded scenario in the fragment. It takes precedence over the query.
     pub link: Option<String>,
     /// The gallery scenario's name.
     pub scenario: Option<String>,
     /// The variant's name.
     pub variant: Option<String>,
-    /// The lesson's name, and the step from 1. It takes precedence over the scenario.
-    pub lesson: Option<LessonPlace>,
-    /// The step, from 1, if the link holds a lesson.
+    /// The gallery lesson and step. It takes precedence over the scenario.
+    pub lesson: Option<LessonPosition>,
+    /// The one-based step number, if the link contains a lesson.
     pub step: Option<usize>,
-    /// The playhead's first position.
+    /// The playhead's initial position.
     pub at: Option<Instant>,
-    /// How the page shows it.
+    /// The display options.
     pub settings: Settings,
 }
 
@@ -70,15 +70,15 @@ impl Default for Settings {
 }
 
 impl Settings {
-    /// Whether the page is in a frame of somebody else's page. It then changes neither its address
+    /// Returns `true` for the layouts meant for embedding. An embedded page changes neither its URL
     /// nor the browser's storage.
-    pub fn embedded(self) -> bool {
+    pub fn is_embedded(self) -> bool {
         self.ui != Ui::Full
     }
 }
 
 impl Theme {
-    /// The theme to which the button switches.
+    /// Returns the next theme in the theme button's cycle.
     pub const fn next(self) -> Self {
         match self {
             Self::Auto => Self::Light,
@@ -88,17 +88,17 @@ impl Theme {
     }
 }
 
-impl Address {
-    /// Whether it says what to show, and not only how.
-    pub(crate) fn names_something(&self) -> bool {
+impl Route {
+    /// Returns `true` if the URL specifies more than display options.
+    pub(crate) fn has_target(&self) -> bool {
         let names = [&self.link, &self.scenario, &self.variant];
         names.iter().any(|name| name.is_some()) || self.lesson.is_some() || self.at.is_some()
     }
 
-    /// Reads a query, given a function that looks up its values.
-    pub(crate) fn read(query: impl Fn(&str) -> Option<String>) -> Self {
-        fn word<T: Word + Default>(text: Option<String>) -> T {
-            text.and_then(|text| T::from_format_word(&text)).unwrap_or_default()
+    /// Parses a query string, given a function that looks up its parameters.
+    pub(crate) fn from_query(query: impl Fn(&str) -> Option<String>) -> Self {
+        fn parse_keyword<T: Keyword + Default>(text: Option<String>) -> T {
+            text.and_then(|text| T::from_keyword(&text)).unwrap_or_default()
         }
         let step = query("step").and_then(|step| step.parse().ok());
         Self {
@@ -113,8 +113,8 @@ impl Address {
                 .and_then(|text| scenario::parse_duration(&text).ok())
                 .map(|after| Instant::ZERO + after),
             settings: Settings {
-                theme: word(query("theme")),
-                ui: word(query("ui")),
+                theme: parse_keyword(query("theme")),
+                ui: parse_keyword(query("ui")),
                 edit: query("edit").as_deref() != Some("0"),
             },
         }
@@ -126,20 +126,20 @@ mod tests {
     use super::*;
 
     #[track_caller]
-    fn check(query: &[(&str, &str)], expected: Address) {
+    fn check(query: &[(&str, &str)], expected: Route) {
         let get = |name: &str| {
-            query.iter().find(|(each, _)| *each == name).map(|(_, value)| (*value).to_owned())
+            query.iter().find(|(key, _)| *key == name).map(|(_, value)| (*value).to_owned())
         };
-        assert_eq!(Address::read(get), expected);
+        assert_eq!(Route::from_query(get), expected);
     }
 
     #[test]
-    fn an_empty_query_is_the_whole_page() {
-        check(&[], Address::default());
+    fn empty_query_yields_the_defaults() {
+        check(&[], Route::default());
     }
 
     #[test]
-    fn the_query_names_scenario_variant_instant_and_display() {
+    fn parses_scenario_variant_time_and_settings() {
         check(
             &[
                 ("scenario", "paused-holder"),
@@ -149,7 +149,7 @@ mod tests {
                 ("ui", "min"),
                 ("edit", "0"),
             ],
-            Address {
+            Route {
                 link: None,
                 scenario: Some("paused-holder".to_owned()),
                 variant: Some("fencing off".to_owned()),
@@ -162,26 +162,26 @@ mod tests {
     }
 
     #[test]
-    fn a_lesson_begins_at_the_step_that_is_named() {
+    fn lesson_starts_at_the_given_step() {
         let lesson = |step| Some(("two-holders".to_owned(), step));
         let query = [("lesson", "two-holders"), ("step", "3")];
-        check(&query, Address { lesson: lesson(3), step: Some(3), ..Address::default() });
-        check(&query[..1], Address { lesson: lesson(1), ..Address::default() });
+        check(&query, Route { lesson: lesson(3), step: Some(3), ..Route::default() });
+        check(&query[..1], Route { lesson: lesson(1), ..Route::default() });
     }
 
     #[test]
     fn bad_values_fall_back_and_unknown_names_are_ignored() {
         check(
             &[("theme", "pink"), ("ui", "huge"), ("t", "soon"), ("edit", "maybe"), ("x", "y")],
-            Address::default(),
+            Route::default(),
         );
     }
 
     #[test]
-    fn only_the_whole_page_keeps_a_draft() {
-        let embedded = |ui| Settings { ui, ..Default::default() }.embedded();
+    fn every_ui_except_full_is_embedded() {
+        let is_embedded = |ui| Settings { ui, ..Default::default() }.is_embedded();
         assert_eq!(
-            (embedded(Ui::Full), embedded(Ui::Min), embedded(Ui::Bare)),
+            (is_embedded(Ui::Full), is_embedded(Ui::Min), is_embedded(Ui::Bare)),
             (false, true, true)
         );
     }

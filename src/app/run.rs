@@ -1,7 +1,7 @@
 //! A scenario's run, with everything computed from it.
 
+use crate::app::alternative_runs::CutOff;
 use crate::app::event::Events;
-use crate::app::other_runs::CutOff;
 use leaseline::protocol::Ttl;
 use leaseline::scenario::{self, Errors, Plan, Scenario};
 use leaseline::time::Instant;
@@ -20,16 +20,15 @@ pub(crate) struct Run {
     has_gaps: OnceCell<bool>,
 }
 
-/// A scenario on display with its run, and other runs that say more about it. Each is made when
-/// first asked for.
+/// A compiled scenario with its lazily computed run and alternative runs.
 #[derive(Debug)]
-pub(crate) struct Shown {
+pub(crate) struct ShownScenario {
     /// The scenario.
     pub scenario: Rc<Scenario>,
     plan: Plan,
     warnings: Vec<String>,
     run: OnceCell<Shared<Run>>,
-    pub(super) what_if: OnceCell<Option<Shared<Run>>>,
+    pub(super) toggled_fencing_run: OnceCell<Option<Shared<Run>>>,
     pub(super) cut_off: OnceCell<Option<CutOff>>,
 }
 
@@ -48,61 +47,60 @@ impl Deref for Run {
 }
 
 impl Run {
-    /// The events, in the steps in which the playhead moves; computed when first asked for.
+    /// Returns the event table, building it on first use.
     pub(crate) fn events(&self) -> &Events {
         self.events.get_or_init(|| Events::new(&self.plan.run_info, &self.trace, &self.report))
     }
 
-    /// The events as the drawing shows them: with each request, or with those that were refused in a
-    /// row as one.
+    /// Returns the event table with repeated requests folded, unless `unfolds` is set.
     pub(crate) fn steps(&self, unfolds: bool) -> &Events {
         let fold = || self.events().folded(&self.plan.run_info, &self.trace, &self.report);
         if unfolds { self.events() } else { self.folded.get_or_init(fold) }
     }
 
-    /// Whether there are long stretches in which nothing happens.
+    /// Returns `true` if the run has long idle periods.
     pub(crate) fn has_gaps(&self) -> bool {
-        let find = || !view::quiet(&self.trace, &self.report, self.plan.until()).is_empty();
+        let find = || !view::idle_gaps(&self.trace, &self.report, self.plan.until()).is_empty();
         *self.has_gaps.get_or_init(find)
     }
 
     /// Compiles and runs a scenario.
-    pub(crate) fn of(scenario: &Scenario) -> Result<Self, Errors> {
+    pub(crate) fn from_scenario(scenario: &Scenario) -> Result<Self, Errors> {
         scenario.run().map(Self::from)
     }
 }
 
-impl Shown {
-    /// Prepares a scenario to be run when first asked for.
+impl ShownScenario {
+    /// Compiles a scenario without running it.
     pub(crate) fn new(scenario: Rc<Scenario>) -> Result<Self, Errors> {
         let scenario::Compiled { plan, warnings, .. } = scenario::compile(&scenario)?;
-        Ok(Self::of_plan(scenario, plan, warnings))
+        Ok(Self::from_plan(scenario, plan, warnings))
     }
 
-    fn of_plan(scenario: Rc<Scenario>, plan: Plan, warnings: Vec<String>) -> Self {
+    fn from_plan(scenario: Rc<Scenario>, plan: Plan, warnings: Vec<String>) -> Self {
         Self {
             scenario,
             plan,
             warnings,
             run: OnceCell::new(),
-            what_if: OnceCell::new(),
+            toggled_fencing_run: OnceCell::new(),
             cut_off: OnceCell::new(),
         }
     }
 
-    /// The same, with a run that ends earlier.
-    pub(super) fn cut(&self, until: Instant) -> Self {
+    /// Returns a copy whose run ends at `until`.
+    pub(super) fn truncated(&self, until: Instant) -> Self {
         let mut plan = self.plan.clone();
         plan.kernel.until = until;
-        Self::of_plan(self.scenario.clone(), plan, Vec::new())
+        Self::from_plan(self.scenario.clone(), plan, Vec::new())
     }
 
-    /// The plan of the run.
+    /// Returns the compiled plan.
     pub(crate) fn plan(&self) -> &Plan {
         &self.plan
     }
 
-    /// Its run.
+    /// Returns the run, simulating it on first use.
     pub(crate) fn run(&self) -> &Shared<Run> {
         self.run.get_or_init(|| {
             let warnings = self.warnings.clone();
@@ -110,7 +108,7 @@ impl Shown {
         })
     }
 
-    /// The TTL of the lock service's leases.
+    /// Returns the lock service's TTL.
     pub(crate) fn ttl(&self) -> Ttl {
         let service = &self.scenario.service;
         service.ttl.unwrap_or(service.system.ttl)

@@ -1,26 +1,26 @@
-//! A run's history on random runs: it agrees with the monitors, which see each record once and
-//! store nothing, and the page's event table tells what the report says.
+//! Property tests: the history agrees with the streaming monitors, and the event table agrees with
+//! the report.
 
 use crate::app::Run;
-use crate::app::event::Decided;
+use crate::app::event::EventOutcome;
 use leaseline::id::ProcessId;
 use leaseline::kernel::Thread;
 use leaseline::protocol::Outcome;
 use leaseline::time::{Duration, Instant, TimeRange};
-use leaseline::trace::history::{Doing, Operation};
+use leaseline::trace::history::{ClientStatus, Operation};
 use proptest::prelude::*;
 
 use leaseline_verify::strategy::lock_scenarios;
 
-/// Where something is so, asked once between every two instants at which anything happens.
-fn intervals(run: &Run, is_so: impl Fn(Instant) -> bool) -> Vec<TimeRange> {
+/// Returns the intervals in which `predicate` holds, sampling it at the time of each record.
+fn intervals(run: &Run, predicate: impl Fn(Instant) -> bool) -> Vec<TimeRange> {
     let end = run.report.history.end;
     let mut instants: Vec<Instant> = vec![Instant::ZERO];
     instants.extend(run.trace.records.iter().map(|record| record.at).filter(|at| *at < end));
     instants.dedup();
     let ends = instants.iter().skip(1).copied().chain([end]);
     let mut found: Vec<TimeRange> = Vec::new();
-    for (from, to) in instants.iter().copied().zip(ends).filter(|(from, _)| is_so(*from)) {
+    for (from, to) in instants.iter().copied().zip(ends).filter(|(from, _)| predicate(*from)) {
         match found.last_mut() {
             Some(last) if last.to == from => last.to = to,
             _ => found.push(TimeRange::new(from, to)),
@@ -29,15 +29,15 @@ fn intervals(run: &Run, is_so: impl Fn(Instant) -> bool) -> Vec<TimeRange> {
     found
 }
 
-/// Whether a client's worker could run: it is there, and no pause stops it.
+/// Returns `true` if the client is up and its worker is not paused.
 fn can_work(run: &Run, client: ProcessId, at: Instant) -> bool {
     let (run_info, history) = (&run.plan.run_info, &run.report.history);
-    let is_frozen = history.pauses_of(client).any(|pause| {
+    let is_paused = history.pauses_of(client).any(|pause| {
         let info = &run_info.pauses[usize::from(pause.pause)];
         pause.range.contains(at) && info.slices.is_none() && info.scope != Thread::Renewer
     });
-    let doing = history.activity_at(client, at).doing;
-    !is_frozen && !matches!(doing, Doing::Down | Doing::Exited(_))
+    let activity = history.activity_at(client, at).status;
+    !is_paused && !matches!(activity, ClientStatus::Down | ClientStatus::Exited(_))
 }
 
 proptest! {
@@ -45,29 +45,29 @@ proptest! {
 
     #[test]
     fn history_and_monitors_agree(scenario in lock_scenarios()) {
-        let run = Run::of(&scenario).expect("random scenarios are valid");
+        let run = Run::from_scenario(&scenario).expect("random scenarios are valid");
         let (report, history) = (&run.report, &run.report.history);
         let clients = || run.plan.run_info.clients();
-        let believe = |at| clients().filter(|it| history.belief_at(*it, at).is_some()).count();
+        let believer_count = |at| clients().filter(|client| history.belief_at(*client, at).is_some()).count();
         let overlaps: Vec<_> = report.overlaps.iter().map(|overlap| overlap.range).collect();
-        prop_assert_eq!(intervals(&run, |at| believe(at) > 1), overlaps);
+        prop_assert_eq!(intervals(&run, |at| believer_count(at) > 1), overlaps);
         let unavailable = intervals(&run, |at| {
             let mut holding = history.grants.iter().filter(|grant| grant.holds_at(at));
             let works = holding.any(|grant| can_work(&run, grant.client, at));
-            !works && clients().any(|client| history.waits_at(client, at))
+            !works && clients().any(|client| history.is_waiting_at(client, at))
         });
         prop_assert_eq!(&unavailable, &report.unavailable);
         let wrong = history.beliefs().flat_map(|belief| history.belief_parts(belief));
-        let wrong = wrong.filter(|(_, is_right)| !is_right).map(|(range, _)| range.length());
+        let wrong = wrong.filter(|(_, is_right)| !is_right).map(|(range, _)| range.duration());
         let wrong = wrong.fold(Duration::ZERO, |sum, length| sum + length);
         prop_assert_eq!(wrong, report.metrics.believed_after_expiry);
     }
 
-    /// Also with `renew_as: overwrite`, which takes the lease from whoever holds it: there the
-    /// holder's grant ends first. That two clients *believe* at the same time is another matter.
+    /// This holds even with `renew_as: overwrite`, which ends the holder's grant before taking the
+    /// lease. Only beliefs can overlap.
     #[test]
     fn no_two_grants_hold_at_the_same_time(scenario in lock_scenarios()) {
-        let run = Run::of(&scenario).expect("random scenarios are valid");
+        let run = Run::from_scenario(&scenario).expect("random scenarios are valid");
         let grants = run.report.history.grants.iter();
         let mut held: Vec<TimeRange> = grants.flat_map(|grant| grant.held.clone()).collect();
         held.retain(|range| !range.is_empty());
@@ -77,9 +77,9 @@ proptest! {
 
     #[test]
     fn panel_and_event_table_agree_with_the_report(scenario in lock_scenarios()) {
-        let run = Run::of(&scenario).expect("random scenarios are valid");
+        let run = Run::from_scenario(&scenario).expect("random scenarios are valid");
         let (run_info, history) = (&run.plan.run_info, &run.report.history);
-        let told = |at: Instant, process: ProcessId, text: String| {
+        let has_row = |at: Instant, process: ProcessId, text: String| {
             let text = text.replace('\'', "’");
             let rows = &run.events().rows;
             let rows = &rows[rows.partition_point(|row| row.at < at)..];
@@ -89,38 +89,38 @@ proptest! {
         for grant in &history.grants {
             let name = run_info.name(grant.client);
             let granted = run.events().row_of(grant.record).expect("a grant has a row");
-            prop_assert_eq!(granted.decision, Some(Decided::Granted));
+            prop_assert_eq!(granted.decision, Some(EventOutcome::Granted));
             let text = format!("grants {name} the lease");
             prop_assert!(granted.text.contains(&text), "{}", granted.text);
-            for over in grant.held.iter().map(|range| range.to).filter(|over| *over < history.end) {
-                // With several nodes that each grant, it may be another node that ends it.
-                let is_told = run_info.nodes().any(|node| {
-                    told(over, node, format!("{name}'s lease expires"))
-                        || told(over, node, format!("{name}'s lease ends"))
+            for end in grant.held.iter().map(|range| range.to).filter(|end| *end < history.end) {
+                // In a multi-node service, any node may end the grant.
+                let is_listed = run_info.nodes().any(|node| {
+                    has_row(end, node, format!("{name}'s lease expires"))
+                        || has_row(end, node, format!("{name}'s lease ends"))
                 });
-                prop_assert!(is_told, "{} at {}", name, over);
+                prop_assert!(is_listed, "{} at {}", name, end);
             }
         }
-        let at_resource = |it: &&Operation| it.sent_record.is_some();
+        let at_resource = |operation: &&Operation| operation.sent_record.is_some();
         for operation in history.writes.iter().chain(&history.reads).filter(at_resource) {
             let verb = match operation.outcome {
                 Outcome::Accepted => "accepts",
-                Outcome::Rejected => "refuses",
+                Outcome::Rejected => "rejects",
                 Outcome::Deduplicated => "recognizes",
             };
             let client = run_info.name(operation.client);
             let text = format!("{verb} {client}'s {}", if operation.is_write { "write" } else { "read" });
-            prop_assert!(told(operation.decided, operation.resource, text));
-            // What the panel shows of a resource at that instant is the last thing decided then.
+            prop_assert!(has_row(operation.decided, operation.resource, text));
+            // The state panel shows the resource's last operation at that instant.
             let last = history.last_operation_at(operation.resource, operation.decided);
             prop_assert_eq!(last.map(|last| last.decided), Some(operation.decided));
             let fence = history.fence_at(operation.resource, operation.decided);
-            prop_assert_eq!(fence.map(|it| it.highest), last.map(|it| it.highest_after));
+            prop_assert_eq!(fence.map(|entry| entry.highest), last.map(|entry| entry.highest_after));
         }
         for step in &run.events().steps {
             let holds = history.grants.iter().rev().find(|grant| grant.holds_at(step.at));
             let shown = history.holder_at(step.at);
-            prop_assert_eq!(shown.map(|it| it.ordinal), holds.map(|it| it.ordinal));
+            prop_assert_eq!(shown.map(|grant| grant.ordinal), holds.map(|grant| grant.ordinal));
         }
     }
 }

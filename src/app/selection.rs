@@ -1,8 +1,8 @@
 //! The selected part of the scenario, which the fields below the timeline edit.
 
 use crate::app::edit::{self, Edit, FaultEdit, MessageEdit, PauseEdit, PauseRef};
-use crate::app::{Shown, move_transfer, remove_transfer, set_speed};
-use leaseline::id::{ProcessId, StepNo};
+use crate::app::{ShownScenario, move_transfer, remove_transfer, set_speed};
+use leaseline::id::{ProcessId, StepId};
 use leaseline::protocol::MessageName;
 use leaseline::scenario::{Fault, Scenario, Transfer};
 use leaseline::time::{Duration, Instant, TimeRange};
@@ -19,33 +19,34 @@ pub(crate) enum Selection {
     Message(MessageName),
     /// A step of a client's program, numbered as in the run.
     Step {
-        /// The client's place in the scenario.
+        /// The client's index.
         client: usize,
         /// The step.
-        step: StepNo,
+        step: StepId,
     },
-    /// A fault, by its place in the scenario's list.
+    /// A fault, by index.
     Fault(usize),
-    /// A leader's handing over, by its place in the group's list.
+    /// A leader transfer, by index.
     Transfer(usize),
     /// A client or a replica, by process index.
     Process(usize),
     /// The lock service.
     Service,
-    /// A resource, by its place in the scenario.
+    /// A resource, by index.
     Resource(usize),
 }
 
 impl Selection {
-    /// Whether the scenario (still) has it.
-    pub(crate) fn is_in(self, scenario: &Scenario) -> bool {
+    /// Returns `true` if the selected item exists in `scenario`.
+    pub(crate) fn exists_in(self, scenario: &Scenario) -> bool {
         match self {
             Self::Pause(pause) => pause.get(scenario).is_some(),
             Self::Message(name) => scenario.clients.len() > name.client.index(),
-            Self::Step { client, step } => {
-                scenario.clients.get(client).is_some_and(|it| edit::work_before(it, step).is_some())
-            }
-            Self::Fault(place) => scenario.faults.get(place).and_then(edit::fault_time).is_some(),
+            Self::Step { client, step } => scenario
+                .clients
+                .get(client)
+                .is_some_and(|client| edit::work_before(client, step).is_some()),
+            Self::Fault(index) => scenario.faults.get(index).and_then(edit::fault_time).is_some(),
             Self::Transfer(_) => self.transfer(scenario).is_some(),
             Self::Process(process) => editable_processes(scenario).contains(&process),
             Self::Service => scenario.group.is_none(),
@@ -53,7 +54,7 @@ impl Selection {
         }
     }
 
-    /// The selected pause.
+    /// Returns the selected pause.
     pub(crate) const fn pause(self) -> Option<PauseRef> {
         match self {
             Self::Pause(pause) => Some(pause),
@@ -61,10 +62,10 @@ impl Selection {
         }
     }
 
-    /// The selected handing over.
+    /// Returns the selected leader transfer.
     pub(crate) fn transfer(self, scenario: &Scenario) -> Option<&Transfer> {
-        let Self::Transfer(place) = self else { return None };
-        scenario.group.as_ref()?.transfers.get(place)
+        let Self::Transfer(index) = self else { return None };
+        scenario.group.as_ref()?.transfers.get(index)
     }
 
     /// Returns the index of the client or replica that the selection belongs to.
@@ -73,7 +74,7 @@ impl Selection {
             editable_processes(scenario).find(|process| process_name(scenario, *process) == name)
         };
         match self {
-            Self::Pause(pause) => Some(pause.client),
+            Self::Pause(pause) => Some(pause.process),
             Self::Message(name) => Some(name.client.index()),
             Self::Step { client: process, .. } | Self::Process(process) => Some(process),
             Self::Fault(index) => match scenario.faults.get(index)? {
@@ -88,8 +89,8 @@ impl Selection {
     /// Returns the first pause of any client or replica.
     pub(super) fn first_pause(scenario: &Scenario) -> Option<Self> {
         editable_processes(scenario)
-            .map(|client| Self::Pause(PauseRef { client, place: 0 }))
-            .find(|pause| pause.is_in(scenario))
+            .map(|process| Self::Pause(PauseRef { process, index: 0 }))
+            .find(|pause| pause.exists_in(scenario))
     }
 
     /// Updates a selection after an edit that added, removed or renumbered an item.
@@ -100,47 +101,47 @@ impl Selection {
         after: &Scenario,
     ) -> Option<Self> {
         match *edit {
-            Edit::AddPause { client, .. } => {
-                Some(Self::Pause(PauseRef { client, place: before.pauses(client).len() }))
+            Edit::AddPause { process, .. } => {
+                Some(Self::Pause(PauseRef { process, index: before.pauses(process).len() }))
             }
             Edit::RemoveFault(_) => None,
             Edit::WorkBefore { client, step, .. } => {
                 let inserted =
                     after.clients[client].steps.len() > before.clients[client].steps.len();
-                Some(Self::Step { client, step: StepNo(step.0 + u16::from(inserted)) })
+                Some(Self::Step { client, step: StepId(step.0 + u16::from(inserted)) })
             }
             _ => selection,
         }
     }
 
-    /// The edit that removes it, if it can be removed.
+    /// Returns the edit that removes the item, if it is removable.
     pub(crate) fn removal(self) -> Option<Edit> {
         match self {
             Self::Pause(pause) => Some(Edit::RemovePause(pause)),
-            Self::Fault(place) => Some(Edit::RemoveFault(place)),
-            Self::Transfer(place) => Some(remove_transfer(place)),
+            Self::Fault(index) => Some(Edit::RemoveFault(index)),
+            Self::Transfer(index) => Some(remove_transfer(index)),
             _ => None,
         }
     }
 
-    /// What it is in the timeline; none for a whole row.
+    /// Returns the timeline item, or `None` if a whole lane is selected.
     pub(crate) fn item(self) -> Option<TimelineItem> {
         Some(match self {
-            Self::Pause(PauseRef { client, place }) => {
-                TimelineItem::Pause { process: ProcessId(client as u8), place }
+            Self::Pause(PauseRef { process, index }) => {
+                TimelineItem::Pause { process: ProcessId(process as u8), index }
             }
             Self::Message(name) => TimelineItem::Message(name),
             Self::Step { client, step } => {
                 TimelineItem::Step { process: ProcessId(client as u8), step }
             }
-            Self::Fault(place) => TimelineItem::Fault(place),
-            Self::Transfer(place) => TimelineItem::Transfer(place),
+            Self::Fault(index) => TimelineItem::Fault(index),
+            Self::Transfer(index) => TimelineItem::Transfer(index),
             Self::Process(_) | Self::Service | Self::Resource(_) => return None,
         })
     }
 
     /// Returns the selection for a process's lane.
-    pub(crate) fn row(shown: &Shown, process: ProcessId) -> Self {
+    pub(crate) fn from_lane(shown: &ShownScenario, process: ProcessId) -> Self {
         match shown.plan().run_info.role(process) {
             Role::Resource(resource) => Self::Resource(resource.index()),
             _ if editable_processes(&shown.scenario).contains(&process.index()) => {
@@ -165,9 +166,9 @@ pub(crate) fn process_name(scenario: &Scenario, process: usize) -> &str {
     clients.chain(nodes).nth(process).unwrap_or_default()
 }
 
-/// The process that a new pause or fault is for: that of the selection, or else the first client; in a
-/// group, where pauses of replicas are what matters, the first replica.
-pub(crate) fn process_to_disturb(selected: Option<Selection>, scenario: &Scenario) -> usize {
+/// Returns the process that a new pause or fault applies to. Without a selected process, this is
+/// the first replica of a group, or else the first client.
+pub(crate) fn fault_target(selected: Option<Selection>, scenario: &Scenario) -> usize {
     let first = if scenario.group.is_some() { scenario.clients.len() } else { 0 };
     selected.and_then(|selection| selection.process(scenario)).unwrap_or(first)
 }
@@ -175,76 +176,76 @@ pub(crate) fn process_to_disturb(selected: Option<Selection>, scenario: &Scenari
 impl From<TimelineItem> for Selection {
     fn from(item: TimelineItem) -> Self {
         match item {
-            TimelineItem::Pause { process, place } => {
-                Self::Pause(PauseRef { client: process.index(), place })
+            TimelineItem::Pause { process, index } => {
+                Self::Pause(PauseRef { process: process.index(), index })
             }
             TimelineItem::Message(name) => Self::Message(name),
             TimelineItem::Step { process, step } => Self::Step { client: process.index(), step },
-            TimelineItem::Fault(place) => Self::Fault(place),
-            TimelineItem::Transfer(place) => Self::Transfer(place),
-            TimelineItem::ScaleEnd(end) => Self::Process(end.process.index()),
+            TimelineItem::Fault(index) => Self::Fault(index),
+            TimelineItem::Transfer(index) => Self::Transfer(index),
+            TimelineItem::LeaseEnd(end) => Self::Process(end.process.index()),
         }
     }
 }
 
-/// The edit that a gesture makes. It changes only what was moved: a pause that follows a step still
-/// does when its end is dragged.
-pub(crate) fn edit_of(part: Part, change: Change) -> Edit {
-    let Change { item, start, length } = change;
-    let range = TimeRange::new(start, start + length);
+/// Converts a gesture into an edit of only the dragged part. For example, a pinned pause stays
+/// pinned when its end is dragged.
+pub(crate) fn gesture_edit(part: Part, change: Change) -> Edit {
+    let Change { item, start, duration } = change;
+    let range = TimeRange::new(start, start + duration);
     match item {
-        TimelineItem::Pause { process, place } => Edit::Pause(
-            PauseRef { client: process.index(), place },
+        TimelineItem::Pause { process, index } => Edit::Pause(
+            PauseRef { process: process.index(), index },
             match part {
                 Part::Start => PauseEdit::Range(range),
-                Part::End => PauseEdit::Length(length),
+                Part::End => PauseEdit::Duration(duration),
                 Part::Body => PauseEdit::Move(start),
             },
         ),
-        TimelineItem::Message(name) => Edit::Message(name, MessageEdit::Delay(length)),
+        TimelineItem::Message(name) => Edit::Message(name, MessageEdit::Delay(duration)),
         TimelineItem::Step { process, step } => {
-            Edit::WorkBefore { client: process.index(), step, length }
+            Edit::WorkBefore { client: process.index(), step, duration }
         }
-        TimelineItem::Fault(place) => Edit::Fault(
-            place,
+        TimelineItem::Fault(index) => Edit::Fault(
+            index,
             match part {
                 Part::Start => FaultEdit::Range(range),
-                Part::End => FaultEdit::Length(Some(length)),
+                Part::End => FaultEdit::Duration(Some(duration)),
                 Part::Body => FaultEdit::Move(start),
             },
         ),
-        TimelineItem::Transfer(place) => move_transfer(place, start),
-        TimelineItem::ScaleEnd(end) => set_speed(end.speed, end.percent(length)),
+        TimelineItem::Transfer(index) => move_transfer(index, start),
+        TimelineItem::LeaseEnd(end) => set_speed(end.rate, end.percent(duration)),
     }
 }
 
-/// The beginning and length of the time span that dragging an item changes. `at` is when a pause or
-/// a step begins in the run, or when a message arrives. The length is what the edit sets: a
-/// message's delay, or the work before a step.
+/// Returns the start and duration of the span that dragging an item edits, such as a message's
+/// delay or the work before a step. `at` is the start of a pause or step in the run, or the arrival
+/// time of a message.
 pub(crate) fn item_span(
     scenario: &Scenario,
     item: TimelineItem,
     at: Instant,
 ) -> Option<(Instant, Duration)> {
     match item {
-        TimelineItem::Pause { process, place } => {
-            let pause = PauseRef { client: process.index(), place };
-            Some((at, pause.get(scenario)?.length))
+        TimelineItem::Pause { process, index } => {
+            let pause = PauseRef { process: process.index(), index };
+            Some((at, pause.get(scenario)?.duration))
         }
-        TimelineItem::Message(name) if name.can_be_named() => {
+        TimelineItem::Message(name) if name.is_addressable() => {
             let delay = edit::faults(scenario, name).delay;
             Some((at - delay, delay))
         }
-        // Only the drawing knows where that is.
-        TimelineItem::Message(_) | TimelineItem::ScaleEnd(_) => None,
+        // These spans depend on the layout.
+        TimelineItem::Message(_) | TimelineItem::LeaseEnd(_) => None,
         TimelineItem::Step { process, step } => {
             let client = scenario.clients.get(process.index())?;
-            let lead = edit::work_before(client, step)?.length();
-            Some((at - lead, lead))
+            let work = edit::work_before(client, step)?.duration();
+            Some((at - work, work))
         }
-        TimelineItem::Fault(place) => {
-            let (at, length) = edit::fault_time(scenario.faults.get(place)?)?;
-            Some((at, length.unwrap_or_default()))
+        TimelineItem::Fault(index) => {
+            let (at, duration) = edit::fault_time(scenario.faults.get(index)?)?;
+            Some((at, duration.unwrap_or_default()))
         }
         TimelineItem::Transfer(_) => {
             Some((Selection::from(item).transfer(scenario)?.at, Duration::ZERO))
@@ -260,7 +261,10 @@ mod tests {
 
     fn write_of(app: &App, client: u8) -> (Instant, Outcome) {
         let writes = &app.shown().run().report.history.writes;
-        let write = writes.iter().find(|it| it.client == ProcessId(client)).expect("it writes");
+        let write = writes
+            .iter()
+            .find(|write| write.client == ProcessId(client))
+            .expect("the client writes");
         (write.decided, write.outcome)
     }
 
@@ -273,20 +277,20 @@ mod tests {
     };
 
     #[test]
-    fn a_message_held_at_its_head_is_delayed_and_undo_brings_it_in_time() {
+    fn dragging_an_arrowhead_delays_the_message_until_undone() {
         let mut app = page("paused-holder");
         let (arrives, _) = write_of(&app, 0);
-        let (start, length) = item_span(app.scenario(), TimelineItem::Message(WRITE), arrives)
-            .expect("it can be delayed");
-        assert_eq!((start, length), (arrives, Duration::ZERO));
+        let (start, duration) = item_span(app.scenario(), TimelineItem::Message(WRITE), arrives)
+            .expect("writes can be delayed");
+        assert_eq!((start, duration), (arrives, Duration::ZERO));
         let by = Duration::from_seconds(2);
-        let change = Change { item: TimelineItem::Message(WRITE), start, length: by };
-        app.apply(Command::Preview(edit_of(Part::End, change)));
+        let change = Change { item: TimelineItem::Message(WRITE), start, duration: by };
+        app.apply(Command::Preview(gesture_edit(Part::End, change)));
         app.apply(Command::Commit);
         assert_eq!(write_of(&app, 0).0, arrives + by);
         assert_eq!(app.document.last_change(), "A.write#1 is delayed by 2.0\u{a0}s.");
-        let held = item_span(app.scenario(), TimelineItem::Message(WRITE), arrives + by);
-        assert_eq!(held, Some((arrives, by)), "as before, and now with its delay");
+        let span = item_span(app.scenario(), TimelineItem::Message(WRITE), arrives + by);
+        assert_eq!(span, Some((arrives, by)), "same start, new delay");
         app.apply(Command::Undo);
         assert_eq!(write_of(&app, 0).0, arrives);
     }
@@ -298,24 +302,25 @@ mod tests {
             let process = editable_processes(app.scenario()).end - 1;
             app.apply(Command::Select(Some(Selection::Process(process))));
             let mut additions = additions(&app, Instant::from_micros(500_000)).into_iter();
-            let crash = additions.find(|addition| addition.word == "crash").expect("can crash");
+            let crash = additions.find(|addition| addition.test_id == "crash").expect("can crash");
             app.apply(Command::Edit(crash.edit));
-            assert_eq!(process_to_disturb(crash.selects, app.scenario()), process, "{name}");
+            assert_eq!(fault_target(crash.selection, app.scenario()), process, "{name}");
         }
     }
 
     #[test]
-    fn a_step_held_begins_later_and_stays_selected_when_work_is_put_before_it() {
+    fn dragged_step_stays_selected_when_work_is_inserted() {
         let mut app = page("paused-holder");
-        let writes = StepNo(2);
+        let writes = StepId(2);
         let (before, _) = write_of(&app, 1);
-        let held = Edit::WorkBefore { client: 1, step: writes, length: Duration::from_seconds(3) };
-        app.apply(Command::Edit(held));
+        let delay_write =
+            Edit::WorkBefore { client: 1, step: writes, duration: Duration::from_seconds(3) };
+        app.apply(Command::Edit(delay_write));
         assert!(write_of(&app, 1).0 > before);
         assert_eq!(app.selection(), Some(Selection::Step { client: 1, step: writes }));
         let acquires =
-            Edit::WorkBefore { client: 1, step: StepNo(1), length: Duration::from_seconds(1) };
+            Edit::WorkBefore { client: 1, step: StepId(1), duration: Duration::from_seconds(1) };
         app.apply(Command::Edit(acquires));
-        assert_eq!(app.selection(), Some(Selection::Step { client: 1, step: StepNo(2) }));
+        assert_eq!(app.selection(), Some(Selection::Step { client: 1, step: StepId(2) }));
     }
 }

@@ -1,20 +1,20 @@
-//! Texts that embed a timeline in course notes, for various tools.
-//! `docs/embedding.md` shows the same texts; a test compares them.
+//! Snippets that embed a timeline in course notes, for various publishing tools.
+//! A test keeps `docs/embedding.md` in sync with them.
 
-use crate::app::lesson::LessonPlace;
+use crate::app::lesson::LessonPosition;
 use crate::app::route::{Settings, Theme};
 use leaseline::scenario::picture_name;
-use leaseline::setting::word_enums;
+use leaseline::setting::keyword_enums;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use std::fmt::Write as _;
 
-word_enums! {
-    /// The tool that the notes are made with, in the words of the menu.
+keyword_enums! {
+    /// A publishing tool. Its keyword is the menu label.
     pub enum Tool {
         /// HTML without scripts, as on learning platforms.
-        Frame = "Plain HTML: a frame",
+        Frame = "Plain HTML: iframe",
         /// HTML with scripts.
-        Element = "Plain HTML: an element",
+        Element = "Plain HTML: custom element",
         /// mdBook.
         MdBook = "mdBook",
         /// Docusaurus.
@@ -33,92 +33,94 @@ word_enums! {
 /// The scenario that a link or frame shows.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LinkTarget {
-    /// A scenario of the gallery, or a variant of it, as its author wrote it.
+    /// An unedited gallery scenario or variant.
     Gallery {
-        /// Its name.
+        /// The scenario's name.
         name: String,
         /// The variant's name.
         variant: Option<String>,
     },
-    /// A lesson of the gallery, beginning with a step.
-    Lesson(LessonPlace),
-    /// What this link holds: an address's fragment without the `#`.
+    /// A gallery lesson at a given step.
+    Lesson(LessonPosition),
+    /// An encoded scenario: the URL fragment without the `#`.
     Link(String),
 }
 
-/// A frame in somebody's notes.
+/// The parameters of an embedded timeline.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Snippet {
-    /// The page's address, ending in `/`.
-    pub home: String,
-    /// What is shown.
+    /// The app's URL, ending in `/`.
+    pub base_url: String,
+    /// The scenario or lesson to show.
     pub target: LinkTarget,
-    /// What it is called.
+    /// The frame's accessible title.
     pub title: String,
-    /// How the frame shows it.
+    /// The display options.
     pub settings: Settings,
     /// The height of the frame in pixels.
     pub height: u32,
 }
 
-/// The height for a timeline of two clients, or for an exercise with one; larger ones scroll.
+/// The frame height in pixels. It fits two clients, or an exercise with one; larger ones scroll.
 pub const HEIGHT: u32 = 520;
 
-/// The height for a lesson, whose longest step has a question with four answers.
+/// The frame height for a lesson, in pixels. It fits a question with four answers.
 pub(crate) const LESSON_HEIGHT: u32 = 640;
 
 impl LinkTarget {
-    /// The address of the page with this scenario and these settings.
-    pub fn address(&self, home: &str, settings: &[String]) -> String {
+    /// Returns the target's URL. `settings` are extra query parameters in `key=value` form.
+    pub fn url(&self, base_url: &str, settings: &[String]) -> String {
         let mut query = settings.to_vec();
         let mut fragment = String::new();
         match self {
             Self::Gallery { name, variant } => {
-                query.push(format!("scenario={}", in_query(name)));
-                query.extend(variant.iter().map(|name| format!("variant={}", in_query(name))));
+                query.push(format!("scenario={}", encode_query_value(name)));
+                query.extend(
+                    variant.iter().map(|name| format!("variant={}", encode_query_value(name))),
+                );
             }
             Self::Lesson((name, step)) => {
-                query.push(format!("lesson={}&step={step}", in_query(name)));
+                query.push(format!("lesson={}&step={step}", encode_query_value(name)));
             }
             Self::Link(link) => fragment = format!("#{link}"),
         }
         let query = if query.is_empty() { String::new() } else { format!("?{}", query.join("&")) };
-        format!("{home}{query}{fragment}")
+        format!("{base_url}{query}{fragment}")
     }
 }
 
 impl Snippet {
-    /// The settings with their values, without those that are usual.
+    /// Returns `ui` and the non-default settings as key-value pairs.
     fn settings(&self) -> impl Iterator<Item = (&'static str, &'static str)> {
         let Settings { theme, ui, edit } = self.settings;
-        let theme = (theme != Theme::Auto).then_some(("theme", theme.word()));
+        let theme = (theme != Theme::Auto).then_some(("theme", theme.keyword()));
         let edit = (!edit).then_some(("edit", "0"));
-        [Some(("ui", ui.word())), theme, edit].into_iter().flatten()
+        [Some(("ui", ui.keyword())), theme, edit].into_iter().flatten()
     }
 
-    /// The address of the frame.
-    pub fn address(&self) -> String {
+    /// Returns the frame's URL.
+    pub fn url(&self) -> String {
         let query: Vec<_> = self.settings().map(|(key, value)| format!("{key}={value}")).collect();
-        self.target.address(&self.home, &query)
+        self.target.url(&self.base_url, &query)
     }
 
-    /// The address of the whole page, with the same scenario.
-    pub fn full_address(&self) -> String {
-        self.target.address(&self.home, &[])
+    /// Returns the URL that opens the same target in the full app.
+    pub fn full_url(&self) -> String {
+        self.target.url(&self.base_url, &[])
     }
 
-    /// The address of a still picture, where there is one.
-    pub fn picture(&self) -> Option<String> {
+    /// Returns the URL of a static image. Only gallery scenarios have one.
+    pub fn picture_url(&self) -> Option<String> {
         match &self.target {
             LinkTarget::Gallery { name, variant } => {
                 let file = picture_name(name, variant.as_deref());
-                Some(format!("{}pictures/{file}", self.home))
+                Some(format!("{}pictures/{file}", self.base_url))
             }
             LinkTarget::Lesson(_) | LinkTarget::Link(_) => None,
         }
     }
 
-    /// The text to paste.
+    /// Renders the snippet for a tool.
     pub fn text(&self, tool: Tool) -> String {
         match tool {
             Tool::Frame | Tool::MkDocs => self.frame("style=\"border: 0\""),
@@ -136,24 +138,25 @@ impl Snippet {
         format!(
             "<iframe src=\"{}\" title=\"{}\" width=\"100%\" height=\"{}\" loading=\"lazy\" \
              {style}></iframe>\n",
-            in_html(&self.address()),
-            in_html(&self.title),
+            escape_html(&self.url()),
+            escape_html(&self.title),
             self.height,
         )
     }
 
     fn element(&self) -> String {
-        let home = in_html(&self.home);
-        let mut text = format!("<script src=\"{home}embed.js\" async></script>\n<lease-timeline");
+        let base_url = escape_html(&self.base_url);
+        let mut text =
+            format!("<script src=\"{base_url}embed.js\" async></script>\n<lease-timeline");
         match &self.target {
             LinkTarget::Gallery { name, variant } => {
-                let _ = write!(text, " scenario=\"{}\"", in_html(name));
+                let _ = write!(text, " scenario=\"{}\"", escape_html(name));
                 if let Some(variant) = variant {
-                    let _ = write!(text, " variant=\"{}\"", in_html(variant));
+                    let _ = write!(text, " variant=\"{}\"", escape_html(variant));
                 }
             }
             LinkTarget::Lesson((name, step)) => {
-                let _ = write!(text, " lesson=\"{}\" step=\"{step}\"", in_html(name));
+                let _ = write!(text, " lesson=\"{}\" step=\"{step}\"", escape_html(name));
             }
             LinkTarget::Link(link) => {
                 let _ = write!(text, " src=\"#{link}\"");
@@ -162,42 +165,45 @@ impl Snippet {
         for (name, value) in self.settings() {
             let _ = write!(text, " {name}=\"{value}\"");
         }
-        let (title, address) = (in_html(&self.title), in_html(&self.full_address()));
-        let inside = match self.picture() {
-            Some(picture) => format!("<img src=\"{}\" alt=\"{title}\">", in_html(&picture)),
+        let (title, url) = (escape_html(&self.title), escape_html(&self.full_url()));
+        let fallback = match self.picture_url() {
+            Some(picture) => format!("<img src=\"{}\" alt=\"{title}\">", escape_html(&picture)),
             None => title.clone(),
         };
         let _ = writeln!(
             text,
-            " label=\"{title}\">\n<a href=\"{address}\">{inside}</a>\n</lease-timeline>"
+            " label=\"{title}\">\n<a href=\"{url}\">{fallback}</a>\n</lease-timeline>"
         );
         text
     }
 
     fn myst(&self) -> String {
-        let placeholder = match self.picture() {
+        let placeholder = match self.picture_url() {
             Some(picture) => format!(":placeholder: {picture}\n"),
             None => String::new(),
         };
-        let address = self.address();
-        format!(":::{{iframe}} {address}\n:width: 100%\n{placeholder}{}\n:::\n", line(&self.title))
+        let url = self.url();
+        format!(
+            ":::{{iframe}} {url}\n:width: 100%\n{placeholder}{}\n:::\n",
+            single_line(&self.title)
+        )
     }
 
     fn quarto(&self) -> String {
         let frame = self.frame("style=\"border: 0\"");
-        let title = line(&self.title).replace(['[', ']'], "");
-        let still = match self.picture() {
+        let title = single_line(&self.title).replace(['[', ']'], "");
+        let fallback = match self.picture_url() {
             Some(picture) => format!("![{title}]({picture})"),
-            None => format!("[{title}]({})", self.full_address()),
+            None => format!("[{title}]({})", self.full_url()),
         };
         format!(
             "::: {{.content-visible when-format=\"html\"}}\n```{{=html}}\n{frame}```\n:::\n\n\
-             ::: {{.content-visible unless-format=\"html\"}}\n{still}\n:::\n"
+             ::: {{.content-visible unless-format=\"html\"}}\n{fallback}\n:::\n"
         )
     }
 
     fn hugo(&self) -> String {
-        let title = line(&self.title).replace(['"', '\\'], "'");
+        let title = single_line(&self.title).replace(['"', '\\'], "'");
         format!(
             "layouts/shortcodes/lease-timeline.html, once:\n\n\
              <iframe src=\"{{{{ .Get \"src\" }}}}\" title=\"{{{{ .Get \"title\" }}}}\" \
@@ -205,23 +211,21 @@ impl Snippet {
              In the page:\n\n\
              {{{{< lease-timeline src=\"{}\" title=\"{title}\" >}}}}\n",
             self.height,
-            self.address()
+            self.url()
         )
     }
 }
 
-/// The text in one line.
-fn line(text: &str) -> String {
+fn single_line(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// The text between the quotes of an attribute.
-fn in_html(text: &str) -> String {
+/// Escapes a string for a double-quoted HTML attribute.
+fn escape_html(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
 
-/// The text as a value in a query.
-fn in_query(text: &str) -> String {
+fn encode_query_value(text: &str) -> String {
     const ESCAPED: &AsciiSet =
         &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
     utf8_percent_encode(text, ESCAPED).to_string()
@@ -234,7 +238,7 @@ mod tests {
 
     fn snippet() -> Snippet {
         Snippet {
-            home: "https://a.example/v1/".to_owned(),
+            base_url: "https://a.example/v1/".to_owned(),
             target: LinkTarget::Gallery {
                 name: "paused-holder".to_owned(),
                 variant: Some("fencing off".to_owned()),
@@ -246,17 +250,17 @@ mod tests {
     }
 
     #[test]
-    fn the_address_says_how_to_show_it_and_nothing_that_is_usual() {
+    fn url_omits_default_settings() {
         let mut snippet = snippet();
         assert_eq!(
-            snippet.address(),
+            snippet.url(),
             "https://a.example/v1/?ui=min&scenario=paused-holder&variant=fencing%20off"
         );
         snippet.settings = Settings { theme: Theme::Dark, edit: false, ui: Ui::Bare };
         snippet.target = LinkTarget::Link("1.abc".to_owned());
-        assert_eq!(snippet.address(), "https://a.example/v1/?ui=none&theme=dark&edit=0#1.abc");
-        assert_eq!(snippet.full_address(), "https://a.example/v1/#1.abc");
-        assert_eq!(snippet.picture(), None);
+        assert_eq!(snippet.url(), "https://a.example/v1/?ui=none&theme=dark&edit=0#1.abc");
+        assert_eq!(snippet.full_url(), "https://a.example/v1/#1.abc");
+        assert_eq!(snippet.picture_url(), None);
     }
 
     #[test]
@@ -274,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn each_tool_has_its_own_form() {
+    fn each_tool_has_its_own_syntax() {
         let texts: Vec<String> = Tool::ALL.iter().map(|tool| snippet().text(*tool)).collect();
         for (tool, part) in [
             (Tool::Frame, "style=\"border: 0\"></iframe>"),

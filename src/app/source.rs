@@ -1,30 +1,30 @@
-//! A scenario as an edited text, with its errors and their places.
+//! The contents of the text editor, with the locations of any errors.
 
 use leaseline::scenario::{Document, Error};
 use std::ops::Range;
 
-/// A text with its errors.
+/// A scenario's source text and its errors.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Source {
     /// The text.
     pub text: String,
-    /// Its errors; empty if it is a valid scenario.
+    /// The errors in source order. Empty if the scenario is valid.
     pub problems: Vec<Problem>,
 }
 
-/// One error in a text.
+/// An error in the source text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Problem {
-    /// The line of the text, from 1.
+    /// The one-based line number.
     pub line: usize,
-    /// The part of the text with the error, in UTF-16 units, as browsers count.
+    /// The offending range in UTF-16 code units, as the DOM expects.
     pub range: Range<usize>,
-    /// The error message, with the place in the scenario.
+    /// The error message, including the JSON path.
     pub message: String,
 }
 
 impl Source {
-    /// Checks a text.
+    /// Parses `text` and collects its errors.
     pub(crate) fn new(text: &str) -> Self {
         let mut problems: Vec<Problem> = match Document::parse(text) {
             Ok(_) => Vec::new(),
@@ -41,7 +41,7 @@ fn problem(text: &str, error: &Error) -> Problem {
     Problem {
         line: text[..range.start].matches('\n').count() + 1,
         range: units(range.start)..units(range.end),
-        message: error.after_line(),
+        message: error.without_line_number(),
     }
 }
 
@@ -58,14 +58,17 @@ mod tests {
 
     fn offending(text: &str) -> Vec<(usize, String)> {
         let units: Vec<u16> = text.encode_utf16().collect();
-        let of = |it: &Problem| {
-            (it.line, String::from_utf16(&units[it.range.clone()]).expect("whole characters"))
+        let locate = |problem: &Problem| {
+            (
+                problem.line,
+                String::from_utf16(&units[problem.range.clone()]).expect("whole characters"),
+            )
         };
-        Source::new(text).problems.iter().map(of).collect()
+        Source::new(text).problems.iter().map(locate).collect()
     }
 
     #[test]
-    fn every_error_has_its_text() {
+    fn every_error_has_a_source_range() {
         let found = offending(TEXT);
         assert!(found.is_sorted_by_key(|(line, _)| *line), "{found:?}");
         for expected in [(3, "[]"), (4, "\"disk\""), (5, "\"x\"")] {
@@ -75,26 +78,26 @@ mod tests {
     }
 
     #[test]
-    fn a_missing_key_is_missed_in_the_object_around_it() {
+    fn missing_key_points_at_the_enclosing_object() {
         let found = offending(r#"{ "leaseline": 1, "title": "t", "clients": [{ "steps": [] }] }"#);
         assert_eq!(found, [(1, r#"{ "steps": [] }"#.to_owned())]);
     }
 
     #[test]
-    fn what_is_not_json_is_found_by_its_line() {
+    fn syntax_errors_have_line_numbers() {
         let found = offending("{\n  \"leaseline\": 1,,\n}");
         assert_eq!(found, [(2, ",".to_owned())]);
         assert_eq!(Source::new("").problems.len(), 1);
         let message = &Source::new("{,}").problems[0].message;
         assert!(
-            message.starts_with("is not JSON"),
-            "the page writes the line before it: {message}"
+            message.starts_with("invalid JSON"),
+            "the page adds the line number itself: {message}"
         );
         assert_eq!(Source::new("{\"ä").problems[0].line, 1);
     }
 
     #[test]
-    fn a_scenario_has_no_problems() {
+    fn valid_scenario_has_no_problems() {
         assert!(Source::new(leaseline::scenario::gallery()[0].json).problems.is_empty());
     }
 }

@@ -1,11 +1,10 @@
-//! What commands do to the page's state.
+//! Tests of how commands change the application state.
 
 use crate::app::edit::{PauseEdit, PauseRef, new_pause};
 use crate::app::{
-    Address, App, Command, Direction, Draft, Edit, LessonCommand, OpenLesson, Selection, Settings,
-    Ui,
+    App, Command, Direction, Draft, Edit, LessonCommand, OpenLesson, Route, Selection, Settings, Ui,
 };
-use leaseline::id::ResourceNo;
+use leaseline::id::ResourceId;
 use leaseline::property::Verdict;
 use leaseline::protocol::Ttl;
 use leaseline::resource::Check;
@@ -13,14 +12,14 @@ use leaseline::scenario::Scenario;
 use leaseline::time::{Duration, Instant, TimeRange};
 use proptest::prelude::*;
 
-const PAUSE: PauseRef = PauseRef { client: 0, place: 0 };
+const PAUSE: PauseRef = PauseRef { process: 0, index: 0 };
 
 fn at(millis: u64) -> Instant {
     Instant::from_micros(millis * 1000)
 }
 
 fn page() -> App {
-    App::new(&Address { scenario: Some("paused-holder".to_owned()), ..Default::default() })
+    App::new(&Route { scenario: Some("paused-holder".to_owned()), ..Default::default() })
 }
 
 fn after(commands: impl IntoIterator<Item = Command>) -> App {
@@ -36,36 +35,36 @@ fn verdict(app: &App) -> Verdict {
 }
 
 fn shorten(millis: u64) -> Edit {
-    Edit::Pause(PAUSE, PauseEdit::Length(Duration::from_millis(millis)))
+    Edit::Pause(PAUSE, PauseEdit::Duration(Duration::from_millis(millis)))
 }
 
 #[test]
-fn the_page_opens_on_the_flagship_with_its_pause_in_hand() {
-    let app = App::new(&Address::default());
+fn opens_the_default_scenario_with_its_pause_selected() {
+    let app = App::new(&Route::default());
     assert_eq!(app.document.version().source.name.as_deref(), Some("paused-holder"));
     assert_eq!(app.selection(), Some(Selection::Pause(PAUSE)));
-    assert_eq!(app.viewport.playhead, at(15_300), "where it is decided");
+    assert_eq!(app.viewport.playhead, at(15_300), "the decisive moment");
     assert!(!app.document.is_edited() && !app.document.can_undo() && !app.document.can_redo());
 }
 
 #[test]
-fn what_the_address_names_and_cannot_be_had_is_told() {
-    let address = Address { scenario: Some("no-such".to_owned()), ..Default::default() };
-    let app = App::new(&address);
+fn unknown_scenario_shows_a_notice() {
+    let route = Route { scenario: Some("no-such".to_owned()), ..Default::default() };
+    let app = App::new(&route);
     assert!(app.panels.notice.as_ref().expect("a notice").contains("no-such"));
     assert_eq!(app.document.version().source.name.as_deref(), Some("paused-holder"));
 }
 
 #[test]
-fn the_address_names_variant_and_instant() {
-    let app = App::new(&Address {
+fn route_sets_variant_and_playhead() {
+    let app = App::new(&Route {
         scenario: Some("paused-holder".to_owned()),
         variant: Some("fencing off".to_owned()),
         at: Some(at(99_000)),
-        ..Address::default()
+        ..Route::default()
     });
     assert_eq!(verdict(&app), Verdict::Violated);
-    assert_eq!(app.viewport.playhead, app.viewport.end, "no later than the run");
+    assert_eq!(app.viewport.playhead, app.viewport.end, "clamped to the end");
 }
 
 #[test]
@@ -73,7 +72,7 @@ fn a_shorter_pause_changes_what_is_written() {
     let app = after([Command::Edit(shorten(3000))]);
     let writes = |app: &App| {
         let run = app.shown().run();
-        let storage = run.plan.run_info.resource(ResourceNo(0));
+        let storage = run.plan.run_info.resource(ResourceId(0));
         run.report.history.data_at(storage, Instant::MAX)
     };
     assert_eq!(writes(&page()), ["B: write under valid lease"]);
@@ -81,7 +80,7 @@ fn a_shorter_pause_changes_what_is_written() {
 }
 
 #[test]
-fn the_first_edit_makes_an_own_document_of_the_variant_shown() {
+fn edits_apply_on_top_of_the_current_variant() {
     let variant = Command::SelectVariant(Some("fencing off".to_owned()));
     let mut app = after([variant, Command::Edit(Edit::Ttl(Ttl::After(Duration::from_seconds(9))))]);
     assert!(app.document.is_edited());
@@ -97,7 +96,7 @@ fn the_first_edit_makes_an_own_document_of_the_variant_shown() {
 fn a_gesture_is_one_undo_step_however_long() {
     let previews = (1..=50).map(|n| Command::Preview(shorten(n * 100)));
     let mut app = after(previews.chain([Command::Commit]));
-    assert_eq!(app.scenario().clients[0].pauses[0].length, Duration::from_seconds(5));
+    assert_eq!(app.scenario().clients[0].pauses[0].duration, Duration::from_seconds(5));
     app.apply(Command::Undo);
     assert_eq!(app.scenario(), page().scenario());
     assert!(!app.document.is_edited());
@@ -112,34 +111,34 @@ fn a_cancelled_gesture_leaves_no_trace() {
 }
 
 #[test]
-fn a_gesture_that_ends_where_it_began_is_no_edit() {
+fn gesture_without_net_change_is_not_an_edit() {
     let app =
         after([Command::Preview(shorten(100)), Command::Preview(shorten(11_000)), Command::Commit]);
     assert!(!app.document.is_edited() && !app.document.can_undo());
 }
 
 #[test]
-fn a_gesture_on_something_else_ends_the_one_before() {
+fn new_gesture_commits_the_previous_one() {
     let ttl = Edit::Ttl(Ttl::After(Duration::from_seconds(5)));
     let mut app = after([Command::Preview(shorten(100)), Command::Preview(ttl), Command::Commit]);
     app.apply(Command::Undo);
-    assert_eq!(app.scenario().clients[0].pauses[0].length, Duration::from_millis(100));
+    assert_eq!(app.scenario().clients[0].pauses[0].duration, Duration::from_millis(100));
     assert!(app.document.can_undo());
 }
 
 #[test]
-fn fencing_the_other_way_round_is_computed_beside() {
+fn computes_the_run_with_fencing_toggled() {
     let app = page();
-    let other = app.shown().what_if().expect("there is storage to fence");
+    let other = app.shown().toggled_fencing_run().expect("there is storage to fence");
     assert_eq!((verdict(&app), other.report.verdict), (Verdict::Safe, Verdict::Violated));
     let off = after([Command::Edit(Edit::Fencing(false))]);
     assert_eq!(verdict(&off), Verdict::Violated);
 }
 
 #[test]
-fn an_edit_that_would_break_the_scenario_is_refused_with_the_reason() {
-    let nowhere = Edit::Pause(PAUSE, PauseEdit::Pin("no such step".to_owned()));
-    let app = after([Command::Edit(nowhere)]);
+fn invalid_edit_is_rejected_with_a_notice() {
+    let invalid = Edit::Pause(PAUSE, PauseEdit::Pin("no such step".to_owned()));
+    let app = after([Command::Edit(invalid)]);
     assert!(app.panels.notice.is_some() && !app.document.is_edited());
     assert_eq!(app.scenario(), page().scenario());
 }
@@ -147,19 +146,19 @@ fn an_edit_that_would_break_the_scenario_is_refused_with_the_reason() {
 #[test]
 fn steps_go_through_all_events_and_back() {
     let mut app = after([Command::SetPlayhead(Instant::ZERO)]);
-    let n_steps = app.shown().run().events().steps.len();
-    for passed in 1..=n_steps {
+    let step_count = app.shown().run().events().steps.len();
+    for passed in 1..=step_count {
         app.apply(Command::StepEvent(Direction::Forward));
-        assert_eq!(app.shown().run().events().passed(app.viewport.playhead), passed);
+        assert_eq!(app.shown().run().events().steps_until(app.viewport.playhead), passed);
     }
-    for _ in 0..n_steps {
+    for _ in 0..step_count {
         app.apply(Command::StepEvent(Direction::Back));
     }
     assert_eq!(app.viewport.playhead, Instant::ZERO);
 }
 
 #[test]
-fn playing_starts_at_the_beginning_until_somebody_moves_the_playhead() {
+fn playback_starts_at_zero_unless_the_playhead_was_moved() {
     assert_eq!(after([Command::Play(true)]).viewport.playhead, Instant::ZERO);
     let decisive = page().viewport.playhead;
     let app = after([Command::SetPlayhead(decisive), Command::Play(true)]);
@@ -168,12 +167,12 @@ fn playing_starts_at_the_beginning_until_somebody_moves_the_playhead() {
     assert!(app.viewport.playhead > Instant::ZERO);
 }
 
-/// What lies behind the playhead is pale.
+/// Events after the playhead are dimmed, so the outcome would otherwise be hard to see.
 #[test]
-fn after_a_change_the_playhead_goes_to_the_outcome_unless_somebody_moved_it() {
+fn playhead_tracks_the_verdict_until_moved() {
     let longer = || Command::Edit(shorten(13_000));
     let app = after([longer()]);
-    assert_eq!(app.viewport.playhead, app.shown().run().report.opens_at());
+    assert_eq!(app.viewport.playhead, app.shown().run().report.initial_instant());
     assert!(
         app.viewport.playhead > page().viewport.playhead,
         "the late write comes two seconds later"
@@ -182,7 +181,7 @@ fn after_a_change_the_playhead_goes_to_the_outcome_unless_somebody_moved_it() {
 }
 
 #[test]
-fn playing_begins_again_at_the_end_and_stops_there() {
+fn playback_rewinds_if_finished_and_stops_at_the_end() {
     let mut app = after([Command::SetPlayhead(at(99_000)), Command::Play(true)]);
     assert_eq!(app.viewport.playhead, Instant::ZERO);
     app.apply(Command::Tick(Duration::from_seconds(60)));
@@ -190,28 +189,28 @@ fn playing_begins_again_at_the_end_and_stops_there() {
 }
 
 #[test]
-fn a_text_that_is_no_scenario_is_told_and_changes_nothing() {
+fn invalid_text_only_shows_a_notice() {
     let app = after([Command::Load("{ \"leaseline\": 1 ".to_owned())]);
     assert!(app.panels.notice.is_some() && !app.document.can_undo());
 }
 
 #[test]
-fn a_text_that_was_closed_unfinished_is_there_again() {
+fn reopening_the_editor_restores_unapplied_text() {
     let text = "{ \"leaseline\": 1, \"clients\": [";
     let typed = [Command::OpenText, Command::CheckText(text.to_owned()), Command::CloseText];
     let mut app = after(typed.into_iter().chain([Command::OpenText]));
-    assert_eq!(app.panels.text.as_ref().expect("it is open").text, text);
+    assert_eq!(app.panels.text.as_ref().expect("editor is open").text, text);
     app.apply(Command::CloseText);
     app.apply(Command::SelectScenario("any-ttl".to_owned()));
     app.apply(Command::OpenText);
     assert!(
-        app.panels.text.as_ref().expect("it is open").text.contains("No TTL is long enough"),
-        "that of another scenario"
+        app.panels.text.as_ref().expect("editor is open").text.contains("No TTL is long enough"),
+        "the editor shows the new scenario"
     );
 }
 
 #[test]
-fn undo_says_when_there_is_nothing_left() {
+fn undo_with_empty_history_shows_a_notice() {
     let mut app = after([Command::Edit(shorten(3000)), Command::Undo]);
     assert_eq!(app.panels.notice, None);
     app.apply(Command::Undo);
@@ -219,9 +218,9 @@ fn undo_says_when_there_is_nothing_left() {
 }
 
 #[test]
-fn a_visit_shows_what_the_address_names_or_what_was_left_or_the_first_lesson() {
-    let step = |app: &App| app.lesson().map(OpenLesson::address);
-    let bare = Address::default();
+fn visit_prefers_url_then_draft_then_first_lesson() {
+    let step = |app: &App| app.lesson().map(OpenLesson::route);
+    let bare = Route::default();
     let mut first = App::visit(&bare, None, None);
     assert_eq!(step(&first), Some((Some("two-holders".to_owned()), 1)));
     first.apply(Command::Lesson(LessonCommand::Next));
@@ -232,7 +231,7 @@ fn a_visit_shows_what_the_address_names_or_what_was_left_or_the_first_lesson() {
     let later = App::visit(&bare, None, Some(&Draft::new(&first)));
     assert_eq!((step(&later), later.scenario()), (None, first.scenario()));
 
-    let named = Address { scenario: Some("any-ttl".to_owned()), ..Address::default() };
+    let named = Route { scenario: Some("any-ttl".to_owned()), ..Route::default() };
     for draft in [None, Some(&Draft::new(&first))] {
         let app = App::visit(&named, None, draft);
         assert_eq!(
@@ -241,21 +240,21 @@ fn a_visit_shows_what_the_address_names_or_what_was_left_or_the_first_lesson() {
         );
     }
     let frame = Settings { ui: Ui::Min, ..Settings::default() };
-    let frame = App::visit(&Address { settings: frame, ..Address::default() }, None, None);
+    let frame = App::visit(&Route { settings: frame, ..Route::default() }, None, None);
     assert_eq!((step(&frame), frame.scenario()), (None, page().scenario()));
 }
 
-/// What the last visit left may be the very scenario that is shown in place of a broken link's.
+/// The draft can equal the fallback scenario, which must not count as matching the link.
 #[test]
-fn a_broken_link_is_told_whatever_the_last_visit_left() {
-    let broken = Address { link: Some("#1.broken".to_owned()), ..Address::default() };
+fn broken_link_is_reported_despite_a_draft() {
+    let broken = Route { link: Some("#1.broken".to_owned()), ..Route::default() };
     let app = App::visit(&broken, None, Some(&Draft::new(&page())));
     assert!(app.panels.notice.is_some());
 }
 
 fn edit() -> impl Strategy<Value = Edit> {
     let millis = 0u64..30_000;
-    let pause = || (0usize..3, 0usize..3).prop_map(|(client, place)| PauseRef { client, place });
+    let pause = || (0usize..3, 0usize..3).prop_map(|(process, index)| PauseRef { process, index });
     prop_oneof![
         (pause(), millis.clone())
             .prop_map(|(pause, start)| Edit::Pause(pause, PauseEdit::Move(at(start)))),
@@ -263,8 +262,8 @@ fn edit() -> impl Strategy<Value = Edit> {
             Edit::Pause(pause, PauseEdit::Range(TimeRange::new(at(from), at(to))))
         }),
         pause().prop_map(Edit::RemovePause),
-        (0usize..3, millis.clone()).prop_map(|(client, start)| {
-            Edit::AddPause { client, pause: new_pause(&Scenario::default(), at(start)) }
+        (0usize..3, millis.clone()).prop_map(|(process, start)| {
+            Edit::AddPause { process, pause: new_pause(&Scenario::default(), at(start)) }
         }),
         (1u64..60).prop_map(|ttl| Edit::Ttl(Ttl::After(Duration::from_seconds(ttl)))),
         any::<bool>().prop_map(Edit::Fencing),
@@ -286,8 +285,7 @@ fn command() -> impl Strategy<Value = Command> {
 }
 
 proptest! {
-    /// After any commands, undoing everything leads back to the start, and redoing everything leads
-    /// to the end again.
+    /// Undoing everything restores the initial state, and redoing everything the final state.
     #[test]
     fn undo_and_redo_are_identities(commands in prop::collection::vec(command(), 0..30)) {
         let mut app = page();
@@ -316,9 +314,9 @@ proptest! {
 #[test]
 fn zooming_keeps_the_playhead_in_place_and_panning_stays_inside_the_run() {
     let mut app = after([Command::SetPlayhead(at(11_000)), Command::Zoom(2.0)]);
-    assert_eq!(app.viewport.window().map(TimeRange::length), Some(Duration::from_seconds(11)));
+    assert_eq!(app.viewport.window().map(TimeRange::duration), Some(Duration::from_seconds(11)));
     app.apply(Command::Pan(9.0));
-    assert_eq!(app.viewport.window().map(|it| it.to), Some(app.viewport.end));
+    assert_eq!(app.viewport.window().map(|window| window.to), Some(app.viewport.end));
     app.apply(Command::Zoom(0.1));
     assert_eq!(app.viewport.window(), None, "the whole run");
     app.apply(Command::Pan(0.5));
@@ -326,12 +324,12 @@ fn zooming_keeps_the_playhead_in_place_and_panning_stays_inside_the_run() {
 }
 
 #[test]
-fn the_window_on_time_stays_inside_the_run_and_goes_with_the_scenario() {
+fn window_is_clamped_to_the_run_and_reset_with_the_scenario() {
     let window = TimeRange::new(at(10_000), at(60_000));
     let mut app = after([Command::SetWindow(Some(window))]);
     assert_eq!(app.viewport.window(), Some(TimeRange::new(at(10_000), app.viewport.end)));
     app.apply(Command::Edit(Edit::Ttl(Ttl::After(Duration::from_seconds(9)))));
-    assert!(app.viewport.window().is_some(), "an edit leaves it");
+    assert!(app.viewport.window().is_some(), "edits keep the window");
     app.apply(Command::SetWindow(None));
     assert_eq!(app.viewport.window(), None);
     app.apply(Command::SetWindow(Some(window)));

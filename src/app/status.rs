@@ -1,20 +1,19 @@
-//! What screen readers announce after a change.
+//! Announcements for screen readers.
 
 use crate::app::describe;
 use crate::app::run::Run;
 
-/// What happened, as a sentence.
-fn happened(run: &Run) -> String {
+fn summary(run: &Run) -> String {
     describe::capitalized(&describe::typeset(&run.report.sentence))
 }
 
-/// The announcement: what was changed, and the verdict that follows.
+/// Describes a change and the resulting outcome.
 pub(crate) fn announcement(change: &str, before: &Run, after: &Run) -> String {
-    let sentence = happened(after);
-    // Of another scenario that says nothing.
+    let sentence = summary(after);
+    // "Unchanged" would be meaningless after switching to a different scenario.
     let is_same = before.plan.run_info.names == after.plan.run_info.names;
-    if is_same && happened(before) == sentence {
-        return format!("{change} The same happens as before.");
+    if is_same && summary(before) == sentence {
+        return format!("{change} The outcome is unchanged.");
     }
     format!("{change} {sentence}")
 }

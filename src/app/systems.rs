@@ -1,149 +1,156 @@
-//! The scenario on display with another lock service.
+//! Runs the current scenario with other lock services and describes the differences.
 
 use crate::app::describe;
 use crate::app::document::OpenDocument;
-use crate::app::edit::{Edit, hands_out_tokens};
+use crate::app::edit::{Edit, issues_tokens};
 use crate::app::run::Run;
 use leaseline::lease::System;
-use leaseline::protocol::LeaseChoices;
+use leaseline::protocol::LeaseOverrides;
 use leaseline::resource::Check;
 use leaseline::scenario::{Fault, Scenario};
 use leaseline_draw::Shared;
 use std::rc::Rc;
 
-/// The same clients and pauses with one lock service.
+/// A scenario rerun with a given lock service.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Replay {
     /// The lock service.
     pub system: System,
-    /// The scenario with it.
+    /// The scenario, adapted to the lock service.
     pub scenario: Rc<Scenario>,
-    /// Its run; or why there is none.
+    /// The run, or an error message.
     pub run: Result<Shared<Run>, String>,
 }
 
 impl Replay {
-    /// Runs a scenario with that lock service.
+    /// Runs `scenario` with `system` as its lock service.
     pub(crate) fn new(scenario: &Scenario, system: System) -> Self {
         let mut scenario = scenario.clone();
-        // As it is, where nothing changes.
         if scenario.service.system != system {
             let _ = Edit::System(system).apply(&mut scenario);
         }
-        let run = Run::of(&scenario).map(Shared::new).map_err(|errors| errors.to_string());
+        let run =
+            Run::from_scenario(&scenario).map(Shared::new).map_err(|errors| errors.to_string());
         Self { system, scenario: Rc::new(scenario), run }
     }
 }
 
 impl OpenDocument {
-    /// Has resources check tokens again that stopped only because the lock service before had none.
-    pub(super) fn check_tokens_again(&self, scenario: &mut Scenario) {
+    /// Restores token checks that were removed because the previous lock service issued no tokens.
+    pub(super) fn restore_token_checks(&self, scenario: &mut Scenario) {
         let has_tokens = |scenario: &Scenario| {
-            Run::of(scenario).is_ok_and(|run| hands_out_tokens(&run) == Some(true))
+            Run::from_scenario(scenario).is_ok_and(|run| issues_tokens(&run) == Some(true))
         };
         if has_tokens(&self.version().scenario) || !has_tokens(scenario) {
             return;
         }
         let mut past = self.history().past().map(|version| &version.scenario);
-        let Some(old) = past.find(|it| has_tokens(it)) else { return };
-        let mut without = Scenario::clone(old);
-        let _ = Edit::Fencing(false).apply(&mut without);
-        let all = scenario.resources.iter_mut().zip(&without.resources).zip(&old.resources);
-        for ((now, without), old) in all {
-            if now == without {
-                now.clone_from(old);
+        let Some(old) = past.find(|scenario| has_tokens(scenario)) else { return };
+        let mut unfenced = Scenario::clone(old);
+        let _ = Edit::Fencing(false).apply(&mut unfenced);
+        let all = scenario.resources.iter_mut().zip(&unfenced.resources).zip(&old.resources);
+        for ((current, unfenced), old) in all {
+            if current == unfenced {
+                current.clone_from(old);
             }
         }
     }
 
-    /// If the newest change was another lock service: what has changed beside it, in a sentence.
-    pub(crate) fn changed_with_system(&self) -> Option<String> {
-        let (before, now) = (&self.history().before()?.scenario, &self.version().scenario);
-        let is_change = before.service.system != now.service.system
-            && before.clients.iter().map(|it| &it.steps).eq(now.clients.iter().map(|it| &it.steps));
-        (is_change && !self.is_previewing()).then(|| what_else(before, now))
+    /// Describes the side effects of the latest change, if it switched the lock service.
+    pub(crate) fn system_change_summary(&self) -> Option<String> {
+        let (before, after) = (&self.history().previous()?.scenario, &self.version().scenario);
+        let is_change = before.service.system != after.service.system
+            && before
+                .clients
+                .iter()
+                .map(|client| &client.steps)
+                .eq(after.clients.iter().map(|client| &client.steps));
+        (is_change && !self.is_previewing()).then(|| describe_side_effects(before, after))
     }
 }
 
-/// Every difference beside the name that matters to the run, a sentence each.
-fn what_else(before: &Scenario, now: &Scenario) -> String {
-    let name = now.service.system.name;
-    let (Ok(was), Ok(is)) = (Run::of(before), Run::of(now)) else { return String::new() };
-    let mut said = Vec::new();
-    let tokens = |run: &Run| hands_out_tokens(run).unwrap_or(true);
-    match (tokens(&was), tokens(&is)) {
+/// Describes each side effect of switching lock services in one sentence.
+fn describe_side_effects(before: &Scenario, after: &Scenario) -> String {
+    let name = after.service.system.name;
+    let (Ok(old), Ok(new)) = (Run::from_scenario(before), Run::from_scenario(after)) else {
+        return String::new();
+    };
+    let mut sentences = Vec::new();
+    let tokens = |run: &Run| issues_tokens(run).unwrap_or(true);
+    match (tokens(&old), tokens(&new)) {
         (true, false) => {
-            let storage = now.resources.first().map_or("storage", |resource| &resource.name);
-            said.push(format!("{name} has no token: {storage} has nothing to check."));
+            let storage = after.resources.first().map_or("storage", |resource| &resource.name);
+            sentences.push(format!("{name} issues no tokens, so {storage} has nothing to check."));
         }
         (false, true) => {
-            let checks = &is.plan.run_info.checks;
-            let unchecked =
-                now.resources.iter().zip(checks).find(|(_, it)| !it.contains(&Check::Token));
-            said.push(match (unchecked, now.resources.first()) {
-                (Some((it, _)), _) => {
-                    format!("{name} hands out tokens, but {} does not check them.", it.name)
+            let checks = &new.plan.run_info.checks;
+            let unchecked = after
+                .resources
+                .iter()
+                .zip(checks)
+                .find(|(_, checks)| !checks.contains(&Check::Token));
+            sentences.push(match (unchecked, after.resources.first()) {
+                (Some((resource, _)), _) => {
+                    format!("{name} issues tokens, but {} does not check them.", resource.name)
                 }
-                (None, Some(it)) => {
-                    format!("{name} hands out tokens, and {} checks them.", it.name)
+                (None, Some(resource)) => {
+                    format!("{name} issues tokens, and {} checks them.", resource.name)
                 }
-                (None, None) => format!("{name} hands out tokens."),
+                (None, None) => format!("{name} issues tokens."),
             });
         }
         _ => {}
     }
-    let faults = lost_faults(before, now).join(", ");
+    let faults = dropped_faults(before, after).join(", ");
     if !faults.is_empty() {
-        said.push(format!("Faults removed, because {name} does not have them: {faults}."));
+        sentences.push(format!("Removed faults that {name} does not support: {faults}."));
     }
-    let settings = lost_settings(before, now).join(", ");
+    let settings = dropped_settings(before, after).join(", ");
     if !settings.is_empty() {
-        said.push(format!(
-            "Back to {name}'s defaults, because it does not allow what was set: {settings}."
-        ));
+        sentences.push(format!("Reset settings that {name} does not support: {settings}."));
     }
-    if was.plan.ttl != is.plan.ttl {
-        let ttl = is.plan.ttl.map_or_else(
-            || "never ends".to_owned(),
-            |it| format!("ends after {}", describe::duration(it)),
+    if old.plan.ttl != new.plan.ttl {
+        let ttl = new.plan.ttl.map_or_else(
+            || "never expires".to_owned(),
+            |ttl| format!("expires after {}", describe::duration(ttl)),
         );
-        said.push(format!("With {name}, a lease that is not renewed {ttl}."));
+        sentences.push(format!("With {name}, a lease that is not renewed {ttl}."));
     }
     let renewals = |run: &Run| run.plan.clients.first().and_then(|client| client.lease.renew_every);
-    match (renewals(&was), renewals(&is)) {
-        (before, Some(every)) if before != Some(every) => {
-            let every = describe::duration(every);
-            said.push(format!("The usual client of {name} renews every {every}."));
+    match (renewals(&old), renewals(&new)) {
+        (before, Some(interval)) if before != Some(interval) => {
+            let interval = describe::duration(interval);
+            sentences.push(format!("The default client for {name} renews every {interval}."));
         }
-        (Some(_), None) => said.push(format!("The usual client of {name} does not renew.")),
+        (Some(_), None) => sentences.push(format!("The default client for {name} does not renew.")),
         _ => {}
     }
-    if said.is_empty() { "Nothing else has changed.".to_owned() } else { said.join(" ") }
+    if sentences.is_empty() { "Nothing else has changed.".to_owned() } else { sentences.join(" ") }
 }
 
-/// What the faults are called that the new lock service does not have.
-fn lost_faults(before: &Scenario, now: &Scenario) -> Vec<&'static str> {
+/// Returns the titles of the faults that the new lock service does not support.
+fn dropped_faults(before: &Scenario, after: &Scenario) -> Vec<&'static str> {
     let mut titles = Vec::new();
     for fault in &before.faults {
         let Fault::Service { fault, .. } = fault else { continue };
-        let title = before.service.system.fault(fault).map(|it| it.title);
-        let is_lost = now.service.system.fault(fault).is_none();
-        titles.extend(title.filter(|title| is_lost && !titles.contains(title)));
+        let title = before.service.system.fault(fault).map(|fault| fault.title);
+        let is_dropped = after.service.system.fault(fault).is_none();
+        titles.extend(title.filter(|title| is_dropped && !titles.contains(title)));
     }
     titles
 }
 
-/// The keys of what was set before and is now left to the lock service or its usual client.
-fn lost_settings(before: &Scenario, now: &Scenario) -> Vec<&'static str> {
-    let (was, is) = (&before.service, &now.service);
+/// Returns the keys of the settings that were reset to their defaults.
+fn dropped_settings(before: &Scenario, after: &Scenario) -> Vec<&'static str> {
+    let (old, new) = (&before.service, &after.service);
     let mut keys = Vec::new();
-    keys.extend((was.ttl.is_some() && is.ttl.is_none()).then_some("TTL"));
-    keys.extend((was.nodes.len() > is.nodes.len()).then_some("nodes"));
-    let stays = |key: &str| is.settings.iter().any(|(it, _)| *it == key);
-    keys.extend(was.settings.iter().map(|(key, _)| *key).filter(|key| !stays(key)));
-    for (was, is) in before.clients.iter().zip(&now.clients) {
-        let is_lost = |key: &&str| was.lease.get(key).is_some() && is.lease.get(key).is_none();
-        for key in LeaseChoices::KEYS.iter().copied().filter(is_lost) {
+    keys.extend((old.ttl.is_some() && new.ttl.is_none()).then_some("TTL"));
+    keys.extend((old.nodes.len() > new.nodes.len()).then_some("nodes"));
+    let is_kept = |key: &str| new.settings.iter().any(|(other, _)| *other == key);
+    keys.extend(old.settings.iter().map(|(key, _)| *key).filter(|key| !is_kept(key)));
+    for (old, new) in before.clients.iter().zip(&after.clients) {
+        let is_dropped = |key: &&str| old.lease.get(key).is_some() && new.lease.get(key).is_none();
+        for key in LeaseOverrides::KEYS.iter().copied().filter(is_dropped) {
             if !keys.contains(&key) {
                 keys.push(key);
             }
@@ -160,25 +167,25 @@ mod tests {
     use leaseline::setting::Value;
     use leaseline_draw::view::{Layout, Scene};
 
-    fn system(is_it: impl Fn(&Run) -> bool) -> System {
+    fn system(predicate: impl Fn(&Run) -> bool) -> System {
         let scenario = page("paused-holder").scenario().clone();
         let found = System::ALL
             .iter()
             .skip(1)
-            .find(|system| Replay::new(&scenario, **system).run.is_ok_and(|run| is_it(&run)));
-        *found.expect("there is such a lock service")
+            .find(|system| Replay::new(&scenario, **system).run.is_ok_and(|run| predicate(&run)));
+        *found.expect("a matching lock service")
     }
 
     #[test]
-    fn clients_and_pauses_stay_and_one_undo_takes_the_choice_back() {
+    fn switching_keeps_clients_and_is_one_undo_step() {
         let mut app = page("paused-holder");
         let before = app.scenario().clone();
-        assert_eq!(app.document.changed_with_system(), None);
-        app.apply(Command::Edit(Edit::System(system(|run| hands_out_tokens(run) == Some(true)))));
-        let now = app.scenario();
-        assert_eq!(now.clients, before.clients);
-        assert_eq!(now.resources, before.resources);
-        assert!(app.document.changed_with_system().is_some());
+        assert_eq!(app.document.system_change_summary(), None);
+        app.apply(Command::Edit(Edit::System(system(|run| issues_tokens(run) == Some(true)))));
+        let after = app.scenario();
+        assert_eq!(after.clients, before.clients);
+        assert_eq!(after.resources, before.resources);
+        assert!(app.document.system_change_summary().is_some());
         app.apply(Command::Undo);
         assert_eq!(*app.scenario(), before);
     }
@@ -186,104 +193,116 @@ mod tests {
     #[test]
     fn without_a_token_storage_has_nothing_to_check() {
         let mut app = page("paused-holder");
-        app.apply(Command::Edit(Edit::System(system(|run| hands_out_tokens(run) == Some(false)))));
-        let said = app.document.changed_with_system().unwrap_or_default();
-        assert!(said.contains(" has no token: storage has nothing to check."), "{said}");
+        app.apply(Command::Edit(Edit::System(system(|run| issues_tokens(run) == Some(false)))));
+        let summary = app.document.system_change_summary().unwrap_or_default();
+        assert!(
+            summary.contains(" issues no tokens, so storage has nothing to check."),
+            "{summary}"
+        );
         assert_eq!(app.shown().fencing(), None, "nothing to switch on");
-        let why = app.shown().why_no_fencing().unwrap_or_default();
-        assert!(why.ends_with(" hands out no token that storage could check."), "{why}");
+        let reason = app.shown().no_fencing_reason().unwrap_or_default();
+        assert!(reason.ends_with(" issues no tokens for storage to check."), "{reason}");
     }
 
     #[test]
-    fn back_from_a_service_without_tokens_storage_checks_them_if_it_did_before() {
-        for (fenced, says) in [(true, "and storage checks"), (false, "but storage does not")] {
+    fn switching_back_restores_token_checks() {
+        for (fenced, expected) in [(true, "and storage checks"), (false, "but storage does not")] {
             let mut app = page("paused-holder");
             let first = app.scenario().service.system;
             app.apply(Command::Edit(Edit::Fencing(fenced)));
             let before = app.scenario().resources.clone();
-            let without = system(|run| hands_out_tokens(run) == Some(false));
+            let without = system(|run| issues_tokens(run) == Some(false));
             app.apply(Command::Edit(Edit::System(without)));
             app.apply(Command::Edit(Edit::System(first)));
             assert_eq!(app.scenario().resources, before);
-            let said = app.document.changed_with_system().unwrap_or_default();
-            assert!(said.contains("hands out tokens, ") && said.contains(says), "{said}");
+            let summary = app.document.system_change_summary().unwrap_or_default();
+            assert!(summary.contains("issues tokens, ") && summary.contains(expected), "{summary}");
         }
     }
 
-    /// What is said of a change from one lock service to another; `settings` are the first one's.
-    fn said(from: System, settings: &str, lease: &str, to: System) -> String {
+    /// Summarizes a switch between lock services. `settings` apply to `from`.
+    fn summarize(from: System, settings: &str, lease: &str, to: System) -> String {
         let text = format!(
             r#"{{ "leaseline": 1, "until": "1m", "service": {{ "system": "{}" {settings} }},
                 "clients": [ {{ "name": "A", "lease": {{ {lease} }}, "steps": [ {{ "acquire": {{}} }} ] }} ],
                 "faults": [ {{ "at": "5s", "service": "leader-change" }} ] }}"#,
-            from.word
+            from.keyword
         );
         let before = Document::parse(&text).unwrap_or_else(|errors| panic!("{errors}")).scenario;
-        let mut now = before.clone();
-        let _ = Edit::System(to).apply(&mut now);
-        what_else(&before, &now)
+        let mut after = before.clone();
+        let _ = Edit::System(to).apply(&mut after);
+        describe_side_effects(&before, &after)
     }
 
     #[test]
-    fn everything_that_changes_is_said() {
-        let has_leaders = |it: &System| it.fault("leader-change").is_some();
-        let with_a_word = |it: &System| match it.settings {
-            [(setting, Value::Word(word)), ..] if has_leaders(it) => {
-                Some((*it, setting.key, *word))
+    fn summary_lists_every_side_effect() {
+        let has_leaders = |system: &System| system.fault("leader-change").is_some();
+        let with_keyword_setting = |system: &System| match system.settings {
+            [(setting, Value::Keyword(keyword)), ..] if has_leaders(system) => {
+                Some((*system, setting.key, *keyword))
             }
             _ => None,
         };
-        let (from, key, word) = System::ALL.iter().find_map(with_a_word).expect("there is one");
+        let (from, key, keyword) =
+            System::ALL.iter().find_map(with_keyword_setting).expect("a match");
         let to = system(|run| {
-            hands_out_tokens(run) == Some(false)
+            issues_tokens(run) == Some(false)
                 && !has_leaders(&run.plan.coordinator.lock().unwrap().system)
         });
-        let said = said(from, &format!(r#", "{key}": "{word}""#), "", to);
-        let parts = [" has no token", "change of the lock service's leader", key];
+        let summary = summarize(from, &format!(r#", "{key}": "{keyword}""#), "", to);
+        let parts = [" issues no tokens", "lock service leader change", key];
         for part in parts {
-            assert!(said.contains(part), "{part}: {said}");
+            assert!(summary.contains(part), "{part}: {summary}");
         }
     }
 
     #[test]
-    fn a_client_s_setting_that_the_new_one_refuses_is_named() {
-        let from = *System::ALL.iter().find(|it| it.fault("leader-change").is_some()).expect("one");
+    fn summary_lists_unsupported_client_settings() {
+        let from = *System::ALL
+            .iter()
+            .find(|system| system.fault("leader-change").is_some())
+            .expect("a match");
         let lease = r#""ttl": "10s", "renew_every": "10s""#;
-        let said = System::ALL.iter().map(|to| said(from, "", lease, *to));
-        let said: Vec<_> = said.filter(|it| it.contains("renew_every")).collect();
-        assert!(!said.is_empty());
+        let summaries = System::ALL.iter().map(|to| summarize(from, "", lease, *to));
+        let summaries: Vec<_> =
+            summaries.filter(|summary| summary.contains("renew_every")).collect();
+        assert!(!summaries.is_empty());
     }
 
     #[test]
-    fn what_became_of_a_late_write_comes_first_and_a_lease_that_outlives_its_ttl_is_explained() {
+    fn reports_explain_late_writes_and_leases_that_outlive_their_ttl() {
         let scenario = page("paused-holder").scenario().clone();
-        let reports = System::ALL.iter().filter_map(|it| Replay::new(&scenario, *it).run.ok());
+        let reports =
+            System::ALL.iter().filter_map(|system| Replay::new(&scenario, *system).run.ok());
         let reports: Vec<_> = reports.map(|run| run.report.clone()).collect();
         let accepted = |sentence: &str| sentence.contains("after A's lease ended; no later holder");
-        assert!(reports.iter().any(|it| accepted(&it.sentence)));
-        let outlives = |sentence: &str| sentence.contains(", but let it go on, and renewed it at ");
-        assert!(reports.iter().any(|it| it.chain.iter().any(|link| outlives(&link.sentence))));
+        assert!(reports.iter().any(|report| accepted(&report.sentence)));
+        let outlives = |sentence: &str| sentence.contains(", but kept it alive and renewed it at ");
+        assert!(
+            reports.iter().any(|report| report.chain.iter().any(|link| outlives(&link.sentence)))
+        );
     }
 
     #[test]
-    fn in_small_pictures_folded_requests_stand_apart_and_names_are_whole() {
+    fn thumbnail_labels_are_not_overlapping_or_truncated() {
         let scenario = page("paused-holder").scenario().clone();
-        for run in System::ALL.iter().filter_map(|it| Replay::new(&scenario, *it).run.ok()) {
+        for run in System::ALL.iter().filter_map(|system| Replay::new(&scenario, *system).run.ok())
+        {
             let scene = Scene::new(&run, &Layout::min(520));
             for lane in &scene.lanes {
                 let areas: Vec<_> = lane.labels().map(|label| label.area()).collect();
                 assert!(areas.windows(2).all(|pair| !pair[0].overlaps(pair[1])), "{}", lane.name);
             }
             let storage = scene.lanes.last().and_then(|lane| lane.labels().next());
-            assert_eq!(storage.map(|it| it.text.as_str()), Some("Storage"));
+            assert_eq!(storage.map(|label| label.text.as_str()), Some("Storage"));
         }
     }
 
     #[test]
-    fn every_scenario_of_the_gallery_can_be_run_with_every_lock_service() {
+    fn every_gallery_scenario_runs_with_every_lock_service() {
         for entry in gallery() {
             let scenario = page(entry.name).scenario().clone();
-            // Replicas take the place of a lock service.
+            // A Raft group has no lock service.
             if scenario.group.is_some() {
                 continue;
             }

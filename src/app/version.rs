@@ -1,14 +1,14 @@
-//! What can be shown: an author's document, a variant of it, or an edited copy.
+//! Versions of a scenario: the original, a variant or an edited copy.
 
 use crate::app::edit::{Path, ValueEdit};
 use leaseline::scenario::{self, Document, Errors, Scenario};
 use serde_json::Value;
 use std::rc::Rc;
 
-/// An author's document, to which "Reset" returns.
+/// The original document, which "Reset" restores.
 #[derive(Debug)]
 pub(crate) struct Source {
-    /// Its name in the gallery; none for a document that was opened.
+    /// The gallery name, or `None` for a custom document.
     pub name: Option<String>,
     /// The document with its variants.
     pub document: Document,
@@ -17,11 +17,11 @@ pub(crate) struct Source {
 /// A scenario with its origin: one state of the undo history.
 #[derive(Clone, Debug)]
 pub(crate) struct Version {
-    /// The author's document behind it.
+    /// The original document.
     pub source: Rc<Source>,
-    /// The variant shown, or edited.
+    /// The variant that this version is based on.
     pub variant: Option<String>,
-    /// Whether it was edited.
+    /// Whether the scenario has been edited.
     pub edited: bool,
     /// The scenario.
     pub scenario: Rc<Scenario>,
@@ -29,15 +29,15 @@ pub(crate) struct Version {
 
 impl PartialEq for Version {
     fn eq(&self, other: &Self) -> bool {
-        self.is_of_same_document(other)
+        self.has_same_origin(other)
             && self.edited == other.edited
             && self.scenario == other.scenario
     }
 }
 
 impl Version {
-    /// An author's document, or a variant of it.
-    pub(crate) fn of(source: Rc<Source>, variant: Option<String>) -> Result<Self, Errors> {
+    /// Creates an unedited version of a document or one of its variants.
+    pub(crate) fn new(source: Rc<Source>, variant: Option<String>) -> Result<Self, Errors> {
         let scenario = match &variant {
             Some(name) => source.document.variant(name)?.scenario,
             None => source.document.scenario.clone(),
@@ -45,12 +45,12 @@ impl Version {
         Ok(Self { source, variant, edited: false, scenario: Rc::new(scenario) })
     }
 
-    /// Whether both are the same variant of the same author's document, edited or not.
-    pub(crate) fn is_of_same_document(&self, other: &Self) -> bool {
+    /// Returns `true` if both versions derive from the same document and variant.
+    pub(crate) fn has_same_origin(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.source, &other.source) && self.variant == other.variant
     }
 
-    /// The title and variant, as a sentence.
+    /// Returns the title and variant as a sentence.
     pub(crate) fn name(&self) -> String {
         let title = match self.scenario.title.as_str() {
             "" => "Untitled scenario",
@@ -62,17 +62,18 @@ impl Version {
         }
     }
 
-    /// The document as it is now. Of an edited scenario it has only that, but somebody's own lesson
-    /// stays with it.
-    pub(crate) fn written(&self) -> Value {
-        let author = &self.source.document.value;
+    /// Serializes the version. A variant or an edited version yields only its scenario, except that
+    /// an edited custom lesson keeps its lesson and variants.
+    pub(crate) fn to_json(&self) -> Value {
+        let original = &self.source.document.value;
         if !self.edited && self.variant.is_none() {
-            return author.clone();
+            return original.clone();
         }
         let mut value = scenario::print(&self.scenario);
-        let is_own = self.source.name.is_none() && self.variant.is_none();
+        let is_custom = self.source.name.is_none() && self.variant.is_none();
         for key in ["variants", "lesson"] {
-            if let Some(kept) = author.get(key).filter(|_| is_own && author.get("lesson").is_some())
+            if let Some(kept) =
+                original.get(key).filter(|_| is_custom && original.get("lesson").is_some())
             {
                 value[key] = kept.clone();
             }
@@ -80,7 +81,7 @@ impl Version {
         value
     }
 
-    /// The lesson that is told of the scenario on display, as JSON.
+    /// Returns the scenario's lesson as JSON.
     pub(crate) fn lesson_value(&self) -> Option<Value> {
         self.lesson_document().get("lesson").cloned()
     }
@@ -88,51 +89,50 @@ impl Version {
     /// Returns a copy with an edited lesson. The copy no longer belongs to the gallery.
     pub(super) fn with_lesson_edit(&self, path: &Path, edit: &ValueEdit) -> Result<Self, String> {
         let mut value = self.lesson_document();
-        edit.change(path, &mut value).map_err(|error| error.to_string())?;
+        edit.apply_unchecked(path, &mut value).map_err(|error| error.to_string())?;
         let variant = self.variant.clone().filter(|_| !self.edited);
         Document::from_value(value)
-            .and_then(|document| Self::of(Rc::new(Source { name: None, document }), variant))
+            .and_then(|document| Self::new(Rc::new(Source { name: None, document }), variant))
             .map_err(|errors| errors.to_string())
     }
 
     /// Returns the JSON document that holds the lesson. Unedited variants share the original's.
     fn lesson_document(&self) -> Value {
-        if self.edited { self.written() } else { self.source.document.value.clone() }
+        if self.edited { self.to_json() } else { self.source.document.value.clone() }
     }
 
-    /// The document whose lesson is told of the scenario on display; none without a lesson, or if an
-    /// edit made it wrong.
+    /// Returns the document with the lesson, or `None` if there is none or an edit invalidated it.
     pub(crate) fn lesson_source(&self) -> Option<Rc<Source>> {
         if !self.edited {
             return Some(self.source.clone()).filter(|source| source.document.lesson.is_some());
         }
-        let document = Document::from_value(self.written()).ok()?;
+        let document = Document::from_value(self.to_json()).ok()?;
         document.lesson.is_some().then(|| Rc::new(Source { name: None, document }))
     }
 
-    /// A document that was opened.
-    pub(crate) fn of_document(document: Document) -> Result<Self, Errors> {
-        Self::of(Rc::new(Source { name: None, document }), None)
+    /// Creates a version of a custom document.
+    pub(crate) fn from_document(document: Document) -> Result<Self, Errors> {
+        Self::new(Rc::new(Source { name: None, document }), None)
     }
 
-    /// A gallery scenario.
+    /// Loads a gallery scenario by name.
     pub(crate) fn gallery(name: &str) -> Result<Self, String> {
         let entry = scenario::gallery_entry(name)
             .ok_or_else(|| format!("There is no scenario “{name}” in the gallery."))?;
         let document = Document::parse(entry.json).map_err(|errors| errors.to_string())?;
         let source = Rc::new(Source { name: Some(entry.name.to_owned()), document });
-        Self::of(source, None).map_err(|errors| errors.to_string())
+        Self::new(source, None).map_err(|errors| errors.to_string())
     }
 }
 
-/// The gallery: each scenario's name and title.
+/// Returns the name and title of each gallery scenario.
 pub(crate) fn gallery_titles() -> Vec<(&'static str, String)> {
     let title = |json| Document::parse(json).map(|document| document.scenario.title);
     let entries = scenario::gallery().iter();
     entries.map(|entry| (entry.name, title(entry.json).unwrap_or_default())).collect()
 }
 
-/// A scenario of the gallery, whose files are known to be valid.
+/// Loads a gallery scenario. Panics if it is missing or invalid.
 pub(crate) fn built_in(name: &str) -> Version {
-    Version::gallery(name).unwrap_or_else(|why| panic!("the gallery is broken: {why}"))
+    Version::gallery(name).unwrap_or_else(|error| panic!("the gallery is broken: {error}"))
 }

@@ -2,9 +2,9 @@
 
 use crate::app::command::Direction;
 use crate::app::playback::{Playback, Speed, advance};
-use crate::app::run::{Run, Shown};
+use crate::app::run::{Run, ShownScenario};
 use crate::app::selection::Selection;
-use leaseline::id::RecordNo;
+use leaseline::id::RecordId;
 use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline_draw::view::{Folding, Px, TimeScale, px};
 
@@ -18,7 +18,7 @@ pub(crate) struct Viewport {
     /// The playback state.
     pub playback: Playback,
     /// The record that is highlighted along with its causes and effects.
-    pub highlighted: Option<RecordNo>,
+    pub highlighted: Option<RecordId>,
     /// Whether long idle periods are shortened.
     pub collapses_gaps: bool,
     /// The kinds of repeated requests that are drawn as one bracket.
@@ -32,10 +32,10 @@ pub(crate) struct Viewport {
 
 impl Viewport {
     /// Shows the whole run and selects its first pause.
-    pub(super) fn new(shown: &Shown, speed: Speed) -> Self {
+    pub(super) fn new(shown: &ShownScenario, speed: Speed) -> Self {
         Self {
             end: shown.plan().until(),
-            playhead: shown.run().report.opens_at(),
+            playhead: shown.run().report.initial_instant(),
             playback: Playback { playing: false, speed },
             highlighted: None,
             collapses_gaps: false,
@@ -58,7 +58,7 @@ impl Viewport {
     }
 
     /// Adapts to an edited scenario without simulating it.
-    pub(super) fn fit(&mut self, shown: &Shown) {
+    pub(super) fn fit(&mut self, shown: &ShownScenario) {
         self.end = shown.plan().until();
         self.playhead = self.playhead.min(self.end);
         self.playback.playing = false;
@@ -68,7 +68,7 @@ impl Viewport {
     /// Moves the playhead to the moment that decides the verdict, unless the user has placed it.
     pub(super) fn track_verdict(&mut self, run: &Run) {
         if self.tracks_verdict {
-            self.playhead = run.report.opens_at();
+            self.playhead = run.report.initial_instant();
         }
     }
 

@@ -2,9 +2,9 @@
 //!
 //! The build inlines it in `index.html`, so visitors can read while the WebAssembly loads.
 
-use leaseline_draw::part::text_of;
+use leaseline_draw::part::render_to_string;
 use leaseline_web::first_step;
 
 fn main() {
-    println!("{}", text_of((), |()| first_step()));
+    println!("{}", render_to_string((), |()| first_step()));
 }

@@ -6,13 +6,13 @@ thread_local! {
     static PENDING: Cell<usize> = const { Cell::new(0) };
 }
 
-/// Pending work that will change the page. It is over when this is dropped.
+/// A guard that counts as pending work until it is dropped.
 #[derive(Debug)]
 pub(crate) struct Pending(());
 
 impl Pending {
     /// Registers pending work.
-    pub(crate) fn begin() -> Self {
+    pub(crate) fn start() -> Self {
         PENDING.set(PENDING.get() + 1);
         Self(())
     }
@@ -24,7 +24,7 @@ impl Drop for Pending {
     }
 }
 
-/// Whether no work is pending.
+/// Returns whether no work is pending.
 pub(crate) fn is_idle() -> bool {
     PENDING.get() == 0
 }

@@ -1,7 +1,7 @@
 //! Browser integration: the URL, saved drafts, the panic screen and hooks for tests.
 //!
-//! Any browser API may be unavailable. Storage, for example, throws in a sandboxed frame and is then
-//! treated as empty.
+//! Any browser API may be unavailable. Storage, for example, throws in a sandboxed frame and is
+//! then treated as empty.
 
 mod panic;
 pub(crate) mod session;

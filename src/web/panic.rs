@@ -26,9 +26,10 @@ fn show_failure(message: &str, app: Option<&App>) -> Option<()> {
     };
     let card = element("section", "failure card", "")?;
     card.set_attribute("role", "alert").ok()?;
-    card.append_child(&*element("h1", "", "Something in this page broke")?).ok()?;
-    let sorry = "This is a fault of Leaseline, not of your scenario. Nothing was sent anywhere.";
-    card.append_child(&*element("p", "", sorry)?).ok()?;
+    card.append_child(&*element("h1", "", "Something went wrong")?).ok()?;
+    let explanation =
+        "This is a bug in Leaseline, not in your scenario. Nothing was sent anywhere.";
+    card.append_child(&*element("p", "", explanation)?).ok()?;
     card.append_child(&*element("pre", "", message)?).ok()?;
     let add_link = |text: &str, href: &str| {
         let link = element("a", "button", text)?;
@@ -42,13 +43,13 @@ fn show_failure(message: &str, app: Option<&App>) -> Option<()> {
         add_link("Save the scenario", &href)?.set_attribute("download", "scenario.json").ok()?;
     }
     // Following the link would drop the URL fragment and leave the entry that holds the draft.
-    let (reload, location) = (add_link("Load the page again", "")?, document.location()?);
+    let (reload, location) = (add_link("Reload the page", "")?, document.location()?);
     let options = EventListenerOptions::enable_prevent_default();
     EventListener::new_with_options(&reload, "click", options, move |event| {
         event.prevent_default();
         let _ = location.reload();
     })
     .forget();
-    add_link("Begin afresh", "?scenario=paused-holder")?;
+    add_link("Start over", "?scenario=paused-holder")?;
     document.body()?.prepend_with_node_1(&card).ok()
 }

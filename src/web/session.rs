@@ -1,9 +1,9 @@
 //! Saves drafts so that they survive a reload, a crash, a closed tab, and Back or Forward.
 //!
-//! Each history entry holds its own draft. Browsers rate-limit history updates, so edits first go to
-//! a write-ahead log in `sessionStorage`, keyed by entry. A log record overrides its entry and is
-//! removed once the entry has caught up. `localStorage` holds the latest draft from any tab, for the
-//! next visit.
+//! Each history entry holds its own draft. Browsers rate-limit history updates, so edits first go
+//! to a write-ahead log in `sessionStorage`, keyed by entry. A log record overrides its entry and
+//! is removed once the entry has caught up. `localStorage` holds the latest draft from any tab, for
+//! the next visit.
 //!
 //! Both storage writes are synchronous. No edit depends on a timer or an unload event.
 
@@ -46,7 +46,7 @@ pub(crate) fn open() -> Shared<App> {
     let app = Shared::new(App::visit(&url::parse(), entry_draft().as_ref(), latest.as_ref()));
     SAVED.set(Some(app.clone()));
     // Merely opening a page does not overwrite the latest draft or rewrite an accurate URL.
-    if !app.settings.embedded() {
+    if !app.settings.is_embedded() {
         let is_stale = app.document.is_edited() || read(session_storage(), &entry_key()).is_some();
         write_entry(&app, Navigation::Replace, is_stale);
     }
@@ -67,7 +67,7 @@ pub(crate) fn save(app: &Shared<App>, navigation: Navigation) {
         return;
     }
     SAVED.set(Some(app.clone()));
-    if app.settings.embedded() {
+    if app.settings.is_embedded() {
         return;
     }
     let draft = Draft::new(app);
@@ -89,11 +89,11 @@ pub(crate) fn save(app: &Shared<App>, navigation: Navigation) {
 
 /// Stops saving after a panic, and returns the last saved state.
 ///
-/// An edit in progress is rolled back. It probably caused the panic and would do so on every reload.
+/// Rolls back any edit in progress. It probably caused the panic and would do so on every reload.
 pub(super) fn close() -> Option<Shared<App>> {
     IS_CLOSED.set(true);
     let app = SAVED.take()?;
-    if app.document.is_previewing() && !app.settings.embedded() {
+    if app.document.is_previewing() && !app.settings.is_embedded() {
         PENDING.set(None);
         let draft = Draft::committed(&app);
         write(local_storage(), LATEST, &draft);
@@ -154,7 +154,7 @@ fn entry() -> Option<Entry> {
     serde_json::from_str(&history_state()?).ok()
 }
 
-/// Returns the log key of the current entry. Until an entry is first written, its URL identifies it.
+/// Returns the log key of the current entry. An unwritten entry is identified by its URL.
 fn entry_key() -> String {
     entry().map_or_else(|| format!("leaseline.entry.{}", url::href()), |entry| entry.key)
 }

@@ -1,17 +1,17 @@
 //! Converts between the page's URL and its state.
 
 use crate::app::snippet::LinkTarget;
-use crate::app::{Address, App};
+use crate::app::{App, Route};
 use web_sys::{UrlSearchParams, window};
 
 /// Parses the current URL.
-pub(crate) fn parse() -> Address {
+pub(crate) fn parse() -> Route {
     let Some(location) = window().map(|window| window.location()) else {
-        return Address::default();
+        return Route::default();
     };
     let query = location.search().and_then(|query| UrlSearchParams::new_with_str(&query)).ok();
     let link = location.hash().ok().filter(|fragment| fragment.len() > 1);
-    Address { link, ..Address::read(|name| query.as_ref()?.get(name)) }
+    Route { link, ..Route::from_query(|name| query.as_ref()?.get(name)) }
 }
 
 /// Returns the URL for `app`, keeping the current display options.
@@ -38,7 +38,7 @@ pub(super) fn format(app: &App) -> Option<String> {
         Ok(LinkTarget::Link(link)) => {
             fragment = format!("#{link}");
             if let Some(lesson) = app.lesson() {
-                query.set("step", &lesson.address().1.to_string());
+                query.set("step", &lesson.route().1.to_string());
             }
         }
         Err(_) => {}
@@ -53,7 +53,7 @@ pub(super) fn href() -> String {
 }
 
 /// Returns the URL of the page's directory, with a trailing slash.
-pub(crate) fn home() -> String {
+pub(crate) fn base_url() -> String {
     let href = href();
     let path = href.split(['?', '#']).next().unwrap_or_default();
     path.rsplit_once('/').map_or_else(String::new, |(directory, _)| format!("{directory}/"))

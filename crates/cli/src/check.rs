@@ -27,14 +27,14 @@ pub(crate) struct Arguments {
     write: bool,
 }
 
-const NOTHING_EXPECTED: &str = "expects nothing; `leaseline check --write FILE` writes its present \
-                                outcome into the file";
+const NO_EXPECTATIONS: &str = "no expectations; run `leaseline check --write FILE` to record \
+                                the current outcome";
 
 /// The result for one scenario.
 #[derive(Default)]
 struct CheckResult {
-    n_runs: usize,
-    n_expecting: usize,
+    run_count: usize,
+    checked_count: usize,
     /// The runs that differ from their expectation, each with the differences.
     failures: Vec<(String, Vec<String>)>,
     warnings: Vec<String>,
@@ -71,9 +71,12 @@ fn line(name: &str, width: usize, result: &CheckResult) -> String {
         let runs: Vec<&str> = result.failures.iter().map(|(run, _)| run.as_str()).collect();
         return format!("FAIL  {name:<width$}  {}", runs.join(", "));
     }
-    let runs =
-        if result.n_runs == 1 { "1 run".to_owned() } else { format!("{} runs", result.n_runs) };
-    match result.n_runs - result.n_expecting {
+    let runs = if result.run_count == 1 {
+        "1 run".to_owned()
+    } else {
+        format!("{} runs", result.run_count)
+    };
+    match result.run_count - result.checked_count {
         0 => format!("ok    {name:<width$}  {runs}"),
         unchecked => format!("ok    {name:<width$}  {runs}, {unchecked} without expectations"),
     }
@@ -92,19 +95,19 @@ fn expect_protected(conclusion: &Conclusion) -> Result<String, Mismatch> {
     if conclusion.answer != Answer::Protected {
         return Err(Mismatch {
             path: "protected".to_owned(),
-            expected: Answer::Protected.word().to_owned(),
+            expected: Answer::Protected.keyword().to_owned(),
             found: format!(
                 "{}. {}",
-                conclusion.answer.word(),
+                conclusion.answer.keyword(),
                 describe::plain(&conclusion.sentence)
             ),
         });
     }
     let Coverage { schedules, moves, bounds, .. } = conclusion.coverage;
-    let noun = if moves == 1 { "disturbance" } else { "disturbances" };
+    let noun = if moves == 1 { "fault" } else { "faults" };
     Ok(format!(
         "none of {schedules} schedules does harm, with up to {moves} {noun} of up to {}",
-        bounds.longest
+        bounds.max_duration
     ))
 }
 
@@ -114,27 +117,27 @@ fn check_one(name: &str, strict: bool) -> Result<CheckResult> {
     for (variant, scenario) in input.scenarios() {
         let label = variant.map_or("base", |variant| &variant.name);
         let run = input.run(scenario)?;
-        checked.n_runs += 1;
+        checked.run_count += 1;
         checked.warnings.extend(run.warnings.iter().map(|warning| match variant {
             Some(_) => format!("{label}: {warning}"),
             None => warning.clone(),
         }));
         let expect = variant.map_or(&input.document.expect, |variant| &variant.expect);
         let expect = expect.as_ref().filter(|expect| **expect != Expectation::default());
-        checked.n_expecting += usize::from(expect.is_some());
+        checked.checked_count += usize::from(expect.is_some());
         let mut differences: Vec<String> = match expect {
             Some(expect) => {
                 let differences = compare(expect, &run.report, &run.plan.run_info);
                 differences.iter().map(ToString::to_string).collect()
             }
-            None if strict => vec![NOTHING_EXPECTED.to_owned()],
+            None if strict => vec![NO_EXPECTATIONS.to_owned()],
             None => Vec::new(),
         };
         if let Some(protection) = expect.and_then(|expect| expect.protected) {
             let defaults = Options::default();
             let moves = protection.moves.unwrap_or(defaults.moves);
             let options =
-                Options { longest: protection.within, moves, remedies: false, ..defaults };
+                Options { max_duration: protection.within, moves, remedies: false, ..defaults };
             match expect_protected(&explore_in_parallel(&input, scenario, options)?) {
                 Ok(coverage) => checked.coverage.push(format!("{label}: {coverage}")),
                 Err(difference) => differences.push(difference.to_string()),

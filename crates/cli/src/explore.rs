@@ -65,7 +65,7 @@ pub(crate) fn explore(arguments: &Arguments) -> Result<Output> {
     let input = arguments.input.load()?;
     let scenario = &input.document.scenario;
     let options = Options {
-        longest: arguments.within,
+        max_duration: arguments.within,
         moves: arguments.moves,
         resets_tokens: arguments.token_resets,
         clocks: arguments.bad_clocks.then_some(Clocks::BAD),
@@ -87,7 +87,7 @@ pub(crate) fn explore_in_parallel(
 ) -> Result<Conclusion> {
     let mut explorer = Explorer::new(scenario, options).map_err(|errors| input.invalid(&errors))?;
     for (label, end) in
-        [("Trying other schedules", Phase::Remedies), ("Trying what would prevent it", Phase::Done)]
+        [("Trying other schedules", Phase::Remedies), ("Trying remedies", Phase::Done)]
     {
         let progress = Progress::new(label);
         while explorer.phase() < end {
@@ -117,7 +117,7 @@ fn to_json(scenario: &Scenario, conclusion: &Conclusion) -> ConclusionJson {
         answer: conclusion.answer,
         tried: conclusion.coverage.schedules,
         moves: conclusion.coverage.moves,
-        within_us: conclusion.coverage.bounds.longest.micros(),
+        within_us: conclusion.coverage.bounds.max_duration.micros(),
         sentence: describe::plain(&conclusion.sentence),
         nearest: conclusion.counterexample.clone(),
         remedies: remedies.collect(),
@@ -139,7 +139,7 @@ fn to_text(conclusion: &Conclusion) -> String {
         let _ = writeln!(text, "  {:<9}  {}", "", remedy.sentence);
     }
     if conclusion.counterexample.is_some() {
-        let _ = writeln!(text, "\nWith --json, the nearest harm is a scenario that you can open.");
+        let _ = writeln!(text, "\nUse --json to get the closest harmful schedule as a scenario.");
     }
     text
 }

@@ -8,7 +8,7 @@ use crate::{Error, Result};
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use leaseline::scenario::link::{self, LinkError};
 use leaseline::scenario::{self, Variant};
-use leaseline::setting::Word;
+use leaseline::setting::Keyword;
 use leaseline::{Document, Errors, Run, Scenario};
 
 /// The maximum number of bytes to read. The parser's own limit is lower.
@@ -125,7 +125,7 @@ fn read_source(name: &str) -> Result<String> {
     match File::open(name) {
         Ok(file) => read(name, file),
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
-            Err(Error(format!("{name}: there is no such file, and {}", not_in_gallery(name))))
+            Err(Error(format!("{name}: no such file, and {}", not_in_gallery(name))))
         }
         Err(error) => Err(Error(format!("{name}: cannot be opened: {error}"))),
     }
@@ -136,7 +136,7 @@ pub(crate) fn read_editable(name: &str) -> Result<String> {
     let is_in_gallery = scenario::gallery_entry(name).is_some();
     if name == "-" || is_in_gallery || link::is_link(name) {
         let name = display_name(name);
-        return Err(Error(format!("{name}: is no file, so nothing can be written into it")));
+        return Err(Error(format!("{name}: not a file, so it cannot be updated")));
     }
     read_source(name)
 }
@@ -150,10 +150,10 @@ fn not_in_gallery(name: &str) -> String {
     let names: Vec<&str> = scenario::gallery().iter().map(|entry| entry.name).collect();
     let suggestion = scenario::closest(name, &names);
     let hint = suggestion.map_or_else(
-        || format!("it has {}", names.join(", ")),
+        || format!("available: {}", names.join(", ")),
         |suggestion| format!("did you mean {suggestion}?"),
     );
-    format!("the gallery has no scenario of the name {name:?}; {hint}")
+    format!("the gallery has no scenario named {name:?}; {hint}")
 }
 
 fn read(name: &str, reader: impl Read) -> Result<String> {
@@ -162,16 +162,16 @@ fn read(name: &str, reader: impl Read) -> Result<String> {
         return Err(Error(format!("{name}: cannot be read: {error}")));
     }
     if bytes.len() as u64 == MAX_BYTES {
-        return Err(Error(format!("{name}: is far too long for a scenario (more than 1 MiB)")));
+        return Err(Error(format!("{name}: too large for a scenario (more than 1 MiB)")));
     }
     String::from_utf8(bytes).map_err(|error| {
         let offset = error.utf8_error().valid_up_to();
-        Error(format!("{name}: is not a text: no UTF-8 at byte {offset}"))
+        Error(format!("{name}: invalid UTF-8 at byte {offset}"))
     })
 }
 
 /// Returns a parser for an option that takes one of `T`'s keywords.
-pub(crate) fn keyword<T: Word + Send + Sync>() -> impl TypedValueParser<Value = T> {
-    PossibleValuesParser::new(T::words())
-        .try_map(|word| T::from_format_word(&word).ok_or("unknown value"))
+pub(crate) fn keyword<T: Keyword + Send + Sync>() -> impl TypedValueParser<Value = T> {
+    PossibleValuesParser::new(T::keywords())
+        .try_map(|word| T::from_keyword(&word).ok_or("unknown value"))
 }

@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 use crate::input::{self, Input};
 use crate::output::Output;
 use crate::{Error, Result};
-use leaseline::scenario::json::print_readable;
-use leaseline::scenario::link::{self, LONG_LINK};
+use leaseline::scenario::json::pretty_print;
+use leaseline::scenario::link::{self, LONG_LINK_LEN};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct LinkArguments {
@@ -31,7 +31,7 @@ pub(crate) struct OpenArguments {
 pub(crate) fn link(arguments: &LinkArguments) -> Result<Output> {
     let base = arguments.base.as_deref().unwrap_or_default();
     if base.contains('#') {
-        let message = "--base must not hold a `#`: what follows it would be the scenario";
+        let message = "--base must not contain `#`: the fragment is reserved for the scenario";
         return Err(Error(message.to_owned()));
     }
     let mut output = Output::default();
@@ -42,9 +42,9 @@ pub(crate) fn link(arguments: &LinkArguments) -> Result<Output> {
             None => link::encode(&input.document.scenario),
         };
         let url = format!("{base}#{}", fragment.map_err(|error| input.error(error))?);
-        if url.len() > LONG_LINK {
+        if url.len() > LONG_LINK_LEN {
             let warning = format!(
-                "the link has {} characters, and some programs cut links of more than {LONG_LINK}",
+                "the link has {} characters; some programs truncate links longer than {LONG_LINK_LEN}",
                 url.len()
             );
             output.warn(input.name, &[warning]);
@@ -60,5 +60,5 @@ pub(crate) fn open(arguments: &OpenArguments) -> Result<Output> {
         link => link.to_owned(),
     };
     let document = input::open_link(&link)?;
-    Ok(Output::text(format!("{}\n", print_readable(&document.value, 0, 0))))
+    Ok(Output::text(format!("{}\n", pretty_print(&document.value, 0, 0))))
 }

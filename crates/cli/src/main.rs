@@ -1,7 +1,7 @@
-//! The command line.
+//! The `leaseline` command-line tool.
 //!
 //! A command prints its result to standard output when it is complete, and everything else to
-//! standard error. It exits with 0, with 1 if an expectation fails, and with 2 for bad input.
+//! standard error. The exit code is 0 on success, 1 if an expectation fails, and 2 for bad input.
 
 mod cases;
 mod check;
@@ -38,7 +38,7 @@ Examples:
 
 Exit codes: 0, 1 if `check` finds a failed expectation, 2 for bad input.";
 
-/// Leases, pauses and fencing tokens: runs a scenario and says what the storage accepted, and why.
+/// Simulate leases, pauses and fencing tokens to see which writes are accepted, and why.
 #[derive(Debug, Parser)]
 #[command(name = "leaseline", version, after_help = EXAMPLES)]
 struct Arguments {
@@ -52,7 +52,7 @@ enum Command {
     Run(run::Arguments),
     /// Run scenarios and their variants, and check their expectations.
     Check(check::Arguments),
-    /// Try other schedules of a scenario: is its design protected, and what would protect it?
+    /// Search a scenario's other schedules for harm, and suggest remedies.
     Explore(explore::Arguments),
     /// Vary a scenario's durations to see where its outcome changes.
     Sweep(sweep::Arguments),
@@ -60,7 +60,7 @@ enum Command {
     List(list::Arguments),
     /// Draw a scenario's timeline as an SVG picture.
     Svg(svg::Arguments),
-    /// Draw the whole gallery into a folder, for the page's build.
+    /// Render the whole gallery into a directory, for the site build.
     #[command(hide = true)]
     Pictures(pictures::Arguments),
     /// Run real incidents and print their outcomes, for the page's build.

@@ -14,7 +14,7 @@ use leaseline_draw::pictures::{Theme, style};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
-    /// The folder to write to. It is created if it is missing.
+    /// The directory to write to. It is created if it is missing.
     folder: PathBuf,
 }
 

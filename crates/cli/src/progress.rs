@@ -3,7 +3,7 @@
 use std::io::{self, IsTerminal as _, Write as _};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use leaseline::explore::grouped;
+use leaseline::explore::format_count;
 
 /// Returns to the start of the line and clears it.
 const CLEAR: &str = "\r\u{1b}[K";
@@ -24,17 +24,17 @@ impl Progress {
     }
 
     /// Adds `more` schedules to the count.
-    pub(crate) fn add(&self, more: u64) {
-        let count = self.count.fetch_add(more, Ordering::Relaxed) + more;
+    pub(crate) fn add(&self, delta: u64) {
+        let count = self.count.fetch_add(delta, Ordering::Relaxed) + delta;
         if self.is_terminal {
             self.write(&format!("{CLEAR}{}", self.line(count)));
-        } else if let Some(due) = milestone(count - more, count) {
+        } else if let Some(due) = milestone(count - delta, count) {
             eprintln!("{}", self.line(due));
         }
     }
 
     fn line(&self, count: u64) -> String {
-        format!("{}… {} schedules so far", self.label, grouped(count))
+        format!("{}… {} schedules so far", self.label, format_count(count))
     }
 
     fn write(&self, text: &str) {
@@ -71,7 +71,7 @@ mod tests {
     }
 
     #[test]
-    fn a_log_has_a_line_for_each_million() {
+    fn logs_once_per_million_schedules() {
         assert_eq!(milestone(0, 999_999), None);
         assert_eq!(milestone(999_999, 1_000_001), Some(1_000_000));
         assert_eq!(milestone(1_000_001, 1_999_999), None);

@@ -4,7 +4,7 @@ use crate::Result;
 use crate::input::{Input, ScenarioArgs};
 use crate::output::Output;
 use crate::text::report_text;
-use leaseline::property::Heading;
+use leaseline::property::ReportHeader;
 use leaseline::trace::describe::plain;
 use leaseline::trace::{ascii, listing};
 
@@ -35,7 +35,8 @@ pub(crate) fn run(arguments: &Arguments) -> Result<Output> {
     let input = arguments.input.load()?;
     let Input { name, variant, ref document } = input;
     let run = input.run(&document.scenario)?;
-    let heading = Heading { title: &document.scenario.title, variant, warnings: &run.warnings };
+    let heading =
+        ReportHeader { title: &document.scenario.title, variant, warnings: &run.warnings };
     let format = &arguments.format;
     if format.json {
         return Ok(Output::json(&run.report.to_json(&run.plan.run_info, &run.trace, &heading)));
@@ -47,7 +48,7 @@ pub(crate) fn run(arguments: &Arguments) -> Result<Output> {
     } else {
         // A scenario without a title is shown by its name.
         let title = if heading.title.is_empty() { name } else { heading.title };
-        plain(&report_text(&run, &Heading { title, ..heading }))
+        plain(&report_text(&run, &ReportHeader { title, ..heading }))
     };
     let mut output = Output::text(text);
     output.warn(name, &run.warnings);

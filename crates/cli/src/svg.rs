@@ -25,11 +25,11 @@ pub(crate) struct Arguments {
     #[arg(long, value_parser = crate::input::keyword::<Theme>(), default_value = "light")]
     theme: Theme,
     /// The width in pixels. Up to 640, time runs from top to bottom.
-    #[arg(long, value_name = "PIXELS", default_value_t = WIDTH, value_parser = width)]
+    #[arg(long, value_name = "PIXELS", default_value_t = WIDTH, value_parser = parse_width)]
     width: u32,
     /// Dim everything after this time: a duration such as 15.3s, a time of day such as 03:00:07 if
     /// the scenario sets `began`, or `verdict` for the deciding moment.
-    #[arg(long, value_name = "TIME", value_parser = moment)]
+    #[arg(long, value_name = "TIME", value_parser = parse_moment)]
     at: Option<Moment>,
     /// Write to this file instead of standard output.
     #[arg(short, long, value_name = "FILE")]
@@ -48,13 +48,13 @@ impl Moment {
     /// Converts the position to an instant within the run.
     fn resolve(self, scenario: &Scenario, run: &Run) -> Result<Instant> {
         let at = match self {
-            Self::Verdict => run.report.opens_at(),
+            Self::Verdict => run.report.initial_instant(),
             Self::At(at) => at,
             Self::TimeOfDay(time) => {
-                let reason = "--at: a time of day needs a scenario that says when it `began`; here, times \
-                           count from the beginning, such as 15.3s";
+                let reason = "--at: a time of day requires the scenario to set `began`; \
+                           use an offset from the start, such as 15.3s";
                 let began = scenario.began.as_ref().ok_or_else(|| Error(reason.to_owned()))?;
-                let before = "--at: the run had not begun then";
+                let before = "--at: that time is before the start of the run";
                 began.instant(time).ok_or_else(|| Error(before.to_owned()))?
             }
         };
@@ -62,7 +62,7 @@ impl Moment {
     }
 }
 
-fn width(text: &str) -> Result<u32, String> {
+fn parse_width(text: &str) -> Result<u32, String> {
     let width: u32 = text.parse().map_err(|_| "must be a whole number".to_owned())?;
     if WIDTHS.contains(&width) {
         Ok(width)
@@ -71,7 +71,7 @@ fn width(text: &str) -> Result<u32, String> {
     }
 }
 
-fn moment(text: &str) -> Result<Moment, String> {
+fn parse_moment(text: &str) -> Result<Moment, String> {
     if text == "verdict" {
         return Ok(Moment::Verdict);
     }
@@ -99,7 +99,7 @@ pub(crate) fn preview(input: &Input<'_>) -> Result<String> {
 fn draw(input: &Input<'_>, width: u32, theme: Theme, at: Option<Moment>) -> Result<Output> {
     let scenario = &input.document.scenario;
     let run = input.run(scenario)?;
-    let variants = scenario.in_every_way_to_read();
+    let variants = scenario.with_each_read_mode();
     let runs =
         variants.iter().map(|(_, variant)| input.run(variant)).collect::<Result<Vec<_>>>()?;
     let options = SceneOptions { read_modes: &runs, ..SceneOptions::default() };
@@ -132,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn a_variant_is_drawn_under_its_name_with_its_verdict() {
+    fn variant_name_and_verdict_are_included() {
         let output =
             run_svg(&["paused-holder", "--variant", "fencing off", "--at", "15.3s"]).unwrap();
         let picture = output.stdout;
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn the_same_scenario_gives_the_same_picture() {
+    fn output_is_deterministic() {
         let picture = || run_svg(&["paused-holder", "--theme", "print"]).unwrap().stdout;
         assert_eq!(picture(), picture());
         assert!(!picture().contains(r#"data-testid="playhead""#));
@@ -157,7 +157,7 @@ mod tests {
         let scenario = scenario::Document::parse(text).unwrap().scenario;
         let link = scenario::link::encode(&scenario).unwrap();
         let at = |time: &str| run_svg(&[&format!("#{link}"), "--at", time]).unwrap().stdout;
-        assert!(at("03:00:07.5").contains("03:00:07.5"), "the playhead says it, too");
+        assert!(at("03:00:07.5").contains("03:00:07.5"), "the playhead shows the time of day");
         assert_eq!(at("03:00:07.5"), at("7.5s"));
     }
 
@@ -166,7 +166,7 @@ mod tests {
         for (line, reason) in [
             (["paused-holder", "--width", "12"], "must be from 240 to 8000"),
             (["paused-holder", "--at", "15"], "needs a unit"),
-            (["paused-holder", "--at", "03:00:07"], "says when it `began`"),
+            (["paused-holder", "--at", "03:00:07"], "to set `began`"),
             (["paused-holder", "--theme", "pink"], "light, dark, auto, print"),
             (["paused-holder", "--variant", "no such"], "fencing off"),
         ] {

@@ -3,24 +3,20 @@
 use std::fmt::Write as _;
 
 use leaseline::Run;
-use leaseline::property::Heading;
+use leaseline::property::ReportHeader;
 use leaseline::protocol::Outcome;
 use leaseline::time::Instant;
 use leaseline::trace::describe;
 use leaseline::trace::history::{Grant, Operation, RegisterOperation, RoleSpan};
 
 /// Formats a run's report, omitting empty sections.
-pub(crate) fn report_text(run: &Run, heading: &Heading<'_>) -> String {
+pub(crate) fn report_text(run: &Run, heading: &ReportHeader<'_>) -> String {
     let report = &run.report;
     let mut text = String::new();
     let variant = heading.variant.map_or(String::new(), |name| format!(" ({name})"));
     let _ = writeln!(text, "{}{variant}", heading.title);
     let _ = writeln!(text, "{}: {}", report.verdict.title(), report.sentence);
-    section(
-        &mut text,
-        "How it came to that",
-        report.chain.iter().map(|link| link.sentence.clone()),
-    );
+    section(&mut text, "What happened", report.chain.iter().map(|link| link.sentence.clone()));
     if let Some(group) = &report.history.group {
         section(&mut text, "Leaders", group.leaders().map(|leader| leader_line(run, leader)));
         let operations = group.operations.iter().map(|operation| register_line(run, operation));
@@ -39,9 +35,9 @@ pub(crate) fn report_text(run: &Run, heading: &Heading<'_>) -> String {
         let values = if values.is_empty() { "nothing".to_owned() } else { values.join(", ") };
         format!("{}: {values}", run.plan.run_info.name(resource))
     });
-    section(&mut text, "Data at the end", data);
+    section(&mut text, "Final data", data);
     let findings =
-        report.findings.iter().map(|found| format!("{}: {}", found.id.word(), found.sentence));
+        report.findings.iter().map(|found| format!("{}: {}", found.id.keyword(), found.sentence));
     section(&mut text, "Findings", findings);
     text
 }
@@ -70,17 +66,17 @@ fn register_line(run: &Run, operation: &RegisterOperation) -> String {
     let verb = if operation.is_write { "writes" } else { "reads" };
     let (at, value) =
         (run.plan.run_info.time.hundredths(operation.sent), describe::quoted(&operation.value));
-    let Some(answered) = operation.answered else {
+    let Some(answered) = operation.completed_at else {
         let value = if operation.is_write { format!(" {value}") } else { String::new() };
-        return format!("{at:>8}  {client} {verb}{value}: no answer");
+        return format!("{at:>8}  {client} {verb}{value}: no response");
     };
     let latency = describe::duration(answered.since(operation.sent));
     let by = operation.by.map_or("", |by| run.plan.run_info.name(by));
     let how = match (operation.is_write, operation.asked_majority) {
-        (true, _) | (false, true) => "a majority was asked",
-        (false, false) => "nobody was asked",
+        (true, _) | (false, true) => "confirmed by a majority",
+        (false, false) => "served locally",
     };
-    format!("{at:>8}  {client} {verb} {value}: {by} answers, after {latency}; {how}")
+    format!("{at:>8}  {client} {verb} {value}: {by} responds after {latency}; {how}")
 }
 
 fn grant_line(run: &Run, grant: &Grant) -> String {
@@ -102,8 +98,8 @@ fn operation_line(run: &Run, operation: &Operation) -> String {
         None => ", no token".to_owned(),
     };
     let outcome = match (operation.outcome, operation.reason) {
-        (Outcome::Rejected, Some(reason)) => format!("refused: {}", reason.word()),
-        (outcome, _) => outcome.word().to_owned(),
+        (Outcome::Rejected, Some(reason)) => format!("rejected: {}", reason.keyword()),
+        (outcome, _) => outcome.keyword().to_owned(),
     };
     let marks = match (operation.stale, operation.late) {
         (true, true) => " (stale, late)",
@@ -115,7 +111,7 @@ fn operation_line(run: &Run, operation: &Operation) -> String {
     let (client, resource) =
         (run.plan.run_info.name(operation.client), run.plan.run_info.name(operation.resource));
     if operation.sent_record.is_none() {
-        return format!("{at:>8}  {client}  its own copy of {resource}{marks}");
+        return format!("{at:>8}  {client}  local copy of {resource}{marks}");
     }
     format!("{at:>8}  {client} to {resource}{token}: {outcome}{marks}")
 }

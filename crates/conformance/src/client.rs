@@ -8,7 +8,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant, SystemTime};
 
 use anyhow::Result;
-use leaseline_verify::conformance::{Answer, Arrival, Time};
+use leaseline_verify::conformance::{Arrival, Response, Time};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -16,7 +16,7 @@ use crate::script::{self, Interval, Script, Step};
 use crate::systems::database::Storage;
 use crate::systems::{self, Acquisition, Client};
 
-/// How often a waiting client polls. A client library would use a watch instead.
+/// The polling interval of a waiting client. A client library would use a watch instead.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 #[derive(Deserialize, Serialize)]
@@ -31,7 +31,7 @@ pub struct Config {
 
 #[derive(Deserialize, Serialize)]
 pub enum Message {
-    Response(Answer),
+    Response(Response),
     /// No more responses will follow.
     Done,
 }
@@ -109,7 +109,7 @@ impl Process<'_> {
 
     fn report(&mut self, kind: &'static str, answer: &str, token: Option<u64>) {
         let at = Arrival::At(Time::measured(self.start.elapsed()));
-        let answer = Answer { to: self.next_request(kind), answer: answer.to_owned(), at, token };
+        let answer = Response { to: self.next_request(kind), answer: answer.to_owned(), at, token };
         println!("{}", json!(Message::Response(answer)));
     }
 

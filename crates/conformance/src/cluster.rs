@@ -42,7 +42,7 @@ impl Cluster {
         addresses
     }
 
-    /// Returns the addresses for one client, with a closed port for each node it is partitioned from.
+    /// Returns the addresses for one client. Unreachable nodes are replaced with a closed port.
     pub fn addresses_for(&self, client: &str, faults: &[Fault]) -> Vec<String> {
         let mut addresses = self.addresses();
         for fault in faults {
@@ -86,7 +86,7 @@ impl Cluster {
         self.nodes.iter().try_for_each(|node| node.signal("CONT"))
     }
 
-    pub fn begin_fault(&mut self, fault: &Fault) -> Result<()> {
+    pub fn start_fault(&mut self, fault: &Fault) -> Result<()> {
         match &fault.kind {
             FaultKind::Crash { .. } => self.targets(fault).for_each(Node::kill),
             // Partitions last for the whole run; see `addresses_for`.

@@ -1,29 +1,29 @@
-//! Sets the wall clock of one running server, and leaves the machine's alone.
+//! Shifts the wall clock of a running server without changing the system clock.
 //!
-//! Programs ask for the time with functions that the kernel maps into every process (the vDSO), also
-//! those in Go, which know nothing of `LD_PRELOAD`. So this writes other functions over them, which add
-//! a few seconds. Monotonic clocks are not affected.
+//! Go programs bypass `LD_PRELOAD`, but all servers read the time through the vDSO, which the
+//! kernel maps into every process. This module overwrites the vDSO functions with versions that add
+//! an offset. Monotonic clocks are not affected.
 
 use std::fs::{self, File};
 use std::os::unix::fs::FileExt as _;
 
 use anyhow::{Context as _, Result, anyhow, bail};
 
-/// Sets the clock of a process and of all that it has started.
+/// Sets the wall clock offset of a process and its descendants.
 pub fn set(process: u32, seconds_ahead: i32) -> Result<()> {
     if !cfg!(target_arch = "x86_64") {
         bail!("a server's clock can only be set on x86-64");
     }
-    let (begin, end) = vdso("self")?;
-    let mut image = vec![0; (end - begin) as usize];
-    File::open("/proc/self/mem")?.read_exact_at(&mut image, begin)?;
+    let (start, end) = vdso("self")?;
+    let mut image = vec![0; (end - start) as usize];
+    File::open("/proc/self/mem")?.read_exact_at(&mut image, start)?;
     for process in process_tree(process)? {
-        // A child that has ended has no memory any more.
-        let Ok((begin, _)) = vdso(&process.to_string()) else { continue };
+        // The process may have exited already.
+        let Ok((start, _)) = vdso(&process.to_string()) else { continue };
         let memory = File::options().write(true).open(format!("/proc/{process}/mem"))?;
-        for (name, code) in functions(seconds_ahead) {
+        for (name, code) in replacement_functions(seconds_ahead) {
             let offset = symbol_offset(&image, name).ok_or_else(|| anyhow!("no {name}"))?;
-            memory.write_all_at(&code, begin + offset)?;
+            memory.write_all_at(&code, start + offset)?;
         }
     }
     Ok(())
@@ -34,33 +34,33 @@ fn vdso(process: &str) -> Result<(u64, u64)> {
     let maps = fs::read_to_string(format!("/proc/{process}/maps"))?;
     let line = maps.lines().find(|line| line.ends_with("[vdso]"));
     let range = line.and_then(|line| line.split(' ').next()?.split_once('-'));
-    let (begin, end) = range.context("a process without vDSO")?;
-    let number = |text| u64::from_str_radix(text, 16);
-    Ok((number(begin)?, number(end)?))
+    let (start, end) = range.context("the process has no vDSO")?;
+    let parse_hex = |text| u64::from_str_radix(text, 16);
+    Ok((parse_hex(start)?, parse_hex(end)?))
 }
 
-/// The process and its descendants.
-fn process_tree(first: u32) -> Result<Vec<u32>> {
+/// Returns the PIDs of `root` and its descendants.
+fn process_tree(root: u32) -> Result<Vec<u32>> {
     let mut parents = Vec::new();
     for entry in fs::read_dir("/proc")?.flatten() {
         let Ok(process) = entry.file_name().to_string_lossy().parse::<u32>() else { continue };
-        // It may have ended meanwhile.
-        let state = fs::read_to_string(entry.path().join("stat")).unwrap_or_default();
-        let parent = state.rsplit(')').next().and_then(|rest| rest.split_whitespace().nth(1));
+        // The process may have exited already.
+        let stat = fs::read_to_string(entry.path().join("stat")).unwrap_or_default();
+        let parent = stat.rsplit(')').next().and_then(|rest| rest.split_whitespace().nth(1));
         parents.push((process, parent.and_then(|parent| parent.parse().ok()).unwrap_or(0)));
     }
-    let mut process_tree = vec![first];
+    let mut process_tree = vec![root];
     let mut next = 0;
     while let Some(parent) = process_tree.get(next).copied() {
         process_tree
-            .extend(parents.iter().filter(|(_, of)| *of == parent).map(|(child, _)| *child));
+            .extend(parents.iter().filter(|(_, ppid)| *ppid == parent).map(|(child, _)| *child));
         next += 1;
     }
     Ok(process_tree)
 }
 
-/// The functions in machine code: each asks the kernel, and adds to the seconds of the answer.
-fn functions(seconds: i32) -> [(&'static str, Vec<u8>); 3] {
+/// Returns x86-64 code for each vDSO function that makes the system call and adds `seconds`.
+fn replacement_functions(seconds: i32) -> [(&'static str, Vec<u8>); 3] {
     let seconds = seconds.to_le_bytes();
     let code = |before: &[u8], after: &[u8]| [before, &seconds[..], after].concat();
     [
@@ -112,21 +112,22 @@ fn functions(seconds: i32) -> [(&'static str, Vec<u8>); 3] {
 
 /// Returns the offset of a symbol in a 64-bit ELF image.
 fn symbol_offset(image: &[u8], name: &str) -> Option<u64> {
-    const SYMBOLS: u64 = 11;
-    let number = |at: u64, length: usize| -> Option<u64> {
+    const SHT_DYNSYM: u64 = 11;
+    let read_le = |at: u64, length: usize| -> Option<u64> {
         let bytes = image.get(at as usize..at as usize + length)?;
         Some(bytes.iter().rev().fold(0, |number, byte| number << 8 | u64::from(*byte)))
     };
-    let (sections, size, n) = (number(40, 8)?, number(58, 2)?, number(60, 2)?);
+    let (sections, size, section_count) = (read_le(40, 8)?, read_le(58, 2)?, read_le(60, 2)?);
     let section = |i: u64| sections + i * size;
-    let table = (0..n).map(section).find(|at| number(at + 4, 4) == Some(SYMBOLS))?;
-    let names = number(section(number(table + 40, 4)?) + 24, 8)?;
-    let (first, length) = (number(table + 24, 8)?, number(table + 32, 8)?);
-    let mut symbols = (first..first + length).step_by(24);
-    let wanted = [name.as_bytes(), &[0]].concat();
+    let table =
+        (0..section_count).map(section).find(|at| read_le(at + 4, 4) == Some(SHT_DYNSYM))?;
+    let names = read_le(section(read_le(table + 40, 4)?) + 24, 8)?;
+    let (start, length) = (read_le(table + 24, 8)?, read_le(table + 32, 8)?);
+    let mut symbols = (start..start + length).step_by(24);
+    let c_name = [name.as_bytes(), &[0]].concat();
     let symbol = symbols.find(|symbol| {
-        let name = number(*symbol, 4).and_then(|name| image.get((names + name) as usize..));
-        name.is_some_and(|name| name.starts_with(&wanted))
+        let name = read_le(*symbol, 4).and_then(|name| image.get((names + name) as usize..));
+        name.is_some_and(|name| name.starts_with(&c_name))
     })?;
-    number(symbol + 8, 8)
+    read_le(symbol + 8, 8)
 }

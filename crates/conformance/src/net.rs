@@ -22,7 +22,7 @@ pub fn with_failover<T>(addresses: &mut [String], send: impl Fn(&str) -> Result<
     result
 }
 
-/// Sends a request on a new connection. Returns the status and the body, which is null if it is not JSON.
+/// Sends a request on a new connection. Returns the status and the body (null if it is not JSON).
 pub fn http(address: &str, method: &str, path: &str, body: &str) -> Result<(u16, Value)> {
     let config = Agent::config_builder().proxy(None).http_status_as_error(false);
     let agent = config.timeout_global(Some(TIMEOUT)).build().new_agent();

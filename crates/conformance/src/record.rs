@@ -4,9 +4,9 @@ use std::fs;
 use std::process::Command;
 
 use anyhow::{Context as _, Error, Result, ensure};
-use leaseline::scenario::json::print_readable;
+use leaseline::scenario::json::pretty_print;
 use leaseline::scenario::parse_duration;
-use leaseline_verify::conformance::{Answer, Behavior, Observation, Recording};
+use leaseline_verify::conformance::{Behavior, Observation, Recording, Response};
 use leaseline_verify::files;
 use rayon::prelude::*;
 use serde_json::{Value, json};
@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use crate::systems::{self, System};
 use crate::{runner, snippets};
 
-/// How many behaviors run at once, each with its own servers. They mostly wait for leases to expire.
+/// The number of behaviors that run in parallel. They mostly wait for leases to expire.
 const CONCURRENCY: usize = 6;
 
 /// Records a system, such as `etcd`. A single behavior, such as `etcd/expiry`, is only printed.
@@ -32,7 +32,7 @@ pub fn record(target: &str) -> Result<()> {
         report_changes(key, &observations);
     }
     if !only.is_empty() {
-        println!("{}", print_readable(&json!(observations), 0, 0));
+        println!("{}", pretty_print(&json!(observations), 0, 0));
         return Ok(());
     }
     let today = Command::new("date").args(["-u", "+%F"]).output()?.stdout;
@@ -54,7 +54,7 @@ pub fn record_snippets(key: &str) -> Result<()> {
 }
 
 fn save(key: &str, recording: &Recording) -> Result<()> {
-    let text = print_readable(&json!(recording), 0, 0) + "\n";
+    let text = pretty_print(&json!(recording), 0, 0) + "\n";
     Ok(fs::write(files::root().join(Recording::path(key)), text)?)
 }
 
@@ -107,27 +107,27 @@ fn with_defaults(system: &System, partial: &Value) -> Value {
 }
 
 /// Fills in placeholders: `{B.acquire#1}`, `{B.acquire#1 token}` and `{B.acquire#1 after 3s}`.
-fn render_title(template: &str, answers: &[Answer]) -> Result<String> {
+fn render_title(template: &str, answers: &[Response]) -> Result<String> {
     let mut title = String::new();
     let mut pieces = template.split(['{', '}']);
     while let Some(text) = pieces.next() {
         title += text;
         let Some(placeholder) = pieces.next() else { break };
         let words: Vec<_> = placeholder.split(' ').collect();
-        let answer = answers.iter().find(|answer| answer.to == words[0]);
-        let answer = answer.with_context(|| format!("no response to {}", words[0]))?;
+        let response = answers.iter().find(|response| response.to == words[0]);
+        let response = response.with_context(|| format!("no response to {}", words[0]))?;
         title += &match words[1..] {
-            ["token"] => answer.token.map_or("none".to_owned(), |token| token.to_string()),
+            ["token"] => response.token.map_or("none".to_owned(), |token| token.to_string()),
             ["after", instant] => {
                 let origin = parse_duration(instant).map_err(Error::msg)?.seconds();
-                let [min, max] = answer.at.bounds().map(|at| at.seconds() - origin);
+                let [min, max] = response.at.bounds().map(|at| at.seconds() - origin);
                 if max - min < 0.05 {
                     format!("{max:.1} s")
                 } else {
                     format!("{min:.1} to {max:.1} s")
                 }
             }
-            _ => answer.answer.clone(),
+            _ => response.answer.clone(),
         };
     }
     Ok(title)

@@ -7,7 +7,7 @@ use std::thread;
 use std::time::{Duration, Instant, SystemTime};
 
 use anyhow::{Context as _, Result, bail, ensure};
-use leaseline_verify::conformance::{Answer, Behavior, Time};
+use leaseline_verify::conformance::{Behavior, Response, Time};
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 
@@ -24,7 +24,7 @@ enum Event {
     Signal { client: usize, name: &'static str },
     PauseFollowers,
     ResumeFollowers,
-    BeginFault(usize),
+    StartFault(usize),
     EndFault(usize),
 }
 
@@ -35,7 +35,7 @@ pub fn run(
     system: &'static System,
     behavior: &Behavior,
     scenario: &mut Value,
-) -> Result<Vec<Answer>> {
+) -> Result<Vec<Response>> {
     let script = Script::deserialize(&*scenario)?;
     let mut cluster = Cluster::start(system, behavior.servers.unwrap_or(1), &script.service)?;
     let external = script.resources.first().filter(|resource| resource.check != "lock-key");
@@ -66,12 +66,12 @@ pub fn run(
             }
             Event::PauseFollowers => cluster.pause_followers()?,
             Event::ResumeFollowers => cluster.resume_all()?,
-            Event::BeginFault(index) => {
+            Event::StartFault(index) => {
                 let fault = &script.faults[index];
                 match script.clients.iter().position(|client| fault.target() == Some(&client.name))
                 {
                     Some(client) => clients[client].kill(),
-                    None => cluster.begin_fault(fault)?,
+                    None => cluster.start_fault(fault)?,
                 }
             }
             Event::EndFault(index) => {
@@ -86,20 +86,20 @@ pub fn run(
             }
         }
     }
-    let answers = collect(&receiver, clients.len(), start + script.until.real())?;
+    let responses = collect(&receiver, clients.len(), start + script.until.real())?;
     for client in clients.iter_mut().filter(|client| !client.is_killed) {
         if let Some(status) = client.process.try_wait()? {
             bail!("a client exited unexpectedly: {status}");
         }
     }
-    Ok(answers)
+    Ok(responses)
 }
 
 /// Returns the start and end of every pause and fault, sorted by time.
 fn schedule(script: &Script, behavior: &Behavior) -> Vec<(Duration, Event)> {
     let mut events = Vec::new();
-    let mut add = |at: Time, duration: Option<Time>, begin, end| {
-        events.push((at.real(), begin));
+    let mut add = |at: Time, duration: Option<Time>, start, end| {
+        events.push((at.real(), start));
         events.extend(duration.map(|duration| (at.real() + duration.real(), end)));
     };
     for (client, settings) in script.clients.iter().enumerate() {
@@ -109,7 +109,7 @@ fn schedule(script: &Script, behavior: &Behavior) -> Vec<(Duration, Event)> {
         }
     }
     for (index, fault) in script.faults.iter().enumerate() {
-        add(fault.at, fault.duration(), Event::BeginFault(index), Event::EndFault(index));
+        add(fault.at, fault.duration(), Event::StartFault(index), Event::EndFault(index));
     }
     if let Some((at, duration)) = behavior.followers_frozen {
         add(at, Some(duration), Event::PauseFollowers, Event::ResumeFollowers);
@@ -119,20 +119,24 @@ fn schedule(script: &Script, behavior: &Behavior) -> Vec<(Duration, Event)> {
 }
 
 /// Collects responses until the deadline, or until all `running` clients are done.
-fn collect(lines: &Receiver<String>, mut running: usize, deadline: Instant) -> Result<Vec<Answer>> {
+fn collect(
+    lines: &Receiver<String>,
+    mut running: usize,
+    deadline: Instant,
+) -> Result<Vec<Response>> {
     let mut received = Vec::new();
     while running > 0
         && let Ok(line) = lines.recv_timeout(deadline.saturating_duration_since(Instant::now()))
     {
         match serde_json::from_str(&line)? {
-            Message::Response(answer) => received.push(answer),
+            Message::Response(response) => received.push(response),
             Message::Done => running -= 1,
         }
     }
-    received.sort_by_key(|answer| answer.at.bounds());
-    let mut answers = Vec::new();
-    received.into_iter().for_each(|answer| answer.push_to(&mut answers));
-    Ok(answers)
+    received.sort_by_key(|response| response.at.bounds());
+    let mut responses = Vec::new();
+    received.into_iter().for_each(|response| response.push_to(&mut responses));
+    Ok(responses)
 }
 
 /// A client process, killed on drop.

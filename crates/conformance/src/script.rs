@@ -1,4 +1,4 @@
-//! The subset of the scenario format that real processes can execute. Other keys affect only the model.
+//! The subset of the scenario format that real processes can execute. Other keys are ignored.
 
 use leaseline_verify::conformance::Time;
 use serde::Deserialize;

@@ -23,8 +23,8 @@ pub fn free_port() -> u16 {
     }
 }
 
-/// A command that runs in a session of its own, and ends when the thread that started it does.
-/// (In the suite's own session, the kernel would wake it from SIGSTOP when the shell ends.)
+/// Builds a command that runs in a new session and is killed when the spawning thread exits.
+/// In the suite's session, the kernel would resume a stopped process when the shell exits.
 pub fn in_new_session(program: &str) -> Command {
     let mut command = Command::new("setpriv");
     command.args(["--pdeathsig", "KILL", "setsid", program]);
@@ -51,10 +51,10 @@ pub struct Node {
 }
 
 impl Node {
-    /// Creates a stopped node that logs to a file in `folder`.
-    pub fn new(address: String, mut command: Command, folder: &Path) -> Result<Self> {
-        let log = fs::File::options().create(true).append(true).open(folder.join("log"))?;
-        command.current_dir(folder).stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log);
+    /// Creates a stopped node that logs to a file in `dir`.
+    pub fn new(address: String, mut command: Command, dir: &Path) -> Result<Self> {
+        let log = fs::File::options().create(true).append(true).open(dir.join("log"))?;
+        command.current_dir(dir).stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log);
         Ok(Self { address, command, process: None, stop_signal: "TERM" })
     }
 
@@ -100,13 +100,13 @@ impl Drop for Node {
 }
 
 /// Retries an operation for up to a minute.
-pub fn retry<T>(what: &str, mut attempt: impl FnMut() -> Result<T>) -> Result<T> {
-    let began = Instant::now();
+pub fn retry<T>(description: &str, mut attempt: impl FnMut() -> Result<T>) -> Result<T> {
+    let start = Instant::now();
     loop {
         match attempt() {
-            Ok(done) => return Ok(done),
-            Err(error) if began.elapsed() > Duration::from_secs(60) => {
-                return Err(error.context(format!("timed out waiting for {what}")));
+            Ok(value) => return Ok(value),
+            Err(error) if start.elapsed() > Duration::from_secs(60) => {
+                return Err(error.context(format!("timed out waiting for {description}")));
             }
             Err(_) => sleep(Duration::from_millis(10)),
         }

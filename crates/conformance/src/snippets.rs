@@ -1,8 +1,8 @@
-//! The code that a system's card shows, run against real servers: how a client gets its fencing
-//! token, and how the token is checked where one writes.
+//! Runs the example code from each system's card against real servers. The examples get a fencing
+//! token and check it on writes.
 //!
-//! A snippet is the part of a program between two marks, `shown, with PACKAGE` and `end`. What
-//! surrounds it connects, takes the lock twice, and prints numbers.
+//! A snippet is the code between the markers `shown, with PACKAGE` and `end`. The rest of the
+//! program sets up the connection and prints the results as numbers.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -16,50 +16,54 @@ use crate::package_path;
 use crate::script::Service;
 use crate::systems::System;
 
-/// More lines do not fit on a card.
+/// The maximum number of lines that fit on a card.
 const MAX_LINES: usize = 11;
 
 /// Runs all snippets for a system.
 pub fn run(system: &'static System) -> Result<Vec<Snippet>> {
-    let n_servers = leaseline::lease::System::ALL.iter().find(|model| model.word == system.key);
-    let n_servers = n_servers.map_or(1, |model| model.nodes.0);
-    let cluster = Cluster::start(system, n_servers, &Service::default())?;
+    let n_servers = leaseline::lease::System::ALL.iter().find(|model| model.keyword == system.key);
+    let server_count = n_servers.map_or(1, |model| model.nodes.0);
+    let cluster = Cluster::start(system, server_count, &Service::default())?;
     let database = Cluster::start_storage()?;
     let storage = database.addresses().remove(0);
-    // Where there is no token, a database may give one.
+    // Systems without tokens can get one from the database.
     let mut addresses = cluster.addresses();
     addresses.push(storage.clone());
     let addresses: Vec<_> = addresses.iter().map(String::as_str).collect();
     let address = addresses[0];
     let mut snippets = Vec::new();
     for language in ["py", "go"] {
-        let find = |folder: &str, name: &str| {
-            let path = package_path(&format!("snippets/{folder}/{name}.{language}"));
+        let find = |dir: &str, name: &str| {
+            let path = package_path(&format!("snippets/{dir}/{name}.{language}"));
             path.exists().then_some(path)
         };
         let Some(take_lock) = find(system.key, "take_lock") else { continue };
-        let tokens = [numbers(&take_lock, &addresses)?[0], numbers(&take_lock, &addresses)?[0]];
+        let tokens = [
+            run_for_numbers(&take_lock, &addresses)?[0],
+            run_for_numbers(&take_lock, &addresses)?[0],
+        ];
         let [old, new] = tokens;
-        let result = format!("The first holder got token {old}, the next one {new}.");
+        let result = format!("The first holder got token {old}, and the second got {new}.");
         snippets.push(extract(&take_lock, "Get the token", &result)?);
         if let Some(fence) = find("database", "fence") {
             let tokens = tokens.map(|token| token.to_string());
-            let changed = numbers(&fence, &[&storage, &tokens[1], &tokens[0]])?;
-            let [first, then] = [0, 1].map(|index| rows(changed[index]));
-            let result = format!("Token {new} changed {first}, then token {old} changed {then}.");
+            let changed = run_for_numbers(&fence, &[&storage, &tokens[1], &tokens[0]])?;
+            let [first, second] = [0, 1].map(|index| format_rows(changed[index]));
+            let result = format!("Token {new} changed {first}, then token {old} changed {second}.");
             snippets.push(extract(&fence, "Check it in a database", &result)?);
         }
         if let Some(own_store) = find(system.key, "own_store") {
-            let done = numbers(&own_store, &[address])?;
-            let [holders, late] = [0, 1].map(|index| applied(done[index]));
-            let result = format!("The holder's write was {holders}, the former holder's {late}.");
+            let counts = run_for_numbers(&own_store, &[address])?;
+            let [current, former] = [0, 1].map(|index| format_outcome(counts[index]));
+            let result =
+                format!("The holder's write was {current}, and the former holder's was {former}.");
             let title = format!("Check it in {} itself", system.name);
             snippets.push(extract(&own_store, &title, &result)?);
         }
         if let Some(key) = find("database", "idempotency_key") {
-            let done = numbers(&key, &[&storage])?;
-            let [first, second] = [0, 1].map(|index| rows(done[index]));
-            let result = format!("The charge added {first}, its repetition {second}.");
+            let counts = run_for_numbers(&key, &[&storage])?;
+            let [first, second] = [0, 1].map(|index| format_rows(counts[index]));
+            let result = format!("The charge added {first}, and the retry added {second}.");
             snippets.push(extract(&key, "Without tokens: an idempotency key", &result)?);
         }
     }
@@ -76,34 +80,34 @@ pub fn run_probes(system: &'static System) -> Result<Vec<Probe>> {
     let mut programs: Vec<_> = programs.flatten().map(|entry| entry.path()).collect();
     programs.sort();
     let probe = |program: PathBuf| {
-        let found = output(&program, &[&address])?;
+        let stdout = output(&program, &[&address])?;
         let id = program.file_stem().unwrap_or_default().to_string_lossy().replace('_', "-");
-        Ok(Probe { id, title: found.trim().to_owned() })
+        Ok(Probe { id, title: stdout.trim().to_owned() })
     };
     programs.into_iter().map(probe).collect()
 }
 
-fn rows(n: u64) -> String {
-    match n {
+fn format_rows(count: u64) -> String {
+    match count {
         0 => "none".to_owned(),
         1 => "1 row".to_owned(),
-        n => format!("{n} rows"),
+        count => format!("{count} rows"),
     }
 }
 
-fn applied(n: u64) -> &'static str {
-    if n == 0 { "refused" } else { "applied" }
+fn format_outcome(count: u64) -> &'static str {
+    if count == 0 { "rejected" } else { "applied" }
 }
 
-/// Python with the client libraries.
+/// Returns the path of the Python interpreter that has the client libraries installed.
 pub fn python() -> PathBuf {
     package_path("../../.tools/conformance/bin/python")
 }
 
-/// Runs a program and returns what it prints.
+/// Runs a program and returns its standard output.
 fn output(program: &Path, arguments: &[&str]) -> Result<String> {
     let mut command = if is_go(program) {
-        // Debian's packages of Go libraries are sources in this place.
+        // Debian installs Go libraries as source code under this GOPATH.
         let mut command = Command::new("go");
         command.env("GO111MODULE", "off").env("GOPATH", "/usr/share/gocode").arg("run");
         command
@@ -123,8 +127,8 @@ fn is_go(program: &Path) -> bool {
     program.extension().is_some_and(|extension| extension == "go")
 }
 
-/// Runs a program that prints numbers: one, or two.
-fn numbers(program: &Path, arguments: &[&str]) -> Result<Vec<u64>> {
+/// Runs a program and parses its output as whitespace-separated integers.
+fn run_for_numbers(program: &Path, arguments: &[&str]) -> Result<Vec<u64>> {
     let text = output(program, arguments)?;
     let numbers = text.split_whitespace().map(|number| Ok(number.parse()?));
     numbers.collect()
@@ -133,24 +137,24 @@ fn numbers(program: &Path, arguments: &[&str]) -> Result<Vec<u64>> {
 /// Extracts the marked part of a program.
 fn extract(program: &Path, title: &str, result: &str) -> Result<Snippet> {
     let text = fs::read_to_string(program)?;
-    let invalid = |what: &str| anyhow!("{}: {what}", program.display());
-    let (_, rest) = text.split_once(" shown, with ").ok_or_else(|| invalid("shows nothing"))?;
-    let (package, rest) = rest.split_once('\n').ok_or_else(|| invalid("shows nothing"))?;
+    let invalid = |message: &str| anyhow!("{}: {message}", program.display());
+    let (_, rest) = text.split_once(" shown, with ").ok_or_else(|| invalid("no start marker"))?;
+    let (package, rest) = rest.split_once('\n').ok_or_else(|| invalid("empty snippet"))?;
     let lines: Vec<_> =
         rest.lines().take_while(|line| !matches!(line.trim(), "# end" | "// end")).collect();
     if lines.len() > MAX_LINES {
-        return Err(invalid("shows too many lines for a card"));
+        return Err(invalid("the snippet is too long for a card"));
     }
-    let mut versions =
+    let mut version_query =
         if is_go(program) { Command::new("dpkg-query") } else { Command::new(python()) };
     if is_go(program) {
-        versions.args(["-W", "-f", "${Version}", package]);
+        version_query.args(["-W", "-f", "${Version}", package]);
     } else {
         let script = format!("from importlib.metadata import version; print(version('{package}'))");
-        versions.args(["-c", &script]);
+        version_query.args(["-c", &script]);
     }
-    let version = String::from_utf8_lossy(&versions.output()?.stdout).trim().to_owned();
-    // Go names a library by its import; Debian adds numbers of its own to a version.
+    let version = String::from_utf8_lossy(&version_query.output()?.stdout).trim().to_owned();
+    // Name a Go library by its import path, and strip Debian's epoch and revision from the version.
     let import =
         text.lines().filter_map(|line| line.split('"').nth(1)).find(|path| path.contains('.'));
     let name = if is_go(program) { import.unwrap_or(package) } else { package };

@@ -3,7 +3,7 @@
 //!
 //! Run it with `cargo run --example labs_lease`.
 
-use leaseline::id::ResourceNo;
+use leaseline::id::ResourceId;
 use leaseline::protocol::{Outcome, Reason};
 use leaseline::time::Instant;
 use leaseline::{Document, Errors, Report, Run};
@@ -16,17 +16,17 @@ fn main() -> Result<(), Errors> {
 /// Returns the output of the lab.
 pub(crate) fn output() -> Result<String, Errors> {
     let document = Document::parse(include_str!("../../../scenarios/paused-holder.json"))?;
-    let without = document.variant("fencing off")?.scenario.run()?.report;
-    let Run { plan, report: with, .. } = document.scenario.run()?;
+    let unfenced = document.variant("fencing off")?.scenario.run()?.report;
+    let Run { plan, report: fenced, .. } = document.scenario.run()?;
     let run_info = &plan.run_info;
     let data =
-        |report: &Report| report.history.data_at(run_info.resource(ResourceNo(0)), Instant::MAX);
-    let mut text = format!("without fencing: {}\n", listed(&data(&without)));
-    for write in with.history.writes.iter().filter(|write| write.outcome == Outcome::Rejected) {
+        |report: &Report| report.history.data_at(run_info.resource(ResourceId(0)), Instant::MAX);
+    let mut text = format!("without fencing: {}\n", format_list(&data(&unfenced)));
+    for write in fenced.history.writes.iter().filter(|write| write.outcome == Outcome::Rejected) {
         let (client, resource) = (run_info.name(write.client), run_info.name(write.resource));
         text += &format!("{client} rejected: {resource}: {}\n", lab_error(write.reason));
     }
-    text += &format!("with fencing: {}\n", listed(&data(&with)));
+    text += &format!("with fencing: {}\n", format_list(&data(&fenced)));
     Ok(text)
 }
 
@@ -34,13 +34,13 @@ pub(crate) fn output() -> Result<String, Errors> {
 fn lab_error(reason: Option<Reason>) -> &'static str {
     match reason {
         Some(Reason::StaleToken) => "stale fencing token",
-        Some(other) => other.word(),
+        Some(other) => other.keyword(),
         None => "no reason",
     }
 }
 
 /// Formats a list as the lab's programming language does.
-fn listed(values: &[String]) -> String {
+fn format_list(values: &[String]) -> String {
     let quoted: Vec<String> = values.iter().map(|value| format!("{value:?}")).collect();
     format!("[{}]", quoted.join(" "))
 }

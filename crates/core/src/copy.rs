@@ -5,8 +5,8 @@
 /// The derived `clone_from` drops the target's buffers, which is too slow for a search that
 /// restores a snapshot before every run.
 macro_rules! clone_in_place {
-    ($name:ident $(<$of:ident>)? { $($field:ident),* $(,)? }) => {
-        impl $(<$of: Copy>)? Clone for $name $(<$of>)? {
+    ($name:ident $(<$param:ident>)? { $($field:ident),* $(,)? }) => {
+        impl $(<$param: Copy>)? Clone for $name $(<$param>)? {
             fn clone(&self) -> Self {
                 Self { $($field: Clone::clone(&self.$field)),* }
             }

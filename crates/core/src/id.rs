@@ -12,7 +12,7 @@ pub struct ProcessId(pub u8);
 
 /// The index of a resource in the scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct ResourceNo(pub u8);
+pub struct ResourceId(pub u8);
 
 /// The index of a written value in the run's string table.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -28,23 +28,23 @@ pub struct IdentityId {
     /// The interned name. Several clients may share one.
     pub name: u8,
     /// The restart count, if the client gets a new identity on each restart; otherwise 0.
-    pub life: u16,
+    pub incarnation: u16,
 }
 
 /// The index of a step in a program whose repeats are unrolled.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct StepNo(pub u16);
+pub struct StepId(pub u16);
 
 /// The number of a record in the trace, starting at 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct RecordNo(pub NonZeroU32);
+pub struct RecordId(pub NonZeroU32);
 
 /// The number of a grant in chronological order, starting at 1.
 ///
 /// Unlike a token, it exists for every system and never repeats, so monitors use it to detect stale
 /// operations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct GrantNo(pub NonZeroU32);
+pub struct GrantId(pub NonZeroU32);
 
 /// The number that a lock service issues with a grant, for resources to check.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -57,22 +57,22 @@ impl ProcessId {
     }
 }
 
-impl ResourceNo {
-    /// Returns the number as an index.
+impl ResourceId {
+    /// Returns the id as an index.
     pub const fn index(self) -> usize {
         self.0 as usize
     }
 }
 
-impl StepNo {
-    /// Returns the number as an index.
+impl StepId {
+    /// Returns the id as an index.
     pub const fn index(self) -> usize {
         self.0 as usize
     }
 }
 
-impl RecordNo {
-    /// Returns the number of the record that follows `count` earlier ones.
+impl RecordId {
+    /// Returns the id of the record that follows `count` earlier ones.
     pub const fn after(count: u32) -> Self {
         Self(NonZeroU32::MIN.saturating_add(count))
     }
@@ -83,8 +83,8 @@ impl RecordNo {
     }
 }
 
-impl GrantNo {
-    /// Returns the number of the grant that follows `count` earlier ones.
+impl GrantId {
+    /// Returns the id of the grant that follows `count` earlier ones.
     pub const fn after(count: u32) -> Self {
         Self(NonZeroU32::MIN.saturating_add(count))
     }
@@ -95,13 +95,13 @@ impl GrantNo {
     }
 }
 
-impl fmt::Display for RecordNo {
+impl fmt::Display for RecordId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.0.fmt(f)
     }
 }
 
-impl fmt::Display for GrantNo {
+impl fmt::Display for GrantId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.0.fmt(f)
     }

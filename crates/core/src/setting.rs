@@ -1,7 +1,7 @@
-//! Settings as data: their names in the scenario format, what may stand there, and what they mean.
+//! Metadata for settings: their keys, allowed values and descriptions.
 //!
-//! One table of settings serves the reader, the printer, the rules, the form on the page, the JSON
-//! Schema and the documentation.
+//! One table drives parsing, serialization, validation, the form on the page, the JSON Schema and
+//! the documentation.
 
 use std::fmt;
 
@@ -10,169 +10,169 @@ use crate::time::Duration;
 /// One setting of the scenario format.
 #[derive(Clone, Copy, Debug)]
 pub struct Setting {
-    /// Its key.
+    /// The key in a scenario file.
     pub key: &'static str,
-    /// What may stand there.
+    /// The allowed values.
     pub kind: Kind,
-    /// What it means, in a sentence.
-    pub about: &'static str,
+    /// The help text, in Markdown.
+    pub description: &'static str,
 }
 
-/// What a setting may be.
+/// The type and allowed values of a setting.
 #[derive(Clone, Copy, Debug)]
 pub enum Kind {
-    /// A length of time; zero only with `zero`, and the word "never" only with `never`.
+    /// A duration.
     Duration {
         /// Whether zero is allowed.
-        zero: bool,
+        allow_zero: bool,
         /// Whether "never" is allowed.
-        never: bool,
+        allow_never: bool,
     },
-    /// A whole number up to this one.
+    /// An integer from 0 to the given maximum.
     Number(u64),
-    /// One of a few words, in the order of the menu.
-    Word(fn() -> Vec<&'static str>),
+    /// One of the keywords that the function returns, in menu order.
+    Keyword(fn() -> Vec<&'static str>),
 }
 
-/// What a setting is set to.
+/// The value of a setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Value {
-    /// A length of time.
+    /// A duration.
     Duration(Duration),
-    /// The word "never".
+    /// The keyword "never".
     Never,
-    /// A whole number.
+    /// A non-negative integer.
     Number(u64),
-    /// One of the setting's words.
-    Word(&'static str),
+    /// One of the setting's keywords.
+    Keyword(&'static str),
 }
 
-/// As the format writes it.
+/// Formats the value as in scenario files.
 impl fmt::Display for Value {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Duration(length) => length.fmt(f),
+            Self::Duration(duration) => duration.fmt(f),
             Self::Never => f.write_str("never"),
             Self::Number(number) => number.fmt(f),
-            Self::Word(word) => f.write_str(word),
+            Self::Keyword(keyword) => f.write_str(keyword),
         }
     }
 }
 
 impl Kind {
-    /// A length of time that is longer than zero.
-    pub const POSITIVE: Self = Self::Duration { zero: false, never: false };
-    /// A length of time, zero included.
-    pub const LENGTH: Self = Self::Duration { zero: true, never: false };
-    /// A length of time that is longer than zero, or "never".
-    pub const OR_NEVER: Self = Self::Duration { zero: false, never: true };
+    /// A duration greater than zero.
+    pub const POSITIVE: Self = Self::Duration { allow_zero: false, allow_never: false };
+    /// A duration that may be zero.
+    pub const NON_NEGATIVE: Self = Self::Duration { allow_zero: true, allow_never: false };
+    /// A duration greater than zero, or "never".
+    pub const POSITIVE_OR_NEVER: Self = Self::Duration { allow_zero: false, allow_never: true };
 }
 
-/// A type whose values the format writes as words.
-pub trait Word: Copy + PartialEq + 'static {
-    /// Every value, in the order of the menus.
+/// A type whose values are serialized as keywords.
+pub trait Keyword: Copy + PartialEq + 'static {
+    /// All values, in menu order.
     const VALUES: &'static [Self];
 
-    /// The word for it.
-    fn format_word(self) -> &'static str;
+    /// Returns the keyword for this value.
+    fn as_keyword(self) -> &'static str;
 
-    /// The value of a word.
-    fn from_format_word(word: &str) -> Option<Self> {
-        Self::VALUES.iter().copied().find(|value| value.format_word() == word)
+    /// Parses a keyword, or returns `None` if it is unknown.
+    fn from_keyword(keyword: &str) -> Option<Self> {
+        Self::VALUES.iter().copied().find(|value| value.as_keyword() == keyword)
     }
 
-    /// Every word, in the order of the menus.
-    fn words() -> Vec<&'static str> {
-        Self::VALUES.iter().map(|value| value.format_word()).collect()
+    /// Returns all keywords, in menu order.
+    fn keywords() -> Vec<&'static str> {
+        Self::VALUES.iter().map(|value| value.as_keyword()).collect()
     }
 }
 
-/// Declares enums whose values the format writes as words, each word beside its value.
+/// Declares enums that implement [`Keyword`]. Each variant is written as `Name = "keyword"`.
 #[macro_export]
-macro_rules! word_enums {
+macro_rules! keyword_enums {
     ($($(#[$meta:meta])* pub enum $name:ident {
-        $($(#[$about:meta])* $value:ident = $word:literal,)*
+        $($(#[$doc:meta])* $value:ident = $keyword:literal,)*
     })*) => {$(
         $(#[$meta])*
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub enum $name {
-            $($(#[$about])* $value,)*
+            $($(#[$doc])* $value,)*
         }
 
         impl $name {
-            /// All of them, in the order of the format.
-            pub const ALL: [Self; [$($word),*].len()] = [$(Self::$value),*];
+            /// All variants, in declaration order.
+            pub const ALL: [Self; [$($keyword),*].len()] = [$(Self::$value),*];
 
-            /// The format's word for it.
-            pub const fn word(self) -> &'static str {
+            /// Returns the keyword used in scenario files.
+            pub const fn keyword(self) -> &'static str {
                 match self {
-                    $(Self::$value => $word,)*
+                    $(Self::$value => $keyword,)*
                 }
             }
         }
 
-        impl $crate::setting::Word for $name {
+        impl $crate::setting::Keyword for $name {
             const VALUES: &'static [Self] = &Self::ALL;
 
-            fn format_word(self) -> &'static str {
-                self.word()
+            fn as_keyword(self) -> &'static str {
+                self.keyword()
             }
         }
     )*};
 }
-pub use word_enums;
+pub use keyword_enums;
 
-/// A type that a setting can have.
-pub trait Typed: Sized {
-    /// The setting's value for it.
+/// A Rust type that converts to and from a setting's [`Value`].
+pub trait SettingType: Sized {
+    /// Converts `self` to a value.
     fn to_value(self) -> Value;
 
-    /// What the setting's value means; none if it is of another type.
+    /// Converts from a value, or returns `None` if it does not fit this type.
     fn from_value(value: Value) -> Option<Self>;
 }
 
-impl<T: Word> Typed for T {
+impl<T: Keyword> SettingType for T {
     fn to_value(self) -> Value {
-        Value::Word(self.format_word())
+        Value::Keyword(self.as_keyword())
     }
 
     fn from_value(value: Value) -> Option<Self> {
         match value {
-            Value::Word(word) => Self::from_format_word(word),
+            Value::Keyword(keyword) => Self::from_keyword(keyword),
             _ => None,
         }
     }
 }
 
-impl Typed for Duration {
+impl SettingType for Duration {
     fn to_value(self) -> Value {
         Value::Duration(self)
     }
 
     fn from_value(value: Value) -> Option<Self> {
         match value {
-            Value::Duration(length) => Some(length),
+            Value::Duration(duration) => Some(duration),
             _ => None,
         }
     }
 }
 
-/// None is "never".
-impl Typed for Option<Duration> {
+/// `None` represents "never".
+impl SettingType for Option<Duration> {
     fn to_value(self) -> Value {
         self.map_or(Value::Never, Value::Duration)
     }
 
     fn from_value(value: Value) -> Option<Self> {
         match value {
-            Value::Duration(length) => Some(Some(length)),
+            Value::Duration(duration) => Some(Some(duration)),
             Value::Never => Some(None),
             _ => None,
         }
     }
 }
 
-impl Typed for u16 {
+impl SettingType for u16 {
     fn to_value(self) -> Value {
         Value::Number(self.into())
     }

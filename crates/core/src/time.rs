@@ -13,7 +13,7 @@ const SECOND: u64 = 1_000_000;
 pub(crate) const UNITS: [(&str, u64); 5] =
     [("h", 3600 * SECOND), ("m", 60 * SECOND), ("s", SECOND), ("ms", 1000), ("us", 1)];
 
-/// A point in true time: microseconds since the run began.
+/// A point in true time: microseconds since the run started.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Instant(u64);
 
@@ -38,11 +38,11 @@ pub struct TimeRange {
     pub to: Instant,
 }
 
-/// The maximum length of a run: 30 days.
+/// The maximum duration of a run: 30 days.
 pub const HORIZON: Duration = Duration(30 * 24 * 3600 * SECOND);
 
 impl Instant {
-    /// The beginning of every run.
+    /// The start of every run.
     pub const ZERO: Self = Self(0);
     /// An instant after the end of any run, used to mean "never".
     pub const MAX: Self = Self(1 << 42);
@@ -139,8 +139,8 @@ impl LocalTime {
 
     /// Returns the time elapsed since `earlier`, or zero if the clock went backward.
     pub const fn since(self, earlier: Self) -> Duration {
-        let counted = self.0 - earlier.0;
-        Duration(if counted > 0 { counted as u64 } else { 0 })
+        let elapsed = self.0 - earlier.0;
+        Duration(if elapsed > 0 { elapsed as u64 } else { 0 })
     }
 }
 
@@ -165,8 +165,8 @@ impl TimeRange {
         Self { from, to }
     }
 
-    /// Returns the length of the interval.
-    pub const fn length(self) -> Duration {
+    /// Returns the duration of the interval.
+    pub const fn duration(self) -> Duration {
         self.to.since(self.from)
     }
 
@@ -202,14 +202,14 @@ impl AddAssign<Duration> for Instant {
 
 impl Add for Duration {
     type Output = Self;
-    fn add(self, more: Self) -> Self {
-        Self(self.0.saturating_add(more.0))
+    fn add(self, other: Self) -> Self {
+        Self(self.0.saturating_add(other.0))
     }
 }
 
 impl AddAssign for Duration {
-    fn add_assign(&mut self, more: Self) {
-        *self = *self + more;
+    fn add_assign(&mut self, other: Self) {
+        *self = *self + other;
     }
 }
 
@@ -270,15 +270,15 @@ mod tests {
 
     #[test]
     fn durations_display_in_the_file_format() {
-        let shown = |micros| Duration::from_micros(micros).to_string();
-        assert_eq!(shown(0), "0s");
-        assert_eq!(shown(250), "250us");
-        assert_eq!(shown(500_000), "500ms");
-        assert_eq!(shown(500_250), "500ms250us");
-        assert_eq!(shown(3_400_000), "3.4s");
-        assert_eq!(shown(11_000_000), "11s");
-        assert_eq!(shown(90_000_000), "1m30s");
-        assert_eq!(shown(3_600_000_000), "1h");
+        let display = |micros| Duration::from_micros(micros).to_string();
+        assert_eq!(display(0), "0s");
+        assert_eq!(display(250), "250us");
+        assert_eq!(display(500_000), "500ms");
+        assert_eq!(display(500_250), "500ms250us");
+        assert_eq!(display(3_400_000), "3.4s");
+        assert_eq!(display(11_000_000), "11s");
+        assert_eq!(display(90_000_000), "1m30s");
+        assert_eq!(display(3_600_000_000), "1h");
         assert_eq!(Offset::from_micros(-1_500_000).to_string(), "-1.5s");
     }
 

@@ -9,7 +9,7 @@ mod fencing_tokens;
 mod labs_lease;
 
 #[test]
-fn the_labs_three_outputs() {
+fn labs_lease_matches_its_source() {
     let printed = "\
 without fencing: [\"B: write under valid lease\" \"A: write from expired lease\"]
 A rejected: storage: stale fencing token
@@ -19,7 +19,7 @@ with fencing: [\"B: write under valid lease\"]
 }
 
 #[test]
-fn the_lessons_three_lines() {
+fn fencing_tokens_matches_its_source() {
     let printed = "\
 stored 'from client 1' with token 33
 stored 'from client 2' with token 34

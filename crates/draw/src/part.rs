@@ -1,58 +1,59 @@
-//! The one component that all parts of the page share.
+//! A single type-erased Yew component that memoizes render functions.
 //!
-//! Each Yew component adds 4 to 7 kB to the WebAssembly, for its life cycle. So a part of the page is
-//! no component, but properties and a function that draws them. It is redrawn only when the
-//! properties differ.
+//! Each component type adds 4 to 7 kB of lifecycle code to the WebAssembly binary. The page is
+//! therefore built from *parts*: plain functions that rerun only when their properties change.
 
 use std::any::Any;
 use std::rc::Rc;
 use yew::virtual_dom::{Key, VComp};
 use yew::{Component, Context, Html, Properties};
 
-/// A part of the page: draws `props` with `draw`, and redraws only when they change.
+/// Renders `props` with `draw`, and re-renders only when they change.
 pub fn part<P: PartialEq + 'static>(props: P, draw: fn(&P) -> Html) -> Html {
     VComp::new::<Memo>(memo(props, draw), None).into()
 }
 
-/// A part in a list, identified by a key.
+/// Renders a [`part`] with a key, for use in a list.
 pub fn keyed<P: PartialEq + 'static>(key: impl Into<Key>, props: P, draw: fn(&P) -> Html) -> Html {
     VComp::new::<Memo>(memo(props, draw), Some(key.into())).into()
 }
 
-/// Renders a part to text.
+/// Renders a part to an HTML string.
 #[cfg(not(target_arch = "wasm32"))]
-pub fn text_of<P: PartialEq + 'static>(props: P, draw: fn(&P) -> Html) -> String {
-    let memo = MemoProps { drawn: Rc::new(Drawn { props, draw }) };
-    // Without hydration, which would only add marks to the text.
+pub fn render_to_string<P: PartialEq + 'static>(props: P, draw: fn(&P) -> Html) -> String {
+    let memo = MemoProps { view: Rc::new(View { props, draw }) };
+    // Omit hydration markers.
     let renderer = yew::LocalServerRenderer::<Memo>::with_props(memo).hydratable(false);
     pollster::block_on(renderer.render())
 }
 
 fn memo<P: PartialEq + 'static>(props: P, draw: fn(&P) -> Html) -> Rc<MemoProps> {
-    Rc::new(MemoProps { drawn: Rc::new(Drawn { props, draw }) })
+    Rc::new(MemoProps { view: Rc::new(View { props, draw }) })
 }
 
-/// Something that can be drawn, and compared with what was drawn before.
+/// A type-erased render function with its properties.
 trait Draw {
     fn draw(&self) -> Html;
-    fn same(&self, other: &dyn Draw) -> bool;
+    fn dyn_eq(&self, other: &dyn Draw) -> bool;
     fn as_any(&self) -> &dyn Any;
 }
 
-struct Drawn<P> {
+struct View<P> {
     props: P,
     draw: fn(&P) -> Html,
 }
 
-impl<P: PartialEq + 'static> Draw for Drawn<P> {
+impl<P: PartialEq + 'static> Draw for View<P> {
     fn draw(&self) -> Html {
         (self.draw)(&self.props)
     }
 
-    fn same(&self, other: &dyn Draw) -> bool {
+    fn dyn_eq(&self, other: &dyn Draw) -> bool {
         // Several functions may draw the same type of properties.
         let other = other.as_any().downcast_ref::<Self>();
-        other.is_some_and(|it| std::ptr::fn_addr_eq(it.draw, self.draw) && it.props == self.props)
+        other.is_some_and(|other| {
+            std::ptr::fn_addr_eq(other.draw, self.draw) && other.props == self.props
+        })
     }
 
     fn as_any(&self) -> &dyn Any {
@@ -62,12 +63,12 @@ impl<P: PartialEq + 'static> Draw for Drawn<P> {
 
 #[derive(Clone, Properties)]
 struct MemoProps {
-    drawn: Rc<dyn Draw>,
+    view: Rc<dyn Draw>,
 }
 
 impl PartialEq for MemoProps {
     fn eq(&self, other: &Self) -> bool {
-        Rc::ptr_eq(&self.drawn, &other.drawn) || self.drawn.same(&*other.drawn)
+        Rc::ptr_eq(&self.view, &other.view) || self.view.dyn_eq(&*other.view)
     }
 }
 
@@ -82,6 +83,6 @@ impl Component for Memo {
     }
 
     fn view(&self, context: &Context<Self>) -> Html {
-        context.props().drawn.draw()
+        context.props().view.draw()
     }
 }

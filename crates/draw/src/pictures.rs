@@ -1,20 +1,20 @@
-//! Pictures as SVG files, drawn without a browser by the code that draws the page.
+//! Renders standalone SVG files with the page's drawing code, without a browser.
 //!
-//! A picture needs no other file: it contains its style. Colors are written out, because many
-//! programs that show SVG do not know CSS variables.
+//! Each file embeds its style sheet. Colors are inlined, because many SVG viewers do not support
+//! CSS variables.
 
 use std::rc::Rc;
 
-use crate::part::text_of;
+use crate::part::render_to_string;
 use crate::render::{TimelineProps, timeline};
 use crate::view::Scene;
-use leaseline::setting::word_enums;
+use leaseline::setting::keyword_enums;
 use leaseline::time::Instant;
 
 const TOKENS: &str = include_str!("../../../www/tokens.css");
 const DRAWING: &str = include_str!("../../../www/drawing.css");
 
-word_enums! {
+keyword_enums! {
     /// The color scheme of a picture.
     pub enum Theme {
         /// The page's light colors.
@@ -28,27 +28,27 @@ word_enums! {
     }
 }
 
-/// A picture to be drawn.
+/// The input to [`svg`].
 pub struct Picture<'a> {
-    /// The drawing of the run.
+    /// The scene to render.
     pub scene: Rc<Scene>,
     /// The position of the playhead. Everything after it is dimmed.
     pub playhead: Option<Instant>,
-    /// Its title.
+    /// The content of the `<title>` element.
     pub title: &'a str,
-    /// A description for people who cannot see it.
+    /// A description for screen readers.
     pub description: &'a str,
-    /// Its colors.
+    /// The color scheme.
     pub theme: Theme,
 }
 
-/// Draws a picture as an SVG file.
+/// Renders a picture as an SVG document.
 pub fn svg(picture: &Picture<'_>) -> String {
     let scene = Rc::clone(&picture.scene);
-    let drawing = TimelineProps::picture(scene, name(picture));
+    let drawing = TimelineProps::picture(scene, unique_id(picture));
     let props = TimelineProps { playhead: picture.playhead, ..drawing };
     // Yew escapes markup, but follows the rules of HTML, which allows more characters.
-    let body: String = text_of(props, timeline).chars().map(xml_char).collect();
+    let body: String = render_to_string(props, timeline).chars().map(xml_char).collect();
     let (open, content) = body.split_once('>').unwrap_or((&body, ""));
     let mut text = String::with_capacity(body.len() + 16_384);
     text.push_str(&open.replacen("<svg", "<svg xmlns=\"http://www.w3.org/2000/svg\"", 1));
@@ -64,28 +64,27 @@ pub fn svg(picture: &Picture<'_>) -> String {
     text
 }
 
-/// Returns an id that differs between pictures. Patterns and clips refer to it, and one document may
-/// contain several pictures.
-fn name(picture: &Picture<'_>) -> String {
+/// Returns a prefix for element ids, so that several pictures can be inlined in one document.
+fn unique_id(picture: &Picture<'_>) -> String {
     // FNV-1a, because the standard library's hash may change.
     let mut hash = 0xcbf2_9ce4_8422_2325_u64;
     let playhead = picture.playhead.map_or(0, Instant::micros);
     let size = picture.scene.frame.size;
-    let facts = format!("{} {:?} {playhead} {} {}", picture.title, picture.theme, size.x, size.y);
-    for byte in facts.bytes().chain(picture.description.bytes()) {
+    let key = format!("{} {:?} {playhead} {} {}", picture.title, picture.theme, size.x, size.y);
+    for byte in key.bytes().chain(picture.description.bytes()) {
         hash = (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3);
     }
     format!("ll{:08x}", hash >> 32)
 }
 
 /// Appends `text`, escaped as XML character data.
-pub fn escape(text: &str, into: &mut String) {
-    for letter in text.chars() {
-        match letter {
-            '&' => into.push_str("&amp;"),
-            '<' => into.push_str("&lt;"),
-            '>' => into.push_str("&gt;"),
-            letter => into.push(xml_char(letter)),
+pub fn escape(text: &str, out: &mut String) {
+    for c in text.chars() {
+        match c {
+            '&' => out.push_str("&amp;"),
+            '<' => out.push_str("&lt;"),
+            '>' => out.push_str("&gt;"),
+            c => out.push(xml_char(c)),
         }
     }
 }
@@ -100,28 +99,28 @@ const fn xml_char(c: char) -> char {
 
 /// Returns the style sheet of a picture.
 pub fn style(theme: Theme) -> String {
-    colored(DRAWING, theme)
+    apply_theme(DRAWING, theme)
 }
 
-/// Returns rules that name the page's colors as variables, with the colors of a theme written out.
-pub fn colored(rules: &str, theme: Theme) -> String {
+/// Replaces the CSS variables in `rules` with a theme's values.
+pub fn apply_theme(rules: &str, theme: Theme) -> String {
     let (light, dark) = (":root {", ":root[data-theme=\"dark\"] {");
     match theme {
-        Theme::Light => resolved(rules, light, false),
-        Theme::Dark => resolved(rules, dark, false),
-        Theme::Print => resolved(rules, ":root[data-theme=\"print\"] {", false),
+        Theme::Light => resolve_variables(rules, light, false),
+        Theme::Dark => resolve_variables(rules, dark, false),
+        Theme::Print => resolve_variables(rules, ":root[data-theme=\"print\"] {", false),
         Theme::Auto => {
-            let dark = resolved(rules, dark, true);
-            let light = resolved(rules, light, false);
+            let dark = resolve_variables(rules, dark, true);
+            let light = resolve_variables(rules, light, false);
             format!("{light}@media (prefers-color-scheme:dark){{{dark}}}")
         }
     }
 }
 
-/// Returns the rules with each variable replaced by its value, which is taken from the block of
-/// tokens that begins with `block`. `colors_only` leaves out rules without a variable.
-fn resolved(rules: &str, block: &str, colors_only: bool) -> String {
-    // The first block has the values that a theme does not change.
+/// Replaces each CSS variable with its value from the block of `tokens.css` that starts with
+/// `block`. With `colors_only`, rules that use no variable are omitted.
+fn resolve_variables(rules: &str, block: &str, colors_only: bool) -> String {
+    // Fall back to `:root` for values that the theme does not override.
     let tokens: Vec<(&str, &str)> = [block, ":root {"]
         .into_iter()
         .filter_map(|block| TOKENS.split_once(block)?.1.split_once('}'))
@@ -131,9 +130,11 @@ fn resolved(rules: &str, block: &str, colors_only: bool) -> String {
         .collect();
     let mut css = String::new();
     for line in rules.lines() {
-        // Without comments, and without rules for the pointer and the focus.
-        let idle = [".grip", ".ring", ".hit {", "@media", "/*", ".ll-"];
-        if idle.iter().any(|it| line.contains(it)) || (colors_only && !line.contains("var(")) {
+        // Skip comments and rules for interactive elements.
+        let skipped = [".grip", ".ring", ".hit {", "@media", "/*", ".ll-"];
+        if skipped.iter().any(|pattern| line.contains(pattern))
+            || (colors_only && !line.contains("var("))
+        {
             continue;
         }
         let mut rest = line;
@@ -154,7 +155,7 @@ fn resolved(rules: &str, block: &str, colors_only: bool) -> String {
 mod tests {
     use super::*;
     use crate::view::Layout;
-    use crate::view::tests::{flagship, gallery_runs, hard_runs};
+    use crate::view::tests::{gallery_runs, paused_holder, stress_runs};
     use leaseline::Run;
 
     fn picture(run: &Run, layout: Layout, theme: Theme) -> String {
@@ -178,27 +179,27 @@ mod tests {
             ("390", Layout::full(390)),
             ("min760", Layout::min(760)),
         ];
-        let look = |which: String, svg: String| {
-            roxmltree::Document::parse(&svg).unwrap_or_else(|wrong| panic!("{which}: {wrong}"));
+        let check = |case: String, svg: String| {
+            roxmltree::Document::parse(&svg).unwrap_or_else(|error| panic!("{case}: {error}"));
             assert!(svg.starts_with("<svg xmlns=\"http://www.w3.org/2000/svg\" "));
-            assert!(!svg.contains("<!--") && !svg.contains("href"), "{which}");
-            assert!(!svg.contains("var(") && !svg.contains("inherit"), "{which}");
-            // To look at the pictures: LEASELINE_PICTURES=some/folder cargo test pictures
-            if let Some(folder) = std::env::var_os("LEASELINE_PICTURES") {
-                let file = std::path::Path::new(&folder).join(format!("{which}.svg"));
+            assert!(!svg.contains("<!--") && !svg.contains("href"), "{case}");
+            assert!(!svg.contains("var(") && !svg.contains("inherit"), "{case}");
+            // To inspect the output: LEASELINE_PICTURES=some/directory cargo test pictures
+            if let Some(directory) = std::env::var_os("LEASELINE_PICTURES") {
+                let file = std::path::Path::new(&directory).join(format!("{case}.svg"));
                 std::fs::write(file, &svg).unwrap();
             }
         };
         for (width, layout) in layouts {
             for (theme_name, theme) in themes {
-                let svg = picture(&flagship(true), layout, theme);
-                look(format!("{theme_name} {width}"), svg);
+                let svg = picture(&paused_holder(true), layout, theme);
+                check(format!("{theme_name} {width}"), svg);
             }
         }
-        for (name, run) in gallery_runs().into_iter().chain(hard_runs()) {
+        for (name, run) in gallery_runs().into_iter().chain(stress_runs()) {
             // The theme changes only the colors.
             for (width, layout) in [layouts[0], layouts[2]] {
-                look(format!("{name} {width}"), picture(&run, layout, Theme::Light));
+                check(format!("{name} {width}"), picture(&run, layout, Theme::Light));
             }
         }
     }
@@ -206,7 +207,7 @@ mod tests {
     #[test]
     fn arbitrary_text_yields_well_formed_xml() {
         let text = "<a b='\"'>&c;]]><!--\0\u{b}\u{1f}\u{fffe}\u{ffff}🔒";
-        let mut run = flagship(true);
+        let mut run = paused_holder(true);
         run.plan.run_info.names.fill(text.to_owned());
         run.report.history.writes.iter_mut().for_each(|write| write.value = text.to_owned());
         let (scene, theme) = (Rc::new(Scene::new(&run, &Layout::full(1034))), Theme::Auto);
@@ -217,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn dark_tokens_stand_twice_and_are_the_same() {
+    fn auto_and_dark_themes_have_the_same_colors() {
         let block = |start: &str| {
             let (_, rest) = TOKENS.split_once(start).unwrap();
             let (block, _) = rest.split_once('}').unwrap();

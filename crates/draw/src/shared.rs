@@ -3,13 +3,12 @@
 use std::ops::Deref;
 use std::rc::Rc;
 
-/// A shared value that is compared by identity. Comparing what the page draws in depth would be
-/// slow, and a new value always means a new drawing.
+/// An [`Rc`] that compares by pointer, because deep comparisons would slow down every render.
 #[derive(Debug)]
 pub struct Shared<T>(Rc<T>);
 
 impl<T> Shared<T> {
-    /// Shares a value.
+    /// Wraps a value. The result is equal only to its own clones.
     pub fn new(value: T) -> Self {
         Self(Rc::new(value))
     }

@@ -1,4 +1,4 @@
-//! Prints the hostile links of `crates/verify/src/hostile_links.rs` as JSON, for the browser tests:
+//! Prints the hostile links as JSON for the browser tests:
 //!
 //!     cargo run --example hostile_links
 
@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 fn main() {
     let links = hostile_links::all().into_iter();
-    let links = links.map(|one| json!({ "name": one.name, "link": one.link, "says": one.says }));
+    let links = links
+        .map(|case| json!({ "name": case.name, "link": case.link, "says": case.expected_error }));
     println!("{}", links.collect::<Value>());
 }

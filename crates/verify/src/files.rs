@@ -3,8 +3,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Files that are never committed.
-const BUILT: [&str; 7] =
+/// Top-level directories that are never committed.
+const IGNORED_DIRS: [&str; 7] =
     [".git", ".tools", "dist", "node_modules", "site", "target", "test-results"];
 
 /// Returns the workspace root.
@@ -12,40 +12,40 @@ pub fn root() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../..")
 }
 
-/// Returns the text of a file.
+/// Reads a file relative to the workspace root. Panics on failure.
 pub fn read(file: &str) -> String {
     fs::read_to_string(root().join(file)).unwrap_or_else(|error| panic!("{file}: {error}"))
 }
 
-/// Returns the text of a file, or none if it is not text.
+/// Reads a file, or returns `None` if it is unreadable or not UTF-8.
 pub fn read_text(file: &str) -> Option<String> {
     String::from_utf8(fs::read(root().join(file)).ok()?).ok()
 }
 
-/// Whether a file or folder exists.
-pub fn exists(place: &str) -> bool {
-    root().join(place).exists()
+/// Returns whether a file or directory exists.
+pub fn exists(path: &str) -> bool {
+    root().join(path).exists()
 }
 
-/// Returns all files below a folder (`""` for the root), sorted, as paths from the root.
-pub fn below(folder: &str) -> Vec<String> {
-    let mut found = Vec::new();
-    collect(&root(), &root().join(folder), &mut found);
-    found.sort();
-    found
+/// Lists the files under `dir` recursively. Paths are sorted and relative to the workspace root.
+pub fn walk(dir: &str) -> Vec<String> {
+    let mut paths = Vec::new();
+    collect(&root(), &root().join(dir), &mut paths);
+    paths.sort();
+    paths
 }
 
-fn collect(root: &Path, folder: &Path, found: &mut Vec<String>) {
-    for entry in fs::read_dir(folder).unwrap_or_else(|error| panic!("{folder:?}: {error}")) {
-        let path = entry.expect("a readable folder").path();
-        let name = path.strip_prefix(root).expect("below the root").to_string_lossy();
-        if BUILT.contains(&name.as_ref()) {
+fn collect(root: &Path, dir: &Path, paths: &mut Vec<String>) {
+    for entry in fs::read_dir(dir).unwrap_or_else(|error| panic!("{dir:?}: {error}")) {
+        let path = entry.expect("a readable directory").path();
+        let name = path.strip_prefix(root).expect("a path in the workspace").to_string_lossy();
+        if IGNORED_DIRS.contains(&name.as_ref()) {
             continue;
         }
         if path.is_dir() {
-            collect(root, &path, found);
+            collect(root, &path, paths);
         } else {
-            found.push(name.replace('\\', "/"));
+            paths.push(name.replace('\\', "/"));
         }
     }
 }

@@ -1,9 +1,9 @@
-//! Fingerprints of all runs of the gallery, for the native tests and the browser tests.
+//! Fingerprints of the gallery traces, shared by the native and browser tests.
 
 use leaseline::scenario::{Document, compile, gallery, simulate};
 
-/// Returns one line for each scenario and variant of the gallery: `scenario / variant: fingerprint`.
-pub fn of_gallery() -> String {
+/// Returns a `scenario / variant: fingerprint` line for each gallery scenario and variant.
+pub fn for_gallery() -> String {
     let mut lines = String::new();
     for entry in gallery() {
         let document = Document::parse(entry.json).expect("the gallery is valid");
@@ -19,6 +19,6 @@ pub fn of_gallery() -> String {
 fn line(scenario: &str, variant: &str, document: &Document) -> String {
     let compiled = compile(&document.scenario).expect("the gallery is valid");
     let trace = simulate(&compiled.plan);
-    let n_records = trace.records.len();
-    format!("{scenario} / {variant}: {:016x}, {n_records} records\n", trace.fingerprint())
+    let record_count = trace.records.len();
+    format!("{scenario} / {variant}: {:016x}, {record_count} records\n", trace.fingerprint())
 }

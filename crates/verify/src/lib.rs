@@ -1,7 +1,5 @@
 //! Test support shared by the workspace: input generators and reference implementations.
 
-#![allow(missing_docs)]
-
 pub mod conformance;
 pub mod files;
 pub mod fingerprints;

@@ -1,5 +1,4 @@
-//! Random schedules of a group of replicas, and what must hold in each of them: Raft's own promises,
-//! and that no read misses what somebody knew before it was sent.
+//! Generates random Raft schedules and checks their safety properties and linearizability.
 
 use std::ops::Range;
 
@@ -8,7 +7,7 @@ use leaseline::id::ProcessId;
 use leaseline::kernel::MessageFault;
 use leaseline::property::{FindingId, Report, is_linearizable};
 use leaseline::protocol::{
-    Command, LeaseChoices, LogEntry, MessageName, Note, RaftNote, ReadMode, ReplicaRole,
+    Command, LeaseOverrides, LogEntry, MessageName, Note, RaftNote, ReadMode, ReplicaRole,
     RequestKind, SafetyRule,
 };
 use leaseline::scenario::{
@@ -16,18 +15,19 @@ use leaseline::scenario::{
     Scenario, Simulator, Step, Transfer, Write, compile,
 };
 use leaseline::time::{Duration, Instant};
-use leaseline::trace::{Trace, What};
+use leaseline::trace::{RecordKind, Trace};
 
-/// How much another clock may gain, as the leaders' leases allow for.
+/// The clock drift that leader leases tolerate.
 const ALLOWANCE_PPM: usize = 100_000;
 
-/// What a lease rests on. Each part can be dropped.
+/// The leader lease assumptions that a schedule may violate.
 #[derive(Clone, Debug, Default)]
-pub struct Dropped {
+pub struct DroppedAssumptions {
     /// Clocks differ by more than the allowance.
     pub drift: bool,
-    /// A pause may stop the clock, as that of a virtual machine does.
+    /// A pause may stop the clock, as suspending a virtual machine does.
     pub running_clocks: bool,
+    /// The safety rules to disable.
     pub rules: Vec<SafetyRule>,
 }
 
@@ -36,42 +36,42 @@ fn millis(rng: &mut Rng, range: Range<u64>) -> Duration {
 }
 
 fn instant(rng: &mut Rng) -> Instant {
-    Instant::ZERO + millis(rng, 0..END - 500)
+    Instant::ZERO + millis(rng, 0..END_MS - 500)
 }
 
-/// When a schedule ends, in milliseconds.
-const END: u64 = 5000;
+/// The duration of a schedule.
+const END_MS: u64 = 5000;
 
 const NAMES: [&str; 5] = ["A", "B", "C", "D", "E"];
 
-/// A schedule with pauses, crashes, cut and slow links, and clocks that differ.
-pub fn scenario(rng: &mut Rng, reads: ReadMode, dropped: &Dropped) -> Scenario {
+/// Generates a scenario with pauses, crashes, partitions, slow links and clock drift.
+pub fn scenario(rng: &mut Rng, reads: ReadMode, dropped: &DroppedAssumptions) -> Scenario {
     let names = if rng.usize(..3) == 0 { &NAMES[..] } else { &NAMES[..3] };
     let name = |rng: &mut Rng| names[rng.usize(..names.len())].into();
-    let two = |rng: &mut Rng| {
-        let one = rng.usize(..names.len());
-        let other = (one + 1 + rng.usize(..names.len() - 1)) % names.len();
-        [names[one].into(), names[other].into()]
+    let distinct_pair = |rng: &mut Rng| {
+        let left = rng.usize(..names.len());
+        let right = (left + 1 + rng.usize(..names.len() - 1)) % names.len();
+        [names[left].into(), names[right].into()]
     };
-    let rate = if dropped.drift { 4 * ALLOWANCE_PPM } else { ALLOWANCE_PPM };
+    let max_rate_ppm = if dropped.drift { 4 * ALLOWANCE_PPM } else { ALLOWANCE_PPM };
     let node = |rng: &mut Rng, name: &str| {
-        let rate_ppm = Some(rng.usize(..=rate) as i32).filter(|_| rng.bool());
+        let rate_ppm = Some(rng.usize(..=max_rate_ppm) as i32).filter(|_| rng.bool());
         let pause = |rng: &mut Rng| Pause {
             start: PauseStart::At(instant(rng)),
-            length: millis(rng, 1..2500),
+            duration: millis(rng, 1..2500),
             stops_clock: Some(true).filter(|_| dropped.running_clocks && rng.bool()),
             ..Pause::default()
         };
-        let n_pauses = rng.usize(..5) / 2;
+        let pause_count = rng.usize(..5) / 2;
         Node {
             name: name.into(),
             clock: Clock { rate_ppm, ..Clock::default() },
-            pauses: (0..n_pauses).map(|_| pause(rng)).collect(),
+            pauses: (0..pause_count).map(|_| pause(rng)).collect(),
         }
     };
     let replicas = names.iter().map(|name| node(rng, name)).collect();
     let leader = Some(names[0].into()).filter(|_| rng.usize(..4) > 0);
-    let [from, to] = two(rng);
+    let [from, to] = distinct_pair(rng);
     let transfer = Transfer { at: instant(rng), from, to };
     let group = Group {
         replicas,
@@ -85,29 +85,36 @@ pub fn scenario(rng: &mut Rng, reads: ReadMode, dropped: &Dropped) -> Scenario {
     for _ in 0..rng.usize(..4) {
         let (at, length) = (instant(rng), Some(millis(rng, 1..3000)));
         faults.push(match rng.usize(..6) {
-            0 => Fault::Slow { between: two(rng), one_way: millis(rng, 1..700), at, length },
+            0 => Fault::Slow {
+                between: distinct_pair(rng),
+                one_way: millis(rng, 1..700),
+                at,
+                duration: length,
+            },
             1 => {
-                let [from, to] = two(rng);
-                Fault::Partition { cut: Cut::OneWay { from, to }, at, length }
+                let [from, to] = distinct_pair(rng);
+                Fault::Partition { cut: Cut::OneWay { from, to }, at, duration: length }
             }
-            2 | 3 => Fault::Partition { cut: Cut::Between(two(rng)), at, length },
-            4 => Fault::Partition { cut: Cut::All(name(rng)), at, length },
+            2 | 3 => {
+                Fault::Partition { cut: Cut::Between(distinct_pair(rng)), at, duration: length }
+            }
+            4 => Fault::Partition { cut: Cut::All(name(rng)), at, duration: length },
             _ => Fault::Crash { process: name(rng), restart_after: length, at },
         });
     }
     let clients = ["P", "Q", "R"].map(|client| Client {
         name: client.into(),
         connects_to: Some(name(rng)),
-        lease: LeaseChoices {
+        lease: LeaseOverrides {
             request_timeout: Some(Duration::from_millis(600)),
             retries: Some(2),
-            ..LeaseChoices::default()
+            ..LeaseOverrides::default()
         },
         steps: steps(rng, client),
         ..Client::default()
     });
     Scenario {
-        until: Some(Instant::ZERO + Duration::from_millis(END)),
+        until: Some(Instant::ZERO + Duration::from_millis(END_MS)),
         seed: Some(rng.usize(..1 << 20) as u64),
         group: Some(group),
         network: Network { one_way: Some(millis(rng, 1..20)), ..Network::default() },
@@ -121,24 +128,24 @@ fn steps(rng: &mut Rng, client: &str) -> Vec<Step> {
     let mut steps = Vec::new();
     for n in 0..3 + rng.usize(..8) {
         let write = || Write { value: format!("{client}{n}"), ..Write::default() };
-        let act = match rng.usize(..3) {
+        let request = match rng.usize(..3) {
             0 => Action::Write(write()),
             _ => Action::Read { from: None, served_by: None },
         };
-        for action in [Action::Wait(millis(rng, 1..900)), act] {
+        for action in [Action::Wait(millis(rng, 1..900)), request] {
             steps.push(Step { label: None, action });
         }
     }
     steps
 }
 
-/// Its plan, with single messages among the replicas lost, delayed (so that others overtake them) and
-/// doubled. The format has no names for these.
-pub fn plan(rng: &mut Rng, reads: ReadMode, dropped: &Dropped) -> Plan {
-    let mut plan = compile(&scenario(rng, reads, dropped)).expect("it is valid").plan;
+/// Compiles a random [`scenario`] and drops, delays or duplicates some messages between replicas.
+/// The scenario format cannot refer to these messages.
+pub fn plan(rng: &mut Rng, reads: ReadMode, dropped: &DroppedAssumptions) -> Plan {
+    let mut plan = compile(&scenario(rng, reads, dropped)).expect("a valid scenario").plan;
     let first = plan.run_info.service().0;
     for _ in 0..rng.usize(..60) {
-        let client = ProcessId(first + rng.usize(..plan.run_info.n_nodes) as u8);
+        let client = ProcessId(first + rng.usize(..plan.run_info.node_count) as u8);
         let (kind, n) = (RequestKind::Peer, 1 + rng.usize(..250) as u16);
         let label = MessageName { client, kind, n, attempt: 1, reply: false }.label();
         let fault = match rng.usize(..3) {
@@ -152,78 +159,87 @@ pub fn plan(rng: &mut Rng, reads: ReadMode, dropped: &Dropped) -> Plan {
     plan
 }
 
-/// What came of one run.
+/// Statistics for one run.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Outcome {
-    pub n_answered: usize,
-    pub n_elections: usize,
+pub struct RunStats {
+    /// The number of client operations that received a response.
+    pub response_count: usize,
+    /// The number of elections won.
+    pub election_count: usize,
+    /// The number of reads that missed an acknowledged write.
     pub stale_reads: u32,
 }
 
-/// Runs a plan and checks what Raft promises. Panics if it does not hold.
-pub fn checked(simulator: &mut Simulator, plan: &Plan) -> Outcome {
+/// Runs a plan and asserts the safety properties in Figure 3 of the Raft paper.
+pub fn run_and_check(simulator: &mut Simulator, plan: &Plan) -> RunStats {
     let mut trace = Trace::default();
     simulator.run(plan, &mut trace);
     let mut leaders: Vec<(u32, ProcessId)> = Vec::new();
     let mut applied: Vec<LogEntry> = Vec::new();
-    let group = plan.coordinator.raft().expect("it has a group");
+    let group = plan.coordinator.raft().expect("a Raft group");
     if group.leader.is_some() {
         // The leader's first entry was committed before the run.
         applied.push(LogEntry { term: group.term, command: Command::Noop });
     }
     for record in &trace.records {
-        let What::Note { note: Note::Raft(note), .. } = record.what else { continue };
+        let RecordKind::Note { note: Note::Raft(note), .. } = record.kind else { continue };
         match note {
             RaftNote::RoleChanged { role: ReplicaRole::Leader, term } => {
-                let other = leaders.iter().find(|(known, _)| *known == term);
-                assert!(other.is_none(), "election safety: two leaders in term {term}");
+                let rival = leaders.iter().find(|(existing, _)| *existing == term);
+                assert!(rival.is_none(), "election safety: two leaders in term {term}");
                 leaders.push((term, record.process));
             }
             RaftNote::Applied { index, entry } => {
-                let place = index as usize - 1;
-                assert!(place <= applied.len(), "entries are applied in order");
-                match applied.get(place) {
-                    Some(known) => assert_eq!(*known, entry, "state machine safety at {index}"),
+                let position = index as usize - 1;
+                assert!(position <= applied.len(), "entries are applied in order");
+                match applied.get(position) {
+                    Some(existing) => {
+                        assert_eq!(*existing, entry, "state machine safety at {index}")
+                    }
                     None => applied.push(entry),
                 }
             }
             _ => {}
         }
     }
-    logs_match(simulator, plan, &applied, leaders.iter().max());
+    check_logs(simulator, plan, &applied, leaders.iter().max());
     let report = Report::new(&plan.run_info, &plan.config(), &trace);
-    let group = report.history.group.as_ref().expect("it has a group");
-    let is_stale = report.findings.iter().any(|found| found.id == FindingId::StaleRead);
-    // Two writes at the same time may have an order for the clients that they do not have in the log.
+    let group = report.history.group.as_ref().expect("a Raft group");
+    let is_stale = report.findings.iter().any(|finding| finding.id == FindingId::StaleRead);
+    // The converse does not hold: concurrent writes need not linearize in log order.
     assert!(
         is_linearizable(group) || is_stale,
-        "no read is stale, but no order explains the reads"
+        "the history is not linearizable, but no stale read was reported"
     );
-    Outcome {
-        n_answered: group.operations.iter().filter(|it| it.answered.is_some()).count(),
-        n_elections: leaders.len(),
+    RunStats {
+        response_count: group
+            .operations
+            .iter()
+            .filter(|operation| operation.completed_at.is_some())
+            .count(),
+        election_count: leaders.len(),
         stale_reads: report.metrics.stale_reads,
     }
 }
 
-fn logs_match(
+fn check_logs(
     simulator: &Simulator,
     plan: &Plan,
     applied: &[LogEntry],
-    newest: Option<&(u32, ProcessId)>,
+    latest_leader: Option<&(u32, ProcessId)>,
 ) {
-    let replicas = &simulator.group().replicas()[..plan.run_info.n_nodes];
-    for (place, one) in replicas.iter().enumerate() {
-        for other in &replicas[place + 1..] {
-            let (one, other) = (one.log(), other.log());
-            let both = one.iter().zip(other);
-            if let Some(last) = both.clone().rposition(|(a, b)| a.term == b.term) {
-                assert_eq!(one[..=last], other[..=last], "log matching");
+    let replicas = &simulator.group().replicas()[..plan.run_info.node_count];
+    for (position, left) in replicas.iter().enumerate() {
+        for right in &replicas[position + 1..] {
+            let (left, right) = (left.log(), right.log());
+            let pairs = left.iter().zip(right);
+            if let Some(last) = pairs.clone().rposition(|(a, b)| a.term == b.term) {
+                assert_eq!(left[..=last], right[..=last], "log matching");
             }
         }
     }
-    if let Some((_, leader)) = newest {
-        let log = replicas[leader.index() - plan.run_info.n_clients].log();
+    if let Some((_, leader)) = latest_leader {
+        let log = replicas[leader.index() - plan.run_info.client_count].log();
         assert!(log.starts_with(applied), "leader completeness: the newest leader lacks entries");
     }
 }

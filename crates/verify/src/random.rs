@@ -1,15 +1,15 @@
-//! Generates valid scenarios, with a lock service or a Raft group, that use every key of the format.
+//! Generates valid lock service and Raft scenarios that cover every key of the format.
 //!
-//! A scenario is built from a list of numbers, one per decision. After the list ends, every decision
-//! takes its simplest option. Fewer or smaller numbers give a simpler scenario, so proptest can shrink it.
+//! A scenario is built from a list of numbers, one per decision. After the list ends, each decision
+//! takes its simplest option. Proptest shrinks a scenario by using fewer or smaller numbers.
 
 use leaseline::Document;
 use leaseline::client::{Else, TokenChoice, WriteElse};
 use leaseline::lease::{FaultEffect, System};
-use leaseline::protocol::{LeaseChoices, ReadMode, SafetyRule};
+use leaseline::protocol::{LeaseOverrides, ReadMode, SafetyRule};
 use leaseline::resource::{self, Check};
 use leaseline::scenario::PauseCause;
-use leaseline::setting::{Kind, Setting, Word};
+use leaseline::setting::{Keyword, Kind, Setting};
 use serde_json::{Value, json};
 
 const CLIENTS: [&str; 4] = ["A", "B", "worker_2", "Ж"];
@@ -17,10 +17,12 @@ const REPLICAS: [&str; 5] = ["R1", "R2", "R3", "R4", "R5"];
 const RESOURCES: [&str; 3] = ["storage", "storage1", "storage2"];
 const STRINGS: [&str; 5] = ["x", "", "two words", "\"quoted\" \\ \n", "ünï→code 🙂"];
 
-/// What coordinates the clients of a scenario.
+/// The kind of system that coordinates a scenario's clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Coordinator {
+    /// A lock service.
     Lock,
+    /// A Raft group.
     Raft,
 }
 
@@ -95,8 +97,8 @@ impl<'a> Generator<'a> {
         (!options.is_empty() && self.one_in(3)).then(|| self.pick(options))
     }
 
-    fn maybe_word<T: Word>(&mut self) -> Option<&'static str> {
-        self.maybe_pick(&T::words())
+    fn maybe_keyword<T: Keyword>(&mut self) -> Option<&'static str> {
+        self.maybe_pick(&T::keywords())
     }
 
     fn up_to<T>(&mut self, max: usize, mut generate: impl FnMut(&mut Self) -> T) -> Vec<T> {
@@ -163,8 +165,8 @@ impl<'a> Generator<'a> {
 
     fn service(&mut self) -> Value {
         let mut service = self.settings(self.system.settings.iter().map(|(setting, _)| setting));
-        service["system"] = json!(self.system.word);
-        service["ttl"] = json!(self.maybe(|g| g.setting(Kind::OR_NEVER)));
+        service["system"] = json!(self.system.keyword);
+        service["ttl"] = json!(self.maybe(|g| g.setting(Kind::POSITIVE_OR_NEVER)));
         service["first_token"] = json!(self.maybe(|g| g.below(1 << 20)));
         service["clock"] = json!(self.maybe(Self::clock));
         service["nodes"] = json!(self.up_to(1, |_| json!({ "name": "service" })));
@@ -181,12 +183,12 @@ impl<'a> Generator<'a> {
         json!({
             "replicas": replicas,
             "value": self.maybe_pick(&STRINGS),
-            "reads": self.pick(&ReadMode::words()),
+            "reads": self.pick(&ReadMode::keywords()),
             "election_timeout": self.maybe_pick(&["400ms", "1500ms"]),
             "heartbeat": self.maybe_pick(&["150ms", "399ms"]),
             "drift_allowance_ppm": self.maybe(|g| g.below(500_001)),
             "answers_in": self.maybe(Self::positive),
-            "without": self.maybe_word::<SafetyRule>().map(|rule| [rule]),
+            "without": self.maybe_keyword::<SafetyRule>().map(|rule| [rule]),
             "writes_to": self.maybe_pick(self.resources),
             "start": {
                 "leader": (!self.one_in(4)).then_some(leader),
@@ -210,11 +212,11 @@ impl<'a> Generator<'a> {
 
     fn setting(&mut self, kind: Kind) -> Value {
         match kind {
-            Kind::Duration { never: true, .. } if self.one_in(4) => json!("never"),
-            Kind::Duration { zero: false, .. } => json!(self.period()),
+            Kind::Duration { allow_never: true, .. } if self.one_in(4) => json!("never"),
+            Kind::Duration { allow_zero: false, .. } => json!(self.period()),
             Kind::Duration { .. } => json!(self.duration()),
             Kind::Number(_) => json!(self.below(4)),
-            Kind::Word(words) => json!(self.pick(&words())),
+            Kind::Keyword(keywords) => json!(self.pick(&keywords())),
         }
     }
 
@@ -230,7 +232,7 @@ impl<'a> Generator<'a> {
         json!({
             "name": name,
             "check": self.maybe(Self::checks),
-            "kind": self.maybe_word::<resource::Kind>(),
+            "kind": self.maybe_keyword::<resource::Kind>(),
             "highest_token": self.maybe(|g| g.below(50)),
             "retention": self.maybe(Self::positive),
             "fence_on": self.maybe_pick(&["writes", "reads-and-writes"]),
@@ -240,15 +242,15 @@ impl<'a> Generator<'a> {
 
     /// Returns one check, or two compatible ones.
     fn checks(&mut self) -> Value {
-        let has_lock_key = self.system.guards_own_store && !self.is_group;
+        let has_lock_key = self.system.supports_lock_key && !self.is_group;
         let second = self.pick(&[Check::Version, Check::IdempotencyKey, Check::LockKey]);
         let [first, second] = [self.pick(Check::VALUES), second].map(|check| {
             if check == Check::LockKey && !has_lock_key { Check::Version } else { check }
         });
-        if self.one_in(3) && !first.is_nothing() && first != second {
-            json!([first.format_word(), second.format_word()])
+        if self.one_in(3) && !first.is_noop() && first != second {
+            json!([first.as_keyword(), second.as_keyword()])
         } else {
-            json!(first.format_word())
+            json!(first.as_keyword())
         }
     }
 
@@ -271,7 +273,7 @@ impl<'a> Generator<'a> {
             "connects_to": self.maybe_pick(self.nodes),
             "starts": self.maybe(Self::instant),
             "clock": self.maybe(Self::clock),
-            "lease": self.one_in(2).then(|| self.settings(LeaseChoices::SETTINGS)),
+            "lease": self.one_in(2).then(|| self.settings(LeaseOverrides::SETTINGS)),
         })
     }
 
@@ -284,10 +286,10 @@ impl<'a> Generator<'a> {
                 "retry_every": self.maybe(Self::period),
                 "give_up_after": self.maybe(Self::positive),
             } }),
-            2 => json!({ "try_acquire": { "else": self.maybe_word::<Else>() } }),
+            2 => json!({ "try_acquire": { "else": self.maybe_keyword::<Else>() } }),
             3 | 4 => json!({ "check": {
                 "how": self.pick(&["local", "service"]),
-                "else": self.maybe_word::<Else>(),
+                "else": self.maybe_keyword::<Else>(),
             } }),
             5 => json!({ "release": {} }),
             6 if has_storage => json!({ "fence_out": {
@@ -321,9 +323,9 @@ impl<'a> Generator<'a> {
             "value": self.pick(&STRINGS),
             "to": self.maybe_pick(self.resources),
             "idempotency_key": self.maybe_pick(&STRINGS),
-            "token": self.maybe_word::<TokenChoice>(),
+            "token": self.maybe_keyword::<TokenChoice>(),
             "depends_on_read": self.maybe_pick(&[false, true]),
-            "else": self.maybe_word::<WriteElse>(),
+            "else": self.maybe_keyword::<WriteElse>(),
         })
     }
 
@@ -341,7 +343,7 @@ impl<'a> Generator<'a> {
             "at": after.is_none().then(|| self.instant()),
             "after": after,
             "for": self.positive(),
-            "cause": self.maybe_word::<PauseCause>(),
+            "cause": self.maybe_keyword::<PauseCause>(),
             "scope": self.maybe_pick(&["process", "worker", "renewer"]),
             "clock": self.maybe_pick(&["runs", "stops"]),
             "run": self.maybe(Self::positive),
@@ -357,7 +359,7 @@ impl<'a> Generator<'a> {
     }
 
     fn fault(&mut self) -> Value {
-        let (at, length) = (self.instant(), self.maybe(Self::positive));
+        let (at, duration) = (self.instant(), self.maybe(Self::positive));
         let [from, to] = self.two_processes();
         match self.below(if self.is_group { 7 } else { 10 }) {
             0 => json!({ "delay": { "message": self.message(), "by": self.duration() } }),
@@ -369,23 +371,24 @@ impl<'a> Generator<'a> {
                     json!({ "from": from, "to": to }),
                     json!(from),
                 ];
-                json!({ "at": at, "for": length, "partition": self.pick(&cuts) })
+                json!({ "at": at, "for": duration, "partition": self.pick(&cuts) })
             }
             5 => {
                 let slow = json!({ "between": [from, to], "one_way": self.duration() });
-                json!({ "at": at, "for": length, "slow": slow })
+                json!({ "at": at, "for": duration, "slow": slow })
             }
             6 => {
-                let restart = length.filter(|_| !self.is_group || !self.clients.contains(&from));
+                let restart = duration.filter(|_| !self.is_group || !self.clients.contains(&from));
                 json!({ "at": at, "crash": { "process": from, "restart_after": restart } })
             }
             _ => {
                 let fault = self.pick(&self.system.faults().collect::<Vec<_>>());
-                let lasts = matches!(fault.effect, FaultEffect::Stall | FaultEffect::Restart);
+                let has_duration =
+                    matches!(fault.effect, FaultEffect::Stall | FaultEffect::Restart);
                 json!({
                     "at": at,
-                    "for": length.filter(|_| lasts),
-                    "service": fault.word,
+                    "for": duration.filter(|_| has_duration),
+                    "service": fault.keyword,
                     "node": self.maybe_pick(self.nodes),
                     "by": (fault.effect == FaultEffect::StepClock).then(|| self.offset()),
                 })

@@ -1,5 +1,5 @@
-//! A slow search for schedules that do harm. Of the fast one it uses nothing but the simulator and
-//! the monitors: it changes scenarios and runs them one by one.
+//! A brute-force search for safety violations, used to check the explorer. The two share only the
+//! simulator and the monitors.
 
 use leaseline::id::ProcessId;
 use leaseline::kernel::{FaultKind, FaultSetup, Label, MessageFault, PauseSetup, Thread};
@@ -7,41 +7,41 @@ use leaseline::property::{Monitors, Verdict};
 use leaseline::protocol::{MessageName, RequestKind};
 use leaseline::scenario::{Plan, Scenario, Simulator, compile, simulate};
 use leaseline::time::{Duration, Instant};
-use leaseline::trace::{PauseInfo, What};
+use leaseline::trace::{PauseInfo, RecordKind};
 
-/// Where the moves begin and how long they are.
+/// The start times and durations to try.
 pub struct Grid {
-    /// The distance of instants and lengths.
+    /// The spacing of both start times and durations.
     pub step: Duration,
     /// The longest pause or delay.
-    pub longest: Duration,
+    pub max_duration: Duration,
 }
 
-/// Runs scenarios and says which do harm.
+/// A runner that checks modified scenarios for safety violations.
 #[derive(Default)]
-pub struct Slow {
+pub struct BruteForce {
     simulator: Simulator,
     monitors: Monitors,
-    /// How many it has run.
-    pub n_runs: u64,
+    /// The number of runs so far.
+    pub run_count: u64,
 }
 
-/// A change of a scenario.
+/// A pause or fault added to a scenario.
 #[derive(Clone, Copy, Debug)]
 pub enum Change {
-    /// A client is paused once more, from an instant on, for so long.
+    /// A client pause, with its start time and duration.
     Pause(ProcessId, Instant, Duration),
-    /// It crashes and does not come back.
+    /// A client crash without a restart.
     Crash(ProcessId, Instant),
-    /// Something happens to a message.
+    /// A dropped, delayed or duplicated message.
     Message(MessageName, MessageFault),
 }
 
-impl Slow {
-    /// Whether harm is done in the scenario with these changes.
-    pub fn does_harm(&mut self, scenario: &mut Changeable, changes: &[Change]) -> bool {
-        self.n_runs += 1;
-        let plan = scenario.with(changes);
+impl BruteForce {
+    /// Runs the scenario with `changes` and returns whether it violates safety.
+    pub fn violates_safety(&mut self, scenario: &mut MutablePlan, changes: &[Change]) -> bool {
+        self.run_count += 1;
+        let plan = scenario.apply(changes);
         self.monitors.reset(&plan.run_info, &plan.config());
         self.simulator.run(plan, &mut self.monitors);
         self.monitors.finish();
@@ -49,52 +49,58 @@ impl Slow {
     }
 }
 
-/// A scenario that is run with one set of changes after the other. It is made ready to run only once,
-/// which takes longer than a run.
-pub struct Changeable {
+/// A compiled scenario that is modified in place, because compiling takes longer than a run.
+pub struct MutablePlan {
     plan: Plan,
     end: Instant,
-    longest: Duration,
-    /// What it had before any change.
-    n_pauses: usize,
-    n_faults: usize,
-    message_faults: Vec<(Label, MessageFault)>,
+    max_duration: Duration,
+    base_pause_count: usize,
+    base_fault_count: usize,
+    base_message_faults: Vec<(Label, MessageFault)>,
 }
 
-impl Changeable {
-    /// `longest` is for how long a change may hold somebody up.
-    pub fn new(scenario: &Scenario, longest: Duration) -> Self {
+impl MutablePlan {
+    /// Compiles a valid scenario. `max_duration` is the longest pause or delay a change may add.
+    pub fn new(scenario: &Scenario, max_duration: Duration) -> Self {
         let plan = compile(scenario).expect("a valid scenario").plan;
-        let (n_pauses, n_faults) = (plan.kernel.pauses.len(), plan.kernel.faults.len());
-        let message_faults = plan.kernel.message_faults.clone();
-        Self { end: plan.until(), plan, longest, n_pauses, n_faults, message_faults }
+        let (base_pause_count, base_fault_count) =
+            (plan.kernel.pauses.len(), plan.kernel.faults.len());
+        let base_message_faults = plan.kernel.message_faults.clone();
+        Self {
+            end: plan.until(),
+            plan,
+            max_duration,
+            base_pause_count,
+            base_fault_count,
+            base_message_faults,
+        }
     }
 
-    /// The scenario with these changes and no others.
-    pub fn with(&mut self, changes: &[Change]) -> &Plan {
+    /// Reverts earlier changes, applies `changes`, and returns the plan.
+    pub fn apply(&mut self, changes: &[Change]) -> &Plan {
         let (kernel, pauses) = (&mut self.plan.kernel, &mut self.plan.run_info.pauses);
-        kernel.until = self.end + self.longest.times(1 + changes.len() as u64);
-        kernel.pauses.truncate(self.n_pauses);
-        pauses.truncate(self.n_pauses);
-        kernel.faults.truncate(self.n_faults);
-        kernel.message_faults.clone_from(&self.message_faults);
+        kernel.until = self.end + self.max_duration.times(1 + changes.len() as u64);
+        kernel.pauses.truncate(self.base_pause_count);
+        pauses.truncate(self.base_pause_count);
+        kernel.faults.truncate(self.base_fault_count);
+        kernel.message_faults.clone_from(&self.base_message_faults);
         for change in changes {
             match *change {
-                Change::Pause(process, at, length) => {
+                Change::Pause(process, at, duration) => {
                     let (scope, stops_clock, slices) = (Thread::Any, false, None);
                     let at = Some(at);
                     kernel.pauses.push(PauseSetup {
                         process,
                         at,
-                        length,
+                        duration,
                         scope,
                         stops_clock,
                         slices,
                     });
-                    let (place, cause, scope, pinned) = (pauses.len(), "gc", Thread::Any, false);
+                    let (index, cause, scope, pinned) = (pauses.len(), "gc", Thread::Any, false);
                     pauses.push(PauseInfo {
                         process,
-                        place,
+                        index,
                         cause,
                         scope,
                         pinned,
@@ -104,7 +110,7 @@ impl Changeable {
                 }
                 Change::Crash(process, at) => {
                     let kind = FaultKind::Crash(process, None);
-                    kernel.faults.push(FaultSetup { at, length: None, kind });
+                    kernel.faults.push(FaultSetup { at, duration: None, kind });
                 }
                 Change::Message(name, fault) => kernel.message_faults.push((name.label(), fault)),
             }
@@ -114,27 +120,28 @@ impl Changeable {
     }
 }
 
-/// The scenario without its own pauses and faults.
-pub fn undisturbed(scenario: &Scenario) -> Scenario {
+/// Returns a copy of the scenario without its client pauses and faults.
+pub fn without_faults(scenario: &Scenario) -> Scenario {
     let mut scenario = scenario.clone();
     scenario.faults.clear();
     scenario.clients.iter_mut().for_each(|client| client.pauses.clear());
     scenario
 }
 
-/// Every pause of a client, crash, and delay, loss or doubling of a message: at each instant of the
-/// grid and a microsecond around each event, with each length of the grid. There can be more of them
-/// than fit into memory, so each is made when it is asked for.
-pub struct Changes {
-    n_clients: usize,
+/// All single changes to a scenario, generated on demand because they may not fit in memory.
+///
+/// Pauses and crashes start at each grid point and within a microsecond of each event.
+pub struct ChangeSpace {
+    client_count: usize,
     messages: Vec<MessageName>,
-    /// In microseconds.
+    /// Start times, in microseconds.
     instants: Vec<u64>,
     step: Duration,
-    n_lengths: usize,
+    duration_count: usize,
 }
 
-impl Changes {
+impl ChangeSpace {
+    /// Runs a valid scenario once to collect its event times and messages.
     pub fn new(scenario: &Scenario, grid: &Grid) -> Self {
         let plan = compile(scenario).expect("a valid scenario").plan;
         let trace = simulate(&plan);
@@ -144,46 +151,52 @@ impl Changes {
         let mut instants: Vec<u64> = events.chain(on_grid).collect();
         instants.sort_unstable();
         instants.dedup();
-        let names = trace.records.iter().filter_map(|record| match record.what {
-            What::Sent { label, .. } => Some(MessageName::from_label(label)),
+        let names = trace.records.iter().filter_map(|record| match record.kind {
+            RecordKind::Sent { label, .. } => Some(MessageName::from_label(label)),
             _ => None,
         });
-        // Those that have a name in the format.
+        // Keep only the messages that the scenario format can refer to.
         use RequestKind::{Acquire, Check, Read, Release, Renew, Write};
         let kinds = [Acquire, Renew, Release, Check, Read, Write];
         let mut messages: Vec<_> = names.filter(|name| kinds.contains(&name.kind)).collect();
         messages.sort_unstable();
         messages.dedup();
-        let n_lengths = (grid.longest.micros() / grid.step.micros()) as usize;
-        Self { n_clients: scenario.clients.len(), messages, instants, step: grid.step, n_lengths }
+        let duration_count = (grid.max_duration.micros() / grid.step.micros()) as usize;
+        Self {
+            client_count: scenario.clients.len(),
+            messages,
+            instants,
+            step: grid.step,
+            duration_count,
+        }
     }
 
-    /// How many there are.
+    /// Returns the number of changes.
     pub fn count(&self) -> usize {
-        self.n_at_instants() + self.messages.len() * (2 * self.n_lengths + 1)
+        self.client_change_count() + self.messages.len() * (2 * self.duration_count + 1)
     }
 
-    /// Of each client at each instant a crash, and a pause of each length.
-    fn n_at_instants(&self) -> usize {
-        self.n_clients * self.instants.len() * (self.n_lengths + 1)
+    /// Counts one crash, plus one pause per duration, for each client and start time.
+    fn client_change_count(&self) -> usize {
+        self.client_count * self.instants.len() * (self.duration_count + 1)
     }
 
-    /// The change of that number.
-    pub fn get(&self, number: usize) -> Change {
-        let lasting = |n: usize| self.step.times(n as u64);
-        if let Some(number) = number.checked_sub(self.n_at_instants()) {
-            let (place, kind) =
-                (number / (2 * self.n_lengths + 1), number % (2 * self.n_lengths + 1));
+    /// Returns the change at `index`, which must be less than [`Self::count`].
+    pub fn get(&self, index: usize) -> Change {
+        let duration = |n: usize| self.step.times(n as u64);
+        if let Some(index) = index.checked_sub(self.client_change_count()) {
+            let (message_index, kind) =
+                (index / (2 * self.duration_count + 1), index % (2 * self.duration_count + 1));
             let fault = match kind {
                 0 => MessageFault::Drop,
-                n if n <= self.n_lengths => MessageFault::Delay(lasting(n)),
-                n => MessageFault::Duplicate(lasting(n - self.n_lengths)),
+                n if n <= self.duration_count => MessageFault::Delay(duration(n)),
+                n => MessageFault::Duplicate(duration(n - self.duration_count)),
             };
-            return Change::Message(self.messages[place], fault);
+            return Change::Message(self.messages[message_index], fault);
         }
-        let (place, n) = (number / (self.n_lengths + 1), number % (self.n_lengths + 1));
-        let at = Instant::from_micros(self.instants[place / self.n_clients]);
-        let client = ProcessId((place % self.n_clients) as u8);
-        if n == 0 { Change::Crash(client, at) } else { Change::Pause(client, at, lasting(n)) }
+        let (slot, n) = (index / (self.duration_count + 1), index % (self.duration_count + 1));
+        let at = Instant::from_micros(self.instants[slot / self.client_count]);
+        let client = ProcessId((slot % self.client_count) as u8);
+        if n == 0 { Change::Crash(client, at) } else { Change::Pause(client, at, duration(n)) }
     }
 }

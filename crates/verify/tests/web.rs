@@ -1,4 +1,4 @@
-//! Tests that run in a browser. `./dev test` runs them in Chromium; by hand:
+//! Browser tests. `./dev test` runs them in Chromium. To run them directly, use
 //! `cargo test --target wasm32-unknown-unknown --test web`.
 #![cfg(target_arch = "wasm32")]
 
@@ -12,9 +12,9 @@ wasm_bindgen_test_configure!(run_in_browser);
 const NATIVE: &str = include_str!("it/snapshots/it__fingerprints__gallery.snap");
 
 #[wasm_bindgen_test]
-fn webassembly_gives_the_traces_that_native_code_gives() {
+fn wasm_traces_match_native_traces() {
     let (_, native) = NATIVE.rsplit_once("---\n").expect("a stored snapshot");
-    let here = fingerprints::of_gallery();
-    assert!(here.lines().count() > 1, "the gallery is empty");
-    assert_eq!(here.trim_end(), native.trim_end());
+    let wasm = fingerprints::of_gallery();
+    assert!(wasm.lines().count() > 1, "the gallery is empty");
+    assert_eq!(wasm.trim_end(), native.trim_end());
 }

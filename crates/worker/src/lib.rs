@@ -7,7 +7,7 @@ mod message;
 
 use std::rc::Rc;
 
-use leaseline::explore::{Explorer, Phase, grouped, safety_map};
+use leaseline::explore::{Explorer, Phase, format_count, safety_map};
 use leaseline::{Answer, Conclusion, Options};
 
 pub use message::{
@@ -69,7 +69,7 @@ impl Worker {
             self.job.take_if(|job| job.explorer.phase() == Phase::Done);
         }
         if let Some((id, map)) = self.map.take()
-            && let Some(cells) = safety_map(&map.scenario, &map.of, map.most, map.size)
+            && let Some(cells) = safety_map(&map.scenario, &map.target, map.max, map.size)
         {
             send(WorkerResponse::Map(id, cells));
         }
@@ -94,7 +94,7 @@ impl From<&Explorer> for DesignState {
     fn from(explorer: &Explorer) -> Self {
         let Conclusion { answer, sentence, coverage, counterexample, remedies } =
             explorer.conclusion();
-        let (phase, count) = (explorer.phase(), grouped(explorer.schedules()));
+        let (phase, count) = (explorer.phase(), format_count(explorer.schedules()));
         let no_harm = format!("No harm in the first {count} schedules.");
         let is_pending = (phase, answer) == (Phase::Singles, Answer::NotKnown);
         let progress = match (phase, answer) {
@@ -102,7 +102,7 @@ impl From<&Explorer> for DesignState {
                 "Still searching: a smaller change may be enough. {count} schedules so far."
             )),
             (Phase::Pairs, _) => {
-                Some(format!("Still trying pairs of disturbances. {count} schedules so far."))
+                Some(format!("Still trying pairs of faults. {count} schedules so far."))
             }
             _ => None,
         };

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use leaseline::explore::{Cell, MapOf};
+use leaseline::explore::{Cell, MapTarget};
 use leaseline::time::{Duration, Instant};
 use leaseline::{Answer, Scenario};
 use serde::de::DeserializeOwned;
@@ -37,12 +37,12 @@ pub struct MapRequest {
     /// The scenario, with the varied values normalized so that a drag needs no new request.
     pub scenario: Rc<Scenario>,
     /// The fault to vary.
-    pub of: MapOf,
+    pub target: MapTarget,
     /// The send time of each write. Only the page uses it, to label the columns.
     #[serde(skip)]
-    pub sent: Vec<Instant>,
+    pub send_times: Vec<Instant>,
     /// The maximum of the horizontal and vertical axes.
-    pub most: (Duration, Duration),
+    pub max: (Duration, Duration),
     /// The number of columns and rows.
     pub size: (usize, usize),
 }

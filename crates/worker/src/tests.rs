@@ -1,4 +1,4 @@
-use leaseline::explore::{Cell, MapOf, READS};
+use leaseline::explore::{Cell, MapTarget, READS};
 use leaseline::scenario::gallery_entry;
 use leaseline::time::Duration;
 use leaseline::{Document, Scenario};
@@ -68,9 +68,12 @@ fn pausing_stops_the_search_but_not_the_map() {
     let mut page = Page::exploring(scenario.clone());
     page.send(WorkerRequest::SetPaused(true));
     assert!(!page.worker.is_busy());
-    let of = MapOf::Pause { pause: (0, 0), over_ttl: false };
-    let most = (Duration::from_seconds(12), Duration::from_seconds(16));
-    page.send(WorkerRequest::Map(2, MapRequest { scenario, of, sent: vec![], most, size: (4, 2) }));
+    let target = MapTarget::Pause { pause: (0, 0), over_ttl: false };
+    let max = (Duration::from_seconds(12), Duration::from_seconds(16));
+    page.send(WorkerRequest::Map(
+        2,
+        MapRequest { scenario, target, send_times: vec![], max, size: (4, 2) },
+    ));
     let WorkerResponse::Map(2, cells) = page.receive() else { panic!("expected a map") };
     assert!(cells.len() == 8 && cells.contains(&Cell::Harmful));
     page.send(WorkerRequest::SetPaused(false));
@@ -122,6 +125,6 @@ fn the_budget_covers_every_single_move() {
     let mut page = Page::exploring(gallery("stop-before-expiry", None));
     assert!(page.wait_for(|state| state.answer.is_some()).progress.is_some());
     let state = page.wait_for(|state| state.progress.is_none());
-    assert!(state.sentence.starts_with("Delay A's 11th write"), "{}", state.sentence);
+    assert!(state.sentence.starts_with("If A's 11th write is delayed"), "{}", state.sentence);
     assert_eq!(page.worker.job.unwrap().explorer.conclusion().coverage.moves, 1);
 }

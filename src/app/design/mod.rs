@@ -8,7 +8,7 @@ use leaseline::time::Duration;
 use leaseline::{Answer, Scenario};
 use leaseline_worker::{DesignState, MapRequest};
 
-pub(crate) use safety_map::{MapAxes, MapSpot};
+pub(crate) use safety_map::{MapAxes, MapPosition};
 
 /// A computed safety map.
 #[derive(Clone, Debug, PartialEq)]
@@ -19,7 +19,7 @@ pub(crate) struct SafetyMap {
     pub cells: Vec<Cell>,
 }
 
-/// Returns a pause and its shortest harmful length, if the counterexample merely extends that pause.
+/// Returns a pause and its shortest harmful duration, if the counterexample only extends it.
 pub(crate) fn pause_limit(
     design: &DesignState,
     scenario: &Scenario,
@@ -27,15 +27,15 @@ pub(crate) fn pause_limit(
     let example =
         design.counterexample.as_ref().filter(|_| design.answer == Some(Answer::Lucky))?;
     let processes = 0..example.clients.len() + example.nodes().len();
-    let mut pauses = processes.flat_map(|client| {
-        (0..example.pauses(client).len()).map(move |place| PauseRef { client, place })
+    let mut pauses = processes.flat_map(|process| {
+        (0..example.pauses(process).len()).map(move |index| PauseRef { process, index })
     });
     let (pause, limit) = pauses.find_map(|pause| {
-        let limit = pause.get(example)?.length;
-        (pause.get(scenario)?.length < limit).then_some((pause, limit))
+        let limit = pause.get(example)?.duration;
+        (pause.get(scenario)?.duration < limit).then_some((pause, limit))
     })?;
     let mut extended = Scenario { until: example.until, ..scenario.clone() };
-    extended.pauses_mut(pause.client)?.get_mut(pause.place)?.length = limit;
+    extended.pauses_mut(pause.process)?.get_mut(pause.index)?.duration = limit;
     (extended == **example).then_some((pause, limit))
 }
 
@@ -50,14 +50,14 @@ mod tests {
     fn a_harmless_pause_becomes_harmful_at_its_limit() {
         let document = Document::parse(gallery_entry("paused-holder").unwrap().json).unwrap();
         let mut scenario = document.variant("fencing off").unwrap().scenario;
-        scenario.clients[0].pauses[0].length = Duration::from_seconds(7);
+        scenario.clients[0].pauses[0].duration = Duration::from_seconds(7);
         let options = Options { remedies: false, ..Options::interactive() };
         let mut explorer = Explorer::new(&scenario, options).unwrap();
         while explorer.step(u64::MAX) {}
         let design = DesignState::from(&explorer);
         let (pause, limit) = pause_limit(&design, &scenario).unwrap();
-        assert_eq!((pause.client, pause.place, limit.micros() / 100_000), (0, 0, 77));
-        scenario.clients[0].pauses[0].length = limit;
+        assert_eq!((pause.process, pause.index, limit.micros() / 100_000), (0, 0, 77));
+        scenario.clients[0].pauses[0].duration = limit;
         assert_eq!(scenario.run().unwrap().report.verdict, Verdict::Violated);
         assert_eq!(pause_limit(&design, &scenario), None);
     }

@@ -1,58 +1,58 @@
-//! Where a scenario lies in its safety map, and the change that leads to another place there.
+//! Locates a scenario on its safety map and converts map positions into edits.
 
 use crate::app::edit::{MessageEdit, faults};
 use crate::app::{App, Edit, PauseEdit, PauseRef, Run, Selection, describe};
-use leaseline::explore::MapOf;
+use leaseline::explore::MapTarget;
 use leaseline::id::ProcessId;
 use leaseline::protocol::{MessageName, RequestKind, Ttl};
 use leaseline::scenario::{PauseStart, Scenario, compile};
-use leaseline::setting::word_enums;
+use leaseline::setting::keyword_enums;
 use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline::trace::history::Message;
 use leaseline_worker::MapRequest;
 use std::rc::Rc;
 
-word_enums! {
-    /// What differs from column to column, and what from row to row.
+keyword_enums! {
+    /// The quantities on the horizontal and vertical axes.
     pub enum MapAxes {
-        /// When the pause begins, and how long it lasts.
+        /// The pause's start time and duration.
         Start = "start × length",
-        /// How long a lease lasts, and how long the pause.
+        /// The TTL and the pause's duration.
         Ttl = "TTL × length",
-        /// Which write it is, and how late it arrives.
+        /// A write's send time and delay.
         Sent = "sent × delay",
     }
 }
 
-/// How many columns and rows there are; of writes, as many columns as writes.
+/// The number of columns and rows. A map of writes has at most one column per write.
 const CELLS: (usize, usize) = (24, 16);
-/// Steps between two cells that read well, in milliseconds.
+/// Round cell sizes, in milliseconds.
 const STEPS: [u64; 14] = [
     50, 100, 250, 500, 1000, 2000, 4000, 5000, 10_000, 20_000, 60_000, 300_000, 600_000, 3_600_000,
 ];
-/// The least that a drag sets a length to.
-const LEAST: Duration = Duration::from_millis(100);
+/// The shortest duration that a drag can set.
+const MIN_DURATION: Duration = Duration::from_millis(100);
 
-/// The scenario in its map.
+/// The position of a scenario on its safety map.
 #[derive(Clone, Debug)]
-pub(crate) struct MapSpot {
-    /// The axes on display, and all that can be chosen.
+pub(crate) struct MapPosition {
+    /// The current axes.
     pub axes: MapAxes,
-    /// All axes that this scenario has.
+    /// The axes available for this scenario.
     pub choices: Vec<MapAxes>,
-    /// How far it is from left to right and from the bottom up, of one.
-    pub share: (f64, f64),
-    /// What the map is to show.
+    /// The coordinates from 0 to 1, measured from the bottom left.
+    pub fraction: (f64, f64),
+    /// The parameters for computing the map.
     pub request: MapRequest,
-    /// Where it is, in words.
+    /// A description of the position.
     pub label: String,
     scenario: Rc<Scenario>,
 }
 
-impl MapSpot {
-    /// The place of the scenario on display; none: it has nothing that a map could move.
+impl MapPosition {
+    /// Locates the current scenario. Returns `None` if it has nothing for a map to vary.
     pub(crate) fn new(app: &App) -> Option<Self> {
-        // Without a lock service, there is no TTL that decides.
+        // A Raft group has no TTL to scale the map by.
         if app.scenario().group.is_some() {
             return None;
         }
@@ -63,106 +63,114 @@ impl MapSpot {
             choices.extend([MapAxes::Start, MapAxes::Ttl]);
         }
         choices.extend(writer.is_some().then_some(MapAxes::Sent));
-        let wanted = app.panels.layout.map_axes.filter(|it| choices.contains(it));
+        let wanted = app.panels.layout.map_axes.filter(|axes| choices.contains(axes));
         let axes = wanted.or(choices.first().copied())?;
         match axes {
-            MapAxes::Start | MapAxes::Ttl => of_pause(app, pause?, axes, choices),
-            MapAxes::Sent => of_writes(app, late_writes(app, writer?)?, choices),
+            MapAxes::Start | MapAxes::Ttl => pause_position(app, pause?, axes, choices),
+            MapAxes::Sent => write_position(app, late_writes(app, writer?)?, choices),
         }
     }
 
-    /// The change that leads to a place of the map, in steps of a tenth of a second.
+    /// Returns the edit that moves the scenario to `(x, y)`, rounded to 100 ms.
     pub(crate) fn moved_to(&self, (x, y): (f64, f64)) -> Edit {
-        let along = |share: f64, whole: Duration| {
-            let tenths = (share.clamp(0.0, 1.0) * whole.micros() as f64 / 1e5).round();
+        let scale = |fraction: f64, total: Duration| {
+            let tenths = (fraction.clamp(0.0, 1.0) * total.micros() as f64 / 1e5).round();
             Duration::from_millis(tenths as u64 * 100)
         };
-        let (most_x, most_y) = self.request.most;
-        let length = along(y, most_y);
-        match &self.request.of {
-            MapOf::Pause { pause: (client, place), over_ttl: false } => {
-                let start = Instant::ZERO + along(x, most_x);
-                let range = TimeRange::new(start, start + length.max(LEAST));
-                Edit::Pause(PauseRef { client: *client, place: *place }, PauseEdit::Range(range))
+        let (max_x, max_y) = self.request.max;
+        let length = scale(y, max_y);
+        match &self.request.target {
+            MapTarget::Pause { pause: (client, index), over_ttl: false } => {
+                let start = Instant::ZERO + scale(x, max_x);
+                let range = TimeRange::new(start, start + length.max(MIN_DURATION));
+                Edit::Pause(PauseRef { process: *client, index: *index }, PauseEdit::Range(range))
             }
-            MapOf::Pause { pause: (client, place), over_ttl: true } => {
-                let (ttl, length) = (along(x, most_x).max(LEAST), length.max(LEAST));
+            MapTarget::Pause { pause: (client, index), over_ttl: true } => {
+                let (ttl, length) = (scale(x, max_x).max(MIN_DURATION), length.max(MIN_DURATION));
                 let mut new = Scenario::clone(&self.scenario);
                 new.set_ttl(Ttl::After(ttl));
-                new.clients[*client].pauses[*place].length = length;
+                new.clients[*client].pauses[*index].duration = length;
                 let (ttl, length) = (describe::duration(ttl), describe::duration(length));
-                Edit::Whole(Rc::new(new), format!("The TTL is {ttl}, and the pause lasts {length}"))
+                Edit::Replace(
+                    Rc::new(new),
+                    format!("The TTL is {ttl}, and the pause lasts {length}"),
+                )
             }
-            MapOf::Writes(writes) => {
+            MapTarget::Writes(writes) => {
                 let column = (x.clamp(0.0, 1.0) * writes.len() as f64) as usize;
                 let column = column.min(writes.len() - 1);
                 let write = writes[column];
-                // One that is not late could not be told from the others.
-                let is_other = (self.share.0 * writes.len() as f64) as usize != column;
-                let length = if is_other { length.max(LEAST) } else { length };
-                // Only this one is late.
+                // The delay identifies the column, so switching columns needs a nonzero one.
+                let is_other = (self.fraction.0 * writes.len() as f64) as usize != column;
+                let length = if is_other { length.max(MIN_DURATION) } else { length };
+                // The request's scenario has this client's write delays removed.
                 let mut new = Scenario::clone(&self.request.scenario);
                 let delay = MessageEdit::Delay(length);
-                // Where there are too many faults, nothing changes.
+                // At the fault limit, the write stays undelayed.
                 let _ = Edit::Message(write, delay).apply(&mut new);
-                let client = new.clients.get(write.client.index()).map_or("", |it| &it.name);
-                let said = describe::message_edit(&write.text(client), delay);
-                Edit::Whole(Rc::new(new), said.trim_end_matches('.').to_owned())
+                let client =
+                    new.clients.get(write.client.index()).map_or("", |client| &client.name);
+                let description = describe::message_edit(&write.format(client), delay);
+                Edit::Replace(Rc::new(new), description.trim_end_matches('.').to_owned())
             }
         }
     }
 
-    /// The change that leads so many cells to the right and up.
+    /// Returns the edit that moves the scenario by a number of cells.
     pub(crate) fn moved_by(&self, (right, up): (f64, f64)) -> Edit {
         let (columns, rows) = self.request.size;
-        let (x, y) = self.share;
+        let (x, y) = self.fraction;
         self.moved_to((x + right / columns as f64, y + up / rows as f64))
     }
 }
 
-/// The selected pause, or the first one, if it begins at an instant: where it follows a step, the map cannot
-/// move it.
+/// Returns the selected or first pause, unless it is pinned to a step or leases never expire.
 fn movable_pause(app: &App) -> Option<PauseRef> {
     let scenario = app.scenario();
     let first = || {
         let client = scenario.clients.iter().position(|client| !client.pauses.is_empty())?;
-        Some(PauseRef { client, place: 0 })
+        Some(PauseRef { process: client, index: 0 })
     };
     let pause = app.selection().and_then(Selection::pause).or_else(first)?;
-    pause.get(scenario)?.start.at().and(app.shown().ttl().length()).map(|_| pause)
+    pause.get(scenario)?.start.at().and(app.shown().ttl().duration()).map(|_| pause)
 }
 
-fn of_pause(app: &App, at: PauseRef, axes: MapAxes, choices: Vec<MapAxes>) -> Option<MapSpot> {
+fn pause_position(
+    app: &App,
+    pause_ref: PauseRef,
+    axes: MapAxes,
+    choices: Vec<MapAxes>,
+) -> Option<MapPosition> {
     let scenario = app.scenario();
-    let pause = at.get(scenario)?;
-    let (start, ttl) = (pause.start.at()?, app.shown().ttl().length()?);
+    let pause = pause_ref.get(scenario)?;
+    let (start, ttl) = (pause.start.at()?, app.shown().ttl().duration()?);
     let over_ttl = axes == MapAxes::Ttl;
-    let most = ranges(&app.document.version().scenario, at, over_ttl)?;
+    let max = ranges(&app.document.version().scenario, pause_ref, over_ttl)?;
     let x = if over_ttl { ttl } else { start.since(Instant::ZERO) };
-    let mut others = Scenario::clone(scenario);
-    let own = &mut others.clients[at.client].pauses[at.place];
-    own.length = Duration::from_seconds(1);
+    let mut base = Scenario::clone(scenario);
+    let base_pause = &mut base.clients[pause_ref.process].pauses[pause_ref.index];
+    base_pause.duration = Duration::from_seconds(1);
     if over_ttl {
-        others.set_ttl(others.service.system.ttl);
+        base.set_ttl(base.service.system.ttl);
     } else {
-        own.start = PauseStart::default();
+        base_pause.start = PauseStart::default();
     }
     let label = format!(
         "Pause of {}: starts at {}, lasts {}; the TTL is {}. Drag it or use the arrow keys.",
-        scenario.clients[at.client].name,
+        scenario.clients[pause_ref.process].name,
         app.shown().plan().run_info.time.instant(start),
-        describe::duration(pause.length),
+        describe::duration(pause.duration),
         describe::duration(ttl)
     );
-    Some(MapSpot {
+    Some(MapPosition {
         axes,
         choices,
-        share: (share(x, most.0), share(pause.length, most.1)),
+        fraction: (fraction(x, max.0), fraction(pause.duration, max.1)),
         request: MapRequest {
-            scenario: Rc::new(others),
-            of: MapOf::Pause { pause: (at.client, at.place), over_ttl },
-            sent: Vec::new(),
-            most,
+            scenario: Rc::new(base),
+            target: MapTarget::Pause { pause: (pause_ref.process, pause_ref.index), over_ttl },
+            send_times: Vec::new(),
+            max,
             size: CELLS,
         },
         label,
@@ -170,50 +178,49 @@ fn of_pause(app: &App, at: PauseRef, axes: MapAxes, choices: Vec<MapAxes>) -> Op
     })
 }
 
-/// How far the map goes: over the run, beyond the TTL, and over longer pauses than the present one.
-/// `before` is the scenario as it was before a drag: the map must not move under the pointer.
-fn ranges(before: &Scenario, at: PauseRef, over_ttl: bool) -> Option<(Duration, Duration)> {
+/// Returns the maximum of each axis. `before` is the scenario at the start of the drag, so that
+/// the map does not rescale under the pointer.
+fn ranges(before: &Scenario, pause_ref: PauseRef, over_ttl: bool) -> Option<(Duration, Duration)> {
     let plan = compile(before).ok()?.plan;
-    let length = at.get(before).map_or(Duration::ZERO, |pause| pause.length);
+    let length = pause_ref.get(before).map_or(Duration::ZERO, |pause| pause.duration);
     let ttl = plan.ttl.unwrap_or_default();
     let x = match over_ttl {
         false => plan.until().since(Instant::ZERO).micros() * 11 / 20,
         true => ttl.max(length).micros() * 8 / 5,
     };
-    Some((rounded(x, CELLS.0), most_length(ttl, length)))
+    Some((rounded(x, CELLS.0), max_duration(ttl, length)))
 }
 
-/// How long the longest pause or delay of the map is.
-fn most_length(ttl: Duration, present: Duration) -> Duration {
-    rounded((ttl.micros() * 8 / 5).max(present.micros() * 7 / 5), CELLS.1)
+/// Returns the longest pause or delay on the map.
+fn max_duration(ttl: Duration, current: Duration) -> Duration {
+    rounded((ttl.micros() * 8 / 5).max(current.micros() * 7 / 5), CELLS.1)
 }
 
-/// About so many microseconds, in `n` steps that read well.
-fn rounded(whole: u64, n: usize) -> Duration {
-    let least = whole / 1000 / n as u64 * 9 / 10;
-    let step = STEPS.into_iter().find(|step| *step >= least).unwrap_or(STEPS[STEPS.len() - 1]);
+/// Rounds `total` microseconds to `n` cells of a size from [`STEPS`].
+fn rounded(total: u64, n: usize) -> Duration {
+    let min_step = total / 1000 / n as u64 * 9 / 10;
+    let step = STEPS.into_iter().find(|step| *step >= min_step).unwrap_or(STEPS[STEPS.len() - 1]);
     Duration::from_millis(step * n as u64)
 }
 
-/// Writes of one client, with when they are sent if none of them is late; and the scenario without their
-/// delays.
+/// One client's writes and their send times in a copy of the scenario without their delays.
 #[derive(Debug)]
 struct LateWrites {
     writes: Vec<(MessageName, Instant)>,
-    in_time: Scenario,
+    undelayed: Scenario,
 }
 
 fn is_write_of(client: ProcessId) -> impl Fn(&Message) -> bool {
-    move |it| {
-        let MessageName { attempt, reply, kind, .. } = it.name;
-        it.name.client == client && kind == RequestKind::Write && attempt == 1 && !reply
+    move |message| {
+        let MessageName { attempt, reply, kind, .. } = message.name;
+        message.name.client == client && kind == RequestKind::Write && attempt == 1 && !reply
     }
 }
 
-/// The selected client if it writes, or else the first one that does.
+/// Returns the selected client if it writes, or else the first client that does.
 fn writer(app: &App) -> Option<ProcessId> {
     let run = app.shown().run();
-    let selected = app.selection().and_then(|it| it.process(app.scenario()));
+    let selected = app.selection().and_then(|selection| selection.process(app.scenario()));
     let selected = selected.and_then(|client| u8::try_from(client).ok()).map(ProcessId);
     let mut clients = selected.into_iter().chain(run.plan.run_info.clients());
     clients.find(|client| run.report.history.messages.iter().any(is_write_of(*client)))
@@ -223,31 +230,32 @@ fn late_writes(app: &App, client: ProcessId) -> Option<LateWrites> {
     let scenario = app.scenario();
     let sent = |run: &Run| {
         let is_write = is_write_of(client);
-        let writes = run.report.history.messages.iter().filter(|it| is_write(it));
-        writes.map(|it| (it.name, it.sent)).collect::<Vec<_>>()
+        let writes = run.report.history.messages.iter().filter(|message| is_write(message));
+        writes.map(|message| (message.name, message.sent)).collect::<Vec<_>>()
     };
     let mut writes = sent(app.shown().run());
-    let mut in_time = Scenario::clone(scenario);
+    let mut undelayed = Scenario::clone(scenario);
     for (write, _) in &writes {
         if faults(scenario, *write).delay > Duration::ZERO {
-            Edit::Message(*write, MessageEdit::Delay(Duration::ZERO)).apply(&mut in_time).ok()?;
+            Edit::Message(*write, MessageEdit::Delay(Duration::ZERO)).apply(&mut undelayed).ok()?;
         }
     }
-    if in_time != **scenario {
-        writes = sent(&Run::of(&in_time).ok()?);
+    if undelayed != **scenario {
+        writes = sent(&Run::from_scenario(&undelayed).ok()?);
     }
-    // Of too many, some that lie evenly, with the last.
-    let apart = writes.len().div_ceil(CELLS.0).max(1);
+    // If there are more writes than columns, sample them evenly and keep the last.
+    let stride = writes.len().div_ceil(CELLS.0).max(1);
     let last = writes.len().checked_sub(1)?;
-    let mut places = 0..;
-    writes
-        .retain(|_| places.next().is_some_and(|place: usize| (last - place).is_multiple_of(apart)));
-    Some(LateWrites { writes, in_time })
+    let mut indices = 0..;
+    writes.retain(|_| {
+        indices.next().is_some_and(|index: usize| (last - index).is_multiple_of(stride))
+    });
+    Some(LateWrites { writes, undelayed })
 }
 
-fn of_writes(app: &App, late: LateWrites, choices: Vec<MapAxes>) -> Option<MapSpot> {
-    let (scenario, LateWrites { writes, in_time }) = (app.scenario(), late);
-    let delay = |of: &Scenario, write: MessageName| faults(of, write).delay;
+fn write_position(app: &App, late: LateWrites, choices: Vec<MapAxes>) -> Option<MapPosition> {
+    let (scenario, LateWrites { writes, undelayed }) = (app.scenario(), late);
+    let delay = |scenario: &Scenario, write: MessageName| faults(scenario, write).delay;
     let is_late = |(write, _): &(MessageName, Instant)| delay(scenario, *write) > Duration::ZERO;
     let is_selected =
         |(write, _): &(MessageName, Instant)| app.selection() == Some(Selection::Message(*write));
@@ -255,34 +263,34 @@ fn of_writes(app: &App, late: LateWrites, choices: Vec<MapAxes>) -> Option<MapSp
     let column = column.unwrap_or(writes.len() - 1);
     let (write, sent) = writes[column];
     let before = &app.document.version().scenario;
-    let latest = writes.iter().map(|(write, _)| delay(before, *write)).max()?;
-    let most = (Duration::ZERO, most_length(compile(before).ok()?.plan.ttl?, latest));
-    let by = delay(scenario, write);
+    let max_delay = writes.iter().map(|(write, _)| delay(before, *write)).max()?;
+    let max = (Duration::ZERO, max_duration(compile(before).ok()?.plan.ttl?, max_delay));
+    let write_delay = delay(scenario, write);
     let label = format!(
         "{}, sent at {}, arrives {} late. Drag it or use the arrow keys.",
-        write.text(&scenario.clients.get(write.client.index())?.name),
+        write.format(&scenario.clients.get(write.client.index())?.name),
         app.shown().plan().run_info.time.instant(sent),
-        describe::duration(by)
+        describe::duration(write_delay)
     );
     let (names, sent): (Vec<_>, Vec<_>) = writes.into_iter().unzip();
-    Some(MapSpot {
+    Some(MapPosition {
         axes: MapAxes::Sent,
         choices,
-        share: ((column as f64 + 0.5) / names.len() as f64, share(by, most.1)),
+        fraction: ((column as f64 + 0.5) / names.len() as f64, fraction(write_delay, max.1)),
         request: MapRequest {
-            scenario: Rc::new(in_time),
+            scenario: Rc::new(undelayed),
             size: (names.len(), CELLS.1),
-            of: MapOf::Writes(names),
-            sent,
-            most,
+            target: MapTarget::Writes(names),
+            send_times: sent,
+            max,
         },
         label,
         scenario: scenario.clone(),
     })
 }
 
-fn share(of: Duration, whole: Duration) -> f64 {
-    (of.micros() as f64 / whole.micros().max(1) as f64).clamp(0.0, 1.0)
+fn fraction(part: Duration, total: Duration) -> f64 {
+    (part.micros() as f64 / total.micros().max(1) as f64).clamp(0.0, 1.0)
 }
 
 #[cfg(test)]
@@ -292,25 +300,29 @@ mod tests {
     use leaseline::property::Verdict;
 
     #[test]
-    fn where_nothing_is_paused_the_map_is_about_late_writes() {
+    fn maps_write_delays_if_there_is_no_pause() {
         let mut app = page("stop-before-expiry");
-        let spot = MapSpot::new(&app).expect("A writes");
-        assert_eq!((spot.axes, spot.request.size.0), (MapAxes::Sent, 11));
-        assert_eq!(spot.share.1, 0.0, "{}", spot.label);
-        app.apply(Command::Edit(spot.moved_to((0.99, 0.5))));
+        let position = MapPosition::new(&app).expect("A writes");
+        assert_eq!((position.axes, position.request.size.0), (MapAxes::Sent, 11));
+        assert_eq!(position.fraction.1, 0.0, "{}", position.label);
+        app.apply(Command::Edit(position.moved_to((0.99, 0.5))));
         assert_eq!(
             app.shown().run().report.verdict,
             Verdict::Violated,
             "{}",
             app.document.last_change()
         );
-        let late = MapSpot::new(&app).expect("A still writes");
-        assert!((late.share.1 - 0.5).abs() < 0.01, "{}", late.label);
-        assert_eq!(late.request.scenario, spot.request.scenario, "the cells stay as they are");
-        // Another write is late instead.
+        let late = MapPosition::new(&app).expect("A still writes");
+        assert!((late.fraction.1 - 0.5).abs() < 0.01, "{}", late.label);
+        assert_eq!(late.request.scenario, position.request.scenario, "the cells are unchanged");
+        // Move the delay to the previous write.
         app.apply(Command::Edit(late.moved_by((-1.0, 0.0))));
-        let other = MapSpot::new(&app).expect("A still writes");
-        assert!(other.share.0 < late.share.0 && other.share.1 == late.share.1, "{}", other.label);
+        let other = MapPosition::new(&app).expect("A still writes");
+        assert!(
+            other.fraction.0 < late.fraction.0 && other.fraction.1 == late.fraction.1,
+            "{}",
+            other.label
+        );
         assert_eq!(
             app.scenario().faults.len(),
             page("stop-before-expiry").scenario().faults.len() + 1
@@ -318,17 +330,19 @@ mod tests {
     }
 
     #[test]
-    fn a_pause_is_moved_over_its_beginning_or_over_the_ttl() {
+    fn maps_a_pause_by_start_or_by_ttl() {
         let mut app = page("paused-holder");
-        let spot = MapSpot::new(&app).expect("A is paused");
-        assert_eq!(spot.choices, MapAxes::ALL);
-        app.apply(Command::Edit(spot.moved_by((0.0, -4.0))));
-        assert!(MapSpot::new(&app).expect("it is still there").share.1 < spot.share.1);
+        let position = MapPosition::new(&app).expect("A is paused");
+        assert_eq!(position.choices, MapAxes::ALL);
+        app.apply(Command::Edit(position.moved_by((0.0, -4.0))));
+        assert!(
+            MapPosition::new(&app).expect("A is still paused").fraction.1 < position.fraction.1
+        );
         let panels = app.panels.layout.clone();
-        app.apply(panels.arrange(|panels| panels.map_axes = Some(MapAxes::Ttl)));
-        let spot = MapSpot::new(&app).expect("it is still there");
-        let was = app.shown().ttl();
-        app.apply(Command::Edit(spot.moved_by((3.0, 0.0))));
-        assert!(app.shown().ttl().length() > was.length());
+        app.apply(panels.update(|panels| panels.map_axes = Some(MapAxes::Ttl)));
+        let position = MapPosition::new(&app).expect("A is still paused");
+        let old_ttl = app.shown().ttl();
+        app.apply(Command::Edit(position.moved_by((3.0, 0.0))));
+        assert!(app.shown().ttl().duration() > old_ttl.duration());
     }
 }

@@ -1,47 +1,48 @@
-//! Edits of when a fault happens.
+//! Edits to the timing of a fault.
 
-use crate::app::edit::pause::{in_horizon, long_enough};
-use crate::app::edit::{Refused, gone};
+use crate::app::edit::pause::{clamp_duration, clamp_instant};
+use crate::app::edit::{EditError, not_found};
 use leaseline::scenario::{Fault, Scenario};
 use leaseline::time::{Duration, Instant, TimeRange};
 
-/// What is changed about a fault that happens at an instant.
+/// A change to the timing of a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum FaultEdit {
-    /// Begins at this instant; the length stays.
+    /// Sets the start and keeps the duration.
     Move(Instant),
-    /// Lasts this long; none: to the end of the run.
-    Length(Option<Duration>),
-    /// Covers this interval.
+    /// Sets the duration. `None` extends the fault to the end of the run.
+    Duration(Option<Duration>),
+    /// Sets the start and the end.
     Range(TimeRange),
 }
 
-/// When a fault begins and how long it lasts; none for faults of a message.
+/// Returns a fault's start and duration, or `None` for a message fault.
 pub(crate) fn fault_time(fault: &Fault) -> Option<(Instant, Option<Duration>)> {
     match fault {
         Fault::Delay { .. } | Fault::Drop { .. } | Fault::Duplicate { .. } => None,
-        Fault::Partition { at, length, .. }
-        | Fault::Slow { at, length, .. }
-        | Fault::Service { at, length, .. } => Some((*at, *length)),
+        Fault::Partition { at, duration, .. }
+        | Fault::Slow { at, duration, .. }
+        | Fault::Service { at, duration, .. } => Some((*at, *duration)),
         Fault::Crash { at, restart_after, .. } => Some((*at, *restart_after)),
     }
 }
 
 impl FaultEdit {
-    pub(crate) fn apply(self, scenario: &mut Scenario, place: usize) -> Result<(), Refused> {
-        let fault = scenario.faults.get_mut(place).ok_or_else(|| gone("fault"))?;
-        let (at, length) = match fault {
+    pub(crate) fn apply(self, scenario: &mut Scenario, index: usize) -> Result<(), EditError> {
+        let fault = scenario.faults.get_mut(index).ok_or_else(|| not_found("fault"))?;
+        let (at, duration) = match fault {
             Fault::Delay { .. } | Fault::Drop { .. } | Fault::Duplicate { .. } => return Ok(()),
-            Fault::Partition { at, length, .. }
-            | Fault::Slow { at, length, .. }
-            | Fault::Service { at, length, .. } => (at, length),
+            Fault::Partition { at, duration, .. }
+            | Fault::Slow { at, duration, .. }
+            | Fault::Service { at, duration, .. } => (at, duration),
             Fault::Crash { at, restart_after, .. } => (at, restart_after),
         };
         match self {
-            Self::Move(to) => *at = in_horizon(to),
-            Self::Length(new) => *length = new.map(long_enough),
+            Self::Move(to) => *at = clamp_instant(to),
+            Self::Duration(new) => *duration = new.map(clamp_duration),
             Self::Range(range) => {
-                (*at, *length) = (in_horizon(range.from), Some(long_enough(range.length())));
+                (*at, *duration) =
+                    (clamp_instant(range.from), Some(clamp_duration(range.duration())));
             }
         }
         Ok(())
@@ -57,16 +58,16 @@ mod tests {
     }
 
     #[test]
-    fn every_kind_of_fault_moves_and_those_that_last_are_resized() {
+    fn moves_and_resizes_a_fault() {
         let restart_after = Some(Duration::from_seconds(2));
         let crash = Fault::Crash { process: "A".into(), restart_after, at: seconds(1) };
         let mut scenario = Scenario { faults: vec![crash], ..Default::default() };
         let range = TimeRange::new(seconds(3), seconds(8));
         FaultEdit::Range(range).apply(&mut scenario, 0).expect("applies");
-        let now = fault_time(&scenario.faults[0]);
-        assert_eq!(now, Some((seconds(3), Some(Duration::from_seconds(5)))));
+        let timing = fault_time(&scenario.faults[0]);
+        assert_eq!(timing, Some((seconds(3), Some(Duration::from_seconds(5)))));
         FaultEdit::Move(seconds(4)).apply(&mut scenario, 0).expect("applies");
-        FaultEdit::Length(None).apply(&mut scenario, 0).expect("applies");
+        FaultEdit::Duration(None).apply(&mut scenario, 0).expect("applies");
         assert_eq!(fault_time(&scenario.faults[0]), Some((seconds(4), None)));
         assert!(FaultEdit::Move(seconds(4)).apply(&mut scenario, 1).is_err());
     }

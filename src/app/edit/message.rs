@@ -1,50 +1,50 @@
-//! Edits of what the network does to one message.
+//! Edits to the network faults of one message.
 
-use crate::app::edit::Refused;
+use crate::app::edit::EditError;
 use leaseline::protocol::MessageName;
 use leaseline::scenario::{Fault, MAX_FAULTS, Scenario};
 use leaseline::time::{Duration, HORIZON};
 
-/// What the network does to one message.
+/// A change to the faults of one message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum MessageEdit {
-    /// Takes this much longer than usual.
+    /// Sets the delay on top of the normal latency.
     Delay(Duration),
-    /// Is lost, or not.
+    /// Sets whether the message is lost.
     Lost(bool),
-    /// Arrives a second time this much later, or only once.
-    Again(Option<Duration>),
+    /// Delivers a duplicate after the given delay. `None` removes the duplicate.
+    Duplicate(Option<Duration>),
 }
 
 /// The faults of one message.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct MessageFaults {
-    /// How much longer than usual it takes.
+    /// The delay on top of the normal latency.
     pub delay: Duration,
-    /// Whether it is lost.
+    /// Whether the message is lost.
     pub lost: bool,
-    /// How much later it arrives a second time.
-    pub again: Option<Duration>,
+    /// The delay of the duplicate, if there is one.
+    pub duplicate_after: Option<Duration>,
 }
 
-/// The message's name in the format's notation.
+/// Returns the message's name in a scenario file, or `None` if faults cannot target it.
 pub(super) fn name(scenario: &Scenario, message: MessageName) -> Option<String> {
     let client = scenario.clients.get(message.client.index())?;
-    message.can_be_named().then(|| message.text(&client.name))
+    message.is_addressable().then(|| message.format(&client.name))
 }
 
-/// The faults of a message.
+/// Returns the faults of a message.
 pub(crate) fn faults(scenario: &Scenario, message: MessageName) -> MessageFaults {
     let mut faults = MessageFaults::default();
     let Some(name) = name(scenario, message) else { return faults };
     for fault in &scenario.faults {
         match fault {
-            Fault::Delay { message, by } if same(message, &name) => {
+            Fault::Delay { message, by } if is_same_message(message, &name) => {
                 faults.delay += *by;
             }
-            Fault::Drop { message } if same(message, &name) => faults.lost = true,
-            Fault::Duplicate { message, after } if same(message, &name) => {
-                faults.again = Some(*after);
+            Fault::Drop { message } if is_same_message(message, &name) => faults.lost = true,
+            Fault::Duplicate { message, after } if is_same_message(message, &name) => {
+                faults.duplicate_after = Some(*after);
             }
             _ => {}
         }
@@ -53,44 +53,46 @@ pub(crate) fn faults(scenario: &Scenario, message: MessageName) -> MessageFaults
 }
 
 impl MessageEdit {
-    pub(crate) fn apply(self, scenario: &mut Scenario, at: MessageName) -> Result<(), Refused> {
-        let Some(message) = name(scenario, at) else {
-            return Err(Refused("the network has no faults for this message".to_owned()));
+    pub(crate) fn apply(self, scenario: &mut Scenario, id: MessageName) -> Result<(), EditError> {
+        let Some(message) = name(scenario, id) else {
+            return Err(EditError("faults cannot target this message".to_owned()));
         };
         let is_old = |fault: &Fault| match (self, fault) {
-            (Self::Delay(_), Fault::Delay { message: it, .. })
-            | (Self::Lost(_), Fault::Drop { message: it })
-            | (Self::Again(_), Fault::Duplicate { message: it, .. }) => same(it, &message),
+            (Self::Delay(_), Fault::Delay { message: target, .. })
+            | (Self::Lost(_), Fault::Drop { message: target })
+            | (Self::Duplicate(_), Fault::Duplicate { message: target, .. }) => {
+                is_same_message(target, &message)
+            }
             _ => false,
         };
-        // A changed fault keeps its place in the list.
-        let place = scenario.faults.iter().position(is_old).unwrap_or(scenario.faults.len());
+        // An updated fault keeps its position in the list.
+        let index = scenario.faults.iter().position(is_old).unwrap_or(scenario.faults.len());
         scenario.faults.retain(|fault| !is_old(fault));
         let new = match self {
             Self::Delay(by) if by > Duration::ZERO => {
                 Some(Fault::Delay { message, by: by.min(HORIZON) })
             }
             Self::Lost(true) => Some(Fault::Drop { message }),
-            Self::Again(Some(after)) => Some(Fault::Duplicate { message, after }),
+            Self::Duplicate(Some(after)) => Some(Fault::Duplicate { message, after }),
             _ => None,
         };
         if let Some(fault) = new {
             if scenario.faults.len() >= MAX_FAULTS {
-                return Err(Refused(format!("there are {MAX_FAULTS} faults, and may not be more")));
+                return Err(EditError(format!("at most {MAX_FAULTS} faults are allowed")));
             }
-            scenario.faults.insert(place.min(scenario.faults.len()), fault);
+            scenario.faults.insert(index.min(scenario.faults.len()), fault);
         }
         Ok(())
     }
 }
 
-/// Whether two names mean the same message: `.try1` may be omitted.
-fn same(one: &str, other: &str) -> bool {
-    let plain = |name: &str| match name.strip_suffix(".reply") {
+/// Returns `true` if two names refer to the same message. `.try1` is optional.
+fn is_same_message(one: &str, other: &str) -> bool {
+    let normalize = |name: &str| match name.strip_suffix(".reply") {
         Some(name) => (name.strip_suffix(".try1").unwrap_or(name).to_owned(), true),
         None => (name.strip_suffix(".try1").unwrap_or(name).to_owned(), false),
     };
-    plain(one) == plain(other)
+    normalize(one) == normalize(other)
 }
 
 #[cfg(test)]
@@ -120,13 +122,13 @@ mod tests {
     }
 
     #[test]
-    fn a_delay_is_one_fault_that_changes_and_goes() {
+    fn delay_is_updated_in_place_and_removed_at_zero() {
         let mut scenario = scenario();
         let delay = |by, scenario: &mut Scenario| {
             MessageEdit::Delay(by).apply(scenario, WRITE).expect("applies");
         };
         delay(seconds(2), &mut scenario);
-        MessageEdit::Lost(true).apply(&mut scenario, WRITE.answer()).expect("applies");
+        MessageEdit::Lost(true).apply(&mut scenario, WRITE.response()).expect("applies");
         delay(seconds(3), &mut scenario);
         let message = "A.write#1".to_owned();
         assert_eq!(scenario.faults[0], Fault::Delay { message, by: seconds(3) });
@@ -134,21 +136,21 @@ mod tests {
         assert_eq!(faults(&scenario, WRITE).delay, seconds(3));
         delay(Duration::ZERO, &mut scenario);
         assert_eq!(faults(&scenario, WRITE), MessageFaults::default());
-        assert!(faults(&scenario, WRITE.answer()).lost, "another message");
+        assert!(faults(&scenario, WRITE.response()).lost, "the response is unaffected");
     }
 
     #[test]
-    fn the_first_attempt_goes_by_both_its_names() {
+    fn first_attempt_matches_with_or_without_try1() {
         let mut scenario = scenario();
         let message = "A.write#1.try1.reply".to_owned();
         scenario.faults.push(Fault::Duplicate { message, after: seconds(1) });
-        assert_eq!(faults(&scenario, WRITE.answer()).again, Some(seconds(1)));
-        MessageEdit::Again(None).apply(&mut scenario, WRITE.answer()).expect("applies");
+        assert_eq!(faults(&scenario, WRITE.response()).duplicate_after, Some(seconds(1)));
+        MessageEdit::Duplicate(None).apply(&mut scenario, WRITE.response()).expect("applies");
         assert!(scenario.faults.is_empty());
     }
 
     #[test]
-    fn what_no_fault_can_name_is_refused() {
+    fn rejects_a_message_that_faults_cannot_target() {
         let token = MessageName { kind: RequestKind::Token, ..WRITE };
         assert!(MessageEdit::Lost(true).apply(&mut scenario(), token).is_err());
     }

@@ -1,62 +1,61 @@
-//! Edits of one pause.
+//! Edits to one pause.
 
-use crate::app::edit::{Refused, gone};
+use crate::app::edit::{EditError, not_found};
 use leaseline::kernel::Thread;
 use leaseline::scenario::{Pause, PauseCause, PauseStart, Scenario};
 use leaseline::time::{Duration, HORIZON, Instant, TimeRange};
 
-/// The shortest pause or fault that the page makes: a shorter one could not be dragged.
+/// The minimum duration of an edited pause or fault. Anything shorter is too small to drag.
 pub(crate) const MIN_PAUSE: Duration = Duration::from_millis(10);
 
 /// Identifies a pause of a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct PauseRef {
-    /// The number of its process in a run: a client's place in the scenario, or that of a node behind
-    /// all clients.
-    pub client: usize,
-    /// The pause's place in the client's list, from 0.
-    pub place: usize,
+    /// The process index. Clients come first, then nodes.
+    pub process: usize,
+    /// The index among the process's pauses.
+    pub index: usize,
 }
 
-/// What is changed about a pause.
+/// A change to a pause.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum PauseEdit {
-    /// Starts at this instant; the length stays. It no longer follows a step.
+    /// Sets the start and keeps the duration. Unpins the pause.
     Move(Instant),
-    /// Lasts this long. If it follows a step, it still does.
-    Length(Duration),
-    /// Covers this interval. It no longer follows a step.
+    /// Sets the duration. A pinned pause stays pinned.
+    Duration(Duration),
+    /// Sets the start and the end. Unpins the pause.
     Range(TimeRange),
-    /// Starts after a step, given by its label or its kind and number.
+    /// Pins the start to the end of a step, given by its label or its kind and number.
     Pin(String),
-    /// Has this cause. Only `cpu-throttle` keeps its slices.
+    /// Sets the cause. Only `cpu-throttle` keeps the time slices.
     Cause(PauseCause),
-    /// Freezes this part of the process.
+    /// Sets the threads that are paused.
     Scope(Thread),
-    /// Whether it stops the monotonic clock; none: depends on the cause.
+    /// Sets whether the monotonic clock stops. `None` uses the default for the cause.
     StopsClock(Option<bool>),
 }
 
 impl PauseRef {
-    pub(crate) fn find(self, scenario: &mut Scenario) -> Result<&mut Pause, Refused> {
-        let pauses = scenario.pauses_mut(self.client);
-        pauses.and_then(|pauses| pauses.get_mut(self.place)).ok_or_else(|| gone("pause"))
+    pub(crate) fn get_mut(self, scenario: &mut Scenario) -> Result<&mut Pause, EditError> {
+        let pauses = scenario.pauses_mut(self.process);
+        pauses.and_then(|pauses| pauses.get_mut(self.index)).ok_or_else(|| not_found("pause"))
     }
 
-    /// The pause, if it exists.
+    /// Returns the pause, if it exists.
     pub(crate) fn get(self, scenario: &Scenario) -> Option<&Pause> {
-        scenario.pauses(self.client).get(self.place)
+        scenario.pauses(self.process).get(self.index)
     }
 }
 
 impl PauseEdit {
     pub(crate) fn apply(&self, pause: &mut Pause) {
         match self {
-            Self::Move(at) => pause.start = PauseStart::At(in_horizon(*at)),
-            Self::Length(length) => pause.length = long_enough(*length),
+            Self::Move(at) => pause.start = PauseStart::At(clamp_instant(*at)),
+            Self::Duration(duration) => pause.duration = clamp_duration(*duration),
             Self::Range(range) => {
-                pause.start = PauseStart::At(in_horizon(range.from));
-                pause.length = long_enough(range.length());
+                pause.start = PauseStart::At(clamp_instant(range.from));
+                pause.duration = clamp_duration(range.duration());
             }
             Self::Pin(step) => pause.start = PauseStart::After(step.clone()),
             Self::Cause(cause) => {
@@ -71,11 +70,11 @@ impl PauseEdit {
     }
 }
 
-/// A new pause: a garbage collection.
-fn default_pause(at: Instant, length: Duration) -> Pause {
+/// Creates a garbage collection pause.
+fn default_pause(at: Instant, duration: Duration) -> Pause {
     Pause {
         start: PauseStart::At(at),
-        length,
+        duration,
         cause: Some(PauseCause::Gc),
         scope: None,
         stops_clock: None,
@@ -84,22 +83,22 @@ fn default_pause(at: Instant, length: Duration) -> Pause {
     }
 }
 
-/// A new pause that is long enough to matter in a scenario.
+/// Creates a pause that is long enough to affect the scenario.
 pub(crate) fn new_pause(scenario: &Scenario, at: Instant) -> Pause {
-    let length = match &scenario.group {
-        // After that, the others may elect somebody else.
+    let duration = match &scenario.group {
+        // Long enough for the followers to start an election.
         Some(group) => group.election_timeout.unwrap_or(Duration::from_seconds(1)),
         None => Duration::from_seconds(2),
     };
-    default_pause(at, length)
+    default_pause(at, duration)
 }
 
-pub(super) fn in_horizon(at: Instant) -> Instant {
+pub(super) fn clamp_instant(at: Instant) -> Instant {
     at.min(Instant::ZERO + HORIZON)
 }
 
-pub(super) fn long_enough(length: Duration) -> Duration {
-    length.clamp(MIN_PAUSE, HORIZON)
+pub(super) fn clamp_duration(duration: Duration) -> Duration {
+    duration.clamp(MIN_PAUSE, HORIZON)
 }
 
 #[cfg(test)]
@@ -119,29 +118,29 @@ mod tests {
         let mut pause = eleven_seconds();
         PauseEdit::Move(seconds(2)).apply(&mut pause);
         assert_eq!(pause, default_pause(seconds(2), Duration::from_seconds(11)));
-        PauseEdit::Length(Duration::from_seconds(3)).apply(&mut pause);
+        PauseEdit::Duration(Duration::from_seconds(3)).apply(&mut pause);
         assert_eq!(pause, default_pause(seconds(2), Duration::from_seconds(3)));
     }
 
     #[test]
-    fn a_pause_stays_big_enough_to_be_taken_hold_of() {
+    fn pause_stays_long_enough_to_drag() {
         let mut pause = eleven_seconds();
         PauseEdit::Range(TimeRange::new(seconds(5), seconds(5))).apply(&mut pause);
-        assert_eq!(pause.length, MIN_PAUSE);
+        assert_eq!(pause.duration, MIN_PAUSE);
     }
 
     #[test]
-    fn moving_a_pinned_pause_takes_the_pin_out_and_resizing_does_not() {
+    fn moving_unpins_a_pause_but_resizing_does_not() {
         let mut pause = eleven_seconds();
         PauseEdit::Pin("check".to_owned()).apply(&mut pause);
-        PauseEdit::Length(Duration::from_seconds(3)).apply(&mut pause);
+        PauseEdit::Duration(Duration::from_seconds(3)).apply(&mut pause);
         assert_eq!(pause.start, PauseStart::After("check".to_owned()));
         PauseEdit::Move(seconds(1)).apply(&mut pause);
         assert_eq!(pause.start, PauseStart::At(seconds(1)));
     }
 
     #[test]
-    fn another_cause_forgets_the_slices_of_a_throttled_process() {
+    fn changing_the_cause_clears_throttle_slices() {
         let mut pause = eleven_seconds();
         PauseEdit::Cause(PauseCause::CpuThrottle).apply(&mut pause);
         (pause.run, pause.stall) = (Some(MIN_PAUSE), Some(MIN_PAUSE));
@@ -150,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn the_whole_process_is_written_as_no_scope_at_all() {
+    fn default_scope_is_omitted() {
         let mut pause = eleven_seconds();
         PauseEdit::Scope(Thread::Worker).apply(&mut pause);
         assert_eq!(pause.scope, Some(Thread::Worker));

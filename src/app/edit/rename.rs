@@ -1,10 +1,10 @@
-//! Renaming a process, with everything that refers to it.
+//! Renames a process and all references to it.
 
 use crate::app::form::{Field, FieldKind};
 use leaseline::scenario::{Scenario, print};
 use serde_json::Value;
 
-/// Prints the scenario with a process renamed. The schema says which strings are process names.
+/// Serializes the scenario with a process renamed. The schema identifies the references.
 pub(super) fn rename(scenario: &Scenario, old: &str, new: &str) -> Value {
     let mut scenario = scenario.clone();
     // A client's identity defaults to its name, and other clients may share that identity.
@@ -42,7 +42,7 @@ fn replace(value: &mut Value, field: Field, old: &str, new: &str) {
 
 #[cfg(test)]
 mod tests {
-    use crate::app::{Address, App, Command, Edit, Path, ValueEdit};
+    use crate::app::{App, Command, Edit, Path, Route, ValueEdit};
     use leaseline::scenario::{Document, gallery, print};
 
     const SCENARIO: &str = r#"{
@@ -69,7 +69,7 @@ mod tests {
     }"#;
 
     fn renamed(list: &str, name: &str) -> (App, String) {
-        let mut app = App::new(&Address::default());
+        let mut app = App::new(&Route::default());
         app.apply(Command::Load(SCENARIO.to_owned()));
         let path = Path::default().key(list).item(0).key("name");
         app.apply(Command::Edit(Edit::Value(path, ValueEdit::Put(name.into()))));
@@ -78,10 +78,10 @@ mod tests {
     }
 
     #[test]
-    fn every_reference_follows_in_one_undo_step() {
+    fn updates_every_reference_in_one_undo_step() {
         let (mut app, text) = renamed("clients", "worker");
         assert_eq!(app.panels.notice, None);
-        // What it writes is a value and no reference.
+        // The remaining "A" is a written value, not a reference.
         assert_eq!(text.matches("\"A\"").count(), 1, "{text}");
         assert!(text.contains("worker.write#1"), "{text}");
         app.apply(Command::Undo);
@@ -110,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_that_another_process_has_is_refused() {
+    fn rejects_a_duplicate_name() {
         let (app, _) = renamed("clients", "B");
         assert!(app.panels.notice.is_some() && !app.document.is_edited());
     }

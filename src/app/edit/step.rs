@@ -1,83 +1,83 @@
-//! Changing when a step begins, by the length of the work or wait before it.
+//! Moves a step by resizing the work or wait before it.
 
-use crate::app::edit::{Refused, gone};
-use leaseline::id::StepNo;
-use leaseline::scenario::{Action, Client, MAX_STEPS, Scenario, Step, step_place};
+use crate::app::edit::{EditError, not_found};
+use leaseline::id::StepId;
+use leaseline::scenario::{Action, Client, MAX_STEPS, Scenario, Step, step_path};
 use leaseline::time::{Duration, HORIZON, Instant};
 
-/// What is directly before a step of a client's program.
+/// The predecessor of a step in a client's program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum WorkBefore {
-    /// Nothing: it is the first step, and the client starts at this time.
+    /// The client's start time, for the first step.
     Start(Duration),
-    /// Work or a wait of this length.
+    /// Work or a wait of this duration.
     Work(Duration),
     /// Another kind of step.
     Nothing,
 }
 
 impl WorkBefore {
-    /// The length of the work or wait; zero if there is none.
-    pub(crate) const fn length(self) -> Duration {
+    /// Returns the duration of the work or wait, or zero if there is none.
+    pub(crate) const fn duration(self) -> Duration {
         match self {
-            Self::Start(length) | Self::Work(length) => length,
+            Self::Start(duration) | Self::Work(duration) => duration,
             Self::Nothing => Duration::ZERO,
         }
     }
 }
 
-/// What is directly before a step, which is numbered as in the run.
-pub(crate) fn work_before(client: &Client, step: StepNo) -> Option<WorkBefore> {
-    let place = step_place(client, step)?;
-    if place == [0] {
+/// Returns the predecessor of a step. Steps are numbered as in the run, with loops unrolled.
+pub(crate) fn work_before(client: &Client, step: StepId) -> Option<WorkBefore> {
+    let path = step_path(client, step)?;
+    if path == [0] {
         return Some(WorkBefore::Start(client.starts.unwrap_or_default().since(Instant::ZERO)));
     }
-    let (last, way) = place.split_last()?;
+    let (last, parents) = path.split_last()?;
     let mut steps = &client.steps;
-    for outer in way {
+    for outer in parents {
         let Action::Repeat { steps: inner, .. } = &steps.get(*outer)?.action else { return None };
         steps = inner;
     }
     let before = last.checked_sub(1).and_then(|before| steps.get(before));
     Some(match before.map(|step| &step.action) {
-        Some(Action::Work(length) | Action::Wait(length)) => WorkBefore::Work(*length),
+        Some(Action::Work(duration) | Action::Wait(duration)) => WorkBefore::Work(*duration),
         _ => WorkBefore::Nothing,
     })
 }
 
-/// Sets the length of the work or wait before a step. Inserts work if there is none.
+/// Sets the duration of the work or wait before a step. Inserts work if there is none.
 pub(super) fn set_work_before(
     scenario: &mut Scenario,
     client: usize,
-    step: StepNo,
-    length: Duration,
-) -> Result<(), Refused> {
-    let client = scenario.clients.get_mut(client).ok_or_else(|| gone("client"))?;
-    let length = length.min(HORIZON);
-    let now = work_before(client, step).ok_or_else(|| gone("step"))?;
-    if let WorkBefore::Start(_) = now {
-        client.starts = Some(Instant::ZERO + length);
+    step: StepId,
+    duration: Duration,
+) -> Result<(), EditError> {
+    let client = scenario.clients.get_mut(client).ok_or_else(|| not_found("client"))?;
+    let duration = duration.min(HORIZON);
+    let current = work_before(client, step).ok_or_else(|| not_found("step"))?;
+    if let WorkBefore::Start(_) = current {
+        client.starts = Some(Instant::ZERO + duration);
         return Ok(());
     }
-    let place = step_place(client, step).ok_or_else(|| gone("step"))?;
-    let (last, way) = place.split_last().ok_or_else(|| gone("step"))?;
+    let path = step_path(client, step).ok_or_else(|| not_found("step"))?;
+    let (last, parents) = path.split_last().ok_or_else(|| not_found("step"))?;
     let mut steps = &mut client.steps;
-    for outer in way {
+    for outer in parents {
         match steps.get_mut(*outer).map(|step| &mut step.action) {
             Some(Action::Repeat { steps: inner, .. }) => steps = inner,
-            _ => return Err(gone("step")),
+            _ => return Err(not_found("step")),
         }
     }
-    match now {
+    match current {
         WorkBefore::Work(_) => match &mut steps[*last - 1].action {
-            Action::Work(now) | Action::Wait(now) => *now = length,
-            _ => return Err(gone("step")),
+            Action::Work(current) | Action::Wait(current) => *current = duration,
+            _ => return Err(not_found("step")),
         },
-        _ if length == Duration::ZERO => {}
+        _ if duration == Duration::ZERO => {}
         _ if steps.len() as u64 >= MAX_STEPS => {
-            return Err(Refused(format!("there are {MAX_STEPS} steps, and may not be more")));
+            return Err(EditError(format!("at most {MAX_STEPS} steps are allowed")));
         }
-        _ => steps.insert(*last, Step { action: Action::Work(length), label: None }),
+        _ => steps.insert(*last, Step { action: Action::Work(duration), label: None }),
     }
     Ok(())
 }
@@ -96,8 +96,8 @@ mod tests {
         Document::from_value(value).expect("valid").scenario
     }
 
-    fn after(mut scenario: Scenario, step: u16, length: u64) -> serde_json::Value {
-        set_work_before(&mut scenario, 0, StepNo(step), Duration::from_seconds(length))
+    fn after(mut scenario: Scenario, step: u16, duration: u64) -> serde_json::Value {
+        set_work_before(&mut scenario, 0, StepId(step), Duration::from_seconds(duration))
             .expect("applies");
         print(&scenario)["clients"][0].clone()
     }
@@ -108,13 +108,13 @@ mod tests {
         let client = after(program(steps.clone()), 2, 5);
         assert_eq!(client["steps"][1], json!({ "work": "5s" }));
         assert_eq!(
-            work_before(&program(steps).clients[0], StepNo(2)).map(WorkBefore::length),
+            work_before(&program(steps).clients[0], StepId(2)).map(WorkBefore::duration),
             Some(Duration::from_seconds(2))
         );
     }
 
     #[test]
-    fn where_there_is_no_work_it_is_put_in_and_the_first_step_starts_later() {
+    fn inserts_missing_work_or_delays_the_start() {
         let steps = json!([{ "acquire": {} }, { "write": "x" }]);
         let client = after(program(steps.clone()), 1, 3);
         assert_eq!(client["steps"][1], json!({ "work": "3s" }));

@@ -1,15 +1,15 @@
-//! Another lock service in the place of the present one.
+//! Switches a scenario to another lock service.
 
 use crate::app::edit::fencing;
 use crate::app::run::Run;
 use leaseline::lease::System;
-use leaseline::protocol::LeaseChoices;
+use leaseline::protocol::LeaseOverrides;
 use leaseline::resource::Check;
-use leaseline::scenario::{Fault, Resource, Scenario, objection};
+use leaseline::scenario::{Fault, Resource, Scenario, settings_error};
 use leaseline::setting::{Kind, Value};
 
-/// Clients and pauses stay. What the new lock service does not have or refuses is left out. If it hands
-/// out no tokens, resources stop checking them: they would refuse everything.
+/// Sets the system and drops the settings and faults that it does not support. If it issues no
+/// tokens, fencing is turned off, because resources would reject every write.
 pub(super) fn set(scenario: &mut Scenario, system: System) {
     let service = &mut scenario.service;
     service.system = system;
@@ -18,47 +18,48 @@ pub(super) fn set(scenario: &mut Scenario, system: System) {
         service.nodes.clear();
         scenario.clients.iter_mut().for_each(|client| client.connects_to = None);
     }
-    if !system.guards_own_store {
-        scenario.resources.iter_mut().for_each(leave_lock_store);
+    if !system.supports_lock_key {
+        scenario.resources.iter_mut().for_each(remove_lock_key_check);
     }
     scenario.faults.retain(|fault| match fault {
         Fault::Service { fault, .. } => system.fault(fault).is_some(),
         _ => true,
     });
     for client in 0..scenario.clients.len() {
-        while let Some((key, _)) = objection(scenario, client) {
+        while let Some((key, _)) = settings_error(scenario, client) {
             match key {
                 Some(key) => scenario.clients[client].lease.clear(key),
                 None if scenario.service.ttl.take().is_some() => {}
-                // It refuses what follows from its own defaults, which no system does.
-                None => scenario.clients[client].lease = LeaseChoices::default(),
+                // Reached only if a system rejects its own defaults, which none does.
+                None => scenario.clients[client].lease = LeaseOverrides::default(),
             }
         }
     }
-    if Run::of(scenario).is_ok_and(|run| hands_out_tokens(&run) == Some(false)) {
+    if Run::from_scenario(scenario).is_ok_and(|run| issues_tokens(&run) == Some(false)) {
         fencing::set(scenario, false);
     }
 }
 
-/// The resource can no longer be in the lock service's own store. Its other checks stay.
-fn leave_lock_store(resource: &mut Resource) {
+fn remove_lock_key_check(resource: &mut Resource) {
     let Some(checks) = resource.check.take() else { return };
     let others = checks.as_slice().iter().copied().filter(|check| *check != Check::LockKey);
-    resource.check = Some(others.collect::<Vec<_>>()).filter(|it| !it.is_empty()).map(Into::into);
+    resource.check =
+        Some(others.collect::<Vec<_>>()).filter(|checks| !checks.is_empty()).map(Into::into);
 }
 
 fn has_setting(system: System, key: &str, value: Value) -> bool {
-    let setting = system.settings.iter().map(|(setting, _)| setting).find(|it| it.key == key);
+    let setting =
+        system.settings.iter().map(|(setting, _)| setting).find(|setting| setting.key == key);
     setting.is_some_and(|setting| match (setting.kind, value) {
-        (Kind::Word(words), Value::Word(word)) => words().contains(&word),
-        (Kind::Duration { never, .. }, Value::Never) => never,
+        (Kind::Keyword(keywords), Value::Keyword(keyword)) => keywords().contains(&keyword),
+        (Kind::Duration { allow_never: never, .. }, Value::Never) => never,
         (Kind::Duration { .. }, Value::Duration(_)) | (Kind::Number(_), Value::Number(_)) => true,
         _ => false,
     })
 }
 
-/// Whether those who get the lock get a token with it; none: nobody got the lock.
-pub(crate) fn hands_out_tokens(run: &Run) -> Option<bool> {
+/// Returns whether grants carry tokens, or `None` if the lock was never granted.
+pub(crate) fn issues_tokens(run: &Run) -> Option<bool> {
     run.report.history.grants.first().map(|grant| grant.token.is_some())
 }
 
@@ -67,16 +68,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_resource_leaves_a_store_that_cannot_guard_it_and_keeps_its_other_checks() {
+    fn removes_only_the_unsupported_lock_key_check() {
         let checks = |all: &[Check]| Some(all.to_vec().into());
         let resource = |check| Resource { check, ..Resource::default() };
         let both = resource(checks(&[Check::Version, Check::LockKey]));
         let resources = vec![both, resource(checks(&[Check::LockKey]))];
-        for system in System::ALL.iter().filter(|system| !system.guards_own_store) {
+        for system in System::ALL.iter().filter(|system| !system.supports_lock_key) {
             let mut scenario = Scenario { resources: resources.clone(), ..Scenario::default() };
             set(&mut scenario, *system);
-            let left: Vec<_> = scenario.resources.into_iter().map(|it| it.check).collect();
-            assert_eq!(left, [checks(&[Check::Version]), None], "{}", system.word);
+            let remaining: Vec<_> =
+                scenario.resources.into_iter().map(|resource| resource.check).collect();
+            assert_eq!(remaining, [checks(&[Check::Version]), None], "{}", system.keyword);
         }
     }
 }

@@ -1,32 +1,32 @@
-//! Edits of any key of the format, by its place in the scenario's JSON.
+//! Edits to any value in the scenario's JSON, by path.
 //!
-//! The scenario is printed, changed and read again, so that the format's own rules check the change
-//! and errors have their places. New keys of the format need no code here.
+//! The scenario is serialized, modified and parsed again, so the parser validates the change and
+//! reports errors with their paths. New keys of the format need no code here.
 
 use crate::app::edit::rename::rename;
-use crate::app::edit::{Refused, gone};
+use crate::app::edit::{EditError, not_found};
 use crate::app::form::{Field, FieldKind};
 use leaseline::scenario::{Document, Scenario, print};
 use serde_json::{Map, Value};
 use std::fmt;
 
-/// A place in a scenario's JSON: keys, and numbers for items of lists.
+/// A path into a scenario's JSON, made of object keys and list indices.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Path(Vec<Key>);
 
-/// One step of a [`Path`].
+/// A component of a [`Path`].
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Key {
     /// A key of an object.
     Name(String),
-    /// An item of a list.
+    /// An index into a list.
     Item(usize),
 }
 
-/// A change at a place.
+/// A change to the value at a path.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum ValueEdit {
-    /// Sets the value. Missing objects on the way are created.
+    /// Sets the value, creating missing parent objects.
     Put(Value),
     /// Removes the key or the item.
     Remove,
@@ -37,36 +37,37 @@ pub(crate) enum ValueEdit {
 }
 
 impl Path {
-    /// The place under a key.
+    /// Returns this path with an object key appended.
     pub(crate) fn key(&self, key: &str) -> Self {
         self.with(Key::Name(key.to_owned()))
     }
 
-    /// An item of the list at this place.
-    pub(crate) fn item(&self, place: usize) -> Self {
-        self.with(Key::Item(place))
+    /// Returns this path with a list index appended.
+    pub(crate) fn item(&self, index: usize) -> Self {
+        self.with(Key::Item(index))
     }
 
-    /// What stands at this place, for the ear: "first timeout", "faults 1".
-    pub(super) fn spoken(&self) -> String {
-        let named = self.0.iter().rposition(|key| matches!(key, Key::Name(_))).unwrap_or_default();
-        let parts = self.0[named..].iter().map(|key| match key {
+    /// Returns a label for screen readers, such as "first timeout" or "faults 1".
+    pub(super) fn label(&self) -> String {
+        let last_name =
+            self.0.iter().rposition(|key| matches!(key, Key::Name(_))).unwrap_or_default();
+        let parts = self.0[last_name..].iter().map(|key| match key {
             Key::Name(name) => name.replace('_', " "),
-            Key::Item(place) => (place + 1).to_string(),
+            Key::Item(index) => (index + 1).to_string(),
         });
         parts.collect::<Vec<_>>().join(" ")
     }
 
-    /// Whether this is a place in the lesson, which is no part of the scenario.
+    /// Returns `true` if the path points into the lesson, which is not part of the scenario.
     pub(crate) fn is_in_lesson(&self) -> bool {
         self.0.first() == Some(&Key::Name("lesson".to_owned()))
     }
 
-    /// The value at this place.
+    /// Returns the value at this path.
     pub(crate) fn get<'a>(&self, value: &'a Value) -> Option<&'a Value> {
         self.0.iter().try_fold(value, |value, key| match key {
             Key::Name(name) => value.get(name),
-            Key::Item(place) => value.get(place),
+            Key::Item(index) => value.get(index),
         })
     }
 
@@ -96,7 +97,7 @@ impl fmt::Display for Path {
             match key {
                 Key::Name(name) if n == 0 => f.write_str(name)?,
                 Key::Name(name) => write!(f, ".{name}")?,
-                Key::Item(place) => write!(f, "[{place}]")?,
+                Key::Item(index) => write!(f, "[{index}]")?,
             }
         }
         Ok(())
@@ -104,8 +105,8 @@ impl fmt::Display for Path {
 }
 
 impl ValueEdit {
-    /// Makes the edit, if the result is a valid scenario.
-    pub(crate) fn apply(&self, path: &Path, scenario: &mut Scenario) -> Result<(), Refused> {
+    /// Applies the edit. Fails if the result is not a valid scenario.
+    pub(crate) fn apply(&self, path: &Path, scenario: &mut Scenario) -> Result<(), EditError> {
         let mut value = print(scenario);
         if path.field().kind() == FieldKind::Name
             && let (Some(Value::String(old)), Self::Put(Value::String(new))) =
@@ -114,42 +115,43 @@ impl ValueEdit {
             value = rename(scenario, old, new);
         }
         if path.0.first() == Some(&Key::Name("began".to_owned())) {
-            // The story stays as it is, and its times of day change.
+            // Serialize times as offsets, so that events shift along with the start time.
             value = print(&Scenario { began: None, ..scenario.clone() });
         }
-        self.change(path, &mut value)?;
-        let document = Document::from_value(value).map_err(|errors| Refused(errors.to_string()))?;
+        self.apply_unchecked(path, &mut value)?;
+        let document =
+            Document::from_value(value).map_err(|errors| EditError(errors.to_string()))?;
         *scenario = document.scenario;
         Ok(())
     }
 
-    /// Makes the edit, whatever comes of it.
-    pub(crate) fn change(&self, path: &Path, value: &mut Value) -> Result<(), Refused> {
-        let (last, way) = path.0.split_last().ok_or_else(|| gone("place"))?;
-        let mut at = value;
+    /// Applies the edit to JSON without validating the result.
+    pub(crate) fn apply_unchecked(&self, path: &Path, value: &mut Value) -> Result<(), EditError> {
+        let (last, parents) = path.0.split_last().ok_or_else(|| not_found("value"))?;
+        let mut node = value;
         let mut field = Field::root();
-        for key in way {
-            at = enter(at, key, field)?;
+        for key in parents {
+            node = get_or_insert(node, key, field)?;
             field = child(field, key);
         }
         match (self, last) {
-            (Self::Put(new), key) => *enter(at, key, field)? = new.clone(),
+            (Self::Put(new), key) => *get_or_insert(node, key, field)? = new.clone(),
             (Self::Remove, Key::Name(key)) => {
-                make_object(at, field).and_then(|object| object.shift_remove(key));
+                make_object(node, field).and_then(|object| object.shift_remove(key));
             }
-            (_, Key::Name(_)) => return Err(gone("item")),
-            (Self::Remove, Key::Item(place)) => {
-                list_with(at, *place)?.remove(*place);
+            (_, Key::Name(_)) => return Err(not_found("item")),
+            (Self::Remove, Key::Item(index)) => {
+                list_with_index(node, *index)?.remove(*index);
             }
-            (Self::Insert(new), Key::Item(place)) => {
-                if at.is_null() {
-                    *at = Value::Array(Vec::new());
+            (Self::Insert(new), Key::Item(index)) => {
+                if node.is_null() {
+                    *node = Value::Array(Vec::new());
                 }
-                let list = at.as_array_mut().ok_or_else(|| gone("list"))?;
-                list.insert((*place).min(list.len()), new.clone());
+                let list = node.as_array_mut().ok_or_else(|| not_found("list"))?;
+                list.insert((*index).min(list.len()), new.clone());
             }
-            (Self::SwapWithNext, Key::Item(place)) => {
-                list_with(at, *place + 1)?.swap(*place, *place + 1);
+            (Self::SwapWithNext, Key::Item(index)) => {
+                list_with_index(node, *index + 1)?.swap(*index, *index + 1);
             }
         }
         Ok(())
@@ -163,32 +165,36 @@ fn child(parent: Field, key: &Key) -> Field {
     }
 }
 
-/// The list at a place, if it has this item.
-fn list_with(at: &mut Value, place: usize) -> Result<&mut Vec<Value>, Refused> {
-    at.as_array_mut().filter(|list| place < list.len()).ok_or_else(|| gone("item"))
+/// Returns `node` as a list, if it is one and `index` is in bounds.
+fn list_with_index(node: &mut Value, index: usize) -> Result<&mut Vec<Value>, EditError> {
+    node.as_array_mut().filter(|list| index < list.len()).ok_or_else(|| not_found("item"))
 }
 
-/// The value under a key, created if it is missing.
-fn enter<'a>(at: &'a mut Value, key: &Key, field: Field) -> Result<&'a mut Value, Refused> {
+/// Returns the child of `node`. A missing object key is inserted as `null`.
+fn get_or_insert<'a>(
+    node: &'a mut Value,
+    key: &Key,
+    field: Field,
+) -> Result<&'a mut Value, EditError> {
     match key {
-        Key::Item(place) => at.get_mut(place).ok_or_else(|| gone("item")),
+        Key::Item(index) => node.get_mut(index).ok_or_else(|| not_found("item")),
         Key::Name(key) => {
-            let object = make_object(at, field).ok_or_else(|| gone("object"))?;
+            let object = make_object(node, field).ok_or_else(|| not_found("object"))?;
             Ok(object.entry(key.as_str()).or_insert(Value::Null))
         }
     }
 }
 
-/// Turns a missing value, or a text that stands for an object, into an object.
-fn make_object<'a>(at: &'a mut Value, field: Field) -> Option<&'a mut Map<String, Value>> {
-    match (at.as_str(), field.short_key()) {
+/// Returns `node` as an object, expanding `null` or a string short form first.
+fn make_object<'a>(node: &'a mut Value, field: Field) -> Option<&'a mut Map<String, Value>> {
+    match (node.as_str(), field.short_key()) {
         (Some(text), Some(key)) => {
-            *at = Value::Object([(key.to_owned(), text.into())].into_iter().collect())
+            *node = Value::Object([(key.to_owned(), text.into())].into_iter().collect())
         }
-        _ if at.is_null() => *at = Value::Object(Map::new()),
+        _ if node.is_null() => *node = Value::Object(Map::new()),
         _ => {}
     }
-    at.as_object_mut()
+    node.as_object_mut()
 }
 
 #[cfg(test)]
@@ -197,48 +203,49 @@ mod tests {
     use leaseline::scenario::{DEFAULT_SCENARIO, gallery_entry};
     use serde_json::json;
 
-    fn flagship() -> Scenario {
-        Document::parse(gallery_entry(DEFAULT_SCENARIO).expect("it exists").json)
+    fn default_scenario() -> Scenario {
+        Document::parse(gallery_entry(DEFAULT_SCENARIO).expect("in the gallery").json)
             .expect("the gallery is valid")
             .scenario
     }
 
-    fn client(place: usize) -> Path {
-        Path::default().key("clients").item(place)
+    fn client(index: usize) -> Path {
+        Path::default().key("clients").item(index)
     }
 
-    /// The scenario after the edit, as JSON.
+    /// Applies the edit to the default scenario and returns its JSON.
     fn after(path: &Path, edit: ValueEdit) -> Result<Value, String> {
-        let mut scenario = flagship();
-        edit.apply(path, &mut scenario).map_err(|refused| refused.0)?;
+        let mut scenario = default_scenario();
+        edit.apply(path, &mut scenario).map_err(|error| error.0)?;
         Ok(print(&scenario))
     }
 
     #[test]
-    fn a_key_is_set_with_the_objects_on_the_way_and_taken_away_again() {
+    fn put_creates_parents_and_remove_deletes_the_key() {
         let path = client(0).key("lease").key("renew_every");
-        let value = after(&path, ValueEdit::Put(json!("3s"))).expect("fits");
+        let value = after(&path, ValueEdit::Put(json!("3s"))).expect("valid edit");
         assert_eq!(path.get(&value), Some(&json!("3s")));
         let path = client(1).key("lease").key("retry_every");
-        let value = after(&path, ValueEdit::Remove).expect("fits");
+        let value = after(&path, ValueEdit::Remove).expect("valid edit");
         assert_eq!(path.get(&value), None);
     }
 
     #[test]
-    fn a_text_that_stands_for_an_object_becomes_one() {
+    fn expands_a_short_form_into_an_object() {
         let write = client(1).key("steps").item(2).key("write");
-        let value = after(&write.key("token"), ValueEdit::Put(json!("none"))).expect("fits");
+        let value = after(&write.key("token"), ValueEdit::Put(json!("none"))).expect("valid edit");
         let expected = json!({ "value": "B: write under valid lease", "token": "none" });
         assert_eq!(write.get(&value), Some(&expected));
     }
 
     #[test]
-    fn items_are_put_in_moved_and_taken_out() {
+    fn inserts_swaps_and_removes_items() {
         let steps = client(1).key("steps");
-        let kinds = |edit, place| {
-            let value = after(&steps.item(place), edit).expect("fits");
+        let kinds = |edit, index| {
+            let value = after(&steps.item(index), edit).expect("valid edit");
             let list = steps.get(&value).and_then(Value::as_array).expect("steps").clone();
-            let key = |step: &Value| step.as_object().and_then(|it| it.keys().next().cloned());
+            let key =
+                |step: &Value| step.as_object().and_then(|object| object.keys().next().cloned());
             list.iter().filter_map(key).collect::<Vec<_>>()
         };
         assert_eq!(kinds(ValueEdit::Insert(json!({ "release": {} })), 3)[3], "release");
@@ -247,11 +254,12 @@ mod tests {
     }
 
     #[test]
-    fn what_does_not_fit_is_told_with_its_place() {
-        let told = after(&client(0).key("starts"), ValueEdit::Put(json!(5))).expect_err("a number");
-        assert!(told.starts_with("clients[0].starts: "), "{told}");
-        let nowhere = client(7).key("starts");
-        assert!(after(&nowhere, ValueEdit::Put(json!("1s"))).is_err());
-        assert_eq!(nowhere.to_string(), "clients[7].starts");
+    fn errors_include_the_path() {
+        let error =
+            after(&client(0).key("starts"), ValueEdit::Put(json!(5))).expect_err("a number");
+        assert!(error.starts_with("clients[0].starts: "), "{error}");
+        let missing = client(7).key("starts");
+        assert!(after(&missing, ValueEdit::Put(json!("1s"))).is_err());
+        assert_eq!(missing.to_string(), "clients[7].starts");
     }
 }

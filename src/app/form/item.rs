@@ -1,4 +1,4 @@
-//! Items of the format's lists: what a new one is, what a copy is, and how one is called.
+//! Creates, copies and labels list items in the setup form.
 
 use crate::app::describe;
 use leaseline::Scenario;
@@ -16,53 +16,54 @@ pub(crate) fn noun(kind: &str) -> String {
     .to_lowercase()
 }
 
-/// An item in a few words: its name, or what it is.
-pub(crate) fn item_title(kind: &str, place: usize, value: &Value) -> String {
+/// Returns an item's name, or a short description if it has none.
+pub(crate) fn item_title(kind: &str, index: usize, value: &Value) -> String {
     let text = |key: &str| value.get(key).and_then(Value::as_str);
     if let Some(name) = text("name") {
         return name.to_owned();
     }
-    if let Some(said) = text("say").or(text("answer")) {
-        return format!("{}. {}", place + 1, beginning(said));
+    if let Some(prose) = text("say").or(text("answer")) {
+        return format!("{}. {}", index + 1, excerpt(prose));
     }
     let mut keys = value.as_object().into_iter().flatten();
-    let what = match kind {
+    let entry = match kind {
         "Step" => keys.find(|(key, _)| *key != "label"),
         "Fault" => keys.find(|(key, _)| !["at", "for", "by"].contains(&key.as_str())),
         _ => None,
     };
-    let what = match what {
+    let title = match entry {
         Some((key, Value::String(short))) => format!("{}: {short}", key.replace('_', " ")),
         Some((key, inner)) => {
             let about = ["value", "message", "process", "how", "times"];
             let about = about.iter().find_map(|key| inner.get(key));
-            let about = about.map(|it| it.as_str().map_or_else(|| it.to_string(), str::to_owned));
-            let about = about.map_or_else(String::new, |it| format!(": {it}"));
+            let about = about
+                .map(|detail| detail.as_str().map_or_else(|| detail.to_string(), str::to_owned));
+            let about = about.map_or_else(String::new, |detail| format!(": {detail}"));
             format!("{}{about}", key.replace('_', " "))
         }
         None => match (text("at"), text("after")) {
             (Some(at), _) => format!("{} at {at}", noun(kind)),
             (_, Some(step)) => format!("{} after {step}", noun(kind)),
-            _ => format!("{} {}", noun(kind), place + 1),
+            _ => format!("{} {}", noun(kind), index + 1),
         },
     };
-    describe::capitalized(&what)
+    describe::capitalized(&title)
 }
 
-/// The first words of a text.
-fn beginning(text: &str) -> String {
+/// Returns the first seven words of `text`.
+fn excerpt(text: &str) -> String {
     let words: Vec<_> = text.split_whitespace().take(7).collect();
     let rest = if text.split_whitespace().nth(7).is_some() { " …" } else { "" };
     format!("{}{rest}", words.join(" "))
 }
 
-/// What an object is before anything is changed about it, if it cannot begin with a single key.
+/// Returns the initial value of an object that needs several keys to be valid.
 pub(crate) fn new_object(kind: &str) -> Option<Value> {
     let task = r#"{"expect":{"verdict":"safe"},"change":["/clients/0/pauses/0/for"]}"#;
     (kind == "Task").then(|| from_template(task, ""))
 }
 
-/// Returns the names that a scenario can refer to: clients, then replicas or `service`, then resources.
+/// Returns the names of all processes: clients, then replicas or `service`, then resources.
 pub(crate) fn process_names(scenario: &Scenario) -> Vec<String> {
     let clients = scenario.clients.iter().map(|client| client.name.as_str());
     let service = scenario.group.is_none().then_some("service");
@@ -79,7 +80,7 @@ pub(crate) fn new_item(kind: &str, scenario: &Scenario) -> Value {
     let replicas = scenario.group.iter().flat_map(|group| &group.replicas);
     let mut replicas = replicas.map(|replica| replica.name.as_str());
     let (first, last) = (replicas.next(), replicas.next_back());
-    let new_process = |template| from_template(template, &free_name(&names, ""));
+    let new_process = |template| from_template(template, &unused_name(&names, ""));
     match kind {
         "Step" => from_template(r#"{"work":"1s"}"#, ""),
         "Pause" => from_template(r#"{"at":"1s","for":"2s","cause":"gc"}"#, ""),
@@ -92,7 +93,7 @@ pub(crate) fn new_item(kind: &str, scenario: &Scenario) -> Value {
         "LessonStep" => from_template(r#"{"say":"What happens here?"}"#, ""),
         "Answer" => from_template(r#"{"answer":"This","right":true}"#, ""),
         "Resource" => {
-            from_template(r#"{"name":"$","check":"token"}"#, &free_name(&names, "storage"))
+            from_template(r#"{"name":"$","check":"token"}"#, &unused_name(&names, "storage"))
         }
         "Node" => new_process(r#"{"name":"$"}"#),
         "Client" if scenario.group.is_some() => {
@@ -114,19 +115,19 @@ fn from_template(template: &str, name: &str) -> Value {
 }
 
 /// Copies an item. A copy of a process gets an unused name.
-pub(crate) fn copied(kind: &str, item: &Value, processes: &[String]) -> Value {
+pub(crate) fn copy_item(kind: &str, item: &Value, processes: &[String]) -> Value {
     let mut copy = item.clone();
     let stem = match kind {
         "Client" | "Node" => "",
         "Resource" => "storage",
         _ => return copy,
     };
-    copy["name"] = free_name(processes, stem).into();
+    copy["name"] = unused_name(processes, stem).into();
     copy
 }
 
-/// A name that no process has: the next letter, or the stem with a number.
-fn free_name(processes: &[String], stem: &str) -> String {
+/// Returns the first unused letter if `stem` is empty, or else `stem`, numbered if necessary.
+fn unused_name(processes: &[String], stem: &str) -> String {
     let is_free = |name: &String| !processes.contains(name);
     let letters = ('A'..='Z').map(String::from).filter(|_| stem.is_empty());
     let plain = [stem.to_owned()].into_iter().filter(|_| !stem.is_empty());
@@ -135,7 +136,7 @@ fn free_name(processes: &[String], stem: &str) -> String {
     letters.chain(plain).chain(numbered).find(is_free).unwrap_or_default()
 }
 
-/// A step of that kind before anything is changed about it.
+/// Returns a new step with default values.
 pub(crate) fn new_step(action: &str, client: &str) -> Value {
     let payload = match action {
         "work" | "wait" => r#""1s""#,
@@ -149,7 +150,7 @@ pub(crate) fn new_step(action: &str, client: &str) -> Value {
     from_template(&format!("{{\"{action}\":{payload}}}"), client)
 }
 
-/// A fault of that kind before anything is changed about it.
+/// Returns a new fault with default values.
 pub(crate) fn new_fault(fault: &str, client: &str) -> Value {
     let template = match fault {
         "delay" => r#"{"delay":{"message":"$.write#1","by":"1s"}}"#,
@@ -164,15 +165,16 @@ pub(crate) fn new_fault(fault: &str, client: &str) -> Value {
     from_template(template, client)
 }
 
-/// A fault of the lock service before anything is changed about it.
-pub(crate) fn new_service_fault(what: &str) -> Value {
-    let effect = System::ALL.iter().find_map(|system| system.fault(what)).map(|it| it.effect);
+/// Returns a new lock service fault with default values.
+pub(crate) fn new_service_fault(keyword: &str) -> Value {
+    let effect =
+        System::ALL.iter().find_map(|system| system.fault(keyword)).map(|fault| fault.effect);
     let template = match effect {
         Some(FaultEffect::Stall) => r#"{"service":"$","at":"1s","for":"2s"}"#,
         Some(FaultEffect::StepClock) => r#"{"service":"$","at":"1s","by":"1s"}"#,
         _ => r#"{"service":"$","at":"1s"}"#,
     };
-    from_template(template, what)
+    from_template(template, keyword)
 }
 
 #[cfg(test)]
@@ -190,9 +192,9 @@ mod tests {
         ["A", "B", "service", "storage"].map(str::to_owned).to_vec()
     }
 
-    /// Whether a scenario with these is one.
+    /// Asserts that a scenario with this client and fault is valid.
     #[track_caller]
-    fn fits(client: &Value, fault: Option<Value>) {
+    fn assert_valid(client: &Value, fault: Option<Value>) {
         let value = json!({
             "leaseline": 1,
             "title": "t",
@@ -204,22 +206,25 @@ mod tests {
     }
 
     #[test]
-    fn every_new_item_fits_the_format() {
+    fn every_new_item_is_valid() {
         let client = new_item("Client", &gallery("paused-holder"));
-        fits(&client, None);
+        assert_valid(&client, None);
         for action in Field::root().property("clients").item().property("steps").item().variants() {
             // A step that needs a lease comes after one that acquires it.
             let steps = json!([{ "acquire": {} }, new_step(action, "A")]);
-            fits(&json!({ "name": "C", "steps": steps }), None);
+            assert_valid(&json!({ "name": "C", "steps": steps }), None);
         }
         for fault in Field::root().property("faults").item().variants() {
-            fits(&client, Some(new_fault(fault, "A")));
+            assert_valid(&client, Some(new_fault(fault, "A")));
         }
         for fault in System::default().faults() {
-            fits(&client, Some(new_service_fault(fault.word)));
+            assert_valid(&client, Some(new_service_fault(fault.keyword)));
         }
         let pause = new_item("Pause", &gallery("paused-holder"));
-        fits(&json!({ "name": "C", "pauses": [pause] , "steps": [{ "work": "1s" }] }), None);
+        assert_valid(
+            &json!({ "name": "C", "pauses": [pause] , "steps": [{ "work": "1s" }] }),
+            None,
+        );
     }
 
     #[test]
@@ -241,18 +246,18 @@ mod tests {
     }
 
     #[test]
-    fn a_new_process_has_a_name_of_its_own() {
+    fn new_process_gets_a_unique_name() {
         assert_eq!(new_item("Client", &gallery("paused-holder"))["name"], "C");
         assert_eq!(new_item("Resource", &gallery("paused-holder"))["name"], "storage2");
         let storage = json!({ "name": "storage" });
-        assert_eq!(copied("Resource", &storage, &names())["name"], "storage2");
-        let copy = copied("Client", &json!({ "name": "A", "starts": "1s" }), &names());
+        assert_eq!(copy_item("Resource", &storage, &names())["name"], "storage2");
+        let copy = copy_item("Client", &json!({ "name": "A", "starts": "1s" }), &names());
         assert_eq!(copy, json!({ "name": "C", "starts": "1s" }));
-        assert_eq!(copied("Step", &json!({ "work": "1s" }), &names()), json!({ "work": "1s" }));
+        assert_eq!(copy_item("Step", &json!({ "work": "1s" }), &names()), json!({ "work": "1s" }));
     }
 
     #[test]
-    fn items_are_called_by_what_they_are() {
+    fn titles_describe_their_items() {
         assert_eq!(item_title("Client", 0, &json!({ "name": "A" })), "A");
         assert_eq!(item_title("Step", 2, &json!({ "label": "l", "work": "3s" })), "Work: 3s");
         let write = json!({ "write": { "value": "x", "token": "none" } });

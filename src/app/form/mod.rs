@@ -1,31 +1,32 @@
-//! The model of the setup form. It follows the format's JSON Schema, so a new key needs no code here.
+//! The model of the setup form. It follows the JSON Schema, so a new key needs no code here.
 
 mod field;
 mod item;
 
 use leaseline::lease::System;
-use leaseline::protocol::LeaseChoices;
+use leaseline::protocol::LeaseOverrides;
 use leaseline::resource::Check;
 use leaseline::scenario::Service;
-use leaseline::setting::{Typed as _, Value};
+use leaseline::setting::{SettingType as _, Value};
 
 pub(crate) use field::{Field, FieldKind};
 pub(crate) use item::{
-    copied, item_title, new_fault, new_item, new_object, new_service_fault, new_step, noun,
+    copy_item, item_title, new_fault, new_item, new_object, new_service_fault, new_step, noun,
     process_names,
 };
 
 /// Returns the keys of an object, without the settings of other systems.
 pub(crate) fn keys(object: Field, system: System) -> impl Iterator<Item = (&'static str, Field)> {
     object.properties().filter(move |(key, _)| {
-        let has_key = |system: &System| system.settings.iter().any(|(own, _)| own.key == *key);
+        let has_key =
+            |system: &System| system.settings.iter().any(|(setting, _)| setting.key == *key);
         object.type_name() != "Service" || has_key(&system) || !System::ALL.iter().any(has_key)
     })
 }
 
-/// Whether a resource can check that with this lock service: not every store can look at the lock.
+/// Returns `true` if `system` supports `check`. Only some stores can guard writes by lock key.
 pub(crate) fn can_check(system: System, check: Check) -> bool {
-    check != Check::LockKey || system.guards_own_store
+    check != Check::LockKey || system.supports_lock_key
 }
 
 /// Returns the default of `key` in the object under `parent`, if it depends on the system.
@@ -33,8 +34,8 @@ pub(crate) fn default_text(parent: &str, key: &str, service: &Service) -> Option
     let system = service.system;
     let value = match parent {
         "lease" => {
-            let usual = service.usual_client(service.ttl.unwrap_or(system.ttl));
-            LeaseChoices::from(usual).get(key)?
+            let defaults = service.default_client(service.ttl.unwrap_or(system.ttl));
+            LeaseOverrides::from(defaults).get(key)?
         }
         "service" if key == "ttl" => system.ttl.to_value(),
         "service" if key == "first_token" => Value::Number(system.first_token),
@@ -49,26 +50,25 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_omitted_setting_shows_what_it_means() {
-        let of = |kind, key| default_text(kind, key, &Service::default());
-        assert_eq!(of("lease", "retry_every").as_deref(), Some("500ms"));
-        assert_eq!(of("lease", "learns_of_loss").as_deref(), Some("reply"));
-        assert_eq!(of("service", "ttl").as_deref(), Some("10s"));
-        assert_eq!(of("client", "name"), None);
+    fn omitted_setting_shows_its_default() {
+        let lookup = |kind, key| default_text(kind, key, &Service::default());
+        assert_eq!(lookup("lease", "retry_every").as_deref(), Some("500ms"));
+        assert_eq!(lookup("lease", "learns_of_loss").as_deref(), Some("reply"));
+        assert_eq!(lookup("service", "ttl").as_deref(), Some("10s"));
+        assert_eq!(lookup("client", "name"), None);
     }
 
-    /// What is offered is what the format accepts.
     #[test]
-    fn a_check_that_a_lock_service_does_not_allow_is_not_offered() {
+    fn offers_only_supported_checks() {
         for system in System::ALL {
             let text = format!(
                 r#"{{ "leaseline": 1, "service": {{ "system": "{}" }},
                     "resources": [{{ "name": "data", "check": "lock-key" }}],
                     "clients": [{{ "name": "A", "steps": [{{ "acquire": {{}} }}, {{ "write": "a" }}] }}] }}"#,
-                system.word
+                system.keyword
             );
             let is_allowed = leaseline::Document::parse(&text).is_ok();
-            assert_eq!(can_check(*system, Check::LockKey), is_allowed, "{}", system.word);
+            assert_eq!(can_check(*system, Check::LockKey), is_allowed, "{}", system.keyword);
             assert!(can_check(*system, Check::Token));
         }
     }

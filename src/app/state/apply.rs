@@ -34,7 +34,7 @@ impl App {
             Command::New => self.load(EMPTY),
             Command::OpenLink(link) => self.open_link(&link),
             Command::OpenDraft(draft) => draft.open(self),
-            Command::Lesson(command) => self.teach(command),
+            Command::Lesson(command) => self.apply_lesson_command(command),
 
             Command::Edit(Edit::Value(path, edit)) if path.is_in_lesson() => {
                 self.edit_lesson(path, edit);
@@ -53,9 +53,9 @@ impl App {
                 }
             }
             Command::Undo if document.can_undo() => self.traverse(OpenDocument::undo),
-            Command::Undo if document.history().is_cut() => panels.notify(format!(
-                "The last {MAX_UNDO} changes are undone; older ones are not kept."
-            )),
+            Command::Undo if document.history().is_truncated() => {
+                panels.notify(format!("Only the last {MAX_UNDO} changes can be undone."))
+            }
             Command::Undo => panels.notify("There is nothing left to undo."),
             Command::Redo => self.traverse(OpenDocument::redo),
 
@@ -70,7 +70,7 @@ impl App {
             Command::Tick(elapsed) => viewport.tick(elapsed),
             Command::SetSpeed(speed) => viewport.playback.speed = speed,
             Command::Select(selection) => viewport.selection = selection,
-            Command::PointAt(record) => {
+            Command::Highlight(record) => {
                 // During a drag, panels can still refer to records of an earlier run.
                 let records = &document.shown().run().trace.records;
                 viewport.highlighted = record.filter(|record| record.index() < records.len());
@@ -105,7 +105,7 @@ impl App {
     }
 
     fn open_variant(&mut self, variant: Option<String>) {
-        match Version::of(self.document.version().source.clone(), variant) {
+        match Version::new(self.document.version().source.clone(), variant) {
             Ok(version) => self.open(version),
             Err(errors) => self.panels.notify(errors),
         }
@@ -113,13 +113,13 @@ impl App {
 
     /// Opens a scenario from JSON. Invalid input opens in the text editor instead.
     fn load(&mut self, text: &str) {
-        match Document::parse(text).and_then(Version::of_document) {
+        match Document::parse(text).and_then(Version::from_document) {
             Ok(version) => {
                 self.panels.text = None;
                 self.open(version);
             }
             Err(_) => {
-                self.panels.notify("This text has errors, so it is not run.");
+                self.panels.notify("This scenario has errors and cannot be run.");
                 self.panels.text = Some(SourceText::new(text));
             }
         }
@@ -129,14 +129,14 @@ impl App {
         if !self.document.is_continued_by(&edit) {
             self.commit();
         }
-        self.panels.refusal = None;
+        self.panels.field_error = None;
         let committed = &self.document.version().scenario;
         let mut scenario = Scenario::clone(committed);
         if let Err(error) = edit.apply(&mut scenario) {
             return self.panels.reject(&edit, error.to_string());
         }
         if matches!(edit, Edit::System(_)) {
-            self.document.check_tokens_again(&mut scenario);
+            self.document.restore_token_checks(&mut scenario);
         }
         if scenario == **self.scenario()
             || self.lesson().is_some_and(|lesson| !lesson.allows(committed, &scenario))
@@ -161,7 +161,7 @@ impl App {
         self.viewport.track_verdict(self.document.shown().run());
         if self.lesson().is_none()
             && version.lesson_value().is_some()
-            && let Err(errors) = Document::from_value(version.written())
+            && let Err(errors) = Document::from_value(version.to_json())
         {
             self.panels.notify(format!(
                 "The lesson no longer fits the scenario, so it cannot be shared. {errors}"

@@ -7,8 +7,8 @@ use crate::app::document::OpenDocument;
 use crate::app::lesson::{LessonCommand, OpenLesson};
 use crate::app::panels::Panels;
 use crate::app::playback::Speed;
-use crate::app::route::{Address, Settings};
-use crate::app::run::Shown;
+use crate::app::route::{Route, Settings};
+use crate::app::run::ShownScenario;
 use crate::app::selection::Selection;
 use crate::app::version::{Version, built_in};
 use crate::app::viewport::Viewport;
@@ -35,40 +35,43 @@ pub(crate) struct App {
 
 impl App {
     /// Opens the target of a URL. If it does not exist, opens the default scenario with a notice.
-    pub(crate) fn new(address: &Address) -> Self {
+    pub(crate) fn new(route: &Route) -> Self {
         let mut panels = Panels::default();
-        let name = address.scenario.as_deref().unwrap_or(DEFAULT_SCENARIO);
+        let name = route.scenario.as_deref().unwrap_or(DEFAULT_SCENARIO);
         let mut version = Version::gallery(name).unwrap_or_else(|error| {
             panels.notify(error);
             built_in(DEFAULT_SCENARIO)
         });
-        if address.variant.is_some() {
-            match Version::of(version.source.clone(), address.variant.clone()) {
+        if route.variant.is_some() {
+            match Version::new(version.source.clone(), route.variant.clone()) {
                 Ok(variant) => version = variant,
                 Err(errors) => panels.notify(errors),
             }
         }
         let document = OpenDocument::new(version).expect("gallery scenarios compile");
         let viewport = Viewport::new(document.shown(), Speed::default());
-        let mut app = Self { document, viewport, panels, settings: address.settings, lesson: None };
-        if let Some(link) = &address.link {
+        let mut app = Self { document, viewport, panels, settings: route.settings, lesson: None };
+        if let Some(link) = &route.link {
             app.open_link(link);
-            if let Some(step) = address.step {
-                app.teach(LessonCommand::GoTo(step.saturating_sub(1)));
+            if let Some(step) = route.step {
+                app.apply_lesson_command(LessonCommand::GoTo(step.saturating_sub(1)));
             }
             app.document.clear_history();
         }
-        if let Some((name, step)) = &address.lesson {
-            app.teach(LessonCommand::Open(Some(name.clone()), step.saturating_sub(1)));
+        if let Some((name, step)) = &route.lesson {
+            app.apply_lesson_command(LessonCommand::Open(
+                Some(name.clone()),
+                step.saturating_sub(1),
+            ));
         }
-        if let Some(at) = address.at {
+        if let Some(at) = route.at {
             app.viewport.seek(at);
         }
         app
     }
 
     /// Returns the scenario on display with its runs.
-    pub(crate) fn shown(&self) -> &Shared<Shown> {
+    pub(crate) fn shown(&self) -> &Shared<ShownScenario> {
         self.document.shown()
     }
 
@@ -79,6 +82,6 @@ impl App {
 
     /// Returns the selected item, unless it has been removed.
     pub(crate) fn selection(&self) -> Option<Selection> {
-        self.viewport.selection.filter(|selection| selection.is_in(self.scenario()))
+        self.viewport.selection.filter(|selection| selection.exists_in(self.scenario()))
     }
 }

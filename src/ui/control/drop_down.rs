@@ -4,10 +4,10 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-/// Escape closes it, and gives the focus back to its button.
+/// Renders a drop-down. Escape closes it and returns focus to its button.
 pub(super) fn drop_down(testid: &'static str, title: &'static str, controls: Html) -> Html {
     let onkeydown = Callback::from(|event: KeyboardEvent| {
-        if event.key() == "Escape" && close_around(&event).is_some() {
+        if event.key() == "Escape" && close_enclosing(&event).is_some() {
             event.stop_propagation();
         }
     });
@@ -19,7 +19,7 @@ pub(super) fn drop_down(testid: &'static str, title: &'static str, controls: Htm
     }
 }
 
-fn close_around(event: &KeyboardEvent) -> Option<()> {
+fn close_enclosing(event: &KeyboardEvent) -> Option<()> {
     let details = event.target_dyn_into::<Element>()?.closest("details[open]").ok()??;
     details.remove_attribute("open").ok()?;
     details.first_element_child()?.dyn_into::<HtmlElement>().ok()?.focus().ok()

@@ -1,47 +1,46 @@
-//! Fields for lengths of time, in seconds.
+//! Input fields for durations and instants.
 
-use crate::app::describe::{self, seconds_from_text, seconds_text};
+use crate::app::describe::{self, format_seconds, parse_seconds};
 use crate::app::{Command, Edit};
 use crate::web;
-use leaseline::scenario::{parse_duration, parse_time_of_day, since_beginning};
+use leaseline::scenario::{elapsed_since_start, parse_duration, parse_time_of_day};
 use leaseline::time::{Duration, HORIZON, Instant};
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-/// What [`time_field`] shows.
+/// The configuration of a [`time_field`].
 pub(crate) struct TimeField {
     pub label: AttrValue,
     pub testid: &'static str,
-    /// The current value; none: `placeholder` is shown instead.
     pub value: Option<Duration>,
-    /// Shown if there is no value.
+    /// The text shown while `value` is `None`.
     pub placeholder: String,
     /// The smallest value allowed.
     pub min: Duration,
-    /// What a press of an arrow key adds.
+    /// The increment for the arrow keys.
     pub step: Duration,
-    /// What an emptied field does; none: it keeps its value.
-    pub clears: Option<Edit>,
+    /// The edit to apply when the field is emptied. With `None`, the field keeps its value.
+    pub on_clear: Option<Edit>,
     /// The start of the run, if the value is shown as a time of day.
-    pub began: Option<Duration>,
+    pub start_time: Option<Duration>,
 }
 
 impl TimeField {
-    /// A field with this label; `testid` is its name for tests.
+    /// Creates a field for a duration.
     pub(crate) fn new(label: &'static str, testid: &'static str, value: Option<Duration>) -> Self {
         Self { label: label.into(), testid, value, ..Self::default() }
     }
 
-    /// A field for an instant.
-    pub(crate) fn of_instant(
+    /// Creates a field for an instant.
+    pub(crate) fn from_instant(
         label: &'static str,
         testid: &'static str,
         value: Option<Instant>,
         time: describe::TimeFormat,
     ) -> Self {
         let value = value.map(|at| at.since(Instant::ZERO));
-        Self { began: time.began, ..Self::new(label, testid, value) }
+        Self { start_time: time.start, ..Self::new(label, testid, value) }
     }
 }
 
@@ -54,59 +53,59 @@ impl Default for TimeField {
             placeholder: String::new(),
             min: Duration::ZERO,
             step: Duration::from_millis(100),
-            clears: None,
-            began: None,
+            on_clear: None,
+            start_time: None,
         }
     }
 }
 
-/// A field for a number of seconds. `onpreview` gets each number while it is being changed. What
-/// is typed stays as typed until the field is left; a number that is not allowed changes nothing,
-/// and the field says what is allowed.
+/// Renders an input for a number of seconds and passes each valid value to `onpreview`.
+///
+/// The text is not reformatted until the field loses focus. Invalid input shows the allowed range.
 pub(crate) fn time_field(
     field: TimeField,
     onpreview: Callback<Duration>,
-    act: &Callback<Command>,
+    dispatch: &Callback<Command>,
 ) -> Html {
-    let TimeField { label, testid, value, placeholder, min, step, clears, began } = field;
-    let typed = being_typed(testid);
-    let write = move |time: Duration| match began {
-        Some(began) => describe::time_of_day(began + time),
-        None => seconds_text(time),
+    let TimeField { label, testid, value, placeholder, min, step, on_clear, start_time } = field;
+    let typed = focused_text(testid);
+    let format_time = move |time: Duration| match start_time {
+        Some(start_time) => describe::time_of_day(start_time + time),
+        None => format_seconds(time),
     };
-    let read = move |text: &str| match (began, parse_time_of_day(text.trim())) {
-        (Some(began), Some(time)) => since_beginning(time, began),
-        // Or as files have it: 1m30s.
-        _ => seconds_from_text(text).or_else(|| parse_duration(&text.replace(' ', "")).ok()),
+    let parse = move |text: &str| match (start_time, parse_time_of_day(text.trim())) {
+        (Some(start_time), Some(time)) => elapsed_since_start(time, start_time),
+        // Also accept the file format's syntax, such as "1m30s".
+        _ => parse_seconds(text).or_else(|| parse_duration(&text.replace(' ', "")).ok()),
     };
-    let allowed = move |text: &str| read(text).filter(|it| min <= *it && *it <= HORIZON);
-    // Without a value, it is empty already.
-    let can_clear = clears.is_some() || value.is_none();
+    let parse_valid = move |text: &str| parse(text).filter(|time| min <= *time && *time <= HORIZON);
+    // A field without a value may stay empty.
+    let can_clear = on_clear.is_some() || value.is_none();
     let is_empty = move |input: &HtmlInputElement| can_clear && input.value().trim().is_empty();
     let invalid = typed
         .as_deref()
-        .is_some_and(|text| allowed(text).is_none() && !(can_clear && text.trim().is_empty()));
-    // As in a browser's own field for numbers, which would drop a comma and can hold no time of day.
+        .is_some_and(|text| parse_valid(text).is_none() && !(can_clear && text.trim().is_empty()));
+    // Emulate `<input type="number">`, which supports neither decimal commas nor times of day.
     let onkeydown = {
-        let (act, onpreview) = (act.clone(), onpreview.clone());
+        let (dispatch, onpreview) = (dispatch.clone(), onpreview.clone());
         Callback::from(move |event: KeyboardEvent| {
             let input = event.target_unchecked_into::<HtmlInputElement>();
-            let old = allowed(&input.value()).or(value).unwrap_or(min);
+            let old = parse_valid(&input.value()).or(value).unwrap_or(min);
             let new = match event.key().as_str() {
                 "ArrowUp" => (old + step).min(HORIZON),
                 "ArrowDown" => old.saturating_sub(step).max(min),
                 _ => return,
             };
             event.prevent_default();
-            input.set_value(&write(new));
+            input.set_value(&format_time(new));
             onpreview.emit(new);
-            act.emit(Command::Commit);
+            dispatch.emit(Command::Commit);
         })
     };
     let oninput = Callback::from(move |event: InputEvent| {
         let input = event.target_unchecked_into::<HtmlInputElement>();
-        let value = allowed(&input.value());
-        // Marked here, because a number that is not allowed leads to no new drawing.
+        let value = parse_valid(&input.value());
+        // Set the attribute directly, because invalid input does not trigger a render.
         let _ = match value {
             Some(_) => input.remove_attribute("aria-invalid"),
             None if is_empty(&input) => input.remove_attribute("aria-invalid"),
@@ -116,40 +115,40 @@ pub(crate) fn time_field(
             onpreview.emit(value);
         }
     });
-    let onchange = act.reform(move |event: Event| {
+    let onchange = dispatch.reform(move |event: Event| {
         let input = event.target_unchecked_into::<HtmlInputElement>();
-        if let Some(edit) = clears.clone().filter(|_| is_empty(&input)) {
+        if let Some(edit) = on_clear.clone().filter(|_| is_empty(&input)) {
             return Command::Edit(edit);
         }
-        // Typing "600000000" passes through 6 and 60, which nobody meant if the whole is refused.
-        if allowed(&input.value()).is_some() { Command::Commit } else { Command::Cancel }
+        // Typing "600000000" previews 6, 60 and so on. Discard those if the final value is invalid.
+        if parse_valid(&input.value()).is_some() { Command::Commit } else { Command::Cancel }
     });
-    let now = value.map(write).unwrap_or_default();
+    let formatted = value.map(format_time).unwrap_or_default();
     let onblur = {
-        let now = now.clone();
+        let formatted = formatted.clone();
         Callback::from(move |event: FocusEvent| {
             let input = event.target_unchecked_into::<HtmlInputElement>();
-            input.set_value(&now);
+            input.set_value(&formatted);
             let _ = input.remove_attribute("aria-invalid");
         })
     };
-    let range = [min, HORIZON].map(seconds_text);
+    let range = [min, HORIZON].map(format_seconds);
     html! {
         <label class="field">
             <span class="label">{ label }</span>
             <span class={classes!("number-box", (placeholder.len() > 6).then_some("wide"))}>
-                <input type="text" inputmode="decimal" autocomplete="off" value={typed.unwrap_or(now)}
+                <input type="text" inputmode="decimal" autocomplete="off" value={typed.unwrap_or(formatted)}
                     {placeholder} data-testid={testid} aria-invalid={invalid.then_some("true")}
                     {oninput} {onchange} {onblur} {onkeydown} />
-                if began.is_none() { <span class="unit" aria-hidden="true">{ "s" }</span> }
+                if start_time.is_none() { <span class="unit" aria-hidden="true">{ "s" }</span> }
                 <span class="allowed" role="alert">{ format!("{} s", range.join(" to ")) }</span>
             </span>
         </label>
     }
 }
 
-/// What is being typed into this field.
-fn being_typed(testid: &str) -> Option<String> {
+/// Returns the field's current text if it has focus.
+fn focused_text(testid: &str) -> Option<String> {
     let active = web::document()?.active_element()?;
     let input = active.dyn_into::<HtmlInputElement>().ok()?;
     (input.get_attribute("data-testid").as_deref() == Some(testid)).then(|| input.value())

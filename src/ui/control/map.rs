@@ -1,9 +1,9 @@
-//! The safety map: which lengths of a pause do harm, by its beginning or by the TTL, or which delays of a
-//! write. Its cross-hair is the scenario.
+//! The safety map, which plots outcomes by pause duration and start time or TTL, or by write delay
+//! and send time. A crosshair marks the current scenario.
 
-use crate::app::{App, Command, MapAxes, MapSpot, SafetyMap, describe};
-use crate::ui::control::menu::{Choice, quiet_menu};
-use leaseline::explore::{Answer, Cell, MapOf};
+use crate::app::{App, Command, MapAxes, MapPosition, SafetyMap, describe};
+use crate::ui::control::menu::{Choice, compact_menu};
+use leaseline::explore::{Answer, Cell, MapTarget};
 use leaseline::property::Verdict;
 use leaseline::time::{Duration, Instant};
 use leaseline_draw::Shared;
@@ -14,32 +14,33 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-/// The size of the plot, and the room around it for the numbers.
+/// The plot's width and height in pixels, excluding the axis labels.
 const PLOT: (f64, f64) = (296.0, 112.0);
-const LEFT: f64 = 30.0;
+const MARGIN: f64 = 30.0;
 
-/// The map; until `known` answers the present question, it shows the cells of the one before.
+/// Renders the map. `latest_map` may be stale until the worker responds to the current request.
 pub(crate) fn safety_map(
     app: &App,
-    known: Option<&Shared<SafetyMap>>,
+    latest_map: Option<&Shared<SafetyMap>>,
     design: Option<&DesignState>,
-    act: &Callback<Command>,
+    dispatch: &Callback<Command>,
 ) -> Html {
-    let Some(spot) = MapSpot::new(app).map(Rc::new) else { return Html::default() };
-    let (x, y) = (LEFT + spot.share.0 * PLOT.0, (1.0 - spot.share.1) * PLOT.1);
-    // Where a few milliseconds decide, the cell around the scenario can differ from it.
-    let here = match app.shown().run().report.verdict {
-        Verdict::Violated => ("harmful", "this run does harm"),
-        _ => ("", "this run does no harm"),
+    let Some(spot) = MapPosition::new(app).map(Rc::new) else { return Html::default() };
+    let (x, y) = (MARGIN + spot.fraction.0 * PLOT.0, (1.0 - spot.fraction.1) * PLOT.1);
+    // Near a boundary, the run's verdict can differ from that of the surrounding cell.
+    let marker = match app.shown().run().report.verdict {
+        Verdict::Violated => ("harmful", "this run is harmful"),
+        _ => ("", "this run is harmless"),
     };
-    let (bottom, right) = (PLOT.1, LEFT + PLOT.0);
-    let press = drag(spot.clone(), act);
+    let (bottom, right) = (PLOT.1, MARGIN + PLOT.0);
+    let press = drag(spot.clone(), dispatch);
     let choices = spot.choices.iter();
-    let choices = choices.map(|it| Choice::new(it.word(), describe::capitalized(it.word())));
+    let choices =
+        choices.map(|axes| Choice::new(axes.keyword(), describe::capitalized(axes.keyword())));
     let panels = app.panels.layout.clone();
-    let choose = act.reform(move |word: String| {
-        let axes = MapAxes::ALL.into_iter().find(|it| it.word() == word);
-        panels.arrange(|panels| panels.map_axes = axes)
+    let choose = dispatch.reform(move |keyword: String| {
+        let axes = MapAxes::ALL.into_iter().find(|axes| axes.keyword() == keyword);
+        panels.update(|panels| panels.map_axes = axes)
     });
     let title = match spot.axes {
         MapAxes::Start | MapAxes::Ttl => "Which pauses are dangerous?",
@@ -49,83 +50,81 @@ pub(crate) fn safety_map(
         <section class="map" aria-labelledby="map-title" data-testid="map">
             <div class="row">
                 <h2 id="map-title" class="grow">{ title }</h2>
-                { quiet_menu("Directions of the map", "map-axes", spot.axes.word(), choices.collect(), choose) }
+                { compact_menu("Map axes", "map-axes", spot.axes.keyword(), choices.collect(), choose) }
             </div>
-            <div class="plot" role="group" tabindex="0" aria-label={spot.label.clone()} onkeydown={keys(spot.clone(), act)}
+            <div class="plot" role="group" tabindex="0" aria-label={spot.label.clone()} onkeydown={keys(spot.clone(), dispatch)}
                 onpointerdown={press.clone()} onpointermove={press}
-                onpointerup={act.reform(|_: PointerEvent| Command::Commit)}>
-                { part(known.cloned(), cells) }
+                onpointerup={dispatch.reform(|_: PointerEvent| Command::Commit)}>
+                { part(latest_map.cloned(), cells) }
                 <svg class="cross-hair" viewBox={format!("0 0 {} {}", right + 4.0, bottom + 20.0)} aria-hidden="true">
-                    <path d={format!("M{LEFT} {y}H{right}M{x} 0V{bottom}")} />
-                    <circle class={here.0} cx={x.to_string()} cy={y.to_string()} r="5" />
+                    <path d={format!("M{MARGIN} {y}H{right}M{x} 0V{bottom}")} />
+                    <circle class={marker.0} cx={x.to_string()} cy={y.to_string()} r="5" />
                 </svg>
             </div>
             <p class="here"><svg class="cross-hair" width="14" height="14" aria-hidden="true">
-                <circle class={here.0} cx="7" cy="7" r="5" />
-            </svg>{ here.1 }</p>
-            if harm_lies_elsewhere(known, design) {
-                <p class="here">{ "None of these does harm. What is named above is of another kind." }</p>
+                <circle class={marker.0} cx="7" cy="7" r="5" />
+            </svg>{ marker.1 }</p>
+            if harm_is_off_map(latest_map, design) {
+                <p class="here">{ "Nothing on this map is harmful. The harm above needs a different fault." }</p>
             }
         </section>
     }
 }
 
-/// Whether the design can do harm, but nothing in the map does.
-fn harm_lies_elsewhere(known: Option<&Shared<SafetyMap>>, design: Option<&DesignState>) -> bool {
+/// Returns whether the design can cause harm even though no cell shows any.
+fn harm_is_off_map(latest_map: Option<&Shared<SafetyMap>>, design: Option<&DesignState>) -> bool {
     let does_harm =
-        design.is_some_and(|it| matches!(it.answer, Some(Answer::Lucky | Answer::Unsafe)));
-    does_harm && known.is_some_and(|map| !map.cells.contains(&Cell::Harmful))
+        design.is_some_and(|state| matches!(state.answer, Some(Answer::Lucky | Answer::Unsafe)));
+    does_harm && latest_map.is_some_and(|map| !map.cells.contains(&Cell::Harmful))
 }
 
-/// The cells with their numbers, and below them how many are of each kind.
-fn cells(known: &Option<Shared<SafetyMap>>) -> Html {
-    let Some(map) = known else {
+/// Renders the cells, the axis labels and a legend with cell counts.
+fn cells(latest_map: &Option<Shared<SafetyMap>>) -> Html {
+    let Some(map) = latest_map else {
         return html! { <svg class="cells" viewBox={view_box()} aria-hidden="true" /> };
     };
-    let MapRequest { most, .. } = map.request;
-    let number = |at: Duration| describe::seconds_text(at);
-    let quarter = |whole: Duration, n: u64| Duration::from_micros(whole.micros() * n / 4);
+    let MapRequest { max, .. } = map.request;
+    let number = |at: Duration| describe::format_seconds(at);
+    let quarter = |total: Duration, n: u64| Duration::from_micros(total.micros() * n / 4);
     let kinds = [
-        // With the hatching of the timeline, so that color is never the only difference.
+        // Reuse the timeline's hatching, so that color is never the only cue.
         (Cell::Harmless, "harmless", "none", "harmless"),
-        (Cell::Refused, "refused", "url(#ll-fence)", "refused"),
-        (Cell::Harmful, "harmful", "url(#ll-late)", "does harm"),
+        (Cell::Rejected, "refused", "url(#ll-fence)", "rejected"),
+        (Cell::Harmful, "harmful", "url(#ll-late)", "harmful"),
     ];
-    let (about, axes) = match &map.request.of {
-        MapOf::Pause { over_ttl: false, .. } => (
-            "What comes of a pause, by its beginning and length",
-            "Across: when it starts. Up: how long it lasts. In seconds.",
-        ),
-        MapOf::Pause { .. } => (
-            "What comes of a pause, by the TTL and its length",
-            "Across: the TTL. Up: how long the pause lasts. In seconds.",
-        ),
-        MapOf::Writes(_) => (
-            "What comes of a late write, by when it is sent and how late it arrives",
-            "Across: when a write is sent. Up: how late it arrives. In seconds.",
+    let (description, axes) = match &map.request.target {
+        MapTarget::Pause { over_ttl: false, .. } => {
+            ("Outcome by pause start and duration", "Pause start (x) and duration (y), in seconds.")
+        }
+        MapTarget::Pause { .. } => {
+            ("Outcome by TTL and pause duration", "TTL (x) and pause duration (y), in seconds.")
+        }
+        MapTarget::Writes(_) => (
+            "Outcome by the write’s send time and delay",
+            "Write send time (x) and delay (y), in seconds.",
         ),
     };
-    let columns = match &map.request.of {
-        MapOf::Pause { .. } => (0..5).map(|n| (n as f64 / 4.0, quarter(most.0, n))).collect(),
-        MapOf::Writes(_) => columns_of_writes(&map.request.sent),
+    let columns = match &map.request.target {
+        MapTarget::Pause { .. } => (0..5).map(|n| (n as f64 / 4.0, quarter(max.0, n))).collect(),
+        MapTarget::Writes(_) => write_ticks(&map.request.send_times),
     };
-    let count = |kind: Cell| map.cells.iter().filter(|it| **it == kind).count();
+    let count = |kind: Cell| map.cells.iter().filter(|cell| **cell == kind).count();
     html! {
         <>
-            <svg class="cells" viewBox={view_box()} role="img" aria-label={about}>
+            <svg class="cells" viewBox={view_box()} role="img" aria-label={description}>
                 { for kinds.iter().map(|(cell, class, hatch, _)| html! {
-                    <><path class={*class} d={area(map, *cell)} /><path fill={*hatch} d={area(map, *cell)} /></>
+                    <><path class={*class} d={cell_path(map, *cell)} /><path fill={*hatch} d={cell_path(map, *cell)} /></>
                 }) }
-                { for columns.into_iter().map(|(share, at)| {
-                    let x = LEFT + PLOT.0 * share;
-                    let anchor = if share > 0.99 { "end" } else { "middle" };
+                { for columns.into_iter().map(|(fraction, at)| {
+                    let x = MARGIN + PLOT.0 * fraction;
+                    let anchor = if fraction > 0.99 { "end" } else { "middle" };
                     html! { <text x={x.to_string()} y={(PLOT.1 + 14.0).to_string()} text-anchor={anchor}>{ number(at) }</text> }
                 }) }
                 { for (1..5u64).map(|n| {
                     let y = PLOT.1 * (1.0 - n as f64 / 4.0) + 4.0;
-                    // The topmost number would be cut.
+                    // Keep the top label from being clipped.
                     let y = y.max(9.0);
-                    html! { <text x={(LEFT - 4.0).to_string()} y={y.to_string()} text-anchor="end">{ number(quarter(most.1, n)) }</text> }
+                    html! { <text x={(MARGIN - 4.0).to_string()} y={y.to_string()} text-anchor="end">{ number(quarter(max.1, n)) }</text> }
                 }) }
             </svg>
             <p class="axes">{ axes }</p>
@@ -142,44 +141,44 @@ fn cells(known: &Option<Shared<SafetyMap>>) -> Html {
 }
 
 fn view_box() -> String {
-    format!("0 0 {} {}", LEFT + PLOT.0 + 4.0, PLOT.1 + 20.0)
+    format!("0 0 {} {}", MARGIN + PLOT.0 + 4.0, PLOT.1 + 20.0)
 }
 
-/// The outlines of all cells of one kind.
-fn area(map: &SafetyMap, kind: Cell) -> String {
+/// Returns the SVG path data for all cells of one kind.
+fn cell_path(map: &SafetyMap, kind: Cell) -> String {
     let (columns, rows) = map.request.size;
     let (w, h) = (PLOT.0 / columns as f64, PLOT.1 / rows as f64);
     let mut d = String::new();
-    for (n, _) in map.cells.iter().enumerate().filter(|(_, it)| **it == kind) {
+    for (n, _) in map.cells.iter().enumerate().filter(|(_, cell)| **cell == kind) {
         let (column, row) = (n % columns, n / columns);
-        let (x, y) = (LEFT + column as f64 * w, PLOT.1 - (row + 1) as f64 * h);
+        let (x, y) = (MARGIN + column as f64 * w, PLOT.1 - (row + 1) as f64 * h);
         d.push_str(&format!("M{x:.1} {y:.1}h{w:.1}v{h:.1}h-{w:.1}z"));
     }
     d
 }
 
-/// The middles of up to five columns, with when their writes are sent.
-fn columns_of_writes(sent: &[Instant]) -> Vec<(f64, Duration)> {
-    let apart = sent.len().div_ceil(5).max(1);
+/// Returns up to five axis ticks: a column's center as a fraction of the width, and its send time.
+fn write_ticks(sent: &[Instant]) -> Vec<(f64, Duration)> {
+    let stride = sent.len().div_ceil(5).max(1);
     let middle = |n: usize| (n as f64 + 0.5) / sent.len() as f64;
-    let all = sent.iter().enumerate().step_by(apart);
+    let all = sent.iter().enumerate().step_by(stride);
     all.map(|(n, at)| (middle(n), at.since(Instant::ZERO))).collect()
 }
 
-/// How far the pointer must move before it drags: while remedies arrive, the map moves, and a click that
-/// was meant for something else must not change the pause.
-const STARTS_AFTER: f64 = 4.0;
+/// The distance in pixels that starts a drag. The map shifts as remedies load, and a stray click
+/// must not change the pause.
+const DRAG_THRESHOLD: f64 = 4.0;
 
 thread_local! {
-    /// Where the pointer went down, until it drags.
+    /// The position of the pointer press, until the drag starts.
     static PRESSED: std::cell::Cell<Option<(f64, f64)>> = const { std::cell::Cell::new(None) };
 }
 
-/// Moves the scenario to where the pointer is dragged.
-fn drag(spot: Rc<MapSpot>, act: &Callback<Command>) -> Callback<PointerEvent> {
-    let act = act.clone();
+/// Returns the pointer handler that drags the crosshair.
+fn drag(spot: Rc<MapPosition>, dispatch: &Callback<Command>) -> Callback<PointerEvent> {
+    let dispatch = dispatch.clone();
     Callback::from(move |event: PointerEvent| {
-        let plot = event.current_target().and_then(|it| it.dyn_into::<Element>().ok());
+        let plot = event.current_target().and_then(|target| target.dyn_into::<Element>().ok());
         let Some(svg) = plot.and_then(|plot| plot.query_selector(".cross-hair").ok().flatten())
         else {
             return;
@@ -187,33 +186,35 @@ fn drag(spot: Rc<MapSpot>, act: &Callback<Command>) -> Callback<PointerEvent> {
         let at = (f64::from(event.client_x()), f64::from(event.client_y()));
         if event.type_() == "pointerdown" && event.button() == 0 {
             event.prevent_default();
-            // Yew listens at the top of the page, so that this is not the plot's own event.
-            let plot = svg.parent_element().and_then(|it| it.dyn_into::<HtmlElement>().ok());
-            // The arrow keys are to go on from here.
+            // Yew delegates events to the root, so `current_target` is not the plot.
+            let plot =
+                svg.parent_element().and_then(|parent| parent.dyn_into::<HtmlElement>().ok());
+            // Focus the plot so that the arrow keys work afterward.
             let _ = plot.map(|plot| (plot.set_pointer_capture(event.pointer_id()), plot.focus()));
             PRESSED.set(Some(at));
             return;
         } else if event.buttons() & 1 == 0 {
             return;
         }
-        let is_still = |from: (f64, f64)| (at.0 - from.0).hypot(at.1 - from.1) < STARTS_AFTER;
-        if PRESSED.get().is_some_and(is_still) {
+        let within_threshold =
+            |from: (f64, f64)| (at.0 - from.0).hypot(at.1 - from.1) < DRAG_THRESHOLD;
+        if PRESSED.get().is_some_and(within_threshold) {
             return;
         }
         PRESSED.set(None);
         let area = svg.get_bounding_client_rect();
-        let zoom = (LEFT + PLOT.0 + 4.0) / area.width().max(1.0);
-        let x = ((at.0 - area.left()) * zoom - LEFT) / PLOT.0;
+        let zoom = (MARGIN + PLOT.0 + 4.0) / area.width().max(1.0);
+        let x = ((at.0 - area.left()) * zoom - MARGIN) / PLOT.0;
         let y = 1.0 - (at.1 - area.top()) * zoom / PLOT.1;
-        act.emit(Command::Drag(spot.moved_to((x, y))));
+        dispatch.emit(Command::Drag(spot.moved_to((x, y))));
     })
 }
 
-/// Moves the scenario by one cell.
-fn keys(spot: Rc<MapSpot>, act: &Callback<Command>) -> Callback<KeyboardEvent> {
-    let act = act.clone();
+/// Returns the key handler that moves the crosshair by one cell.
+fn keys(spot: Rc<MapPosition>, dispatch: &Callback<Command>) -> Callback<KeyboardEvent> {
+    let dispatch = dispatch.clone();
     Callback::from(move |event: KeyboardEvent| {
-        let way = match event.key().as_str() {
+        let direction = match event.key().as_str() {
             "ArrowLeft" => (-1.0, 0.0),
             "ArrowRight" => (1.0, 0.0),
             "ArrowUp" => (0.0, 1.0),
@@ -221,6 +222,6 @@ fn keys(spot: Rc<MapSpot>, act: &Callback<Command>) -> Callback<KeyboardEvent> {
             _ => return,
         };
         event.prevent_default();
-        act.emit(Command::Edit(spot.moved_by(way)));
+        dispatch.emit(Command::Edit(spot.moved_by(direction)));
     })
 }

@@ -1,8 +1,8 @@
 //! Controls: menus, fields, switches and the bars that hold them.
 
 mod compare;
-mod cut_off;
 mod design;
+mod dialog;
 mod drop_down;
 mod export;
 mod field;
@@ -14,27 +14,27 @@ mod inspector;
 mod map;
 mod menu;
 mod share;
-mod sheet;
 mod switch;
 mod systems;
 mod text;
 mod transport;
+mod truncation;
 
 pub(crate) use compare::compare_menu;
-pub(crate) use cut_off::cut_off;
 pub(crate) use design::{checklist, design};
-pub(crate) use export::{download, export_card};
+pub(crate) use dialog::{CLOSE_BUTTON_ID, dialog};
+pub(crate) use export::{data_url, export_card};
 pub(crate) use field::{TimeField, time_field};
 pub(crate) use filter::event_filter;
-pub(crate) use group::{group_fields, ways};
+pub(crate) use group::{group_fields, read_modes};
 pub(crate) use header::{header, scenario_menus};
 pub(crate) use help::help;
-pub(crate) use inspector::strip;
+pub(crate) use inspector::inspector;
 pub(crate) use map::safety_map;
-pub(crate) use menu::{Choice, choosing, menu, quiet_menu, some_words_menu, word_menu};
+pub(crate) use menu::{Choice, compact_menu, filtered_keyword_menu, keyword_menu, menu, on_select};
 pub(crate) use share::{embed_card, share_card};
-pub(crate) use sheet::{CLOSE, sheet};
 pub(crate) use switch::fencing_switch;
-pub(crate) use systems::{about_system, every_system};
-pub(crate) use text::{TEXT_FIELD, text_card};
-pub(crate) use transport::{NowProps, now, play_button, transport, view_menu};
+pub(crate) use systems::{system_card, system_comparison};
+pub(crate) use text::{TEXT_FIELD_ID, text_card};
+pub(crate) use transport::{CurrentEventProps, current_event, play_button, transport, view_menu};
+pub(crate) use truncation::truncation_notice;

@@ -1,8 +1,8 @@
-//! The card of the lock service, and the same run with every lock service.
+//! The lock service's info card, and the comparison of all lock services.
 
 use crate::app::{App, Card, Command, Edit, Replay, describe};
-use crate::ui::control::sheet;
-use crate::ui::panel::{Picture, click, icon, verdict_glyph};
+use crate::ui::control::dialog;
+use crate::ui::panel::{Icon, click, icon, verdict_glyph};
 use leaseline::lease::System;
 use leaseline::property::Verdict;
 use leaseline_draw::part::{keyed, part};
@@ -11,110 +11,114 @@ use leaseline_draw::view::{Density, Folding, Layers, Layout, Orientation, Scene}
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// What is to be known of the lock service on display. Its text is loaded when the card is there
-/// (`www/system-card.js`).
-pub(crate) fn about_system(app: &App, act: &Callback<Command>) -> Html {
-    if !app.panels.layout.about_system {
+/// Renders the current lock service's info card. `www/system-card.js` loads its text on demand.
+pub(crate) fn system_card(app: &App, dispatch: &Callback<Command>) -> Html {
+    if !app.panels.layout.system_info {
         return Html::default();
     }
     let system = app.scenario().service.system;
-    let close = app.panels.layout.arrange(|panels| panels.about_system = false);
-    let all = app.panels.layout.arrange(|panels| panels.card = Some(Card::Systems));
+    let close = app.panels.layout.update(|panels| panels.system_info = false);
+    let compare_all = app.panels.layout.update(|panels| panels.card = Some(Card::Systems));
     html! {
         <section class="system" aria-labelledby="system-title" data-testid="system">
             <div class="card-head">
                 <h2 id="system-title">{ system.name }</h2>
                 <button type="button" class="plain" aria-label="Close the card" data-testid="close-system"
-                    onclick={click(act, close)}>{ icon(Picture::CLOSE) }</button>
+                    onclick={click(dispatch, close)}>{ icon(Icon::CLOSE) }</button>
             </div>
-            <button type="button" class="button" data-testid="every-system" onclick={click(act, all)}>
+            <button type="button" class="button" data-testid="every-system" onclick={click(dispatch, compare_all)}>
                 { "Same pause, every system" }
             </button>
-            <system-card system={system.word}></system-card>
+            <system-card system={system.keyword}></system-card>
         </section>
     }
 }
 
-/// The run on display with every lock service, as far as they have been run.
-pub(crate) fn every_system(app: &App, replays: &[Replay], act: &Callback<Command>) -> Html {
-    let close = app.panels.layout.arrange(|panels| panels.card = None);
-    let now = app.scenario().service.system;
-    let left = System::ALL.len() - replays.len();
+/// Renders the scenario's run under each lock service simulated so far.
+pub(crate) fn system_comparison(
+    app: &App,
+    replays: &[Replay],
+    dispatch: &Callback<Command>,
+) -> Html {
+    let close = app.panels.layout.update(|panels| panels.card = None);
+    let current = app.scenario().service.system;
+    let remaining = System::ALL.len() - replays.len();
     let pictures = replays.iter().map(|replay| {
         let props = ReplayProps {
             replay: replay.clone(),
-            is_current: replay.system == now,
-            act: act.clone(),
+            is_current: replay.system == current,
+            dispatch: dispatch.clone(),
             close: close.clone(),
         };
-        keyed(replay.system.word, props, picture)
+        keyed(replay.system.keyword, props, picture)
     });
-    let inside = html! {
+    let content = html! {
         <>
-            <p>{ "The same clients and the same pauses. What differs is how each system ends a lease, who gets it next and what a client hears of it." }</p>
-            <ul class="replays" data-testid="replays" data-left={left.to_string()}>{ for pictures }</ul>
-            if left > 0 { <p role="status">{ format!("{left} more to run…") }</p> }
+            <p>{ "The clients and pauses are the same. Systems differ in how they expire a lease, pick the next holder and notify clients." }</p>
+            <ul class="replays" data-testid="replays" data-left={remaining.to_string()}>{ for pictures }</ul>
+            if remaining > 0 { <p role="status">{ format!("{remaining} more to run…") }</p> }
         </>
     };
-    sheet("Same pause, every system", "systems", act, close.clone(), inside)
+    dialog("Same pause, every system", "systems", dispatch, close.clone(), content)
 }
 
 #[derive(PartialEq)]
 struct ReplayProps {
     replay: Replay,
     is_current: bool,
-    act: Callback<Command>,
+    dispatch: Callback<Command>,
     close: Command,
 }
 
 fn picture(props: &ReplayProps) -> Html {
-    let ReplayProps { replay, is_current, act, close } = props;
+    let ReplayProps { replay, is_current, dispatch, close } = props;
     let Replay { system, scenario, run } = replay;
     let choose = (!is_current).then(|| {
-        let (act, close) = (act.clone(), close.clone());
-        let edit = Edit::Whole(scenario.clone(), format!("The lock service is {}", system.name));
+        let (dispatch, close) = (dispatch.clone(), close.clone());
+        let edit = Edit::Replace(scenario.clone(), format!("The lock service is {}", system.name));
         Callback::from(move |_: MouseEvent| {
-            act.emit(Command::Edit(edit.clone()));
-            act.emit(close.clone());
+            dispatch.emit(Command::Edit(edit.clone()));
+            dispatch.emit(close.clone());
         })
     });
     let ttl = run.as_ref().ok().and_then(|run| run.plan.ttl);
-    let (said, verdict, drawing) = match run {
+    let (summary, verdict, drawing) = match run {
         Ok(run) => {
             let report = &run.report;
-            let scene = Scene::new(run, &SMALL);
-            let drawing = TimelineProps::picture(Rc::new(scene), format!("replay-{}", system.word));
-            let said = describe::capitalized(&describe::typeset(&report.sentence));
-            (said, Some(report.verdict), part(drawing, timeline))
+            let scene = Scene::new(run, &THUMBNAIL);
+            let drawing =
+                TimelineProps::picture(Rc::new(scene), format!("replay-{}", system.keyword));
+            let summary = describe::capitalized(&describe::typeset(&report.sentence));
+            (summary, Some(report.verdict), part(drawing, timeline))
         }
-        Err(why) => (why.clone(), None, Html::default()),
+        Err(error) => (error.clone(), None, Html::default()),
     };
     html! {
-        <li class={classes!(is_current.then_some("current"))} data-testid={format!("replay-{}", system.word)}
-            data-verdict={verdict.map(Verdict::word)}>
+        <li class={classes!(is_current.then_some("current"))} data-testid={format!("replay-{}", system.keyword)}
+            data-verdict={verdict.map(Verdict::keyword)}>
             <div class="row">
                 <h3>{ system.name }</h3>
                 if let Some(ttl) = ttl { <span class="default">{ format!("TTL {}", describe::duration(ttl)) }</span> }
                 if let Some(onclick) = choose {
                     <button type="button" class="button" {onclick} aria-label={format!("Show the run with {}", system.name)}>{ "Show" }</button>
                 } else {
-                    <span class="default">{ "on display" }</span>
+                    <span class="default">{ "current" }</span>
                 }
             </div>
-            <p class="row">{ for verdict.map(|it| verdict_glyph(it, 16)) }<span>{ said }</span></p>
+            <p class="row">{ for verdict.map(|verdict| verdict_glyph(verdict, 16)) }<span>{ summary }</span></p>
             <div class="stage">{ drawing }</div>
         </li>
     }
 }
 
-/// As little as shows who holds the lock, who is paused and what storage does.
-const SMALL: Layout = Layout {
+/// A minimal layout that still shows the holder, pauses and write outcomes.
+const THUMBNAIL: Layout = Layout {
     width: 520,
     orientation: Orientation::Horizontal,
     density: Density::Min,
-    low: false,
+    compact: false,
     range: None,
     collapse: false,
-    length: None,
-    layers: Layers { tokens: true, beliefs: true, remarks: false, folds: Folding::Refusals },
+    axis_length: None,
+    layers: Layers { tokens: true, beliefs: true, remarks: false, folds: Folding::Denials },
 };

@@ -3,72 +3,72 @@
 use crate::app::{App, Command, Direction, Run, Speed, describe};
 use crate::ui::control::drop_down::drop_down;
 use crate::ui::control::{Choice, menu};
-use crate::ui::panel::{Picture, click, icon, icon_button};
-use leaseline::id::RecordNo;
+use crate::ui::panel::{Icon, click, icon, icon_button};
+use leaseline::id::RecordId;
 use leaseline::time::Instant;
 use leaseline_draw::Shared;
 use leaseline_draw::view::Folding;
 use yew::prelude::*;
 
-/// What [`now`] shows.
+/// Properties of [`current_event`].
 #[derive(Clone, PartialEq)]
-pub(crate) struct NowProps {
+pub(crate) struct CurrentEventProps {
     pub run: Shared<Run>,
     pub playhead: Instant,
-    /// The record that is pointed at: its event is shown instead of the last one.
-    pub pointed: Option<RecordNo>,
+    /// The highlighted record, which takes precedence over the event at the playhead.
+    pub highlighted: Option<RecordId>,
 }
 
-/// Buttons that play and step.
-pub(crate) fn transport(playing: bool, act: &Callback<Command>) -> Html {
+/// Renders the play and step buttons.
+pub(crate) fn transport(playing: bool, dispatch: &Callback<Command>) -> Html {
     let step = |direction| {
-        act.reform(move |event: MouseEvent| match event.shift_key() {
+        dispatch.reform(move |event: MouseEvent| match event.shift_key() {
             true => Command::StepThrough(direction),
             false => Command::StepEvent(direction),
         })
     };
     html! {
         <div class="transport">
-            { icon_button("previous-event", "Previous event", None, Picture::BACK, step(Direction::Back)) }
-            { play_button(playing, act) }
-            { icon_button("next-event", "Next event", None, Picture::FORWARD, step(Direction::Forward)) }
+            { icon_button("previous-event", "Previous event", None, Icon::BACK, step(Direction::Back)) }
+            { play_button(playing, dispatch) }
+            { icon_button("next-event", "Next event", None, Icon::FORWARD, step(Direction::Forward)) }
         </div>
     }
 }
 
-/// The event at the playhead.
-pub(crate) fn now(props: &NowProps) -> Html {
+/// Renders the event at the playhead.
+pub(crate) fn current_event(props: &CurrentEventProps) -> Html {
     let (events, at) = (props.run.events(), props.playhead);
-    let pointed = props.pointed.and_then(|record| events.row_of(record));
-    // Time, sentence and number all belong to the highlighted event, or else to the last one.
-    let n_passed = events.passed(pointed.map_or(at, |row| row.at));
-    let last = n_passed.checked_sub(1).map(|place| events.steps[place].at);
+    let highlighted = props.highlighted.and_then(|record| events.row_of(record));
+    // Describe the highlighted event if there is one, and the most recent event otherwise.
+    let passed_count = events.steps_until(highlighted.map_or(at, |row| row.at));
+    let last = passed_count.checked_sub(1).map(|index| events.steps[index].at);
     html! {
         <p class="now">
             <b class="time">{ props.run.plan.run_info.time.instant(last.unwrap_or(at)) }</b>
             <span class="what" data-testid="current-event">
-                { pointed.map_or_else(|| events.sentence(at), |row| describe::capitalized(&row.text)) }
+                { highlighted.map_or_else(|| events.sentence(at), |row| describe::capitalized(&row.text)) }
             </span>
-            <span class="count">{ format!("event {n_passed} of {}", events.steps.len()) }</span>
+            <span class="count">{ format!("event {passed_count} of {}", events.steps.len()) }</span>
         </p>
     }
 }
 
-/// Zooming and panning without a wheel or keys, and how fast the run is played.
-pub(crate) fn view_menu(app: &App, act: &Callback<Command>) -> Html {
+/// Renders the View menu: zoom, pan and playback speed.
+pub(crate) fn view_menu(app: &App, dispatch: &Callback<Command>) -> Html {
     let button = |testid: &'static str,
                   label: &'static str,
                   sign: &'static str,
                   command: Command| {
         html! {
             <button type="button" class="plain" data-testid={testid} aria-label={label} title={label}
-                onclick={click(act, command)}>{ sign }</button>
+                onclick={click(dispatch, command)}>{ sign }</button>
         }
     };
     let (speed, collapse) = (app.viewport.playback.speed, app.viewport.collapses_gaps);
     let speeds: Vec<_> =
         Speed::ALL.into_iter().map(|speed| Choice::new(speed.label(), speed.label())).collect();
-    let choose_speed = act.reform(|label: String| {
+    let choose_speed = dispatch.reform(|label: String| {
         let speed = Speed::ALL.into_iter().find(|speed| speed.label() == label);
         Command::SetSpeed(speed.unwrap_or_default())
     });
@@ -84,13 +84,13 @@ pub(crate) fn view_menu(app: &App, act: &Callback<Command>) -> Html {
             if app.shown().run().has_gaps() {
                 <button type="button" class="plain" data-testid="collapse"
                     aria-pressed={if collapse { "true" } else { "false" }}
-                    title="Draw long stretches in which nothing happens short"
-                    onclick={click(act, Command::CollapseGaps(!collapse))}>
-                    { "Skip quiet time" }
+                    title="Compress long periods with no events"
+                    onclick={click(dispatch, Command::CollapseGaps(!collapse))}>
+                    { "Skip idle time" }
                 </button>
             }
             if app.viewport.unfolds() {
-                { button("fold", "Draw requests in a row as one", "Fold requests", Command::Fold(Folding::Repeats)) }
+                { button("fold", "Fold repeated requests", "Fold requests", Command::Fold(Folding::Repeats)) }
             }
             { menu("Speed", "speed", speed.label(), speeds, choose_speed) }
         </div>
@@ -98,14 +98,14 @@ pub(crate) fn view_menu(app: &App, act: &Callback<Command>) -> Html {
     drop_down("view", "View", controls)
 }
 
-/// Plays, and stops playing.
-pub(crate) fn play_button(playing: bool, act: &Callback<Command>) -> Html {
-    let (label, picture) =
-        if playing { ("Stop playing", Picture::PAUSE) } else { ("Play", Picture::PLAY) };
+/// Renders the button that starts and stops playback.
+pub(crate) fn play_button(playing: bool, dispatch: &Callback<Command>) -> Html {
+    let (label, symbol) =
+        if playing { ("Stop playing", Icon::PAUSE) } else { ("Play", Icon::PLAY) };
     html! {
         <button type="button" class="play" aria-label={label} data-testid="play"
-            onclick={click(act, Command::Play(!playing))}>
-            { icon(picture) }
+            onclick={click(dispatch, Command::Play(!playing))}>
+            { icon(symbol) }
         </button>
     }
 }

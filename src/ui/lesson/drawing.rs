@@ -1,6 +1,6 @@
-//! What a lesson changes about the timeline: less is drawn, and what the text names has a number.
+//! A lesson's simplified timeline, with numbered marks for the items that the text mentions.
 
-use crate::app::{OpenLesson, Run, Shown, marked};
+use crate::app::{OpenLesson, Run, ShownScenario, span_mark};
 use leaseline::id::ProcessId;
 use leaseline::protocol::MessageName;
 use leaseline::scenario::{Answer, Mark};
@@ -11,78 +11,87 @@ use leaseline_draw::view::gesture::{Part, TimelineItem};
 use leaseline_draw::view::{Folding, Layers, Layout, Scene, SceneOptions};
 use std::rc::Rc;
 
-/// What a lesson's step wants of the timeline.
+/// The timeline options for one lesson step.
 #[derive(Clone, PartialEq)]
 pub(crate) struct LessonDrawing {
-    /// The whole run. Lanes have the size that it needs, so that nothing moves between steps.
-    pub whole: Shared<Shown>,
-    /// What comes later is hidden; none: nothing is.
+    /// The complete run. Lanes are sized for it, so that the layout is stable between steps.
+    pub complete: Shared<ShownScenario>,
+    /// The instant after which events are hidden. `None` shows the whole run.
     pub now: Option<Instant>,
-    /// What has a number, in the order of the numbers.
+    /// The numbered items, in order.
     pub marks: Vec<Mark>,
-    /// What can be dragged.
+    /// The draggable handles.
     pub handles: Rc<Vec<(TimelineItem, Part)>>,
-    /// From when on time runs to what is shown; none: it is there at once.
-    pub runs_from: Option<Instant>,
+    /// The start of the reveal animation. `None` disables it.
+    pub animate_from: Option<Instant>,
     /// Whether arrows show where to drag.
-    pub invites: bool,
-    /// Whether it is drawn what the clients believe.
+    pub drag_hints: bool,
+    /// Whether client beliefs are drawn.
     pub beliefs: bool,
     /// Whether tokens are drawn.
     pub tokens: bool,
-    /// What rows are called, by the name of the process, and what tokens are.
-    pub rows: Vec<(String, String)>,
-    /// Messages sent before this are pale: an earlier step was about them.
-    pub told_until: Option<Instant>,
+    /// Custom lane headings by process name. The key `tokens` sets the term used for tokens.
+    pub headings: Vec<(String, String)>,
+    /// The instant before which messages are faded, because an earlier step covered them.
+    pub fade_before: Option<Instant>,
     /// The message whose outcome the step's question is about.
-    pub asks_about: Option<MessageName>,
-    /// The answer that each mark stands in, in the order of the marks.
+    pub question_message: Option<MessageName>,
+    /// The index of the answer that contains each mark, parallel to `marks`.
     pub answers: Vec<Option<usize>>,
 }
 
 impl LessonDrawing {
-    /// The drawing of the step on display.
-    pub(crate) fn new(lesson: &OpenLesson, whole: &Shared<Shown>, invites: bool) -> Self {
+    /// Creates the options for the current step.
+    pub(crate) fn new(
+        lesson: &OpenLesson,
+        complete: &Shared<ShownScenario>,
+        drag_hints: bool,
+    ) -> Self {
         Self {
-            whole: whole.clone(),
-            now: lesson.now(),
-            marks: marks(lesson, whole.run()),
+            complete: complete.clone(),
+            now: lesson.visible_until(),
+            marks: marks(lesson, complete.run()),
             handles: Rc::new(lesson.handles()),
-            runs_from: lesson.runs_from(),
-            invites,
+            animate_from: lesson.animate_from(),
+            drag_hints,
             beliefs: lesson.shows_beliefs(),
             tokens: lesson.shows_tokens(),
-            rows: lesson.rows().to_vec(),
-            told_until: told_until(lesson),
-            asks_about: asks_about(lesson, whole.run()),
+            headings: lesson.rows().to_vec(),
+            fade_before: fade_before(lesson),
+            question_message: question_message(lesson, complete.run()),
             answers: answers(lesson),
         }
     }
 
-    /// Whether a part of something can be dragged.
+    /// Returns whether this part of `item` is draggable.
     pub(crate) fn allows(&self, item: TimelineItem, part: Part) -> bool {
         self.handles.contains(&(item, part))
     }
 
-    /// Lays out a run over the time of the whole one.
+    /// Lays out `run` on the complete run's time axis.
     pub(crate) fn lay_out(&self, run: &Run, layout: &Layout) -> Scene {
-        let whole = TimeRange::new(Instant::ZERO, self.whole.plan().until());
-        // Where time runs down, a question fits below the drawing.
+        let full_range = TimeRange::new(Instant::ZERO, self.complete.plan().until());
+        // In the vertical layout, leave room for a question below the drawing.
         let length = Some(300);
         let layers = Layers {
             tokens: self.tokens,
             beliefs: self.beliefs,
             remarks: false,
-            folds: Folding::Refusals,
+            folds: Folding::Denials,
         };
-        let layout = Layout { range: layout.range.or(Some(whole)), length, layers, ..*layout };
+        let layout = Layout {
+            range: layout.range.or(Some(full_range)),
+            axis_length: length,
+            layers,
+            ..*layout
+        };
         let message = |mark: &Mark| if let Mark::Message(name) = mark { Some(*name) } else { None };
-        let token_name = self.rows.iter().find(|(row, _)| row == "tokens");
+        let token_name = self.headings.iter().find(|(row, _)| row == "tokens");
         let options = SceneOptions {
-            complete_run: Some(self.whole.run()),
-            headings: &self.rows,
+            complete_run: Some(self.complete.run()),
+            headings: &self.headings,
             token_name: token_name.map(|(_, name)| name.as_str()),
-            fade_before: self.told_until,
+            fade_before: self.fade_before,
             highlighted: &self.marks.iter().filter_map(message).collect::<Vec<_>>(),
             ..SceneOptions::default()
         };
@@ -90,52 +99,54 @@ impl LessonDrawing {
     }
 }
 
-/// When the step before ended, if this one goes on with its run.
-fn told_until(lesson: &OpenLesson) -> Option<Instant> {
-    let before = &lesson.steps()[lesson.place().checked_sub(1)?];
+/// Returns the end of the previous step if the current step continues the same run.
+fn fade_before(lesson: &OpenLesson) -> Option<Instant> {
+    let previous = &lesson.steps()[lesson.index().checked_sub(1)?];
     let step = lesson.step();
-    let goes_on = step.variant == before.variant && step.task.is_none() && lesson.tried().is_none();
-    before.until.filter(|_| goes_on)
+    let continues =
+        step.variant == previous.variant && step.task.is_none() && lesson.tried_answer().is_none();
+    previous.until.filter(|_| continues)
 }
 
-/// The first message that the next step names and whose outcome is still hidden. Where answers point
-/// at the drawing, nothing else has to.
-fn asks_about(lesson: &OpenLesson, whole: &Run) -> Option<MessageName> {
-    let (step, next) = (lesson.step(), lesson.steps().get(lesson.place() + 1)?);
-    let is_open = !step.ask.is_empty() && !lesson.replies_here();
-    if !is_open || step.variant != next.variant || answers(lesson).iter().any(Option::is_some) {
+/// Returns the first message that the next step mentions and whose outcome is still hidden.
+/// Returns `None` if the answers have marks of their own.
+fn question_message(lesson: &OpenLesson, complete: &Run) -> Option<MessageName> {
+    let (step, next) = (lesson.step(), lesson.steps().get(lesson.index() + 1)?);
+    let is_unanswered = !step.ask.is_empty() && !lesson.shows_replies_inline();
+    if !is_unanswered || step.variant != next.variant || answers(lesson).iter().any(Option::is_some)
+    {
         return None;
     }
-    let now = lesson.now()?;
+    let now = lesson.visible_until()?;
     let arrives_later = |name: &MessageName| {
-        let mut messages = whole.report.history.messages.iter();
+        let mut messages = complete.report.history.messages.iter();
         let message = messages.find(|message| message.name == *name);
-        message.is_some_and(|it| it.arrival.is_none_or(|arrival| arrival.at > now))
+        message.is_some_and(|message| message.arrival.is_none_or(|arrival| arrival.at > now))
     };
-    let named = next.say.iter().flatten().filter_map(marked).filter_map(|mark| match mark {
+    let named = next.say.iter().flatten().filter_map(span_mark).filter_map(|mark| match mark {
         Mark::Message(name) => Some(*name),
         _ => None,
     });
     named.into_iter().find(arrives_later)
 }
 
-/// The answer that each mark stands in; none for those of the text.
+/// Returns the index of the answer that contains each mark, or `None` for marks in the text.
 fn answers(lesson: &OpenLesson) -> Vec<Option<usize>> {
     let step = lesson.step();
-    let said = step.say.iter().flatten().filter_map(marked).map(|_| None);
-    let of = |(n, answer): (usize, &Answer)| {
-        let marks = answer.answer.iter().filter_map(marked).count();
+    let in_text = step.say.iter().flatten().filter_map(span_mark).map(|_| None);
+    let in_answer = |(n, answer): (usize, &Answer)| {
+        let marks = answer.answer.iter().filter_map(span_mark).count();
         vec![Some(n); marks]
     };
-    said.chain(step.ask.iter().enumerate().flat_map(of)).collect()
+    in_text.chain(step.ask.iter().enumerate().flat_map(in_answer)).collect()
 }
 
-/// What has a number. Answers point at moments, so their numbers stand at an instant.
-fn marks(lesson: &OpenLesson, whole: &Run) -> Vec<Mark> {
+/// Returns the step's marks. Grants and pauses in answers are marked at their start times.
+fn marks(lesson: &OpenLesson, complete: &Run) -> Vec<Mark> {
     let mut marks = lesson.marks();
-    let n_said = lesson.step().say.iter().flatten().filter_map(marked).count();
-    let (history, run_info) = (&whole.report.history, &whole.plan.run_info);
-    for mark in marks.iter_mut().skip(n_said) {
+    let text_mark_count = lesson.step().say.iter().flatten().filter_map(span_mark).count();
+    let (history, run_info) = (&complete.report.history, &complete.plan.run_info);
+    for mark in marks.iter_mut().skip(text_mark_count) {
         let at = match mark {
             Mark::Grant(n) => history.grants.get(*n - 1).map(|grant| grant.at),
             Mark::Pause(client, n) => process_named(run_info, client)
@@ -148,11 +159,11 @@ fn marks(lesson: &OpenLesson, whole: &Run) -> Vec<Mark> {
     marks
 }
 
-/// The process of that name; "service" is the lock service.
+/// Looks up a process by name. `service` refers to the lock service.
 pub(super) fn process_named(run_info: &RunInfo, name: &str) -> Option<ProcessId> {
     if name == "service" {
         return Some(run_info.service());
     }
-    let place = run_info.names.iter().position(|it| it == name)?;
-    Some(ProcessId(u8::try_from(place).ok()?))
+    let index = run_info.names.iter().position(|candidate| candidate == name)?;
+    Some(ProcessId(u8::try_from(index).ok()?))
 }

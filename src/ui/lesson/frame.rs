@@ -1,27 +1,27 @@
-//! A lesson or an exercise in a frame of somebody else's page: the text, the drawing, and below it
-//! how far the task is.
+//! The embedded layout of a lesson or exercise: text, timeline and task status.
 
 use crate::app::{App, Command, OpenLesson, TaskState};
-use crate::ui::lesson::page::{TEXT, buttons};
+use crate::ui::lesson::page::{TEXT_ID, buttons};
 use crate::ui::lesson::question;
 use crate::ui::lesson::task::{check_mark, fields, outcome};
-use crate::ui::lesson::text::Numbers;
+use crate::ui::lesson::text::MarkCounter;
 use crate::ui::panel::logo;
 use yew::prelude::*;
 
-/// A lesson in a frame; `timeline` is its drawing, `full_page` the address of the whole page.
+/// Renders an embedded lesson with a link to `full_page_url`.
 pub(crate) fn lesson_frame(
     app: &App,
     lesson: &OpenLesson,
     timeline: Html,
-    full_page: String,
-    act: &Callback<Command>,
+    full_page_url: String,
+    dispatch: &Callback<Command>,
 ) -> Html {
-    let (step, place) = (lesson.step(), lesson.place());
-    let mut numbers = Numbers { hidden: lesson.tried().is_some(), ..Numbers::default() };
-    let asks = !step.ask.is_empty();
+    let (step, index) = (lesson.step(), lesson.index());
+    let mut numbers =
+        MarkCounter { hidden: lesson.tried_answer().is_some(), ..MarkCounter::default() };
+    let has_question = !step.ask.is_empty();
     let paragraphs = step.say.iter().enumerate().map(|(n, paragraph)| {
-        let is_question = asks && n + 1 == step.say.len();
+        let is_question = has_question && n + 1 == step.say.len();
         html! {
             <p key={n} id={is_question.then_some("lesson-question")} class={is_question.then_some("question")}>
                 if step.task.is_some() && n == 0 { <b>{ "Exercise. " }</b> }
@@ -31,13 +31,13 @@ pub(crate) fn lesson_frame(
     });
     let paragraphs: Vec<Html> = paragraphs.collect();
     html! {
-        <main class="lesson frame lesson-frame" data-testid="lesson" data-step={(place + 1).to_string()}>
+        <main class="lesson frame lesson-frame" data-testid="lesson" data-step={(index + 1).to_string()}>
             <h1 class="hidden">{ lesson.title() }</h1>
-            <section key={place} id={TEXT} tabindex="-1" aria-label="Text">
-                if step.task.is_none() { { question::truth(lesson) } }
+            <section key={index} id={TEXT_ID} tabindex="-1" aria-label="Text">
+                if step.task.is_none() { { question::correct_answer(lesson) } }
                 { for paragraphs }
-                if asks { { question::answers(lesson, &mut numbers, act) } }
-                if step.task.is_some() { { fields(app, lesson, act) } }
+                if has_question { { question::answers(lesson, &mut numbers, dispatch) } }
+                if step.task.is_some() { { fields(app, lesson, dispatch) } }
             </section>
             <section aria-label="Timeline">{ timeline }</section>
             <footer>
@@ -51,8 +51,8 @@ pub(crate) fn lesson_frame(
                     }
                 }) }
                 <span class="grow" />
-                { buttons(app, lesson, act) }
-                <a class="open" href={full_page} target="_blank" data-testid="open"
+                { buttons(app, lesson, dispatch) }
+                <a class="open" href={full_page_url} target="_blank" data-testid="open"
                     aria-label="Open in Leaseline">{ logo() }{ "Leaseline" }</a>
             </footer>
         </main>

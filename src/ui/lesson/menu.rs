@@ -3,7 +3,7 @@
 use crate::app::{
     App, Card, Command, LESSONS, LessonCommand, OpenLesson, PanelState, gallery_titles,
 };
-use crate::ui::panel::{Picture, icon};
+use crate::ui::panel::{Icon, icon};
 use leaseline_draw::part::part;
 use yew::prelude::*;
 
@@ -11,25 +11,25 @@ use yew::prelude::*;
 struct MenuProps {
     label: String,
     panels: Option<PanelState>,
-    act: Callback<Command>,
+    dispatch: Callback<Command>,
 }
 
-/// A button that opens the list of lessons. The browser opens and closes it. While a lesson is open,
-/// `panels` are given, and it can be presented and embedded from here.
+/// Renders the lesson list popover and its button. Pass `panels` while a lesson is open to add the
+/// Present and Embed actions.
 pub(crate) fn lesson_menu(
     label: String,
     panels: Option<&PanelState>,
-    act: &Callback<Command>,
+    dispatch: &Callback<Command>,
 ) -> Html {
-    part(MenuProps { label, panels: panels.cloned(), act: act.clone() }, menu)
+    part(MenuProps { label, panels: panels.cloned(), dispatch: dispatch.clone() }, menu)
 }
 
 fn menu(props: &MenuProps) -> Html {
     let titles = gallery_titles();
-    let each = LESSONS.iter().filter_map(|name| titles.iter().find(|(it, _)| it == name));
-    let each = each.enumerate().map(|(n, (name, title))| {
+    let lessons = LESSONS.iter().filter_map(|name| titles.iter().find(|(entry, _)| entry == name));
+    let lessons = lessons.enumerate().map(|(n, (name, title))| {
         let open = LessonCommand::Open(Some((*name).to_owned()), 0);
-        let onclick = props.act.reform(move |_: MouseEvent| Command::Lesson(open.clone()));
+        let onclick = props.dispatch.reform(move |_: MouseEvent| Command::Lesson(open.clone()));
         html! {
             <li key={*name}>
                 <button type="button" class="plain" popovertarget="lesson-list" {onclick}>
@@ -42,46 +42,45 @@ fn menu(props: &MenuProps) -> Html {
         <>
             <button type="button" class="quiet-button" popovertarget="lesson-list" data-testid="lessons">{ &props.label }</button>
             <div id="lesson-list" popover="auto" class="card lesson-list">
-                <ol>{ for each }</ol>
-                { for props.panels.iter().map(|panels| for_teachers(panels, &props.act)) }
+                <ol>{ for lessons }</ol>
+                { for props.panels.iter().map(|panels| teacher_actions(panels, &props.dispatch)) }
             </div>
         </>
     }
 }
 
-fn for_teachers(panels: &PanelState, act: &Callback<Command>) -> Html {
-    let present = panels.arrange(|panels| panels.presenting = true);
-    let embed = panels.arrange(|panels| panels.card = Some(Card::Embed));
-    let button = |testid: &'static str, picture: Picture, label: &str, command: Command| {
-        let onclick = act.reform(move |_: MouseEvent| command.clone());
+fn teacher_actions(panels: &PanelState, dispatch: &Callback<Command>) -> Html {
+    let present = panels.update(|panels| panels.presenting = true);
+    let embed = panels.update(|panels| panels.card = Some(Card::Embed));
+    let button = |testid: &'static str, symbol: Icon, label: &str, command: Command| {
+        let onclick = dispatch.reform(move |_: MouseEvent| command.clone());
         html! {
             <button type="button" class="plain" popovertarget="lesson-list" data-testid={testid} {onclick}>
-                { icon(picture) }{ label }
+                { icon(symbol) }{ label }
             </button>
         }
     };
     html! {
         <div class="for-teachers">
-            { button("present-lesson", Picture::PRESENT, "Present this lesson", present) }
-            { button("embed-lesson", Picture::EMBED, "Put it into course notes", embed) }
+            { button("present-lesson", Icon::PRESENT, "Present this lesson", present) }
+            { button("embed-lesson", Icon::EMBED, "Embed in course notes", embed) }
         </div>
     }
 }
 
-/// A button that opens the lesson of the scenario on display, where it has one, or leads back to the
-/// step at which it was left.
-pub(crate) fn lesson_link(app: &App, act: &Callback<Command>) -> Html {
+/// Renders a button that opens or resumes the current scenario's lesson, if it has one.
+pub(crate) fn lesson_link(app: &App, dispatch: &Callback<Command>) -> Html {
     let source = &app.document.version().source;
     if source.document.lesson.is_none() {
         return Html::default();
     }
-    let left = app.left_lesson().map(OpenLesson::place);
-    let open = LessonCommand::Open(source.name.clone(), left.unwrap_or(0));
-    let label = match left {
-        Some(place) => format!("Back to the lesson, step {}", place + 1),
+    let resume_step = app.suspended_lesson().map(OpenLesson::index);
+    let open = LessonCommand::Open(source.name.clone(), resume_step.unwrap_or(0));
+    let label = match resume_step {
+        Some(index) => format!("Back to the lesson, step {}", index + 1),
         None => "Open the lesson".to_owned(),
     };
-    let onclick = act.reform(move |_: MouseEvent| Command::Lesson(open.clone()));
+    let onclick = dispatch.reform(move |_: MouseEvent| Command::Lesson(open.clone()));
     html! {
         <button type="button" class="quiet-button lesson-link" data-testid="open-lesson" {onclick}>
             { label }<span aria-hidden="true">{ " →" }</span>

@@ -1,9 +1,9 @@
 //! Lessons: a question, the text of one step, and the drawing beside it.
 
 mod drawing;
-mod first;
 mod numbers;
 mod overlay;
+mod prerender;
 mod text;
 
 mod frame;
@@ -14,9 +14,9 @@ mod question;
 mod task;
 
 pub(crate) use drawing::LessonDrawing;
-pub use first::first_step;
 pub(crate) use frame::lesson_frame;
 pub(crate) use menu::{lesson_link, lesson_menu};
 pub(crate) use page::{lesson_page, use_lesson_focus};
+pub use prerender::first_step;
 pub(crate) use present::use_clicker;
 pub(crate) use task::task_announcement;

@@ -1,34 +1,34 @@
-//! Where the numbers stand that the text and the drawing share.
+//! Placement of the numbered marks that link the text to the drawing.
 
 use crate::ui::lesson::drawing::process_named;
 use leaseline::scenario::Mark;
 use leaseline::trace::RunInfo;
 use leaseline_draw::view::gesture::TimelineItem;
-use leaseline_draw::view::{Area, Arrow, Fate, Figure, Point, Px, Scene, Shape, Subject, px};
+use leaseline_draw::view::{Area, Arrow, Delivery, Figure, Point, Px, Scene, Shape, Subject, px};
 
-/// Half the width of a number's disc, with some air.
-const REACH: Px = px(10);
+/// The radius of a number's disc, including padding.
+const RADIUS: Px = px(10);
 
-/// The place of each number; none for what is not in the drawing.
-pub(super) fn places(scene: &Scene, marks: &[Mark], run_info: &RunInfo) -> Vec<Option<Point>> {
-    let mut taken = taken(scene);
+/// Returns the position of each mark's number, or `None` if the item is not visible.
+pub(super) fn positions(scene: &Scene, marks: &[Mark], run_info: &RunInfo) -> Vec<Option<Point>> {
+    let mut occupied = occupied(scene);
     let bounds = scene.frame.bounds();
-    let mut places = Vec::new();
+    let mut positions = Vec::new();
     for mark in marks {
         let candidates = candidates(scene, mark, run_info).unwrap_or_default();
         let is_free = |at: &&Point| {
-            let area = Area::around(**at, REACH);
-            bounds.covers(area) && !taken.iter().any(|it| it.overlaps(area))
+            let area = Area::around(**at, RADIUS);
+            bounds.covers(area) && !occupied.iter().any(|other| other.overlaps(area))
         };
-        let place = candidates.iter().find(is_free).or(candidates.first()).copied();
-        taken.extend(place.map(|at| Area::around(at, REACH)));
-        places.push(place);
+        let position = candidates.iter().find(is_free).or(candidates.first()).copied();
+        occupied.extend(position.map(|at| Area::around(at, RADIUS)));
+        positions.push(position);
     }
-    places
+    positions
 }
 
 /// Returns the areas that a number must not cover.
-fn taken(scene: &Scene) -> Vec<Area> {
+fn occupied(scene: &Scene) -> Vec<Area> {
     let area = |shape: &Shape| match shape {
         Shape::Text(label) => Some(label.area()),
         Shape::Sign { at, radius, .. } | Shape::Circle { at, radius, .. } => {
@@ -57,7 +57,7 @@ fn candidates(scene: &Scene, mark: &Mark, run_info: &RunInfo) -> Option<Vec<Poin
         Mark::Message(name) => near_arrow(scene, scene.message(*name)?),
         Mark::Pause(client, n) => {
             let process = process_named(run_info, client)?;
-            let area = scene.handle(TimelineItem::Pause { process, place: n - 1 })?.area;
+            let area = scene.handle(TimelineItem::Pause { process, index: n - 1 })?.area;
             let (along, across) = orientation.spans(area);
             let start = orientation.point(along.0 + px(8), across.1 + px(12));
             [vec![start], inside(scene, area)].concat()
@@ -65,7 +65,7 @@ fn candidates(scene: &Scene, mark: &Mark, run_info: &RunInfo) -> Option<Vec<Poin
         Mark::Grant(n) => inside(scene, grants.find(|(number, _)| number == n)?.1),
         Mark::Instant(at) => {
             let row = |across| {
-                [0, -13, 13].map(|by| orientation.point(frame.along(*at) + px(by), across))
+                [0, -13, 13].map(|offset| orientation.point(frame.along(*at) + px(offset), across))
             };
             [frame.lanes.0 + px(12), frame.lanes.1 - px(12)].map(row).concat()
         }
@@ -84,13 +84,14 @@ fn candidates(scene: &Scene, mark: &Mark, run_info: &RunInfo) -> Option<Vec<Poin
 }
 
 fn near_arrow(scene: &Scene, arrow: Arrow) -> Vec<Point> {
-    if arrow.fate == Fate::InFlight {
+    if arrow.fate == Delivery::InFlight {
         return around(Area::around(arrow.from, px(3)));
     }
     if !arrow.involves_resource {
-        let sides = |at| [-13, 13].map(|by| scene.frame.orientation.shift(at, px(by), Px::ZERO));
+        let sides =
+            |at| [-13, 13].map(|offset| scene.frame.orientation.shift(at, px(offset), Px::ZERO));
         return [0.4, 0.6, 0.25, 0.8]
-            .map(|share| sides(arrow.from.towards(arrow.to, share)))
+            .map(|fraction| sides(arrow.from.lerp(arrow.to, fraction)))
             .concat();
     }
     let signs = || {
@@ -101,15 +102,15 @@ fn near_arrow(scene: &Scene, arrow: Arrow) -> Vec<Point> {
     };
     // The arrow ends at the edge of its operation's sign.
     let own = signs().find(|sign| sign.distance(arrow.to) < 12.0).unwrap_or(arrow.to);
-    let mut places = around(Area::around(own, px(8)));
+    let mut positions = around(Area::around(own, px(8)));
     // A number between two signs would be ambiguous.
-    places.sort_by_key(|at| {
+    positions.sort_by_key(|at| {
         signs().any(|sign| sign != own && sign.distance(*at) <= 1.6 * own.distance(*at))
     });
-    places
+    positions
 }
 
-/// Beside something small.
+/// Returns candidate positions around a small area.
 fn around(area: Area) -> Vec<Point> {
     let (middle, gap) = (area.middle(), px(11));
     let (left, right) = (area.x - gap, area.right() + gap);
@@ -126,13 +127,13 @@ fn around(area: Area) -> Vec<Point> {
     ]
 }
 
-/// In something large, near its end; else beside it.
+/// Returns candidate positions inside a large area, starting at its end, and then around it.
 fn inside(scene: &Scene, area: Area) -> Vec<Point> {
     let (orientation, middle) = (scene.frame.orientation, area.middle());
     let ((start, end), _) = orientation.spans(area);
     let at = |along| orientation.point(along, orientation.across(middle));
-    let mut places = vec![at(end - px(14)), middle, at(start + px(14))];
-    places.retain(|at| area.covers(Area::around(*at, px(8))));
-    places.extend(around(area));
-    places
+    let mut positions = vec![at(end - px(14)), middle, at(start + px(14))];
+    positions.retain(|at| area.covers(Area::around(*at, px(8))));
+    positions.extend(around(area));
+    positions
 }

@@ -1,9 +1,8 @@
-//! What a lesson draws over the timeline: numbers, a question mark, the time that is left, arrows at
-//! handles.
+//! A lesson's timeline overlay: numbered marks, question mark, remaining lease time and drag hints.
 
 use crate::app::{Command, LessonCommand, Run};
 use crate::ui::lesson::LessonDrawing;
-use crate::ui::lesson::numbers::places;
+use crate::ui::lesson::numbers::positions;
 use leaseline::scenario::Mark;
 use leaseline::trace::describe;
 use leaseline_draw::render::plain;
@@ -12,40 +11,40 @@ use leaseline_draw::view::{Anchor, Area, Point, Px, Scene, Shape, Subject, Tone,
 use yew::prelude::*;
 
 impl LessonDrawing {
-    /// Everything that lies over the timeline. An answer's number answers when it is clicked; the
-    /// keyboard has the answers themselves.
-    pub(crate) fn overlay(&self, scene: &Scene, run: &Run, act: &Callback<Command>) -> Html {
+    /// Renders the overlay. Clicking an answer's number selects that answer; keyboard users have
+    /// the answer buttons instead.
+    pub(crate) fn overlay(&self, scene: &Scene, run: &Run, dispatch: &Callback<Command>) -> Html {
         let (w, h) = (scene.frame.size.x, scene.frame.size.y);
-        let numbers = places(scene, &self.marks, &run.plan.run_info);
+        let numbers = positions(scene, &self.marks, &run.plan.run_info);
         html! {
             <svg class={classes!(scene.frame.orientation.svg_class(), "lesson-marks")}
                 viewBox={format!("0 0 {w} {h}")} aria-hidden="true">
                 { for self.time_left(scene, run) }
-                { for self.running(scene) }
+                { for self.reveal_mask(scene) }
                 { instants(self, scene) }
-                if self.invites { { for self.handles.iter().filter_map(|it| arrows(scene, *it)) } }
+                if self.drag_hints { { for self.handles.iter().filter_map(|handle| arrows(scene, *handle)) } }
                 { for self.question_mark(scene) }
                 { for numbers.into_iter().enumerate().filter_map(|(n, at)| {
-                    Some(number(n, at?, self.answers.get(n).copied().flatten(), act))
+                    Some(number(n, at?, self.answers.get(n).copied().flatten(), dispatch))
                 }) }
             </svg>
         }
     }
 
-    /// Where the message that the question is about would arrive. When it does is part of the answer,
-    /// so the sign stands right after now.
+    /// Renders a question mark on the lane that receives the message in question. It sits just
+    /// after `now`, because the real arrival time would give away the answer.
     fn question_mark(&self, scene: &Scene) -> Option<Html> {
-        let (now, name) = (self.now?, self.asks_about?);
-        let history = &self.whole.run().report.history;
+        let (now, name) = (self.now?, self.question_message?);
+        let history = &self.complete.run().report.history;
         let message = history.messages.iter().find(|message| message.name == name)?;
         let orientation = scene.frame.orientation;
         let now = scene.frame.along(now);
-        // From where the message is, if it is under way.
+        // Start at the message's current position if it is in flight.
         let from = match scene.message(name) {
             Some(drawn) => {
                 let (sent, ends) = (orientation.along(drawn.from), orientation.along(drawn.to));
-                let share = (now - sent).get() / (ends - sent).get().max(1.0);
-                orientation.across(drawn.from.towards(drawn.to, share.min(1.0)))
+                let fraction = (now - sent).get() / (ends - sent).get().max(1.0);
+                orientation.across(drawn.from.lerp(drawn.to, fraction.min(1.0)))
             }
             None => scene.lane(message.from)?.line,
         };
@@ -53,11 +52,11 @@ impl LessonDrawing {
         let along = (now + px(34)).min(scene.frame.scale.end() - px(14));
         let [start, turn, end] = [(now, from), (along, from), (along, to)]
             .map(|(along, across)| orientation.point(along, across));
-        let short = end.towards(turn, 18.0 / end.distance(turn).max(18.0));
-        let who = describe::process(&self.whole.plan().run_info, message.from);
-        let text = format!("{who}’s {}", describe::request(name.kind));
+        let tip = end.lerp(turn, 18.0 / end.distance(turn).max(18.0));
+        let sender = describe::process(&self.complete.plan().run_info, message.from);
+        let text = format!("{sender}’s {}", describe::request(name.kind));
         let at = turn.shifted(px(8), px(-4));
-        let d = format!("M{} {}L{} {}L{} {}", start.x, start.y, turn.x, turn.y, short.x, short.y);
+        let d = format!("M{} {}L{} {}L{} {}", start.x, start.y, turn.x, turn.y, tip.x, tip.y);
         Some(html! {
             <g class="open-question" data-testid="open-question">
                 <path {d} />
@@ -68,9 +67,9 @@ impl LessonDrawing {
         })
     }
 
-    /// What covers the new part of the run, and withdraws as time runs on.
-    fn running(&self, scene: &Scene) -> Option<Html> {
-        let from = scene.frame.along(self.runs_from?);
+    /// Renders the mask that shrinks to reveal the new part of the run.
+    fn reveal_mask(&self, scene: &Scene) -> Option<Html> {
+        let from = scene.frame.along(self.animate_from?);
         let to = self.now.map_or(scene.frame.scale.end() + px(2), |now| scene.frame.along(now));
         let (class, area) =
             ("running", scene.frame.orientation.area((from, to), scene.frame.lanes));
@@ -78,7 +77,7 @@ impl LessonDrawing {
         Some(html! { <rect {key} {class} x={area.x} y={area.y} width={area.w} height={area.h} /> })
     }
 
-    /// The rest of the lease that is held now: the one thing known ahead.
+    /// Renders the remainder of the current lease, which is known in advance.
     fn time_left(&self, scene: &Scene, run: &Run) -> Option<Html> {
         let now = self.now?;
         let grant = run.report.history.holder_at(now)?;
@@ -95,7 +94,7 @@ impl LessonDrawing {
         let texts = [format!("until {}", frame.time(expires))];
         let (along, across) = ((from + px(4), to - px(8)), orientation.across(bar.middle()));
         let label = frame.fit(&texts, along, across, Anchor::End, Tone::Holder(look.hue));
-        let label = label.filter(|_| expires <= self.whole.plan().until()).map(Shape::Text);
+        let label = label.filter(|_| expires <= self.complete.plan().until()).map(Shape::Text);
         Some(html! {
             <>
                 <rect class={format!("time-left h{}-tint", look.hue)} {x} {y} width={w} height={h} rx="2" />
@@ -105,17 +104,17 @@ impl LessonDrawing {
     }
 }
 
-/// The number of a mark, counted from 0, and the answer in which it stands.
-fn number(n: usize, at: Point, answer: Option<usize>, act: &Callback<Command>) -> Html {
-    let answers = answer.map(|answer| {
-        act.reform(move |_: MouseEvent| Command::Lesson(LessonCommand::Answer(answer)))
+/// Renders the mark with zero-based index `n`. It is clickable if it belongs to an answer.
+fn number(n: usize, at: Point, answer: Option<usize>, dispatch: &Callback<Command>) -> Html {
+    let on_answer = answer.map(|answer| {
+        dispatch.reform(move |_: MouseEvent| Command::Lesson(LessonCommand::Answer(answer)))
     });
-    // The timeline would take the pointer, and the click with it.
+    // Otherwise the timeline would capture the pointer and swallow the click.
     let onpointerdown =
         answer.map(|_| Callback::from(|event: PointerEvent| event.stop_propagation()));
     html! {
         <g key={n} class={classes!("mark", format!("m{}", n + 1), answer.map(|_| "is-answer"))}
-            data-testid={format!("mark-{}", n + 1)} onclick={answers} {onpointerdown}>
+            data-testid={format!("mark-{}", n + 1)} onclick={on_answer} {onpointerdown}>
             <circle class="mark-ring" cx={at.x} cy={at.y} r="13" />
             <circle class="mark-disc" cx={at.x} cy={at.y} r="8" />
             <text x={at.x} y={at.y + Px(37)}>{ n + 1 }</text>
@@ -123,7 +122,7 @@ fn number(n: usize, at: Point, answer: Option<usize>, act: &Callback<Command>) -
     }
 }
 
-/// A line through all rows at each instant that has a number.
+/// Renders a line across all lanes at each marked instant.
 fn instants(drawing: &LessonDrawing, scene: &Scene) -> Html {
     let line = |mark: &Mark| {
         let Mark::Instant(at) = mark else { return None };
@@ -133,12 +132,13 @@ fn instants(drawing: &LessonDrawing, scene: &Scene) -> Html {
     drawing.marks.iter().filter_map(line).collect()
 }
 
-/// Arrows on both sides of a handle.
+/// Renders drag hints on both sides of a handle.
 fn arrows(scene: &Scene, (item, part): (TimelineItem, Part)) -> Option<Html> {
     let (orientation, area) = (scene.frame.orientation, scene.handle(item)?.area);
     let (((start, end), _), across) = (orientation.spans(area), orientation.across(area.middle()));
     let arrow = |from: Px, direction: i32| {
-        let at = |along, aside| orientation.point(from + px(along * direction), across + px(aside));
+        let at =
+            |along, offset| orientation.point(from + px(along * direction), across + px(offset));
         [at(14, 0), at(32, -4), at(32, 4)].map(|tail| (tail, at(38, 0)))
     };
     let mut lines = arrow(end, 1).to_vec();

@@ -1,25 +1,29 @@
-//! A question with its answers.
+//! Multiple-choice questions.
 
 use crate::app::describe::typeset;
 use crate::app::{Command, LessonCommand, OpenLesson};
-use crate::ui::lesson::text::Numbers;
+use crate::ui::lesson::text::MarkCounter;
 use leaseline::scenario::{Answer, Span};
 use yew::prelude::*;
 
-/// The answers, each a button; replies stand below those that were given.
-pub(super) fn answers(lesson: &OpenLesson, numbers: &mut Numbers, act: &Callback<Command>) -> Html {
+/// Renders the answer buttons, with feedback below the revealed ones.
+pub(super) fn answers(
+    lesson: &OpenLesson,
+    numbers: &mut MarkCounter,
+    dispatch: &Callback<Command>,
+) -> Html {
     let (step, given) = (lesson.step(), lesson.answers());
-    let all = lesson.replies_here() && lesson.tried().is_none();
-    let each = step.ask.iter().enumerate().map(|(n, answer)| {
-        let is_given = lesson.replies_here() && given.contains(&n);
-        let is_known = is_given || all;
-        let class = match (is_known, answer.right) {
+    let reveal_all = lesson.shows_replies_inline() && lesson.tried_answer().is_none();
+    let items = step.ask.iter().enumerate().map(|(n, answer)| {
+        let is_given = lesson.shows_replies_inline() && given.contains(&n);
+        let is_revealed = is_given || reveal_all;
+        let class = match (is_revealed, answer.right) {
             (true, true) => "answer is-right",
             (true, false) => "answer is-wrong",
             _ => "answer",
         };
-        let onclick = act.reform(move |_: MouseEvent| Command::Lesson(LessonCommand::Answer(n)));
-        let newest = given.last() == Some(&n) && lesson.tried().is_some();
+        let onclick = dispatch.reform(move |_: MouseEvent| Command::Lesson(LessonCommand::Answer(n)));
+        let newest = given.last() == Some(&n) && lesson.tried_answer().is_some();
         html! {
             <li key={n}>
                 <button type="button" {class} data-testid={format!("answer-{}", n + 1)} {onclick}
@@ -27,14 +31,14 @@ pub(super) fn answers(lesson: &OpenLesson, numbers: &mut Numbers, act: &Callback
                     <span class="choice" aria-hidden="true" />
                     <span>{ numbers.spans(&answer.answer, true) }</span>
                 </button>
-                if is_known && (all || newest) && !answer.reply.is_empty() {
-                    <p class="reply" data-testid="reply">{ verdict(answer) }{ plain(&answer.reply) }</p>
+                if is_revealed && (reveal_all || newest) && !answer.reply.is_empty() {
+                    <p class="reply" data-testid="reply">{ verdict(answer) }{ plain_text(&answer.reply) }</p>
                 }
             </li>
         }
     });
     html! {
-        <div role="group" aria-labelledby="lesson-question"><ul class="answers">{ for each }</ul></div>
+        <div role="group" aria-labelledby="lesson-question"><ul class="answers">{ for items }</ul></div>
     }
 }
 
@@ -42,24 +46,24 @@ fn verdict(answer: &Answer) -> Html {
     html! { <b>{ if answer.right { "Yes. " } else { "No. " } }</b> }
 }
 
-/// What is true, above the text of the step after a question.
-pub(super) fn truth(lesson: &OpenLesson) -> Html {
-    let Some((wrong, right)) = lesson.truth() else { return Html::default() };
+/// Renders the correct answer to the previous step's question.
+pub(super) fn correct_answer(lesson: &OpenLesson) -> Html {
+    let Some((wrong, right)) = lesson.previous_answers() else { return Html::default() };
     html! {
         <div class="truth" data-testid="truth">
             if let Some(wrong) = wrong {
-                <p><span class="thought">{ "You thought: " }{ plain(&wrong.answer) }{ ". " }</span>{ plain(&wrong.reply) }</p>
+                <p><span class="thought">{ "You answered: " }{ plain_text(&wrong.answer) }{ ". " }</span>{ plain_text(&wrong.reply) }</p>
             }
             <p>
-                <b>{ if lesson.was_right() { "Right: " } else { "" } }{ plain(&right.answer) }{ "." }</b>
-                if !right.reply.is_empty() { { " " }{ plain(&right.reply) } }
+                <b>{ if lesson.was_right() { "Right: " } else { "" } }{ plain_text(&right.answer) }{ "." }</b>
+                if !right.reply.is_empty() { { " " }{ plain_text(&right.reply) } }
             </p>
         </div>
     }
 }
 
-/// The words alone.
-fn plain(spans: &[Span]) -> String {
+/// Returns the text of `spans` without markup.
+fn plain_text(spans: &[Span]) -> String {
     let text = spans.iter().map(|span| match span {
         Span::Text(text) | Span::Term(text) | Span::Mark(text, _) => text.as_str(),
     });

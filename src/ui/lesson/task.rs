@@ -1,4 +1,4 @@
-//! A task: what may be changed, and how far the run is from what it must come to.
+//! A lesson task: its input fields and its progress.
 
 use crate::app::describe::typeset;
 use crate::app::{
@@ -8,18 +8,18 @@ use crate::ui::control::{Choice, TimeField, menu, time_field};
 use leaseline::time::Duration;
 use yew::prelude::*;
 
-/// The step's task, below its text.
-pub(super) fn task(app: &App, lesson: &OpenLesson, act: &Callback<Command>) -> Option<Html> {
+/// Renders the current step's task, if it has one.
+pub(super) fn task(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Option<Html> {
     let state = TaskState::new(lesson.step(), app.shown().run())?;
     Some(html! {
         <div class="task" data-testid="task" data-solved={if state.is_solved() { "true" } else { "false" }}>
-            { fields(app, lesson, act) }
+            { fields(app, lesson, dispatch) }
             <ul class="checks">
-                { for state.checks.iter().map(|(text, holds)| html! {
-                    <li key={text.clone()} class={holds.then_some("holds")}>
-                        { check_mark(*holds) }
+                { for state.checks.iter().map(|(text, passed)| html! {
+                    <li key={text.clone()} class={passed.then_some("holds")}>
+                        { check_mark(*passed) }
                         { typeset(text) }
-                        <span class="hidden">{ if *holds { ": yes" } else { ": not yet" } }</span>
+                        <span class="hidden">{ if *passed { ": yes" } else { ": not yet" } }</span>
                     </li>
                 }) }
             </ul>
@@ -28,22 +28,26 @@ pub(super) fn task(app: &App, lesson: &OpenLesson, act: &Callback<Command>) -> O
     })
 }
 
-/// What can be changed in fields.
-pub(super) fn fields(app: &App, lesson: &OpenLesson, act: &Callback<Command>) -> Html {
-    lesson.fields(app.scenario()).into_iter().map(|it| field(it, act)).collect()
+/// Renders the task's input fields.
+pub(super) fn fields(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
+    lesson
+        .fields(app.scenario())
+        .into_iter()
+        .map(|task_field| field(task_field, dispatch))
+        .collect()
 }
 
-/// A circle, with a check mark in it if something holds.
-pub(super) fn check_mark(holds: bool) -> Html {
+/// Renders a circle that contains a check mark if `passed`.
+pub(super) fn check_mark(passed: bool) -> Html {
     html! {
         <svg class="check-mark" width="18" height="18" viewBox="0 0 18 18" aria-hidden="true">
             <circle cx="9" cy="9" r="8" />
-            if holds { <path d="M5 9.5l2.8 2.8 5-6" /> }
+            if passed { <path d="M5 9.5l2.8 2.8 5-6" /> }
         </svg>
     }
 }
 
-/// Whether the task is solved, why, and the hint if it was asked for.
+/// Renders the task's status and, if requested, its hint.
 pub(super) fn outcome(lesson: &OpenLesson, state: &TaskState) -> Html {
     let task = lesson.step().task.as_ref();
     let done = task.and_then(|task| task.done.as_deref());
@@ -55,32 +59,33 @@ pub(super) fn outcome(lesson: &OpenLesson, state: &TaskState) -> Html {
             if state.is_solved() {
                 <p class="outcome is-solved"><b>{ "Solved. " }</b>{ done.map(typeset).unwrap_or_default() }</p>
             } else {
-                <p class="outcome"><b>{ "Not yet. " }</b>{ typeset(&state.found) }</p>
+                <p class="outcome"><b>{ "Not yet. " }</b>{ typeset(&state.summary) }</p>
             }
             if let Some(hint) = hint { <p class="hint" data-testid="hint"><b>{ "Hint: " }</b>{ typeset(hint) }</p> }
         </>
     }
 }
 
-/// What a screen reader says after a change.
+/// Returns the task's status for screen readers.
 pub(crate) fn task_announcement(app: &App) -> Option<String> {
     let step = app.lesson()?.step();
     let state = TaskState::new(step, app.shown().run())?;
-    let rest = if state.is_solved() { step.task.as_ref()?.done.as_deref()? } else { &state.found };
+    let rest =
+        if state.is_solved() { step.task.as_ref()?.done.as_deref()? } else { &state.summary };
     Some(format!("{} {rest}", if state.is_solved() { "Solved." } else { "Not yet." }))
 }
 
-/// The button that shows the hint, where there is one and it is not shown.
-pub(super) fn hint_button(lesson: &OpenLesson, act: &Callback<Command>) -> Html {
+/// Renders the Hint button if there is a hint left to reveal.
+pub(super) fn hint_button(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
     let task = lesson.step().task.as_ref();
     if lesson.shows_hint() || task.is_none_or(|task| task.hint.is_none()) {
         return Html::default();
     }
-    let onclick = act.reform(|_: MouseEvent| Command::Lesson(LessonCommand::Hint));
+    let onclick = dispatch.reform(|_: MouseEvent| Command::Lesson(LessonCommand::Hint));
     html! { <button type="button" class="quiet-button" data-testid="show-hint" {onclick}>{ "Hint" }</button> }
 }
 
-fn field(field: TaskField, act: &Callback<Command>) -> Html {
+fn field(field: TaskField, dispatch: &Callback<Command>) -> Html {
     let TaskField { path, label, value } = field;
     let put = move |text: String| Edit::Value(path.clone(), ValueEdit::Put(text.into()));
     let control = match value {
@@ -94,23 +99,23 @@ fn field(field: TaskField, act: &Callback<Command>) -> Html {
                 step: Duration::from_millis(500),
                 ..TimeField::default()
             };
-            let preview =
-                act.reform(move |length: Duration| Command::Preview(put(length.to_string())));
-            time_field(field, preview, act)
+            let preview = dispatch
+                .reform(move |duration: Duration| Command::Preview(put(duration.to_string())));
+            time_field(field, preview, dispatch)
         }
-        FieldValue::Choice(word, choices) => {
+        FieldValue::Choice(keyword, choices) => {
             let choices =
-                choices.into_iter().map(|(word, shown)| Choice::new(word, shown)).collect();
+                choices.into_iter().map(|(keyword, text)| Choice::new(keyword, text)).collect();
             menu(
                 label,
                 "task-field",
-                &word,
+                &keyword,
                 choices,
-                act.reform(move |word| Command::Edit(put(word))),
+                dispatch.reform(move |keyword| Command::Edit(put(keyword))),
             )
         }
         FieldValue::Text(text) => {
-            let onchange = act.reform(move |event: Event| {
+            let onchange = dispatch.reform(move |event: Event| {
                 Command::Edit(put(event
                     .target_unchecked_into::<web_sys::HtmlInputElement>()
                     .value()))

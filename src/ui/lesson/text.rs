@@ -1,20 +1,20 @@
-//! The text of a step. Words that point at the drawing carry the number that stands there.
+//! A step's text, with numbered references to the drawing.
 
 use crate::app::OpenLesson;
 use crate::app::describe::{count, typeset};
 use leaseline::scenario::{LessonStep, Paragraph, Span};
 use yew::prelude::*;
 
-/// Counts the marks of a step, so that text and drawing number them alike.
+/// A counter that numbers a step's marks in the same order as the drawing.
 #[derive(Default)]
-pub(super) struct Numbers {
+pub(super) struct MarkCounter {
     pub(super) last: usize,
-    /// Whether the drawing shows another run, in which nothing has a number.
+    /// Whether numbers are hidden because the drawing shows a different run.
     pub(super) hidden: bool,
 }
 
-impl Numbers {
-    /// A paragraph's text. The numbers in a button have no focus of their own.
+impl MarkCounter {
+    /// Renders a paragraph. Marks inside a button are not focusable.
     pub(super) fn spans(&mut self, paragraph: &Paragraph, in_button: bool) -> Html {
         paragraph.iter().map(|span| self.span(span, in_button)).collect()
     }
@@ -28,10 +28,11 @@ impl Numbers {
                     return html! { { typeset(words) } };
                 }
                 self.last += 1;
-                // The number stays on the line of the last word.
+                // Keep the number on the same line as the last word.
                 let words = typeset(words);
-                let (start, last) = words.rsplit_once(' ').map_or(("", words.as_str()), |it| it);
-                let inside = html! {
+                let (start, last) =
+                    words.rsplit_once(' ').map_or(("", words.as_str()), |parts| parts);
+                let content = html! {
                     <>
                         if !start.is_empty() { { start }{ " " } }
                         <span class="last-word">{ last }<span class="mark-number">{ self.last }</span></span>
@@ -39,27 +40,27 @@ impl Numbers {
                 };
                 let class = format!("points m{}", self.last);
                 if in_button {
-                    return html! { <span {class}>{ inside }</span> };
+                    return html! { <span {class}>{ content }</span> };
                 }
-                html! { <span {class} role="button" tabindex="0">{ inside }</span> }
+                html! { <span {class} role="button" tabindex="0">{ content }</span> }
             }
         }
     }
 }
 
-/// The question that the lesson answers, and below it where the reader is.
-pub(super) fn head(lesson: &OpenLesson) -> Html {
-    let (place, n_steps) = (lesson.place(), lesson.steps().len());
-    let about = if place == 0 && n_steps > 1 {
-        beginning(lesson)
+/// Renders the lesson's title and the reader's progress.
+pub(super) fn heading(lesson: &OpenLesson) -> Html {
+    let (index, step_count) = (lesson.index(), lesson.steps().len());
+    let subtitle = if index == 0 && step_count > 1 {
+        introduction(lesson)
     } else {
-        format!("Step {} of {n_steps}", place + 1)
+        format!("Step {} of {step_count}", index + 1)
     };
-    html! { <div class="lesson-head"><h1>{ typeset(lesson.title()) }</h1><p>{ about }</p></div> }
+    html! { <div class="lesson-head"><h1>{ typeset(lesson.title()) }</h1><p>{ subtitle }</p></div> }
 }
 
-/// What awaits the reader, below the question.
-fn beginning(lesson: &OpenLesson) -> String {
+/// Returns the subtitle for the first step.
+fn introduction(lesson: &OpenLesson) -> String {
     let steps = lesson.steps();
     let changes = match (steps.last(), steps.iter().any(|step| step.task.is_some())) {
         (Some(last), _) if last.task.is_some() => " In the last one, you change how it ends.",
@@ -69,16 +70,16 @@ fn beginning(lesson: &OpenLesson) -> String {
     format!("A story in {} short steps.{changes}", count(steps.len()))
 }
 
-/// The text of a step. Its question, if it asks one, is the last paragraph.
-pub(super) fn paragraphs(step: &LessonStep, numbers: &mut Numbers) -> Html {
-    let asks = (!step.ask.is_empty()).then(|| step.say.len().saturating_sub(1));
+/// Renders a step's text. If the step has a question, it is the last paragraph.
+pub(super) fn paragraphs(step: &LessonStep, numbers: &mut MarkCounter) -> Html {
+    let question_index = (!step.ask.is_empty()).then(|| step.say.len().saturating_sub(1));
     let paragraph = |(n, paragraph)| {
         let text = numbers.spans(paragraph, false);
-        if Some(n) == asks {
+        if Some(n) == question_index {
             return html! { <p key={n} id="lesson-question" class="question">{ text }</p> };
         }
-        let is_call = step.task.is_some() && n == 0;
-        html! { <p key={n}>if is_call { <b>{ "Your turn. " }</b> }{ text }</p> }
+        let is_task_prompt = step.task.is_some() && n == 0;
+        html! { <p key={n}>if is_task_prompt { <b>{ "Your turn. " }</b> }{ text }</p> }
     };
     step.say.iter().enumerate().map(paragraph).collect()
 }

@@ -1,40 +1,42 @@
-//! A drag by pointer or keys, from its beginning to its end.
+//! The state of a pointer or keyboard drag.
 
-use crate::app::{Command, edit_of};
+use crate::app::{Command, gesture_edit};
 use crate::ui::pending::Pending;
 use gloo_render::{AnimationFrame, request_animation_frame};
 use gloo_timers::callback::Timeout;
 use leaseline::time::Instant;
-use leaseline_draw::view::gesture::{Change, Ended, Gesture, Grip, Part, Precision, TimelineItem};
-use leaseline_draw::view::{Orientation, Point, Px, TimeScale, fitting_tick, snap};
+use leaseline_draw::view::gesture::{
+    Change, Gesture, GestureOutcome, Grip, Part, Precision, TimelineItem,
+};
+use leaseline_draw::view::{Orientation, Point, Px, TimeScale, snap, tick_for_range};
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::Callback;
 
-/// Key presses less than this many milliseconds apart are one gesture.
-const SETTLE: u32 = 300;
+/// The interval within which key presses count as one gesture.
+const DEBOUNCE_MS: u32 = 300;
 
-/// A drag that is under way, or a sequence of key presses.
+/// An active drag or sequence of key presses.
 #[derive(Default)]
 pub(super) struct Drag {
     gesture: Gesture,
-    /// To these instants the beginning of what is held is drawn.
-    checks: Vec<Instant>,
-    /// Whether it moves the playhead.
-    scrubs: bool,
-    held: Option<ScreenMap>,
-    /// The pointer's newest position, if that was not shown yet.
+    /// The instants that the dragged item's start snaps to.
+    snap_points: Vec<Instant>,
+    /// Whether the playhead is being dragged.
+    is_scrubbing: bool,
+    screen_map: Option<ScreenMap>,
+    /// The latest pointer position, until it is applied.
     latest: Option<(f64, Precision)>,
-    /// The frame in which it will be shown.
+    /// The animation frame that will apply `latest`.
     frame: Option<(AnimationFrame, Pending)>,
-    /// Ends a sequence of key presses when it fires.
-    settling: Option<(Timeout, Pending)>,
-    /// What was dragged last, as long as the pointer has stayed on it.
-    rests_on: Option<TimelineItem>,
+    /// The timer that commits a sequence of key presses.
+    debounce: Option<(Timeout, Pending)>,
+    /// The most recently dragged item, until the pointer leaves it.
+    last_dragged: Option<TimelineItem>,
 }
 
-/// Maps the screen to the drawing. It stays the same from press to release, however the edit changes
-/// the drawing.
+/// A mapping from screen to drawing coordinates. It is fixed for the duration of a drag, even if
+/// the edit changes the layout.
 #[derive(Clone, Copy)]
 pub(super) struct ScreenMap {
     pub(super) pointer: i32,
@@ -42,169 +44,179 @@ pub(super) struct ScreenMap {
     pub(super) orientation: Orientation,
     /// The drawing's origin on the screen.
     pub(super) origin: (f64, f64),
-    /// A pixel of the screen in the drawing.
+    /// Drawing pixels per screen pixel.
     pub(super) zoom: f64,
 }
 
 impl ScreenMap {
-    /// The position of a screen point along the time axis, in the drawing's pixels.
+    /// Returns a screen point's position along the time axis, in drawing pixels.
     pub(super) fn along(&self, x: f64, y: f64) -> f64 {
         let (along, _) = self.orientation.transform(x - self.origin.0, y - self.origin.1);
         along * self.zoom
     }
 
-    /// A screen point in the drawing's coordinates.
+    /// Converts a screen point to drawing coordinates.
     pub(super) fn point(&self, x: f64, y: f64) -> Point {
-        let inside = |at: f64, origin: f64| Px::nearest((at - origin) * self.zoom);
-        Point::new(inside(x, self.origin.0), inside(y, self.origin.1))
+        let convert = |at: f64, origin: f64| Px::nearest((at - origin) * self.zoom);
+        Point::new(convert(x, self.origin.0), convert(y, self.origin.1))
     }
 }
 
 impl Drag {
-    /// Whether a drag is under way.
-    pub(super) fn is_busy(&self) -> bool {
-        self.held.is_some()
+    /// Returns whether a pointer drag is in progress.
+    pub(super) fn is_active(&self) -> bool {
+        self.screen_map.is_some()
     }
 
-    pub(super) fn take(&mut self, held: ScreenMap, grip: Grip, at: f64, checks: Vec<Instant>) {
-        self.held = Some(held);
-        self.checks = checks;
+    pub(super) fn start(
+        &mut self,
+        screen_map: ScreenMap,
+        grip: Grip,
+        at: f64,
+        snap_points: Vec<Instant>,
+    ) {
+        self.screen_map = Some(screen_map);
+        self.snap_points = snap_points;
         self.gesture.press(grip, at);
     }
 
-    pub(super) fn take_playhead(&mut self, held: ScreenMap, at: f64) {
-        self.held = Some(held);
-        self.scrubs = true;
+    pub(super) fn start_scrub(&mut self, screen_map: ScreenMap, at: f64) {
+        self.screen_map = Some(screen_map);
+        self.is_scrubbing = true;
         self.latest = Some((at, Precision::Normal));
     }
 
-    /// Handles a pointer move. The first move of a frame is shown at once, because browsers report
-    /// moves right before they draw. Further moves wait for the next frame.
-    pub(super) fn follow(
+    /// Handles a pointer move. The first move in a frame is applied immediately, because browsers
+    /// report moves right before painting. Later moves wait for the next frame.
+    pub(super) fn pointer_moved(
         this: &Rc<RefCell<Self>>,
         pointer: i32,
         (x, y): (f64, f64),
         precision: Precision,
-        act: Callback<Command>,
+        dispatch: Callback<Command>,
     ) {
         let mut drag = this.borrow_mut();
-        let Some(held) = drag.held.filter(|held| held.pointer == pointer) else { return };
-        drag.latest = Some((held.along(x, y), precision));
+        let Some(screen_map) = drag.screen_map.filter(|screen_map| screen_map.pointer == pointer)
+        else {
+            return;
+        };
+        drag.latest = Some((screen_map.along(x, y), precision));
         if drag.frame.is_some() {
             return;
         }
-        let command = drag.show();
-        drag.frame = Some((Self::next_frame(this, act.clone()), Pending::begin()));
+        let command = drag.flush();
+        drag.frame = Some((Self::next_frame(this, dispatch.clone()), Pending::start()));
         drop(drag);
         if let Some(command) = command {
-            act.emit(command);
+            dispatch.emit(command);
         }
     }
 
-    /// Shows the newest position in the next frame.
-    fn next_frame(this: &Rc<RefCell<Self>>, act: Callback<Command>) -> AnimationFrame {
-        let later = this.clone();
+    /// Schedules the latest position to be applied in the next frame.
+    fn next_frame(this: &Rc<RefCell<Self>>, dispatch: Callback<Command>) -> AnimationFrame {
+        let shared = this.clone();
         request_animation_frame(move |_| {
             let command = {
-                let mut drag = later.borrow_mut();
+                let mut drag = shared.borrow_mut();
                 drag.frame = None;
-                drag.show()
+                drag.flush()
             };
             if let Some(command) = command {
-                act.emit(command);
+                dispatch.emit(command);
             }
         })
     }
 
-    /// The command for the newest position, if it changes anything.
-    fn show(&mut self) -> Option<Command> {
+    /// Consumes the latest position and returns the resulting command, if any.
+    fn flush(&mut self) -> Option<Command> {
         let (at, precision) = self.latest.take()?;
-        let scale = self.held?.scale;
-        if self.scrubs {
-            let tick = fitting_tick(scale.range().length());
+        let scale = self.screen_map?.scale;
+        if self.is_scrubbing {
+            let tick = tick_for_range(scale.range().duration());
             let at = snap(scale.instant_from_x(at), tick);
             return Some(Command::SetPlayhead(at));
         }
-        let change = self.gesture.moved(at, precision, &scale)?;
+        let change = self.gesture.move_to(at, precision, &scale)?;
         let part = self.gesture.grip()?.part;
-        // Whoever asks for fine steps wants to be near a check and not on it.
-        let checks = if precision == Precision::Fine { &[] } else { self.checks.as_slice() };
-        Some(Command::Drag(edit_of(part, change.drawn_to(part, checks))))
+        // Fine precision disables snapping, so that an item can be placed close to a snap point.
+        let snap_points =
+            if precision == Precision::Fine { &[] } else { self.snap_points.as_slice() };
+        Some(Command::Drag(gesture_edit(part, change.snapped_to(part, snap_points))))
     }
 
     /// Ends the drag. Returns whether there was one.
-    pub(super) fn release(&mut self, pointer: i32, act: &Callback<Command>) -> bool {
-        if self.held.is_none_or(|held| held.pointer != pointer) {
+    pub(super) fn release(&mut self, pointer: i32, dispatch: &Callback<Command>) -> bool {
+        if self.screen_map.is_none_or(|screen_map| screen_map.pointer != pointer) {
             return false;
         }
-        if let Some(command) = self.show() {
-            act.emit(command);
+        if let Some(command) = self.flush() {
+            dispatch.emit(command);
         }
         let item = self.gesture.grip().map(|grip| grip.item);
         match self.gesture.release() {
-            Ended::Drag(_) => {
-                self.rests_on = item;
-                act.emit(Command::Commit);
+            GestureOutcome::Drag(_) => {
+                self.last_dragged = item;
+                dispatch.emit(Command::Commit);
             }
-            Ended::Cancel(_) => act.emit(Command::Cancel),
-            Ended::Click(_) | Ended::Nothing => {}
+            GestureOutcome::Cancel(_) => dispatch.emit(Command::Cancel),
+            GestureOutcome::Click(_) | GestureOutcome::Nothing => {}
         }
-        self.let_go();
+        self.reset();
         true
     }
 
-    /// Whether the pointer still rests where it dragged something, now that it is on this item.
-    pub(super) fn still_rests_on(&mut self, item: Option<TimelineItem>) -> bool {
-        if item != self.rests_on {
-            self.rests_on = None;
+    /// Returns whether `item` was just dragged and the pointer has not left it since.
+    pub(super) fn hovers_last_dragged(&mut self, item: Option<TimelineItem>) -> bool {
+        if item != self.last_dragged {
+            self.last_dragged = None;
         }
-        self.rests_on.is_some()
+        self.last_dragged.is_some()
     }
 
     /// Cancels the drag. Returns whether there was one.
-    pub(super) fn give_up(&mut self, pointer: Option<i32>, act: &Callback<Command>) -> bool {
-        let settling = self.settling.take().is_some();
-        let held = self.held.is_some_and(|held| pointer.is_none_or(|it| it == held.pointer));
-        if held && matches!(self.gesture.cancel(), Ended::Cancel(_)) || settling {
-            act.emit(Command::Cancel);
+    pub(super) fn cancel(&mut self, pointer: Option<i32>, dispatch: &Callback<Command>) -> bool {
+        let was_debouncing = self.debounce.take().is_some();
+        let held = self.screen_map.is_some_and(|held| pointer.is_none_or(|id| id == held.pointer));
+        if held && matches!(self.gesture.cancel(), GestureOutcome::Cancel(_)) || was_debouncing {
+            dispatch.emit(Command::Cancel);
         }
         if held {
-            self.let_go();
+            self.reset();
         }
-        held || settling
+        held || was_debouncing
     }
 
-    /// Ends the drag without a word to the app, which has dropped it already.
-    pub(super) fn forget(&mut self) {
+    /// Ends the drag without notifying the app, which has already discarded the preview.
+    pub(super) fn discard(&mut self) {
         self.gesture.cancel();
-        self.settling = None;
-        self.let_go();
+        self.debounce = None;
+        self.reset();
     }
 
-    fn let_go(&mut self) {
-        (self.held, self.latest, self.frame, self.scrubs) = (None, None, None, false);
+    fn reset(&mut self) {
+        (self.screen_map, self.latest, self.frame, self.is_scrubbing) = (None, None, None, false);
     }
 
-    /// Changes an item by a key press. Further presses soon after belong to the same gesture.
+    /// Previews a keyboard adjustment and commits it once the key presses stop.
     pub(super) fn nudge(
         this: &Rc<RefCell<Self>>,
         part: Part,
         change: Change,
-        act: Callback<Command>,
+        dispatch: Callback<Command>,
     ) {
-        act.emit(Command::Preview(edit_of(part, change)));
-        let later = this.clone();
-        let settle = Timeout::new(SETTLE, move || {
-            later.borrow_mut().settling = None;
-            act.emit(Command::Commit);
+        dispatch.emit(Command::Preview(gesture_edit(part, change)));
+        let shared = this.clone();
+        let timer = Timeout::new(DEBOUNCE_MS, move || {
+            shared.borrow_mut().debounce = None;
+            dispatch.emit(Command::Commit);
         });
-        this.borrow_mut().settling = Some((settle, Pending::begin()));
+        this.borrow_mut().debounce = Some((timer, Pending::start()));
     }
 
-    /// Ends a sequence of key presses.
-    pub(super) fn settle_now(&mut self, act: &Callback<Command>) {
-        if self.settling.take().is_some() {
-            act.emit(Command::Commit);
+    /// Commits pending keyboard adjustments immediately.
+    pub(super) fn commit_nudges(&mut self, dispatch: &Callback<Command>) {
+        if self.debounce.take().is_some() {
+            dispatch.emit(Command::Commit);
         }
     }
 }

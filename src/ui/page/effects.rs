@@ -1,7 +1,7 @@
-//! Effects of state changes outside the drawing.
+//! Hooks for page-level side effects and derived state.
 
-use crate::app::{App, Command, PanelState, Run, Shown, Theme, announcement};
-use crate::ui::control::{CLOSE, TEXT_FIELD, download};
+use crate::app::{App, Command, PanelState, Run, ShownScenario, Theme, announcement};
+use crate::ui::control::{CLOSE_BUTTON_ID, TEXT_FIELD_ID, data_url};
 use crate::ui::lesson::task_announcement;
 use crate::ui::pending::Pending;
 use crate::web;
@@ -37,131 +37,137 @@ where
 #[hook]
 pub(super) fn use_theme(theme: Theme) {
     use_effect_with(theme, |&theme| {
-        web::set_root_data("theme", (theme != Theme::Auto).then_some(theme.word()));
+        web::set_root_data("theme", (theme != Theme::Auto).then_some(theme.keyword()));
     });
 }
 
 /// Follows Back and Forward, and opens links that are entered in the address bar.
 #[hook]
-pub(super) fn use_popstate(act: &Callback<Command>) {
-    let act = act.clone();
+pub(super) fn use_popstate(dispatch: &Callback<Command>) {
+    let dispatch = dispatch.clone();
     use_window_event("popstate", move |_: &Event| {
         if let Some(draft) = web::session::entry_draft() {
-            act.emit(Command::OpenDraft(Box::new(draft)));
+            dispatch.emit(Command::OpenDraft(Box::new(draft)));
         } else if let Some(link) = web::url::parse().link {
-            act.emit(Command::OpenLink(link));
+            dispatch.emit(Command::OpenLink(link));
         }
     });
 }
 
-/// The announcement of the newest change; unchanged while a gesture lasts.
+/// Returns the screen reader announcement for the latest committed change.
 #[hook]
 pub(super) fn use_announcement(app: &App) -> String {
-    let said = use_mut_ref(String::new);
-    let before = use_mut_ref(|| app.shown().run().clone());
+    let message = use_mut_ref(String::new);
+    let last_run = use_mut_ref(|| app.shown().run().clone());
     if !app.document.is_previewing() {
         let run = app.shown().run();
-        let previous = before.replace(run.clone());
+        let previous = last_run.replace(run.clone());
         if previous != *run {
-            // In a lesson, what comes of the run is told by the text, and not before its time.
-            said.replace(match app.lesson() {
+            // In a lesson, announcing the outcome would spoil later steps.
+            message.replace(match app.lesson() {
                 Some(_) => task_announcement(app).unwrap_or_default(),
                 None => announcement(app.document.last_change(), &previous, run),
             });
         }
     }
-    said.borrow().clone()
+    message.borrow().clone()
 }
 
-/// The newest run that is not a gesture's preview, for parts that are slow to draw.
+/// Returns the latest run that is not a preview, for panels that are slow to render.
 #[hook]
-pub(super) fn use_settled(app: &App) -> Shared<Run> {
-    let settled = use_mut_ref(|| app.shown().run().clone());
+pub(super) fn use_committed_run(app: &App) -> Shared<Run> {
+    let committed = use_mut_ref(|| app.shown().run().clone());
     if !app.document.is_previewing() {
-        settled.replace(app.shown().run().clone());
+        committed.replace(app.shown().run().clone());
     }
-    settled.borrow().clone()
+    committed.borrow().clone()
 }
 
-/// For how many milliseconds a drag must rest until the parts beside the drawing follow, and after how many
-/// changes one of them does so without a rest.
-const REST: u32 = 100;
-const EVERY: usize = 60;
+/// The idle time during a drag after which all panels catch up.
+const IDLE_MS: u32 = 100;
+/// The number of changes between panel refreshes during a continuous drag.
+const REFRESH_INTERVAL: usize = 60;
 
-/// What the fields, the parts below the drawing and those right of it show.
-pub(super) type Beside = [Shared<App>; 3];
+/// The app state shown by the inspector, the lower panels and the sidebar, in that order.
+pub(super) type PanelSnapshots = [Shared<App>; 3];
 
-/// What the parts beside the drawing show. Nobody can read what changes with every frame, and they take half of
-/// a frame's time: so they follow a drag when it rests, and else now and then, never all of them in one frame.
+/// Throttles panel updates during a drag, because they cost half of the frame budget. The panels
+/// take turns refreshing, and all of them catch up when the pointer stops.
 #[hook]
-pub(super) fn use_followed(app: &Shared<App>) -> Beside {
-    let (last, draw_again) = (use_mut_ref(|| Followed::new(app)), use_force_update());
-    let mut followed = last.borrow_mut();
-    // A drawing that brings no new run is the one that was waited for.
-    if app.document.is_dragging() && followed.newest != *app.shown() {
-        followed.newest = app.shown().clone();
-        followed.n_changes += 1;
-        let (turn, rest) = (followed.n_changes / EVERY, followed.n_changes % EVERY);
-        if rest == 0 {
-            let n_parts = followed.parts.len();
-            followed.parts[turn % n_parts] = app.clone();
+pub(super) fn use_throttled(app: &Shared<App>) -> PanelSnapshots {
+    let (last, rerender) = (use_mut_ref(|| Throttle::new(app)), use_force_update());
+    let mut throttle = last.borrow_mut();
+    // A render without a new run means that the idle timer fired.
+    if app.document.is_dragging() && throttle.newest != *app.shown() {
+        throttle.newest = app.shown().clone();
+        throttle.change_count += 1;
+        let (turn, remainder) =
+            (throttle.change_count / REFRESH_INTERVAL, throttle.change_count % REFRESH_INTERVAL);
+        if remainder == 0 {
+            let snapshot_count = throttle.snapshots.len();
+            throttle.snapshots[turn % snapshot_count] = app.clone();
         }
-        let timer = Timeout::new(REST, move || draw_again.force_update());
-        followed.timer = Some((timer, Pending::begin()));
+        let timer = Timeout::new(IDLE_MS, move || rerender.force_update());
+        throttle.timer = Some((timer, Pending::start()));
     } else {
-        *followed = Followed::new(app);
+        *throttle = Throttle::new(app);
     }
-    followed.parts.clone()
+    throttle.snapshots.clone()
 }
 
-/// What the parts beside the drawing show, and what there is to show since.
-struct Followed {
-    parts: Beside,
-    newest: Shared<Shown>,
-    n_changes: usize,
+/// The state of [`use_throttled`].
+struct Throttle {
+    snapshots: PanelSnapshots,
+    newest: Shared<ShownScenario>,
+    change_count: usize,
     timer: Option<(Timeout, Pending)>,
 }
 
-impl Followed {
+impl Throttle {
     fn new(app: &Shared<App>) -> Self {
         let newest = app.shown().clone();
-        Self { parts: std::array::from_fn(|_| app.clone()), newest, n_changes: 0, timer: None }
+        Self {
+            snapshots: std::array::from_fn(|_| app.clone()),
+            newest,
+            change_count: 0,
+            timer: None,
+        }
     }
 }
 
-/// Handles the usual keys for undo and redo, except in text fields, which have their own undo. A field for
-/// a number has none of its own: what it undid would be a new change.
+/// Handles the undo and redo shortcuts. Text fields keep their native undo, except time fields,
+/// where it would register as a new edit.
 #[hook]
-pub(super) fn use_undo_keys(act: &Callback<Command>) {
-    let act = act.clone();
+pub(super) fn use_undo_keys(dispatch: &Callback<Command>) {
+    let dispatch = dispatch.clone();
     use_window_event("keydown", move |event: &KeyboardEvent| {
         let Some(command) = undo_key(event) else { return };
         event.prevent_default();
         // A focused field would keep showing the typed text.
         if let Some(field) = event.target_dyn_into::<HtmlInputElement>()
-            && field.matches(NUMBER) == Ok(true)
+            && field.matches(TIME_INPUT) == Ok(true)
         {
             let _ = field.blur();
         }
-        act.emit(command);
+        dispatch.emit(command);
     });
 }
 
-/// Fields for times.
-const NUMBER: &str = "input[inputmode=decimal]";
+/// The CSS selector for time fields.
+const TIME_INPUT: &str = "input[inputmode=decimal]";
 
 fn undo_key(event: &KeyboardEvent) -> Option<Command> {
     if !(event.ctrl_key() || event.meta_key()) || event.alt_key() {
         return None;
     }
-    let in_a_field = event
+    let in_text_field = event
         .target()
         .and_then(|target| target.dyn_into::<Element>().ok())
         .is_some_and(|element| {
             element.matches("input[type=text],textarea") == Ok(true)
-                && element.matches(NUMBER) != Ok(true)
+                && element.matches(TIME_INPUT) != Ok(true)
         });
-    if in_a_field {
+    if in_text_field {
         return None;
     }
     match (event.key().as_str(), event.shift_key()) {
@@ -171,34 +177,35 @@ fn undo_key(event: &KeyboardEvent) -> Option<Command> {
     }
 }
 
-/// Moves the focus to a card when it opens, so that Escape and Tab act on it, and to the text of the
-/// scenario, which may open out of sight.
+/// Focuses a dialog when it opens, so that Escape and Tab apply to it. Also focuses the JSON
+/// editor, which may open off screen.
 #[hook]
-pub(super) fn use_card_focus(panels: &PanelState, edits_text: bool) {
-    use_effect_with(edits_text, |edits_text| {
-        let field = web::document().and_then(|it| it.get_element_by_id(TEXT_FIELD));
-        if let Some(field) =
-            field.and_then(|it| it.dyn_into::<HtmlElement>().ok()).filter(|_| *edits_text)
+pub(super) fn use_card_focus(panels: &PanelState, is_editing_text: bool) {
+    use_effect_with(is_editing_text, |is_editing_text| {
+        let field = web::document().and_then(|document| document.get_element_by_id(TEXT_FIELD_ID));
+        if let Some(field) = field
+            .and_then(|element| element.dyn_into::<HtmlElement>().ok())
+            .filter(|_| *is_editing_text)
         {
             let _ = field.focus();
         }
     });
-    // What opened the card gets the focus back when it closes.
+    // Return focus to the opener when the dialog closes.
     let opener = use_mut_ref(|| None::<HtmlElement>);
     use_effect_with((panels.help, panels.card), move |_| {
         let Some(page) = web::document() else { return };
         let mut opener = opener.borrow_mut();
-        if let Some(button) = page.get_element_by_id(CLOSE) {
-            let active = page.active_element().and_then(|it| it.dyn_into().ok());
+        if let Some(button) = page.get_element_by_id(CLOSE_BUTTON_ID) {
+            let active = page.active_element().and_then(|element| element.dyn_into().ok());
             *opener = opener.take().or(active);
-            let _ = button.dyn_into::<HtmlElement>().map(|it| it.focus());
+            let _ = button.dyn_into::<HtmlElement>().map(|element| element.focus());
         } else if let Some(opener) = opener.take() {
             let _ = opener.focus();
         }
     });
 }
 
-/// Whether a media query matches, kept up to date.
+/// Returns whether a media query matches, and rerenders when that changes.
 #[hook]
 pub(super) fn use_media(query: &'static str) -> bool {
     let matches = use_state_eq(|| super::media(query));
@@ -207,13 +214,13 @@ pub(super) fn use_media(query: &'static str) -> bool {
     *matches
 }
 
-/// The scenario as a download: file name and address.
+/// Returns the scenario's file name and download URL.
 #[hook]
 pub(super) fn use_file(app: &App) -> (AttrValue, AttrValue) {
     let version = app.document.version().clone();
     (*use_memo(version, |version| {
         let name = version.file_name();
-        let href = download(&version.text());
+        let href = data_url(&version.text());
         (AttrValue::from(Rc::<str>::from(format!("{name}.json"))), AttrValue::from(href))
     }))
     .clone()

@@ -1,11 +1,11 @@
 //! The `postMessage` protocol between a frame and its parent, as described in `docs/embedding.md`.
 
 use crate::app::{App, Command, TaskState, Theme};
-use crate::ui::page::effects::{use_settled, use_window_event};
+use crate::ui::page::effects::{use_committed_run, use_window_event};
 use crate::ui::page::size::ResizeListener;
 use crate::web;
 use js_sys::{JSON, Object, Reflect};
-use leaseline::setting::Word as _;
+use leaseline::setting::Keyword as _;
 use serde::{Deserialize, Serialize};
 use web_sys::Window;
 use yew::prelude::*;
@@ -53,17 +53,17 @@ enum Outgoing {
 
 /// Handles messages from the parent and reports the outcome and the height to it.
 #[hook]
-pub(super) fn use_parent(app: &App, act: &Callback<Command>) {
+pub(super) fn use_parent(app: &App, dispatch: &Callback<Command>) {
     let report = &app.shown().run().report;
     // Dragging past a solution does not solve the task.
-    let settled = use_settled(app);
-    let task = app.lesson().and_then(|lesson| TaskState::new(lesson.step(), &settled));
+    let committed = use_committed_run(app);
+    let task = app.lesson().and_then(|lesson| TaskState::new(lesson.step(), &committed));
     let change = Outgoing::Change {
-        verdict: report.verdict.word(),
-        findings: report.findings.iter().map(|finding| finding.id.word()).collect(),
+        verdict: report.verdict.keyword(),
+        findings: report.findings.iter().map(|finding| finding.id.keyword()).collect(),
         solved: task.map(|task| task.is_solved()),
     };
-    let (act, latest) = (act.clone(), use_mut_ref(|| change.clone()));
+    let (dispatch, latest) = (dispatch.clone(), use_mut_ref(|| change.clone()));
     latest.replace(change.clone());
     use_window_event("message", move |event: &Event| match receive(event) {
         Some(Incoming::Ping) => {
@@ -74,8 +74,8 @@ pub(super) fn use_parent(app: &App, act: &Callback<Command>) {
             post(&latest.borrow());
         }
         Some(Incoming::Set { theme }) => {
-            if let Some(theme) = Theme::from_format_word(&theme) {
-                act.emit(Command::SetTheme(theme));
+            if let Some(theme) = Theme::from_keyword(&theme) {
+                dispatch.emit(Command::SetTheme(theme));
             }
         }
         None => {}

@@ -1,6 +1,6 @@
 //! Connects the page to the worker that explores the current scenario.
 
-use crate::app::{App, MapSpot, SafetyMap};
+use crate::app::{App, MapPosition, SafetyMap};
 use js_sys::{Function, Reflect};
 use leaseline::scenario::Scenario;
 use leaseline_draw::Shared;
@@ -13,13 +13,13 @@ use wasm_bindgen::prelude::*;
 use yew::prelude::*;
 
 /// The worker's results so far.
-pub(super) struct Explored {
+pub(super) struct ExplorerResults {
     /// The state of the current scenario's exploration, once the first update has arrived.
     pub(super) design: Option<Rc<DesignState>>,
     /// The latest safety map. It may lag behind during a drag.
     pub(super) map: Option<Shared<SafetyMap>>,
     /// Restarts the worker. Present only after a failure.
-    pub(super) again: Option<Callback<MouseEvent>>,
+    pub(super) retry: Option<Callback<MouseEvent>>,
 }
 
 /// The connection to the worker, with the latest request of each kind.
@@ -44,15 +44,16 @@ type DesignUpdate = (Rc<Scenario>, Rc<DesignState>);
 
 /// Explores the current scenario while the workbench is visible.
 #[hook]
-pub(super) fn use_explorer(app: &App) -> Explored {
+pub(super) fn use_explorer(app: &App) -> ExplorerResults {
     let connection = use_mut_ref(Connection::default);
     let design = use_state(|| None::<DesignUpdate>);
     let map = use_state(|| None::<Shared<SafetyMap>>);
     let failed = use_state(|| None::<Rc<Scenario>>);
     let scenario = app.document.version().scenario.clone();
     let is_shown =
-        app.lesson().is_none() && !app.settings.embedded() && !app.panels.layout.presenting;
-    let query = is_shown.then(|| (scenario.clone(), MapSpot::new(app).map(|spot| spot.request)));
+        app.lesson().is_none() && !app.settings.is_embedded() && !app.panels.layout.presenting;
+    let query =
+        is_shown.then(|| (scenario.clone(), MapPosition::new(app).map(|spot| spot.request)));
     let is_paused = app.document.is_previewing() || app.viewport.playback.playing;
     // Let the worker start while this thread renders.
     connection.borrow_mut().sync(query.as_ref(), is_paused);
@@ -76,11 +77,11 @@ pub(super) fn use_explorer(app: &App) -> Explored {
     });
     let update = design.as_ref().filter(|(current, _)| *current == scenario);
     let setter = failed.setter();
-    let again = Callback::from(move |_| setter.set(None));
-    Explored {
+    let retry = Callback::from(move |_| setter.set(None));
+    ExplorerResults {
         design: update.map(|(_, state)| state.clone()),
         map: (*map).clone(),
-        again: (failed.as_ref() == Some(&scenario)).then_some(again),
+        retry: (failed.as_ref() == Some(&scenario)).then_some(retry),
     }
 }
 
@@ -121,9 +122,9 @@ fn connect(connection: Rc<RefCell<Connection>>, setters: Setters) -> Option<Func
             None => {}
         }
     });
-    let begin = Reflect::get(&js_sys::global(), &"leaselineExplorer".into()).ok()?;
+    let start = Reflect::get(&js_sys::global(), &"leaselineExplorer".into()).ok()?;
     let post =
-        begin.dyn_into::<Function>().ok()?.call1(&JsValue::NULL, &on_message.into_js_value());
+        start.dyn_into::<Function>().ok()?.call1(&JsValue::NULL, &on_message.into_js_value());
     post.ok()?.dyn_into().ok()
 }
 

@@ -1,20 +1,18 @@
-//! What keys do while the focus is inside the timeline.
+//! The timeline's key bindings.
 
 use crate::app::{Command, Direction};
 use leaseline::time::{Duration, Instant};
 use leaseline_draw::view::gesture::{Change, Grip, Part, Precision};
 use yew::prelude::KeyboardEvent;
 
-/// What a key does to an item of the timeline.
+/// The effect of a key press on a timeline item.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ItemKey {
-    /// Changes it to this.
     Change(Change),
-    /// Removes it.
     Remove,
 }
 
-/// What a key does to the item that has the focus.
+/// Maps a key to its effect on the focused item.
 pub(super) fn item_key(event: &Key, grip: Grip, until: Instant) -> Option<ItemKey> {
     let normal = if event.shift { Precision::Coarse } else { Precision::Normal };
     let nudged = |ticks, precision| Some(ItemKey::Change(grip.nudged(ticks, precision)));
@@ -25,7 +23,7 @@ pub(super) fn item_key(event: &Key, grip: Grip, until: Instant) -> Option<ItemKe
         "PageDown" => nudged(-1, Precision::Coarse),
         "PageUp" => nudged(1, Precision::Coarse),
         "Home" => Some(ItemKey::Change(grip.moved(f64::MIN, Precision::Fine))),
-        "End" => Some(ItemKey::Change(latest(grip, until))),
+        "End" => Some(ItemKey::Change(move_to_end(grip, until))),
         "Delete" | "Backspace" => Some(ItemKey::Remove),
         "," if event.shortcuts => nudged(-1, Precision::Fine),
         "." if event.shortcuts => nudged(1, Precision::Fine),
@@ -35,7 +33,7 @@ pub(super) fn item_key(event: &Key, grip: Grip, until: Instant) -> Option<ItemKe
     }
 }
 
-/// What a key does to the playhead while it has the focus.
+/// Maps a key to a command while the playhead has focus.
 pub(super) fn playhead_key(event: &Key, at: Instant, until: Instant) -> Option<Command> {
     let second = Duration::from_seconds(1);
     let nudge = if event.shift { second } else { Duration::from_millis(100) };
@@ -52,7 +50,7 @@ pub(super) fn playhead_key(event: &Key, at: Instant, until: Instant) -> Option<C
     })
 }
 
-/// What a key does anywhere in the timeline.
+/// Maps a key to a command that applies anywhere in the timeline.
 pub(super) fn timeline_key(event: &Key, playing: bool) -> Option<Command> {
     Some(match event.name.as_str() {
         " " => Command::Play(!playing),
@@ -68,11 +66,11 @@ pub(super) fn timeline_key(event: &Key, playing: bool) -> Option<Command> {
     })
 }
 
-/// The grip moved as late as the run allows.
-fn latest(grip: Grip, until: Instant) -> Change {
-    let end = grip.start + grip.length;
+/// Returns the change that moves `grip` as late as the run allows.
+fn move_to_end(grip: Grip, until: Instant) -> Change {
+    let end = grip.start + grip.duration;
     let room = match grip.part {
-        Part::Start => grip.length,
+        Part::Start => grip.duration,
         Part::Body | Part::End => until.since(end),
     };
     grip.moved(room.micros() as f64, Precision::Fine)
@@ -83,18 +81,18 @@ fn latest(grip: Grip, until: Instant) -> Change {
 pub(super) struct Key {
     pub(super) name: String,
     pub(super) shift: bool,
-    /// Whether single letters and signs are shortcuts.
+    /// Whether single-key shortcuts are enabled.
     pub(super) shortcuts: bool,
 }
 
 impl Key {
-    /// The key, unless it is a shortcut of the browser.
-    pub(super) fn of(event: &KeyboardEvent, shortcuts: bool) -> Option<Self> {
-        let is_browsers = event.ctrl_key() || event.meta_key() || event.alt_key();
-        (!is_browsers).then(|| Self { name: event.key(), shift: event.shift_key(), shortcuts })
+    /// Returns the key, or `None` if Ctrl, Meta or Alt makes it a browser shortcut.
+    pub(super) fn from_event(event: &KeyboardEvent, shortcuts: bool) -> Option<Self> {
+        let has_modifier = event.ctrl_key() || event.meta_key() || event.alt_key();
+        (!has_modifier).then(|| Self { name: event.key(), shift: event.shift_key(), shortcuts })
     }
 
-    /// A step of the playhead. Shift steps through requests that are drawn as one bracket.
+    /// Returns the command that steps the playhead. Shift stops at each request in a bracket.
     const fn step(&self, direction: Direction) -> Command {
         if self.shift { Command::StepThrough(direction) } else { Command::StepEvent(direction) }
     }
@@ -110,11 +108,11 @@ mod tests {
         Instant::from_micros(millis * 1000)
     }
 
-    /// From 4.2 s, 11 s long.
+    /// Returns a grip on an 11 s pause that starts at 4.2 s.
     fn grip(part: Part) -> Grip {
         let length = Duration::from_seconds(11);
-        let item = TimelineItem::Pause { process: ProcessId(0), place: 0 };
-        Grip { item, part, start: at(4200), length, tick: Duration::from_millis(100) }
+        let item = TimelineItem::Pause { process: ProcessId(0), index: 0 };
+        Grip { item, part, start: at(4200), duration: length, tick: Duration::from_millis(100) }
     }
 
     #[track_caller]
@@ -123,11 +121,11 @@ mod tests {
         let Some(ItemKey::Change(change)) = item_key(&key, grip(part), at(22_000)) else {
             panic!("{name} does nothing");
         };
-        assert_eq!((change.start, change.start + change.length), (at(start), at(end)), "{name}");
+        assert_eq!((change.start, change.start + change.duration), (at(start), at(end)), "{name}");
     }
 
     #[test]
-    fn keys_move_what_has_the_focus() {
+    fn keys_move_the_focused_item() {
         check("ArrowLeft", false, Part::Body, 4100, 15_100);
         check("ArrowRight", true, Part::End, 4200, 16_000);
         check("PageUp", false, Part::Start, 5000, 15_200);
@@ -140,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn with_shift_the_playhead_steps_through_a_bracket() {
+    fn shift_steps_through_a_bracket() {
         let key = |name: &str, shift| Key { name: name.to_owned(), shift, shortcuts: true };
         let on_playhead = |name, shift| playhead_key(&key(name, shift), at(0), at(22_000));
         let elsewhere = |name, shift| timeline_key(&key(name, shift), false);
@@ -153,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn shortcuts_can_be_switched_off_and_arrows_cannot() {
+    fn arrow_keys_work_with_shortcuts_disabled() {
         let key = |name: &str| Key { name: name.to_owned(), shift: false, shortcuts: false };
         assert_eq!(item_key(&key("]"), grip(Part::Body), at(22_000)), None);
         assert_eq!(timeline_key(&key("k"), false), None);

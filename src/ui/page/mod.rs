@@ -21,54 +21,54 @@ mod touch;
 use crate::ui::lesson::{use_clicker, use_lesson_focus};
 use crate::web;
 use effects::{
-    use_announcement, use_card_focus, use_file, use_followed, use_media, use_popstate, use_settled,
-    use_theme, use_undo_keys,
+    use_announcement, use_card_focus, use_committed_run, use_file, use_media, use_popstate,
+    use_theme, use_throttled, use_undo_keys,
 };
 use embed::use_parent;
 use explorer::use_explorer;
 use files::use_drops;
-use play::use_playing;
+use play::use_playback;
 use regions::use_regions;
 use shell::{PageContext, frame, presentation, workbench};
 use store::use_store;
 use systems::use_replays;
 use yew::prelude::*;
 
-/// On such a screen, time runs down and panels are tabs.
+/// The media query for the phone layout, which has a vertical timeline.
 const PHONE: &str = "(max-width: 640px)";
 
 /// The root component.
 #[component]
 pub fn Page() -> Html {
-    let (app, act, change) = use_store();
+    let (app, dispatch, render_guard) = use_store();
     let app = &app;
     use_theme(app.settings.theme);
     use_effect_with((), |()| web::show_ready());
-    use_undo_keys(&act);
+    use_undo_keys(&dispatch);
     use_regions();
-    use_popstate(&act);
-    use_parent(app, &act);
-    use_drops(app.settings.edit && !app.settings.embedded(), &act);
+    use_popstate(&dispatch);
+    use_parent(app, &dispatch);
+    use_drops(app.settings.edit && !app.settings.is_embedded(), &dispatch);
     use_card_focus(&app.panels.layout, app.panels.text.is_some());
-    use_playing(app.viewport.playback, app.viewport.playhead, app.viewport.end, &act);
+    use_playback(app.viewport.playback, app.viewport.playhead, app.viewport.end, &dispatch);
     let comparison = (app.document.version().clone(), app.panels.layout.compare.clone());
     let context = PageContext {
         compared: use_memo(comparison, |(_, compare)| app.document.compared(compare)),
         announcement: use_announcement(app),
-        settled: use_settled(app),
-        followed: use_followed(app),
+        committed: use_committed_run(app),
+        throttled: use_throttled(app),
         file: use_file(app),
-        home: (*use_memo((), |()| AttrValue::from(web::url::home()))).clone(),
+        home: (*use_memo((), |()| AttrValue::from(web::url::base_url()))).clone(),
         phone: use_media(PHONE),
-        explored: use_explorer(app),
+        explorer: use_explorer(app),
         replays: use_replays(app),
-        act,
+        dispatch,
     };
     use_lesson_focus(app);
-    use_clicker(app, &context.act);
-    // The last effect: after a slow drawing, Yew lets the browser work before it runs them.
-    use_effect(move || drop(change));
-    let body = match (app.settings.embedded(), app.panels.layout.presenting) {
+    use_clicker(app, &context.dispatch);
+    // This must be the last effect: after a slow render, Yew yields before running effects.
+    use_effect(move || drop(render_guard));
+    let body = match (app.settings.is_embedded(), app.panels.layout.presenting) {
         _ if let Some(open) = app.lesson() => lesson::lesson(app, open, &context),
         (true, _) => frame(app, &context),
         (_, true) => presentation(app, &context),
@@ -82,7 +82,7 @@ pub fn Page() -> Html {
     }
 }
 
-/// Whether a media query matches.
+/// Returns whether a media query matches.
 fn media(query: &str) -> bool {
     web_sys::window()
         .and_then(|window| window.match_media(query).ok().flatten())

@@ -1,4 +1,4 @@
-//! F6 leads from one part of the page to the next, as it does in other programs with several.
+//! F6 navigation between page regions.
 
 use crate::ui::page::effects::use_window_event;
 use crate::web;
@@ -6,8 +6,8 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
-/// The parts, in the order in which they are read.
-const PARTS: [&str; 8] = [
+/// The regions' CSS selectors, in reading order.
+const REGIONS: [&str; 8] = [
     ".top",
     ".stage",
     ".strip",
@@ -18,10 +18,10 @@ const PARTS: [&str; 8] = [
     ".map .plot",
 ];
 
-/// What can have the focus.
-const STOPS: &str = "a[href],button:not([disabled]),select,input,summary,[tabindex='0']";
+/// The CSS selector for focusable elements.
+const FOCUSABLE: &str = "a[href],button:not([disabled]),select,input,summary,[tabindex='0']";
 
-/// Listens to F6, and with Shift back, everywhere on the page.
+/// Handles F6 and Shift+F6 anywhere on the page.
 #[hook]
 pub(super) fn use_regions() {
     use_window_event("keydown", |event: &KeyboardEvent| {
@@ -34,24 +34,24 @@ pub(super) fn use_regions() {
 /// Focuses the next or previous region. Returns `None` if the page has no regions.
 fn focus_next(back: bool) -> Option<()> {
     let page = web::document()?;
-    let parts = PARTS.iter().filter_map(|part| page.query_selector(part).ok().flatten());
+    let regions = REGIONS.iter().filter_map(|region| page.query_selector(region).ok().flatten());
     let stops: Vec<(Element, HtmlElement)> =
-        parts.filter_map(|part| Some((part.clone(), first_stop(&part)?))).collect();
+        regions.filter_map(|region| Some((region.clone(), first_focusable(&region)?))).collect();
     let active = page.active_element();
-    let here = stops.iter().position(|(part, _)| part.contains(active.as_deref()));
-    let n = stops.len();
-    let next = match (here, back) {
+    let current = stops.iter().position(|(region, _)| region.contains(active.as_deref()));
+    let count = stops.len();
+    let next = match (current, back) {
         (None, false) => 0,
-        (None, true) => n.checked_sub(1)?,
-        (Some(here), false) => (here + 1) % n,
-        (Some(here), true) => (here + n - 1) % n,
+        (None, true) => count.checked_sub(1)?,
+        (Some(current), false) => (current + 1) % count,
+        (Some(current), true) => (current + count - 1) % count,
     };
     stops.get(next)?.1.focus().ok()
 }
 
-fn first_stop(part: &Element) -> Option<HtmlElement> {
-    let own = part.matches(STOPS).ok()?.then(|| part.clone());
-    let first = own.or_else(|| part.query_selector(STOPS).ok().flatten())?;
-    // Shapes of the drawing have a focus of their own, and the same method.
+fn first_focusable(region: &Element) -> Option<HtmlElement> {
+    let itself = region.matches(FOCUSABLE).ok()?.then(|| region.clone());
+    let first = itself.or_else(|| region.query_selector(FOCUSABLE).ok().flatten())?;
+    // SVG elements are not `HtmlElement`s, but they have the same `focus` method.
     Some(first.unchecked_into())
 }

@@ -1,15 +1,16 @@
 //! The page's layouts: for large screens, phones, frames and lectures.
 
-use crate::app::{App, Card, Command, Compared, Replay, Run, Ui};
+use crate::app::{App, Card, Command, ComparedRun, Replay, Run, Ui};
 use crate::ui::control::{
-    about_system, checklist, design, embed_card, every_system, export_card, group_fields, header,
-    help, play_button, safety_map, scenario_menus, share_card, sheet, transport, ways,
+    checklist, design, dialog, embed_card, export_card, group_fields, header, help, play_button,
+    read_modes, safety_map, scenario_menus, share_card, system_card, system_comparison, transport,
 };
-use crate::ui::page::effects::Beside;
-use crate::ui::page::explorer::Explored;
-use crate::ui::page::files::picked;
+use crate::ui::page::effects::PanelSnapshots;
+use crate::ui::page::explorer::ExplorerResults;
+use crate::ui::page::files::open_picked;
 use crate::ui::page::panels::{
-    Below, below, notices, said, selected, setup_card, stage, switch, text, the_event, the_verdict,
+    LowerPanelsProps, below, event_line, inspector_panel, notices, run_header, setup_card, stage,
+    switch, text_editor, verdict_row,
 };
 use crate::ui::panel::{click, logo};
 use crate::web;
@@ -19,90 +20,91 @@ use leaseline_draw::render::legend;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// What the page has in addition to its state.
+/// Derived state and callbacks shared by all layouts.
 pub(super) struct PageContext {
-    /// What screen readers say about the newest change.
+    /// The screen reader announcement for the latest change.
     pub(super) announcement: String,
-    /// The newest run that is not a gesture's preview.
-    pub(super) settled: Shared<Run>,
-    /// What the parts beside the drawing show: during a drag, not always the newest.
-    pub(super) followed: Beside,
-    /// The scenario as a download: file name and address.
+    /// The latest run that is not a preview.
+    pub(super) committed: Shared<Run>,
+    /// The state shown by the panels, which may lag behind during a drag.
+    pub(super) throttled: PanelSnapshots,
+    /// The scenario's file name and download URL.
     pub(super) file: (AttrValue, AttrValue),
-    /// The run that the one on display is compared with.
-    pub(super) compared: Rc<Option<Compared>>,
+    /// The run selected for comparison.
+    pub(super) compared: Rc<Option<ComparedRun>>,
     pub(super) home: AttrValue,
-    /// What is known about the design in other schedules.
-    pub(super) explored: Explored,
-    /// The run with every lock service, as far as they are ready.
+    /// The results of exploring other schedules.
+    pub(super) explorer: ExplorerResults,
+    /// The runs completed so far for the lock service comparison.
     pub(super) replays: Vec<Replay>,
-    /// Whether this is a phone.
+    /// Whether to use the phone layout.
     pub(super) phone: bool,
-    pub(super) act: Callback<Command>,
+    pub(super) dispatch: Callback<Command>,
 }
 
-/// The workbench: this run on the left, the design in all other schedules on the right. On a phone
-/// they stand below each other.
+/// Renders the workbench, with the run on the left and the exploration results on the right. On
+/// phones, they are stacked.
 pub(super) fn workbench(app: &App, context: &PageContext) -> Html {
     let is_group = app.scenario().group.is_some();
-    // These are seldom drawn again while something is dragged.
-    let [fields, below_app, aside] = &context.followed;
-    let (calm, act) = ((fields.clone(), context.act.clone()), &context.act);
-    let (settled, phone) = (context.settled.clone(), context.phone);
-    let below_it = Below { app: below_app.clone(), settled, phone, act: act.clone() };
+    // These snapshots rarely change during a drag.
+    let [fields, lower_app, aside] = &context.throttled;
+    let (field_props, dispatch) = ((fields.clone(), context.dispatch.clone()), &context.dispatch);
+    let (committed, phone) = (context.committed.clone(), context.phone);
+    let lower_props =
+        LowerPanelsProps { app: lower_app.clone(), committed, phone, dispatch: dispatch.clone() };
     html! {
         <div class={classes!("app", "workbench", context.phone.then_some("phone"))}>
-            { part(calm.clone(), top) }
+            { part(field_props.clone(), top_bar) }
             { notices(app, context) }
-            { text(app, context) }
+            { text_editor(app, context) }
             <main>
                 <section class="run" aria-label="This run">
-                    { said(app, context) }
+                    { run_header(app, context) }
                     <div class="timeline-box" id="timeline">
                         { stage(app, context) }
-                        if !context.phone { { transport(app.viewport.playback.playing, &context.act) } }
+                        if !context.phone { { transport(app.viewport.playback.playing, &context.dispatch) } }
                     </div>
-                    { part(calm.clone(), the_group) }
-                    { part(calm.clone(), selected) }
-                    <div class="below">{ part(below_it, below) }</div>
+                    { part(field_props.clone(), group_panel) }
+                    { part(field_props.clone(), inspector_panel) }
+                    <div class="below">{ part(lower_props, below) }</div>
                 </section>
-                <aside class={classes!("design", app.panels.layout.about_system.then_some("has-card"))} aria-label="The design">
-                    { design(app, context.explored.design.as_deref(), context.explored.again.as_ref(), &context.act) }
+                <aside class={classes!("design", app.panels.layout.system_info.then_some("has-card"))} aria-label="The design">
+                    { design(app, context.explorer.design.as_deref(), context.explorer.retry.as_ref(), &context.dispatch) }
                     if is_group {
-                        { ways(aside.shown(), act) }
+                        { read_modes(aside.shown(), dispatch) }
                     } else {
-                        { safety_map(app, context.explored.map.as_ref(), context.explored.design.as_deref(), &context.act) }
-                        { about_system(aside, act) }
-                        { checklist(aside.shown(), act) }
+                        { safety_map(app, context.explorer.map.as_ref(), context.explorer.design.as_deref(), &context.dispatch) }
+                        { system_card(aside, dispatch) }
+                        { checklist(aside.shown(), dispatch) }
                     }
                 </aside>
             </main>
             { setup_card(app, context) }
             if context.phone { { phone_bar(app, context) } }
-            { over(app, context) }
+            { dialogs(app, context) }
         </div>
     }
 }
 
-/// At the bottom of a phone: playback, and the way to each part of the page.
+/// Renders the phone layout's bottom bar: playback controls and section links.
 fn phone_bar(app: &App, context: &PageContext) -> Html {
-    // A group has its read modes in place of a map.
+    // A group shows its read modes instead of a map.
     let map = match &app.scenario().group {
         None => Some(("Map", ".map")),
-        // Where leaders write to a resource outside, nobody reads.
+        // There are no reads when leaders write to an external resource.
         Some(group) => group.writes_to.is_none().then_some(("Reads", "[data-testid=ways]")),
     };
     let first = [("Timeline", ".timeline-box"), ("Prevent", ".remedies"), ("Why", ".why")];
     let parts = first.into_iter().chain(map).chain([("Setup", ".setup")]);
-    let [_, below, _] = &context.followed;
+    let [_, below, _] = &context.throttled;
     let links = parts.map(|(name, selector)| {
         let onclick = Callback::from(move |_: MouseEvent| scroll_to(selector));
         html! { <button key={name} type="button" {onclick}>{ name }</button> }
     });
     html! {
         <footer>
-            <div class="playing">{ transport(app.viewport.playback.playing, &context.act) }{ the_event(below, &context.settled) }</div>
-            <nav class="parts" aria-label="Parts of the page">{ for links }</nav>
+            <div class="playing">{ transport(app.viewport.playback.playing, &context.dispatch) }{ event_line(below, &context.committed) }</div>
+            <nav class="parts" aria-label="Page sections">{ for links }</nav>
         </footer>
     }
 }
@@ -115,7 +117,7 @@ fn scroll_to(selector: &str) {
     }
 }
 
-/// The layout for frames in other pages: timeline, verdict, fencing switch and play button.
+/// Renders the embedded layout: timeline, verdict, fencing switch and play button.
 pub(super) fn frame(app: &App, context: &PageContext) -> Html {
     if app.settings.ui == Ui::Bare {
         return html! { <main class="app frame bare">{ stage(app, context) }</main> };
@@ -130,9 +132,9 @@ pub(super) fn frame(app: &App, context: &PageContext) -> Html {
             { notices(app, context) }
             { stage(app, context) }
             <footer>
-                { the_verdict(app, context) }
-                { play_button(app.viewport.playback.playing, &context.act) }
-                <a class="open" href={full_address(app, context)} target="_blank" data-testid="open">
+                { verdict_row(app, context) }
+                { play_button(app.viewport.playback.playing, &context.dispatch) }
+                <a class="open" href={full_page_url(app, context)} target="_blank" data-testid="open">
                     { logo() }{ "Open in Leaseline" }
                 </a>
             </footer>
@@ -140,9 +142,9 @@ pub(super) fn frame(app: &App, context: &PageContext) -> Html {
     }
 }
 
-/// The layout for lectures: the timeline alone, and large.
+/// Renders the presentation layout, with an enlarged timeline.
 pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
-    let leave = app.panels.layout.arrange(|panels| panels.presenting = false);
+    let leave = app.panels.layout.update(|panels| panels.presenting = false);
     html! {
         <main class="app presenting" data-testid="presentation">
             <header>
@@ -150,55 +152,55 @@ pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
                 <span class="grow" />
                 { switch(app, context) }
                 <button type="button" class="button" data-testid="leave"
-                    onclick={click(&context.act, leave)}>{ "Leave" }</button>
+                    onclick={click(&context.dispatch, leave)}>{ "Exit" }</button>
             </header>
             { notices(app, context) }
-            { the_verdict(app, context) }
+            { verdict_row(app, context) }
             { stage(app, context) }
-            { transport(app.viewport.playback.playing, &context.act) }
-            { over(app, context) }
+            { transport(app.viewport.playback.playing, &context.dispatch) }
+            { dialogs(app, context) }
         </main>
     }
 }
 
-/// The address of the whole page with the lesson that is open, or with what was changed.
-pub(super) fn full_address(app: &App, context: &PageContext) -> String {
+/// Returns the URL that opens the current lesson or edited scenario in the full app.
+pub(super) fn full_page_url(app: &App, context: &PageContext) -> String {
     let home = context.home.to_string();
     let edited = app.document.is_edited().then(|| app.document.version().link_target());
     match edited.unwrap_or_else(|| app.link_target()) {
-        Ok(target) => target.address(&home, &[]),
+        Ok(target) => target.url(&home, &[]),
         Err(_) => home,
     }
 }
 
-/// The card over the page, if one is open.
-pub(super) fn over(app: &App, context: &PageContext) -> Html {
-    let (panels, act) = (&app.panels.layout, &context.act);
+/// Renders the open dialogs, if any.
+pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
+    let (panels, dispatch) = (&app.panels.layout, &context.dispatch);
     let card = match panels.card {
-        Some(Card::Share) => share_card(app, &context.home, act),
-        Some(Card::Embed) => embed_card(app, &context.home, act),
+        Some(Card::Share) => share_card(app, &context.home, dispatch),
+        Some(Card::Embed) => embed_card(app, &context.home, dispatch),
         Some(Card::Export) => {
-            let answer = context.explored.design.as_ref().and_then(|design| design.answer);
-            export_card(app, answer, &context.file, act)
+            let answer = context.explorer.design.as_ref().and_then(|design| design.answer);
+            export_card(app, answer, &context.file, dispatch)
         }
-        Some(Card::Key) => {
-            let close = panels.arrange(|panels| panels.card = None);
+        Some(Card::Legend) => {
+            let close = panels.update(|panels| panels.card = None);
             let marks = legend(&app.shown().plan().run_info, "ll");
-            sheet("Key to the marks", "legend", act, close, marks)
+            dialog("Legend", "legend", dispatch, close, marks)
         }
-        Some(Card::Systems) => every_system(app, &context.replays, act),
+        Some(Card::Systems) => system_comparison(app, &context.replays, dispatch),
         None => Html::default(),
     };
-    html! { <>if panels.help { { help(panels, act) } }{ card }</> }
+    html! { <>if panels.help { { help(panels, dispatch) } }{ card }</> }
 }
 
-fn top((app, act): &(Shared<App>, Callback<Command>)) -> Html {
-    let pick = act.clone();
-    let onpick = Callback::from(move |event: Event| picked(&event, &pick));
-    let menus = part((app.document.version().clone(), act.clone()), scenario_menus);
-    header(app, act, onpick, menus)
+fn top_bar((app, dispatch): &(Shared<App>, Callback<Command>)) -> Html {
+    let pick = dispatch.clone();
+    let onpick = Callback::from(move |event: Event| open_picked(&event, &pick));
+    let menus = part((app.document.version().clone(), dispatch.clone()), scenario_menus);
+    header(app, dispatch, onpick, menus)
 }
 
-fn the_group((app, act): &(Shared<App>, Callback<Command>)) -> Html {
-    group_fields(app, act)
+fn group_panel((app, dispatch): &(Shared<App>, Callback<Command>)) -> Html {
+    group_fields(app, dispatch)
 }

@@ -4,14 +4,14 @@ use wasm_bindgen::prelude::*;
 use web_sys::{Element, ResizeObserver};
 use yew::prelude::*;
 
-/// A laptop's window, in which the reasons are to be seen below the timeline, too. `www/workbench.css` has
-/// the same bounds.
-pub(super) const LOW: &str = "(min-width: 1101px) and (max-height: 720px)";
+/// The media query for short laptop windows, where the timeline shrinks to keep the causal chain
+/// visible. Keep in sync with `www/workbench.css`.
+pub(super) const SHORT_WINDOW: &str = "(min-width: 1101px) and (max-height: 720px)";
 
-/// The current width of an element; before it is drawn for the first time, an estimate.
+/// Returns an element's width in pixels, or an estimate before the first render.
 #[hook]
 pub(super) fn use_width(node: &NodeRef) -> u32 {
-    let width = use_state_eq(guess);
+    let width = use_state_eq(estimate_width);
     let (node, setter) = (node.clone(), width.setter());
     use_effect_with((), move |()| {
         let listener = node.cast::<Element>().and_then(|element| {
@@ -50,8 +50,8 @@ impl Drop for ResizeListener {
     }
 }
 
-/// The width that the page's grid should leave for the timeline.
-fn guess() -> u32 {
+/// Estimates the timeline's width from the window's width.
+fn estimate_width() -> u32 {
     let window = web_sys::window().and_then(|window| window.inner_width().ok()?.as_f64());
     match window.unwrap_or(1440.0) as u32 {
         width @ 1400.. => width.min(1440) - 406,

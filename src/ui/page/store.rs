@@ -18,7 +18,7 @@ pub(super) fn use_store() -> (Shared<App>, Callback<Command>, Option<Pending>) {
     };
     let dispatch = use_callback((), move |command: Command, ()| {
         let before = state.borrow().0.clone();
-        state.replace((execute(&before, command), Some(Pending::begin())));
+        state.replace((execute(&before, command), Some(Pending::start())));
         render.force_update();
     });
     (app, dispatch, pending)

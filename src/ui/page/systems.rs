@@ -1,5 +1,4 @@
-//! Runs the scenario on display with every lock service, one after the other, so that the page stays
-//! quick.
+//! Runs the scenario with each lock service, yielding between runs to keep the page responsive.
 
 use crate::app::{App, Card, Replay};
 use crate::ui::pending::Pending;
@@ -9,7 +8,7 @@ use leaseline::scenario::Scenario;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// The runs that are ready, while the card that shows them is open.
+/// Returns the runs completed so far while the comparison dialog is open.
 #[hook]
 pub(super) fn use_replays(app: &App) -> Vec<Replay> {
     let ready = use_state(|| (None::<Rc<Scenario>>, Vec::new()));
@@ -19,7 +18,7 @@ pub(super) fn use_replays(app: &App) -> Vec<Replay> {
     let (done, setter) = (replays.clone(), ready.setter());
     use_effect_with((wanted, replays.len()), move |(wanted, n)| {
         let next = wanted.clone().zip(System::ALL.get(*n)).map(|(scenario, system)| {
-            let pending = Pending::begin();
+            let pending = Pending::start();
             Timeout::new(0, move || {
                 let mut replays = done;
                 replays.push(Replay::new(&scenario, *system));

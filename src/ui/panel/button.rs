@@ -1,40 +1,40 @@
-//! Buttons and what they do.
+//! Buttons and click handlers.
 
 use crate::app::Command;
-use crate::ui::panel::{Picture, icon};
-use leaseline::id::RecordNo;
+use crate::ui::panel::{Icon, icon};
+use leaseline::id::RecordId;
 use leaseline::time::Instant;
 use yew::prelude::*;
 
-/// A click that gives a command.
-pub(crate) fn click(act: &Callback<Command>, command: Command) -> Callback<MouseEvent> {
-    act.reform(move |_| command.clone())
+/// Returns a click handler that dispatches `command`.
+pub(crate) fn click(dispatch: &Callback<Command>, command: Command) -> Callback<MouseEvent> {
+    dispatch.reform(move |_| command.clone())
 }
 
-/// A click that moves the playhead to a record and highlights it.
+/// Returns a click handler that moves the playhead to a record and highlights it.
 pub(super) fn show_record(
-    act: &Callback<Command>,
+    dispatch: &Callback<Command>,
     at: Instant,
-    record: Option<RecordNo>,
+    record: Option<RecordId>,
 ) -> Callback<MouseEvent> {
-    let act = act.clone();
+    let dispatch = dispatch.clone();
     Callback::from(move |_| {
-        act.emit(Command::SetPlayhead(at));
-        act.emit(Command::PointAt(record));
+        dispatch.emit(Command::SetPlayhead(at));
+        dispatch.emit(Command::Highlight(record));
     })
 }
 
-/// A button that shows only an icon. Without `onclick` it is disabled.
+/// Renders an icon-only button, which is disabled if `onclick` is `None`.
 pub(crate) fn icon_button(
     testid: &'static str,
     label: &'static str,
     title: impl Into<Option<&'static str>>,
-    picture: Picture,
+    symbol: Icon,
     onclick: impl Into<Option<Callback<MouseEvent>>>,
 ) -> Html {
     let onclick = onclick.into();
     html! {
         <button type="button" class="plain" data-testid={testid} aria-label={label} title={title.into()}
-            disabled={onclick.is_none()} {onclick}>{ icon(picture) }</button>
+            disabled={onclick.is_none()} {onclick}>{ icon(symbol) }</button>
     }
 }

@@ -1,4 +1,4 @@
-//! The lock service, a client and the storage as pseudo-code.
+//! Pseudocode for the lock service, a client and the storage.
 
 use crate::app::Run;
 use crate::app::code::{Code, code};
@@ -6,7 +6,7 @@ use leaseline::time::Instant;
 use leaseline_draw::Shared;
 use yew::prelude::*;
 
-/// Each process in code, with the executing lines and their values.
+/// Renders each process's pseudocode, highlighting the active lines and their values.
 pub(crate) fn code_cards((run, at): &(Shared<Run>, Instant)) -> Html {
     code(run, *at).iter().map(card).collect()
 }

@@ -1,47 +1,47 @@
-//! The run as a table: the same content as the picture.
+//! The event table, a text equivalent of the timeline.
 
 use crate::app::{Command, PanelState, Run, describe};
 use crate::ui::panel::click;
 use leaseline_draw::Shared;
 use yew::prelude::*;
 
-/// The most rows that are drawn; below them stands how many are left out.
-const ROWS: usize = 400;
+/// The maximum number of rows to render.
+const MAX_ROWS: usize = 400;
 
 /// Properties of [`event_table`].
 #[derive(Clone, PartialEq)]
 pub(crate) struct EventTableProps {
     pub run: Shared<Run>,
-    /// Whether requests that were refused in a row have a row each.
-    pub unfolds: bool,
-    /// How many events lie at or before the playhead.
-    pub passed: usize,
-    /// Whether the run is being played. What comes later is then hidden.
+    /// Whether repeated denials get one row each.
+    pub unfolded: bool,
+    /// The number of events at or before the playhead.
+    pub passed_count: usize,
+    /// Whether playback is running, which hides later events.
     pub playing: bool,
     pub panels: PanelState,
-    pub act: Callback<Command>,
+    pub dispatch: Callback<Command>,
 }
 
-/// Time, process, event, token and decision, row by row, under the controls that say which rows.
+/// Renders the event table below its filter `controls`.
 pub(crate) fn event_table(props: &EventTableProps, controls: Html) -> Html {
-    let (run, events) = (&props.run, props.run.steps(props.unfolds));
-    let current = props.passed.checked_sub(1).map(|place| events.steps[place].rows.clone());
-    let happened = match (&current, props.playing) {
+    let (run, events) = (&props.run, props.run.steps(props.unfolded));
+    let current = props.passed_count.checked_sub(1).map(|index| events.steps[index].rows.clone());
+    let row_count = match (&current, props.playing) {
         (_, false) => events.rows.len(),
         (rows, true) => rows.as_ref().map_or(0, |rows| rows.end),
     };
-    let shown = || {
-        let rows = events.rows.iter().take(happened).enumerate();
+    let matching = || {
+        let rows = events.rows.iter().take(row_count).enumerate();
         rows.filter(|(_, row)| props.panels.filter.matches(row))
     };
-    let n_shown = shown().count();
-    let rows = shown().take(ROWS).map(|(place, row)| {
-        let onclick = click(&props.act, Command::SetPlayhead(row.at));
-        let here = current.as_ref().is_some_and(|rows| rows.contains(&place));
-        let decision = row.decision.map(|decision| decision.word());
+    let match_count = matching().count();
+    let rows = matching().take(MAX_ROWS).map(|(index, row)| {
+        let onclick = click(&props.dispatch, Command::SetPlayhead(row.at));
+        let is_current = current.as_ref().is_some_and(|rows| rows.contains(&index));
+        let decision = row.decision.map(|decision| decision.keyword());
         html! {
-            <tr key={place} {onclick} class={classes!(here.then_some("current"))}
-                aria-current={here.then_some("step")}>
+            <tr key={index} {onclick} class={classes!(is_current.then_some("current"))}
+                aria-current={is_current.then_some("step")}>
                 <td class="time">{ run.plan.run_info.time.instant(row.at) }</td>
                 <td>{ describe::heading(&run.plan.run_info, row.process) }</td>
                 <td>{ describe::capitalized(&row.text) }</td>
@@ -50,10 +50,10 @@ pub(crate) fn event_table(props: &EventTableProps, controls: Html) -> Html {
             </tr>
         }
     });
-    let left_out = n_shown.saturating_sub(ROWS);
-    let count = match happened {
-        all if all == n_shown => all.to_string(),
-        all => format!("{n_shown} of {all}"),
+    let omitted = match_count.saturating_sub(MAX_ROWS);
+    let count = match row_count {
+        total if total == match_count => total.to_string(),
+        total => format!("{match_count} of {total}"),
     };
     html! {
         <section class="card events" aria-labelledby="events-title">
@@ -63,15 +63,15 @@ pub(crate) fn event_table(props: &EventTableProps, controls: Html) -> Html {
                 <table data-testid="event-table">
                     <thead><tr>
                         <th scope="col">{ "Time" }</th>
-                        <th scope="col">{ "Where" }</th>
-                        <th scope="col">{ "What happens" }</th>
+                        <th scope="col">{ "Process" }</th>
+                        <th scope="col">{ "Event" }</th>
                         <th scope="col">{ "Token" }</th>
                         <th scope="col">{ "Decision" }</th>
                     </tr></thead>
                     <tbody>{ for rows }</tbody>
                 </table>
-                if left_out > 0 {
-                    <p class="none">{ format!("… and {left_out} more rows.") }</p>
+                if omitted > 0 {
+                    <p class="none">{ format!("… and {omitted} more rows.") }</p>
                 }
             </div>
         </section>

@@ -5,14 +5,14 @@ use crate::ui::panel::button::show_record;
 use leaseline_draw::Shared;
 use yew::prelude::*;
 
-/// The list of findings; each moves the playhead to where it was found.
-pub(crate) fn findings((run, act): &(Shared<Run>, Callback<Command>)) -> Html {
+/// Renders the findings. Clicking one moves the playhead to it.
+pub(crate) fn findings((run, dispatch): &(Shared<Run>, Callback<Command>)) -> Html {
     let findings = &run.report.findings;
-    let items = findings.iter().enumerate().map(|(place, finding)| {
-        let onclick = show_record(act, finding.at, finding.records.last().copied());
+    let items = findings.iter().enumerate().map(|(index, finding)| {
+        let onclick = show_record(dispatch, finding.at, finding.records.last().copied());
         html! {
-            <li key={place} class={classes!("finding", finding.id.severity().word())}
-                data-finding={finding.id.word()}>
+            <li key={index} class={classes!("finding", finding.id.severity().keyword())}
+                data-finding={finding.id.keyword()}>
                 <button type="button" {onclick}>
                     <span class="mark" aria-hidden="true" />
                     <span class="time">{ run.plan.run_info.time.instant(finding.at) }</span>
@@ -27,7 +27,7 @@ pub(crate) fn findings((run, act): &(Shared<Run>, Callback<Command>)) -> Html {
                 { "Findings" }<span class="count">{ findings.len() }</span>
             </h2>
             if findings.is_empty() {
-                <p class="none">{ "Nothing to report: nobody overlapped, nobody wrote late." }</p>
+                <p class="none">{ "Nothing to report: no overlaps and no late writes." }</p>
             } else {
                 <ul>{ for items }</ul>
             }

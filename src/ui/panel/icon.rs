@@ -1,13 +1,13 @@
-//! Icons. They are decoration: every control also has a name in words.
+//! Decorative icons. Every control also has a text label.
 
 use leaseline::property;
 use yew::prelude::*;
 
-/// An icon of 16 by 16: its outline, and its filled parts.
+/// A 16 × 16 icon, as SVG path data for its stroked and filled parts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Picture(&'static str, &'static str);
+pub(crate) struct Icon(&'static str, &'static str);
 
-impl Picture {
+impl Icon {
     pub(crate) const UNDO: Self = Self("M6 3.5 3 6.5l3 3M3.2 6.5h6a3.6 3.6 0 0 1 0 7.2H6.5", "");
     pub(crate) const REDO: Self = Self("m10 3.5 3 3-3 3M12.8 6.5h-6a3.6 3.6 0 0 0 0 7.2h2.7", "");
     pub(crate) const EXPORT: Self = Self("M8 2.5v7M5.2 7 8 9.7 10.8 7M3 11.5v2h10v-2", "");
@@ -35,13 +35,13 @@ impl Picture {
         Self("", "M3 6.8h2.4v2.4H3zM6.8 6.8h2.4v2.4H6.8zM10.6 6.8H13v2.4h-2.4z");
     pub(crate) const CLOSE: Self = Self("m4 4 8 8M12 4l-8 8", "");
     pub(crate) const PLUS: Self = Self("M8 3v10M3 8h10", "");
-    pub(crate) const BIN: Self =
+    pub(crate) const TRASH: Self =
         Self("M3 4.5h10M6.5 4.5v-1h3v1M4.5 4.5l.6 8.5h5.8l.6-8.5M7 7v4M9 7v4", "");
     pub(crate) const RESET: Self = Self("M3.5 3v3.5H7M3.7 6.3a5 5 0 1 1-.6 3", "");
 }
 
-/// An icon as a drawing.
-pub(crate) fn icon(Picture(outline, solid): Picture) -> Html {
+/// Renders an icon as inline SVG.
+pub(crate) fn icon(Icon(outline, solid): Icon) -> Html {
     html! {
         <svg class="icon" viewBox="0 0 16 16" width="16" height="16" aria-hidden="true">
             if !outline.is_empty() { <path d={outline} /> }
@@ -50,7 +50,7 @@ pub(crate) fn icon(Picture(outline, solid): Picture) -> Html {
     }
 }
 
-/// The logo: four clients, and one line that orders them.
+/// Renders the logo: four clients and a line that orders them.
 pub(crate) fn logo() -> Html {
     html! {
         <svg class="logo" viewBox="0 0 20 20" width="20" height="20" aria-hidden="true">
@@ -60,10 +60,10 @@ pub(crate) fn logo() -> Html {
     }
 }
 
-/// The sign of a verdict, in this many pixels. Signs differ in shape, not only in color.
+/// Renders a verdict's icon at `size` pixels. Icons differ in shape as well as color.
 pub(crate) fn verdict_glyph(verdict: property::Verdict, size: u32) -> Html {
     let size = size.to_string();
-    let (class, inside) = match verdict {
+    let (class, shapes) = match verdict {
         property::Verdict::Safe => (
             "glyph safe",
             html! { <><circle cx="14" cy="14" r="13" /><path d="m8.2 14.4 4.1 4.4 7.6-9.1" /></> },
@@ -79,7 +79,7 @@ pub(crate) fn verdict_glyph(verdict: property::Verdict, size: u32) -> Html {
     };
     html! {
         <svg {class} viewBox="0 0 28 28" width={size.clone()} height={size} aria-hidden="true">
-            { inside }
+            { shapes }
         </svg>
     }
 }

@@ -1,4 +1,4 @@
-//! What the page says about a run.
+//! Panels that describe a run.
 
 mod button;
 mod code;
@@ -13,7 +13,7 @@ pub(crate) use button::{click, icon_button};
 pub(crate) use code::code_cards;
 pub(crate) use events::{EventTableProps, event_table};
 pub(crate) use findings::findings;
-pub(crate) use icon::{Picture, icon, logo, verdict_glyph};
+pub(crate) use icon::{Icon, icon, logo, verdict_glyph};
 pub(crate) use notice::notice_bar;
 pub(crate) use state::{StateCardProps, state_card};
-pub(crate) use verdict::{WhyProps, other_run, outcome, verdict, why};
+pub(crate) use verdict::{CausalChainProps, causal_chain, other_run, outcome, verdict};

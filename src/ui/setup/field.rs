@@ -1,15 +1,14 @@
-//! One key of the format in one line.
+//! Labeled inputs for the setup form.
 
 use crate::app::Path;
-use crate::ui::control::choosing;
-use crate::ui::setup::Sheet;
+use crate::ui::control::on_select;
+use crate::ui::setup::FormContext;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
-/// A line of text. It is an edit when the field is left or Enter is pressed, not while it is
-/// typed.
-pub(super) fn line(
-    sheet: &Sheet,
+/// Renders a single-line input that commits on blur or Enter.
+pub(super) fn text_input(
+    context: &FormContext,
     path: &Path,
     label: &str,
     (value, default): (&str, &str),
@@ -18,7 +17,7 @@ pub(super) fn line(
     let onchange = Callback::from(move |event: Event| {
         set(event.target_unchecked_into::<HtmlInputElement>().value());
     });
-    labeled(sheet, path, label, value, |value, invalid, error_id| {
+    labeled(context, path, label, value, |value, invalid, error_id| {
         html! {
             <input type="text" {value} data-place={path.to_string()} {onchange} spellcheck="false"
                 placeholder={default.to_owned()} autocomplete="off" aria-invalid={invalid} aria-describedby={error_id} />
@@ -26,9 +25,9 @@ pub(super) fn line(
     })
 }
 
-/// Several lines of text. They are an edit when the field is left.
-pub(super) fn paragraphs(
-    sheet: &Sheet,
+/// Renders a multiline input that commits on blur.
+pub(super) fn text_area(
+    context: &FormContext,
     path: &Path,
     label: &str,
     value: &str,
@@ -37,36 +36,36 @@ pub(super) fn paragraphs(
     let onchange = Callback::from(move |event: Event| {
         set(event.target_unchecked_into::<HtmlTextAreaElement>().value());
     });
-    labeled(sheet, path, label, value, |value, invalid, error_id| {
-        let n_lines = value.lines().map(|line| 1 + line.chars().count() / 60).sum::<usize>();
+    labeled(context, path, label, value, |value, invalid, error_id| {
+        let line_count = value.lines().map(|line| 1 + line.chars().count() / 60).sum::<usize>();
         html! {
-            <textarea rows={n_lines.clamp(1, 12).to_string()} {value} data-place={path.to_string()} {onchange}
+            <textarea rows={line_count.clamp(1, 12).to_string()} {value} data-place={path.to_string()} {onchange}
                 aria-invalid={invalid} aria-describedby={error_id} />
         }
     })
 }
 
-/// A field with its label. What was refused stays in the field, with the reason under it.
+/// Renders a labeled field. Rejected input stays in the field, with the error below it.
 fn labeled(
-    sheet: &Sheet,
+    context: &FormContext,
     path: &Path,
     label: &str,
     value: &str,
     field: impl FnOnce(String, Option<&'static str>, Option<String>) -> Html,
 ) -> Html {
-    let refused = sheet.refused(path);
-    let shown = refused.map_or(value, |it| it.text.as_str()).to_owned();
-    let error_id = refused.map(|_| format!("error-{path}"));
+    let rejection = context.rejection_at(path);
+    let text = rejection.map_or(value, |error| error.text.as_str()).to_owned();
+    let error_id = rejection.map(|_| format!("error-{path}"));
     html! {
         <label key={path.to_string()} class="line">
             <span class="label">{ label }</span>
-            { field(shown, refused.map(|_| "true"), error_id.clone()) }
-            { for refused.map(|it| html! { <span class="error" id={error_id}>{ it.why.clone() }</span> }) }
+            { field(text, rejection.map(|_| "true"), error_id.clone()) }
+            { for rejection.map(|error| html! { <span class="error" id={error_id}>{ error.message.clone() }</span> }) }
         </label>
     }
 }
 
-/// One of a few words; the first may stand for "as the format has it".
+/// Renders a menu of `(value, label)` pairs.
 pub(super) fn choice(
     path: &Path,
     label: &str,
@@ -74,14 +73,14 @@ pub(super) fn choice(
     choices: &[(String, String)],
     set: impl Fn(String) + 'static,
 ) -> Html {
-    let place = path.to_string();
-    let onchange = choosing(value, set);
+    let path_text = path.to_string();
+    let onchange = on_select(value, set);
     html! {
-        <label key={place.clone()} class="line">
+        <label key={path_text.clone()} class="line">
             <span class="label">{ label }</span>
-            <select ~value={value} data-place={place} {onchange}>
-                { for choices.iter().map(|(word, shown)| html! {
-                    <option key={word.clone()} value={word.clone()} selected={word == value}>{ shown }</option>
+            <select ~value={value} data-place={path_text} {onchange}>
+                { for choices.iter().map(|(keyword, text)| html! {
+                    <option key={keyword.clone()} value={keyword.clone()} selected={keyword == value}>{ text }</option>
                 }) }
             </select>
         </label>

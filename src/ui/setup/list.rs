@@ -1,66 +1,72 @@
-//! A list of the format: its items, with what adds, copies, moves and removes them.
+//! Forms for arrays, with buttons to add, copy, move and remove items.
 
 use crate::app::{Path, ValueEdit, form};
-use crate::ui::panel::{Picture, icon};
-use crate::ui::setup::{Sheet, fold, object, union};
+use crate::ui::panel::{Icon, icon};
+use crate::ui::setup::{FormContext, collapsible, object, union};
 use serde_json::Value;
 use yew::prelude::*;
 
-/// A form for a list of objects.
-pub(super) fn form(sheet: &Sheet, path: &Path) -> Html {
+/// Renders the form for an array of objects.
+pub(super) fn form(context: &FormContext, path: &Path) -> Html {
     let kind = path.field().item().type_name();
-    let none = Vec::new();
-    let items = path.get(&sheet.value).and_then(Value::as_array).unwrap_or(&none);
-    let rows = items.iter().enumerate().map(|(place, value)| {
-        let here = path.item(place);
-        let inside = match kind {
-            "Step" => union::step(sheet, &here),
-            "Fault" => union::fault(sheet, &here),
-            _ => object::form(sheet, &here, false),
+    let empty = Vec::new();
+    let items = path.get(&context.value).and_then(Value::as_array).unwrap_or(&empty);
+    let rows = items.iter().enumerate().map(|(index, value)| {
+        let item_path = path.item(index);
+        let content = match kind {
+            "Step" => union::step(context, &item_path),
+            "Fault" => union::fault(context, &item_path),
+            _ => object::form(context, &item_path, false),
         };
-        let title = form::item_title(kind, place, value);
-        fold(&here.to_string(), &title, buttons(sheet, kind, path, place, items), inside)
+        let title = form::item_title(kind, index, value);
+        collapsible(
+            &item_path.to_string(),
+            &title,
+            buttons(context, kind, path, index, items),
+            content,
+        )
     });
-    let new = form::new_item(kind, &sheet.scenario);
+    let new = form::new_item(kind, &context.scenario);
     html! {
         <div class="form list">
             { for rows }
-            { add(sheet, kind, path.item(items.len()), ValueEdit::Insert(new)) }
+            { add(context, kind, path.item(items.len()), ValueEdit::Insert(new)) }
         </div>
     }
 }
 
-/// A button that adds something of that kind.
-pub(super) fn add(sheet: &Sheet, kind: &str, path: Path, edit: ValueEdit) -> Html {
+/// Renders a button that adds an item of type `kind`.
+pub(super) fn add(context: &FormContext, kind: &str, path: Path, edit: ValueEdit) -> Html {
     let noun = form::noun(kind);
     let article = if noun.starts_with('a') { "an" } else { "a" };
-    let place = path.to_string();
-    let testid = format!("add-{}", place.rsplit_once('[').map_or(&*place, |(list, _)| list));
+    let path_text = path.to_string();
+    let testid =
+        format!("add-{}", path_text.rsplit_once('[').map_or(&*path_text, |(list, _)| list));
     html! {
-        <button type="button" class="button" data-testid={testid} onclick={sheet.click(path, edit)}>
-            { icon(Picture::PLUS) }{ format!("Add {article} {noun}") }
+        <button type="button" class="button" data-testid={testid} onclick={context.click(path, edit)}>
+            { icon(Icon::PLUS) }{ format!("Add {article} {noun}") }
         </button>
     }
 }
 
-fn buttons(sheet: &Sheet, kind: &str, path: &Path, place: usize, items: &[Value]) -> Html {
-    let here = path.item(place);
-    let button = |label: &str, picture: Picture, onclick: Callback<MouseEvent>| {
-        let label = format!("{label} {here}");
+fn buttons(context: &FormContext, kind: &str, path: &Path, index: usize, items: &[Value]) -> Html {
+    let item_path = path.item(index);
+    let button = |label: &str, symbol: Icon, onclick: Callback<MouseEvent>| {
+        let label = format!("{label} {item_path}");
         html! {
             <button type="button" class="plain" aria-label={label.clone()} title={label} {onclick}>
-                { icon(picture) }
+                { icon(symbol) }
             </button>
         }
     };
-    let copy = form::copied(kind, &items[place], &sheet.processes);
+    let copy = form::copy_item(kind, &items[index], &context.processes);
     html! {
         <span class="fold-buttons">
-            if place > 0 {
-                { button("Earlier:", Picture::UP, sheet.click(path.item(place - 1), ValueEdit::SwapWithNext)) }
+            if index > 0 {
+                { button("Move up", Icon::UP, context.click(path.item(index - 1), ValueEdit::SwapWithNext)) }
             }
-            { button("Copy", Picture::COPY, sheet.click(path.item(place + 1), ValueEdit::Insert(copy))) }
-            { button("Remove", Picture::BIN, sheet.click(here.clone(), ValueEdit::Remove)) }
+            { button("Copy", Icon::COPY, context.click(path.item(index + 1), ValueEdit::Insert(copy))) }
+            { button("Remove", Icon::TRASH, context.click(item_path.clone(), ValueEdit::Remove)) }
         </span>
     }
 }

@@ -1,145 +1,149 @@
-//! An object of the format, key by key.
+//! Forms for JSON objects.
 
 use crate::app::form::{self, FieldKind, default_text, keys};
 use crate::app::{Path, ValueEdit, describe};
-use crate::ui::setup::{Sheet, field, fold, list};
+use crate::ui::setup::{FormContext, collapsible, field, list};
 use leaseline::resource::Check;
-use leaseline::setting::Word as _;
+use leaseline::setting::Keyword as _;
 use serde_json::Value;
 use yew::prelude::*;
 
-/// Shown for a key that is omitted, where no table says what that means.
+/// The placeholder for an omitted key whose default value is unknown.
 pub(super) const DEFAULT: &str = "default";
 
-/// A form for one object; `plain` leaves out objects and lists inside it.
-pub(super) fn form(sheet: &Sheet, path: &Path, plain: bool) -> Html {
-    let keys = keys(path.field(), sheet.scenario.service.system);
-    let parts = keys.filter(|(_, field)| !(plain && field.is_nested())).map(|(key, field)| {
-        let inside = entry(sheet, path, key);
-        if field.is_nested() {
-            fold(&path.key(key).to_string(), &heading(key), Html::default(), inside)
-        } else {
-            inside
-        }
-    });
+/// Renders the form for an object. `skip_nested` omits nested objects and arrays.
+pub(super) fn form(context: &FormContext, path: &Path, skip_nested: bool) -> Html {
+    let keys = keys(path.field(), context.scenario.service.system);
+    let parts =
+        keys.filter(|(_, field)| !(skip_nested && field.is_nested())).map(|(key, field)| {
+            let content = entry(context, path, key);
+            if field.is_nested() {
+                collapsible(&path.key(key).to_string(), &heading(key), Html::default(), content)
+            } else {
+                content
+            }
+        });
     html! { <div class="form">{ for parts }</div> }
 }
 
-/// A key as a label.
+/// Returns the label for a key.
 pub(super) fn heading(key: &str) -> String {
     match key {
         "ttl" => "TTL".to_owned(),
-        "rate_ppm" => "Rate, ppm".to_owned(),
-        "url" => "Address".to_owned(),
+        "rate_ppm" => "Rate (ppm)".to_owned(),
+        "url" => "URL".to_owned(),
         _ => describe::capitalized(&key.replace('_', " ")),
     }
 }
 
 /// Renders the input for one key of the object at `path`.
-pub(super) fn entry(sheet: &Sheet, path: &Path, key: &str) -> Html {
-    let here = path.key(key);
-    let field = here.field();
-    let value = path.get(&sheet.value).and_then(|object| match object {
+pub(super) fn entry(context: &FormContext, path: &Path, key: &str) -> Html {
+    let field_path = path.key(key);
+    let field = field_path.field();
+    let value = path.get(&context.value).and_then(|object| match object {
         Value::String(_) if path.field().short_key() == Some(key) => Some(object),
         _ => object.get(key),
     });
     let chosen = value.and_then(Value::as_str).unwrap_or_default();
-    let default = default_text(path.last_key(), key, &sheet.scenario.service);
+    let default = default_text(path.last_key(), key, &context.scenario.service);
     let menu = |chosen: &str, choices: Vec<&str>| {
-        menu(sheet, &here, key, (chosen, default.clone()), &choices)
+        menu(context, &field_path, key, (chosen, default.clone()), &choices)
     };
     match field.kind() {
         FieldKind::Hidden => Html::default(),
         FieldKind::Object => {
             match form::new_object(field.type_name()).filter(|_| value.is_none()) {
-                Some(new) => list::add(sheet, field.type_name(), here, ValueEdit::Put(new)),
-                None => form(sheet, &here, false),
+                Some(new) => list::add(context, field.type_name(), field_path, ValueEdit::Put(new)),
+                None => form(context, &field_path, false),
             }
         }
-        FieldKind::Array => list::form(sheet, &here),
+        FieldKind::Array => list::form(context, &field_path),
         FieldKind::Choice => menu(chosen, field.choices()),
-        FieldKind::Choices => words_menus(sheet, &here, key, value, &field.item().choices()),
+        FieldKind::Choices => {
+            keyword_menus(context, &field_path, key, value, &field.item().choices())
+        }
         FieldKind::Boolean => {
             menu(&value.map(Value::to_string).unwrap_or_default(), vec!["true", "false"])
         }
-        FieldKind::Process => menu(chosen, sheet.processes.iter().map(String::as_str).collect()),
-        FieldKind::Resource => {
-            menu(chosen, sheet.scenario.resources.iter().map(|resource| &*resource.name).collect())
-        }
-        FieldKind::Link => link(sheet, &here, value),
-        kind => text(sheet, &here, key, (value, default), kind),
+        FieldKind::Process => menu(chosen, context.processes.iter().map(String::as_str).collect()),
+        FieldKind::Resource => menu(
+            chosen,
+            context.scenario.resources.iter().map(|resource| &*resource.name).collect(),
+        ),
+        FieldKind::Link => link(context, &field_path, value),
+        kind => text(context, &field_path, key, (value, default), kind),
     }
 }
 
 fn menu(
-    sheet: &Sheet,
-    here: &Path,
+    context: &FormContext,
+    field_path: &Path,
     key: &str,
     (chosen, default): (&str, Option<String>),
-    words: &[&str],
+    keywords: &[&str],
 ) -> Html {
     let mut choices = vec![(String::new(), default.unwrap_or_else(|| DEFAULT.to_owned()))];
-    choices.extend(words.iter().map(|&word| (word.to_owned(), word.to_owned())));
-    let set = sheet.set(here);
-    let set = move |word: String| {
-        set(match word.as_str() {
+    choices.extend(keywords.iter().map(|&keyword| (keyword.to_owned(), keyword.to_owned())));
+    let set = context.setter(field_path);
+    let set = move |keyword: String| {
+        set(match keyword.as_str() {
             "" => None,
             "true" => Some(Value::Bool(true)),
             "false" => Some(Value::Bool(false)),
-            _ => Some(Value::String(word)),
+            _ => Some(Value::String(keyword)),
         });
     };
-    field::choice(here, &heading(key), chosen, &choices, set)
+    field::choice(field_path, &heading(key), chosen, &choices, set)
 }
 
-/// A menu for each word of a list, and one more to add a word.
-fn words_menus(
-    sheet: &Sheet,
-    here: &Path,
+/// Renders one menu per keyword in a list, plus one for appending a keyword.
+fn keyword_menus(
+    context: &FormContext,
+    field_path: &Path,
     key: &str,
     value: Option<&Value>,
     all: &[&'static str],
 ) -> Html {
-    let chosen = words_of(value);
-    let menus = (0..=chosen.len()).map(|place| {
-        let now = chosen.get(place).map_or("", String::as_str);
-        let (label, nothing) =
-            if place == 0 { (heading(key), DEFAULT) } else { ("and".to_owned(), "nothing else") };
-        let mut choices = vec![(String::new(), nothing.to_owned())];
-        let can_check = |check| form::can_check(sheet.scenario.service.system, check);
-        let has_meaning =
-            |word: &&&str| key != "check" || Check::from_format_word(word).is_none_or(can_check);
-        let all = all.iter().filter(has_meaning);
-        choices.extend(all.map(|word| ((*word).to_owned(), (*word).to_owned())));
-        let (set, chosen) = (sheet.set(here), chosen.clone());
-        let set = move |word| set(with_word(chosen.clone(), place, word));
-        let path = if place == 0 { here.clone() } else { here.item(place) };
-        field::choice(&path, &label, now, &choices, set)
+    let chosen = parse_keywords(value);
+    let menus = (0..=chosen.len()).map(|index| {
+        let current = chosen.get(index).map_or("", String::as_str);
+        let (label, empty_label) =
+            if index == 0 { (heading(key), DEFAULT) } else { ("and".to_owned(), "nothing else") };
+        let mut choices = vec![(String::new(), empty_label.to_owned())];
+        let can_check = |check| form::can_check(context.scenario.service.system, check);
+        let is_available =
+            |keyword: &&&str| key != "check" || Check::from_keyword(keyword).is_none_or(can_check);
+        let all = all.iter().filter(is_available);
+        choices.extend(all.map(|keyword| ((*keyword).to_owned(), (*keyword).to_owned())));
+        let (set, chosen) = (context.setter(field_path), chosen.clone());
+        let set = move |keyword| set(with_keyword(chosen.clone(), index, keyword));
+        let path = if index == 0 { field_path.clone() } else { field_path.item(index) };
+        field::choice(&path, &label, current, &choices, set)
     });
     html! { <>{ for menus }</> }
 }
 
-/// The words of a value that is one word or a list.
-fn words_of(value: Option<&Value>) -> Vec<String> {
+/// Returns the keywords in a value that is either a string or an array.
+fn parse_keywords(value: Option<&Value>) -> Vec<String> {
     let one = value.and_then(Value::as_str).into_iter();
     let several = value.and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str);
     one.chain(several).map(str::to_owned).collect()
 }
 
-/// The value with another word at that place; an empty one takes it out.
-fn with_word(mut words: Vec<String>, place: usize, word: String) -> Option<Value> {
-    if place < words.len() {
-        words[place] = word;
+/// Replaces or appends the keyword at `index`. An empty keyword removes the entry.
+fn with_keyword(mut keywords: Vec<String>, index: usize, keyword: String) -> Option<Value> {
+    if index < keywords.len() {
+        keywords[index] = keyword;
     } else {
-        words.push(word);
+        keywords.push(keyword);
     }
-    words.retain(|word| !word.is_empty());
-    (!words.is_empty()).then(|| words.into())
+    keywords.retain(|keyword| !keyword.is_empty());
+    (!keywords.is_empty()).then(|| keywords.into())
 }
 
 fn text(
-    sheet: &Sheet,
-    here: &Path,
+    context: &FormContext,
+    field_path: &Path,
     key: &str,
     (value, default): (Option<&Value>, Option<String>),
     kind: FieldKind,
@@ -149,50 +153,50 @@ fn text(
         Some(Value::Null) | None => String::new(),
         Some(other) => format!("{other:#}"),
     };
-    let set = sheet.set(here);
+    let set = context.setter(field_path);
     let default = default.unwrap_or_else(|| DEFAULT.to_owned());
-    let set = move |text: String| set(read(&text, kind));
+    let set = move |text: String| set(parse_input(&text, kind));
     match kind {
         FieldKind::Prose | FieldKind::Json => {
-            field::paragraphs(sheet, here, &heading(key), &shown, set)
+            field::text_area(context, field_path, &heading(key), &shown, set)
         }
-        _ => field::line(sheet, here, &heading(key), (&shown, &default), set),
+        _ => field::text_input(context, field_path, &heading(key), (&shown, &default), set),
     }
 }
 
-/// What was typed, as the format wants it. What does not fit stays as it is: the format says
-/// what is wrong with it, and where.
-fn read(text: &str, kind: FieldKind) -> Option<Value> {
+/// Converts input to JSON. Invalid input is kept as a string for the scenario parser to report.
+fn parse_input(text: &str, kind: FieldKind) -> Option<Value> {
     let text = text.trim();
     if text.is_empty() {
         return None;
     }
     Some(match kind {
         FieldKind::Integer => text.parse::<i64>().map_or_else(|_| text.into(), Value::from),
-        FieldKind::Time => time_or_text(text).into(),
+        FieldKind::Time => with_default_unit(text).into(),
         FieldKind::Json => text.parse::<Value>().unwrap_or_else(|_| text.into()),
         _ => text.into(),
     })
 }
 
-/// Seconds are what a bare number means everywhere on the page.
-pub(super) fn time_or_text(text: &str) -> String {
-    if describe::seconds_from_text(text).is_some() { format!("{text}s") } else { text.to_owned() }
+/// Appends `s` to a bare number, which means seconds everywhere on the page.
+pub(super) fn with_default_unit(text: &str) -> String {
+    if describe::parse_seconds(text).is_some() { format!("{text}s") } else { text.to_owned() }
 }
 
-/// The two ends of a link.
-fn link(sheet: &Sheet, here: &Path, value: Option<&Value>) -> Html {
-    let ends = [0, 1].map(|n| value.and_then(|it| it.get(n)?.as_str()).unwrap_or_default());
-    let choices: Vec<_> = sheet.processes.iter().map(|name| (name.clone(), name.clone())).collect();
+/// Renders the menus for a link's two endpoints.
+fn link(context: &FormContext, field_path: &Path, value: Option<&Value>) -> Html {
+    let ends = [0, 1].map(|n| value.and_then(|pair| pair.get(n)?.as_str()).unwrap_or_default());
+    let choices: Vec<_> =
+        context.processes.iter().map(|name| (name.clone(), name.clone())).collect();
     let end = |n: usize, label: &'static str| {
-        let (set, ends) = (sheet.set(here), ends.map(str::to_owned));
+        let (set, ends) = (context.setter(field_path), ends.map(str::to_owned));
         let chosen = ends[n].clone();
         let set = move |name: String| {
             let mut ends = ends.clone();
             ends[n] = name;
             set(Some(ends.to_vec().into()));
         };
-        field::choice(&here.item(n), label, &chosen, &choices, set)
+        field::choice(&field_path.item(n), label, &chosen, &choices, set)
     };
     html! { <>{ end(0, "Between") }{ end(1, "and") }</> }
 }
@@ -204,8 +208,8 @@ mod tests {
 
     #[test]
     fn choices_are_added_replaced_and_removed() {
-        let with = |value: Value, place, word: &str| {
-            with_word(words_of(Some(&value)), place, word.to_owned())
+        let with = |value: Value, index, keyword: &str| {
+            with_keyword(parse_keywords(Some(&value)), index, keyword.to_owned())
         };
         assert_eq!(with(json!("token"), 1, "version"), Some(json!(["token", "version"])));
         assert_eq!(with(json!(["token", "version"]), 0, ""), Some(json!(["version"])));
@@ -217,11 +221,15 @@ mod tests {
     }
 
     #[test]
-    fn a_bare_number_is_seconds_and_an_empty_field_is_no_key() {
-        assert_eq!(read(" 2.5 ", FieldKind::Time), Some(json!("2.5s")));
-        assert_eq!(read("250ms", FieldKind::Time), Some(json!("250ms")));
-        assert_eq!(read("7", FieldKind::Integer), Some(json!(7)));
-        assert_eq!(read("many", FieldKind::Integer), Some(json!("many")), "the format will say so");
-        assert_eq!(read("  ", FieldKind::String), None);
+    fn bare_number_means_seconds_and_empty_input_removes_the_key() {
+        assert_eq!(parse_input(" 2.5 ", FieldKind::Time), Some(json!("2.5s")));
+        assert_eq!(parse_input("250ms", FieldKind::Time), Some(json!("250ms")));
+        assert_eq!(parse_input("7", FieldKind::Integer), Some(json!(7)));
+        assert_eq!(
+            parse_input("many", FieldKind::Integer),
+            Some(json!("many")),
+            "left for the parser"
+        );
+        assert_eq!(parse_input("  ", FieldKind::String), None);
     }
 }

@@ -1,101 +1,104 @@
-//! Steps and faults: objects whose key says what they are.
+//! Forms for steps and faults, which are unions tagged by key.
 
 use crate::app::{Path, form};
-use crate::ui::setup::{Sheet, field, object};
+use crate::ui::setup::{FormContext, field, object};
 use leaseline::lease::FaultEffect;
 use serde_json::Value;
 use yew::prelude::*;
 
-/// A form for one step of a program.
-pub(super) fn step(sheet: &Sheet, path: &Path) -> Html {
-    let action = key_of(sheet, path);
+/// Renders the form for a program step.
+pub(super) fn step(context: &FormContext, path: &Path) -> Html {
+    let action = variant_key(context, path);
     let payload = match action {
         _ if path.field().property(action).kind() == form::FieldKind::Time => {
             let label = if action == "wait_until" { "Until" } else { "For" };
-            text(sheet, &path.key(action), label)
+            text(context, &path.key(action), label)
         }
         "release" | "exit" => Html::default(),
-        action => object::form(sheet, &path.key(action), false),
+        action => object::form(context, &path.key(action), false),
     };
-    let client = sheet.processes.first().cloned().unwrap_or_default();
+    let client = context.processes.first().cloned().unwrap_or_default();
     html! {
         <div class="form">
-            { menu(sheet, path, "Action", action, &path.field().variants(), move |word| form::new_step(word, &client)) }
+            { menu(context, path, "Action", action, &path.field().variants(), move |keyword| form::new_step(keyword, &client)) }
             { payload }
-            { text(sheet, &path.key("label"), "Label") }
+            { text(context, &path.key("label"), "Label") }
         </div>
     }
 }
 
-/// A form for one fault.
-pub(super) fn fault(sheet: &Sheet, path: &Path) -> Html {
-    let fault = key_of(sheet, path);
+/// Renders the form for a fault.
+pub(super) fn fault(context: &FormContext, path: &Path) -> Html {
+    let fault = variant_key(context, path);
     let payload = match fault {
         "service" => {
-            let known = sheet.scenario.service.system.faults();
-            let now =
-                known.into_iter().find(|it| Some(it.word) == sheet.text(&path.key("service")));
-            let words: Vec<_> = sheet.scenario.service.system.faults().map(|it| it.word).collect();
-            let word = now.map_or("", |it| it.word);
+            let known = context.scenario.service.system.faults();
+            let current = known
+                .into_iter()
+                .find(|fault| Some(fault.keyword) == context.text(&path.key("service")));
+            let keywords: Vec<_> =
+                context.scenario.service.system.faults().map(|fault| fault.keyword).collect();
+            let keyword = current.map_or("", |fault| fault.keyword);
             html! {
                 <>
-                    { menu(sheet, path, "What happens", word, &words, form::new_service_fault) }
-                    if now.is_some_and(|it| it.effect == FaultEffect::StepClock) {
-                        { text(sheet, &path.key("by"), "By") }
+                    { menu(context, path, "What happens", keyword, &keywords, form::new_service_fault) }
+                    if current.is_some_and(|fault| fault.effect == FaultEffect::StepClock) {
+                        { text(context, &path.key("by"), "By") }
                     }
                 </>
             }
         }
-        "partition" if sheet.text(&path.key(fault)).is_some() => {
-            text(sheet, &path.key(fault), "Cut off")
+        "partition" if context.text(&path.key(fault)).is_some() => {
+            text(context, &path.key(fault), "Isolate")
         }
         // A partition has either `between`, or `from` and `to`.
         "partition" => {
-            let cut = path.key(fault);
-            let keys = cut.get(&sheet.value).and_then(Value::as_object).into_iter().flatten();
-            keys.map(|(key, _)| object::entry(sheet, &cut, key)).collect()
+            let partition = path.key(fault);
+            let keys =
+                partition.get(&context.value).and_then(Value::as_object).into_iter().flatten();
+            keys.map(|(key, _)| object::entry(context, &partition, key)).collect()
         }
-        fault => object::form(sheet, &path.key(fault), false),
+        fault => object::form(context, &path.key(fault), false),
     };
     let timed = !["delay", "drop", "duplicate"].contains(&fault);
-    let client = sheet.processes.first().cloned().unwrap_or_default();
+    let client = context.processes.first().cloned().unwrap_or_default();
     html! {
         <div class="form">
-            { menu(sheet, path, "Fault", fault, &path.field().variants(), move |word| form::new_fault(word, &client)) }
+            { menu(context, path, "Fault", fault, &path.field().variants(), move |keyword| form::new_fault(keyword, &client)) }
             { payload }
             if timed {
-                { text(sheet, &path.key("at"), "At") }
-                if fault != "crash" { { text(sheet, &path.key("for"), "For") } }
+                { text(context, &path.key("at"), "At") }
+                if fault != "crash" { { text(context, &path.key("for"), "For") } }
             }
         </div>
     }
 }
 
-fn key_of(sheet: &Sheet, path: &Path) -> &'static str {
-    let here = path.get(&sheet.value);
-    let has = |key: &&&str| here.is_some_and(|it| it.get(**key).is_some());
+fn variant_key(context: &FormContext, path: &Path) -> &'static str {
+    let value = path.get(&context.value);
+    let has = |key: &&&str| value.is_some_and(|object| object.get(**key).is_some());
     path.field().variants().iter().find(has).copied().unwrap_or_default()
 }
 
-/// What something is: another choice makes it anew, as that.
+/// Renders the menu of union variants. Selecting one replaces the value with the result of `make`.
 fn menu(
-    sheet: &Sheet,
+    context: &FormContext,
     path: &Path,
     label: &str,
-    now: &str,
-    words: &[&'static str],
+    current: &str,
+    keywords: &[&'static str],
     make: impl Fn(&str) -> Value + 'static,
 ) -> Html {
     let choices: Vec<_> =
-        words.iter().map(|word| ((*word).to_owned(), word.replace('_', " "))).collect();
-    let set = sheet.set(path);
-    field::choice(path, label, now, &choices, move |word| set(Some(make(&word))))
+        keywords.iter().map(|keyword| ((*keyword).to_owned(), keyword.replace('_', " "))).collect();
+    let set = context.setter(path);
+    field::choice(path, label, current, &choices, move |keyword| set(Some(make(&keyword))))
 }
 
-fn text(sheet: &Sheet, path: &Path, label: &str) -> Html {
-    let value = sheet.text(path).unwrap_or_default();
-    let set = sheet.set(path);
-    field::line(sheet, path, label, (value, ""), move |text| {
-        set((!text.trim().is_empty()).then(|| object::time_or_text(text.trim()).into()));
+fn text(context: &FormContext, path: &Path, label: &str) -> Html {
+    let value = context.text(path).unwrap_or_default();
+    let set = context.setter(path);
+    field::text_input(context, path, label, (value, ""), move |text| {
+        set((!text.trim().is_empty()).then(|| object::with_default_unit(text.trim()).into()));
     })
 }

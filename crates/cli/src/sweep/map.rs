@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use crate::sweep::{Cell, Grid, round_step};
 use leaseline::time::Duration;
-use leaseline_draw::pictures::{Theme, colored, escape};
+use leaseline_draw::pictures::{Theme, apply_theme, escape};
 
 /// The plot's width and height, in pixels.
 const PLOT: [f64; 2] = [560.0, 320.0];
@@ -45,7 +45,7 @@ impl Cell {
     const fn fill(self) -> &'static str {
         match self {
             Self::Safe => "class=\"safe\"",
-            Self::Refused => "fill=\"url(#sweep-refused)\"",
+            Self::Rejected => "fill=\"url(#sweep-refused)\"",
             Self::Degraded => "fill=\"url(#sweep-degraded)\"",
             Self::Unsafe => "fill=\"url(#sweep-unsafe)\"",
         }
@@ -56,7 +56,7 @@ impl Cell {
 struct Scale<'a> {
     name: &'a str,
     values: &'a [Duration],
-    own: Option<Duration>,
+    original: Option<Duration>,
     length: f64,
 }
 
@@ -66,25 +66,25 @@ impl Scale<'_> {
     }
 
     /// Returns the index and text of each label, preferring round values.
-    fn labeled(&self, gap: f64) -> Vec<(usize, String)> {
+    fn labels(&self, gap: f64) -> Vec<(usize, String)> {
         let ends = self.values.first().zip(self.values.last());
         let length = ends.map_or(0, |(first, last)| last.saturating_sub(*first).micros());
         let round = round_step(length, (self.length / gap) as u64);
         let all = || self.values.iter().enumerate().map(|(n, value)| (n, value.to_string()));
         let is_round = |(n, _): &(usize, String)| self.values[*n].micros().is_multiple_of(round);
-        let labeled: Vec<_> = all().filter(is_round).collect();
-        if labeled.len() > 1 {
-            return labeled;
+        let labels: Vec<_> = all().filter(is_round).collect();
+        if labels.len() > 1 {
+            return labels;
         }
         all().step_by((gap / self.cell()).ceil().max(1.0) as usize).collect()
     }
 
     /// Returns the position of the scenario's own value, if it is in range.
-    fn own(&self) -> Option<f64> {
-        let (first, last, own) = (self.values.first()?, self.values.last()?, self.own?);
+    fn original_position(&self) -> Option<f64> {
+        let (first, last, original) = (self.values.first()?, self.values.last()?, self.original?);
         let step = self.values.get(1).map_or(1.0, |second| second.seconds() - first.seconds());
-        let offset = (own.seconds() - first.seconds()) / step + 0.5;
-        (*first <= own && own <= *last).then_some(offset * self.cell())
+        let offset = (original.seconds() - first.seconds()) / step + 0.5;
+        (*first <= original && original <= *last).then_some(offset * self.cell())
     }
 }
 
@@ -95,7 +95,7 @@ pub(super) fn map(grid: &Grid, theme: Theme) -> String {
     let scale = |n: usize, values, length| Scale {
         name: grid.names.get(n).map_or("", String::as_str),
         values,
-        own: grid.own.get(n).copied().flatten(),
+        original: grid.original.get(n).copied().flatten(),
         length,
     };
     let (x, y) = (scale(0, &grid.columns, PLOT[0]), scale(1, &grid.rows, height));
@@ -110,7 +110,7 @@ pub(super) fn map(grid: &Grid, theme: Theme) -> String {
     let _ = write!(
         svg,
         "</title><style>{}</style>{PATTERNS}<rect class=\"ground\" width=\"100%\" height=\"100%\"/>",
-        colored(STYLE, theme)
+        apply_theme(STYLE, theme)
     );
     text(&mut svg, "class=\"title\"", LEFT, 20.0, &grid.title);
     cells(&mut svg, grid, &x, &y);
@@ -119,14 +119,14 @@ pub(super) fn map(grid: &Grid, theme: Theme) -> String {
         "<rect class=\"frame\" x=\"{LEFT}\" y=\"{TOP}\" width=\"{}\" height=\"{height}\"/>",
         PLOT[0]
     );
-    own(&mut svg, &x, &y);
-    for (n, label) in x.labeled(LABEL_GAP[0]) {
+    crosshairs(&mut svg, &x, &y);
+    for (n, label) in x.labels(LABEL_GAP[0]) {
         let middle = LEFT + (n as f64 + 0.5) * x.cell();
         text(&mut svg, "text-anchor=\"middle\"", middle, bottom + 16.0, &label);
     }
     text(&mut svg, "text-anchor=\"end\"", LEFT + PLOT[0], bottom + 32.0, x.name);
     if has_rows {
-        for (n, label) in y.labeled(LABEL_GAP[1]) {
+        for (n, label) in y.labels(LABEL_GAP[1]) {
             let middle = bottom - (n as f64 + 0.5) * y.cell() + 4.0;
             text(&mut svg, "text-anchor=\"end\"", LEFT - 8.0, middle, &label);
         }
@@ -134,9 +134,11 @@ pub(super) fn map(grid: &Grid, theme: Theme) -> String {
     }
     for (line, (cell, description)) in grid.legend().enumerate() {
         let top = bottom + 40.0 + 20.0 * line as f64;
-        for look in [cell.fill(), "class=\"frame\""] {
-            let _ =
-                write!(svg, "<rect {look} x=\"{LEFT}\" y=\"{top}\" width=\"14\" height=\"14\"/>");
+        for attribute in [cell.fill(), "class=\"frame\""] {
+            let _ = write!(
+                svg,
+                "<rect {attribute} x=\"{LEFT}\" y=\"{top}\" width=\"14\" height=\"14\"/>"
+            );
         }
         text(&mut svg, "", LEFT + 22.0, top + 11.0, &description);
     }
@@ -167,8 +169,8 @@ fn cells(svg: &mut String, grid: &Grid, x: &Scale<'_>, y: &Scale<'_>) {
 }
 
 /// Draws crosshairs at the scenario's own values.
-fn own(svg: &mut String, x: &Scale<'_>, y: &Scale<'_>) {
-    let (across, up) = (x.own(), y.own());
+fn crosshairs(svg: &mut String, x: &Scale<'_>, y: &Scale<'_>) {
+    let (across, up) = (x.original_position(), y.original_position());
     let bottom = TOP + y.length;
     if let Some(across) = across {
         let _ = write!(svg, "<path class=\"own\" d=\"M{:.1} {TOP}V{bottom}\"/>", LEFT + across);
@@ -181,7 +183,7 @@ fn own(svg: &mut String, x: &Scale<'_>, y: &Scale<'_>) {
         let _ = write!(
             svg,
             "<circle class=\"spot\" cx=\"{across:.1}\" cy=\"{up:.1}\" r=\"5\">\
-             <title>the scenario as it is</title></circle>"
+             <title>the original scenario</title></circle>"
         );
     }
 }

@@ -7,7 +7,7 @@ use crate::input::{Input, ScenarioArgs};
 use crate::output::Output;
 use crate::{Error, Result};
 use leaseline::property::{Metric, Verdict};
-use leaseline::scenario::{self, Sweep, SweptRun};
+use leaseline::scenario::{self, Sweep, SweepOutcome};
 use leaseline::time::Duration;
 use leaseline_draw::pictures::Theme;
 use rayon::prelude::*;
@@ -19,7 +19,7 @@ pub(crate) struct Arguments {
     /// The value to vary: ttl=5s..60s, or ttl=5s..60s/5s with a step. TIME is ttl, pause (its
     /// length), pause-start, pause:A if there are several pauses, or a JSON Pointer to any time in
     /// the scenario, such as /clients/0/lease/renew_every. May be given twice.
-    #[arg(long, required = true, value_name = "TIME=FROM..TO", value_parser = range)]
+    #[arg(long, required = true, value_name = "TIME=FROM..TO", value_parser = parse_range)]
     over: Vec<Range>,
     #[command(flatten)]
     format: Format,
@@ -59,7 +59,7 @@ const MAP_SIZE: [u64; 2] = [64, 48];
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Cell {
     Safe,
-    Refused,
+    Rejected,
     Degraded,
     Unsafe,
 }
@@ -69,22 +69,22 @@ struct Grid {
     title: String,
     names: Vec<String>,
     /// The scenario's own value of each parameter.
-    own: Vec<Option<Duration>>,
+    original: Vec<Option<Duration>>,
     columns: Vec<Duration>,
     /// A single placeholder if there is no second parameter.
     rows: Vec<Duration>,
     /// Row by row.
-    outcomes: Vec<SweptRun>,
+    outcomes: Vec<SweepOutcome>,
 }
 
 impl Cell {
-    const ALL: [Self; 4] = [Self::Safe, Self::Refused, Self::Degraded, Self::Unsafe];
+    const ALL: [Self; 4] = [Self::Safe, Self::Rejected, Self::Degraded, Self::Unsafe];
 
-    fn of(outcome: &SweptRun) -> Self {
+    fn from_run(outcome: &SweepOutcome) -> Self {
         match outcome.verdict {
             Verdict::Violated => Self::Unsafe,
             Verdict::Degraded => Self::Degraded,
-            Verdict::Safe if outcome.metrics.get(Metric::StaleWritesRejected) > 0 => Self::Refused,
+            Verdict::Safe if outcome.metrics.get(Metric::StaleWritesRejected) > 0 => Self::Rejected,
             Verdict::Safe => Self::Safe,
         }
     }
@@ -92,8 +92,8 @@ impl Cell {
     const fn description(self) -> &'static str {
         match self {
             Self::Safe => "no harm",
-            Self::Refused => "no harm, because a stale write was refused",
-            Self::Degraded => "degraded: somebody could not work",
+            Self::Rejected => "no harm, because a stale write was rejected",
+            Self::Degraded => "degraded: a client could not make progress",
             Self::Unsafe => "unsafe: harm was done",
         }
     }
@@ -101,12 +101,13 @@ impl Cell {
 
 impl Grid {
     fn cell(&self, column: usize, row: usize) -> Cell {
-        Cell::of(&self.outcomes[row * self.columns.len() + column])
+        Cell::from_run(&self.outcomes[row * self.columns.len() + column])
     }
 
     /// Returns each outcome that occurs, with its description and count.
     fn legend(&self) -> impl Iterator<Item = (Cell, String)> {
-        let count = |cell| self.outcomes.iter().filter(|outcome| Cell::of(outcome) == cell).count();
+        let count =
+            |cell| self.outcomes.iter().filter(|outcome| Cell::from_run(outcome) == cell).count();
         let counts = Cell::ALL.into_iter().map(move |cell| (cell, count(cell)));
         counts.filter(|(_, n)| *n > 0).map(|(cell, n)| {
             let runs = if n == 1 { "run" } else { "runs" };
@@ -119,13 +120,16 @@ pub(crate) fn sweep(arguments: &Arguments) -> Result<Output> {
     let input = arguments.input.load()?;
     let ranges = &arguments.over;
     if ranges.len() > 2 {
-        return Err(Error(format!("--over: at most two times (found {})", ranges.len())));
+        return Err(Error(format!(
+            "--over: expected at most two parameters (found {})",
+            ranges.len()
+        )));
     }
     let names: Vec<&str> = ranges.iter().map(|range| range.name.as_str()).collect();
     if let [one, other] = names[..]
         && one == other
     {
-        return Err(Error(format!("--over: two different times (found {one} twice)")));
+        return Err(Error(format!("--over: the parameters must differ (found {one} twice)")));
     }
     let sweep = Sweep::new(&input.document, &names)
         .map_err(|error| input.error(format!("--over {error}")))?;
@@ -139,13 +143,13 @@ pub(crate) fn sweep(arguments: &Arguments) -> Result<Output> {
     let columns = values.next().unwrap_or_default();
     let rows = values.next().unwrap_or_else(|| vec![Duration::ZERO]);
     if columns.len().saturating_mul(rows.len()) > MAX_RUNS {
-        return Err(Error(format!("--over: more than {MAX_RUNS} runs; take a longer step")));
+        return Err(Error(format!("--over: more than {MAX_RUNS} runs; use a larger step")));
     }
     let outcomes = run_all(&input, &sweep, &columns, &rows)?;
     let grid = Grid {
         title: input.title(),
         names: names.into_iter().map(str::to_owned).collect(),
-        own: sweep.axes().iter().map(|axis| axis.own).collect(),
+        original: sweep.axes().iter().map(|axis| axis.original).collect(),
         columns,
         rows,
         outcomes,
@@ -163,7 +167,7 @@ fn run_all(
     sweep: &Sweep,
     columns: &[Duration],
     rows: &[Duration],
-) -> Result<Vec<SweptRun>> {
+) -> Result<Vec<SweepOutcome>> {
     let runs: Vec<[Duration; 2]> =
         rows.iter().flat_map(|row| columns.iter().map(|column| [*column, *row])).collect();
     let outcomes = runs.par_iter().map(|times| {
@@ -177,16 +181,16 @@ fn run_all(
     outcomes.collect::<Vec<_>>().into_iter().collect()
 }
 
-fn range(text: &str) -> Result<Range, String> {
-    let shape = || "must look like ttl=5s..60s, or ttl=5s..60s/5s with a step".to_owned();
-    let (name, values) = text.split_once('=').ok_or_else(shape)?;
-    let (from, rest) = values.split_once("..").ok_or_else(shape)?;
+fn parse_range(text: &str) -> Result<Range, String> {
+    let syntax_error = || "must look like ttl=5s..60s, or ttl=5s..60s/5s with a step".to_owned();
+    let (name, values) = text.split_once('=').ok_or_else(syntax_error)?;
+    let (from, rest) = values.split_once("..").ok_or_else(syntax_error)?;
     let (to, step) = rest.split_once('/').map_or((rest, None), |(to, step)| (to, Some(step)));
     let time =
         |text: &str| scenario::parse_duration(text).map_err(|error| format!("{text:?} {error}"));
     let (from, to, step) = (time(from)?, time(to)?, step.map(time).transpose()?);
     if to < from {
-        return Err(format!("must end after it begins (found {from} to {to})"));
+        return Err(format!("must not end before it starts (found {from} to {to})"));
     }
     if step == Some(Duration::ZERO) {
         return Err("must have a step longer than 0s".to_owned());
@@ -220,7 +224,7 @@ mod tests {
     #[test]
     fn ranges_default_to_a_round_step() {
         let values = |text: &str, max| {
-            let values = range(text).expect("a range").values(max);
+            let values = parse_range(text).expect("a range").values(max);
             values.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ")
         };
         assert_eq!(values("ttl=5s..30s", 12), "5s 10s 15s 20s 25s 30s");

@@ -10,7 +10,7 @@ impl Cell {
     const fn mark(self) -> char {
         match self {
             Self::Safe => '.',
-            Self::Refused => 'r',
+            Self::Rejected => 'r',
             Self::Degraded => 'd',
             Self::Unsafe => 'X',
         }
@@ -32,7 +32,7 @@ fn lines(grid: &Grid, name: &str, text: &mut String) {
     let width = widest(&grid.columns);
     for (value, outcome) in grid.columns.iter().zip(&grid.outcomes) {
         let counts = Metric::ALL.into_iter().filter(|metric| !metric.is_duration());
-        let counts = counts.map(|metric| (metric.word(), outcome.metrics.get(metric)));
+        let counts = counts.map(|metric| (metric.keyword(), outcome.metrics.get(metric)));
         let counts: Vec<String> =
             counts.filter(|(_, n)| *n > 0).map(|(word, n)| format!("{word} {n}")).collect();
         let line = format!(
@@ -69,7 +69,7 @@ fn widest(values: &[Duration]) -> usize {
 pub(super) fn csv(grid: &Grid) -> String {
     let unit = |metric: Metric| if metric.is_duration() { "_us" } else { "" };
     let names = grid.names.iter().map(|name| field(&format!("{name}_us")));
-    let metrics = Metric::ALL.map(|metric| format!("{}{}", metric.word(), unit(metric)));
+    let metrics = Metric::ALL.map(|metric| format!("{}{}", metric.keyword(), unit(metric)));
     let names = names.chain(["verdict".to_owned()]).chain(metrics);
     let mut text = format!("{}\n", names.collect::<Vec<_>>().join(","));
     let runs =
@@ -77,7 +77,7 @@ pub(super) fn csv(grid: &Grid) -> String {
     for (times, outcome) in runs.zip(&grid.outcomes) {
         let times = times.iter().take(grid.names.len()).map(|time| time.micros().to_string());
         let values = |metrics: Metrics| Metric::ALL.map(|metric| metrics.get(metric).to_string());
-        let verdict = [outcome.verdict.word().to_owned()];
+        let verdict = [outcome.verdict.keyword().to_owned()];
         let fields: Vec<String> = times.chain(verdict).chain(values(outcome.metrics)).collect();
         let _ = writeln!(text, "{}", fields.join(","));
     }

@@ -1,4 +1,4 @@
-//! The command line: its output and its exit codes.
+//! Tests the output and exit code of each command.
 
 use std::io::Write as _;
 use std::path::PathBuf;
@@ -23,21 +23,21 @@ fn with_input(arguments: &[&str], input: &[u8]) -> Output {
         .stderr(Stdio::piped())
         .spawn()
         .expect("the binary runs");
-    // It stops reading an input that is too long.
+    // The child closes the pipe if the input is too long.
     let _ = child.stdin.take().expect("a pipe").write_all(input);
-    child.wait_with_output().expect("the binary ends")
+    child.wait_with_output().expect("the binary exits")
 }
 
 #[track_caller]
 fn stdout(output: &Output, code: i32) -> String {
     let stderr = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.status.code(), Some(code), "stderr: {stderr}");
-    String::from_utf8(output.stdout.clone()).expect("text")
+    String::from_utf8(output.stdout.clone()).expect("valid UTF-8")
 }
 
-/// Bad input: nothing on standard output, exit code 2, and this on standard error.
+/// Asserts exit code 2, empty standard output, and all of `parts` on standard error.
 #[track_caller]
-fn refused(output: &Output, parts: &[&str]) {
+fn assert_bad_input(output: &Output, parts: &[&str]) {
     let stderr = String::from_utf8_lossy(&output.stderr);
     assert_eq!((output.status.code(), output.stdout.len()), (Some(2), 0), "stderr: {stderr}");
     for part in parts {
@@ -49,11 +49,11 @@ fn json(output: &Output) -> Value {
     serde_json::from_str(&stdout(output, 0)).expect("JSON")
 }
 
-/// Writes a file for one test.
+/// Writes a temporary file and returns its path.
 fn file(name: &str, text: &str) -> String {
     let path = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(name);
-    std::fs::write(&path, text).expect("a writable folder");
-    path.to_str().expect("a name in UTF-8").to_owned()
+    std::fs::write(&path, text).expect("a writable directory");
+    path.to_str().expect("a UTF-8 path").to_owned()
 }
 
 const ONE_WRITE: &str = r#"{
@@ -70,7 +70,7 @@ fn one_write(expect: &str) -> String {
 }
 
 #[test]
-fn the_result_of_the_opening_scenario_as_json() {
+fn run_prints_json() {
     let run = json(&leaseline(&["run", "paused-holder", "--json"]));
     assert_eq!(run["verdict"], "safe");
     let grants: Vec<_> = run["grants"].as_array().expect("grants").iter().collect();
@@ -99,7 +99,7 @@ fn the_result_of_the_opening_scenario_as_json() {
 }
 
 #[test]
-fn the_flagship_without_fencing_is_violated() {
+fn paused_holder_is_unsafe_without_fencing() {
     let run = json(&leaseline(&["run", "paused-holder", "--variant", "fencing off", "--json"]));
     assert_eq!((&run["verdict"], &run["variant"]), (&"violated".into(), &"fencing off".into()));
     assert_eq!(run["metrics"]["stale_writes_accepted"], 1);
@@ -108,7 +108,7 @@ fn the_flagship_without_fencing_is_violated() {
 }
 
 #[test]
-fn the_object_has_exactly_the_keys_of_the_format() {
+fn json_has_exactly_the_documented_keys() {
     let run = json(&leaseline(&["run", "paused-holder", "--json"]));
     let keys: Vec<&str> = run.as_object().expect("an object").keys().map(String::as_str).collect();
     let expected = [
@@ -135,11 +135,11 @@ fn the_object_has_exactly_the_keys_of_the_format() {
 }
 
 #[test]
-fn a_run_is_printed_in_words_as_a_timeline_and_event_by_event() {
-    let words = stdout(&leaseline(&["run", "paused-holder"]), 0);
-    assert!(words.contains("No harm: storage refused A's late write"), "{words}");
+fn run_prints_report_timeline_and_trace() {
+    let report = stdout(&leaseline(&["run", "paused-holder"]), 0);
+    assert!(report.contains("No harm: storage rejected A's late write"), "{report}");
     let off = stdout(&leaseline(&["run", "paused-holder", "--variant", "fencing off"]), 0);
-    assert!(off.contains("\nUnsafe: "), "the page's word: {off}");
+    assert!(off.contains("\nUnsafe: "), "{off}");
     let timeline = stdout(&leaseline(&["run", "paused-holder", "--ascii"]), 0);
     assert!(timeline.contains("[33 A="), "{timeline}");
     let records = stdout(&leaseline(&["run", "paused-holder", "--trace"]), 0);
@@ -147,32 +147,38 @@ fn a_run_is_printed_in_words_as_a_timeline_and_event_by_event() {
 }
 
 #[test]
-fn only_one_form_at_a_time() {
-    refused(&leaseline(&["run", "paused-holder", "--json", "--ascii"]), &["cannot be used with"]);
+fn output_formats_are_mutually_exclusive() {
+    assert_bad_input(
+        &leaseline(&["run", "paused-holder", "--json", "--ascii"]),
+        &["cannot be used with"],
+    );
 }
 
 #[test]
-fn a_variant_that_does_not_exist_is_refused_with_those_that_do() {
+fn unknown_variant_lists_the_alternatives() {
     let run = leaseline(&["run", "paused-holder", "--variant", "fencing of"]);
-    refused(&run, &["no variant \"fencing of\"", "\"fencing off\"", "\"no pause\""]);
+    assert_bad_input(&run, &["no variant \"fencing of\"", "\"fencing off\"", "\"no pause\""]);
 }
 
 #[test]
-fn a_scenario_that_does_not_exist_is_refused_with_the_gallery() {
-    refused(&leaseline(&["run", "no-such"]), &["no-such", "paused-holder"]);
-    refused(&leaseline(&["run", env!("CARGO_MANIFEST_DIR")]), &["cannot be read"]);
+fn unknown_scenario_lists_the_gallery() {
+    assert_bad_input(&leaseline(&["run", "no-such"]), &["no-such", "paused-holder"]);
+    assert_bad_input(&leaseline(&["run", env!("CARGO_MANIFEST_DIR")]), &["cannot be read"]);
 }
 
 #[test]
 fn all_validation_errors_are_printed_with_their_path() {
-    let wrong = r#"{ "leaseline": 1, "resources": [{ "name": "storage", "check": [] }],
+    let invalid = r#"{ "leaseline": 1, "resources": [{ "name": "storage", "check": [] }],
         "clients": [{ "name": "A", "steps": [{ "read": { "from": "disk" } }] }] }"#;
-    let run = with_input(&["run", "-"], wrong.as_bytes());
-    refused(&run, &["standard input: resources[0].check", "standard input: clients[0].steps[0]"]);
+    let run = with_input(&["run", "-"], invalid.as_bytes());
+    assert_bad_input(
+        &run,
+        &["standard input: resources[0].check", "standard input: clients[0].steps[0]"],
+    );
 }
 
 #[test]
-fn hostile_input_is_refused_and_never_a_panic() {
+fn hostile_input_fails_without_panicking() {
     let deep = "[".repeat(200_000);
     let long = " ".repeat(300 << 10);
     let longer = " ".repeat(3 << 20);
@@ -189,7 +195,7 @@ fn hostile_input_is_refused_and_never_a_panic() {
     for input in inputs {
         for arguments in [["run", "-"], ["check", "-"]] {
             let output = with_input(&arguments, input);
-            refused(&output, &["standard input: "]);
+            assert_bad_input(&output, &["standard input: "]);
             let stderr = String::from_utf8_lossy(&output.stderr);
             assert!(!stderr.contains("panicked"), "{stderr}");
         }
@@ -197,7 +203,7 @@ fn hostile_input_is_refused_and_never_a_panic() {
 }
 
 #[test]
-fn a_file_and_standard_input_are_run_alike() {
+fn file_and_stdin_give_the_same_result() {
     let path = file("alike.json", &one_write("{}"));
     let from_file = json(&leaseline(&["run", &path, "--json"]));
     let from_stdin = json(&with_input(&["run", "-", "--json"], one_write("{}").as_bytes()));
@@ -206,17 +212,17 @@ fn a_file_and_standard_input_are_run_alike() {
 }
 
 #[test]
-fn check_ends_with_0_when_everything_holds() {
+fn check_exits_with_0_on_success() {
     let path = file("holds.json", &one_write(r#"{ "verdict": "safe" }"#));
     let output = leaseline(&["check", &path, "tokens-33-34"]);
     let text = stdout(&output, 0);
-    assert_eq!(text.lines().count(), 2, "one line a scenario: {text}");
+    assert_eq!(text.lines().count(), 2, "one line per scenario: {text}");
     assert!(text.lines().all(|line| line.starts_with("ok ")), "{text}");
     assert!(text.lines().next().is_some_and(|line| line.contains("holds.json")), "{text}");
 }
 
 #[test]
-fn check_ends_with_1_when_an_expectation_fails_and_says_which() {
+fn check_exits_with_1_and_reports_mismatches() {
     let expect = r#"{ "verdict": "degraded", "grants": [ { "client": "A", "at": "7s" } ] }"#;
     let path = file("fails.json", &one_write(expect));
     let output = leaseline(&["check", "tokens-33-34", &path]);
@@ -232,7 +238,7 @@ fn check_ends_with_1_when_an_expectation_fails_and_says_which() {
 }
 
 #[test]
-fn check_looks_at_variants_too() {
+fn check_includes_variants() {
     let text = one_write("{}").replace("no token", "stale token");
     let output = leaseline(&["check", &file("variant.json", &text)]);
     assert!(stdout(&output, 1).contains("no lease"));
@@ -243,7 +249,7 @@ fn check_prints_no_partial_result() {
     let good = file("good.json", &one_write("{}"));
     let bad = file("bad.json", "{}");
     let output = leaseline(&["check", &good, &bad, "no-such"]);
-    refused(&output, &["bad.json", "no-such"]);
+    assert_bad_input(&output, &["bad.json", "no-such"]);
 }
 
 #[test]
@@ -263,12 +269,12 @@ fn the_gallery_is_listed() {
     let text = stdout(&leaseline(&["list"]), 0);
     assert!(text.contains("paused-holder") && text.contains("--variant \"fencing off\""), "{text}");
     let list = json(&leaseline(&["list", "--json"]));
-    let flagship = list.as_array().expect("a list").iter().find(|e| e["name"] == "paused-holder");
-    assert_eq!(flagship.expect("there")["title"], "Paused holder, late write");
+    let entry = list.as_array().expect("a list").iter().find(|e| e["name"] == "paused-holder");
+    assert_eq!(entry.expect("it is listed")["title"], "Paused holder, late write");
 }
 
 #[test]
-fn a_picture_says_why_nobody_gets_the_lock() {
+fn svg_labels_the_lock_delay() {
     let scenario = r#"{ "leaseline": 1, "service": { "system": "consul", "ttl": "10s" },
         "clients": [ { "name": "A", "steps": [ { "acquire": {} }, { "exit": {} } ] },
                      { "name": "B", "starts": "1s", "steps": [ { "acquire": {} } ] } ] }"#;
@@ -277,7 +283,7 @@ fn a_picture_says_why_nobody_gets_the_lock() {
 }
 
 #[test]
-fn a_picture_goes_to_standard_output_or_to_a_file() {
+fn svg_writes_to_stdout_or_a_file() {
     let picture = stdout(&leaseline(&["svg", "paused-holder"]), 0);
     assert!(picture.starts_with("<svg ") && picture.ends_with("</svg>\n"), "{picture}");
     assert!(picture.contains("<title>Paused holder, late write</title>"));
@@ -292,11 +298,11 @@ fn a_picture_goes_to_standard_output_or_to_a_file() {
 }
 
 #[test]
-fn a_picture_that_cannot_be_drawn_or_written_is_refused() {
-    refused(&leaseline(&["svg", "no-such"]), &["no-such"]);
-    refused(&leaseline(&["svg", "paused-holder", "--theme", "pink"]), &["pink"]);
+fn svg_reports_input_and_output_errors() {
+    assert_bad_input(&leaseline(&["svg", "no-such"]), &["no-such"]);
+    assert_bad_input(&leaseline(&["svg", "paused-holder", "--theme", "pink"]), &["pink"]);
     let folder = env!("CARGO_TARGET_TMPDIR");
-    refused(&leaseline(&["svg", "paused-holder", "-o", folder]), &["cannot be written"]);
+    assert_bad_input(&leaseline(&["svg", "paused-holder", "-o", folder]), &["cannot be written"]);
 }
 
 #[test]
@@ -306,31 +312,31 @@ fn help_has_examples() {
         assert!(text.contains("leaseline run"), "{text}");
     }
     assert!(stdout(&leaseline(&["--help"]), 0).contains("Examples:"));
-    refused(&leaseline(&[]), &["Usage"]);
-    refused(&leaseline(&["frobnicate"]), &["frobnicate"]);
+    assert_bad_input(&leaseline(&[]), &["Usage"]);
+    assert_bad_input(&leaseline(&["frobnicate"]), &["frobnicate"]);
 }
 
 #[test]
-fn a_reader_that_has_seen_enough_is_no_failure() {
+fn broken_pipe_is_not_an_error() {
     let mut child = command(&["run", "paused-holder", "--json"])
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
         .expect("the binary runs");
     drop(child.stdout.take());
-    let output = child.wait_with_output().expect("the binary ends");
+    let output = child.wait_with_output().expect("the binary exits");
     assert_eq!(String::from_utf8_lossy(&output.stderr), "");
     assert_eq!(output.status.code(), Some(0));
 }
 
-/// Makes a link with the command `link`.
+/// Runs `leaseline link` and returns the link.
 fn link_to(arguments: &[&str]) -> String {
     let output = leaseline(&[&["link"], arguments].concat());
     stdout(&output, 0).trim_end().to_owned()
 }
 
 #[test]
-fn a_link_runs_as_its_scenario_does() {
+fn link_and_scenario_give_the_same_trace() {
     let link = link_to(&[
         "paused-holder",
         "--variant",
@@ -347,7 +353,7 @@ fn a_link_runs_as_its_scenario_does() {
 }
 
 #[test]
-fn a_link_opens_as_the_scenario_it_was_made_of_and_makes_itself() {
+fn link_and_open_round_trip() {
     let link = link_to(&["tokens-33-34"]);
     let opened = stdout(&leaseline(&["open", &link]), 0);
     let value: Value = serde_json::from_str(&opened).expect("JSON");
@@ -361,29 +367,32 @@ fn a_link_opens_as_the_scenario_it_was_made_of_and_makes_itself() {
 }
 
 #[test]
-fn an_address_that_names_a_scenario_opens_it() {
-    let address = "https://a.example/?scenario=paused-holder&variant=fencing%20off&theme=dark";
-    assert_eq!(json(&leaseline(&["run", address, "--json"]))["verdict"], "violated");
-    refused(
+fn url_query_selects_a_gallery_scenario() {
+    let url = "https://a.example/?scenario=paused-holder&variant=fencing%20off&theme=dark";
+    assert_eq!(json(&leaseline(&["run", url, "--json"]))["verdict"], "violated");
+    assert_bad_input(
         &leaseline(&["run", "https://a.example/?scenario=nothing"]),
         &["nothing", "paused-holder"],
     );
-    refused(&leaseline(&["run", "https://a.example/"]), &["holds no scenario"]);
+    assert_bad_input(&leaseline(&["run", "https://a.example/"]), &["contains no scenario"]);
 }
 
 #[test]
 fn a_damaged_link_is_bad_input() {
     let link = link_to(&["paused-holder"]);
-    refused(&leaseline(&["open", &link[..100]]), &["the link: ", "cut off"]);
-    refused(&leaseline(&["run", "#2.abc"]), &["newer version"]);
-    refused(&leaseline(&["link", "paused-holder", "--base", "https://a.example/#x"]), &["--base"]);
-    refused(&leaseline(&["link", "paused-holder", "--variant", "no such"]), &["no such"]);
+    assert_bad_input(&leaseline(&["open", &link[..100]]), &["the link: ", "cut off"]);
+    assert_bad_input(&leaseline(&["run", "#2.abc"]), &["newer version"]);
+    assert_bad_input(
+        &leaseline(&["link", "paused-holder", "--base", "https://a.example/#x"]),
+        &["--base"],
+    );
+    assert_bad_input(&leaseline(&["link", "paused-holder", "--variant", "no such"]), &["no such"]);
 }
 
-/// A limit on the size of files stands for a full disk.
+/// A file size limit simulates a full disk.
 #[cfg(unix)]
 #[test]
-fn a_file_that_cannot_be_written_whole_stays_as_it_was() {
+fn failed_write_leaves_the_file_intact() {
     let steps = r#"{ "work": "1s" }, "#.repeat(400);
     let old = one_write("{}").replace("\"steps\": [", &format!("\"steps\": [{steps}"));
     let path = file("full-disk.json", &old);
@@ -392,24 +401,24 @@ fn a_file_that_cannot_be_written_whole_stays_as_it_was() {
         .args(["-c", script, env!("CARGO_BIN_EXE_leaseline"), &path])
         .output()
         .expect("there is a shell");
-    refused(&output, &["full-disk.json: cannot be written: "]);
+    assert_bad_input(&output, &["full-disk.json: cannot be written: "]);
     assert_eq!(std::fs::read_to_string(&path).expect("the file"), old);
 }
 
 #[test]
-fn a_name_that_is_almost_right_is_guessed() {
-    refused(&leaseline(&["run", "paused-holdr"]), &["did you mean paused-holder?"]);
+fn misspelled_name_gets_a_suggestion() {
+    assert_bad_input(&leaseline(&["run", "paused-holdr"]), &["did you mean paused-holder?"]);
 }
 
 #[test]
-fn strict_fails_for_what_expects_nothing() {
+fn strict_requires_expectations() {
     let path = file("strict.json", &one_write("{}"));
     assert!(stdout(&leaseline(&["check", &path]), 0).contains("1 without expectations"));
     let output = leaseline(&["check", "--strict", "paused-holder", &path]);
     let text = stdout(&output, 1);
     assert!(text.contains("FAIL") && text.trim_end().ends_with("strict.json  base"), "{text}");
     let stderr = String::from_utf8_lossy(&output.stderr);
-    assert!(stderr.contains("strict.json (base): expects nothing; "), "{stderr}");
+    assert!(stderr.contains("strict.json (base): no expectations; "), "{stderr}");
     let silent = r#""expect": { "writes": [ { "reason": "no token" } ] }"#;
     let silent = one_write("{}").replace(silent, r#""title": "it expects nothing""#);
     let output = leaseline(&["check", "--strict", &file("strict-variant.json", &silent)]);
@@ -417,7 +426,7 @@ fn strict_fails_for_what_expects_nothing() {
 }
 
 #[test]
-fn the_present_outcome_is_written_into_files_and_holds_until_it_changes() {
+fn write_records_the_current_outcome() {
     let path =
         file("kept.json", &one_write("{}").replace("\"check\": \"token\"", "\"check\": \"none\""));
     let output = leaseline(&["check", "--write", "--strict", &path]);
@@ -429,20 +438,23 @@ fn the_present_outcome_is_written_into_files_and_holds_until_it_changes() {
     );
     let changed = written.replace("\"check\": \"none\"", "\"check\": \"token\"");
     let output = leaseline(&["check", &file("changed.json", &changed)]);
-    assert!(stdout(&output, 1).contains("no lease"), "without a token it is refused now");
+    assert!(stdout(&output, 1).contains("no lease"), "a write without a token is now rejected");
 }
 
 #[test]
-fn nothing_is_written_where_something_is_wrong() {
+fn write_changes_nothing_if_any_input_is_invalid() {
     let good = file("unwritten.json", &one_write("{}"));
     let bad = file("wrong.json", "{}");
     let output = leaseline(&["check", "--write", &good, &bad, "paused-holder", "-"]);
-    refused(&output, &["wrong.json", "paused-holder: is no file", "standard input: is no file"]);
+    assert_bad_input(
+        &output,
+        &["wrong.json", "paused-holder: not a file", "standard input: not a file"],
+    );
     assert_eq!(std::fs::read_to_string(&good).expect("the file"), one_write("{}"));
 }
 
 #[test]
-fn a_sweep_is_printed_as_a_table_as_lines_and_as_a_map() {
+fn sweep_prints_table_csv_and_svg() {
     let sweep = ["sweep", "paused-holder", "--variant", "fencing off", "--over", "pause=6s..9s/1s"];
     let one = stdout(&leaseline(&sweep), 0);
     assert!(one.contains("\n7s  No harm "), "{one}");
@@ -470,25 +482,25 @@ fn pictures_are_well_formed_xml_with_any_title() {
 }
 
 #[test]
-fn a_sweep_that_makes_no_sense_is_refused() {
-    for (over, why) in [
+fn sweep_rejects_invalid_ranges() {
+    for (over, message) in [
         ("ttl", "must look like ttl=5s..60s"),
         ("ttl=5..60", "needs a unit"),
-        ("ttl=9s..5s", "must end after it begins"),
+        ("ttl=9s..5s", "must not end before it starts"),
         ("ttl=5s..9s/0s", "longer than 0s"),
         ("ttl=0s..9s", "with ttl=0s:\npaused-holder: service.ttl: must be longer than 0s"),
-        ("pause:B=0s..9s", "must say which pause"),
-        ("ttl=1s..720h/1ms", "take a longer step"),
+        ("pause:B=0s..9s", "must specify a pause"),
+        ("ttl=1s..720h/1ms", "use a larger step"),
     ] {
-        refused(&leaseline(&["sweep", "paused-holder", "--over", over]), &[why]);
+        assert_bad_input(&leaseline(&["sweep", "paused-holder", "--over", over]), &[message]);
     }
-    refused(&leaseline(&["sweep", "paused-holder"]), &["--over"]);
+    assert_bad_input(&leaseline(&["sweep", "paused-holder"]), &["--over"]);
     let twice = ["sweep", "paused-holder", "--over", "ttl=1s..9s", "--over", "ttl=1s..9s"];
-    refused(&leaseline(&twice), &["two different times", "ttl"]);
+    assert_bad_input(&leaseline(&twice), &["must differ", "ttl"]);
 }
 
 #[test]
-fn explore_says_whether_a_design_is_protected() {
+fn explore_reports_answer_and_remedies() {
     let scenario = file(
         "unfenced.json",
         r#"{ "leaseline": 1, "service": { "ttl": "1s" }, "resources": [ { "name": "storage" } ],
@@ -496,7 +508,7 @@ fn explore_says_whether_a_design_is_protected() {
                          { "name": "B", "steps": [ { "acquire": {} }, { "write": "b" } ] } ] }"#,
     );
     let text = stdout(&leaseline(&["explore", &scenario, "--moves", "1"]), 0);
-    assert!(text.starts_with("Lucky: Delay A's write by 1.0 s and A's stale write is accepted."));
+    assert!(text.starts_with("Lucky: If A's write is delayed by 1.0 s, A's stale write is"));
     let remedies = "What would prevent it?\n  Protected  Storage checks the token\n";
     assert!(text.contains(remedies), "{text}");
     let arguments = ["explore", &scenario, "--moves", "1", "--within", "2500ms", "--json"];
@@ -505,14 +517,14 @@ fn explore_says_whether_a_design_is_protected() {
     let expected = ["answer", "tried", "moves", "within_us", "sentence", "nearest", "remedies"];
     assert_eq!(keys, expected);
     assert_eq!((&result["answer"], &result["within_us"]), (&"lucky".into(), &2_500_000.into()));
-    // The nearest harm is a scenario, which does it.
+    // The counterexample reproduces the harm.
     let nearest = file("nearest.json", &result["nearest"].to_string());
     assert_eq!(json(&leaseline(&["run", &nearest, "--json"]))["verdict"], "violated");
-    refused(&leaseline(&["explore", &scenario, "--within", "soon"]), &["--within"]);
+    assert_bad_input(&leaseline(&["explore", &scenario, "--within", "soon"]), &["--within"]);
 }
 
 #[test]
-fn check_explores_what_must_be_protected() {
+fn check_verifies_the_protected_expectation() {
     let expecting = |variant: &str, protected: &str| {
         let output = leaseline(&["open", &link_to(&["paused-holder", "--variant", variant])]);
         let mut scenario: Value = serde_json::from_str(&stdout(&output, 0)).expect("JSON");
@@ -522,23 +534,23 @@ fn check_explores_what_must_be_protected() {
     };
     let fenced = stdout(&expecting("no pause", r#"{ "moves": 1, "within": "25s" }"#), 0);
     assert!(fenced.contains("\n      base: none of "), "{fenced}");
-    assert!(
-        fenced.contains(" schedules does harm, with up to 1 disturbance of up to 25s"),
-        "{fenced}"
-    );
+    assert!(fenced.contains(" schedules does harm, with up to 1 fault of up to 25s"), "{fenced}");
     let unfenced = expecting("fencing off", r#"{ "moves": 1 }"#);
     stdout(&unfenced, 1);
-    let why = String::from_utf8_lossy(&unfenced.stderr);
-    assert!(why.contains("protected: expected protected, found unsafe. "), "{why}");
-    refused(&expecting("no pause", "false"), &["expect.protected: must be true, or an object"]);
-    refused(
+    let message = String::from_utf8_lossy(&unfenced.stderr);
+    assert!(message.contains("protected: expected protected, found unsafe. "), "{message}");
+    assert_bad_input(
+        &expecting("no pause", "false"),
+        &["expect.protected: must be true, or an object"],
+    );
+    assert_bad_input(
         &expecting("no pause", r#"{ "moves": 3 }"#),
         &["expect.protected.moves: must be 1 or 2"],
     );
 }
 
 #[test]
-fn a_run_that_says_when_it_began_is_told_in_times_of_day() {
+fn began_switches_output_to_times_of_day() {
     let scenario = file(
         "began.json",
         r#"{ "leaseline": 1, "title": "A night", "began": "2026-12-01T02:59:58Z", "service": { "ttl": "10s" },
@@ -552,8 +564,8 @@ fn a_run_that_says_when_it_began_is_told_in_times_of_day() {
     assert!(text.contains("03:00:0"), "{text}");
     let svg = stdout(&leaseline(&["svg", &scenario]), 0);
     assert!(svg.contains(">03:00:05<"), "{svg}");
-    refused(
+    assert_bad_input(
         &with_input(&["run", "-"], br#"{ "leaseline": 1, "until": "03:00:00", "clients": [] }"#),
-        &["until: must be a time since the beginning", "`began`"],
+        &["until: must be an elapsed time", "`began`"],
     );
 }

@@ -1,4 +1,4 @@
-//! The documents are correct: their links lead to files, and their commands work.
+//! Checks the links and commands in the documentation.
 
 use leaseline_verify::files;
 
@@ -6,52 +6,52 @@ const DOCUMENTS: [&str; 3] = ["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md"]
 
 fn documents() -> Vec<String> {
     let mut documents: Vec<_> = DOCUMENTS.map(str::to_owned).into();
-    documents.extend(files::below("docs").into_iter().filter(|file| file.ends_with(".md")));
+    documents.extend(files::walk("docs").into_iter().filter(|file| file.ends_with(".md")));
     documents
 }
 
 #[test]
-fn links_between_documents_lead_to_files() {
+fn relative_links_resolve() {
     for document in documents() {
         let text = files::read(&document);
-        let folder = document.rsplit_once('/').map_or("", |(folder, _)| folder);
+        let directory = document.rsplit_once('/').map_or("", |(directory, _)| directory);
         for (_, rest) in text.match_indices("](").map(|(at, _)| text.split_at(at + 2)) {
             let target = rest.split([')', '#']).next().unwrap_or_default();
             if target.is_empty() || target.contains("://") {
                 continue;
             }
-            let path = if folder.is_empty() { target.into() } else { format!("{folder}/{target}") };
-            assert!(files::exists(&path), "{document} links to {target}, which is not there");
+            let path =
+                if directory.is_empty() { target.into() } else { format!("{directory}/{target}") };
+            assert!(files::exists(&path), "{document} links to {target}, which does not exist");
         }
     }
 }
 
 /// ARCHITECTURE.md's table names only files that exist, and every module of `src`.
 #[test]
-fn the_map_of_the_code_is_true() {
+fn architecture_table_matches_the_source_tree() {
     let text = files::read("ARCHITECTURE.md");
     for row in text.lines().filter(|line| line.starts_with("| `")) {
-        let places = row.split('|').nth(1).unwrap_or_default();
-        for place in places.split('`').skip(1).step_by(2) {
-            assert!(files::exists(place), "ARCHITECTURE.md shows {place}, which is not there");
+        let paths = row.split('|').nth(1).unwrap_or_default();
+        for path in paths.split('`').skip(1).step_by(2) {
+            assert!(files::exists(path), "ARCHITECTURE.md shows {path}, which does not exist");
         }
     }
-    for file in files::below("src") {
+    for file in files::walk("src") {
         let mut parts = file.split('/').skip(1);
         let (Some(name), inside) = (parts.next(), parts.next()) else { continue };
         let shown = match (name, inside) {
             ("lib.rs", _) => continue,
             ("bin", Some(binary)) => format!("`src/bin/{binary}`"),
-            (folder, Some(_)) => format!("`src/{folder}/`"),
+            (directory, Some(_)) => format!("`src/{directory}/`"),
             (file, None) => format!("`src/{file}`"),
         };
         assert!(text.contains(&shown), "ARCHITECTURE.md does not show {shown}");
     }
 }
 
-/// The README's picture is up to date.
 #[test]
-fn the_readmes_picture_is_what_the_command_prints() {
+fn readme_picture_is_up_to_date() {
     use std::process::Command;
 
     const PICTURE: &str = "docs/paused-holder.svg";
@@ -62,12 +62,11 @@ fn the_readmes_picture_is_what_the_command_prints() {
         .expect("the binary runs");
     // `assert_eq` would print both pictures.
     let same = output.status.success() && output.stdout == files::read(PICTURE).into_bytes();
-    assert!(same, "{PICTURE} is an older drawing: run ./dev images and look at it");
+    assert!(same, "{PICTURE} is out of date: run ./dev images and review the result");
 }
 
-/// Runs the README's commands as they are written.
 #[test]
-fn the_readmes_commands_work() {
+fn readme_commands_succeed() {
     use std::process::Command;
 
     let readme = files::read("README.md");
@@ -77,23 +76,23 @@ fn the_readmes_commands_work() {
     for command in commands {
         let command = command.split(" #").next().unwrap_or_default().trim();
         let mut arguments = Vec::new();
-        for (place, piece) in command.split('"').enumerate() {
+        for (index, piece) in command.split('"').enumerate() {
             // Every second piece was in quotes.
-            if place % 2 == 1 {
+            if index % 2 == 1 {
                 arguments.push(piece.to_owned());
                 continue;
             }
             for word in piece.split_whitespace() {
                 match word {
                     "scenarios/*.json" => {
-                        let all = files::below("scenarios").into_iter();
+                        let all = files::walk("scenarios").into_iter();
                         arguments.extend(all.filter(|file| file.ends_with(".json")));
                     }
                     word => arguments.push(word.to_owned()),
                 }
             }
         }
-        // Pictures go into the folder for test files.
+        // Redirect output files to the temporary directory.
         if let Some(file) = arguments.iter().position(|word| word == "-o") {
             arguments[file + 1] =
                 format!("{}/{}", env!("CARGO_TARGET_TMPDIR"), arguments[file + 1]);
@@ -108,35 +107,36 @@ fn the_readmes_commands_work() {
     }
 }
 
-/// Runs the script of docs/ci.md in a folder with one scenario, whose outcome then changes.
+/// The script in docs/ci.md must pass at first, and fail once a scenario's outcome changes.
 #[cfg(unix)]
 #[test]
-fn the_script_for_ci_works_as_it_is_written() {
+fn documented_ci_script_works() {
     use std::path::Path;
     use std::process::Command;
     use std::{env, fs};
 
     let text = files::read("docs/ci.md");
     let (_, script) = text.split_once("```sh\n").expect("a script");
-    let (script, _) = script.split_once("```").expect("its end");
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("ci");
-    let file = folder.join("leases/incident.json");
-    fs::create_dir_all(folder.join("leases")).expect("a writable folder");
+    let (script, _) = script.split_once("```").expect("a closing code fence");
+    let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).join("ci");
+    let file = directory.join("leases/incident.json");
+    fs::create_dir_all(directory.join("leases")).expect("a writable directory");
     let binary = Path::new(env!("CARGO_BIN_EXE_leaseline"));
-    let usual = env::var_os("PATH").unwrap_or_default();
-    let folders = binary.parent().map(Path::to_owned).into_iter().chain(env::split_paths(&usual));
-    let path = env::join_paths(folders).expect("a path");
+    let inherited = env::var_os("PATH").unwrap_or_default();
+    let directories =
+        binary.parent().map(Path::to_owned).into_iter().chain(env::split_paths(&inherited));
+    let path = env::join_paths(directories).expect("a path");
     let run = |command: &str| {
         let mut shell = Command::new("sh");
-        shell.args(["-c", command]).current_dir(&folder).env("PATH", &path);
+        shell.args(["-c", command]).current_dir(&directory).env("PATH", &path);
         shell.output().expect("it runs").status.code()
     };
     let scenario = files::read("scenarios/paused-holder.json");
-    fs::write(&file, &scenario).expect("a writable folder");
+    fs::write(&file, &scenario).expect("a writable directory");
     assert_eq!(run("leaseline check --write leases/incident.json"), Some(0));
     assert_eq!(run(script), Some(0));
     let written = fs::read_to_string(&file).expect("the file");
     let changed = written.replace(r#""check": "token""#, r#""check": "none""#);
-    fs::write(&file, changed).expect("a writable folder");
+    fs::write(&file, changed).expect("a writable directory");
     assert_eq!(run(script), Some(1));
 }

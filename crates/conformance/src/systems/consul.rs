@@ -21,7 +21,7 @@ pub(super) const SYSTEM: System = System {
     version: || super::version_of("consul", &["version"], "Consul v"),
     nodes,
     is_ready: |address| {
-        // A session needs the node in the catalog, which comes some time after a leader.
+        // Sessions need the node in the catalog, where it appears shortly after the election.
         let session = http(address, "PUT", "/v1/session/create", "{}")?;
         let id = session.1["ID"].as_str().context("no session yet")?;
         http(address, "PUT", &format!("/v1/session/destroy/{id}"), "").map(|_| ())
@@ -52,15 +52,15 @@ pub(super) const SYSTEM: System = System {
     },
 };
 
-fn nodes(folder: &Path, n: usize, _: &Service) -> Result<Vec<Node>> {
-    let ports: Vec<_> = (0..n).map(|_| [free_port(), free_port(), free_port()]).collect();
+fn nodes(dir: &Path, count: usize, _: &Service) -> Result<Vec<Node>> {
+    let ports: Vec<_> = (0..count).map(|_| [free_port(), free_port(), free_port()]).collect();
     let node = |(number, [http, server, gossip]): (usize, &[u16; 3])| {
-        let node_dir = folder.join(format!("node-{number}"));
+        let node_dir = dir.join(format!("node-{number}"));
         std::fs::create_dir_all(&node_dir)?;
         let mut command = in_new_session("consul");
         command.args(["agent", "-server", "-disable-host-node-id", "-log-level", "error"]);
         command.args(["-bind", "127.0.0.1", "-client", "127.0.0.1", "-data-dir", "data"]);
-        command.arg(format!("-bootstrap-expect={n}")).arg(format!("-node=node-{number}"));
+        command.arg(format!("-bootstrap-expect={count}")).arg(format!("-node=node-{number}"));
         command.arg(format!("-http-port={http}")).arg(format!("-server-port={server}"));
         command.arg(format!("-serf-lan-port={gossip}"));
         command.args(["-serf-wan-port=-1", "-dns-port=-1", "-grpc-port=-1"]);
@@ -80,7 +80,6 @@ struct LockClient {
     name: String,
     lock_delay: String,
     session: Option<String>,
-    /// When the session was last renewed.
     last_renewal: Instant,
 }
 
@@ -137,7 +136,7 @@ impl Client for LockClient {
     fn write_guarded(&mut self, value: &str) -> Result<bool> {
         let check = json!({ "Verb": "check-session", "Key": "lock", "Session": self.session() });
         let set = json!({ "Verb": "set", "Key": "data", "Value": STANDARD.encode(value) });
-        let parts = json!([{ "KV": check }, { "KV": set }]);
-        Ok(self.request("PUT", "/v1/txn", &parts.to_string())?.0 == 200)
+        let operations = json!([{ "KV": check }, { "KV": set }]);
+        Ok(self.request("PUT", "/v1/txn", &operations.to_string())?.0 == 200)
     }
 }

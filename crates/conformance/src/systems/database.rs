@@ -1,4 +1,4 @@
-//! PostgreSQL: a row with holder, expiry and version, judged by `clock_timestamp()`.
+//! PostgreSQL: a row with a holder, a version, and an expiry checked against `clock_timestamp()`.
 
 use std::path::Path;
 use std::process::Command;
@@ -34,7 +34,7 @@ pub const SYSTEM: System = System {
     inject: |addresses, _| Ok(connect(&addresses[0])?.batch_execute("DELETE FROM lease")?),
 };
 
-/// Debian keeps the server's programs off the path, in a folder for each version.
+/// Returns the path of a server binary. Debian installs them in versioned directories, off `PATH`.
 fn program(name: &str) -> Result<String> {
     let mut versions: Vec<_> = std::fs::read_dir("/usr/lib/postgresql")?
         .filter_map(|entry| Some(entry.ok()?.path()))
@@ -44,21 +44,21 @@ fn program(name: &str) -> Result<String> {
     Ok(newest.join("bin").join(name).to_string_lossy().into_owned())
 }
 
-fn nodes(folder: &Path, _: usize, _: &Service) -> Result<Vec<Node>> {
+fn nodes(dir: &Path, _: usize, _: &Service) -> Result<Vec<Node>> {
     // PostgreSQL refuses to run as root.
     let as_owner = ["--reuid", "postgres", "--regid", "postgres", "--clear-groups"];
-    Command::new("chown").arg("postgres").arg(folder).status()?;
+    Command::new("chown").arg("postgres").arg(dir).status()?;
     let mut init = Command::new("setpriv");
     init.args(as_owner).arg(program("initdb")?).args(["-A", "trust", "--no-sync", "-D"]);
-    init.arg(folder.join("db")).current_dir(folder).output()?;
+    init.arg(dir.join("db")).current_dir(dir).output()?;
     let port = free_port().to_string();
     let mut command = in_new_session("setpriv");
     command.args(as_owner).args(["--pdeathsig", "KILL"]);
     command.arg(program("postgres")?).args(["-h", "127.0.0.1", "-p", &port, "-k", ".."]);
     command
         .args(["-c", "max_connections=20", "-c", "shared_buffers=16MB", "-D"])
-        .arg(folder.join("db"));
-    let mut node = Node::new(format!("127.0.0.1:{port}"), command, folder)?;
+        .arg(dir.join("db"));
+    let mut node = Node::new(format!("127.0.0.1:{port}"), command, dir)?;
     // SIGTERM would wait for all clients to disconnect.
     node.stop_signal = "INT";
     Ok(vec![node])

@@ -1,5 +1,5 @@
-//! etcd over its HTTP gateway: a lease, and a key under it whose creation revision is its queue
-//! position and its token, as in `clientv3/concurrency`.
+//! etcd over its HTTP gateway. As in `clientv3/concurrency`, each client attaches a key to its
+//! lease. The key's creation revision is both its queue position and its token.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -15,7 +15,7 @@ use crate::server::{Node, free_port, in_new_session};
 use crate::systems::{Acquisition, Client, System};
 
 const LOCK: &str = "lock/";
-/// The key after all that begin with `LOCK`.
+/// The exclusive end of the key range with the prefix `LOCK`.
 const LOCK_END: &str = "lock0";
 const DATA: &str = "data";
 
@@ -40,8 +40,8 @@ pub(super) const SYSTEM: System = System {
     },
 };
 
-fn nodes(folder: &Path, n: usize, _: &Service) -> Result<Vec<Node>> {
-    let ports: Vec<_> = (0..n).map(|_| (free_port(), free_port())).collect();
+fn nodes(dir: &Path, count: usize, _: &Service) -> Result<Vec<Node>> {
+    let ports: Vec<_> = (0..count).map(|_| (free_port(), free_port())).collect();
     let peers: Vec<_> = ports
         .iter()
         .zip(1..)
@@ -65,7 +65,7 @@ fn nodes(folder: &Path, n: usize, _: &Service) -> Result<Vec<Node>> {
         command.args(["--listen-client-urls", &client, "--advertise-client-urls", &client]);
         command.args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer]);
         command.args(["--initial-cluster", &peers.join(",")]);
-        Node::new(client["http://".len()..].to_owned(), command, folder)
+        Node::new(client["http://".len()..].to_owned(), command, dir)
     };
     ports.iter().enumerate().map(node).collect()
 }
@@ -99,8 +99,8 @@ fn encode(text: &str) -> String {
     STANDARD.encode(text)
 }
 
-/// The gateway encodes 64-bit integers as strings.
-fn number(value: &Value) -> Option<u64> {
+/// Parses a 64-bit integer, which the gateway encodes as a string.
+fn parse_u64(value: &Value) -> Option<u64> {
     value.as_str()?.parse().ok()
 }
 
@@ -111,7 +111,6 @@ struct LockClient {
     lease: Option<String>,
     /// This client's key, and the revision that created it.
     key: Option<(String, u64)>,
-    /// When the lease was last renewed.
     last_renewal: Instant,
 }
 
@@ -121,7 +120,7 @@ impl LockClient {
     }
 
     /// Joins the queue, unless already in it.
-    fn queue(&mut self, ttl: Duration) -> Result<(String, u64)> {
+    fn enqueue(&mut self, ttl: Duration) -> Result<(String, u64)> {
         if let Some(key) = &self.key {
             return Ok(key.clone());
         }
@@ -137,7 +136,7 @@ impl LockClient {
         self.lease = Some(lease.clone());
         let name = format!("{LOCK}{:x}", lease.parse::<u64>()?);
         let key = encode(&name);
-        // As the library does: create the key, unless it is there.
+        // Like the client library, create the key only if it does not exist.
         let put = json!({
             "compare": [{ "target": "CREATE", "key": key, "create_revision": "0" }],
             "success": [{ "request_put": { "key": key, "lease": lease } }],
@@ -145,9 +144,9 @@ impl LockClient {
         });
         let response = self.request("kv/txn", &put)?;
         let revision = if response["succeeded"] == true {
-            number(&response["header"]["revision"])
+            parse_u64(&response["header"]["revision"])
         } else {
-            number(&response["responses"][0]["response_range"]["kvs"][0]["create_revision"])
+            parse_u64(&response["responses"][0]["response_range"]["kvs"][0]["create_revision"])
         };
         let key = (name, revision.context("no revision")?);
         self.key = Some(key.clone());
@@ -161,9 +160,9 @@ impl Client for LockClient {
         if self.lease.is_some() && self.last_renewal.elapsed() > ttl / 3 {
             self.renew(ttl)?;
         }
-        let (_, revision) = self.queue(ttl)?;
+        let (_, revision) = self.enqueue(ttl)?;
         let first = self.request("kv/range", &oldest_key())?;
-        let is_first = number(&first["kvs"][0]["create_revision"]) == Some(revision);
+        let is_first = parse_u64(&first["kvs"][0]["create_revision"]) == Some(revision);
         Ok(if is_first {
             Acquisition::Granted { token: Some(revision) }
         } else {
@@ -176,7 +175,7 @@ impl Client for LockClient {
         let response = self.request("lease/keepalive", &json!({ "ID": lease }))?;
         self.last_renewal = Instant::now();
         // An expired lease has a TTL of 0, which the gateway omits.
-        let is_alive = number(&response["result"]["TTL"]).is_some_and(|ttl| ttl > 0);
+        let is_alive = parse_u64(&response["result"]["TTL"]).is_some_and(|ttl| ttl > 0);
         if !is_alive {
             (self.lease, self.key) = (None, None);
         }

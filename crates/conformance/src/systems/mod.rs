@@ -1,4 +1,4 @@
-//! The lock services under test: how to start each one, and how to acquire, renew and release a lock.
+//! Drivers that start each lock service and acquire, renew and release its lock.
 
 mod advisory;
 mod consul;
@@ -33,8 +33,8 @@ pub struct System {
     pub leader: fn(&[String]) -> Result<usize>,
     /// Creates a client with the given name.
     pub connect: fn(&[String], &str, &Service) -> Box<dyn Client>,
-    /// Injects the named fault. `evict` deletes the holder's key, `failover` promotes a replica, and
-    /// the others also delete the token counter.
+    /// Injects the named fault. `evict` deletes the holder's key, `failover` promotes a replica,
+    /// and the others also delete the token counter.
     pub inject: fn(&[String], &str) -> Result<()>,
 }
 
@@ -87,10 +87,10 @@ pub trait Client {
     fn write_guarded(&mut self, value: &str) -> Result<bool>;
 }
 
-/// Runs a program and returns the word after `before` in its output.
-fn version_of(program: &str, args: &[&str], before: &str) -> Result<String> {
+/// Runs a program and returns the word after `prefix` in its output.
+fn version_of(program: &str, args: &[&str], prefix: &str) -> Result<String> {
     let output = Command::new(program).args(args).output()?;
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
-    let version = text.split_once(before).and_then(|(_, rest)| rest.split_whitespace().next());
+    let version = text.split_once(prefix).and_then(|(_, rest)| rest.split_whitespace().next());
     version.map(str::to_owned).ok_or_else(|| anyhow!("{program} printed {text:?}"))
 }

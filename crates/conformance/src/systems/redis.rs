@@ -41,9 +41,9 @@ pub(super) const SYSTEM: System = System {
     },
 };
 
-/// The first is the primary, the others its replicas.
-fn nodes(folder: &Path, n: usize, service: &Service) -> Result<Vec<Node>> {
-    let ports: Vec<_> = (0..n).map(|_| free_port().to_string()).collect();
+/// Configures a primary, followed by its replicas.
+fn nodes(dir: &Path, count: usize, service: &Service) -> Result<Vec<Node>> {
+    let ports: Vec<_> = (0..count).map(|_| free_port().to_string()).collect();
     let node = |port: &String| {
         let mut command = in_new_session("redis-server");
         command.args(["--bind", "127.0.0.1", "--port", port]);
@@ -54,7 +54,7 @@ fn nodes(folder: &Path, n: usize, service: &Service) -> Result<Vec<Node>> {
         if *port != ports[0] {
             command.args(["--replicaof", "127.0.0.1", &ports[0]]);
         }
-        let node_dir = folder.join(port);
+        let node_dir = dir.join(port);
         std::fs::create_dir_all(&node_dir)?;
         Node::new(format!("127.0.0.1:{port}"), command, &node_dir)
     };
@@ -72,7 +72,7 @@ fn replication_info(server: &mut Connection) -> Result<String> {
     Ok(cmd("INFO").arg("replication").query(server)?)
 }
 
-/// A replica is ready after its initial sync. It is then disconnected, to simulate replication lag.
+/// Succeeds once a replica has synced, and then disconnects it to simulate replication lag.
 fn is_ready(address: &str) -> Result<()> {
     const CLOSED_PORT: u16 = 1;
     let mut server = connect(address)?;

@@ -1,4 +1,4 @@
-//! Redlock: several Redis servers, and a library that asks all of them.
+//! Redlock: a client library that acquires the lock on a quorum of independent Redis servers.
 
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
@@ -14,22 +14,22 @@ use crate::systems::{Acquisition, Client, System};
 pub(super) const SYSTEM: System = System {
     key: "redlock",
     name: "Redlock with Python's pottery on Redis",
-    nodes: |folder, n, service| {
+    nodes: |dir, count, service| {
         let node = |number| {
-            let node_dir = folder.join(format!("node-{number}"));
+            let node_dir = dir.join(format!("node-{number}"));
             std::fs::create_dir_all(&node_dir)?;
             Ok((REDIS.nodes)(&node_dir, 1, service)?.remove(0))
         };
-        (1..=n).map(node).collect()
+        (1..=count).map(node).collect()
     },
     connect: |addresses, _, _| {
         let library = Library::start(addresses);
-        Box::new(library.expect("the library runs as ./dev conformance has installed it"))
+        Box::new(library.expect("`./dev conformance` should have installed the library"))
     },
     ..REDIS
 };
 
-/// The library, as a process of its own. It is in the client's session, and frozen with it.
+/// A child process that runs the library. It shares the client's process group and pauses with it.
 #[derive(Debug)]
 struct Library {
     process: Child,
@@ -38,7 +38,7 @@ struct Library {
 }
 
 impl Library {
-    /// Starts it and waits until it listens.
+    /// Spawns the process and waits until it is ready.
     fn start(addresses: &[String]) -> Result<Self> {
         let mut command = Command::new(python());
         command.arg(package_path("clients/redlock.py")).args(addresses);
@@ -92,6 +92,6 @@ impl Client for Library {
     }
 
     fn write_guarded(&mut self, _: &str) -> Result<bool> {
-        Err(anyhow!("no store is common to the servers"))
+        Err(anyhow!("Redlock has no shared store"))
     }
 }

@@ -5,7 +5,7 @@ mod hand_written;
 
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use hand_written::HandWritten;
-use leaseline::kernel::{Observer, Record, What};
+use leaseline::kernel::{Observer, Record, RecordKind};
 use leaseline::property::Monitors;
 use leaseline::protocol::{Note, Outcome, Payload};
 use leaseline::scenario::{Plan, Simulator, compile};
@@ -18,16 +18,16 @@ const PAUSED_HOLDER: &str = include_str!("../../../../scenarios/paused-holder.js
 /// Counts accepted and rejected writes, as the hand-written loop does.
 #[derive(Default)]
 struct Decisions {
-    n_accepted: u32,
-    n_rejected: u32,
+    accepted_count: u32,
+    rejected_count: u32,
 }
 
 impl Observer<Payload, Note> for Decisions {
     fn observe(&mut self, record: &Record<Payload, Note>) {
-        if let What::Note { note: Note::Decided(decision), .. } = record.what {
+        if let RecordKind::Note { note: Note::Decided(decision), .. } = record.kind {
             match decision.outcome {
-                Outcome::Rejected => self.n_rejected += 1,
-                _ => self.n_accepted += 1,
+                Outcome::Rejected => self.rejected_count += 1,
+                _ => self.accepted_count += 1,
             }
         }
     }
@@ -39,19 +39,27 @@ fn plan(json: &str) -> Plan {
 }
 
 /// Runs the paused holder in four ways.
-fn flagship(c: &mut Criterion) {
+fn paused_holder(c: &mut Criterion) {
     let plan = plan(PAUSED_HOLDER);
     let mut group = c.benchmark_group("flagship");
-    let mut by_hand = HandWritten::default();
-    by_hand.run();
-    assert_eq!((by_hand.accepted.as_slice(), by_hand.n_rejected), (&[1][..], 1), "the same story");
-    group.bench_function("hand-written loop", |b| b.iter(|| black_box(&mut by_hand).run()));
+    let mut baseline = HandWritten::default();
+    baseline.run();
+    assert_eq!(
+        (baseline.accepted.as_slice(), baseline.rejected_count),
+        (&[1][..], 1),
+        "outcomes differ"
+    );
+    group.bench_function("hand-written loop", |b| b.iter(|| black_box(&mut baseline).run()));
     let mut simulator = Simulator::default();
     group.bench_function("simulator", |b| {
         b.iter(|| {
             let mut decisions = Decisions::default();
             simulator.run(black_box(&plan), &mut decisions);
-            assert_eq!((decisions.n_accepted, decisions.n_rejected), (1, 1), "the same story");
+            assert_eq!(
+                (decisions.accepted_count, decisions.rejected_count),
+                (1, 1),
+                "outcomes differ"
+            );
         });
     });
     let mut monitors = Monitors::new(&plan.run_info, &plan.config());
@@ -103,5 +111,5 @@ fn replicas(c: &mut Criterion) {
     });
 }
 
-criterion_group!(benches, flagship, explore, growth::growth, replicas);
+criterion_group!(benches, paused_holder, explore, growth::growth, replicas);
 criterion_main!(benches);

@@ -49,7 +49,7 @@ impl Acquisition {
     pub(super) fn start_waiting(&mut self, cx: &mut Context<'_>, timeout: Option<Duration>) {
         self.start(cx);
         self.is_waiting = true;
-        cx.note(Note::WaitBegan);
+        cx.note(Note::WaitStarted);
         if let Some(timeout) = timeout {
             cx.set_timeout(slot::GIVE_UP, Thread::Worker, timeout);
         }
@@ -79,9 +79,9 @@ impl Acquisition {
     /// Records a failed attempt and releases any independent nodes that accepted it.
     pub(super) fn fail(&mut self, cx: &mut Context<'_>, request: &Request) {
         self.was_denied = true;
-        if cx.settings.n_asked > 1 {
+        if cx.settings.fanout > 1 {
             let name = MessageName { kind: RequestKind::Event, ..request.name };
-            let payload = Payload::TakeBack { attempt: request.name.label() };
+            let payload = Payload::Rollback { attempt: request.name.label() };
             cx.send(cx.wiring.service, Thread::Worker, name, payload);
         }
     }

@@ -1,9 +1,9 @@
 //! A client's view of the outside world while it handles one event.
 
 use crate::client::Settings;
-use crate::id::{IdentityId, ProcessId, ResourceNo};
+use crate::id::{IdentityId, ProcessId, ResourceId};
 use crate::kernel::{Effect, Readings, Thread, When};
-use crate::protocol::{Effects, LearnsOfLoss, LeaseSettings, MessageName, Note, Payload};
+use crate::protocol::{Effects, LeaseSettings, LossDetection, MessageName, Note, Payload};
 use crate::time::{Duration, LocalTime};
 
 /// The shortest interval between attempts. With zero, simulated time would stop advancing.
@@ -31,13 +31,13 @@ pub(crate) struct Wiring {
     pub(crate) service: ProcessId,
     /// The other resources have consecutive ids.
     pub(crate) first_resource: ProcessId,
-    pub(crate) n_resources: u8,
+    pub(crate) resource_count: u8,
 }
 
 impl Wiring {
     /// Returns the address of a resource. The number after the last one denotes the Raft register.
-    pub(super) fn resource(&self, resource: ResourceNo) -> ProcessId {
-        if resource.0 == self.n_resources {
+    pub(super) fn resource(&self, resource: ResourceId) -> ProcessId {
+        if resource.0 == self.resource_count {
             return self.service;
         }
         ProcessId(self.first_resource.0 + resource.0)
@@ -60,7 +60,7 @@ impl<'a> Context<'a> {
 
     /// Returns whether the client subscribes to loss events.
     pub(super) fn watches(&self) -> bool {
-        self.lease().loss.detection == LearnsOfLoss::Event
+        self.lease().loss.detection == LossDetection::Event
     }
 
     /// Returns whether the deadline clock has yet to reach `deadline`. `None` is never reached.
@@ -82,7 +82,7 @@ impl<'a> Context<'a> {
         name: MessageName,
         payload: Payload,
     ) {
-        let n = if to == self.wiring.service { self.settings.n_asked } else { 1 };
+        let n = if to == self.wiring.service { self.settings.fanout } else { 1 };
         for to in (to.0..to.0 + n).map(ProcessId) {
             self.out.push(Effect::Send { to, thread, label: name.label(), payload });
         }

@@ -7,25 +7,25 @@ use std::mem;
 
 use crate::client::context::{Context, slot};
 use crate::client::request::Request;
-use crate::id::{FencingToken, GrantNo};
+use crate::id::{FencingToken, GrantId};
 use crate::kernel::{Label, Readings, Thread};
 use crate::protocol::{
-    AfterRestart, BeliefEnd, CountedFrom, JudgesBy, LearnsOfLoss, LockRecord, LossSign, Note,
-    Payload, RecordWrite, RenewAs, Ttl,
+    AfterRestart, BeliefEnd, CountedFrom, LockRecord, LossDetection, LossSignal, Note, Payload,
+    RecordWrite, RenewAs, TakeoverTtl, Ttl,
 };
 use crate::time::LocalTime;
 
 /// The latest grant. It outlives the client's belief in it, because late requests still carry it.
 #[derive(Clone, Copy, Debug)]
 struct Held {
-    grant: GrantNo,
+    grant: GrantId,
     token: Option<FencingToken>,
     /// On the deadline clock. `None` if the lease never expires.
     deadline: Option<LocalTime>,
     is_believed: bool,
     /// Whether the service has confirmed the release.
     is_released: bool,
-    loss: Option<LossSign>,
+    loss: Option<LossSignal>,
 }
 
 /// The last version of the lock record that the client saw.
@@ -50,7 +50,7 @@ pub(super) struct Lease {
 }
 
 impl Lease {
-    pub(super) fn grant(&self) -> Option<GrantNo> {
+    pub(super) fn grant(&self) -> Option<GrantId> {
         self.held.map(|held| held.grant)
     }
 
@@ -58,7 +58,7 @@ impl Lease {
         self.held?.token
     }
 
-    pub(super) fn loss(&self) -> Option<LossSign> {
+    pub(super) fn loss(&self) -> Option<LossSignal> {
         self.held?.loss
     }
 
@@ -76,7 +76,7 @@ impl Lease {
         &mut self,
         cx: &mut Context<'_>,
         sent: Readings,
-        grant: GrantNo,
+        grant: GrantId,
         token: Option<FencingToken>,
     ) {
         self.end_belief(cx, BeliefEnd::Replaced);
@@ -92,7 +92,7 @@ impl Lease {
             is_released: false,
             loss: None,
         });
-        cx.note(Note::Believed { grant, token });
+        cx.note(Note::BeliefStarted { grant, token });
         self.reset_timers(cx, deadline);
     }
 
@@ -101,7 +101,7 @@ impl Lease {
         let Some(held) = &mut self.held else { return };
         let deadline = deadline(cx, self.negotiated_ttl, sent);
         held.deadline = deadline;
-        cx.note(Note::RenewalHeard { grant: held.grant });
+        cx.note(Note::RenewalConfirmed { grant: held.grant });
         if held.is_believed {
             self.reset_timers(cx, deadline);
         }
@@ -119,12 +119,12 @@ impl Lease {
     }
 
     /// Starts the deadline timer, if it counts from the first attempt to renew.
-    pub(super) fn begin_renewal(&mut self, cx: &mut Context<'_>) {
+    pub(super) fn start_renewal(&mut self, cx: &mut Context<'_>) {
         let settings = &cx.lease().deadline;
         let is_first = !mem::replace(&mut self.is_renewing, true);
         if is_first && settings.counted_from == CountedFrom::Renewal {
-            let length = settings.limit.or(cx.lease().ttl.length());
-            set_deadline_timer(cx, length.map(|length| settings.clock.read(cx.now) + length));
+            let duration = settings.limit.or(cx.lease().ttl.duration());
+            set_deadline_timer(cx, duration.map(|duration| settings.clock.read(cx.now) + duration));
         }
     }
 
@@ -133,17 +133,17 @@ impl Lease {
         let Some(Held { grant, is_believed: true, loss: None, .. }) = self.held else {
             return false;
         };
-        cx.note(Note::Doubted { grant });
+        cx.note(Note::InDoubt { grant });
         true
     }
 
     /// Records a loss. Returns `false` if there was nothing left to lose.
-    pub(super) fn mark_lost(&mut self, cx: &mut Context<'_>, how: LossSign) -> bool {
+    pub(super) fn mark_lost(&mut self, cx: &mut Context<'_>, signal: LossSignal) -> bool {
         let Some(held @ Held { is_released: false, loss: None, .. }) = &mut self.held else {
             return false;
         };
-        held.loss = Some(how);
-        cx.note(Note::LossLearned { grant: held.grant, how });
+        held.loss = Some(signal);
+        cx.note(Note::LossDetected { grant: held.grant, signal });
         true
     }
 
@@ -153,10 +153,10 @@ impl Lease {
         }
     }
 
-    pub(super) fn end_belief(&mut self, cx: &mut Context<'_>, why: BeliefEnd) {
+    pub(super) fn end_belief(&mut self, cx: &mut Context<'_>, reason: BeliefEnd) {
         if let Some(held) = self.held.as_mut().filter(|held| held.is_believed) {
             held.is_believed = false;
-            cx.note(Note::BeliefEnded { grant: held.grant, why });
+            cx.note(Note::BeliefEnded { grant: held.grant, reason });
             cx.cancel_timer(slot::DEADLINE);
         }
     }
@@ -171,7 +171,7 @@ impl Lease {
         (self.observed, self.negotiated_ttl) = (None, None);
         if let Some(held) = &mut self.held {
             held.is_believed = true;
-            cx.note(Note::Believed { grant: held.grant, token: held.token });
+            cx.note(Note::BeliefStarted { grant: held.grant, token: held.token });
             set_deadline_timer(cx, held.deadline);
         }
         self.is_restored = self.held.is_some();
@@ -213,10 +213,10 @@ impl Lease {
         let since = unchanged.map_or(cx.now.monotonic, |observed| observed.since);
         self.observed = Some(ObservedRecord { version: record.version, since });
         let ttl = match cx.lease().ownership.takeover_ttl {
-            JudgesBy::Own => cx.lease().ttl,
-            JudgesBy::Record => record.ttl,
+            TakeoverTtl::Own => cx.lease().ttl,
+            TakeoverTtl::Record => record.ttl,
         };
-        let is_expired = ttl.length().is_some_and(|ttl| since + ttl <= request.sent.monotonic);
+        let is_expired = ttl.duration().is_some_and(|ttl| since + ttl <= request.sent.monotonic);
         let is_own =
             record.identity == Some(cx.identity) && cx.lease().renewal.mode == RenewAs::Owner;
         record.identity.is_none() || is_expired || is_own
@@ -231,7 +231,7 @@ impl Lease {
     }
 
     /// Returns a compare-and-swap against the last observed version.
-    pub(super) fn write_record(&self, cx: &Context<'_>, renews: Option<GrantNo>) -> Payload {
+    pub(super) fn write_record(&self, cx: &Context<'_>, renews: Option<GrantId>) -> Payload {
         let (identity, ttl) = (cx.identity, cx.lease().ttl);
         let replaces = self.observed.and_then(|observed| observed.version);
         Payload::WriteRecord(RecordWrite { identity, replaces, renews, ttl })
@@ -248,12 +248,12 @@ pub(super) fn reread_record(cx: &Context<'_>) -> Option<Payload> {
 /// Returns the deadline of a lease that was requested at `sent` and is confirmed now.
 pub(super) fn deadline(cx: &Context<'_>, ttl: Option<Ttl>, sent: Readings) -> Option<LocalTime> {
     let settings = &cx.lease().deadline;
-    let ttl = ttl.unwrap_or(cx.lease().ttl).length().zip(settings.grace_period);
+    let ttl = ttl.unwrap_or(cx.lease().ttl).duration().zip(settings.grace_period);
     let ttl = ttl.map(|(ttl, grace)| ttl.saturating_sub(settings.safety_margin) + grace);
     let (start, limit) = match settings.counted_from {
         CountedFrom::Request | CountedFrom::FirstRequest => (sent, settings.limit),
         CountedFrom::Reply => (cx.now, settings.limit),
-        // The limit applies from the next renewal on; see `Lease::begin_renewal`.
+        // The limit applies from the next renewal on; see `Lease::start_renewal`.
         CountedFrom::Renewal => (cx.now, None),
     };
     Some(settings.clock.read(start) + ttl.into_iter().chain(limit).min()?)
@@ -262,7 +262,7 @@ pub(super) fn deadline(cx: &Context<'_>, ttl: Option<Ttl>, sent: Readings) -> Op
 fn set_deadline_timer(cx: &mut Context<'_>, deadline: Option<LocalTime>) {
     let settings = cx.lease();
     if let Some(deadline) = deadline
-        && settings.loss.detection >= LearnsOfLoss::Deadline
+        && settings.loss.detection >= LossDetection::Deadline
     {
         let noticed_at = deadline.next_multiple(settings.deadline.poll_interval);
         cx.set_timer(slot::DEADLINE, Thread::Any, settings.deadline.clock.at(noticed_at));

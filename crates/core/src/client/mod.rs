@@ -15,15 +15,15 @@ mod settings;
 mod steps;
 
 pub(crate) use context::Wiring;
-pub use program::ROUND_SLOTS;
+pub use program::MAX_REPEAT_DEPTH;
 pub use settings::{Else, Op, OpKind, Settings, TokenChoice, WriteElse, WriteOp};
 
 use crate::copy::clone_in_place;
 use crate::id::IdentityId;
 use crate::kernel::{Readings, Thread, Wake};
 use crate::protocol::{
-    BeliefEnd, Effects, ExitCause, LearnsOfLoss, LossSign, MessageName, OnDoubt, OnLoss, Payload,
-    RenewsUntil, RequestKind,
+    BeliefEnd, Effects, ExitCause, LossDetection, LossSignal, MessageName, OnDoubt, OnLoss,
+    Payload, RenewsUntil, RequestKind,
 };
 use crate::time::Duration;
 
@@ -40,20 +40,20 @@ pub(crate) struct Client {
     acquisition: Acquisition,
     lease: Lease,
     renewal: Renewal,
-    n_restarts: u16,
-    n_disconnects: u16,
+    restart_count: u16,
+    disconnect_count: u16,
 }
 
-clone_in_place!(Client { program, acquisition, lease, renewal, n_restarts, n_disconnects });
+clone_in_place!(Client { program, acquisition, lease, renewal, restart_count, disconnect_count });
 
 impl Client {
     /// Resets the client for a new run, keeping its buffers.
-    pub(crate) fn begin(&mut self, settings: &Settings, n_resources: usize) {
-        self.program.reset(settings, n_resources);
+    pub(crate) fn reset(&mut self, settings: &Settings, resource_count: usize) {
+        self.program.reset(settings, resource_count);
         self.acquisition = Acquisition::default();
         self.lease = Lease::default();
         self.renewal = Renewal::default();
-        (self.n_restarts, self.n_disconnects) = (0, 0);
+        (self.restart_count, self.disconnect_count) = (0, 0);
     }
 
     /// Handles one event.
@@ -65,8 +65,8 @@ impl Client {
         wake: Wake<Payload>,
         out: &mut Effects,
     ) {
-        let life = if settings.is_new_after_restart { self.n_restarts } else { 0 };
-        let identity = IdentityId { life, ..settings.identity };
+        let incarnation = if settings.new_identity_on_restart { self.restart_count } else { 0 };
+        let identity = IdentityId { incarnation, ..settings.identity };
         let cx = &mut Context { settings, wiring, now, identity, out };
         let was_alive = self.program.is_alive();
         match wake {
@@ -77,12 +77,12 @@ impl Client {
             Wake::Timer { slot } => self.handle_timer(cx, slot),
             Wake::Crashed => self.crash(cx),
             Wake::Restarted => self.recover(cx),
-            Wake::Alarm | Wake::ClockStepped | Wake::Told { .. } => {}
+            Wake::Alarm | Wake::ClockStepped | Wake::Fault { .. } => {}
         }
-        if settings.is_connected && was_alive && !self.program.is_alive() {
+        if settings.reports_disconnect && was_alive && !self.program.is_alive() {
             // The operating system closes the connections of a dead process.
-            self.n_disconnects = self.n_disconnects.saturating_add(1);
-            let name = MessageName::new(wiring.me, RequestKind::Event, self.n_disconnects);
+            self.disconnect_count = self.disconnect_count.saturating_add(1);
+            let name = MessageName::new(wiring.me, RequestKind::Event, self.disconnect_count);
             cx.send(wiring.service, Thread::Any, name, Payload::Disconnected);
         }
     }
@@ -113,16 +113,16 @@ impl Client {
             slot::RENEW_TIMEOUT => {
                 self.renewal.handle_timeout(cx, self.renewal_payload(cx), &self.program)
             }
-            slot::DEADLINE => self.handle_loss(cx, LossSign::Deadline),
+            slot::DEADLINE => self.handle_loss(cx, LossSignal::Deadline),
             slot::STOP => {
-                if let Some(sign) = self.lease.loss() {
-                    self.stop(cx, sign);
+                if let Some(signal) = self.lease.loss() {
+                    self.stop(cx, signal);
                 }
             }
             slot::DOUBT => {
                 let is_in_doubt = self.lease.doubt(cx);
                 if is_in_doubt && cx.lease().deadline.on_doubt == OnDoubt::Loss {
-                    self.handle_loss(cx, LossSign::Silence);
+                    self.handle_loss(cx, LossSignal::Silence);
                 }
             }
             _ => {}
@@ -136,33 +136,33 @@ impl Client {
     /// Returns the request that keeps the queue entry or lease alive, if there is either.
     fn renewal_payload(&self, cx: &Context<'_>) -> Option<Payload> {
         if self.acquisition.is_queued() {
-            return Some(Payload::KeepPlace { identity: cx.identity });
+            return Some(Payload::KeepWaiting { identity: cx.identity });
         }
         self.lease.renewal_payload(cx)
     }
 
     /// Handles a response that implies a lost lease, unless the client ignores such responses.
-    fn handle_reported_loss(&mut self, cx: &mut Context<'_>, sign: LossSign) {
-        if cx.lease().loss.detection >= LearnsOfLoss::Reply {
-            self.handle_loss(cx, sign);
+    fn handle_reported_loss(&mut self, cx: &mut Context<'_>, signal: LossSignal) {
+        if cx.lease().loss.detection >= LossDetection::Reply {
+            self.handle_loss(cx, signal);
         }
     }
 
-    fn handle_loss(&mut self, cx: &mut Context<'_>, sign: LossSign) {
-        let is_new = self.lease.mark_lost(cx, sign);
+    fn handle_loss(&mut self, cx: &mut Context<'_>, signal: LossSignal) {
+        let is_new = self.lease.mark_lost(cx, signal);
         if !is_new || !matches!(self.program.phase(), Phase::Running | Phase::Idle) {
             return;
         }
         let loss = &cx.lease().loss;
         match loss.action {
             OnLoss::Ignore => {}
-            OnLoss::Stop if loss.stop_delay == Duration::ZERO => self.stop(cx, sign),
+            OnLoss::Stop if loss.stop_delay == Duration::ZERO => self.stop(cx, signal),
             OnLoss::Stop => {
                 cx.set_timeout(slot::STOP, Thread::Any, loss.stop_delay);
                 self.renewal.stop_at(cx, RenewsUntil::Exit);
             }
             OnLoss::Restart => {
-                self.abandon_lease(cx, BeliefEnd::Lost(sign));
+                self.abandon_lease(cx, BeliefEnd::Lost(signal));
                 if self.program.must_finish_step(cx) {
                     self.program.restart_after_step();
                 } else {
@@ -174,8 +174,8 @@ impl Client {
     }
 
     /// Stops the program because the lease was lost.
-    fn stop(&mut self, cx: &mut Context<'_>, sign: LossSign) {
-        self.abandon_lease(cx, BeliefEnd::Lost(sign));
+    fn stop(&mut self, cx: &mut Context<'_>, signal: LossSignal) {
+        self.abandon_lease(cx, BeliefEnd::Lost(signal));
         match self.program.phase() {
             Phase::Running if self.program.must_finish_step(cx) => self.program.stop_after_step(),
             Phase::Running | Phase::Idle => {
@@ -212,7 +212,7 @@ impl Client {
 
     /// Starts over after a crash. Message counters continue, so that names stay unique.
     fn recover(&mut self, cx: &mut Context<'_>) {
-        self.n_restarts = self.n_restarts.saturating_add(1);
+        self.restart_count = self.restart_count.saturating_add(1);
         self.program.recover();
         if self.lease.recover(cx) {
             self.renewal.start(cx, &self.program);

@@ -6,13 +6,13 @@ use crate::client::context::{Context, slot};
 use crate::client::request::Request;
 use crate::client::{OpKind, Settings, TokenChoice};
 use crate::copy::clone_in_place;
-use crate::id::{FencingToken, ProcessId, ResourceNo, StepNo};
+use crate::id::{FencingToken, ProcessId, ResourceId, StepId};
 use crate::kernel::{Effect, Thread, When};
 use crate::protocol::{ExitCause, InFlight, MessageName, Note, Payload, RequestKind};
 use crate::time::{Duration, Instant, LocalTime};
 
 /// The maximum nesting depth of repeats.
-pub const ROUND_SLOTS: usize = 8;
+pub const MAX_REPEAT_DEPTH: usize = 8;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Phase {
@@ -45,14 +45,14 @@ pub(super) struct Program {
     is_busy: bool,
     restarts_after_step: bool,
     request: Option<Request>,
-    /// An index into [`Settings::pins`].
+    /// An index into [`Settings::pinned_pauses`].
     next_pin: u16,
     /// The number of attempts so far, by step.
     attempts: Vec<u16>,
     versions: Vec<Versions>,
     /// The token fetched for [`TokenChoice::Reread`].
     fetched_token: Option<FencingToken>,
-    repeat_starts: [LocalTime; ROUND_SLOTS],
+    repeat_starts: [LocalTime; MAX_REPEAT_DEPTH],
 }
 
 clone_in_place!(Program {
@@ -70,13 +70,13 @@ clone_in_place!(Program {
 });
 
 impl Program {
-    pub(super) fn reset(&mut self, settings: &Settings, n_resources: usize) {
+    pub(super) fn reset(&mut self, settings: &Settings, resource_count: usize) {
         let (mut attempts, mut versions) = (take(&mut self.attempts), take(&mut self.versions));
         attempts.clear();
         attempts.resize(settings.program.len(), 0);
         versions.clear();
         // The extra entry is for the Raft register.
-        versions.resize(n_resources + 1, Versions::default());
+        versions.resize(resource_count + 1, Versions::default());
         *self = Self { attempts, versions, ..Self::default() };
     }
 
@@ -103,16 +103,16 @@ impl Program {
         cx.settings.program.get(usize::from(self.pc)).map(|op| &op.kind)
     }
 
-    /// Starts the pauses pinned to the last step, and returns whether the next step can begin now.
+    /// Starts the pauses pinned to the last step, and returns whether the next step can start now.
     pub(super) fn prepare_step(&mut self, cx: &mut Context<'_>) -> bool {
         if self.phase != Phase::Running || self.is_busy {
             return false;
         }
         let mut is_paused = false;
-        while let Some(&(after, pause)) = cx.settings.pins.get(usize::from(self.next_pin))
+        while let Some(&(after, pause)) = cx.settings.pinned_pauses.get(usize::from(self.next_pin))
             && Some(after) == self.last_completed
         {
-            cx.out.push(Effect::BeginPause { pause });
+            cx.out.push(Effect::StartPause { pause });
             self.next_pin += 1;
             is_paused = true;
         }
@@ -122,16 +122,16 @@ impl Program {
         !is_paused
     }
 
-    /// Begins the next step and returns its operation, or `None` at the end of the program.
-    pub(super) fn begin_step<'a>(
+    /// Starts the next step and returns its operation, or `None` at the end of the program.
+    pub(super) fn start_step<'a>(
         &mut self,
         cx: &mut Context<'a>,
         due: Instant,
     ) -> Option<&'a OpKind> {
         let op = self.op(cx);
         match op {
-            Some(OpKind::RoundsBegin { .. } | OpKind::RoundDue { .. }) => {}
-            Some(_) => cx.note(Note::StepBegan { step: StepNo(self.pc), due }),
+            Some(OpKind::RepeatStart { .. } | OpKind::RoundDue { .. }) => {}
+            Some(_) => cx.note(Note::StepStarted { step: StepId(self.pc), due }),
             None => {
                 self.phase = Phase::Idle;
                 cx.note(Note::ProgramEnded);
@@ -207,9 +207,9 @@ impl Program {
         self.start(cx);
     }
 
-    pub(super) fn exit(&mut self, cx: &mut Context<'_>, why: ExitCause) {
+    pub(super) fn exit(&mut self, cx: &mut Context<'_>, reason: ExitCause) {
         self.phase = Phase::Exited;
-        cx.note(Note::Exited { why });
+        cx.note(Note::Exited { reason });
     }
 
     pub(super) fn crash(&mut self) {
@@ -222,7 +222,7 @@ impl Program {
         self.versions.fill(Versions::default());
     }
 
-    pub(super) fn begin_repeat(&mut self, cx: &mut Context<'_>, depth: u8) {
+    pub(super) fn start_repeat(&mut self, cx: &mut Context<'_>, depth: u8) {
         self.repeat_starts[usize::from(depth)] = cx.now.monotonic;
         self.complete_step(cx);
     }
@@ -237,7 +237,7 @@ impl Program {
         }
     }
 
-    pub(super) fn versions(&self, resource: ResourceNo) -> Versions {
+    pub(super) fn versions(&self, resource: ResourceId) -> Versions {
         self.versions[resource.index()]
     }
 

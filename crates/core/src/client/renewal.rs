@@ -16,7 +16,7 @@ pub(super) struct Renewal {
     last_response: LocalTime,
     /// The time of the next renewal, if the worker sends it.
     worker_due: Option<LocalTime>,
-    n_sent: u16,
+    sent_count: u16,
 }
 
 impl Renewal {
@@ -85,9 +85,9 @@ impl Renewal {
         }
         let Some(payload) = payload else { return self.clear() };
         self.worker_due = None;
-        lease.begin_renewal(cx);
-        self.n_sent = self.n_sent.saturating_add(1);
-        let name = MessageName::new(cx.wiring.me, RequestKind::Renew, self.n_sent);
+        lease.start_renewal(cx);
+        self.sent_count = self.sent_count.saturating_add(1);
+        let name = MessageName::new(cx.wiring.me, RequestKind::Renew, self.sent_count);
         self.send(cx, Request::new(cx, name), payload);
     }
 
@@ -117,7 +117,7 @@ impl Renewal {
         let accepts_any = response.kind == RequestKind::Renew
             && cx.lease().retry.renewal_timeout.is_some()
             && cx.lease().deadline.counted_from == CountedFrom::Reply;
-        (accepts_any || request.name.answer() == response).then_some(request)
+        (accepts_any || request.name.response() == response).then_some(request)
     }
 
     /// Stops waiting for a response, because the service has been heard from.

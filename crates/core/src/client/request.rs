@@ -2,9 +2,9 @@
 
 use crate::client::context::Context;
 use crate::client::lease::deadline;
-use crate::id::GrantNo;
+use crate::id::GrantId;
 use crate::kernel::Readings;
-use crate::protocol::{MessageName, Note, Payload, Refusal, RequestKind};
+use crate::protocol::{DenialReason, MessageName, Note, Payload, RequestKind};
 
 /// A request that is waiting for its response.
 #[derive(Clone, Copy, Debug)]
@@ -21,10 +21,10 @@ pub(super) struct Request {
 /// The responses of independent nodes to one attempt.
 #[derive(Clone, Copy, Debug, Default)]
 struct Votes {
-    n_yes: u8,
-    n_no: u8,
+    yes_count: u8,
+    no_count: u8,
     /// Carried by the vote that completes the quorum, and by all later ones.
-    grant: Option<GrantNo>,
+    grant: Option<GrantId>,
 }
 
 impl Request {
@@ -50,27 +50,27 @@ impl Request {
     /// A response that is not a vote is returned unchanged.
     #[inline]
     pub(super) fn tally(&mut self, cx: &Context<'_>, response: Payload) -> Option<Payload> {
-        let (n_nodes, votes) = (cx.settings.n_asked, &mut self.votes);
-        let quorum = n_nodes / 2 + 1;
+        let (node_count, votes) = (cx.settings.fanout, &mut self.votes);
+        let quorum = node_count / 2 + 1;
         match response {
-            Payload::Yes { grant } => {
-                votes.n_yes += 1;
+            Payload::Vote { grant } => {
+                votes.yes_count += 1;
                 votes.grant = votes.grant.or(grant);
-                let grant = votes.grant.filter(|_| votes.n_yes == quorum)?;
+                let grant = votes.grant.filter(|_| votes.yes_count == quorum)?;
                 Some(match self.name.kind {
                     RequestKind::Acquire if cx.is_before(deadline(cx, None, self.sent)) => {
                         Payload::Granted { grant, token: None }
                     }
-                    RequestKind::Acquire => Payload::Refused { why: Refusal::Expired },
+                    RequestKind::Acquire => Payload::Denied { reason: DenialReason::Expired },
                     RequestKind::Renew => Payload::Renewed { grant },
-                    RequestKind::Check => Payload::CheckAnswer { holds: true },
+                    RequestKind::Check => Payload::CheckResponse { holds: true },
                     _ => Payload::Released { grant },
                 })
             }
-            Payload::Refused { .. } if n_nodes > 1 => {
-                votes.n_no += 1;
-                (votes.n_no == n_nodes - quorum + 1).then_some(match self.name.kind {
-                    RequestKind::Check => Payload::CheckAnswer { holds: false },
+            Payload::Denied { .. } if node_count > 1 => {
+                votes.no_count += 1;
+                (votes.no_count == node_count - quorum + 1).then_some(match self.name.kind {
+                    RequestKind::Check => Payload::CheckResponse { holds: false },
                     _ => response,
                 })
             }

@@ -5,7 +5,7 @@ use crate::client::lease::reread_record;
 use crate::client::request::Request;
 use crate::client::{Client, OpKind, WriteElse};
 use crate::protocol::{
-    ExitCause, LossSign, MessageName, Note, Outcome, Payload, Reason, RenewsUntil, RequestKind,
+    ExitCause, LossSignal, MessageName, Note, Outcome, Payload, Reason, RenewsUntil, RequestKind,
 };
 
 impl Client {
@@ -18,13 +18,13 @@ impl Client {
         let is_watched = |grant| cx.watches() && self.lease.grant() == Some(grant);
         match payload {
             Payload::LeaseLost { grant } if is_watched(grant) => {
-                self.handle_loss(cx, LossSign::Event)
+                self.handle_loss(cx, LossSignal::Event)
             }
             Payload::WatchFailed { grant } if is_watched(grant) => {
-                self.handle_loss(cx, LossSign::WatchFailed)
+                self.handle_loss(cx, LossSignal::WatchFailed)
             }
             Payload::LockFree if name.kind == RequestKind::Event => self.handle_lock_free(cx),
-            Payload::TtlGiven { ttl } => self.lease.set_ttl(ttl),
+            Payload::TtlAdjusted { ttl } => self.lease.set_ttl(ttl),
             _ => self.route_response(cx, name, payload),
         }
     }
@@ -41,7 +41,7 @@ impl Client {
                 self.handle_renewal_response(cx, request, response);
             }
         } else if let Some(request) = self.program.request()
-            && request.name.answer() == name
+            && request.name.response() == name
         {
             match request.tally(cx, response) {
                 Some(Payload::Queued) => {
@@ -52,7 +52,7 @@ impl Client {
                     }
                     self.acquisition.enqueue();
                 }
-                Some(Payload::AskInstead { node }) => {
+                Some(Payload::Redirect { node }) => {
                     let request = *request;
                     self.resend(cx, request, Some(node));
                 }
@@ -83,14 +83,14 @@ impl Client {
                 self.renewal.start(cx, &self.program);
                 self.program.complete_step(cx);
             }
-            Payload::CheckAnswer { holds } => {
+            Payload::CheckResponse { holds } => {
                 cx.note(Note::Checked { at_service: true, holds });
                 if !holds {
-                    self.handle_reported_loss(cx, LossSign::CheckFailed);
+                    self.handle_reported_loss(cx, LossSignal::CheckFailed);
                 }
                 self.finish_step(cx, holds);
             }
-            Payload::NewestToken { token } => {
+            Payload::LatestToken { token } => {
                 self.program.store_token(token);
                 self.request(cx, RequestKind::Write);
             }
@@ -99,25 +99,26 @@ impl Client {
                 self.renewal.stop_at(cx, RenewsUntil::Exit);
                 self.program.complete_step(cx);
             }
-            Payload::ReadAnswer { refused: None, version }
-            | Payload::WriteAnswer { outcome: Outcome::Accepted, version, .. } => {
+            Payload::ReadResponse { rejection: None, version }
+            | Payload::WriteResponse { outcome: Outcome::Accepted, version, .. } => {
                 self.program.store_version(cx, version);
                 self.finish_step(cx, true);
             }
-            Payload::ReadAnswer { refused: reason, .. } | Payload::WriteAnswer { reason, .. } => {
-                if reason.is_some_and(Reason::tells_of_loss) {
-                    self.handle_reported_loss(cx, LossSign::WriteRefused);
+            Payload::ReadResponse { rejection: reason, .. }
+            | Payload::WriteResponse { reason, .. } => {
+                if reason.is_some_and(Reason::implies_loss) {
+                    self.handle_reported_loss(cx, LossSignal::WriteRejected);
                 }
                 self.finish_step(cx, reason.is_none());
             }
             Payload::FencedOut { .. } => self.program.complete_step(cx),
-            Payload::HeldFor { left } => {
-                self.acquisition.set_retry_after(left);
+            Payload::HeldFor { remaining } => {
+                self.acquisition.set_retry_after(remaining);
                 self.handle_denial(cx, request);
             }
             _ if request.name.kind == RequestKind::Release => {
                 self.renewal.stop_at(cx, RenewsUntil::Exit);
-                self.handle_reported_loss(cx, LossSign::ReleaseRefused);
+                self.handle_reported_loss(cx, LossSignal::ReleaseDenied);
                 self.finish_step(cx, false);
             }
             _ => self.handle_denial(cx, request),
@@ -153,13 +154,15 @@ impl Client {
             return;
         }
         match self.program.op(cx) {
-            Some(OpKind::CheckService { or }) if !succeeded && !self.program.is_interrupted() => {
-                self.fail_step(cx, *or, ExitCause::CheckFailed);
+            Some(OpKind::CheckService { on_failure })
+                if !succeeded && !self.program.is_interrupted() =>
+            {
+                self.fail_step(cx, *on_failure, ExitCause::CheckFailed);
             }
-            Some(OpKind::Write(write)) if !succeeded => match write.or {
+            Some(OpKind::Write(write)) if !succeeded => match write.on_failure {
                 WriteElse::Continue => self.program.complete_step(cx),
-                WriteElse::Exit => self.exit(cx, ExitCause::WriteRefused),
-                WriteElse::Again => self.program.jump(cx, write.again_from),
+                WriteElse::Exit => self.exit(cx, ExitCause::WriteRejected),
+                WriteElse::Again => self.program.jump(cx, write.retry_from),
             },
             _ => self.program.complete_step(cx),
         }
@@ -168,7 +171,9 @@ impl Client {
     fn handle_denial(&mut self, cx: &mut Context<'_>, request: Request) {
         self.acquisition.fail(cx, &request);
         match self.program.op(cx) {
-            Some(OpKind::TryAcquire { or }) => self.fail_step(cx, *or, ExitCause::NotGranted),
+            Some(OpKind::TryAcquire { on_failure }) => {
+                self.fail_step(cx, *on_failure, ExitCause::NotGranted)
+            }
             Some(OpKind::Acquire { retry_every, .. }) => {
                 self.program.forget_request();
                 // Clients that poll a lock record sleep for a full interval after each response.
@@ -225,7 +230,7 @@ impl Client {
                 self.lease.adopt(cx, request.sent, grant, token);
             }
             _ if !self.lease.uses_record() => {
-                self.handle_reported_loss(cx, LossSign::RenewalRefused)
+                self.handle_reported_loss(cx, LossSignal::RenewalDenied)
             }
             Payload::Record(record) => {
                 if self.lease.observe(cx, &request, record) {
@@ -240,7 +245,7 @@ impl Client {
                     return self.renewal.resend(cx, request, read);
                 }
                 self.renewal.clear();
-                self.handle_reported_loss(cx, LossSign::RenewalRefused);
+                self.handle_reported_loss(cx, LossSignal::RenewalDenied);
             }
         }
         self.renewal.schedule_next(cx, &self.program);

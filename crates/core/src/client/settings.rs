@@ -1,8 +1,8 @@
 //! The configuration of a client, with names resolved to ids.
 
-use crate::id::{IdentityId, KeyId, ProcessId, ResourceNo, ValueId};
+use crate::id::{IdentityId, KeyId, ProcessId, ResourceId, ValueId};
 use crate::protocol::LeaseSettings;
-use crate::setting::word_enums;
+use crate::setting::keyword_enums;
 use crate::time::{Duration, Instant};
 
 /// The settings and program of one client.
@@ -11,23 +11,23 @@ pub struct Settings {
     /// The identity presented to the lock service.
     pub identity: IdentityId,
     /// Whether the client gets a new identity when it restarts.
-    pub is_new_after_restart: bool,
+    pub new_identity_on_restart: bool,
     /// The lock service node or Raft replica that the client connects to.
     pub node: ProcessId,
     /// The time of the first step.
-    pub starts: Instant,
+    pub starts_at: Instant,
     /// The seed for retry jitter.
     pub seed: u64,
     /// The way the client handles its lease.
     pub lease: LeaseSettings,
     /// The number of lock service nodes that receive each request. A majority decides.
-    pub n_asked: u8,
+    pub fanout: u8,
     /// Whether the lock service sees the connection close when the process dies.
-    pub is_connected: bool,
+    pub reports_disconnect: bool,
     /// The program, with repeats unrolled.
     pub program: Vec<Op>,
-    /// Pauses that begin after a step, as sorted `(index in program, pause index)` pairs.
-    pub pins: Vec<(u16, u16)>,
+    /// Pauses that start after a step, as sorted `(index in program, pause index)` pairs.
+    pub pinned_pauses: Vec<(u16, u16)>,
 }
 
 /// One operation of a program.
@@ -54,7 +54,7 @@ pub enum OpKind {
     /// Requests the lock once.
     TryAcquire {
         /// The reaction to a denial or timeout.
-        or: Else,
+        on_failure: Else,
     },
     /// Computes for the given duration. Paused time does not count.
     Work(Duration),
@@ -65,19 +65,19 @@ pub enum OpKind {
     /// Compares the client's clock with its deadline.
     CheckLocal {
         /// The reaction to a failed check.
-        or: Else,
+        on_failure: Else,
     },
     /// Asks the lock service whether the client still holds the lock.
     CheckService {
         /// The reaction to a failed check or timeout.
-        or: Else,
+        on_failure: Else,
     },
     /// Reads a resource.
     Read {
         /// The resource to read.
-        from: ResourceNo,
+        from: ResourceId,
         /// Whether to use the client's cached copy instead of sending a request.
-        own_copy: bool,
+        cached: bool,
     },
     /// Writes to a resource.
     Write(WriteOp),
@@ -86,14 +86,14 @@ pub enum OpKind {
         /// The client to reject.
         client: ProcessId,
         /// The resource to tell, or `None` for all.
-        from: Option<ResourceNo>,
+        from: Option<ResourceId>,
     },
     /// Releases the lock.
     Release,
     /// Ends the program without releasing the lock.
     Exit,
     /// Marks the start of a periodic repeat. Does not appear in the trace.
-    RoundsBegin {
+    RepeatStart {
         /// The nesting depth of the repeat.
         slot: u8,
     },
@@ -110,9 +110,9 @@ pub enum OpKind {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WriteOp {
     /// The resource to write to.
-    pub to: ResourceNo,
+    pub to: ResourceId,
     /// The resource that applies the write. Differs from `to` if a Raft leader forwards it.
-    pub store: ResourceNo,
+    pub store: ResourceId,
     /// The value to write.
     pub value: ValueId,
     /// The idempotency key.
@@ -122,13 +122,13 @@ pub struct WriteOp {
     /// Whether the value was computed from the last read.
     pub depends_on_read: bool,
     /// The reaction to a rejection.
-    pub or: WriteElse,
+    pub on_failure: WriteElse,
     /// The jump target for [`WriteElse::Again`]: the read that the write depends on, or the write
     /// itself.
-    pub again_from: u16,
+    pub retry_from: u16,
 }
 
-word_enums! {
+keyword_enums! {
     /// The reaction to a failed check or a denied lock request.
     pub enum Else {
         /// Ends the program without releasing the lock.
@@ -151,7 +151,7 @@ word_enums! {
     pub enum TokenChoice {
         /// The token of the client's own grant.
         Own = "own",
-        /// The newest token, fetched just before the write. This mistake defeats fencing.
+        /// The latest token, fetched just before the write. This mistake defeats fencing.
         Reread = "reread",
         /// No token.
         Absent = "none",

@@ -3,7 +3,7 @@
 use crate::client::context::Context;
 use crate::client::request::Request;
 use crate::client::{Client, Else, OpKind, TokenChoice};
-use crate::id::{ProcessId, ResourceNo};
+use crate::id::{ProcessId, ResourceId};
 use crate::kernel::When;
 use crate::protocol::{
     BeliefEnd, ExitCause, Note, Payload, RenewsUntil, RequestKind, WriteRequest,
@@ -11,7 +11,7 @@ use crate::protocol::{
 use crate::time::Instant;
 
 impl Client {
-    /// Begins the next step, which was scheduled for `due`.
+    /// Starts the next step, which was scheduled for `due`.
     pub(super) fn step(&mut self, cx: &mut Context<'_>, due: Instant) {
         if !self.program.prepare_step(cx) {
             return;
@@ -19,7 +19,7 @@ impl Client {
         if self.renewal.is_due(cx) {
             self.renew(cx);
         }
-        match self.program.begin_step(cx, due) {
+        match self.program.start_step(cx, due) {
             Some(op) => self.execute(cx, op),
             None => self.renewal.handle_idle(cx),
         }
@@ -44,21 +44,21 @@ impl Client {
             OpKind::CheckService { .. } if self.lease.grant().is_some() => {
                 self.request(cx, RequestKind::Check);
             }
-            OpKind::CheckLocal { or } | OpKind::CheckService { or } => {
+            OpKind::CheckLocal { on_failure } | OpKind::CheckService { on_failure } => {
                 let holds = self.lease.is_unexpired(cx);
                 cx.note(Note::Checked { at_service: false, holds });
                 if holds {
                     self.program.complete_step(cx);
                 } else {
-                    self.fail_step(cx, or, ExitCause::CheckFailed);
+                    self.fail_step(cx, on_failure, ExitCause::CheckFailed);
                 }
             }
-            OpKind::Read { from, own_copy: true } => {
+            OpKind::Read { from, cached: true } => {
                 let version = self.program.versions(from).latest;
-                cx.note(Note::OwnCopyRead { resource: from, version });
+                cx.note(Note::CacheRead { resource: from, version });
                 self.program.complete_step(cx);
             }
-            OpKind::Read { own_copy: false, .. } => self.request(cx, RequestKind::Read),
+            OpKind::Read { cached: false, .. } => self.request(cx, RequestKind::Read),
             OpKind::Write(ref write) if write.token == TokenChoice::Reread => {
                 self.request(cx, RequestKind::Token);
             }
@@ -74,7 +74,7 @@ impl Client {
                 self.request(cx, RequestKind::Release);
             }
             OpKind::Exit => self.exit(cx, ExitCause::Step),
-            OpKind::RoundsBegin { slot } => self.program.begin_repeat(cx, slot),
+            OpKind::RepeatStart { slot } => self.program.start_repeat(cx, slot),
             OpKind::RoundDue { slot, after } => self.program.await_round(cx, slot, after),
         }
     }
@@ -136,7 +136,7 @@ impl Client {
                     value: write.value,
                     version: versions.latest,
                     key: write.key,
-                    lock_refused: self.acquisition.was_denied(),
+                    lock_denied: self.acquisition.was_denied(),
                     computed_from: write.depends_on_read.then_some(versions.read),
                 };
                 return Some((cx.wiring.resource(write.to), Payload::Write(request)));
@@ -148,7 +148,7 @@ impl Client {
                 waits: matches!(op, OpKind::Acquire { .. }),
                 wall: cx.now.wall,
             },
-            (RequestKind::Token, _) => Payload::AskNewestToken,
+            (RequestKind::Token, _) => Payload::GetLatestToken,
             (RequestKind::Check, _) => Payload::Check { identity, grant: grant? },
             (RequestKind::Release, _) => {
                 let checks = cx.lease().ownership.release_checks;
@@ -165,15 +165,15 @@ impl Client {
         cx: &mut Context<'_>,
         mut request: Request,
         client: ProcessId,
-        only: Option<ResourceNo>,
+        only: Option<ResourceId>,
     ) {
-        let resources = only.map_or(0..cx.wiring.n_resources, |only| only.0..only.0 + 1);
+        let resources = only.map_or(0..cx.wiring.resource_count, |only| only.0..only.0 + 1);
         if resources.is_empty() {
             self.program.complete_step(cx);
         }
         request.responses_left = resources.len() as u8;
         for resource in resources {
-            let to = cx.wiring.resource(ResourceNo(resource));
+            let to = cx.wiring.resource(ResourceId(resource));
             self.program.send(cx, to, request, Payload::FenceOut { client });
         }
     }

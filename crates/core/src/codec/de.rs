@@ -6,7 +6,7 @@ use serde::de::value::{MapAccessDeserializer, StrDeserializer};
 use serde::de::{self, DeserializeOwned, DeserializeSeed, Error as _, Visitor};
 use serde_json::Value;
 
-use super::{FLATTEN, found, listed, unknown};
+use super::{FLATTEN, describe_value, quoted_list, unknown};
 
 type Keys = &'static [&'static str];
 type Result<T> = std::result::Result<T, Error>;
@@ -80,8 +80,8 @@ impl<'a> Deserializer<'a> {
         Self { value, is_field: false, siblings: &[], is_variant: false }
     }
 
-    fn expected(self, what: &str) -> Error {
-        Error::custom(format!("must be {what} (found {})", found(self.value)))
+    fn expected(self, description: &str) -> Error {
+        Error::custom(format!("must be {description} (found {})", describe_value(self.value)))
     }
 
     /// Returns the entries named in `fields`, in that order, and then all others. If one field is
@@ -120,12 +120,12 @@ impl<'a> Deserializer<'a> {
             return Err(Error::unknown_field(key, variants));
         }
         match keys.len() {
-            0 => Err(Error::custom(format!("must have {}", listed(variants, "or")))),
+            0 => Err(Error::custom(format!("must have {}", quoted_list(variants, "or")))),
             1 => {
                 entries.rest.as_mut_slice()[0].1.is_variant = true;
                 Ok(entries)
             }
-            _ => Err(Error::custom(format!("must have only one of {}", listed(&keys, "and")))),
+            _ => Err(Error::custom(format!("must have only one of {}", quoted_list(&keys, "and")))),
         }
     }
 }

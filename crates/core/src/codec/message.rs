@@ -2,32 +2,32 @@
 
 use serde_json::Value;
 
-/// The error message for a word that is not one of `words`.
-pub(crate) fn one_of(words: &[&str], value: &Value) -> String {
+/// Formats the error for a value that is not one of `keywords`.
+pub(crate) fn one_of(keywords: &[&str], value: &Value) -> String {
     let text = value.as_str().unwrap_or_default();
-    let meant = if let Some(meant) = format_words(text, words) {
-        format!("; in files the word is {meant}")
-    } else if let Some(meant) = closest(text, words) {
-        format!("; did you mean {}?", quoted(meant))
+    let suggestion = if let Some(suggestion) = synonyms(text, keywords) {
+        format!("; the file format calls this {suggestion}")
+    } else if let Some(suggestion) = closest(text, keywords) {
+        format!("; did you mean {}?", quoted(suggestion))
     } else {
         String::new()
     };
-    format!("must be {} (found {}{meant})", listed(words, "or"), found(value))
+    format!("must be {} (found {}{suggestion})", quoted_list(keywords, "or"), describe_value(value))
 }
 
-/// The error message for an unknown key or name.
-pub(crate) fn unknown(name: &str, what: &str, known: &[&str]) -> String {
-    match format_words(name, known).or_else(|| closest(name, known).map(quoted)) {
-        Some(meant) => format!("is not a known {what}; did you mean {meant}?"),
-        None if known.is_empty() && what == "key" => "is not allowed here".to_owned(),
-        None if known.is_empty() => format!("is not a known {what}; there is none here"),
-        None => format!("is not a known {what}; allowed here: {}", listed(known, "and")),
+/// Formats the error for an unknown key or name.
+pub(crate) fn unknown(name: &str, noun: &str, known: &[&str]) -> String {
+    match synonyms(name, known).or_else(|| closest(name, known).map(quoted)) {
+        Some(suggestion) => format!("unknown {noun}; did you mean {suggestion}?"),
+        None if known.is_empty() && noun == "key" => "is not allowed here".to_owned(),
+        None if known.is_empty() => format!("unknown {noun}; the scenario defines none"),
+        None => format!("unknown {noun}; expected {}", quoted_list(known, "or")),
     }
 }
 
-/// Returns the format's words for a word that the page or other programs use.
-fn format_words(name: &str, known: &[&str]) -> Option<String> {
-    const WORDS: [(&str, &[&str]); 6] = [
+/// Suggests the format's keywords for a term that the page or other tools use.
+fn synonyms(name: &str, known: &[&str]) -> Option<String> {
+    const SYNONYMS: [(&str, &[&str]); 6] = [
         ("sleep", &["wait", "work"]),
         ("lock", &["acquire"]),
         ("unlock", &["release"]),
@@ -35,33 +35,35 @@ fn format_words(name: &str, known: &[&str]) -> Option<String> {
         ("duration", &["for"]),
         ("unsafe", &["violated"]),
     ];
-    let (_, words) = WORDS.iter().find(|(other, _)| *other == name)?;
-    words.iter().all(|word| known.contains(word)).then(|| listed(words, "or"))
+    let (_, keywords) = SYNONYMS.iter().find(|(other, _)| *other == name)?;
+    keywords.iter().all(|word| known.contains(word)).then(|| quoted_list(keywords, "or"))
 }
 
-/// Returns the known name that is spelled almost like `name`.
+/// Returns the closest known name, if `name` looks like a misspelling of it.
 pub fn closest<'a>(name: &str, known: &[&'a str]) -> Option<&'a str> {
-    const LONGEST: usize = 40;
-    if name.len() > LONGEST {
+    const MAX_LEN: usize = 40;
+    if name.len() > MAX_LEN {
         return None;
     }
     let distance = |other: &str| strsim::osa_distance(name, other);
     let best = known.iter().copied().min_by_key(|other| distance(other))?;
-    let near = distance(best);
-    (near <= 2 && near * 2 < best.len().max(2)).then_some(best)
+    let edits = distance(best);
+    (edits <= 2 && edits * 2 < best.len().max(2)).then_some(best)
 }
 
-/// Lists words in quotes: "a", "b" or "c".
-pub(crate) fn listed(words: &[&str], and: &str) -> String {
+/// Formats a list such as `"a", "b" or "c"`.
+pub(crate) fn quoted_list(words: &[&str], conjunction: &str) -> String {
     let quoted: Vec<String> = words.iter().map(|word| quoted(word)).collect();
     match quoted.split_last() {
-        Some((last, rest)) if !rest.is_empty() => format!("{} {and} {last}", rest.join(", ")),
+        Some((last, rest)) if !rest.is_empty() => {
+            format!("{} {conjunction} {last}", rest.join(", "))
+        }
         _ => quoted.concat(),
     }
 }
 
 /// Describes a value in an error message.
-pub(crate) fn found(value: &Value) -> String {
+pub(crate) fn describe_value(value: &Value) -> String {
     match value {
         Value::Null => "null".into(),
         Value::Bool(flag) => flag.to_string(),
@@ -74,10 +76,10 @@ pub(crate) fn found(value: &Value) -> String {
 
 /// Quotes a string, truncating it and escaping control characters.
 pub(crate) fn quoted(text: &str) -> String {
-    const SHOWN: usize = 40;
-    let mut shown: String = text.chars().take(SHOWN).flat_map(char::escape_debug).collect();
-    if text.chars().nth(SHOWN).is_some() {
-        shown.push('…');
+    const MAX_CHARS: usize = 40;
+    let mut escaped: String = text.chars().take(MAX_CHARS).flat_map(char::escape_debug).collect();
+    if text.chars().nth(MAX_CHARS).is_some() {
+        escaped.push('…');
     }
-    format!("\"{shown}\"")
+    format!("\"{escaped}\"")
 }

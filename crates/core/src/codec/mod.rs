@@ -1,8 +1,8 @@
 //! Converts between JSON values and the derived types of the scenario format.
 //!
-//! Scenario files are written by hand, so [`from_value`] is stricter than `serde_json` and its errors
-//! are meant for the author. It never accepts a list for a struct, and it accepts `null` for a field
-//! only if the field is an `Option<Option<T>>`.
+//! Scenario files are written by hand, so [`from_value`] is stricter than `serde_json` and its
+//! errors are meant for the author. It never accepts a list for a struct, and it accepts `null` for
+//! a field only if the field is an `Option<Option<T>>`.
 //!
 //! serde's `flatten` and `untagged` buffer their input, which loses the path and the cause of an
 //! error. Use a field renamed to [`FLATTEN`] and the type [`ShortOrLong`] instead.
@@ -21,7 +21,7 @@ use serde_json::Value;
 
 pub(crate) use de::{Segment, from_value};
 pub use message::closest;
-pub(crate) use message::{found, listed, one_of, quoted, unknown};
+pub(crate) use message::{describe_value, one_of, quoted, quoted_list, unknown};
 
 /// The name of a field whose keys appear directly in the enclosing object.
 pub(crate) const FLATTEN: &str = "$flatten";
@@ -72,7 +72,7 @@ impl<S: Serialize, L: Serialize> Serialize for ShortOrLong<S, L> {
     }
 }
 
-/// Deserializes a scalar with a function that words its own errors.
+/// Deserializes a scalar with a parser that supplies its own error messages.
 pub(crate) struct Parse<'a, T>(pub(crate) &'a dyn Fn(&Value) -> Result<T, String>);
 
 impl<'de, T> DeserializeSeed<'de> for Parse<'_, T> {

@@ -1,4 +1,4 @@
-//! Represents a list of pairs as an object, in the order of the file. For `#[serde(with)]`.
+//! A `#[serde(with)]` adapter that represents a list of pairs as an object, preserving order.
 
 use std::marker::PhantomData;
 

@@ -3,16 +3,16 @@
 use serde::{Deserialize, Serialize};
 
 use crate::explore::counterexample::Counterexample;
-use crate::explore::describe::Words;
+use crate::explore::describe::Describer;
 use crate::explore::runner::Starved;
 use crate::explore::search::{Baseline, Search};
 use crate::explore::{Bounds, Remedy};
 use crate::id::ProcessId;
-use crate::property::{Found, Verdict};
+use crate::property::{RawFinding, Verdict};
 use crate::scenario::Scenario;
-use crate::setting::word_enums;
+use crate::setting::keyword_enums;
 
-word_enums! {
+keyword_enums! {
     /// Whether a design is protected.
     #[derive(Serialize, Deserialize)]
     #[serde(rename_all = "kebab-case")]
@@ -118,7 +118,7 @@ impl Search {
             .original()
             .strategy
             .time_scale
-            .is_some_and(|scale| self.bounds.longest < scale.times(2));
+            .is_some_and(|scale| self.bounds.max_duration < scale.times(2));
         if self.original_harm().is_some() {
             Answer::Unsafe
         } else if self.stats.nearest.is_some() {
@@ -139,13 +139,13 @@ impl Search {
         let (answer, coverage) = (self.answer(), self.coverage());
         let example = self.counterexample();
         let original = self.original();
-        let words = Words { scenario: &original.scenario, plan: &original.plan, coverage };
+        let describer = Describer { scenario: &original.scenario, plan: &original.plan, coverage };
         let sentence = match (answer, &example, self.blocked()) {
-            (Answer::Unsafe, Some(example), _) => words.cause(&self.cause(example)),
-            (Answer::Lucky, Some(example), _) => words.counterexample(example),
-            (Answer::Blocked, _, Some(blocked)) => words.blocked(&blocked),
-            (Answer::Protected, ..) => words.protected(),
-            _ => words.not_known(),
+            (Answer::Unsafe, Some(example), _) => describer.cause(&self.cause(example)),
+            (Answer::Lucky, Some(example), _) => describer.counterexample(example),
+            (Answer::Blocked, _, Some(blocked)) => describer.blocked(&blocked),
+            (Answer::Protected, ..) => describer.protected(),
+            _ => describer.not_known(),
         };
         let counterexample =
             example.map(|example| example.scenario(self.harness(example.baseline)));
@@ -153,8 +153,8 @@ impl Search {
     }
 
     /// Returns the harm that the unmodified scenario does before it ends.
-    fn original_harm(&self) -> Option<Found> {
-        self.baseline_run(Baseline::Original).harm.filter(|harm| harm.at <= self.original().ends)
+    fn original_harm(&self) -> Option<RawFinding> {
+        self.baseline_run(Baseline::Original).harm.filter(|harm| harm.at <= self.original().end)
     }
 
     /// Returns the most telling counterexample: the fault-free run if it does the same harm as the

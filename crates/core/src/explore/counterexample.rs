@@ -4,11 +4,11 @@ use crate::explore::harness::Harness;
 use crate::explore::moves::Move;
 use crate::explore::runner::{RunSummary, Runner};
 use crate::explore::search::Baseline;
-use crate::property::Found;
+use crate::property::RawFinding;
 use crate::scenario::Scenario;
 use crate::time::{Duration, Instant};
 
-/// Lengths are rounded to whole milliseconds if that preserves the harm.
+/// Durations are rounded to whole milliseconds if that preserves the harm.
 const MILLISECOND: u64 = 1000;
 const SECOND: u64 = 1_000_000;
 
@@ -17,7 +17,7 @@ const SECOND: u64 = 1_000_000;
 pub(super) struct Counterexample {
     pub(super) baseline: Baseline,
     pub(super) moves: Vec<Move>,
-    pub(super) harm: Found,
+    pub(super) harm: RawFinding,
 }
 
 impl Counterexample {
@@ -28,37 +28,41 @@ impl Counterexample {
     /// Extending a pause therefore beats adding one, however short. If two events coincide, a
     /// one-microsecond pause can reorder them, but that explains nothing.
     pub(super) fn distance(&self) -> (usize, u8, usize, Duration, &[Move]) {
-        let n = self.moves.len() + self.baseline as usize;
+        let change_count = self.moves.len() + self.baseline as usize;
         let rarity = self.moves.iter().map(Move::rarity).sum();
         let magnitude = self.moves.iter().fold(Duration::ZERO, |sum, mv| sum + mv.magnitude());
         let is_new = |mv: &&Move| !matches!(mv, Move::Resize { .. });
-        let n_new = self.moves.iter().filter(is_new).count();
-        (n, rarity, n_new, magnitude, &self.moves)
+        let new_count = self.moves.iter().filter(is_new).count();
+        (change_count, rarity, new_count, magnitude, &self.moves)
     }
 
     /// Returns whether a move shortens one of the scenario's pauses. Sweeps find the shortest
-    /// length first, which is the largest change, so such a schedule must be shrunk before it is
+    /// duration first, which is the largest change, so such a schedule must be shrunk before it is
     /// ranked.
     pub(super) fn shortens_pause(&self) -> bool {
-        self.moves.iter().any(|mv| matches!(mv, Move::Resize { was, length, .. } if length < was))
+        self.moves
+            .iter()
+            .any(|mv| matches!(mv, Move::Resize { original, duration, .. } if duration < original))
     }
 
-    /// Minimizes each move by bisection, then rounds its length.
+    /// Minimizes each move by bisection, then rounds its duration.
     pub(super) fn shrink(&mut self, runner: &mut Runner, harness: &mut Harness) {
         for index in 0..self.moves.len() {
-            let Some(length) = self.moves[index].length().map(Duration::micros) else { continue };
-            // Shrink an existing pause toward its original length, and anything else toward zero.
-            let target = match self.moves[index] {
-                Move::Resize { was, .. } => was.micros(),
-                _ => MILLISECOND.min(length),
+            let Some(duration) = self.moves[index].duration().map(Duration::micros) else {
+                continue;
             };
-            let (mut harmless, mut harmful) = (target, length);
-            if self.try_length(runner, harness, index, target) {
+            // Shrink an existing pause toward its original duration, and anything else toward zero.
+            let target = match self.moves[index] {
+                Move::Resize { original, .. } => original.micros(),
+                _ => MILLISECOND.min(duration),
+            };
+            let (mut harmless, mut harmful) = (target, duration);
+            if self.try_duration(runner, harness, index, target) {
                 continue;
             }
             while harmless.abs_diff(harmful) > 1 {
                 let middle = harmless.midpoint(harmful);
-                if self.try_length(runner, harness, index, middle) {
+                if self.try_duration(runner, harness, index, middle) {
                     harmful = middle;
                 } else {
                     harmless = middle;
@@ -68,22 +72,22 @@ impl Counterexample {
                 true => harmful.div_ceil(MILLISECOND) * MILLISECOND,
                 false => harmful / MILLISECOND * MILLISECOND,
             };
-            self.try_length(runner, harness, index, round);
+            self.try_duration(runner, harness, index, round);
         }
     }
 
-    /// Changes a move's length if that preserves the kind of harm, and returns whether it did.
-    fn try_length(
+    /// Changes a move's duration if that preserves the kind of harm, and returns whether it did.
+    fn try_duration(
         &mut self,
         runner: &mut Runner,
         harness: &mut Harness,
         index: usize,
-        length: u64,
+        duration: u64,
     ) -> bool {
         let mut moves = self.moves.clone();
-        moves[index] = moves[index].with_length(length);
+        moves[index] = moves[index].with_duration(duration);
         let RunSummary { harm, .. } = runner.run(harness, &moves);
-        let Some(harm) = harm.filter(|harm| harm.id == self.harm.id && length > 0) else {
+        let Some(harm) = harm.filter(|harm| harm.id == self.harm.id && duration > 0) else {
             return false;
         };
         (self.moves, self.harm) = (moves, harm);
@@ -93,7 +97,7 @@ impl Counterexample {
     /// Converts the schedule to a scenario that ends shortly after the harm.
     pub(super) fn scenario(&self, harness: &Harness) -> Scenario {
         let original_end = harness.scenario.until;
-        if self.moves.is_empty() && self.harm.at <= harness.ends {
+        if self.moves.is_empty() && self.harm.at <= harness.end {
             return harness.scenario.clone();
         }
         let mut scenario = harness.edited(&self.moves);

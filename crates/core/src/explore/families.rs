@@ -11,7 +11,7 @@ use crate::protocol::MessageName;
 use crate::scenario::{Coordinator, Plan, step_names};
 use crate::time::{Duration, Instant, Offset};
 
-/// Moves that differ only in their length, or a single move.
+/// Moves that differ only in their duration, or a single move.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Family {
     /// The time of the first affected event.
@@ -21,8 +21,8 @@ pub(super) struct Family {
     pub(super) last: Instant,
     /// The shortest move of the family.
     pub(super) first: Move,
-    /// The maximum length in microseconds, or `None` for a single move.
-    pub(super) longest: Option<u64>,
+    /// The maximum duration in microseconds, or `None` for a single move.
+    pub(super) max_duration: Option<u64>,
 }
 
 /// Runs the schedule `moves` and returns the families that affect its events at or after `from`.
@@ -35,8 +35,9 @@ pub(super) fn families(
 ) -> Vec<Family> {
     let mut points = InjectionPoints::new(&harness.plan.run_info);
     runner.run_with(harness, moves, &mut points);
-    points.prune(bounds.longest);
-    let mut collector = Collector { families: Vec::new(), longest: bounds.longest.micros().max(1) };
+    points.prune(bounds.max_duration);
+    let mut collector =
+        Collector { families: Vec::new(), max_duration: bounds.max_duration.micros().max(1) };
     for &(pause, at) in &points.pauses {
         collector.resize(harness, pause, at);
     }
@@ -61,7 +62,7 @@ pub(super) fn families(
         Coordinator::Raft(_) => collector.replicas(&harness.plan, &points, bounds.clocks),
         Coordinator::Lock(service) => {
             let faults = service.system.faults();
-            for fault in faults.filter(|fault| bounds.resets_tokens || !fault.forgets_tokens) {
+            for fault in faults.filter(|fault| bounds.resets_tokens || !fault.resets_tokens) {
                 for &(node, at, _) in &points.node_events {
                     collector.service(fault, node, at);
                 }
@@ -76,32 +77,35 @@ pub(super) fn families(
 
 struct Collector {
     families: Vec<Family>,
-    longest: u64,
+    max_duration: u64,
 }
 
 impl Collector {
     fn once(&mut self, from: Instant, first: Move) {
-        self.families.push(Family { from, last: from, first, longest: None });
+        self.families.push(Family { from, last: from, first, max_duration: None });
     }
 
     fn sweep(&mut self, from: Instant, first: Move) {
-        let (first, longest) = (first.with_length(1), Some(self.longest));
-        self.families.push(Family { from, last: from, first, longest });
+        let (first, max_duration) = (first.with_duration(1), Some(self.max_duration));
+        self.families.push(Family { from, last: from, first, max_duration });
     }
 
     /// Resizes one of the scenario's own pauses, unless an earlier move already did.
     fn resize(&mut self, harness: &Harness, pause: u16, at: Instant) {
         let setup = &harness.plan.kernel.pauses[usize::from(pause)];
-        let index = harness.plan.run_info.pauses[usize::from(pause)].place;
-        let (process, was) = (setup.process, setup.length);
+        let index = harness.plan.run_info.pauses[usize::from(pause)].index;
+        let (process, original) = (setup.process, setup.duration);
         let own = harness.scenario.pauses(process.index()).get(index);
-        if own.is_some_and(|own| own.length == was) {
-            self.sweep(at, Move::Resize { process, index: index as u16, was, length: was });
+        if own.is_some_and(|own| own.duration == original) {
+            self.sweep(
+                at,
+                Move::Resize { process, index: index as u16, original, duration: original },
+            );
         }
     }
 
     fn pause(&mut self, process: ProcessId, start: Start, at: Instant) {
-        self.sweep(at, Move::Pause { process, start, length: Duration::ZERO });
+        self.sweep(at, Move::Pause { process, start, duration: Duration::ZERO });
     }
 
     fn replicas(&mut self, plan: &Plan, points: &InjectionPoints, clocks: Clocks) {
@@ -114,7 +118,7 @@ impl Collector {
             self.crash(replica, at);
         }
         for (at, mv) in raft::moves(plan, &replica_events, &points.leaders, clocks) {
-            match mv.length() {
+            match mv.duration() {
                 Some(_) => self.sweep(at, mv),
                 None => self.once(at, mv),
             }
@@ -137,16 +141,16 @@ impl Collector {
     }
 
     fn service(&mut self, fault: &ServiceFault, node: ProcessId, at: Instant) {
-        let with = |by| Move::Service { fault: fault.word, node, at, length: None, by };
+        let with = |by| Move::Service { fault: fault.keyword, node, at, duration: None, by };
         match fault.effect {
             FaultEffect::Stall => self.sweep(at, with(None)),
-            FaultEffect::Tell => self.once(at, with(None)),
+            FaultEffect::Notify => self.once(at, with(None)),
             FaultEffect::Restart => {
                 self.once(at, with(None));
                 self.sweep(at, with(None));
             }
             FaultEffect::StepClock => {
-                let by = self.longest as i64;
+                let by = self.max_duration as i64;
                 self.once(at, with(Some(Offset::from_micros(by))));
                 self.once(at, with(Some(Offset::from_micros(-by))));
             }
@@ -161,7 +165,7 @@ mod tests {
     use crate::explore::points::is_acquire_request;
     use crate::scenario::Document;
 
-    fn n_families(retry_every: &str) -> usize {
+    fn family_count(retry_every: &str) -> usize {
         let text = format!(
             r#"{{ "leaseline": 1, "clients": [
                 {{ "name": "A", "steps": [ {{ "acquire": {{}} }}, {{ "work": "5s" }}, {{ "release": {{}} }} ] }},
@@ -205,6 +209,6 @@ mod tests {
 
     #[test]
     fn faster_retries_add_no_families() {
-        assert_eq!(n_families("1s"), n_families("10ms"));
+        assert_eq!(family_count("1s"), family_count("10ms"));
     }
 }

@@ -9,7 +9,7 @@ use crate::id::ProcessId;
 use crate::kernel::{FaultKind, FaultSetup, Label, MessageFault, PauseSetup, Thread};
 use crate::property::Report;
 use crate::raft::ReplicaStart;
-use crate::scenario::{Coordinator, Errors, Plan, Rest, Scenario, compile, service_fault};
+use crate::scenario::{Coordinator, Errors, Plan, Quiescence, Scenario, compile, service_fault};
 use crate::time::{Duration, Instant};
 use crate::trace::PauseInfo;
 
@@ -20,9 +20,9 @@ pub(super) struct Harness {
     /// The plan, including the most recently applied moves.
     pub(super) plan: Plan,
     /// The condition for ending a run early.
-    pub(super) rest: Rest,
+    pub(super) rest: Quiescence,
     /// The scenario's own end time. The search runs past it.
-    pub(super) ends: Instant,
+    pub(super) end: Instant,
     pub(super) strategy: Strategy,
     /// The progress that clients are expected to make.
     pub(super) goals: Starved,
@@ -38,8 +38,8 @@ struct Snapshot {
     pause_infos: Vec<PauseInfo>,
     message_faults: Vec<(Label, MessageFault)>,
     pins: Vec<Vec<(u16, u16)>>,
-    n_faults: usize,
-    n_service_faults: usize,
+    fault_count: usize,
+    service_fault_count: usize,
     rates_ppm: Vec<i32>,
     replicas: Vec<ReplicaStart>,
 }
@@ -48,8 +48,8 @@ impl Harness {
     /// Compiles the scenario and extends it until every client can finish.
     pub(super) fn new(scenario: Scenario) -> Result<Self, Errors> {
         let mut plan = compile(&scenario)?.plan;
-        let ends = plan.until();
-        let strategy = Strategy::of(&plan);
+        let end = plan.until();
+        let strategy = Strategy::from_plan(&plan);
         let (goals, last_fault) = if strategy.checks_progress {
             (goals(&plan), plan.kernel.faults.iter().map(fault_end).max().unwrap_or_default())
         } else {
@@ -62,14 +62,14 @@ impl Harness {
             pauses: plan.kernel.pauses.clone(),
             pause_infos: plan.run_info.pauses.clone(),
             message_faults: plan.kernel.message_faults.clone(),
-            pins: plan.clients.iter().map(|client| client.pins.clone()).collect(),
-            n_faults: plan.kernel.faults.len(),
-            n_service_faults: plan.coordinator.lock().map_or(0, |service| service.faults.len()),
+            pins: plan.clients.iter().map(|client| client.pinned_pauses.clone()).collect(),
+            fault_count: plan.kernel.faults.len(),
+            service_fault_count: plan.coordinator.lock().map_or(0, |service| service.faults.len()),
             rates_ppm: plan.kernel.processes.iter().map(|process| process.rate_ppm).collect(),
             replicas: plan.coordinator.raft().map_or_else(Vec::new, |group| group.replicas.clone()),
         };
-        let rest = Rest { last_fault, patience: patience(&plan) };
-        Ok(Self { scenario, plan, rest, ends, strategy, goals, snapshot })
+        let rest = Quiescence { last_fault, timeout: idle_timeout(&plan) };
+        Ok(Self { scenario, plan, rest, end, strategy, goals, snapshot })
     }
 
     /// Resets the plan and applies `moves` to it.
@@ -79,15 +79,15 @@ impl Harness {
         plan.kernel.pauses.clone_from(&snapshot.pauses);
         plan.run_info.pauses.clone_from(&snapshot.pause_infos);
         plan.kernel.message_faults.clone_from(&snapshot.message_faults);
-        plan.kernel.faults.truncate(snapshot.n_faults);
+        plan.kernel.faults.truncate(snapshot.fault_count);
         for (client, pins) in plan.clients.iter_mut().zip(&snapshot.pins) {
-            client.pins.clone_from(pins);
+            client.pinned_pauses.clone_from(pins);
         }
         for (process, rate) in plan.kernel.processes.iter_mut().zip(&snapshot.rates_ppm) {
             process.rate_ppm = *rate;
         }
         match &mut plan.coordinator {
-            Coordinator::Lock(service) => service.faults.truncate(snapshot.n_service_faults),
+            Coordinator::Lock(service) => service.faults.truncate(snapshot.service_fault_count),
             Coordinator::Raft(group) => group.replicas.clone_from(&snapshot.replicas),
         }
         self.rest.last_fault = snapshot.last_fault;
@@ -128,12 +128,12 @@ impl Harness {
     fn add(&mut self, mv: &Move) {
         self.plan.kernel.until += self.extension(mv);
         match *mv {
-            Move::Resize { process, index, length, .. } => {
+            Move::Resize { process, index, duration, .. } => {
                 let first =
                     self.plan.kernel.pauses.partition_point(|pause| pause.process < process);
-                self.plan.kernel.pauses[first + usize::from(index)].length = length;
+                self.plan.kernel.pauses[first + usize::from(index)].duration = duration;
             }
-            Move::Pause { process, start, length } => self.pause(process, start, length, false),
+            Move::Pause { process, start, duration } => self.pause(process, start, duration, false),
             Move::Delay { message, by } => {
                 self.message_fault(message.label(), MessageFault::Delay(by));
             }
@@ -143,35 +143,35 @@ impl Harness {
             }
             Move::Crash { process, at, restart_after } => {
                 let kind = FaultKind::Crash(process, restart_after);
-                self.fault(FaultSetup { at, length: None, kind });
+                self.fault(FaultSetup { at, duration: None, kind });
             }
-            Move::Service { fault, node, at, length, by } => {
+            Move::Service { fault, node, at, duration, by } => {
                 let Some(fault) = self.scenario.service.system.fault(fault) else { return };
-                for setup in service_fault(fault, node, at, length, by.unwrap_or_default()) {
-                    if let FaultKind::Told(_) = setup.kind
+                for setup in service_fault(fault, node, at, duration, by.unwrap_or_default()) {
+                    if let FaultKind::Custom(_) = setup.kind
                         && let Coordinator::Lock(service) = &mut self.plan.coordinator
                     {
                         let number = self.plan.kernel.faults.len() as u16;
-                        service.faults.push((number, fault.word));
+                        service.faults.push((number, fault.keyword));
                     }
                     self.fault(setup);
                 }
             }
-            Move::Cut { at, length, .. } | Move::Isolate { at, length, .. } => {
+            Move::Cut { at, duration, .. } | Move::Isolate { at, duration, .. } => {
                 for [a, b] in cut_links(mv, &self.plan.run_info) {
-                    let kind = FaultKind::Cut(vec![(a, b), (b, a)]);
-                    self.fault(FaultSetup { at, length: Some(length), kind });
+                    let kind = FaultKind::Partition(vec![(a, b), (b, a)]);
+                    self.fault(FaultSetup { at, duration: Some(duration), kind });
                 }
             }
-            Move::Suspend { replica, at, length } => {
-                self.pause(replica, Start::At(at), length, true)
+            Move::Suspend { replica, at, duration } => {
+                self.pause(replica, Start::At(at), duration, true)
             }
             Move::Drift { replica, rate_ppm, .. } => {
                 self.plan.kernel.processes[replica.index()].rate_ppm = rate_ppm;
             }
             Move::Transfer { at, from, to } => {
                 if let Coordinator::Raft(group) = &mut self.plan.coordinator {
-                    group.replicas[from.index() - self.plan.run_info.n_clients].transfer =
+                    group.replicas[from.index() - self.plan.run_info.client_count].transfer =
                         Some((at, to));
                 }
             }
@@ -180,28 +180,28 @@ impl Harness {
 
     /// Inserts a pause where the compiler would: after the process's other pauses. This renumbers
     /// the pauses of later processes.
-    fn pause(&mut self, process: ProcessId, start: Start, length: Duration, stops_clock: bool) {
+    fn pause(&mut self, process: ProcessId, start: Start, duration: Duration, stops_clock: bool) {
         let plan = &mut self.plan;
         let index = plan.kernel.pauses.partition_point(|pause| pause.process <= process);
         let number = index as u16;
-        for (_, pause) in plan.clients.iter_mut().flat_map(|client| &mut client.pins) {
+        for (_, pause) in plan.clients.iter_mut().flat_map(|client| &mut client.pinned_pauses) {
             *pause += u16::from(*pause >= number);
         }
         let at = match start {
             Start::At(at) => Some(at),
             Start::After(step) => {
-                let pins = &mut plan.clients[process.index()].pins;
+                let pins = &mut plan.clients[process.index()].pinned_pauses;
                 let pin = (step.0, number);
                 pins.insert(pins.partition_point(|other| *other < pin), pin);
                 None
             }
         };
         let (scope, slices) = (Thread::Any, None);
-        let setup = PauseSetup { process, at, length, scope, stops_clock, slices };
+        let setup = PauseSetup { process, at, duration, scope, stops_clock, slices };
         plan.kernel.pauses.insert(index, setup);
         let info = PauseInfo {
             process,
-            place: plan.run_info.pauses.iter().filter(|pause| pause.process == process).count(),
+            index: plan.run_info.pauses.iter().filter(|pause| pause.process == process).count(),
             cause: "gc",
             scope,
             pinned: at.is_none(),
@@ -225,11 +225,11 @@ impl Harness {
 }
 
 fn fault_end(fault: &FaultSetup) -> Instant {
-    let length = match fault.kind {
-        FaultKind::Crash(_, restart_after) => restart_after.or(fault.length),
-        _ => fault.length,
+    let duration = match fault.kind {
+        FaultKind::Crash(_, restart_after) => restart_after.or(fault.duration),
+        _ => fault.duration,
     };
-    fault.at + length.unwrap_or_default()
+    fault.at + duration.unwrap_or_default()
 }
 
 /// Returns the clients whose programs acquire the lock or write.
@@ -249,21 +249,21 @@ fn goals(plan: &Plan) -> Starved {
 
 /// Returns the time by which the clients can finish in turn, even if every lease has to expire.
 fn completion_time(plan: &Plan) -> Instant {
-    let begin = plan.clients.iter().map(|client| {
+    let start = plan.clients.iter().map(|client| {
         let named = client.program.iter().filter_map(|op| match op.kind {
             OpKind::WaitUntil(at) => Some(at),
             _ => None,
         });
-        named.max().unwrap_or_default().max(client.starts)
+        named.max().unwrap_or_default().max(client.starts_at)
     });
-    let begin = begin.max().unwrap_or_default();
-    let pauses = plan.kernel.pauses.iter().map(|pause| pause.length);
-    let works = plan.run_info.clients().map(|client| turn_time(plan, client));
-    works.chain(pauses).fold(begin, |end, length| end + length)
+    let start = start.max().unwrap_or_default();
+    let pauses = plan.kernel.pauses.iter().map(|pause| pause.duration);
+    let turns = plan.run_info.clients().map(|client| turn_time(plan, client));
+    turns.chain(pauses).fold(start, |end, duration| end + duration)
 }
 
 /// Returns the longest wait for a lease to expire, plus one attempt to acquire it.
-fn patience(plan: &Plan) -> Duration {
+fn idle_timeout(plan: &Plan) -> Duration {
     let attempts = plan.clients.iter().map(|client| {
         let intervals = client.program.iter().filter_map(|op| match op.kind {
             OpKind::Acquire { retry_every, .. } => retry_every,
@@ -277,7 +277,7 @@ fn patience(plan: &Plan) -> Duration {
 
 /// Returns the longest time a client takes without contention, including its lease's expiry.
 fn turn_time(plan: &Plan, client: ProcessId) -> Duration {
-    let ttl = plan.clients.get(client.index()).and_then(|settings| settings.lease.ttl.length());
+    let ttl = plan.clients.get(client.index()).and_then(|settings| settings.lease.ttl.duration());
     plan.coordinator.failover_time(ttl) + program_time(plan, client)
 }
 
@@ -293,8 +293,8 @@ fn program_time(plan: &Plan, client: ProcessId) -> Duration {
     let round_trip = plan.kernel.one_way.iter().max().copied().unwrap_or_default().times(2);
     let mut last_round = Duration::ZERO;
     let steps = settings.program.iter().map(|op| match op.kind {
-        OpKind::Work(length) | OpKind::Wait(length) => length,
-        OpKind::RoundsBegin { .. } => {
+        OpKind::Work(duration) | OpKind::Wait(duration) => duration,
+        OpKind::RepeatStart { .. } => {
             last_round = Duration::ZERO;
             Duration::ZERO
         }
@@ -306,7 +306,7 @@ fn program_time(plan: &Plan, client: ProcessId) -> Duration {
         }
         _ => round_trip,
     });
-    steps.fold(Duration::ZERO, |sum, length| sum + length)
+    steps.fold(Duration::ZERO, |sum, duration| sum + duration)
 }
 
 #[cfg(test)]
@@ -333,8 +333,8 @@ mod tests {
                 // Pairs exercise two insertions into the same list.
                 for pair in all.chunks(2).step_by(all.len() / 16 + 1).chain(all.rchunks(2).take(1))
                 {
-                    let resize = |(family, micros): (&Family, u64)| match family.longest {
-                        Some(_) => family.first.with_length(micros),
+                    let resize = |(family, micros): (&Family, u64)| match family.max_duration {
+                        Some(_) => family.first.with_duration(micros),
                         None => family.first,
                     };
                     let mut moves: Vec<_> =

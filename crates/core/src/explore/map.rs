@@ -1,4 +1,4 @@
-//! The safety map: a grid of outcomes over the length of a pause or the delay of a write.
+//! The safety map: a grid of outcomes over the duration of a pause or the delay of a write.
 
 use crate::explore::harness::Harness;
 use crate::explore::moves::Move;
@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 /// The fault that a safety map varies.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum MapOf {
+pub enum MapTarget {
     /// One of the scenario's pauses.
     Pause {
         /// The client's index, and the pause's index within that client.
@@ -28,54 +28,55 @@ pub enum MapOf {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Cell {
     /// The scenario is invalid with this TTL.
-    Impossible,
+    Invalid,
     /// No harm, and no stale write.
     Harmless,
     /// A resource rejected a stale write.
-    Refused,
+    Rejected,
     /// The run did harm.
     Harmful,
 }
 
 impl Cell {
-    fn of(monitors: &Monitors) -> Self {
-        let refused = |id| matches!(id, FindingId::StaleWriteRejected);
+    fn from_monitors(monitors: &Monitors) -> Self {
+        let is_rejection = |id| matches!(id, FindingId::StaleWriteRejected);
         if monitors.harms().next().is_some() {
             Self::Harmful
-        } else if monitors.findings().iter().any(|found| refused(found.id)) {
-            Self::Refused
+        } else if monitors.findings().iter().any(|found| is_rejection(found.id)) {
+            Self::Rejected
         } else {
             Self::Harmless
         }
     }
 }
 
-/// Runs the scenario once per cell and returns the outcomes row by row, shortest length first.
+/// Runs the scenario once per cell and returns the outcomes row by row, shortest duration first.
 ///
 /// `max_x` is the largest start time or TTL, and `max_y` the longest pause or delay. Returns `None`
 /// if the pause does not exist.
 pub fn safety_map(
     scenario: &Scenario,
-    of: &MapOf,
+    target: &MapTarget,
     (max_x, max_y): (Duration, Duration),
     (columns, rows): (usize, usize),
 ) -> Option<Vec<Cell>> {
     let (mut runner, mut monitors) = (Runner::default(), Monitors::default());
-    let mut cells = vec![Cell::Impossible; columns * rows];
+    let mut cells = vec![Cell::Invalid; columns * rows];
     let mut fill_column = |harness: &mut Harness, column: usize, mv: Move| {
         for row in 0..rows {
-            let mv = mv.with_length(cell_center(max_y, rows, row).micros());
+            let mv = mv.with_duration(cell_center(max_y, rows, row).micros());
             monitors.reset(&harness.plan.run_info, &harness.plan.config());
             runner.run_with(harness, &[mv], &mut monitors);
             monitors.finish();
-            cells[row * columns + column] = Cell::of(&monitors);
+            cells[row * columns + column] = Cell::from_monitors(&monitors);
         }
     };
-    match *of {
-        MapOf::Pause { pause: (client, index), over_ttl } => {
-            let was = scenario.clients.get(client)?.pauses.get(index)?.length;
+    match *target {
+        MapTarget::Pause { pause: (client, index), over_ttl } => {
+            let original = scenario.clients.get(client)?.pauses.get(index)?.duration;
             let process = ProcessId(u8::try_from(client).ok()?);
-            let resize = Move::Resize { process, index: index as u16, was, length: was };
+            let resize =
+                Move::Resize { process, index: index as u16, original, duration: original };
             for column in 0..columns {
                 let x = cell_center(max_x, columns, column);
                 let mut scenario = scenario.clone();
@@ -90,7 +91,7 @@ pub fn safety_map(
                 }
             }
         }
-        MapOf::Writes(ref writes) => {
+        MapTarget::Writes(ref writes) => {
             let mut harness = Harness::new(scenario.clone()).ok()?;
             for (column, &message) in writes.iter().enumerate().take(columns) {
                 fill_column(&mut harness, column, Move::Delay { message, by: Duration::ZERO });
@@ -116,15 +117,15 @@ mod tests {
         let document = Document::parse(gallery_entry("paused-holder").unwrap().json).unwrap();
         let document = variant.map_or(document.clone(), |name| document.variant(name).unwrap());
         let ranges = (Duration::from_seconds(12), Duration::from_seconds(16));
-        let of = MapOf::Pause { pause: (0, 0), over_ttl };
-        safety_map(&document.scenario, &of, ranges, (COLUMNS, 8)).unwrap()
+        let target = MapTarget::Pause { pause: (0, 0), over_ttl };
+        safety_map(&document.scenario, &target, ranges, (COLUMNS, 8)).unwrap()
     }
 
     #[test]
     fn fencing_makes_every_pause_harmless() {
         let map = map(None, false);
         assert!(!map.contains(&Cell::Harmful));
-        assert!(map.contains(&Cell::Refused) && map.contains(&Cell::Harmless));
+        assert!(map.contains(&Cell::Rejected) && map.contains(&Cell::Harmless));
     }
 
     #[test]
@@ -154,9 +155,9 @@ mod tests {
             attempt: 1,
             reply: false,
         };
-        let of = MapOf::Writes((1..=11).map(write).collect());
-        let most = (Duration::ZERO, Duration::from_seconds(16));
-        let map = safety_map(&document.scenario, &of, most, (11, 16)).unwrap();
+        let target = MapTarget::Writes((1..=11).map(write).collect());
+        let max = (Duration::ZERO, Duration::from_seconds(16));
+        let map = safety_map(&document.scenario, &target, max, (11, 16)).unwrap();
         let harmless =
             |column| (0..16usize).filter(|row| map[row * 11 + column] == Cell::Harmless).count();
         let columns: Vec<_> = (0..11).map(harmless).collect();

@@ -1,7 +1,7 @@
 //! Searches a scenario's other schedules for harm, to tell a safe design from a lucky run.
 //!
-//! A *schedule* is the scenario plus one or two *moves*. A move injects a single fault: it pauses or
-//! crashes a process, delays, drops or duplicates a message, or cuts a link.
+//! A *schedule* is the scenario plus one or two *moves*. A move injects a single fault: it pauses
+//! or crashes a process, delays, drops or duplicates a message, or cuts a link.
 //!
 //! [`Scenario::explore`](crate::Scenario::explore) runs the whole search in one call. Use an
 //! [`Explorer`] to run it in slices or on several threads.
@@ -25,8 +25,8 @@ mod strategy;
 mod sweep;
 
 pub use answer::{Answer, Conclusion, Coverage};
-pub use describe::grouped;
+pub use describe::format_count;
 pub use driver::{Explorer, Phase, Task};
-pub use map::{Cell, MapOf, safety_map};
+pub use map::{Cell, MapTarget, safety_map};
 pub use options::{Bounds, Budget, Clocks, Options};
 pub use remedy::{READS, Remedy};

@@ -1,6 +1,6 @@
 //! Moves: the injected faults that make up a schedule.
 
-use crate::id::{ProcessId, StepNo};
+use crate::id::{ProcessId, StepId};
 use crate::protocol::MessageName;
 use crate::scenario::{Cut, Fault, Pause, PauseStart, Scenario, Transfer, step_names};
 use crate::time::{Duration, Instant, Offset};
@@ -9,10 +9,10 @@ use crate::trace::RunInfo;
 /// One injected fault. Every move can be expressed as an edit of the scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Move {
-    /// Changes the length of the process's pause at `index`.
-    Resize { process: ProcessId, index: u16, was: Duration, length: Duration },
+    /// Changes the duration of the process's pause at `index`.
+    Resize { process: ProcessId, index: u16, original: Duration, duration: Duration },
     /// Pauses a client or replica.
-    Pause { process: ProcessId, start: Start, length: Duration },
+    Pause { process: ProcessId, start: Start, duration: Duration },
     /// Delays a message.
     Delay { message: MessageName, by: Duration },
     /// Drops a message.
@@ -26,17 +26,17 @@ pub(super) enum Move {
         fault: &'static str,
         node: ProcessId,
         at: Instant,
-        length: Option<Duration>,
+        duration: Option<Duration>,
         by: Option<Offset>,
     },
     /// Cuts the link between two replicas.
-    Cut { between: [ProcessId; 2], at: Instant, length: Duration },
+    Cut { between: [ProcessId; 2], at: Instant, duration: Duration },
     /// Cuts a replica off from its peers. Clients can still reach it.
-    Isolate { replica: ProcessId, at: Instant, length: Duration },
+    Isolate { replica: ProcessId, at: Instant, duration: Duration },
     /// Pauses a replica and stops its clock.
-    Suspend { replica: ProcessId, at: Instant, length: Duration },
+    Suspend { replica: ProcessId, at: Instant, duration: Duration },
     /// Changes a replica's clock rate, in parts per million relative to true time.
-    Drift { replica: ProcessId, was: i32, rate_ppm: i32 },
+    Drift { replica: ProcessId, original: i32, rate_ppm: i32 },
     /// Transfers leadership.
     Transfer { at: Instant, from: ProcessId, to: ProcessId },
 }
@@ -47,18 +47,18 @@ pub(super) enum Start {
     /// At an instant, after everything that is due then.
     At(Instant),
     /// Between this step and the next, even if both are due at one instant.
-    After(StepNo),
+    After(StepId),
 }
 
 impl Move {
     /// Returns the size of the change. Drift counts as the time gained or lost per second.
     pub(super) fn magnitude(&self) -> Duration {
-        let length = self.length().unwrap_or_default().micros();
+        let duration = self.duration().unwrap_or_default().micros();
         Duration::from_micros(match *self {
-            Self::Resize { was, .. } => was.micros().abs_diff(length),
-            Self::Service { by: Some(by), .. } => length + by.micros().unsigned_abs(),
-            Self::Drift { was, rate_ppm, .. } => was.abs_diff(rate_ppm).into(),
-            _ => length,
+            Self::Resize { original, .. } => original.micros().abs_diff(duration),
+            Self::Service { by: Some(by), .. } => duration + by.micros().unsigned_abs(),
+            Self::Drift { original, rate_ppm, .. } => original.abs_diff(rate_ppm).into(),
+            _ => duration,
         })
     }
 
@@ -77,33 +77,35 @@ impl Move {
         }
     }
 
-    pub(super) fn length(&self) -> Option<Duration> {
+    pub(super) fn duration(&self) -> Option<Duration> {
         match *self {
-            Self::Resize { length, .. }
-            | Self::Pause { length, .. }
-            | Self::Delay { by: length, .. }
-            | Self::Duplicate { after: length, .. }
-            | Self::Cut { length, .. }
-            | Self::Isolate { length, .. }
-            | Self::Suspend { length, .. } => Some(length),
-            Self::Crash { restart_after: length, .. } | Self::Service { length, .. } => length,
+            Self::Resize { duration, .. }
+            | Self::Pause { duration, .. }
+            | Self::Delay { by: duration, .. }
+            | Self::Duplicate { after: duration, .. }
+            | Self::Cut { duration, .. }
+            | Self::Isolate { duration, .. }
+            | Self::Suspend { duration, .. } => Some(duration),
+            Self::Crash { restart_after: duration, .. } | Self::Service { duration, .. } => {
+                duration
+            }
             Self::Drop { .. } | Self::Drift { .. } | Self::Transfer { .. } => None,
         }
     }
 
-    /// Sets the length, if the move can have one.
-    pub(super) fn with_length(mut self, micros: u64) -> Self {
+    /// Sets the duration, if the move can have one.
+    pub(super) fn with_duration(mut self, micros: u64) -> Self {
         let new = Duration::from_micros(micros);
         match &mut self {
-            Self::Resize { length, .. }
-            | Self::Pause { length, .. }
-            | Self::Delay { by: length, .. }
-            | Self::Duplicate { after: length, .. }
-            | Self::Cut { length, .. }
-            | Self::Isolate { length, .. }
-            | Self::Suspend { length, .. } => *length = new,
-            Self::Crash { restart_after: length, .. } | Self::Service { length, .. } => {
-                *length = Some(new)
+            Self::Resize { duration, .. }
+            | Self::Pause { duration, .. }
+            | Self::Delay { by: duration, .. }
+            | Self::Duplicate { after: duration, .. }
+            | Self::Cut { duration, .. }
+            | Self::Isolate { duration, .. }
+            | Self::Suspend { duration, .. } => *duration = new,
+            Self::Crash { restart_after: duration, .. } | Self::Service { duration, .. } => {
+                *duration = Some(new)
             }
             Self::Drop { .. } | Self::Drift { .. } | Self::Transfer { .. } => {}
         }
@@ -113,15 +115,15 @@ impl Move {
     /// Writes the move into a scenario.
     pub(super) fn edit(&self, scenario: &mut Scenario, run_info: &RunInfo) {
         let name = |process| run_info.name(process).into();
-        let text = |message: MessageName| message.text(run_info.name(message.client));
+        let text = |message: MessageName| message.format(run_info.name(message.client));
         let faults = &mut scenario.faults;
         match *self {
-            Self::Resize { process, index, length, .. } => {
+            Self::Resize { process, index, duration, .. } => {
                 if let Some(pauses) = scenario.pauses_mut(process.index()) {
-                    pauses[usize::from(index)].length = length;
+                    pauses[usize::from(index)].duration = duration;
                 }
             }
-            Self::Pause { process, start, length } => {
+            Self::Pause { process, start, duration } => {
                 let start = match start {
                     Start::At(at) => PauseStart::At(at),
                     // `families` only generates pauses after named steps.
@@ -131,11 +133,11 @@ impl Move {
                         PauseStart::After(name.unwrap_or_default())
                     }
                 };
-                add_pause(scenario, process, Pause { start, length, ..Pause::default() });
+                add_pause(scenario, process, Pause { start, duration, ..Pause::default() });
             }
-            Self::Suspend { replica, at, length } => {
+            Self::Suspend { replica, at, duration } => {
                 let start = PauseStart::At(at);
-                let pause = Pause { start, length, stops_clock: Some(true), ..Pause::default() };
+                let pause = Pause { start, duration, stops_clock: Some(true), ..Pause::default() };
                 add_pause(scenario, replica, pause);
             }
             Self::Delay { message, by } => faults.push(Fault::Delay { message: text(message), by }),
@@ -146,19 +148,19 @@ impl Move {
             Self::Crash { process, at, restart_after } => {
                 faults.push(Fault::Crash { process: name(process), restart_after, at });
             }
-            Self::Service { fault, node, at, length, by } => {
-                let node = (run_info.n_nodes > 1).then(|| name(node));
-                faults.push(Fault::Service { fault: fault.to_owned(), node, at, length, by });
+            Self::Service { fault, node, at, duration, by } => {
+                let node = (run_info.node_count > 1).then(|| name(node));
+                faults.push(Fault::Service { fault: fault.to_owned(), node, at, duration, by });
             }
-            Self::Cut { at, length, .. } | Self::Isolate { at, length, .. } => {
+            Self::Cut { at, duration, .. } | Self::Isolate { at, duration, .. } => {
                 for link in cut_links(self, run_info) {
                     let cut = Cut::Between(link.map(name));
-                    faults.push(Fault::Partition { cut, at, length: Some(length) });
+                    faults.push(Fault::Partition { cut, at, duration: Some(duration) });
                 }
             }
             Self::Drift { replica, rate_ppm, .. } => {
                 if let Some(group) = &mut scenario.group {
-                    let index = replica.index() - run_info.n_clients;
+                    let index = replica.index() - run_info.client_count;
                     group.replicas[index].clock.rate_ppm = Some(rate_ppm);
                 }
             }

@@ -10,7 +10,7 @@ use crate::time::{Duration, HORIZON};
 pub struct Options {
     /// The longest pause or delay to inject. Defaults to three TTLs or election timeouts, or more
     /// if the scenario itself has longer pauses, delays or work.
-    pub longest: Option<Duration>,
+    pub max_duration: Option<Duration>,
     /// The maximum number of moves per schedule: 1 or 2 (the default).
     pub moves: u8,
     /// Whether to inject faults that reset the token counter. These defeat every fence.
@@ -44,7 +44,7 @@ pub struct Budget {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bounds {
     /// The longest pause or delay.
-    pub longest: Duration,
+    pub max_duration: Duration,
     /// The maximum number of moves per schedule.
     pub moves: u8,
     /// Whether faults may reset the token counter.
@@ -65,7 +65,7 @@ pub struct Clocks {
 impl Default for Options {
     fn default() -> Self {
         Self {
-            longest: None,
+            max_duration: None,
             moves: 2,
             resets_tokens: false,
             clocks: None,
@@ -87,33 +87,35 @@ impl Options {
     pub(super) fn bounds(&self, scenario: &Scenario) -> Result<Bounds, Errors> {
         let plan = compile(scenario)?.plan;
         Ok(Bounds {
-            longest: self.longest.unwrap_or_else(|| default_longest(scenario, &plan)),
+            max_duration: self
+                .max_duration
+                .unwrap_or_else(|| default_max_duration(scenario, &plan)),
             moves: self.moves.clamp(1, 2),
             resets_tokens: self.resets_tokens,
-            clocks: self.clocks.unwrap_or_else(|| Clocks::of(&plan)),
+            clocks: self.clocks.unwrap_or_else(|| Clocks::from_plan(&plan)),
         })
     }
 }
 
-/// Returns a pause length that outlasts every duration that matters in the scenario.
-fn default_longest(scenario: &Scenario, plan: &Plan) -> Duration {
+/// Returns a pause duration that outlasts every duration that matters in the scenario.
+fn default_max_duration(scenario: &Scenario, plan: &Plan) -> Duration {
     const WITHOUT_TTL: Duration = Duration::from_seconds(30);
-    let Strategy { time_scale, checks_progress, .. } = Strategy::of(plan);
-    let mut longest = time_scale.map_or(WITHOUT_TTL, |scale| scale.times(3));
+    let Strategy { time_scale, checks_progress, .. } = Strategy::from_plan(plan);
+    let mut max_duration = time_scale.map_or(WITHOUT_TTL, |scale| scale.times(3));
     let retentions = scenario.resources.iter().filter_map(|resource| resource.retention);
-    let pauses = plan.kernel.pauses.iter().map(|pause| pause.length);
+    let pauses = plan.kernel.pauses.iter().map(|pause| pause.duration);
     let delays = scenario.faults.iter().filter_map(|fault| match fault {
         Fault::Delay { by, .. } => Some(*by),
         _ => None,
     });
-    for length in retentions.chain(pauses).chain(delays) {
-        longest = longest.max(length + time_scale.unwrap_or(WITHOUT_TTL));
+    for duration in retentions.chain(pauses).chain(delays) {
+        max_duration = max_duration.max(duration + time_scale.unwrap_or(WITHOUT_TTL));
     }
     let takeover = takeover_time(plan);
-    if checks_progress && takeover > longest {
-        longest = Duration::from_seconds(takeover.micros().div_ceil(1_000_000));
+    if checks_progress && takeover > max_duration {
+        max_duration = Duration::from_seconds(takeover.micros().div_ceil(1_000_000));
     }
-    longest.min(HORIZON)
+    max_duration.min(HORIZON)
 }
 
 impl Clocks {
@@ -121,17 +123,17 @@ impl Clocks {
     pub const BAD: Self = Self { drift_ppm: 500_000, may_stop: true };
 
     /// Returns the lease's drift allowance, widened to cover the scenario's own clocks.
-    fn of(plan: &Plan) -> Self {
+    fn from_plan(plan: &Plan) -> Self {
         const MILLION: i64 = 1_000_000;
         let Some(group) = plan.coordinator.raft() else { return Self::default() };
         let nodes = || plan.run_info.nodes();
         let rates = || nodes().map(|node| i64::from(plan.kernel.processes[node.index()].rate_ppm));
         let (slowest, fastest) = (rates().min().unwrap_or(0), rates().max().unwrap_or(0));
         let slowest = MILLION + slowest;
-        let gains = ((MILLION + fastest - slowest) * MILLION + slowest - 1) / slowest;
+        let actual_drift = ((MILLION + fastest - slowest) * MILLION + slowest - 1) / slowest;
         let mut pauses = plan.kernel.pauses.iter();
         Self {
-            drift_ppm: group.drift_allowance_ppm.max(gains as u32),
+            drift_ppm: group.drift_allowance_ppm.max(actual_drift as u32),
             may_stop: pauses
                 .any(|pause| pause.stops_clock && nodes().any(|node| node == pause.process)),
         }

@@ -7,13 +7,13 @@ use std::hash::{Hash as _, Hasher};
 
 use crate::copy::clone_in_place;
 use crate::explore::raft::is_peer_traffic;
-use crate::id::{ProcessId, ResourceNo};
+use crate::id::{ProcessId, ResourceId};
 use crate::kernel::{Label, Observer, TIMER_SLOTS};
 use crate::protocol::{
     Decision, GrantEnd, MessageName, Note, Outcome, Payload, RaftNote, RequestKind,
 };
 use crate::time::Instant;
-use crate::trace::{Record, Role, RunInfo, What};
+use crate::trace::{Record, RecordKind, Role, RunInfo};
 
 /// An observer that records the order of events at each process.
 #[derive(Debug, Default)]
@@ -21,8 +21,8 @@ pub(super) struct EventOrder {
     lanes: Vec<Lane>,
     /// Reads of local copies, and write responses. Their order decides whether a read is stale.
     copies: Lane,
-    n_clients: usize,
-    n_nodes: usize,
+    client_count: usize,
+    node_count: usize,
     is_raft: bool,
     /// A hash of a Raft group's role changes and crashes, interleaved with client requests.
     leadership: u64,
@@ -36,8 +36,8 @@ pub(super) struct EventOrder {
 clone_in_place!(EventOrder {
     lanes,
     copies,
-    n_clients,
-    n_nodes,
+    client_count,
+    node_count,
     is_raft,
     leadership,
     timers,
@@ -67,7 +67,7 @@ clone_in_place!(Lane { events, changes, since, outcome, outcome_since, last_role
 #[derive(Clone, Copy, Debug)]
 struct Event {
     at: Instant,
-    what: u64,
+    hash: u64,
     effect: Effect,
 }
 
@@ -86,7 +86,7 @@ enum Effect {
 impl EventOrder {
     /// Prepares for a new run, reusing allocations.
     pub(super) fn reset(&mut self, run_info: &RunInfo) {
-        (self.n_clients, self.n_nodes) = (run_info.n_clients, run_info.n_nodes);
+        (self.client_count, self.node_count) = (run_info.client_count, run_info.node_count);
         self.is_raft = run_info.group.is_some();
         self.leadership = 0;
         self.lanes.resize_with(run_info.names.len(), Lane::default);
@@ -117,14 +117,13 @@ impl EventOrder {
     /// `longer` is the same run with the move extended by a microsecond, which reveals the events
     /// that shift with it. The order changes when one of those reaches a fixed event.
     pub(super) fn slack(&self, longer: &Self) -> Option<u64> {
-        let of = |(this, other): (&Lane, &Lane)| this.slack(other);
+        let lane_slack = |(this, other): (&Lane, &Lane)| this.slack(other);
         let copies = [(&self.copies, &longer.copies)];
-        let events = self.lanes.iter().zip(&longer.lanes).chain(copies).filter_map(of).min();
-        let canceled = self
-            .canceled
-            .iter()
-            .zip(&longer.canceled)
-            .filter(|((at, due), (then, still))| then.since(*at) > still.since(*due));
+        let events =
+            self.lanes.iter().zip(&longer.lanes).chain(copies).filter_map(lane_slack).min();
+        let canceled = self.canceled.iter().zip(&longer.canceled).filter(
+            |((at, due), (longer_at, longer_due))| longer_at.since(*at) > longer_due.since(*due),
+        );
         let timers = canceled.map(|((at, due), _)| due.since(*at).micros()).min();
         events.into_iter().chain(timers).min()
     }
@@ -137,31 +136,33 @@ impl EventOrder {
 
     fn role(&self, record: &Record) -> Role {
         match record.process.index() {
-            index if index < self.n_clients => Role::Client,
-            index if index < self.n_clients + self.n_nodes => Role::Service,
-            index => Role::Resource(ResourceNo((index - self.n_clients - self.n_nodes) as u8)),
+            index if index < self.client_count => Role::Client,
+            index if index < self.client_count + self.node_count => Role::Service,
+            index => {
+                Role::Resource(ResourceId((index - self.client_count - self.node_count) as u8))
+            }
         }
     }
 }
 
 impl Lane {
-    fn add(&mut self, at: Instant, what: u64, effect: Effect) {
-        self.events.push(Event { at, what, effect });
+    fn add(&mut self, at: Instant, hash: u64, effect: Effect) {
+        self.events.push(Event { at, hash, effect });
         match effect {
             Effect::Mutating => {
-                self.changes = mix(mix(self.changes, std::mem::take(&mut self.since)), what);
+                self.changes = mix(mix(self.changes, std::mem::take(&mut self.since)), hash);
             }
-            Effect::Deferred => self.since = mix(self.since, what),
+            Effect::Deferred => self.since = mix(self.since, hash),
             // Addition commutes, so the order does not affect the hash.
-            Effect::ReadOnly => self.since = self.since.wrapping_add(mix(1, what)),
+            Effect::ReadOnly => self.since = self.since.wrapping_add(mix(1, hash)),
         }
     }
 
-    fn add_outcome(&mut self, what: u64, effect: Effect) {
+    fn add_outcome(&mut self, hash: u64, effect: Effect) {
         if effect == Effect::Mutating {
-            self.outcome = mix(mix(self.outcome, std::mem::take(&mut self.outcome_since)), what);
+            self.outcome = mix(mix(self.outcome, std::mem::take(&mut self.outcome_since)), hash);
         } else {
-            self.outcome_since = mix(self.outcome_since, what);
+            self.outcome_since = mix(self.outcome_since, hash);
         }
     }
 
@@ -169,7 +170,7 @@ impl Lane {
         // Scan backward, tracking the next fixed event and the next one that is not read-only.
         let (mut next, mut next_change) = (None, None);
         let mut slack = None;
-        let same = |(event, later): &(&Event, &Event)| event.what == later.what;
+        let same = |(event, later): &(&Event, &Event)| event.hash == later.hash;
         for (event, later) in self.events.iter().zip(&longer.events).rev().filter(same) {
             let is_read_only = event.effect == Effect::ReadOnly;
             if later.at <= event.at {
@@ -195,39 +196,39 @@ impl Observer<Payload, Note> for EventOrder {
     fn observe(&mut self, record: &Record) {
         self.now = record.at;
         let role = self.role(record);
-        if self.is_raft && is_peer_traffic(&record.what) {
+        if self.is_raft && is_peer_traffic(&record.kind) {
             return;
         }
-        let Some((what, effect)) = event(role, &record.what) else { return };
+        let Some((hash, effect)) = event(role, &record.kind) else { return };
         let lane = &mut self.lanes[record.process.index()];
-        lane.add(record.at, what, effect);
-        let is_renewal = matches!(record.what, What::Note { note: Note::Renewed { .. }, .. });
+        lane.add(record.at, hash, effect);
+        let is_renewal = matches!(record.kind, RecordKind::Note { note: Note::Renewed { .. }, .. });
         if self.is_raft {
             // Repeated campaigns count only once.
-            let mut is_new = || lane.last_role.replace(what) != Some(what);
-            if changes_roles(&record.what) && is_new() || is_first_request(role, &record.what) {
-                self.leadership = mix(mix(self.leadership, record.process.0.into()), what);
+            let mut is_new = || lane.last_role.replace(hash) != Some(hash);
+            if changes_roles(&record.kind) && is_new() || is_first_request(role, &record.kind) {
+                self.leadership = mix(mix(self.leadership, record.process.0.into()), hash);
             }
         } else if role != Role::Client && (is_renewal || effect != Effect::ReadOnly) {
-            lane.add_outcome(what, effect);
+            lane.add_outcome(hash, effect);
         }
-        match record.what {
+        match record.kind {
             // A write is judged by who holds the lease at that instant.
-            What::Note { note: Note::Decided(_), .. } => {
+            RecordKind::Note { note: Note::Decided(_), .. } => {
                 // Any node may have recorded the grant.
-                let n = if self.is_raft { 1 } else { self.n_nodes };
-                for lane in &mut self.lanes[self.n_clients..][..n] {
-                    lane.add(record.at, what, Effect::ReadOnly);
+                let n = if self.is_raft { 1 } else { self.node_count };
+                for lane in &mut self.lanes[self.client_count..][..n] {
+                    lane.add(record.at, hash, Effect::ReadOnly);
                 }
             }
-            What::Note { note: Note::OwnCopyRead { .. }, .. } => {
-                self.copies.add(record.at, what, Effect::Mutating);
+            RecordKind::Note { note: Note::CacheRead { .. }, .. } => {
+                self.copies.add(record.at, hash, Effect::Mutating);
             }
-            What::Delivered { label, .. }
+            RecordKind::Delivered { label, .. }
                 if role == Role::Client
                     && MessageName::from_label(label).kind == RequestKind::Write =>
             {
-                self.copies.add(record.at, what, Effect::Deferred);
+                self.copies.add(record.at, hash, Effect::Deferred);
             }
             _ => {}
         }
@@ -235,20 +236,22 @@ impl Observer<Payload, Note> for EventOrder {
 }
 
 /// Returns whether a record is a role change, a crash, a restart or a resource's decision.
-fn changes_roles(what: &What) -> bool {
-    match what {
-        What::Note { note: Note::Raft(note), .. } => {
+fn changes_roles(kind: &RecordKind) -> bool {
+    match kind {
+        RecordKind::Note { note: Note::Raft(note), .. } => {
             matches!(note, RaftNote::RoleChanged { .. } | RaftNote::TransferStarted { .. })
         }
-        What::Crashed | What::Restarted | What::Note { note: Note::Decided(_), .. } => true,
+        RecordKind::Crashed
+        | RecordKind::Restarted
+        | RecordKind::Note { note: Note::Decided(_), .. } => true,
         _ => false,
     }
 }
 
 /// Returns whether a record is a client request other than a retry.
-fn is_first_request(role: Role, what: &What) -> bool {
-    match what {
-        What::Sent { label, .. } if role == Role::Client => {
+fn is_first_request(role: Role, kind: &RecordKind) -> bool {
+    match kind {
+        RecordKind::Sent { label, .. } if role == Role::Client => {
             MessageName::from_label(*label).attempt == 1
         }
         _ => false,
@@ -256,41 +259,41 @@ fn is_first_request(role: Role, what: &What) -> bool {
 }
 
 /// Returns a record's time-independent hash and its effect, or `None` if another record implies it.
-fn event(role: Role, what: &What) -> Option<(u64, Effect)> {
+fn event(role: Role, kind: &RecordKind) -> Option<(u64, Effect)> {
     let mut hasher = Mixer(0);
-    let effect = match *what {
+    let effect = match *kind {
         // Servers only send responses.
-        What::Sent { .. } if role != Role::Client => return None,
-        What::Sent { label, arrives, .. } => {
+        RecordKind::Sent { .. } if role != Role::Client => return None,
+        RecordKind::Sent { label, arrives_at: arrives, .. } => {
             (1_u8, label, arrives.is_none()).hash(&mut hasher);
             message_effect(role, label)
         }
-        What::Delivered { label, .. } => {
+        RecordKind::Delivered { label, .. } => {
             (2_u8, label).hash(&mut hasher);
             message_effect(role, label)
         }
-        What::Note { note: Note::StepBegan { step, .. }, .. } => {
+        RecordKind::Note { note: Note::StepStarted { step, .. }, .. } => {
             (3_u8, step).hash(&mut hasher);
             Effect::Mutating
         }
-        What::Note { ref note, .. } => {
+        RecordKind::Note { ref note, .. } => {
             (4_u8, note).hash(&mut hasher);
             note_effect(note)
         }
-        What::Lost { label, .. } => {
+        RecordKind::Lost { label, .. } => {
             (5_u8, label).hash(&mut hasher);
             Effect::ReadOnly
         }
         // The lock service records any effect on the lease separately.
-        What::FaultBegan { fault } => {
+        RecordKind::FaultStarted { fault } => {
             (6_u8, fault).hash(&mut hasher);
             Effect::ReadOnly
         }
-        What::PauseBegan { pause, .. } => {
+        RecordKind::PauseStarted { pause, .. } => {
             (7_u8, pause).hash(&mut hasher);
             Effect::Mutating
         }
-        What::PauseEnded { pause } => {
+        RecordKind::PauseEnded { pause } => {
             (8_u8, pause).hash(&mut hasher);
             Effect::Deferred
         }
@@ -314,10 +317,8 @@ fn message_effect(role: Role, label: Label) -> Effect {
 
 fn note_effect(note: &Note) -> Effect {
     match note {
-        Note::Refused { .. } | Note::Renewed { .. } | Note::CheckAnswered { .. } => {
-            Effect::ReadOnly
-        }
-        Note::RenewalHeard { .. } | Note::GrantEnded { by: GrantEnd::Expiry, .. } => {
+        Note::Denied { .. } | Note::Renewed { .. } | Note::CheckServed { .. } => Effect::ReadOnly,
+        Note::RenewalConfirmed { .. } | Note::GrantEnded { by: GrantEnd::Expiry, .. } => {
             Effect::Deferred
         }
         Note::Decided(Decision { is_write, outcome, highest_before, highest_after, .. })

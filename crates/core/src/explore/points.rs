@@ -3,24 +3,24 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::explore::raft;
-use crate::id::{ProcessId, StepNo};
+use crate::id::{ProcessId, StepId};
 use crate::kernel::Observer;
 use crate::protocol::{
     MessageName, Note, Payload, RaftMessage, RaftNote, ReplicaRole, RequestKind,
 };
 use crate::time::{Duration, Instant};
-use crate::trace::{Record, RunInfo, What};
+use crate::trace::{Record, RecordKind, RunInfo};
 
 /// An observer that collects injection points.
 pub(super) struct InjectionPoints {
-    n_clients: usize,
-    n_nodes: usize,
+    client_count: usize,
+    node_count: usize,
     is_raft: bool,
     /// Events at clients, each with the message involved.
     pub(super) client_events: Vec<(ProcessId, Instant, Option<MessageName>)>,
     /// Events at lock service nodes or replicas, each with the message involved.
     pub(super) node_events: Vec<(ProcessId, Instant, Option<MessageName>)>,
-    pub(super) steps: Vec<(ProcessId, StepNo, Instant)>,
+    pub(super) steps: Vec<(ProcessId, StepId, Instant)>,
     /// Message names, each with its first and last send time.
     pub(super) messages: Vec<(MessageName, Instant, Instant)>,
     pub(super) pauses: Vec<(u16, Instant)>,
@@ -33,8 +33,8 @@ pub(super) struct InjectionPoints {
 impl InjectionPoints {
     pub(super) fn new(run_info: &RunInfo) -> Self {
         Self {
-            n_clients: run_info.n_clients,
-            n_nodes: run_info.n_nodes,
+            client_count: run_info.client_count,
+            node_count: run_info.node_count,
             is_raft: run_info.group.is_some(),
             client_events: Vec::new(),
             node_events: Vec::new(),
@@ -91,33 +91,34 @@ pub(super) fn is_acquire_request(name: &MessageName) -> bool {
 impl Observer<Payload, Note> for InjectionPoints {
     fn observe(&mut self, record: &Record) {
         let (process, at) = (record.process, record.at);
-        if self.is_raft && raft::is_peer_traffic(&record.what) {
+        if self.is_raft && raft::is_peer_traffic(&record.kind) {
             // One point per heartbeat round is enough.
-            match record.what {
-                What::Sent {
-                    payload: Payload::Raft(RaftMessage::AppendEntries { .. }), ..
+            match record.kind {
+                RecordKind::Sent {
+                    payload: Payload::Raft(RaftMessage::AppendEntries { .. }),
+                    ..
                 } => {
                     self.node_events.push((process, at, None));
                 }
-                What::Note { .. } => self.last_heartbeat[process.index()] = Some(at),
+                RecordKind::Note { .. } => self.last_heartbeat[process.index()] = Some(at),
                 _ => {}
             }
             return;
         }
-        let name = match record.what {
-            What::Sent { label, .. } | What::Delivered { label, .. } => {
+        let name = match record.kind {
+            RecordKind::Sent { label, .. } | RecordKind::Delivered { label, .. } => {
                 Some(MessageName::from_label(label))
             }
-            What::Note { note: Note::StepBegan { step, .. }, .. } => {
+            RecordKind::Note { note: Note::StepStarted { step, .. }, .. } => {
                 self.steps.push((process, step, at));
                 None
             }
-            What::PauseBegan { pause, .. } => {
+            RecordKind::PauseStarted { pause, .. } => {
                 self.pauses.push((pause, at));
                 return;
             }
-            What::Note { note: Note::Refused { .. }, .. } => return,
-            What::Note { note: Note::Raft(ref note), .. } => {
+            RecordKind::Note { note: Note::Denied { .. }, .. } => return,
+            RecordKind::Note { note: Note::Raft(ref note), .. } => {
                 match note {
                     RaftNote::RoleChanged { role: ReplicaRole::Leader, .. } => {
                         self.leaders.push((process, at));
@@ -133,15 +134,15 @@ impl Observer<Payload, Note> for InjectionPoints {
                 }
                 None
             }
-            What::Note { .. } => None,
+            RecordKind::Note { .. } => None,
             _ => return,
         };
-        if let (What::Sent { .. }, Some(name)) = (&record.what, name.filter(has_name)) {
+        if let (RecordKind::Sent { .. }, Some(name)) = (&record.kind, name.filter(has_name)) {
             self.messages.push((name, at, at));
         }
-        if process.index() < self.n_clients {
+        if process.index() < self.client_count {
             self.client_events.push((process, at, name));
-        } else if process.index() < self.n_clients + self.n_nodes {
+        } else if process.index() < self.client_count + self.node_count {
             self.node_events.push((process, at, name));
         }
     }

@@ -6,16 +6,18 @@ use crate::id::ProcessId;
 use crate::protocol::{MessageName, Note, RaftNote, RequestKind};
 use crate::scenario::{MAX_RATE_PPM, Plan};
 use crate::time::{Duration, Instant};
-use crate::trace::What;
+use crate::trace::RecordKind;
 
 /// Returns whether a record is routine traffic between replicas. A missed heartbeat matters only
 /// through the timeout it causes.
-pub(super) fn is_peer_traffic(what: &What) -> bool {
-    match what {
-        What::Sent { label, .. } | What::Delivered { label, .. } | What::Lost { label, .. } => {
+pub(super) fn is_peer_traffic(kind: &RecordKind) -> bool {
+    match kind {
+        RecordKind::Sent { label, .. }
+        | RecordKind::Delivered { label, .. }
+        | RecordKind::Lost { label, .. } => {
             MessageName::from_label(*label).kind == RequestKind::Peer
         }
-        What::Note { note: Note::Raft(note), .. } => {
+        RecordKind::Note { note: Note::Raft(note), .. } => {
             matches!(note, RaftNote::Promised { .. } | RaftNote::RoundAcked { .. })
         }
         _ => false,
@@ -31,28 +33,29 @@ pub(super) fn moves(
     clocks: Clocks,
 ) -> Vec<(Instant, Move)> {
     let Some(group) = plan.coordinator.raft() else { return Vec::new() };
-    let (run_info, length) = (&plan.run_info, Duration::ZERO);
+    let (run_info, duration) = (&plan.run_info, Duration::ZERO);
     let mut moves = Vec::new();
     for replica in run_info.nodes() {
-        let was = plan.kernel.processes[replica.index()].rate_ppm;
-        let rates = rates(plan, replica, clocks.drift_ppm).into_iter().filter(|rate| *rate != was);
-        let drifts = rates.map(|rate_ppm| Move::Drift { replica, was, rate_ppm });
+        let original = plan.kernel.processes[replica.index()].rate_ppm;
+        let rates =
+            rates(plan, replica, clocks.drift_ppm).into_iter().filter(|rate| *rate != original);
+        let drifts = rates.map(|rate_ppm| Move::Drift { replica, original, rate_ppm });
         moves.extend(drifts.map(|drift| (Instant::ZERO, drift)));
     }
     for &(replica, at) in points {
-        moves.push((at, Move::Isolate { replica, at, length }));
+        moves.push((at, Move::Isolate { replica, at, duration }));
         for other in run_info.nodes().filter(|other| *other != replica) {
             // Cut a link only once if both ends have an event at this time.
             if replica < other || !points.contains(&(other, at)) {
                 let between = [replica.min(other), replica.max(other)];
-                moves.push((at, Move::Cut { between, at, length }));
+                moves.push((at, Move::Cut { between, at, duration }));
             }
         }
         if clocks.may_stop {
-            moves.push((at, Move::Suspend { replica, at, length }));
+            moves.push((at, Move::Suspend { replica, at, duration }));
         }
         let leader = leaders.iter().rev().find(|(_, since)| *since <= at);
-        let start = &group.replicas[replica.index() - run_info.n_clients];
+        let start = &group.replicas[replica.index() - run_info.client_count];
         if leader.is_some_and(|(node, _)| *node == replica) && start.transfer.is_none() {
             let others = run_info.nodes().filter(|node| *node != replica);
             moves.extend(others.map(|to| (at, Move::Transfer { at, from: replica, to })));
@@ -72,8 +75,8 @@ fn rates(plan: &Plan, replica: ProcessId, drift_ppm: u32) -> [i32; 2] {
     let drift = MILLION + i64::from(drift_ppm);
     // Round inward to stay within the limit.
     let (low, high) = (fastest * MILLION / drift + 1, slowest * drift / MILLION);
-    let most = i64::from(MAX_RATE_PPM);
-    [low, high].map(|rate| (rate - MILLION).clamp(-most, most) as i32)
+    let max = i64::from(MAX_RATE_PPM);
+    [low, high].map(|rate| (rate - MILLION).clamp(-max, max) as i32)
 }
 
 #[cfg(test)]

@@ -6,11 +6,11 @@ use crate::explore::moves::Move;
 use crate::explore::order::EventOrder;
 use crate::id::ProcessId;
 use crate::kernel::Observer;
-use crate::property::{ClientSet, FindingId, Found, Monitors};
+use crate::property::{ClientSet, FindingId, Monitors, RawFinding};
 use crate::protocol::{ExitCause, Note, Outcome, Payload};
 use crate::scenario::Simulator;
 use crate::time::Instant;
-use crate::trace::{Record, What};
+use crate::trace::{Record, RecordKind};
 
 /// The result of running one schedule.
 #[derive(Clone, Copy, Debug)]
@@ -20,7 +20,7 @@ pub(super) struct RunSummary {
     /// See [`EventOrder::outcome`].
     pub(super) outcome: u64,
     /// The first harm done.
-    pub(super) harm: Option<Found>,
+    pub(super) harm: Option<RawFinding>,
     pub(super) starved: Starved,
     /// Whether the run hit the record limit.
     pub(super) is_truncated: bool,
@@ -40,11 +40,11 @@ pub(super) struct Starved {
 pub(super) struct Runner {
     simulator: Simulator,
     observers: Observers,
-    /// The common prefix of schedules that differ only in the length of their last move.
+    /// The common prefix of schedules that differ only in the duration of their last move.
     checkpoint: Checkpoint,
     has_checkpoint: bool,
     /// The total number of records simulated.
-    pub(super) n_records: u64,
+    pub(super) record_count: u64,
 }
 
 /// A run stopped just before a move takes effect.
@@ -52,7 +52,7 @@ pub(super) struct Runner {
 struct Checkpoint {
     simulator: Simulator,
     observers: Observers,
-    n_records: u32,
+    record_count: u32,
 }
 
 #[derive(Debug, Default)]
@@ -79,13 +79,13 @@ impl Runner {
     /// Runs a schedule from the start.
     pub(super) fn run(&mut self, harness: &mut Harness, moves: &[Move]) -> RunSummary {
         harness.apply(moves);
-        self.observers.begin(harness);
-        self.simulator.begin(&harness.plan, &mut self.observers);
+        self.observers.reset(harness);
+        self.simulator.reset(&harness.plan, &mut self.observers);
         self.finish(harness, 0)
     }
 
     /// Runs a schedule whose last move has no effect before `from`, resuming from a checkpoint
-    /// there. Only that move's length may change until [`Runner::clear_checkpoint`] is called.
+    /// there. Only that move's duration may change until [`Runner::clear_checkpoint`] is called.
     pub(super) fn run_from(
         &mut self,
         harness: &mut Harness,
@@ -94,18 +94,18 @@ impl Runner {
     ) -> RunSummary {
         let Some(before) = from.micros().checked_sub(1) else { return self.run(harness, moves) };
         harness.apply(moves);
-        let Checkpoint { simulator, observers, n_records } = &mut self.checkpoint;
+        let Checkpoint { simulator, observers, record_count } = &mut self.checkpoint;
         if std::mem::replace(&mut self.has_checkpoint, true) {
             self.simulator.clone_from(simulator);
             self.observers.clone_from(observers);
-            self.observers.monitors.ends_at(harness.plan.until());
-            let n_records = *n_records;
-            return self.finish(harness, n_records);
+            self.observers.monitors.set_end(harness.plan.until());
+            let record_count = *record_count;
+            return self.finish(harness, record_count);
         }
-        self.observers.begin(harness);
-        self.simulator.begin(&harness.plan, &mut self.observers);
+        self.observers.reset(harness);
+        self.simulator.reset(&harness.plan, &mut self.observers);
         let (until, rest) = (Instant::from_micros(before), Some(harness.rest));
-        *n_records = self.simulator.run_until(&harness.plan, until, rest, &mut self.observers);
+        *record_count = self.simulator.run_until(&harness.plan, until, rest, &mut self.observers);
         simulator.clone_from(&self.simulator);
         observers.clone_from(&self.observers);
         self.finish(harness, 0)
@@ -116,10 +116,10 @@ impl Runner {
     }
 
     /// Completes a run whose first `n_records` records came from the checkpoint.
-    fn finish(&mut self, harness: &Harness, n_records: u32) -> RunSummary {
+    fn finish(&mut self, harness: &Harness, record_count: u32) -> RunSummary {
         let (plan, rest) = (&harness.plan, Some(harness.rest));
         let n = self.simulator.run_until(plan, plan.until(), rest, &mut self.observers);
-        self.n_records += u64::from(n - n_records);
+        self.record_count += u64::from(n - record_count);
         self.observers.monitors.finish();
         self.observers.order.finish();
         let Observers { monitors, order, progress } = &self.observers;
@@ -153,19 +153,19 @@ impl Runner {
         observer: &mut O,
     ) {
         harness.apply(moves);
-        self.simulator.begin(&harness.plan, observer);
+        self.simulator.reset(&harness.plan, observer);
         let n = self.simulator.run_until(
             &harness.plan,
             harness.plan.until(),
             Some(harness.rest),
             observer,
         );
-        self.n_records += u64::from(n);
+        self.record_count += u64::from(n);
     }
 }
 
 impl Observers {
-    fn begin(&mut self, harness: &Harness) {
+    fn reset(&mut self, harness: &Harness) {
         self.monitors.reset(&harness.plan.run_info, &harness.plan.config());
         self.order.reset(&harness.plan.run_info);
         self.progress = Progress::default();
@@ -180,15 +180,17 @@ impl Observer<Payload, Note> for Observers {
     fn observe(&mut self, record: &Record) {
         self.monitors.observe(record);
         self.order.observe(record);
-        let What::Note { note, .. } = &record.what else { return };
+        let RecordKind::Note { note, .. } = &record.kind else { return };
         match note {
-            Note::Believed { .. } => self.progress.granted.insert(record.process),
+            Note::BeliefStarted { .. } => self.progress.granted.insert(record.process),
             Note::Decided(decision)
                 if decision.is_write && decision.outcome != Outcome::Rejected =>
             {
                 self.progress.wrote.insert(decision.client);
             }
-            Note::Exited { why: ExitCause::NotGranted | ExitCause::GaveUp | ExitCause::Step } => {
+            Note::Exited {
+                reason: ExitCause::NotGranted | ExitCause::GaveUp | ExitCause::Step,
+            } => {
                 self.progress.declined.insert(record.process);
             }
             _ => {}
@@ -200,8 +202,8 @@ impl Progress {
     fn starved(&self, harness: &Harness) -> Starved {
         let goals = harness.goals;
         Starved {
-            lock: goals.lock.without(self.granted).without(self.declined),
-            write: goals.write.without(self.wrote).without(self.declined),
+            lock: goals.lock.difference(self.granted).difference(self.declined),
+            write: goals.write.difference(self.wrote).difference(self.declined),
         }
     }
 }
@@ -213,16 +215,16 @@ impl Starved {
     }
 
     pub(super) fn without(&self, clients: ClientSet) -> Self {
-        Self { lock: self.lock.without(clients), write: self.write.without(clients) }
+        Self { lock: self.lock.difference(clients), write: self.write.difference(clients) }
     }
 }
 
 /// Returns a run's first harm. If one write does several kinds, the most specific wins: a lost
 /// update over a stale write.
-fn harm(monitors: &Monitors) -> Option<Found> {
+fn harm(monitors: &Monitors) -> Option<RawFinding> {
     // Monitors do not report findings in time order.
     let first = monitors.harms().min_by_key(|found| found.at)?;
-    let same = |other: &&Found| other.request == first.request && other.at == first.at;
+    let same = |other: &&RawFinding| other.request == first.request && other.at == first.at;
     monitors.harms().filter(same).max_by_key(|found| found.id).copied()
 }
 
@@ -240,20 +242,20 @@ mod tests {
             let mut harness = Harness::new(scenario.clone()).unwrap();
             let options = Options { resets_tokens: true, ..Options::default() };
             let bounds = options.bounds(&scenario).unwrap();
-            let (mut whole, mut runner) = (Runner::default(), Runner::default());
-            let all = families(&mut whole, &mut harness, &[], Instant::ZERO, &bounds);
-            let setup_records = whole.n_records;
-            for family in all.iter().filter(|family| family.longest.is_some()).step_by(3) {
+            let (mut full, mut runner) = (Runner::default(), Runner::default());
+            let all = families(&mut full, &mut harness, &[], Instant::ZERO, &bounds);
+            let setup_records = full.record_count;
+            for family in all.iter().filter(|family| family.max_duration.is_some()).step_by(3) {
                 runner.clear_checkpoint();
                 for length in [70_000, 1, 9_000_000, 2_500_000] {
-                    let moves = [family.first.with_length(length)];
-                    whole.run(&mut harness, &moves);
+                    let moves = [family.first.with_duration(length)];
+                    full.run(&mut harness, &moves);
                     runner.run_from(&mut harness, &moves, family.from);
                     let seen = |runner: &Runner| format!("{:?}", runner.observers);
-                    assert!(seen(&whole) == seen(&runner), "{}: {moves:?}", entry.name);
+                    assert!(seen(&full) == seen(&runner), "{}: {moves:?}", entry.name);
                 }
             }
-            assert!(runner.n_records < whole.n_records - setup_records, "{}", entry.name);
+            assert!(runner.record_count < full.record_count - setup_records, "{}", entry.name);
         }
     }
 }

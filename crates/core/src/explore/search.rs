@@ -165,24 +165,26 @@ impl Search {
         }
     }
 
-    /// Returns the shortest harmful length of the scenario's only pause, provided that a shorter
+    /// Returns the shortest harmful duration of the scenario's only pause, provided that a shorter
     /// pause is harmless and the budget suffices to find it.
     pub(super) fn pause_limit(&self) -> Option<Duration> {
         let Harness { scenario, plan, strategy, .. } = self.original();
         let processes = plan.run_info.clients().chain(plan.run_info.nodes());
         let mut pauses = processes.flat_map(|process| {
-            scenario.pauses(process.index()).iter().map(move |pause| (process, pause.length))
+            scenario.pauses(process.index()).iter().map(move |pause| (process, pause.duration))
         });
-        let (process, was) = pauses.next().filter(|_| pauses.next().is_none())?;
-        let longest = Some(self.bounds.longest.micros());
-        let first = Move::Resize { process, index: 0, was, length: was };
+        let (process, original) = pauses.next().filter(|_| pauses.next().is_none())?;
+        let max_duration = Some(self.bounds.max_duration.micros());
+        let first = Move::Resize { process, index: 0, original, duration: original };
         let mut sweep =
-            Sweep::new(Family { from: Instant::ZERO, last: Instant::ZERO, first, longest });
+            Sweep::new(Family { from: Instant::ZERO, last: Instant::ZERO, first, max_duration });
         let (mut runner, mut harness) = (Runner::default(), self.original().clone());
-        while runner.n_records < self.max_records {
+        while runner.record_count < self.max_records {
             let (resize, summary) = sweep.next(&mut runner, &mut harness, &[])?;
             if summary.harm.is_some() {
-                return resize.length().filter(|length| length.micros() > strategy.min_length);
+                return resize
+                    .duration()
+                    .filter(|duration| duration.micros() > strategy.min_duration);
             }
         }
         None
@@ -207,7 +209,7 @@ impl Search {
         };
         let (harness, _) = &mut self.baselines[baseline as usize];
         let schedule = |last| first.into_iter().chain([last]).collect::<Vec<_>>();
-        let next = if family.longest.is_some() {
+        let next = if family.max_duration.is_some() {
             let sweep = self.sweep.get_or_insert_with(|| Sweep::new(family));
             sweep.next(&mut self.runner, harness, first.as_slice())
         } else {
@@ -236,7 +238,7 @@ impl Search {
         };
         let index = *self.seed_indices.entry((seed.baseline, class)).or_insert(self.seeds.len());
         let Some(old) = self.seeds.get(index) else { return self.seeds.push(seed) };
-        let extent = |seed: &Seed| (Reverse(seed.from), seed.first.length());
+        let extent = |seed: &Seed| (Reverse(seed.from), seed.first.duration());
         let is_better = match class {
             SeedClass::Cut(_) => extent(&seed) > extent(old),
             _ if self.original().strategy.prefers_late_seeds => seed.from > old.from,
@@ -311,14 +313,14 @@ impl Search {
 
 impl Task for Search {
     fn step(&mut self, records: u64) {
-        let end = self.runner.n_records.saturating_add(records);
-        while !self.is_done() && self.runner.n_records < end {
+        let end = self.runner.record_count.saturating_add(records);
+        while !self.is_done() && self.runner.record_count < end {
             self.advance();
         }
     }
 
     fn is_done(&self) -> bool {
-        self.stage == Stage::Done || self.runner.n_records >= self.max_records
+        self.stage == Stage::Done || self.runner.record_count >= self.max_records
     }
 
     fn schedules(&self) -> u64 {

@@ -1,4 +1,4 @@
-//! Sweeps a move's length, visiting each distinct event order once.
+//! Sweeps a move's duration, visiting each distinct event order once.
 
 use crate::explore::families::Family;
 use crate::explore::harness::Harness;
@@ -6,83 +6,90 @@ use crate::explore::moves::Move;
 use crate::explore::order::EventOrder;
 use crate::explore::runner::{RunSummary, Runner};
 
-/// A cursor over the lengths of one family of moves.
+/// A cursor over the durations of one family of moves.
 ///
-/// While the event order stays the same, every event time is linear in the length. The lengths that
-/// share an order thus form an interval, and only the shortest needs checking.
+/// While the event order stays the same, every event time is linear in the duration. Durations
+/// that share an order thus form an interval, and only the shortest needs checking.
 #[derive(Debug)]
 pub(super) struct Sweep {
     family: Family,
-    /// The next length in microseconds, or `None` when the sweep is done.
+    /// The next duration in microseconds, or `None` when the sweep is done.
     next: Option<u64>,
-    /// The event order at the current length.
+    /// The event order at the current duration.
     current_order: EventOrder,
     /// The previous run's signature, when sweeping on a grid.
-    last: Option<u64>,
-    /// The shortest length known to change the order, with its result. It usually comes next.
-    ahead: Option<(u64, RunSummary)>,
-    order_ahead: EventOrder,
+    last_signature: Option<u64>,
+    /// The shortest duration known to change the order, with its result. It usually comes next.
+    lookahead: Option<(u64, RunSummary)>,
+    lookahead_order: EventOrder,
 }
 
 impl Sweep {
     pub(super) fn new(family: Family) -> Self {
-        let (current_order, order_ahead) = Default::default();
-        Self { family, next: Some(1), current_order, last: None, ahead: None, order_ahead }
+        let (current_order, lookahead_order) = Default::default();
+        Self {
+            family,
+            next: Some(1),
+            current_order,
+            last_signature: None,
+            lookahead: None,
+            lookahead_order,
+        }
     }
 
-    /// Runs the moves in `before` plus the next length that changes the event order.
+    /// Runs the moves in `prefix` plus the next duration that changes the event order.
     pub(super) fn next(
         &mut self,
         runner: &mut Runner,
         harness: &mut Harness,
-        before: &[Move],
+        prefix: &[Move],
     ) -> Option<(Move, RunSummary)> {
-        let length = self.next?;
-        let longest = self.family.longest.unwrap_or(0);
+        let duration = self.next?;
+        let max_duration = self.family.max_duration.unwrap_or(0);
         if let Some(step) = harness.strategy.grid_step {
-            return self.next_on_grid(runner, harness, before, step);
+            return self.next_on_grid(runner, harness, prefix, step);
         }
-        let mut moves = before.to_vec();
+        let mut moves = prefix.to_vec();
         moves.push(self.family.first);
         let from = self.family.from;
-        let mut run = |runner: &mut Runner, length| {
+        let mut run = |runner: &mut Runner, duration| {
             if let Some(last) = moves.last_mut() {
-                *last = last.with_length(length);
+                *last = last.with_duration(duration);
             }
             runner.run_from(harness, &moves, from)
         };
-        let summary = if let Some((_, summary)) = self.ahead.take_if(|(known, _)| *known == length)
-        {
-            std::mem::swap(&mut self.current_order, &mut self.order_ahead);
-            summary
-        } else {
-            let summary = run(runner, length);
-            runner.swap_order(&mut self.current_order);
-            summary
-        };
-        let (ahead, order_ahead) = (&mut self.ahead, &mut self.order_ahead);
-        let mut is_same = |runner: &mut Runner, length| {
-            let other = run(runner, length);
+        let summary =
+            if let Some((_, summary)) = self.lookahead.take_if(|(known, _)| *known == duration) {
+                std::mem::swap(&mut self.current_order, &mut self.lookahead_order);
+                summary
+            } else {
+                let summary = run(runner, duration);
+                runner.swap_order(&mut self.current_order);
+                summary
+            };
+        let (lookahead, lookahead_order) = (&mut self.lookahead, &mut self.lookahead_order);
+        let mut is_same = |runner: &mut Runner, duration| {
+            let other = run(runner, duration);
             let is_same = other.signature == summary.signature;
             if !is_same {
-                *ahead = Some((length, other));
-                runner.swap_order(order_ahead);
+                *lookahead = Some((duration, other));
+                runner.swap_order(lookahead_order);
             }
             is_same
         };
-        self.next = if length >= longest {
+        self.next = if duration >= max_duration {
             None
-        } else if !is_same(runner, length + 1) {
-            Some(length + 1)
+        } else if !is_same(runner, duration + 1) {
+            Some(duration + 1)
         } else {
             let slack = self.current_order.slack(runner.order());
             let guess = slack
-                .map_or(longest, |slack| length.saturating_add(slack))
-                .clamp(length + 1, longest);
-            let same = last_same(length + 1, guess, &mut |length| is_same(runner, length));
-            Some(same + 1).filter(|next| *next <= longest)
+                .map_or(max_duration, |slack| duration.saturating_add(slack))
+                .clamp(duration + 1, max_duration);
+            let same = last_same(duration + 1, guess, &mut |duration| is_same(runner, duration));
+            Some(same + 1).filter(|next| *next <= max_duration)
         };
-        Some((self.family.first.with_length(length), summary))
+        Some((self.family.first.with_duration(duration), summary))
     }
 
     /// Advances by `step` microseconds, or by 10% if that is more, until the event order changes.
@@ -90,22 +97,22 @@ impl Sweep {
         &mut self,
         runner: &mut Runner,
         harness: &mut Harness,
-        before: &[Move],
+        prefix: &[Move],
         step: u64,
     ) -> Option<(Move, RunSummary)> {
-        let longest = self.family.longest.unwrap_or(0);
-        let mut moves = before.to_vec();
+        let max_duration = self.family.max_duration.unwrap_or(0);
+        let mut moves = prefix.to_vec();
         moves.push(self.family.first);
-        while let Some(length) = self.next {
-            let length = length.max(harness.strategy.min_length);
-            let next = (length + step.max(length / 10)) / step * step;
-            self.next = Some(next).filter(|next| *next <= longest);
-            let mv = self.family.first.with_length(length);
+        while let Some(duration) = self.next {
+            let duration = duration.max(harness.strategy.min_duration);
+            let next = (duration + step.max(duration / 10)) / step * step;
+            self.next = Some(next).filter(|next| *next <= max_duration);
+            let mv = self.family.first.with_duration(duration);
             if let Some(last) = moves.last_mut() {
                 *last = mv;
             }
             let summary = runner.run_from(harness, &moves, self.family.from);
-            if self.last.replace(summary.signature) != Some(summary.signature) {
+            if self.last_signature.replace(summary.signature) != Some(summary.signature) {
                 return Some((mv, summary));
             }
         }
@@ -113,7 +120,7 @@ impl Sweep {
     }
 }
 
-/// Returns the greatest length up to `guess` that has the same order as `same`.
+/// Returns the greatest duration up to `guess` that has the same order as `same`.
 fn last_same(mut same: u64, guess: u64, is_same: &mut dyn FnMut(u64) -> bool) -> u64 {
     if same >= guess || is_same(guess) {
         return guess.max(same);

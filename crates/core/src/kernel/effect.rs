@@ -48,7 +48,7 @@ pub enum Effect<P, N> {
     /// Schedules the next program step, after the messages and timers that are due now.
     Step,
     /// Pauses the process.
-    BeginPause {
+    StartPause {
         /// An index into [`Setup::pauses`](super::Setup::pauses).
         pause: u16,
     },
@@ -77,7 +77,7 @@ pub enum Wake<P> {
     Alarm,
     /// The program may take its next step.
     Step {
-        /// The time at which the step would have begun without pauses.
+        /// The time at which the step would have started without pauses.
         due: Instant,
     },
     /// The wall clock was stepped. Delivered even while the process is paused or down.
@@ -87,7 +87,7 @@ pub enum Wake<P> {
     /// The process restarted after a crash.
     Restarted,
     /// A fault occurred that the process implements itself.
-    Told {
+    Fault {
         /// An index into [`Setup::faults`](super::Setup::faults).
         fault: u16,
     },

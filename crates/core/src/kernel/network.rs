@@ -1,21 +1,21 @@
 //! Network links: latency, partitions and message faults.
 
 use crate::copy::clone_in_place;
-use crate::id::{ProcessId, RecordNo};
+use crate::id::{ProcessId, RecordId};
 use crate::kernel::{FaultKind, Label, MessageFault, Setup, Thread};
 use crate::time::Duration;
 
 /// A message that is in flight or waiting for a paused process.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Message<P> {
-    pub(crate) sent: RecordNo,
+    pub(crate) sent: RecordId,
     pub(crate) from: ProcessId,
     pub(crate) to: ProcessId,
     pub(crate) thread: Thread,
     pub(crate) label: Label,
     pub(crate) payload: P,
     /// The record of its arrival, once it has arrived.
-    pub(crate) delivered: Option<RecordNo>,
+    pub(crate) delivered: Option<RecordId>,
 }
 
 /// The combined effect of latency and faults on one message.
@@ -29,39 +29,39 @@ pub(crate) struct Delivery {
 /// The state of all links.
 #[derive(Debug, Default)]
 pub(crate) struct Network {
-    n: usize,
+    process_count: usize,
     /// The number of active partitions on each link. Empty until the first partition.
-    cuts: Vec<u16>,
+    partitions: Vec<u16>,
     /// Active slowdowns as `(from, to, latency, fault)`. The latest one for a link wins.
     slow: Vec<(ProcessId, ProcessId, Duration, u16)>,
 }
 
-clone_in_place!(Network { n, cuts, slow });
+clone_in_place!(Network { process_count, partitions, slow });
 
 impl Network {
-    pub(crate) fn reset(&mut self, n_processes: usize) {
-        self.n = n_processes;
-        self.cuts.clear();
+    pub(crate) fn reset(&mut self, process_count: usize) {
+        self.process_count = process_count;
+        self.partitions.clear();
         self.slow.clear();
     }
 
     fn link(&self, from: ProcessId, to: ProcessId) -> usize {
-        from.index() * self.n + to.index()
+        from.index() * self.process_count + to.index()
     }
 
     /// Returns whether the link is partitioned in this direction.
-    pub(crate) fn is_cut(&self, from: ProcessId, to: ProcessId) -> bool {
-        self.cuts.get(self.link(from, to)).is_some_and(|&cuts| cuts > 0)
+    pub(crate) fn is_partitioned(&self, from: ProcessId, to: ProcessId) -> bool {
+        self.partitions.get(self.link(from, to)).is_some_and(|&partitions| partitions > 0)
     }
 
     /// Applies a link fault.
-    pub(crate) fn begin(&mut self, fault: u16, kind: &FaultKind) {
+    pub(crate) fn apply(&mut self, fault: u16, kind: &FaultKind) {
         match kind {
-            FaultKind::Cut(links) => {
-                self.cuts.resize(self.n * self.n, 0);
+            FaultKind::Partition(links) => {
+                self.partitions.resize(self.process_count * self.process_count, 0);
                 for &(from, to) in links {
                     let link = self.link(from, to);
-                    self.cuts[link] += 1;
+                    self.partitions[link] += 1;
                 }
             }
             FaultKind::Slow(links, one_way) => {
@@ -72,12 +72,12 @@ impl Network {
     }
 
     /// Reverts a link fault.
-    pub(crate) fn end(&mut self, fault: u16, kind: &FaultKind) {
+    pub(crate) fn revert(&mut self, fault: u16, kind: &FaultKind) {
         match kind {
-            FaultKind::Cut(links) => {
+            FaultKind::Partition(links) => {
                 for &(from, to) in links {
                     let link = self.link(from, to);
-                    self.cuts[link] -= 1;
+                    self.partitions[link] -= 1;
                 }
             }
             FaultKind::Slow(..) => self.slow.retain(|slow| slow.3 != fault),
@@ -142,14 +142,14 @@ mod tests {
     fn overlapping_partitions_heal_one_by_one() {
         let mut network = Network::default();
         network.reset(2);
-        let cut = FaultKind::Cut(vec![(A, B)]);
-        network.begin(0, &cut);
-        network.begin(1, &cut);
-        network.end(0, &cut);
-        assert!(network.is_cut(A, B));
-        assert!(!network.is_cut(B, A));
-        network.end(1, &cut);
-        assert!(!network.is_cut(A, B));
+        let cut = FaultKind::Partition(vec![(A, B)]);
+        network.apply(0, &cut);
+        network.apply(1, &cut);
+        network.revert(0, &cut);
+        assert!(network.is_partitioned(A, B));
+        assert!(!network.is_partitioned(B, A));
+        network.revert(1, &cut);
+        assert!(!network.is_partitioned(A, B));
     }
 
     #[test]
@@ -161,7 +161,7 @@ mod tests {
             (Label(5), MessageFault::Delay(Duration::from_millis(20))),
             (Label(5), MessageFault::Duplicate(Duration::from_millis(7))),
         ]);
-        network.begin(3, &FaultKind::Slow(vec![(A, B)], Duration::from_millis(300)));
+        network.apply(3, &FaultKind::Slow(vec![(A, B)], Duration::from_millis(300)));
         let delivery = network.delivery(&setup, A, B, Label(5));
         assert_eq!(delivery.delay, Duration::from_millis(320));
         assert!(delivery.is_duplicated);

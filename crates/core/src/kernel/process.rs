@@ -1,6 +1,6 @@
 //! The clocks, pauses and timers of one process.
 
-use crate::id::{ProcessId, RecordNo};
+use crate::id::{ProcessId, RecordId};
 use crate::kernel::throttle::{Throttle, Throttles};
 use crate::kernel::{PauseSetup, ProcessSetup, Thread};
 use crate::time::{Duration, Instant, LocalTime};
@@ -47,7 +47,7 @@ pub(crate) struct Timer {
     pub(crate) is_set: bool,
     pub(crate) when: When,
     pub(crate) thread: Thread,
-    pub(crate) cause: Option<RecordNo>,
+    pub(crate) cause: Option<RecordId>,
     /// For [`When::Running`], the time at which the remaining duration was last updated.
     pub(crate) charged_at: Instant,
 }
@@ -79,11 +79,11 @@ pub(crate) struct Process {
     renewer_until: Instant,
     throttles: Throttles,
     /// The record that ended the last pause.
-    pub(crate) resumed_by: Option<RecordNo>,
+    pub(crate) resumed_by: Option<RecordId>,
     rate_ppm: i64,
     /// The offset of the wall clock in microseconds, excluding drift.
     pub(crate) wall_offset: i64,
-    /// The total length in microseconds of all suspensions before `last_suspension`.
+    /// The total duration in microseconds of all suspensions before `last_suspension`.
     suspended_before: u64,
     last_suspension: (Instant, Instant),
     pub(crate) timers: [Timer; TIMER_SLOTS],
@@ -222,11 +222,11 @@ impl Process {
             When::Wall(local) => {
                 Instant::from_micros(self.true_micros(local.micros() - self.wall_offset)).max(now)
             }
-            When::Running(left) => self.throttles.finishes_at(now, left),
+            When::Running(remaining) => self.throttles.finishes_at(now, remaining),
         }
     }
 
-    /// Returns the worker's CPU time in an interval during which no pause begins or ends.
+    /// Returns the worker's CPU time in an interval during which no pause starts or ends.
     pub(crate) fn cpu_time(&self, from: Instant, to: Instant) -> Duration {
         if to <= self.worker_until {
             return Duration::ZERO;
@@ -263,9 +263,9 @@ impl Process {
         now < self.worker_until
     }
 
-    /// Begins a pause at `now`.
+    /// Starts a pause at `now`.
     pub(crate) fn pause(&mut self, now: Instant, pause: &PauseSetup) {
-        let until = now + pause.length;
+        let until = now + pause.duration;
         if pause.stops_clock {
             if now >= self.last_suspension.1 {
                 self.suspended_before +=
@@ -276,7 +276,7 @@ impl Process {
             }
         }
         match Throttle::from_pause(pause, now) {
-            Some(throttle) => self.throttles.begin(throttle),
+            Some(throttle) => self.throttles.start(throttle),
             None => self.pause_until(until, pause.scope),
         }
     }
@@ -318,11 +318,11 @@ mod tests {
         Process::new(&ProcessSetup { rate_ppm, ..ProcessSetup::default() })
     }
 
-    fn pause(length: u64, scope: Thread) -> PauseSetup {
+    fn pause(duration: u64, scope: Thread) -> PauseSetup {
         PauseSetup {
             process: ProcessId(0),
             at: None,
-            length: Duration::from_micros(length),
+            duration: Duration::from_micros(duration),
             scope,
             stops_clock: false,
             slices: None,

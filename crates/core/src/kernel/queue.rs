@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use crate::copy::clone_in_place;
-use crate::id::{ProcessId, RecordNo};
+use crate::id::{ProcessId, RecordId};
 use crate::time::Instant;
 
 /// The priority among events at the same instant. Lower values come first.
@@ -22,8 +22,8 @@ pub(crate) enum Class {
     Timer = 4,
     /// Programs take steps.
     Step = 5,
-    /// Pauses, crashes and partitions begin.
-    Begin = 6,
+    /// Pauses, crashes and partitions start.
+    Start = 6,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -32,13 +32,13 @@ pub(crate) enum Event {
     Alarm { process: ProcessId, generation: u32 },
     PauseEnd { pause: u16 },
     FaultEnd { fault: u16 },
-    Restart { process: ProcessId, cause: RecordNo },
+    Restart { process: ProcessId, cause: RecordId },
     Deliver { message: u32 },
     Handle { message: u32, epoch: u16 },
     Timer { process: ProcessId, slot: u8, generation: u32 },
-    Step { process: ProcessId, epoch: u16, cause: Option<RecordNo> },
-    PauseBegin { pause: u16 },
-    FaultBegin { fault: u16 },
+    Step { process: ProcessId, epoch: u16, cause: Option<RecordId> },
+    PauseStart { pause: u16 },
+    FaultStart { fault: u16 },
 }
 
 /// The sort key of an event, packed into one integer for fast comparison.
@@ -231,7 +231,7 @@ mod tests {
     fn ties_are_broken_by_class_then_creation_order() {
         let mut queue = Queue::default();
         let at = Instant::from_micros(7);
-        queue.push(at, Class::Begin, step(5));
+        queue.push(at, Class::Start, step(5));
         queue.push(at, Class::Step, step(3));
         queue.push(at, Class::Step, step(4));
         queue.push(at, Class::Timer, step(2));

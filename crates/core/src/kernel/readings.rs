@@ -2,7 +2,7 @@
 
 use crate::id::ProcessId;
 use crate::kernel::process::Process;
-use crate::kernel::{Readings, Record, Setup, What};
+use crate::kernel::{Readings, Record, RecordKind, Setup};
 use crate::time::Instant;
 
 /// Returns a process's clock readings after all records up to and including `at`.
@@ -19,13 +19,13 @@ pub fn readings_at<P, N>(
     let mut clocks = Process::new(clocks);
     let until_then = records.iter().take_while(|record| record.at <= at);
     for record in until_then.filter(|record| record.process == process) {
-        match record.what {
-            What::PauseBegan { pause, .. } => {
+        match record.kind {
+            RecordKind::PauseStarted { pause, .. } => {
                 if let Some(pause) = setup.pauses.get(usize::from(pause)) {
                     clocks.pause(record.at, pause);
                 }
             }
-            What::ClockStepped { by } => clocks.wall_offset += by.micros(),
+            RecordKind::ClockStepped { by } => clocks.wall_offset += by.micros(),
             _ => {}
         }
     }
@@ -35,7 +35,7 @@ pub fn readings_at<P, N>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::id::RecordNo;
+    use crate::id::RecordId;
     use crate::kernel::{PauseSetup, ProcessSetup, Thread};
     use crate::time::{Duration, Offset};
 
@@ -48,7 +48,7 @@ mod tests {
         let suspend = PauseSetup {
             process: ProcessId(0),
             at: Some(seconds(2)),
-            length: Duration::from_seconds(3),
+            duration: Duration::from_seconds(3),
             scope: Thread::Any,
             stops_clock: true,
             slices: None,
@@ -58,24 +58,24 @@ mod tests {
             pauses: vec![suspend],
             ..Setup::default()
         };
-        let record = |n, at, what: What<(), ()>| Record {
-            number: RecordNo::after(n),
+        let record = |n, at, kind: RecordKind<(), ()>| Record {
+            number: RecordId::after(n),
             cause: None,
             at,
             process: ProcessId(0),
-            what,
+            kind,
         };
         let records = [
-            record(0, seconds(2), What::PauseBegan { pause: 0, until: seconds(5) }),
-            record(1, seconds(8), What::ClockStepped { by: Offset::from_micros(-500_000) }),
+            record(0, seconds(2), RecordKind::PauseStarted { pause: 0, until: seconds(5) }),
+            record(1, seconds(8), RecordKind::ClockStepped { by: Offset::from_micros(-500_000) }),
         ];
-        let shown = |at| {
+        let millis_at = |at| {
             let now = readings_at(&setup, &records, ProcessId(0), seconds(at));
             (now.monotonic.micros() / 1000, now.wall.micros() / 1000)
         };
-        assert_eq!(shown(1), (1100, 1100), "a fast clock");
-        assert_eq!(shown(4), (2200, 4400), "the monotonic one stands still");
-        assert_eq!(shown(7), (4400, 7700));
-        assert_eq!(shown(10), (7700, 10_500), "the wall clock was set back");
+        assert_eq!(millis_at(1), (1100, 1100), "a fast clock");
+        assert_eq!(millis_at(4), (2200, 4400), "the monotonic clock is stopped");
+        assert_eq!(millis_at(7), (4400, 7700));
+        assert_eq!(millis_at(10), (7700, 10_500), "the wall clock was set back");
     }
 }

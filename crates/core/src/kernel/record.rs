@@ -1,6 +1,6 @@
 //! Trace records and their observers.
 
-use crate::id::{ProcessId, RecordNo};
+use crate::id::{ProcessId, RecordId};
 use crate::time::{Instant, Offset};
 
 /// An opaque message name, which the kernel uses to match message faults.
@@ -11,20 +11,20 @@ pub struct Label(pub u64);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Record<P, N> {
     /// The position in the trace.
-    pub number: RecordNo,
+    pub number: RecordId,
     /// The record that directly caused this one.
-    pub cause: Option<RecordNo>,
+    pub cause: Option<RecordId>,
     /// The true time of the event.
     pub at: Instant,
     /// The process at which the event happened.
     pub process: ProcessId,
     /// The event itself.
-    pub what: What<P, N>,
+    pub kind: RecordKind<P, N>,
 }
 
 /// The kind and details of a [`Record`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum What<P, N> {
+pub enum RecordKind<P, N> {
     /// The process sent a message. This record's number identifies the message.
     Sent {
         /// The receiver.
@@ -34,12 +34,12 @@ pub enum What<P, N> {
         /// The contents of the message.
         payload: P,
         /// The expected arrival time, or `None` if the message was lost immediately.
-        arrives: Option<Instant>,
+        arrives_at: Option<Instant>,
     },
     /// A message or a duplicate of it arrived. A paused process handles it after resuming.
     Delivered {
         /// The [`Sent`](Self::Sent) record of the message.
-        message: RecordNo,
+        message: RecordId,
         /// The sender.
         from: ProcessId,
         /// The name of the message.
@@ -48,16 +48,16 @@ pub enum What<P, N> {
     /// A message to the process was lost.
     Lost {
         /// The [`Sent`](Self::Sent) record of the message.
-        message: RecordNo,
+        message: RecordId,
         /// The sender.
         from: ProcessId,
         /// The name of the message.
         label: Label,
         /// The cause of the loss.
-        why: LossCause,
+        reason: LossCause,
     },
-    /// A pause began.
-    PauseBegan {
+    /// A pause started.
+    PauseStarted {
         /// An index into [`Setup::pauses`](super::Setup::pauses).
         pause: u16,
         /// The end of the pause.
@@ -77,8 +77,8 @@ pub enum What<P, N> {
         /// The size of the step; negative is backward.
         by: Offset,
     },
-    /// A fault involving the process began.
-    FaultBegan {
+    /// A fault involving the process started.
+    FaultStarted {
         /// An index into [`Setup::faults`](super::Setup::faults).
         fault: u16,
     },
@@ -95,7 +95,7 @@ pub enum What<P, N> {
         refers_to: Option<Instant>,
     },
     /// The run stopped because it reached [`RECORD_LIMIT`](super::RECORD_LIMIT).
-    CutShort,
+    Truncated,
 }
 
 /// The cause of a lost message.
@@ -119,7 +119,7 @@ pub trait Observer<P, N> {
         true
     }
 
-    /// Returns whether the observer needs the [`Sent`](What::Sent) record for this payload.
+    /// Returns whether the observer needs the [`Sent`](RecordKind::Sent) record for this payload.
     fn wants_message(&self, _payload: &P) -> bool {
         true
     }

@@ -29,7 +29,7 @@ pub struct Setup {
     pub one_way: Vec<Duration>,
     /// The pauses of all processes.
     pub pauses: Vec<PauseSetup>,
-    /// The faults that begin at a fixed time.
+    /// The faults that start at a fixed time.
     pub faults: Vec<FaultSetup>,
     /// Faults of individual messages. Must be sorted by label; labels may repeat.
     pub message_faults: Vec<(Label, MessageFault)>,
@@ -67,7 +67,7 @@ pub struct PauseSetup {
     /// The start, or `None` if the process triggers the pause after a step.
     pub at: Option<Instant>,
     /// The duration in true time.
-    pub length: Duration,
+    pub duration: Duration,
     /// The thread to pause. [`Thread::Any`] pauses all of them.
     pub scope: Thread,
     /// Whether the monotonic clock stops too, as in a suspended VM.
@@ -76,13 +76,13 @@ pub struct PauseSetup {
     pub slices: Option<(Duration, Duration)>,
 }
 
-/// A fault that begins at a fixed time.
+/// A fault that starts at a fixed time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FaultSetup {
     /// The start of the fault.
     pub at: Instant,
     /// The duration, or `None` for the rest of the run.
-    pub length: Option<Duration>,
+    pub duration: Option<Duration>,
     /// The effect of the fault.
     pub kind: FaultKind,
 }
@@ -91,7 +91,7 @@ pub struct FaultSetup {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FaultKind {
     /// Partitions the given `(from, to)` links, in that direction only.
-    Cut(Vec<(ProcessId, ProcessId)>),
+    Partition(Vec<(ProcessId, ProcessId)>),
     /// Overrides the latency of the given `(from, to)` links.
     Slow(Vec<(ProcessId, ProcessId)>, Duration),
     /// Crashes a process and restarts it after the given delay, if any.
@@ -101,7 +101,7 @@ pub enum FaultKind {
     /// Steps a process's wall clock.
     ClockStep(ProcessId, Offset),
     /// Notifies a process, which implements the fault itself.
-    Told(ProcessId),
+    Custom(ProcessId),
 }
 
 /// A fault that affects one message.

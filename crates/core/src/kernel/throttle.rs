@@ -18,7 +18,7 @@ impl Throttle {
     pub(super) fn from_pause(pause: &PauseSetup, now: Instant) -> Option<Self> {
         let (run, stall) = pause.slices?;
         let (run, stall) = (run.micros().max(1), stall.micros());
-        Some(Self { from: now, until: now + pause.length, run, stall, scope: pause.scope })
+        Some(Self { from: now, until: now + pause.duration, run, stall, scope: pause.scope })
     }
 
     fn applies_to(&self, thread: Thread) -> bool {
@@ -39,9 +39,9 @@ impl Throttle {
         Duration::from_micros(self.elapsed_cpu(to) - self.elapsed_cpu(from))
     }
 
-    /// Returns the time at which `left` more CPU time has been used. `left` must be positive.
-    fn finishes_at(&self, now: Instant, left: Duration) -> Instant {
-        let target = self.elapsed_cpu(now) + left.micros();
+    /// Returns the time at which the `remaining` CPU time, which must be positive, is used up.
+    fn finishes_at(&self, now: Instant, remaining: Duration) -> Instant {
+        let target = self.elapsed_cpu(now) + remaining.micros();
         // Subtract one, because a slice includes its end.
         let slices = (target - 1) / self.run;
         let elapsed =
@@ -49,7 +49,7 @@ impl Throttle {
         if elapsed <= self.until.since(self.from) {
             return self.from + elapsed;
         }
-        self.until + left.saturating_sub(self.cpu_time(now, self.until))
+        self.until + remaining.saturating_sub(self.cpu_time(now, self.until))
     }
 
     /// Returns the end of the current stall, if any. A slice includes its end.
@@ -91,7 +91,7 @@ impl Throttles {
         self.0.clear();
     }
 
-    pub(super) fn begin(&mut self, throttle: Throttle) {
+    pub(super) fn start(&mut self, throttle: Throttle) {
         self.0.push(throttle);
     }
 
@@ -100,7 +100,7 @@ impl Throttles {
         self.0.retain(|throttle| now < throttle.until);
     }
 
-    /// Returns the latest end of any current stall. Another stall may have begun by then.
+    /// Returns the latest end of any current stall. Another stall may have started by then.
     pub(super) fn stalled_until(&self, thread: Thread, now: Instant) -> Option<Instant> {
         self.0
             .iter()
@@ -111,32 +111,32 @@ impl Throttles {
 
     /// Returns the worker's CPU time in an interval during which no throttle ends.
     pub(super) fn cpu_time(&self, from: Instant, to: Instant) -> Duration {
-        match self.of_worker() {
+        match self.for_worker() {
             (None, _) => to.since(from),
             (Some(one), false) => one.cpu_time(from, to),
             (Some(_), true) => {
-                let slices = self.slices(from).take_while(|(begin, _)| *begin < to);
-                slices.fold(Duration::ZERO, |cpu_time, (begin, end)| {
-                    cpu_time + end.min(to).since(begin)
+                let slices = self.slices(from).take_while(|(start, _)| *start < to);
+                slices.fold(Duration::ZERO, |cpu_time, (start, end)| {
+                    cpu_time + end.min(to).since(start)
                 })
             }
         }
     }
 
-    /// Returns the time at which the worker has used `left` more CPU time.
-    pub(super) fn finishes_at(&self, now: Instant, left: Duration) -> Instant {
-        match self.of_worker() {
-            _ if left == Duration::ZERO => now,
-            (None, _) => now + left,
-            (Some(one), false) => one.finishes_at(now, left),
+    /// Returns the time at which the worker has used up the `remaining` CPU time.
+    pub(super) fn finishes_at(&self, now: Instant, remaining: Duration) -> Instant {
+        match self.for_worker() {
+            _ if remaining == Duration::ZERO => now,
+            (None, _) => now + remaining,
+            (Some(one), false) => one.finishes_at(now, remaining),
             (Some(_), true) => {
-                let mut left = left;
-                for (begin, end) in self.slices(now) {
-                    let slice = end.since(begin);
-                    if left <= slice || end == Instant::MAX {
-                        return begin + left;
+                let mut remaining = remaining;
+                for (start, end) in self.slices(now) {
+                    let slice = end.since(start);
+                    if remaining <= slice || end == Instant::MAX {
+                        return start + remaining;
                     }
-                    left = left.saturating_sub(slice);
+                    remaining = remaining.saturating_sub(slice);
                 }
                 Instant::MAX
             }
@@ -144,7 +144,7 @@ impl Throttles {
     }
 
     /// Returns the worker's first throttle and whether it has more.
-    fn of_worker(&self) -> (Option<&Throttle>, bool) {
+    fn for_worker(&self) -> (Option<&Throttle>, bool) {
         let mut throttles = self.0.iter().filter(|throttle| throttle.applies_to(Thread::Worker));
         (throttles.next(), throttles.next().is_some())
     }
@@ -154,19 +154,19 @@ impl Throttles {
         let mut at = from;
         std::iter::from_fn(move || {
             loop {
-                let (mut begin, mut end) = (at, Instant::MAX);
+                let (mut start, mut end) = (at, Instant::MAX);
                 for throttle in self.0.iter().filter(|throttle| throttle.applies_to(Thread::Worker))
                 {
                     match throttle.phase(at) {
                         (true, until) => end = end.min(until),
-                        (false, until) => begin = begin.max(until),
+                        (false, until) => start = start.max(until),
                     }
                 }
-                if begin == at {
+                if start == at {
                     at = end;
-                    return Some((begin, end));
+                    return Some((start, end));
                 }
-                at = begin;
+                at = start;
             }
         })
     }
@@ -185,17 +185,17 @@ mod tests {
         Duration::from_micros(micros)
     }
 
-    fn throttle(from: u64, length: u64, run: u64, stall: u64, scope: Thread) -> Throttle {
+    fn throttle(from: u64, duration: u64, run: u64, stall: u64, scope: Thread) -> Throttle {
         let slices = Some((micros(run), micros(stall)));
-        let (process, length) = (ProcessId(0), micros(length));
-        let pause = PauseSetup { process, at: None, length, scope, stops_clock: false, slices };
+        let (process, duration) = (ProcessId(0), micros(duration));
+        let pause = PauseSetup { process, at: None, duration, scope, stops_clock: false, slices };
         Throttle::from_pause(&pause, at(from)).expect("has slices")
     }
 
     #[test]
     fn throttle_allows_one_slice_per_period() {
         let one = Throttles(vec![throttle(0, 1000, 10, 90, Thread::Any)]);
-        let reached = |left| one.finishes_at(at(0), micros(left));
+        let reached = |remaining| one.finishes_at(at(0), micros(remaining));
         assert_eq!(reached(10), at(10));
         assert_eq!(reached(11), at(101));
         assert_eq!(reached(25), at(205));
@@ -220,10 +220,10 @@ mod tests {
         let alone = Throttles(vec![one]);
         let walked = Throttles(vec![one, throttle(0, 2000, 2000, 1, Thread::Worker)]);
         for from in [7, 8, 17, 18, 49, 50, 700] {
-            for left in [0, 1, 9, 10, 11, 100, 230, 500] {
-                let (from, left) = (at(from), micros(left));
-                assert_eq!(walked.finishes_at(from, left), alone.finishes_at(from, left));
-                let to = (from + left).min(at(1010));
+            for remaining in [0, 1, 9, 10, 11, 100, 230, 500] {
+                let (from, remaining) = (at(from), micros(remaining));
+                assert_eq!(walked.finishes_at(from, remaining), alone.finishes_at(from, remaining));
+                let to = (from + remaining).min(at(1010));
                 assert_eq!(walked.cpu_time(from, to), alone.cpu_time(from, to));
             }
         }

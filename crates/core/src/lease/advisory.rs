@@ -1,46 +1,45 @@
 //! A SQL advisory lock, such as PostgreSQL's `pg_advisory_lock`, which lasts as long as its
 //! connection.
 
-use crate::id::{FencingToken, GrantNo, ProcessId};
+use crate::id::{FencingToken, GrantId, ProcessId};
 use crate::kernel::{Effect, Wake};
 use crate::lease::record::ADMIN_RELEASE;
 use crate::lease::{
     CodeLine, CodeValue, Description, Effects, Machine, Node, Owner, Requester, notify_client,
 };
 use crate::protocol::{
-    ErrorNames, GrantEnd, LeaseSettings, Note, Payload, Refusal, RequestKind, Ttl,
+    DenialReason, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, RequestKind, Ttl,
 };
 use crate::setting::{Kind, Setting, Value};
 
 pub(super) const DESCRIPTION: Description = Description {
-    word: "advisory-lock",
+    keyword: "advisory-lock",
     name: "Advisory lock",
     title: "advisory lock in a database",
     server: Some("the database"),
-    about: "The lock belongs to a connection and never expires. A frozen client keeps it for as long \
-        as it is frozen. When a client's process ends, its operating system closes the connection, \
-        and the next in the queue gets the lock. If that word is lost with the network, the lock \
-        stays: TCP's keepalive notices after two hours or so, which is not simulated. A restart of \
-        the database closes all connections. A client that locks twice must unlock twice. With several nodes it is a \
-        cluster that does not share its locks: each client has the lock of the node that it \
-        `connects_to`.",
+    description: "The lock belongs to a connection and never expires, so a paused client keeps it. When \
+        a client's process ends, the operating system closes the connection, and the next waiter \
+        gets the lock. If a partition hides this from the database, the lock stays held. TCP \
+        keepalive would notice after about two hours, but is not simulated. A database restart \
+        closes all connections. A client that locks twice must unlock twice. The nodes of a \
+        cluster do not share locks: each client locks only the node that it `connects_to`.",
     ttl: Ttl::Never,
     first_token: 1,
-    asks_all_nodes: false,
-    guards_own_store: true,
+    has_independent_nodes: false,
+    supports_lock_key: true,
     owner: Owner::Session,
-    hears_of_crashes: true,
+    releases_on_disconnect: true,
     errors: ErrorNames { held: "false", lost: "false", ..ErrorNames::NONE },
-    usual_client: LeaseSettings::plain,
-    objection: |_| None,
+    client_defaults: LeaseSettings::plain,
+    validate: |_| None,
     settings: &[(
         Setting {
             key: "sequence",
-            kind: Kind::Word(|| vec!["no", "yes"]),
-            about: "Whether a holder takes a fencing token from a sequence (`nextval`), which never \
-                goes back",
+            kind: Kind::Keyword(|| vec!["no", "yes"]),
+            description: "Whether the holder takes a fencing token from a sequence (`nextval`), which \
+                never decreases",
         },
-        Value::Word("no"),
+        Value::Keyword("no"),
     )],
     faults: &[ADMIN_RELEASE],
     nodes: (1, 9),
@@ -58,13 +57,13 @@ struct AdvisoryLock {
     holder: Option<Holder>,
     queue: Vec<Waiter>,
     next_token: FencingToken,
-    newest_token: Option<FencingToken>,
+    latest_token: Option<FencingToken>,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Holder {
     client: ProcessId,
-    grant: GrantNo,
+    grant: GrantId,
     token: Option<FencingToken>,
     /// The reentrancy count.
     depth: u32,
@@ -78,11 +77,11 @@ struct Waiter {
 }
 
 impl Machine for AdvisoryLock {
-    fn begin(&mut self, node: &Node<'_>, _: &mut Effects) {
+    fn reset(&mut self, node: &Node<'_>, _: &mut Effects) {
         self.holder = None;
         self.queue.clear();
         self.next_token = node.settings.first_token;
-        self.newest_token = None;
+        self.latest_token = None;
     }
 
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
@@ -90,22 +89,22 @@ impl Machine for AdvisoryLock {
             Wake::Message { from, thread, label, payload } => {
                 self.handle_request(node, Requester { client: from, thread, label }, payload, out);
             }
-            Wake::Told { fault } if node.settings.fault(fault) == ADMIN_RELEASE.word => {
+            Wake::Fault { fault } if node.settings.fault(fault) == ADMIN_RELEASE.keyword => {
                 self.close_holder(GrantEnd::AdminRelease, out);
                 self.serve_next(node, out);
             }
             // A restart.
-            Wake::Told { .. } | Wake::Crashed => {
+            Wake::Fault { .. } | Wake::Crashed => {
                 self.close_holder(GrantEnd::Disconnected, out);
                 for waiter in self.queue.drain(..) {
-                    waiter.requester.deny(RequestKind::Acquire, Refusal::Disconnected, out);
+                    waiter.requester.deny(RequestKind::Acquire, DenialReason::Disconnected, out);
                 }
             }
             _ => {}
         }
     }
 
-    fn holds(&self, _: &Node<'_>, grant: GrantNo) -> bool {
+    fn holds(&self, _: &Node<'_>, grant: GrantId) -> bool {
         self.holder.is_some_and(|holder| holder.grant == grant)
     }
 }
@@ -131,15 +130,15 @@ impl AdvisoryLock {
                     self.grant(node, Waiter { requester, watch }, out);
                 } else if waits {
                     self.queue.push(Waiter { requester, watch });
-                    out.push(Effect::Note(Note::Queued { client, token: None, in_line: true }));
+                    out.push(Effect::Note(Note::Queued { client, token: None, is_fifo: true }));
                     requester.respond(Payload::Queued, out);
                 } else {
-                    requester.deny(RequestKind::Acquire, Refusal::Held, out);
+                    requester.deny(RequestKind::Acquire, DenialReason::Held, out);
                 }
             }
             Payload::Release { grant, .. } => {
                 let Some(own) = own else {
-                    requester.deny(RequestKind::Release, Refusal::NotHolder, out);
+                    requester.deny(RequestKind::Release, DenialReason::NotHolder, out);
                     return;
                 };
                 own.depth -= 1;
@@ -158,15 +157,15 @@ impl AdvisoryLock {
                     out.push(Effect::Note(Note::Renewed { grant }));
                     requester.respond(Payload::Renewed { grant }, out);
                 }
-                None => requester.deny(RequestKind::Renew, Refusal::NotHolder, out),
+                None => requester.deny(RequestKind::Renew, DenialReason::NotHolder, out),
             },
             Payload::Check { .. } => {
                 let holds = own.is_some();
-                out.push(Effect::Note(Note::CheckAnswered { client, holds }));
-                requester.respond(Payload::CheckAnswer { holds }, out);
+                out.push(Effect::Note(Note::CheckServed { client, holds }));
+                requester.respond(Payload::CheckResponse { holds }, out);
             }
-            Payload::AskNewestToken => {
-                requester.respond(Payload::NewestToken { token: self.newest_token }, out);
+            Payload::GetLatestToken => {
+                requester.respond(Payload::LatestToken { token: self.latest_token }, out);
             }
             Payload::Disconnected => {
                 dequeue(&mut self.queue, client, out);
@@ -181,7 +180,7 @@ impl AdvisoryLock {
 
     fn grant(&mut self, node: &Node<'_>, Waiter { requester, watch }: Waiter, out: &mut Effects) {
         let token = Some(self.next_token).filter(|_| node.settings.is("sequence", "yes"));
-        self.newest_token = token;
+        self.latest_token = token;
         self.next_token = FencingToken(self.next_token.0.saturating_add(1));
         let (grant, client) = (node.next_grant(), requester.client);
         self.holder = Some(Holder { client, grant, token, depth: 1, watch });
@@ -214,7 +213,7 @@ impl AdvisoryLock {
 fn dequeue(queue: &mut Vec<Waiter>, client: ProcessId, out: &mut Effects) {
     if let Some(index) = queue.iter().position(|waiter| waiter.requester.client == client) {
         queue.remove(index);
-        out.push(Effect::Note(Note::Unqueued { client }));
+        out.push(Effect::Note(Note::Dequeued { client }));
     }
 }
 
@@ -252,14 +251,14 @@ mod tests {
         let log = two_clients(json!([crash]));
         assert_eq!(log[2..], ["20.1 ends A: disconnected", "20.1 grants B #2"]);
         let cut = json!({ "at": "19s", "for": "5s", "partition": "A" });
-        assert_eq!(two_clients(json!([cut, crash])).len(), 2, "nobody tells the server");
+        assert_eq!(two_clients(json!([cut, crash])).len(), 2, "the disconnect is lost");
     }
 
     #[test]
     fn restart_closes_connections_but_keeps_the_sequence() {
         let restart = json!([{ "at": "20s", "service": "restart" }]);
         let log = two_clients(restart);
-        let expected = ["20.0 ends A: disconnected", "20.0 refuses B acquire", "20.2 grants B #2"];
+        let expected = ["20.0 ends A: disconnected", "20.0 denies B acquire", "20.2 grants B #2"];
         assert_eq!(log[2..5], expected);
     }
 
@@ -282,6 +281,6 @@ mod tests {
             { "release": {} }, { "release": {} },
         ]);
         let log = log(json!([{ "name": "A", "steps": steps }]), json!([]));
-        assert_eq!(log, ["0.1 grants A #1", "1.7 ends A: release", "1.9 refuses A release"]);
+        assert_eq!(log, ["0.1 grants A #1", "1.7 ends A: release", "1.9 denies A release"]);
     }
 }

@@ -3,7 +3,7 @@
 
 use crate::lease::record::{AtExpiry, Hooks, Record, Rules};
 use crate::lease::{
-    CodeLine, CodeValue, Description, Effects, FaultEffect, Node, Objection, Owner, ServiceFault,
+    CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect, Node, Owner, ServiceFault,
 };
 use crate::protocol::{ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
 use crate::setting::{Kind, Setting, Value};
@@ -14,50 +14,51 @@ const MAX_TTL: Duration = Duration::from_seconds(60);
 
 const BREAK_PERIOD: &str = "break_period";
 const BREAK_LEASE: ServiceFault = ServiceFault {
-    word: "break-lease",
-    title: "break of the lease",
-    about: "an administrator breaks the lease: it cannot be renewed, and nobody else gets it before \
-        the break period is over",
-    effect: FaultEffect::Tell,
-    forgets_tokens: false,
+    keyword: "break-lease",
+    title: "lease break",
+    description: "an administrator breaks the lease: it cannot be renewed, and no other client can \
+        acquire it until the break period ends",
+    effect: FaultEffect::Notify,
+    resets_tokens: false,
 };
 
 pub(super) const DESCRIPTION: Description = Description {
-    word: "azure-blob",
+    keyword: "azure-blob",
     name: "Azure Blob lease",
     title: "lease on an Azure blob",
     server: Some("Azure"),
-    about: "A blob has a lease for 15 to 60 s, or for ever; other lengths are refused. While it \
-        lasts, the blob accepts only writes that name its id. A blob without a lease accepts any write \
-        that names no id; with the check `lock-key`, every write names the id of its writer's lease. \
-        An id can be compared, but it does not grow, so it is no fencing token elsewhere. After its \
-        end a lease can still be renewed, as long as nobody has leased the blob again or written to \
-        it. A client that asks again with the lease's id gets a new lease. An administrator breaks a \
-        lease; then it lasts for the break period.",
+    description: "A blob lease lasts 15 to 60 s, or forever; other durations are rejected. A leased blob \
+        accepts only writes that carry the lease id. A blob without a lease accepts any write that \
+        carries no id. With the `lock-key` check, every write carries the id of its writer's \
+        lease. Ids are not ordered, so they cannot serve as fencing tokens elsewhere. An expired \
+        lease can still be renewed, as long as the blob has not been leased or modified since. \
+        Acquiring again with the current id starts a new lease. A lease that an administrator \
+        breaks lasts until the break period ends.",
     ttl: Ttl::After(MAX_TTL),
     first_token: 1,
-    asks_all_nodes: false,
-    guards_own_store: true,
+    has_independent_nodes: false,
+    supports_lock_key: true,
     owner: Owner::Process,
-    hears_of_crashes: false,
+    releases_on_disconnect: false,
     errors: ErrorNames {
         held: "409 LeaseAlreadyPresent",
         lost: "409 LeaseIdMismatchWithLeaseOperation",
         write: "412 LeaseIdMismatchWithBlobOperation",
         ..ErrorNames::NONE
     },
-    usual_client: |ttl| {
+    client_defaults: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
         lease.ownership.release_checks = ReleaseChecks::Grant;
         lease
     },
-    objection,
+    validate,
     settings: &[(
         Setting {
             key: BREAK_PERIOD,
-            kind: Kind::Duration { zero: true, never: true },
-            about: "How long a lease lasts at most once an administrator breaks it. `never`: no \
-                period is named, so it lasts to its own end, and one without an end is over at once",
+            kind: Kind::Duration { allow_zero: true, allow_never: true },
+            description: "The maximum time that a lease lasts after an administrator breaks it. With \
+                `never`, a finite lease runs until it expires, and an infinite one ends \
+                immediately",
         },
         Value::Never,
     )],
@@ -71,7 +72,7 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     renew_code: &[
         CodeLine("x-ms-lease-action: renew", Some(CodeValue::Expires)),
-        CodeLine("x-ms-lease-id: <id>", Some(CodeValue::RenewalRefused)),
+        CodeLine("x-ms-lease-id: <id>", Some(CodeValue::RenewalDenied)),
     ],
     machine: || {
         Record::machine(|_| Rules {
@@ -90,7 +91,7 @@ struct Blob;
 impl Hooks for Blob {
     /// A broken lease lasts until its expiry or the end of the break period, whichever is first.
     fn on_fault(&self, record: &mut Record, node: &Node<'_>, fault: &str, out: &mut Effects) {
-        if fault != BREAK_LEASE.word {
+        if fault != BREAK_LEASE.keyword {
             return;
         }
         record.lease = record.live(node.now).copied();
@@ -104,13 +105,13 @@ impl Hooks for Blob {
     }
 }
 
-fn objection(lease: &LeaseSettings) -> Option<Objection> {
-    let found = lease.ttl.length().filter(|ttl| !(MIN_TTL..=MAX_TTL).contains(ttl))?;
+fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
+    let found = lease.ttl.duration().filter(|ttl| !(MIN_TTL..=MAX_TTL).contains(ttl))?;
     let message = format!(
         "must be from {MIN_TTL} to {MAX_TTL}, or \"never\": status 400, InvalidHeaderValue (found \
          \"{found}\")"
     );
-    Some(Objection { settings: &["ttl"], message })
+    Some(ConfigError { settings: &["ttl"], message })
 }
 
 #[cfg(test)]
@@ -121,7 +122,7 @@ mod tests {
     use crate::scenario::Document;
 
     /// A leases the blob for 15 s, pauses from 10 s to 40 s, and then renews.
-    fn sleeper(others: Vec<Value>, overrides: Value) -> Vec<String> {
+    fn paused_holder(others: Vec<Value>, overrides: Value) -> Vec<String> {
         let mut a = holder("A", "0s", "11s");
         a["steps"].as_array_mut().expect("steps").push(json!({ "write": "late" }));
         a["lease"] = json!({ "renew_every": "12s", "on_loss": "ignore" });
@@ -141,11 +142,11 @@ mod tests {
 
     #[test]
     fn expired_lease_is_renewable_until_another_client_acquires_it() {
-        let log = sleeper(Vec::new(), json!({}));
+        let log = paused_holder(Vec::new(), json!({}));
         let expected = ["0.1 grants A", "15.1 ends A: expiry", "40.1 revives A"];
         assert_eq!(log[..3], expected);
-        let log = sleeper(vec![holder("B", "30s", "1s")], json!({}));
-        assert_eq!(log[2..4], ["30.1 grants B", "40.1 refuses A renew"]);
+        let log = paused_holder(vec![holder("B", "30s", "1s")], json!({}));
+        assert_eq!(log[2..4], ["30.1 grants B", "40.1 denies A renew"]);
         assert!(log.iter().any(|line| line.ends_with("storage rejected A")), "{log:?}");
     }
 
@@ -155,14 +156,14 @@ mod tests {
             let service = json!({ "system": "azure-blob", "ttl": "30s", "break_period": period });
             let broken = json!({ "at": "5s", "service": "break-lease" });
             let overrides = json!({ "service": service, "faults": [broken] });
-            let mut log = sleeper(vec![holder("B", "1s", "1s")], overrides);
-            log.retain(|line| !line.contains("refuses B"));
+            let mut log = paused_holder(vec![holder("B", "1s", "1s")], overrides);
+            log.retain(|line| !line.contains("denies B"));
             log.truncate(3);
             log
         };
         assert_eq!(log("3s"), ["0.1 grants A", "8.0 ends A: admin-release", "8.1 grants B"]);
         assert_eq!(log("0s")[1], "5.0 ends A: admin-release");
-        assert_eq!(log("never")[1], "30.1 ends A: admin-release", "it lasts to its own end");
+        assert_eq!(log("never")[1], "30.1 ends A: admin-release", "the full TTL applies");
     }
 
     #[test]

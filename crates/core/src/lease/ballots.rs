@@ -1,9 +1,9 @@
 //! Quorum tracking across independent nodes.
 //!
 //! No real node knows whether a client has a majority. This shared state exists so that the trace
-//! can show when a grant begins and ends.
+//! can show when a grant starts and ends.
 
-use crate::id::{GrantNo, ProcessId};
+use crate::id::{GrantId, ProcessId};
 use crate::kernel::{Effect, Label, When};
 use crate::lease::{Effects, Node, note_until};
 use crate::protocol::{GrantEnd, Note};
@@ -13,11 +13,11 @@ use crate::protocol::{GrantEnd, Note};
 pub(super) struct Ballot {
     attempt: Label,
     /// The number of nodes that ever accepted the attempt.
-    n_yes: u32,
+    yes_count: u32,
     /// The nodes that still have the key, as a bit set.
     held_by: u32,
     /// Set once a majority has accepted.
-    grant: Option<GrantNo>,
+    grant: Option<GrantId>,
     /// Whether a majority still has the key.
     holds: bool,
     /// The latest renewal and the number of nodes that applied it.
@@ -26,7 +26,7 @@ pub(super) struct Ballot {
 
 impl Node<'_> {
     fn majority(&self) -> u32 {
-        u32::from(self.settings.n_nodes) / 2 + 1
+        u32::from(self.settings.node_count) / 2 + 1
     }
 
     fn bit(&self) -> u32 {
@@ -40,19 +40,19 @@ impl Node<'_> {
         client: ProcessId,
         until: Option<When>,
         out: &mut Effects,
-    ) -> Option<GrantNo> {
+    ) -> Option<GrantId> {
         let mut ballots = self.ballots.borrow_mut();
         let index = ballots.iter().position(|ballot| ballot.attempt == attempt);
         let index = index.unwrap_or_else(|| {
             let renewal = (attempt, 0);
-            let (n_yes, held_by, grant, holds) = (0, 0, None, false);
-            ballots.push(Ballot { attempt, n_yes, held_by, grant, holds, renewal });
+            let (yes_count, held_by, grant, holds) = (0, 0, None, false);
+            ballots.push(Ballot { attempt, yes_count, held_by, grant, holds, renewal });
             ballots.len() - 1
         });
         let ballot = &mut ballots[index];
-        ballot.n_yes += 1;
+        ballot.yes_count += 1;
         ballot.held_by |= self.bit();
-        if ballot.grant.is_none() && ballot.n_yes >= self.majority() {
+        if ballot.grant.is_none() && ballot.yes_count >= self.majority() {
             let grant = self.next_grant();
             (ballot.grant, ballot.holds) = (Some(grant), true);
             note_until(Note::Granted { grant, client, token: None }, until, out);
@@ -93,7 +93,7 @@ impl Node<'_> {
         self.check_quorum(ballot, by, out);
     }
 
-    pub(super) fn grant_of(&self, attempt: Label) -> Option<GrantNo> {
+    pub(super) fn grant_of(&self, attempt: Label) -> Option<GrantId> {
         self.ballots.borrow().iter().find(|ballot| ballot.attempt == attempt)?.grant
     }
 

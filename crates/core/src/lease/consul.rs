@@ -5,58 +5,57 @@
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD};
 use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Session, Sessions, Tokens};
 use crate::lease::{
-    CodeLine, CodeValue, Description, Effects, Node, Objection, Owner, Requester, Settings,
+    CodeLine, CodeValue, ConfigError, Description, Effects, Node, Owner, Requester, Settings,
 };
-use crate::protocol::{ErrorNames, LearnsOfLoss, LeaseSettings, Payload, Ttl};
+use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, Payload, Ttl};
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
-    word: "consul",
+    keyword: "consul",
     name: "Consul",
-    title: "lock service Consul",
+    title: "Consul cluster",
     server: Some("Consul"),
-    about: "A client creates a session and acquires a key with it. The session ends only when twice \
-        its TTL has passed without a renewal, and then nobody gets the lock for the `lock_delay`; only \
-        a request that comes while the end of the session is being written gets past it. A lock that \
-        was released is free at once. All clients that wait are told when the key changes, \
-        and the first to ask gets the lock; during the lock-delay they ask every 5 s. A TTL is from \
-        10 s to 24 h; others are refused. After a restart or a change of its leader, every session \
-        has its whole time again; after a restart, a lock-delay begins again, too, even one that was \
-        over. A write to Consul itself can depend on the session that holds the key in the same \
-        transaction (`lock-key`). The client renews after half of the TTL, and never again \
-        once no renewal has succeeded for a whole TTL. It hears from Consul when it has lost the key. \
-        It watches the key with a request that fails when there is a new leader, and takes that for a \
-        loss, too, though it still has the lock.",
+    description: "A client creates a session and uses it to acquire a key. The TTL must be between 10 s \
+        and 24 h, and the session expires only after twice the TTL without a renewal. The lock \
+        then stays unavailable for the `lock_delay`, except to a request that arrives while the \
+        expiry is being committed. A released lock is available immediately. All waiting clients \
+        are notified when the key changes, and the first request wins. During the lock delay they \
+        retry every 5 s. A restart or leader change resets the TTL of every session. A restart \
+        also starts the lock delay again, even if it had ended. A write to Consul itself can check \
+        the key's session in the same transaction (`lock-key`). The client renews after half the \
+        TTL, and gives up after a full TTL without a successful renewal. It watches the key to \
+        detect a loss. A leader change breaks the watch, which the client also treats as a loss, \
+        although it still holds the lock.",
     ttl: Ttl::After(Duration::from_seconds(15)),
     first_token: 1,
-    hears_of_crashes: false,
-    asks_all_nodes: false,
-    guards_own_store: true,
+    releases_on_disconnect: false,
+    has_independent_nodes: false,
+    supports_lock_key: true,
     owner: Owner::Session,
     errors: ErrorNames {
         lost: "session expired",
         write: "failed session check",
         ..ErrorNames::NONE
     },
-    usual_client,
-    objection,
+    client_defaults,
+    validate,
     settings: &[
         (
             Setting {
                 key: "lock_delay",
-                kind: Kind::LENGTH,
-                about: "How long nobody gets the lock after its holder's session has ended, at most \
-                    1 minute",
+                kind: Kind::NON_NEGATIVE,
+                description: "The time that the lock stays unavailable after its holder's session ends, \
+                    up to 1 minute",
             },
             Value::Duration(Duration::from_seconds(15)),
         ),
         (
             Setting {
                 key: "commit_time",
-                kind: Kind::LENGTH,
-                about: "How long most servers need to write that a session has ended. A request for \
-                    the lock that comes meanwhile gets past the `lock_delay`",
+                kind: Kind::NON_NEGATIVE,
+                description: "The time that a quorum needs to commit the end of a session. A lock \
+                    request that arrives during the commit bypasses the `lock_delay`",
             },
             // Measured on one machine with a local disk.
             Value::Duration(Duration::from_millis(5)),
@@ -64,21 +63,21 @@ pub(super) const DESCRIPTION: Description = Description {
         (
             Setting {
                 key: "behavior",
-                kind: Kind::Word(|| vec!["release", "delete"]),
-                about: "What becomes of the key when its session ends: `release` frees it; `delete` \
-                    deletes it, and its `LockIndex` begins again",
+                kind: Kind::Keyword(|| vec!["release", "delete"]),
+                description: "The action taken when a session ends: `release` frees the key; `delete` \
+                    removes it, which resets its `LockIndex`",
             },
-            Value::Word("release"),
+            Value::Keyword("release"),
         ),
         (
             Setting {
                 key: "index",
-                kind: Kind::Word(|| vec!["lock", "modify"]),
-                about: "What serves as the token: the key's `LockIndex` (`lock`), which counts how \
-                    often it was acquired; or its `ModifyIndex` (`modify`), which counts all changes \
-                    to the store and never begins again",
+                kind: Kind::Keyword(|| vec!["lock", "modify"]),
+                description: "The source of the token: the key's `LockIndex` (`lock`), which counts \
+                    acquisitions, or its `ModifyIndex` (`modify`), which counts all changes to the \
+                    store and never resets",
             },
-            Value::Word("lock"),
+            Value::Keyword("lock"),
         ),
     ],
     faults: &[LEADER_CHANGE, ADMIN_RELEASE, DELETE_RECORD],
@@ -93,7 +92,7 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     renew_code: &[
         CodeLine("fn renew(session) {", None),
-        CodeLine("    if !exists(session) { return 404 }", Some(CodeValue::RenewalRefused)),
+        CodeLine("    if !exists(session) { return 404 }", Some(CodeValue::RenewalDenied)),
         CodeLine("    session.ends = now + 2 * ttl;", Some(CodeValue::Expires)),
         CodeLine("}", None),
     ],
@@ -149,20 +148,20 @@ impl Hooks for Consul {
     }
 }
 
-fn objection(lease: &LeaseSettings) -> Option<Objection> {
-    let ttl = lease.ttl.length()?;
+fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
+    let ttl = lease.ttl.duration()?;
     let message = format!("Invalid Session TTL, must be between [10s=24h0m0s] (found \"{ttl}\")");
-    (ttl < MIN_TTL || ttl > MAX_TTL).then_some(Objection { settings: &["ttl"], message })
+    (ttl < MIN_TTL || ttl > MAX_TTL).then_some(ConfigError { settings: &["ttl"], message })
 }
 
-fn usual_client(ttl: Ttl) -> LeaseSettings {
+fn client_defaults(ttl: Ttl) -> LeaseSettings {
     let mut lease = LeaseSettings::plain(ttl);
-    lease.renew_every = ttl.length().map(|ttl| ttl.divided_by(2));
+    lease.renew_every = ttl.duration().map(|ttl| ttl.divided_by(2));
     // `RenewPeriodic` gives up after one TTL.
-    lease.retry.renewal_window = ttl.length();
+    lease.retry.renewal_window = ttl.duration();
     lease.retry.interval = Duration::from_seconds(5);
     lease.deadline.grace_period = None;
-    lease.loss.detection = LearnsOfLoss::Event;
+    lease.loss.detection = LossDetection::Event;
     lease
 }
 
@@ -174,11 +173,11 @@ mod tests {
 
     /// A holds the lock until its session expires at 20 s. The others each try once.
     fn log(others: &[(&str, &str)]) -> Vec<String> {
-        let ask = |name: &str, at: &str| json!({ "name": name, "starts": at, "steps": [{ "try_acquire": {} }] });
+        let contender = |name: &str, at: &str| json!({ "name": name, "starts": at, "steps": [{ "try_acquire": {} }] });
         let mut clients = vec![json!({
             "name": "A", "lease": { "renew_every": "never" }, "steps": [{ "acquire": {} }],
         })];
-        clients.extend(others.iter().map(|(name, at)| ask(name, at)));
+        clients.extend(others.iter().map(|(name, at)| contender(name, at)));
         decisions(json!({
             "until": "25s",
             "service": { "system": "consul", "ttl": "10s", "commit_time": "1s" },
@@ -188,15 +187,15 @@ mod tests {
 
     #[test]
     fn request_during_invalidation_bypasses_the_lock_delay() {
-        let ends = ["0.1 grants A #1", "21.1 ends A: expiry", "21.1 tells A"];
+        let ends = ["0.1 grants A #1", "21.1 ends A: expiry", "21.1 notifies A"];
         assert_eq!(
             log(&[("B", "19.9s")]),
-            ["0.1 grants A #1", "20.0 refuses B acquire", "21.1 ends A: expiry", "21.1 tells A"]
+            ["0.1 grants A #1", "20.0 denies B acquire", "21.1 ends A: expiry", "21.1 notifies A"]
         );
         let past = log(&[("B", "20.5s"), ("C", "20.6s")]);
         assert_eq!(past[..3], ends);
-        assert_eq!(past[3..], ["21.1 grants B #2", "21.1 refuses C acquire"]);
-        assert_eq!(log(&[("B", "21.5s")])[3], "21.6 refuses B acquire");
+        assert_eq!(past[3..], ["21.1 grants B #2", "21.1 denies C acquire"]);
+        assert_eq!(log(&[("B", "21.5s")])[3], "21.6 denies B acquire");
     }
 
     #[test]
@@ -206,7 +205,7 @@ mod tests {
         let log = beliefs(r#""system": "consul""#, clients);
         let lines: Vec<_> = log.lines().collect();
         assert!(
-            lines[2].ends_with("A: LossLearned { grant: GrantNo(1), how: WatchFailed }"),
+            lines[2].ends_with("A: LossDetected { grant: GrantId(1), signal: WatchFailed }"),
             "{log}"
         );
         assert!(lines[2].starts_with("5.05"), "{log}");
@@ -215,16 +214,16 @@ mod tests {
     #[test]
     fn client_stops_renewing_after_a_ttl_without_a_response() {
         // The longer partition outlasts the TTL but heals before the session expires.
-        let renewals = |lasts: &str| {
+        let renewals = |duration: &str| {
             let log = decisions(json!({
                 "until": "40s",
                 "service": { "system": "consul" },
                 "clients": [{ "name": "A", "steps": [{ "acquire": {} }, { "work": "1m" }] }],
-                "faults": [{ "at": "8s", "for": lasts, "partition": "A" }],
+                "faults": [{ "at": "8s", "for": duration, "partition": "A" }],
             }));
             log.iter().filter(|line| line.contains("renews")).count()
         };
-        assert!(renewals("5s") > 3, "it tries again");
+        assert!(renewals("5s") > 3, "the client retries");
         assert_eq!(renewals("18s"), 1);
     }
 }

@@ -10,33 +10,33 @@ use crate::setting::{Kind, Setting, Value};
 use crate::time::{Duration, LocalTime};
 
 pub(super) const DESCRIPTION: Description = Description {
-    word: "database",
+    keyword: "database",
     name: "Database row",
     title: "lease row in a database",
     server: Some("the database"),
-    about: "A row has a holder, an expiry and a version. Whoever asks is compared with it at that \
-        moment, by the database's wall clock: setting that clock ahead ends a lease early, and \
-        setting it back lets an expired one hold again, if nobody has taken it. Each grant raises \
-        the version, which serves as the token. A renewal keeps it, and is refused once the lease \
-        is over. A standby that takes over may lack the newest write, unless the database waits for \
-        it before it answers.",
+    description: "A row stores a holder, an expiry time and a version. Each request compares the expiry \
+        with the database's wall clock. Setting that clock forward ends a lease early. Setting it \
+        back revives an expired lease, unless another client has acquired the lock. Each grant \
+        increments the version, which serves as the token. A renewal keeps the version, and is \
+        denied once the lease has expired. A failover can lose the last write unless replication \
+        is synchronous.",
     ttl: Ttl::After(Duration::from_seconds(10)),
     first_token: 1,
-    asks_all_nodes: false,
-    guards_own_store: true,
+    has_independent_nodes: false,
+    supports_lock_key: true,
     owner: Owner::Name,
-    hears_of_crashes: false,
+    releases_on_disconnect: false,
     errors: ErrorNames::NONE,
-    usual_client: LeaseSettings::plain,
-    objection: |_| None,
+    client_defaults: LeaseSettings::plain,
+    validate: |_| None,
     settings: &[(
         Setting {
             key: "stamped_by",
-            kind: Kind::Word(|| vec!["service", "client"]),
-            about: "Whose wall clock writes the expiry: that of the database (`service`) or that \
-                of the `client` that asks",
+            kind: Kind::Keyword(|| vec!["service", "client"]),
+            description: "The wall clock used to compute the expiry: the database's (`service`) or the \
+                requesting client's (`client`)",
         },
-        Value::Word("service"),
+        Value::Keyword("service"),
     )],
     faults: &[ADMIN_RELEASE, DELETE_RECORD, FAILOVER],
     nodes: (1, 1),
@@ -53,7 +53,7 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("UPDATE lease SET expires = clock_timestamp() + :ttl", Some(CodeValue::Expires)),
         CodeLine(
             "WHERE version = :version AND expires > clock_timestamp()",
-            Some(CodeValue::RenewalRefused),
+            Some(CodeValue::RenewalDenied),
         ),
     ],
     machine: || {
@@ -84,7 +84,7 @@ mod tests {
     use crate::protocol::{GrantEnd, Note};
     use crate::scenario::{Document, compile, simulate};
     use crate::time::Instant;
-    use crate::trace::What;
+    use crate::trace::RecordKind;
 
     /// Returns the database's notes, with times in tenths of a second.
     fn notes(service: &str, client: &str, steps: &str) -> Vec<(u64, Note)> {
@@ -95,16 +95,16 @@ mod tests {
         );
         let document = Document::parse(&text).unwrap_or_else(|errors| panic!("{errors}"));
         let plan = compile(&document.scenario).unwrap_or_else(|errors| panic!("{errors}")).plan;
-        let of_service = simulate(&plan).records.into_iter().filter_map(|record| {
+        let service_notes = simulate(&plan).records.into_iter().filter_map(|record| {
             let at = record.at.since(Instant::ZERO).micros() / 100_000;
-            match record.what {
-                What::Note { note, .. } if record.process == plan.run_info.service() => {
+            match record.kind {
+                RecordKind::Note { note, .. } if record.process == plan.run_info.service() => {
                     Some((at, note))
                 }
                 _ => None,
             }
         });
-        of_service.collect()
+        service_notes.collect()
     }
 
     fn ends(notes: &[(u64, Note)]) -> Vec<u64> {
@@ -132,11 +132,11 @@ mod tests {
     #[test]
     fn lagging_client_clock_shortens_a_client_stamped_lease() {
         let clock = r#""clock": { "offset": "-6s" },"#;
-        let of = |stamped_by: &str| {
+        let expiries = |stamped_by: &str| {
             ends(&notes(&format!(r#""stamped_by": "{stamped_by}""#), clock, r#"{ "acquire": {} }"#))
         };
-        assert_eq!(of("client"), [40]);
-        assert_eq!(of("service"), [101]);
+        assert_eq!(expiries("client"), [40]);
+        assert_eq!(expiries("service"), [101]);
     }
 
     #[test]
@@ -156,6 +156,6 @@ mod tests {
         assert!(ends(&in_time).is_empty());
         assert!(in_time.iter().any(|(_, note)| matches!(note, Note::Renewed { .. })));
         let late = notes(r#""ttl": "3s""#, renewing, r#"{ "acquire": {} }, { "work": "1s" }"#);
-        assert!(late.iter().any(|(_, note)| matches!(note, Note::Refused { .. })));
+        assert!(late.iter().any(|(_, note)| matches!(note, Note::Denied { .. })));
     }
 }

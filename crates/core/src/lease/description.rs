@@ -6,12 +6,12 @@ use std::ops::Deref;
 
 use crate::lease::Machine;
 use crate::protocol::{ErrorNames, LeaseSettings, Ttl};
-use crate::setting::{Setting, Value, Word};
+use crate::setting::{Keyword, Setting, Value};
 
 /// The description of one lock service.
 pub struct Description {
     /// The value of `system` in a scenario file.
-    pub word: &'static str,
+    pub keyword: &'static str,
     /// The name shown in menus.
     pub name: &'static str,
     /// The name used in sentences, after "the".
@@ -19,25 +19,25 @@ pub struct Description {
     /// The name of the server in sentences. Defaults to "the lock service".
     pub server: Option<&'static str>,
     /// A Markdown summary of how the system grants, renews and ends leases.
-    pub about: &'static str,
+    pub description: &'static str,
     /// The default TTL.
     pub ttl: Ttl,
     /// The default value of the first fencing token.
     pub first_token: u64,
     /// Whether the nodes are independent, so that clients must collect a quorum themselves.
-    pub asks_all_nodes: bool,
+    pub has_independent_nodes: bool,
     /// Whether a write to the system's own store can check the lock atomically (`lock-key`).
-    pub guards_own_store: bool,
+    pub supports_lock_key: bool,
     /// The kind of entity that owns a lock.
     pub owner: Owner,
     /// Whether the lock is released when the holder's connection closes.
-    pub hears_of_crashes: bool,
+    pub releases_on_disconnect: bool,
     /// The errors that the standard client library reports.
     pub errors: ErrorNames,
     /// Returns the defaults of the standard client library, given the TTL that the server grants.
-    pub usual_client: fn(Ttl) -> LeaseSettings,
+    pub client_defaults: fn(Ttl) -> LeaseSettings,
     /// Returns the error with which the server or client library would reject these settings.
-    pub objection: fn(&LeaseSettings) -> Option<Objection>,
+    pub validate: fn(&LeaseSettings) -> Option<ConfigError>,
     /// System-specific settings and their defaults.
     pub settings: &'static [(Setting, Value)],
     /// System-specific faults.
@@ -65,7 +65,7 @@ pub enum Owner {
 
 /// A configuration error reported by a lock service or its client library.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Objection {
+pub struct ConfigError {
     /// The keys involved. The error points at the first one that the client sets, or else at the
     /// service's TTL.
     pub settings: &'static [&'static str],
@@ -87,22 +87,22 @@ pub enum CodeValue {
     /// The new expiry, after a grant or renewal.
     Expires,
     /// The client whose renewal was denied.
-    RenewalRefused,
+    RenewalDenied,
 }
 
 /// A fault of the lock service itself.
 #[derive(Clone, Copy, Debug)]
 pub struct ServiceFault {
     /// The name in a scenario file.
-    pub word: &'static str,
+    pub keyword: &'static str,
     /// A noun phrase for sentences, such as "loss of the lease record".
     pub title: &'static str,
     /// A description for the documentation.
-    pub about: &'static str,
+    pub description: &'static str,
     /// The way the kernel applies the fault.
     pub effect: FaultEffect,
     /// Whether the fault can reset the token counter.
-    pub forgets_tokens: bool,
+    pub resets_tokens: bool,
 }
 
 /// The effect of a service fault on a node.
@@ -115,31 +115,31 @@ pub enum FaultEffect {
     /// Notifies the state machine, then takes the node down for the fault's duration, if any.
     Restart,
     /// Only notifies the state machine.
-    Tell,
+    Notify,
 }
 
 /// The faults that every lock service has.
 const COMMON_FAULTS: &[ServiceFault] = &[
     ServiceFault {
-        word: "stall",
-        title: "stall of the lock service",
-        about: "it is frozen; its clocks run",
+        keyword: "stall",
+        title: "lock service stall",
+        description: "the service pauses while its clocks keep running",
         effect: FaultEffect::Stall,
-        forgets_tokens: false,
+        resets_tokens: false,
     },
     ServiceFault {
-        word: "clock-step",
+        keyword: "clock-step",
         title: "step of the lock service's clock",
-        about: "its wall clock is set, `by` so much",
+        description: "the service's wall clock jumps by the amount given in `by`",
         effect: FaultEffect::StepClock,
-        forgets_tokens: false,
+        resets_tokens: false,
     },
     ServiceFault {
-        word: "restart",
-        title: "restart of the lock service",
-        about: "it restarts and remembers everything; with `for` it is down for so long",
+        keyword: "restart",
+        title: "lock service restart",
+        description: "the service restarts with its state intact; `for` sets the downtime",
         effect: FaultEffect::Restart,
-        forgets_tokens: false,
+        resets_tokens: false,
     },
 ];
 
@@ -154,8 +154,8 @@ impl System {
     }
 
     /// Looks up a fault by its name in the file format.
-    pub fn fault(self, word: &str) -> Option<&'static ServiceFault> {
-        self.faults().find(|fault| fault.word == word)
+    pub fn fault(self, keyword: &str) -> Option<&'static ServiceFault> {
+        self.faults().find(|fault| fault.keyword == keyword)
     }
 }
 
@@ -169,7 +169,7 @@ impl Deref for System {
 
 impl PartialEq for System {
     fn eq(&self, other: &Self) -> bool {
-        self.word == other.word
+        self.keyword == other.keyword
     }
 }
 
@@ -177,7 +177,7 @@ impl Eq for System {}
 
 impl fmt::Debug for System {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.word)
+        f.write_str(self.keyword)
     }
 }
 
@@ -187,10 +187,10 @@ impl Default for System {
     }
 }
 
-impl Word for System {
+impl Keyword for System {
     const VALUES: &'static [Self] = Self::ALL;
 
-    fn format_word(self) -> &'static str {
-        self.word
+    fn as_keyword(self) -> &'static str {
+        self.keyword
     }
 }

@@ -1,39 +1,39 @@
 //! A DynamoDB item managed by the AWS lock client for Java, version 1.4.
 
+use crate::lease::cas_store::{CasStore, Rules};
 use crate::lease::record::DELETE_RECORD;
-use crate::lease::stored::{Rules, Stored};
-use crate::lease::{CodeLine, CodeValue, Description, Objection, Owner};
+use crate::lease::{CodeLine, CodeValue, ConfigError, Description, Owner};
 use crate::protocol::{
-    CountedFrom, ErrorNames, LearnsOfLoss, LeaseSettings, ReleaseChecks, RenewAs, RenewsUntil, Ttl,
+    CountedFrom, ErrorNames, LeaseSettings, LossDetection, ReleaseChecks, RenewAs, RenewsUntil, Ttl,
 };
 use crate::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
-    word: "dynamodb",
+    keyword: "dynamodb",
     name: "DynamoDB",
     title: "DynamoDB lock client",
     server: Some("DynamoDB"),
-    about: "The table stores an item with the owner, the lease duration and a random record version \
-        number, and compares that number when somebody writes; nothing expires there. Whoever wants \
-        the lock reads the item every second and takes it over once it has seen the same number for \
-        the whole lease duration, by its own clock. The owner writes a new number every 5 s. It counts \
-        its lease from before each request, and tells the program of a loss only if that asks \
-        (`check`) or sets a session monitor (`learns_of_loss`: `deadline`). There is no token: random \
-        numbers have no order.",
+    description: "The table stores an item with the owner, the lease duration and a random record \
+        version number. Writes are conditional on that number; nothing expires on the server. A \
+        waiting client reads the item every second. It takes over once the number has stayed the \
+        same for a full lease duration on its own clock. The owner writes a new number every 5 s \
+        and counts its lease from just before each request. The program detects a loss only if it \
+        checks (`check`) or registers a session monitor (`learns_of_loss`: `deadline`). There is \
+        no token, because the version numbers are random.",
     ttl: Ttl::After(Duration::from_seconds(20)),
     first_token: 1,
-    asks_all_nodes: false,
-    guards_own_store: true,
+    has_independent_nodes: false,
+    supports_lock_key: true,
     owner: Owner::Process,
-    hears_of_crashes: false,
+    releases_on_disconnect: false,
     errors: ErrorNames {
         held: "LockNotGrantedException",
         lost: "LockNotGrantedException",
         write: "ConditionalCheckFailedException",
         ..ErrorNames::NONE
     },
-    usual_client,
-    objection,
+    client_defaults,
+    validate,
     settings: &[],
     faults: &[DELETE_RECORD],
     nodes: (1, 1),
@@ -46,18 +46,18 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     renew_code: &[
         CodeLine("updateItem(version = random())", Some(CodeValue::Expires)),
-        CodeLine("    // only if owner = me and version = mine", Some(CodeValue::RenewalRefused)),
+        CodeLine("    // only if owner = me and version = mine", Some(CodeValue::RenewalDenied)),
     ],
-    machine: || Stored::machine(Rules { unit: Duration::from_millis(1), token: |_, _| None }),
+    machine: || CasStore::machine(Rules { unit: Duration::from_millis(1), token: |_, _| None }),
 };
 
-fn usual_client(ttl: Ttl) -> LeaseSettings {
+fn client_defaults(ttl: Ttl) -> LeaseSettings {
     let mut lease = LeaseSettings::plain(ttl);
     // The heartbeat period does not scale with the lease duration.
     lease.renew_every = Some(Duration::from_seconds(5));
     lease.retry.interval = Duration::from_seconds(1);
     lease.deadline.counted_from = CountedFrom::Request;
-    lease.loss.detection = LearnsOfLoss::Never;
+    lease.loss.detection = LossDetection::Never;
     lease.ownership.release_checks = ReleaseChecks::Grant;
     lease.renewal.mode = RenewAs::Grant;
     lease.renewal.until = RenewsUntil::Release;
@@ -65,15 +65,15 @@ fn usual_client(ttl: Ttl) -> LeaseSettings {
 }
 
 /// Mirrors the validation in the constructor of `AmazonDynamoDBLockClient`.
-fn objection(lease: &LeaseSettings) -> Option<Objection> {
-    let (ttl, heartbeat) = (lease.ttl.length()?, lease.renew_every?);
+fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
+    let (ttl, heartbeat) = (lease.ttl.duration()?, lease.renew_every?);
     let message = format!(
         "Heartbeat period must be no more than half the length of the Lease Duration, or locks might \
          expire due to the heartbeat thread taking too long to update them (found {heartbeat} and \
          {ttl})"
     );
     let settings = &["renew_every", "ttl"];
-    (ttl < heartbeat.times(2)).then_some(Objection { settings, message })
+    (ttl < heartbeat.times(2)).then_some(ConfigError { settings, message })
 }
 
 #[cfg(test)]
@@ -84,20 +84,20 @@ mod tests {
         beliefs(r#""system": "dynamodb""#, clients)
     }
 
-    const OWNS: &str = r#"{ "acquire": {} }, { "work": "1m" }, { "check": { "how": "local", "else": "continue" } }"#;
+    const OWNER_STEPS: &str = r#"{ "acquire": {} }, { "work": "1m" }, { "check": { "how": "local", "else": "continue" } }"#;
 
     #[test]
     fn paused_owner_detects_a_takeover_only_by_checking() {
         let clients = format!(
-            r#"{{ "name": "A", "steps": [ {OWNS} ], "pauses": [ {{ "at": "7s", "for": "40s" }} ] }},
-               {{ "name": "B", "starts": "1s", "steps": [ {OWNS} ] }}"#
+            r#"{{ "name": "A", "steps": [ {OWNER_STEPS} ], "pauses": [ {{ "at": "7s", "for": "40s" }} ] }},
+               {{ "name": "B", "starts": "1s", "steps": [ {OWNER_STEPS} ] }}"#
         );
         insta::assert_snapshot!(run(&clients), @r"
-        150ms service: Granted { grant: GrantNo(1), client: ProcessId(0), token: None }
-        200ms A: Believed { grant: GrantNo(1), token: None }
-        26.45s service: GrantEnded { grant: GrantNo(1), by: Takeover }
-        26.45s service: Granted { grant: GrantNo(2), client: ProcessId(1), token: None }
-        26.5s B: Believed { grant: GrantNo(2), token: None }
+        150ms service: Granted { grant: GrantId(1), client: ProcessId(0), token: None }
+        200ms A: BeliefStarted { grant: GrantId(1), token: None }
+        26.45s service: GrantEnded { grant: GrantId(1), by: Takeover }
+        26.45s service: Granted { grant: GrantId(2), client: ProcessId(1), token: None }
+        26.5s B: BeliefStarted { grant: GrantId(2), token: None }
         1m26s500ms B: Checked { at_service: false, holds: true }
         1m40s200ms A: Checked { at_service: false, holds: false }
         ");
@@ -105,11 +105,11 @@ mod tests {
 
     #[test]
     fn lost_heartbeat_response_makes_the_next_heartbeat_fail() {
-        let clients = format!(r#"{{ "name": "A", "steps": [ {OWNS} ] }}"#);
+        let clients = format!(r#"{{ "name": "A", "steps": [ {OWNER_STEPS} ] }}"#);
         let text = run(&format!(
             r#"{clients} ], "faults": [ {{ "drop": {{ "message": "A.renew#1.reply" }} }}"#
         ));
-        assert!(text.contains("Refused"), "{text}");
+        assert!(text.contains("Denied"), "{text}");
     }
 
     #[test]

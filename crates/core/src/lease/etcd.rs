@@ -6,47 +6,47 @@ use crate::kernel::Readings;
 use crate::lease::record::{ADMIN_RELEASE, EVICT};
 use crate::lease::sessions::{Hooks, LEADER_CHANGE, OLD_LEADER, Rules, Sessions, Tokens};
 use crate::lease::{CodeLine, CodeValue, Description, Effects, Owner, Settings};
-use crate::protocol::{ErrorNames, LearnsOfLoss, LeaseSettings, SessionNames, Ttl};
+use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, SessionNames, Ttl};
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
-    word: "etcd",
+    keyword: "etcd",
     name: "etcd",
-    title: "lock service etcd",
+    title: "etcd cluster",
     server: Some("etcd"),
-    about: "A client writes a key that belongs to its lease, and waits until all older keys are gone. \
-        Its token is the revision at which its key was written: a counter of all changes to the store, \
-        so it grows with gaps, and a client that waits has it already. A TTL has whole seconds, at \
-        least 2. The leader looks every 500 ms for leases whose TTL has passed, and deletes their \
-        keys. After a restart or a change of its leader, every lease has its whole TTL again, and one \
-        second more. Before 3.5.13, a leader that hangs on its disk can go on answering renewals after \
-        another has taken over (`old-leader`). A write to etcd itself can depend on the key in the same transaction \
-        (`lock-key`). The client renews after a third of the TTL, and stops when it has heard nothing \
-        for one TTL, which it looks at once a second.",
+    description: "A client writes a key attached to its lease and waits until all older keys are gone. \
+        Its token is the revision at which the key was created, so it is known while the client \
+        waits. Revisions count all changes to the store, so tokens have gaps. The TTL is a whole \
+        number of seconds, at least 2. Every 500 ms, the leader deletes the keys of expired \
+        leases. A restart or leader change resets every lease to its full TTL plus one second. \
+        Before 3.5.13, a leader with a stalled disk can keep acknowledging renewals after it has \
+        been replaced (`old-leader`). A write to etcd itself can check the key in the same \
+        transaction (`lock-key`). The client renews after a third of the TTL and stops after a \
+        full TTL without a response. It checks that deadline once a second.",
     ttl: Ttl::After(Duration::from_seconds(60)),
     first_token: 2,
-    hears_of_crashes: false,
-    asks_all_nodes: false,
-    guards_own_store: true,
+    releases_on_disconnect: false,
+    has_independent_nodes: false,
+    supports_lock_key: true,
     owner: Owner::Session,
     errors: ErrorNames {
         held: "ErrLocked",
         lost: "requested lease not found",
         write: "",
-        session: SessionNames { in_doubt: "", back: "", lost: "Session.Done()" },
+        session: SessionNames { in_doubt: "", reconnected: "", lost: "Session.Done()" },
     },
-    usual_client,
-    objection: |_| None,
+    client_defaults,
+    validate: |_| None,
     settings: &[(
         Setting {
             key: "release",
-            kind: Kind::Word(|| vec!["3.5", "3.4"]),
-            about: "Until `3.4`, it noted by its wall clock when to look for a lease: a lease lasts \
-                longer when that is set back, and up to 7 s longer when it is set ahead. `3.5` stands \
-                for all later ones",
+            kind: Kind::Keyword(|| vec!["3.5", "3.4"]),
+            description: "The etcd version. Up to `3.4`, expiry checks follow the wall clock: setting it \
+                back extends a lease, and setting it forward adds up to 7 s. `3.5` also covers \
+                later versions",
         },
-        Value::Word("3.5"),
+        Value::Keyword("3.5"),
     )],
     faults: &[LEADER_CHANGE, OLD_LEADER, EVICT, ADMIN_RELEASE],
     nodes: (1, 1),
@@ -59,7 +59,7 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     renew_code: &[
         CodeLine("fn keep_alive(lease) {", None),
-        CodeLine("    if now >= lease.expiry { return ttl 0 }", Some(CodeValue::RenewalRefused)),
+        CodeLine("    if now >= lease.expiry { return ttl 0 }", Some(CodeValue::RenewalDenied)),
         CodeLine("    lease.expiry = now + ttl;", Some(CodeValue::Expires)),
         CodeLine("}", None),
     ],
@@ -104,12 +104,12 @@ impl Hooks for WallClockExpiry {
     }
 }
 
-fn usual_client(ttl: Ttl) -> LeaseSettings {
+fn client_defaults(ttl: Ttl) -> LeaseSettings {
     let mut lease = LeaseSettings::plain(ttl);
-    lease.renew_every = ttl.length().map(|ttl| ttl.divided_by(3));
+    lease.renew_every = ttl.duration().map(|ttl| ttl.divided_by(3));
     lease.retry.renewal_timeout = Some(Duration::from_millis(500));
     lease.deadline.poll_interval = Duration::from_seconds(1);
-    lease.loss.detection = LearnsOfLoss::Deadline;
+    lease.loss.detection = LossDetection::Deadline;
     lease
 }
 
@@ -174,6 +174,6 @@ mod tests {
             log.pop().unwrap_or_default()
         };
         assert_eq!(next("own"), "0.7 grants A #5");
-        assert_eq!(next("none"), "0.7 grants A #4", "the second check refuses the write");
+        assert_eq!(next("none"), "0.7 grants A #4", "the second check rejects the write");
     }
 }

@@ -8,29 +8,29 @@ use crate::protocol::{ErrorNames, LeaseSettings, Ttl};
 use crate::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
-    word: "generic",
+    keyword: "generic",
     name: "Generic",
     title: "generic lock service",
     server: None,
-    about: "It has one holder, an expiry and a counter. A lease is over once the service's \
-        monotonic clock shows its expiry, not before; nothing happens then until somebody asks. \
-        Each grant takes the next token. A holder that asks again is granted again, with a new \
-        token. A renewal keeps the token, and is refused once the lease is over.",
+    description: "The service stores a holder, an expiry time and a counter. A lease expires when the \
+        service's monotonic clock reaches that time, but nothing happens until the next request. \
+        Each grant gets the next token. A holder that requests the lock again gets a new grant \
+        with a new token. A renewal keeps the token, and is denied once the lease has expired.",
     ttl: Ttl::After(Duration::from_seconds(10)),
     first_token: 1,
-    asks_all_nodes: false,
-    guards_own_store: true,
+    has_independent_nodes: false,
+    supports_lock_key: true,
     owner: Owner::Name,
-    hears_of_crashes: false,
+    releases_on_disconnect: false,
     errors: ErrorNames::NONE,
-    usual_client: LeaseSettings::plain,
-    objection: |_| None,
+    client_defaults: LeaseSettings::plain,
+    validate: |_| None,
     settings: &[],
     faults: &[RESTART_WITHOUT_STATE, EVICT, ADMIN_RELEASE, DELETE_RECORD],
     nodes: (1, 1),
     acquire_code: &[
         CodeLine("fn acquire(client) {", None),
-        CodeLine("    if held && now < expires { return Refused }", Some(CodeValue::HeldBy)),
+        CodeLine("    if held && now < expires { return Denied }", Some(CodeValue::HeldBy)),
         CodeLine("    token += 1; holder = client;", Some(CodeValue::Granted)),
         CodeLine("    expires = now + ttl;", Some(CodeValue::Expires)),
         CodeLine("    return Granted(token)", None),
@@ -39,8 +39,8 @@ pub(super) const DESCRIPTION: Description = Description {
     renew_code: &[
         CodeLine("fn renew(lease) {", None),
         CodeLine(
-            "    if !held || lease != current { return Refused }",
-            Some(CodeValue::RenewalRefused),
+            "    if !held || lease != current { return Denied }",
+            Some(CodeValue::RenewalDenied),
         ),
         CodeLine("    expires = now + ttl; return Renewed", Some(CodeValue::Expires)),
         CodeLine("}", None),

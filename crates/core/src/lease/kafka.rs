@@ -2,43 +2,44 @@
 //!
 //! There is no lease and no waiting. The model matches Kafka 3.9.
 
-use crate::id::{FencingToken, GrantNo};
+use crate::id::{FencingToken, GrantId};
 use crate::kernel::{Effect, Wake};
 use crate::lease::{CodeLine, CodeValue, Description, Effects, Machine, Node, Owner, Requester};
 use crate::protocol::{
-    ErrorNames, GrantEnd, LeaseSettings, Note, Payload, Refusal, ReleaseChecks, RequestKind, Ttl,
+    DenialReason, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, ReleaseChecks, RequestKind,
+    Ttl,
 };
 
 /// The last epoch of a producer id: `i16::MAX - 1`.
 const LAST_EPOCH: u64 = 32_766;
 
 pub(super) const DESCRIPTION: Description = Description {
-    word: "kafka",
+    keyword: "kafka",
     name: "Kafka producer epoch",
     title: "Kafka cluster",
     server: Some("Kafka"),
-    about: "Clients are producers with one `transactional.id`. Whoever calls `initTransactions` gets \
-        the next epoch at once; nobody waits, and nothing expires. Kafka refuses writes to its own \
-        log with an older epoch, and that is how the older producer learns of it. No other resource \
-        is guarded. An epoch has 16 bits: after 32766 there is a new producer id, and epochs begin \
-        again at 0.",
+    description: "Clients are producers that share a `transactional.id`. Calling `initTransactions` \
+        returns the next epoch immediately; there is no waiting and no expiry. Kafka rejects \
+        writes to its own log that carry an older epoch, which is how a producer learns that it \
+        has been replaced. No other resource is protected. An epoch has 16 bits: after 32766, \
+        Kafka assigns a new producer id and resets the epoch to 0.",
     ttl: Ttl::Never,
     first_token: 0,
-    asks_all_nodes: false,
-    guards_own_store: true,
+    has_independent_nodes: false,
+    supports_lock_key: true,
     owner: Owner::Name,
-    hears_of_crashes: false,
+    releases_on_disconnect: false,
     errors: ErrorNames {
         lost: "ProducerFencedException",
         write: "InvalidProducerEpochException",
         ..ErrorNames::NONE
     },
-    usual_client: |ttl| {
+    client_defaults: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
         lease.ownership.release_checks = ReleaseChecks::Grant;
         lease
     },
-    objection: |_| None,
+    validate: |_| None,
     settings: &[],
     faults: &[],
     nodes: (1, 1),
@@ -56,13 +57,13 @@ pub(super) const DESCRIPTION: Description = Description {
 #[derive(Clone, Debug, Default)]
 struct Coordinator {
     /// The grant with the newest epoch, and whether its producer is still open.
-    newest: Option<(GrantNo, bool)>,
+    newest: Option<(GrantId, bool)>,
     epoch: Option<FencingToken>,
     next_epoch: FencingToken,
 }
 
 impl Machine for Coordinator {
-    fn begin(&mut self, node: &Node<'_>, _: &mut Effects) {
+    fn reset(&mut self, node: &Node<'_>, _: &mut Effects) {
         *self = Self { next_epoch: node.settings.first_token, ..Self::default() };
     }
 
@@ -75,7 +76,9 @@ impl Machine for Coordinator {
                 out.push(Effect::Note(Note::Renewed { grant }));
                 requester.respond(Payload::Renewed { grant }, out);
             }
-            Payload::Renew { .. } => requester.deny(RequestKind::Renew, Refusal::NotHolder, out),
+            Payload::Renew { .. } => {
+                requester.deny(RequestKind::Renew, DenialReason::NotHolder, out)
+            }
             Payload::Release { grant, .. } => {
                 // Closing a fenced producer is not an error.
                 if self.holds(node, grant) {
@@ -85,17 +88,17 @@ impl Machine for Coordinator {
             }
             Payload::Check { grant, .. } => {
                 let holds = self.holds(node, grant);
-                out.push(Effect::Note(Note::CheckAnswered { client: from, holds }));
-                requester.respond(Payload::CheckAnswer { holds }, out);
+                out.push(Effect::Note(Note::CheckServed { client: from, holds }));
+                requester.respond(Payload::CheckResponse { holds }, out);
             }
-            Payload::AskNewestToken => {
-                requester.respond(Payload::NewestToken { token: self.epoch }, out);
+            Payload::GetLatestToken => {
+                requester.respond(Payload::LatestToken { token: self.epoch }, out);
             }
             _ => {}
         }
     }
 
-    fn holds(&self, _: &Node<'_>, grant: GrantNo) -> bool {
+    fn holds(&self, _: &Node<'_>, grant: GrantId) -> bool {
         self.newest == Some((grant, true))
     }
 }
@@ -156,7 +159,7 @@ mod tests {
         assert_eq!(
             two_clients(None, "none")[3],
             "10.3 storage accepted A",
-            "elsewhere nobody is refused"
+            "other resources are unprotected"
         );
     }
 

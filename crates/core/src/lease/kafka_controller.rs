@@ -5,41 +5,42 @@ use crate::lease::record::ADMIN_RELEASE;
 use crate::lease::sessions::{LEADER_CHANGE, Rules, Sessions};
 use crate::lease::zookeeper;
 use crate::lease::{CodeLine, CodeValue, Description, Owner};
-use crate::protocol::{ErrorNames, LearnsOfLoss, LeaseSettings, Ttl};
+use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, Ttl};
 use crate::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
-    word: "kafka-controller",
+    keyword: "kafka-controller",
     name: "Kafka controller",
-    title: "election of Kafka's controller",
+    title: "Kafka controller election",
     server: Some("ZooKeeper"),
-    about: "Clients are brokers that want to be the controller. The one that creates a certain node in \
-        ZooKeeper is, until its session ends; then all others try. A controller that is cut off from \
-        ZooKeeper does not know that its session has ended, and works on until it is connected again. \
-        Each new controller raises the controller epoch by one. Brokers refuse requests with an older \
-        epoch than the newest they have seen: give them the check `token`. A write to ZooKeeper is \
-        refused, too, if its writer is no longer the controller (`lock-key`). From version 4 on, the \
-        controller is the leader of a Raft group instead: see `raft-term`.",
+    description: "Clients are brokers competing to be the controller. The broker that creates the \
+        `/controller` node in ZooKeeper is the controller until its session ends; then the others \
+        race to replace it. A partitioned controller cannot tell that its session has expired, so \
+        it keeps working until it reconnects. Each new controller increments the controller epoch. \
+        Brokers reject requests with an epoch older than the latest they have seen: model this \
+        with the `token` check. ZooKeeper also rejects writes from a former controller \
+        (`lock-key`). Since Kafka 4, the controller is the leader of a Raft group instead: see \
+        `raft-term`.",
     ttl: Ttl::After(Duration::from_seconds(18)),
     first_token: 1,
-    asks_all_nodes: false,
-    guards_own_store: true,
+    has_independent_nodes: false,
+    supports_lock_key: true,
     owner: Owner::Session,
-    hears_of_crashes: false,
+    releases_on_disconnect: false,
     errors: ErrorNames {
         lost: "SessionExpired",
         write: "ControllerMovedException",
         ..ErrorNames::NONE
     },
-    usual_client: |ttl| {
+    client_defaults: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
-        lease.renew_every = ttl.length().map(|ttl| ttl.divided_by(3));
+        lease.renew_every = ttl.duration().map(|ttl| ttl.divided_by(3));
         // The controller resigns only when ZooKeeper reports that its session has expired.
         lease.deadline.grace_period = None;
-        lease.loss.detection = LearnsOfLoss::Event;
+        lease.loss.detection = LossDetection::Event;
         lease
     },
-    objection: |_| None,
+    validate: |_| None,
     settings: &[],
     faults: &[LEADER_CHANGE, ADMIN_RELEASE],
     nodes: (1, 1),
@@ -83,11 +84,11 @@ mod tests {
         0.1 grants A #1
         1.1 queues B
         21.0 ends A: expiry
-        21.0 tells A
+        21.0 notifies A
         21.2 grants B #2
         21.4 storage accepted B
         30.3 storage rejected A
-        30.3 refuses A renew
+        30.3 denies A renew
         ");
         assert!(deposed("none").iter().any(|line| line.ends_with("storage accepted A")));
     }
@@ -97,7 +98,7 @@ mod tests {
         let clients = r#"{ "name": "A", "steps": [ { "acquire": {} }, { "work": "2m" } ] } ],
             "faults": [ { "at": "5s", "for": "40s", "partition": "A" }"#;
         let log = beliefs(r#""system": "kafka-controller""#, clients);
-        let lost = log.lines().find(|line| line.contains("LossLearned")).unwrap_or_default();
-        assert!(lost.contains("RenewalRefused") && lost.starts_with('4'), "{log}");
+        let lost = log.lines().find(|line| line.contains("LossDetected")).unwrap_or_default();
+        assert!(lost.contains("RenewalDenied") && lost.starts_with('4'), "{log}");
     }
 }

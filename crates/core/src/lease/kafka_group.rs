@@ -2,42 +2,41 @@
 //! generation is the token.
 
 use crate::lease::sessions::{LEADER_CHANGE, Rules, Sessions};
-use crate::lease::{CodeLine, CodeValue, Description, Objection, Owner};
+use crate::lease::{CodeLine, CodeValue, ConfigError, Description, Owner};
 use crate::protocol::{ErrorNames, LeaseSettings, OnLoss, Ttl};
 use crate::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
-    word: "kafka-group",
+    keyword: "kafka-group",
     name: "Kafka consumer group",
-    title: "coordinator of the consumer group",
+    title: "consumer group coordinator",
     server: Some("Kafka"),
-    about: "Clients are consumers of one partition. One of them is assigned to it; the others wait in \
-        the group. A consumer that sends no heartbeat for the session timeout is put out of the group, \
-        and the next one is assigned, with a higher generation. Session timeouts are from 6 s to 30 min; \
-        others are refused. The coordinator \
-        refuses to commit offsets for an older generation (`lock-key`). Nobody else looks at the \
-        generation: what a consumer does elsewhere is not guarded. Here the generation is that of \
-        the assignment; in Kafka it also grows whenever somebody joins or leaves. The usual client \
-        sends a heartbeat every fifteenth of the timeout from a thread of its own, and its program \
-        works on until its next commit fails.",
+    description: "Clients are consumers of one partition. One is assigned the partition while the others \
+        wait in the group. A consumer that sends no heartbeat within the session timeout is \
+        removed, and the partition is reassigned with a higher generation. The session timeout \
+        must be between 6 s and 30 min. The coordinator rejects offset commits from an older \
+        generation (`lock-key`). Nothing else checks the generation, so a consumer's other side \
+        effects are unprotected. Here the generation increases only on reassignment; in Kafka it \
+        also increases whenever a member joins or leaves. The default client sends 15 heartbeats \
+        per timeout from a background thread, and keeps working until its next commit fails.",
     ttl: Ttl::After(Duration::from_seconds(45)),
     first_token: 1,
-    asks_all_nodes: false,
-    guards_own_store: true,
+    has_independent_nodes: false,
+    supports_lock_key: true,
     owner: Owner::Session,
-    hears_of_crashes: false,
+    releases_on_disconnect: false,
     errors: ErrorNames {
         lost: "UNKNOWN_MEMBER_ID",
         write: "CommitFailedException",
         ..ErrorNames::NONE
     },
-    usual_client: |ttl| {
+    client_defaults: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
-        lease.renew_every = ttl.length().map(|ttl| ttl.divided_by(15));
+        lease.renew_every = ttl.duration().map(|ttl| ttl.divided_by(15));
         lease.loss.action = OnLoss::Ignore;
         lease
     },
-    objection,
+    validate,
     settings: &[],
     faults: &[LEADER_CHANGE],
     nodes: (1, 1),
@@ -51,7 +50,7 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("fn heartbeat(member, generation) {", None),
         CodeLine(
             "    if !exists(member) { return UNKNOWN_MEMBER_ID }",
-            Some(CodeValue::RenewalRefused),
+            Some(CodeValue::RenewalDenied),
         ),
         CodeLine("    member.ends = now + session_timeout;", Some(CodeValue::Expires)),
         CodeLine("}", None),
@@ -65,13 +64,14 @@ const RULES: Rules = Rules {
     ..Rules::PLAIN
 };
 
-fn objection(lease: &LeaseSettings) -> Option<Objection> {
-    let ttl = lease.ttl.length()?;
+fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
+    let ttl = lease.ttl.duration()?;
     let (min, max) = (RULES.min_ttl, RULES.max_ttl);
     let message = format!(
-        "must be from {min} to {max}, or the broker answers INVALID_SESSION_TIMEOUT (found \"{ttl}\")"
+        "must be from {min} to {max}, or the broker returns INVALID_SESSION_TIMEOUT \
+         (found \"{ttl}\")"
     );
-    (ttl < min || ttl > max).then_some(Objection { settings: &["ttl"], message })
+    (ttl < min || ttl > max).then_some(ConfigError { settings: &["ttl"], message })
 }
 
 #[cfg(test)]
@@ -102,13 +102,13 @@ mod tests {
         45.1 grants B #2
         45.3 storage accepted B
         60.3 storage rejected A
-        60.3 refuses A renew
+        60.3 denies A renew
         ");
     }
 
     #[test]
     fn rejects_an_out_of_range_session_timeout() {
         let log = beliefs(r#""system": "kafka-group", "ttl": "5s""#, r#"{ "name": "A" }"#);
-        insta::assert_snapshot!(log, @r#"service.ttl: must be from 6s to 30m, or the broker answers INVALID_SESSION_TIMEOUT (found "5s")"#);
+        insta::assert_snapshot!(log, @r#"service.ttl: must be from 6s to 30m, or the broker returns INVALID_SESSION_TIMEOUT (found "5s")"#);
     }
 }

@@ -1,46 +1,46 @@
 //! A Kubernetes Lease with the `leaderelection` package of client-go 0.36.
 
 use crate::id::FencingToken;
+use crate::lease::cas_store::{CasStore, Rules};
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD};
-use crate::lease::stored::{Rules, Stored};
-use crate::lease::{CodeLine, CodeValue, Description, Objection, Owner};
+use crate::lease::{CodeLine, CodeValue, ConfigError, Description, Owner};
 use crate::protocol::{
-    CountedFrom, ErrorNames, InFlight, LearnsOfLoss, LeaseSettings, ReleaseChecks, RenewAs,
+    CountedFrom, ErrorNames, InFlight, LeaseSettings, LossDetection, ReleaseChecks, RenewAs,
     RenewsUntil, Ttl,
 };
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
-    word: "kubernetes",
+    keyword: "kubernetes",
     name: "Kubernetes",
     title: "Kubernetes Lease",
     server: Some("Kubernetes"),
-    about: "The API server stores a Lease object and compares its `resourceVersion` when somebody \
-        updates it; nothing expires there. A candidate reads it every 2 s to 4.4 s and takes it over \
-        once it has seen no change for the whole lease duration, by its own clock. The leader renews \
-        every 2 s. If that fails for 10 s, it stops; after a long pause it first tries for these \
-        10 s, although somebody else may lead. A release empties the holder's name. These times stay \
-        the same with another lease duration than 15 s: with 11 s, somebody else can lead before the \
-        old leader stops, and with 10 s or less, the client refuses to start.",
+    description: "The API server stores a Lease object and checks its `resourceVersion` on every update; \
+        nothing expires on the server. A candidate reads the Lease every 2 s to 4.4 s. It takes \
+        over once it has seen no change for a full lease duration on its own clock. The leader \
+        renews every 2 s and stops if renewals fail for 10 s. After a long pause it still tries \
+        for those 10 s, even if it has been replaced. A release clears the holder's name. These \
+        intervals do not scale with the lease duration, which defaults to 15 s. At 11 s, a new \
+        leader can start before the old one stops. At 10 s or less, the client fails to start.",
     ttl: Ttl::After(Duration::from_seconds(15)),
     first_token: 0,
-    asks_all_nodes: false,
-    guards_own_store: false,
+    has_independent_nodes: false,
+    supports_lock_key: false,
     owner: Owner::Process,
-    hears_of_crashes: false,
+    releases_on_disconnect: false,
     errors: ErrorNames { held: "409 Conflict", lost: "409 Conflict", ..ErrorNames::NONE },
-    usual_client,
-    objection,
+    client_defaults,
+    validate,
     settings: &[(
         Setting {
             key: "token_field",
-            kind: Kind::Word(|| vec!["transitions", "resource-version"]),
-            about: "What serves as the token: `leaseTransitions`, which counts changes of the holder \
-                and begins again when the Lease is deleted, or the `resourceVersion` of the update \
-                that took the Lease",
+            kind: Kind::Keyword(|| vec!["transitions", "resource-version"]),
+            description: "The source of the token: `leaseTransitions`, which counts holder changes and \
+                resets when the Lease is deleted, or the `resourceVersion` of the update that \
+                acquired the Lease",
         },
-        Value::Word("transitions"),
+        Value::Keyword("transitions"),
     )],
     faults: &[ADMIN_RELEASE, DELETE_RECORD],
     nodes: (1, 1),
@@ -53,10 +53,10 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     renew_code: &[
         CodeLine("lease.renewTime = now", Some(CodeValue::Expires)),
-        CodeLine("update(lease)  // 409 if it has changed", Some(CodeValue::RenewalRefused)),
+        CodeLine("update(lease)  // 409 if it has changed", Some(CodeValue::RenewalDenied)),
     ],
     machine: || {
-        Stored::machine(Rules {
+        CasStore::machine(Rules {
             unit: Duration::from_seconds(1),
             token: |settings, counts| {
                 let FencingToken(first) = settings.first_token;
@@ -74,7 +74,7 @@ pub(super) const DESCRIPTION: Description = Description {
 };
 
 /// Returns the control plane's defaults, which do not scale with the lease duration.
-fn usual_client(ttl: Ttl) -> LeaseSettings {
+fn client_defaults(ttl: Ttl) -> LeaseSettings {
     const RETRY_PERIOD: Duration = Duration::from_seconds(2);
     let mut lease = LeaseSettings::plain(ttl);
     lease.renew_every = Some(RETRY_PERIOD);
@@ -83,7 +83,7 @@ fn usual_client(ttl: Ttl) -> LeaseSettings {
     lease.retry.timeout = Duration::from_seconds(5);
     lease.deadline.limit = Some(Duration::from_seconds(10));
     lease.deadline.counted_from = CountedFrom::Renewal;
-    lease.loss.detection = LearnsOfLoss::Deadline;
+    lease.loss.detection = LossDetection::Deadline;
     // Control plane components exit when they lose leadership.
     lease.loss.in_flight = InFlight::Cancel;
     lease.ownership.release_checks = ReleaseChecks::Owner;
@@ -93,14 +93,14 @@ fn usual_client(ttl: Ttl) -> LeaseSettings {
 }
 
 /// Mirrors the validation in `NewLeaderElector` and the API server.
-fn objection(lease: &LeaseSettings) -> Option<Objection> {
+fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
     let found = |message: &str, left: Option<Duration>, right: Option<Duration>| {
-        let text = |length: Option<Duration>| {
-            length.map_or("never".to_owned(), |length| length.to_string())
+        let text = |duration: Option<Duration>| {
+            duration.map_or("never".to_owned(), |duration| duration.to_string())
         };
         format!("{message} (found {} and {})", text(left), text(right))
     };
-    let (duration, deadline) = (lease.ttl.length(), lease.deadline.limit);
+    let (duration, deadline) = (lease.ttl.duration(), lease.deadline.limit);
     let is_longer = |one: Option<Duration>, other: Option<Duration>| match (one, other) {
         (_, None) => false,
         (None, Some(_)) => true,
@@ -108,12 +108,12 @@ fn objection(lease: &LeaseSettings) -> Option<Objection> {
     };
     if duration.is_some_and(|duration| duration < Duration::from_seconds(1)) {
         let message = "spec.leaseDurationSeconds: Invalid value: 0: must be greater than 0";
-        return Some(Objection { settings: &["ttl"], message: message.to_owned() });
+        return Some(ConfigError { settings: &["ttl"], message: message.to_owned() });
     }
     if !is_longer(duration, deadline) {
         let message = "leaseDuration must be greater than renewDeadline";
         let message = found(message, duration, deadline);
-        return Some(Objection { settings: &["renew_deadline", "ttl"], message });
+        return Some(ConfigError { settings: &["renew_deadline", "ttl"], message });
     }
     let periods = [("retry_every", Some(lease.retry.interval)), ("renew_every", lease.renew_every)];
     let (_, period) = periods.into_iter().find(|(_, period)| {
@@ -122,14 +122,17 @@ fn objection(lease: &LeaseSettings) -> Option<Objection> {
     })?;
     let message = "renewDeadline must be greater than retryPeriod*JitterFactor";
     let message = found(message, deadline, period);
-    Some(Objection { settings: &["retry_every", "renew_every", "renew_deadline", "ttl"], message })
+    Some(ConfigError {
+        settings: &["retry_every", "renew_every", "renew_deadline", "ttl"],
+        message,
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use crate::lease::tests::beliefs;
 
-    const LEADS: &str = r#"{ "acquire": {} }, { "work": "2m" }"#;
+    const LEADER_STEPS: &str = r#"{ "acquire": {} }, { "work": "2m" }"#;
 
     fn run(rest_of_service: &str, clients: &str) -> String {
         beliefs(&format!(r#""system": "kubernetes" {rest_of_service}"#), clients)
@@ -138,17 +141,17 @@ mod tests {
     #[test]
     fn paused_leader_stops_one_renew_deadline_after_resuming() {
         let clients = format!(
-            r#"{{ "name": "A", "steps": [ {LEADS} ], "pauses": [ {{ "at": "5s", "for": "40s" }} ] }},
-               {{ "name": "B", "starts": "1s", "steps": [ {LEADS} ] }}"#
+            r#"{{ "name": "A", "steps": [ {LEADER_STEPS} ], "pauses": [ {{ "at": "5s", "for": "40s" }} ] }},
+               {{ "name": "B", "starts": "1s", "steps": [ {LEADER_STEPS} ] }}"#
         );
         insta::assert_snapshot!(run("", &clients), @r"
-        150ms service: Granted { grant: GrantNo(1), client: ProcessId(0), token: Some(FencingToken(0)) }
-        200ms A: Believed { grant: GrantNo(1), token: Some(FencingToken(0)) }
-        24.023058s service: GrantEnded { grant: GrantNo(1), by: Takeover }
-        24.023058s service: Granted { grant: GrantNo(2), client: ProcessId(1), token: Some(FencingToken(1)) }
-        24.073058s B: Believed { grant: GrantNo(2), token: Some(FencingToken(1)) }
-        55s A: LossLearned { grant: GrantNo(1), how: Deadline }
-        55s A: BeliefEnded { grant: GrantNo(1), why: Lost(Deadline) }
+        150ms service: Granted { grant: GrantId(1), client: ProcessId(0), token: Some(FencingToken(0)) }
+        200ms A: BeliefStarted { grant: GrantId(1), token: Some(FencingToken(0)) }
+        24.023058s service: GrantEnded { grant: GrantId(1), by: Takeover }
+        24.023058s service: Granted { grant: GrantId(2), client: ProcessId(1), token: Some(FencingToken(1)) }
+        24.073058s B: BeliefStarted { grant: GrantId(2), token: Some(FencingToken(1)) }
+        55s A: LossDetected { grant: GrantId(1), signal: Deadline }
+        55s A: BeliefEnded { grant: GrantId(1), reason: Lost(Deadline) }
         ");
     }
 
@@ -156,15 +159,15 @@ mod tests {
     fn candidate_waits_a_full_lease_regardless_of_record_age() {
         let clients = format!(
             r#"{{ "name": "A", "steps": [ {{ "acquire": {{}} }}, {{ "exit": {{}} }} ] }},
-               {{ "name": "B", "starts": "50s", "steps": [ {LEADS} ] }}"#
+               {{ "name": "B", "starts": "50s", "steps": [ {LEADER_STEPS} ] }}"#
         );
         insta::assert_snapshot!(run("", &clients), @r"
-        150ms service: Granted { grant: GrantNo(1), client: ProcessId(0), token: Some(FencingToken(0)) }
-        200ms A: Believed { grant: GrantNo(1), token: Some(FencingToken(0)) }
-        200ms A: BeliefEnded { grant: GrantNo(1), why: Exited }
-        1m5s697ms177us service: GrantEnded { grant: GrantNo(1), by: Takeover }
-        1m5s697ms177us service: Granted { grant: GrantNo(2), client: ProcessId(1), token: Some(FencingToken(1)) }
-        1m5s747ms177us B: Believed { grant: GrantNo(2), token: Some(FencingToken(1)) }
+        150ms service: Granted { grant: GrantId(1), client: ProcessId(0), token: Some(FencingToken(0)) }
+        200ms A: BeliefStarted { grant: GrantId(1), token: Some(FencingToken(0)) }
+        200ms A: BeliefEnded { grant: GrantId(1), reason: Exited }
+        1m5s697ms177us service: GrantEnded { grant: GrantId(1), by: Takeover }
+        1m5s697ms177us service: Granted { grant: GrantId(2), client: ProcessId(1), token: Some(FencingToken(1)) }
+        1m5s747ms177us B: BeliefStarted { grant: GrantId(2), token: Some(FencingToken(1)) }
         ");
     }
 
@@ -172,15 +175,15 @@ mod tests {
     fn same_identity_reacquires_with_the_same_token() {
         let clients = format!(
             r#"{{ "name": "A", "identity": "pod", "steps": [ {{ "acquire": {{}} }}, {{ "exit": {{}} }} ] }},
-               {{ "name": "B", "identity": "pod", "starts": "3s", "steps": [ {LEADS} ] }}"#
+               {{ "name": "B", "identity": "pod", "starts": "3s", "steps": [ {LEADER_STEPS} ] }}"#
         );
         insta::assert_snapshot!(run("", &clients), @r"
-        150ms service: Granted { grant: GrantNo(1), client: ProcessId(0), token: Some(FencingToken(0)) }
-        200ms A: Believed { grant: GrantNo(1), token: Some(FencingToken(0)) }
-        200ms A: BeliefEnded { grant: GrantNo(1), why: Exited }
-        3.15s service: GrantEnded { grant: GrantNo(1), by: Reacquired }
-        3.15s service: Granted { grant: GrantNo(2), client: ProcessId(1), token: Some(FencingToken(0)) }
-        3.2s B: Believed { grant: GrantNo(2), token: Some(FencingToken(0)) }
+        150ms service: Granted { grant: GrantId(1), client: ProcessId(0), token: Some(FencingToken(0)) }
+        200ms A: BeliefStarted { grant: GrantId(1), token: Some(FencingToken(0)) }
+        200ms A: BeliefEnded { grant: GrantId(1), reason: Exited }
+        3.15s service: GrantEnded { grant: GrantId(1), by: Reacquired }
+        3.15s service: Granted { grant: GrantId(2), client: ProcessId(1), token: Some(FencingToken(0)) }
+        3.2s B: BeliefStarted { grant: GrantId(2), token: Some(FencingToken(0)) }
         ");
     }
 
@@ -188,33 +191,38 @@ mod tests {
     fn release_allows_immediate_takeover_and_advances_the_version() {
         let clients = format!(
             r#"{{ "name": "A", "steps": [ {{ "acquire": {{}} }}, {{ "work": "5s" }}, {{ "release": {{}} }} ] }},
-               {{ "name": "B", "starts": "1s", "steps": [ {LEADS} ] }}"#
+               {{ "name": "B", "starts": "1s", "steps": [ {LEADER_STEPS} ] }}"#
         );
         insta::assert_snapshot!(run("", &clients), @r"
-        150ms service: Granted { grant: GrantNo(1), client: ProcessId(0), token: Some(FencingToken(0)) }
-        200ms A: Believed { grant: GrantNo(1), token: Some(FencingToken(0)) }
-        5.2s A: BeliefEnded { grant: GrantNo(1), why: Released }
-        5.25s service: GrantEnded { grant: GrantNo(1), by: Release }
-        5.476095s service: Granted { grant: GrantNo(2), client: ProcessId(1), token: Some(FencingToken(1)) }
-        5.526095s B: Believed { grant: GrantNo(2), token: Some(FencingToken(1)) }
+        150ms service: Granted { grant: GrantId(1), client: ProcessId(0), token: Some(FencingToken(0)) }
+        200ms A: BeliefStarted { grant: GrantId(1), token: Some(FencingToken(0)) }
+        5.2s A: BeliefEnded { grant: GrantId(1), reason: Released }
+        5.25s service: GrantEnded { grant: GrantId(1), by: Release }
+        5.476095s service: Granted { grant: GrantId(2), client: ProcessId(1), token: Some(FencingToken(1)) }
+        5.526095s B: BeliefStarted { grant: GrantId(2), token: Some(FencingToken(1)) }
         ");
         insta::assert_snapshot!(run(r#", "token_field": "resource-version""#, &clients), @r"
-        150ms service: Granted { grant: GrantNo(1), client: ProcessId(0), token: Some(FencingToken(1)) }
-        200ms A: Believed { grant: GrantNo(1), token: Some(FencingToken(1)) }
-        5.2s A: BeliefEnded { grant: GrantNo(1), why: Released }
-        5.25s service: GrantEnded { grant: GrantNo(1), by: Release }
-        5.476095s service: Granted { grant: GrantNo(2), client: ProcessId(1), token: Some(FencingToken(5)) }
-        5.526095s B: Believed { grant: GrantNo(2), token: Some(FencingToken(5)) }
+        150ms service: Granted { grant: GrantId(1), client: ProcessId(0), token: Some(FencingToken(1)) }
+        200ms A: BeliefStarted { grant: GrantId(1), token: Some(FencingToken(1)) }
+        5.2s A: BeliefEnded { grant: GrantId(1), reason: Released }
+        5.25s service: GrantEnded { grant: GrantId(1), by: Release }
+        5.476095s service: Granted { grant: GrantId(2), client: ProcessId(1), token: Some(FencingToken(5)) }
+        5.526095s B: BeliefStarted { grant: GrantId(2), token: Some(FencingToken(5)) }
         ");
     }
 
     #[test]
     fn validates_settings_like_client_go() {
         let with = |lease: &str| {
-            run("", &format!(r#"{{ "name": "A", "lease": {{ {lease} }}, "steps": [ {LEADS} ] }}"#))
+            run(
+                "",
+                &format!(
+                    r#"{{ "name": "A", "lease": {{ {lease} }}, "steps": [ {LEADER_STEPS} ] }}"#
+                ),
+            )
         };
-        let refused = with(r#""renew_deadline": "15s""#);
-        insta::assert_snapshot!(refused, @"clients[0].lease.renew_deadline: leaseDuration must be greater than renewDeadline (found 15s and 15s)");
+        let error = with(r#""renew_deadline": "15s""#);
+        insta::assert_snapshot!(error, @"clients[0].lease.renew_deadline: leaseDuration must be greater than renewDeadline (found 15s and 15s)");
         insta::assert_snapshot!(with(r#""retry_every": "9s""#), @"clients[0].lease.retry_every: renewDeadline must be greater than retryPeriod*JitterFactor (found 10s and 9s)");
         insta::assert_snapshot!(run(r#", "ttl": "500ms""#, r#"{ "name": "A" }, { "name": "B" }"#), @"service.ttl: spec.leaseDurationSeconds: Invalid value: 0: must be greater than 0");
         // This is valid, although a candidate can take over before the leader stops.
@@ -227,23 +235,23 @@ mod tests {
     #[test]
     fn short_lease_duration_allows_two_leaders() {
         let clients = format!(
-            r#"{{ "name": "A", "steps": [ {LEADS} ] }},
-               {{ "name": "B", "starts": "100ms", "lease": {{ "retry_every": "500ms", "retry_jitter": "0s" }}, "steps": [ {LEADS} ] }} ],
+            r#"{{ "name": "A", "steps": [ {LEADER_STEPS} ] }},
+               {{ "name": "B", "starts": "100ms", "lease": {{ "retry_every": "500ms", "retry_jitter": "0s" }}, "steps": [ {LEADER_STEPS} ] }} ],
                "faults": [ {{ "at": "1s", "partition": "A" }}"#
         );
         let log = run(r#", "ttl": "11s""#, &clients);
-        let line = |what: &str| log.lines().position(|line| line.contains(what));
-        assert!(line("B: Believed") < line("A: BeliefEnded"), "{log}");
+        let line = |needle: &str| log.lines().position(|line| line.contains(needle));
+        assert!(line("B: BeliefStarted") < line("A: BeliefEnded"), "{log}");
     }
 
     #[test]
     fn restarted_process_waits_under_a_new_identity() {
         let clients = format!(
-            r#"{{ "name": "A", "steps": [ {LEADS} ] }} ],
+            r#"{{ "name": "A", "steps": [ {LEADER_STEPS} ] }} ],
                "faults": [ {{ "at": "5s", "crash": {{ "process": "A", "restart_after": "1s" }} }}"#
         );
         let log = run("", &clients);
-        let second = log.lines().find(|line| line.contains("GrantNo(2)")).unwrap_or_default();
+        let second = log.lines().find(|line| line.contains("GrantId(2)")).unwrap_or_default();
         assert!(second.contains("by: Takeover") || second.contains("Granted"), "{log}");
         assert!(second.starts_with("21") || second.starts_with("22"), "{log}");
     }

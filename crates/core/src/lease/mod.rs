@@ -9,24 +9,24 @@
 //! have.
 
 mod ballots;
+mod cas_store;
 mod description;
 mod node;
 mod record;
 mod sessions;
-mod stored;
 #[cfg(test)]
 mod tests;
 
 use std::cell::{Cell, RefCell};
 
 pub use description::{
-    CodeLine, CodeValue, Description, FaultEffect, Objection, Owner, ServiceFault, System,
+    CodeLine, CodeValue, ConfigError, Description, FaultEffect, Owner, ServiceFault, System,
 };
 pub use node::Settings;
-pub use raft_term::systems_that_read_by;
+pub use raft_term::systems_using;
 
 use crate::copy::clone_in_place;
-use crate::id::{GrantNo, ProcessId};
+use crate::id::{GrantId, ProcessId};
 use crate::kernel::{Readings, Wake};
 use crate::protocol::{Effects, Payload};
 
@@ -81,11 +81,11 @@ impl System {
 pub(crate) struct Service {
     system: System,
     nodes: Vec<Box<dyn Machine>>,
-    n_grants: Cell<u32>,
+    grant_count: Cell<u32>,
     ballots: RefCell<Vec<Ballot>>,
 }
 
-clone_in_place!(Service { system, nodes, n_grants, ballots });
+clone_in_place!(Service { system, nodes, grant_count, ballots });
 
 impl Service {
     /// Resets the state that all nodes share.
@@ -94,14 +94,14 @@ impl Service {
             self.nodes.clear();
             self.system = settings.system;
         }
-        let missing = usize::from(settings.n_nodes).saturating_sub(self.nodes.len());
+        let missing = usize::from(settings.node_count).saturating_sub(self.nodes.len());
         self.nodes.extend((0..missing).map(|_| (settings.system.machine)()));
-        self.n_grants.set(0);
+        self.grant_count.set(0);
         self.ballots.get_mut().clear();
     }
 
-    /// Resets node `me` for a new run. The first node must begin before the others.
-    pub(crate) fn begin(
+    /// Resets node `me` for a new run. The first node must start before the others.
+    pub(crate) fn reset(
         &mut self,
         settings: &Settings,
         me: ProcessId,
@@ -111,8 +111,9 @@ impl Service {
         if me == settings.first_node {
             self.prepare(settings);
         }
-        let node = Node { settings, me, now, n_grants: &self.n_grants, ballots: &self.ballots };
-        self.nodes[index_of(settings, me)].begin(&node, out);
+        let node =
+            Node { settings, me, now, grant_count: &self.grant_count, ballots: &self.ballots };
+        self.nodes[index_of(settings, me)].reset(&node, out);
     }
 
     /// Handles an event at node `me`.
@@ -124,14 +125,16 @@ impl Service {
         wake: Wake<Payload>,
         out: &mut Effects,
     ) {
-        let node = Node { settings, me, now, n_grants: &self.n_grants, ballots: &self.ballots };
+        let node =
+            Node { settings, me, now, grant_count: &self.grant_count, ballots: &self.ballots };
         self.nodes[index_of(settings, me)].wake(&node, wake, out);
     }
 
     /// Returns whether the first node considers `grant` current when its clocks read `now`.
-    pub(crate) fn holds(&self, settings: &Settings, now: Readings, grant: GrantNo) -> bool {
+    pub(crate) fn holds(&self, settings: &Settings, now: Readings, grant: GrantId) -> bool {
         let me = settings.first_node;
-        let node = Node { settings, me, now, n_grants: &self.n_grants, ballots: &self.ballots };
+        let node =
+            Node { settings, me, now, grant_count: &self.grant_count, ballots: &self.ballots };
         self.nodes[0].holds(&node, grant)
     }
 

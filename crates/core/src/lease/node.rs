@@ -3,24 +3,24 @@
 use std::cell::{Cell, RefCell};
 use std::fmt;
 
-use crate::id::{FencingToken, GrantNo, ProcessId};
+use crate::id::{FencingToken, GrantId, ProcessId};
 use crate::kernel::{Effect, Label, Readings, Thread, Wake, When};
 use crate::lease::System;
 use crate::lease::ballots::Ballot;
-use crate::protocol::{Effects, MessageName, Note, Payload, Refusal, RequestKind, Ttl};
-use crate::setting::{Typed as _, Value};
+use crate::protocol::{DenialReason, Effects, MessageName, Note, Payload, RequestKind, Ttl};
+use crate::setting::{SettingType as _, Value};
 use crate::time::Duration;
 
 /// The state machine of one node. It sees only its messages, clocks and settings.
 pub(crate) trait Machine: fmt::Debug + Send + CloneMachine {
     /// Resets the node for a new run. It may set timers and send messages to its peers.
-    fn begin(&mut self, node: &Node<'_>, out: &mut Effects);
+    fn reset(&mut self, node: &Node<'_>, out: &mut Effects);
 
     /// Handles one event.
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects);
 
     /// Returns whether `grant` is current. Used by resources in the service's own store.
-    fn holds(&self, node: &Node<'_>, grant: GrantNo) -> bool;
+    fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool;
 
     /// Called when a resource in the service's own store accepts a write.
     fn store_changed(&mut self) {}
@@ -63,7 +63,7 @@ pub struct Settings {
     /// The first node. The others have consecutive ids.
     pub first_node: ProcessId,
     /// The number of nodes.
-    pub n_nodes: u8,
+    pub node_count: u8,
     /// The values of the system-specific settings, in the order of their description.
     pub values: Vec<Value>,
     /// The name of each service fault, with its index in
@@ -83,15 +83,15 @@ impl Settings {
         self.value(key).and_then(Duration::from_value)
     }
 
-    /// Returns whether the setting `key` has the value `word`.
-    pub(super) fn is(&self, key: &str, word: &'static str) -> bool {
-        self.value(key) == Some(Value::Word(word))
+    /// Returns whether the setting `key` is set to `keyword`.
+    pub(super) fn is(&self, key: &str, keyword: &'static str) -> bool {
+        self.value(key) == Some(Value::Keyword(keyword))
     }
 
     /// Returns the name of a fault, or an empty string if it is not a service fault.
     pub(super) fn fault(&self, number: u16) -> &'static str {
         let named = self.faults.iter().find(|(index, _)| *index == number);
-        named.map_or("", |(_, word)| word)
+        named.map_or("", |(_, keyword)| keyword)
     }
 }
 
@@ -101,17 +101,17 @@ pub(crate) struct Node<'a> {
     pub(super) me: ProcessId,
     pub(super) now: Readings,
     /// The number of grants across all nodes.
-    pub(super) n_grants: &'a Cell<u32>,
+    pub(super) grant_count: &'a Cell<u32>,
     pub(super) ballots: &'a RefCell<Vec<Ballot>>,
 }
 
 impl Node<'_> {
     /// Returns a grant number that is unique across nodes. Real systems have no such number; the
     /// monitors need it.
-    pub(super) fn next_grant(&self) -> GrantNo {
-        let n_before = self.n_grants.get();
-        self.n_grants.set(n_before + 1);
-        GrantNo::after(n_before)
+    pub(super) fn next_grant(&self) -> GrantId {
+        let count = self.grant_count.get();
+        self.grant_count.set(count + 1);
+        GrantId::after(count)
     }
 }
 
@@ -125,14 +125,14 @@ pub(super) struct Requester {
 
 impl Requester {
     pub(super) fn respond(self, payload: Payload, out: &mut Effects) {
-        let label = MessageName::from_label(self.label).answer().label();
+        let label = MessageName::from_label(self.label).response().label();
         out.push(Effect::Send { to: self.client, thread: self.thread, label, payload });
     }
 
     /// Records a denial and sends it.
-    pub(super) fn deny(self, request: RequestKind, why: Refusal, out: &mut Effects) {
-        out.push(Effect::Note(Note::Refused { client: self.client, request, why }));
-        self.respond(Payload::Refused { why }, out);
+    pub(super) fn deny(self, request: RequestKind, reason: DenialReason, out: &mut Effects) {
+        out.push(Effect::Note(Note::Denied { client: self.client, request, reason }));
+        self.respond(Payload::Denied { reason }, out);
     }
 }
 

@@ -2,42 +2,46 @@
 //!
 //! Each of its two nodes has a separate lock, and revokes it when the other node goes silent.
 
-use crate::id::{FencingToken, GrantNo, ProcessId};
+use crate::id::{FencingToken, GrantId, ProcessId};
 use crate::kernel::{Effect, Thread, Wake, When};
 use crate::lease::{Description, Effects, Machine, Node, Owner, Requester, notify_client};
 use crate::protocol::{
-    ErrorNames, GrantEnd, LeaseSettings, MessageName, Note, Payload, Refusal, RequestKind, Ttl,
+    DenialReason, ErrorNames, GrantEnd, LeaseSettings, MessageName, Note, Payload, RequestKind, Ttl,
 };
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
-    word: "pair",
+    keyword: "pair",
     name: "Pair",
     title: "pair of nodes",
     server: None,
-    about: "It exists in tests only.",
+    description: "A lock service for tests.",
     ttl: Ttl::Never,
     first_token: 1,
-    asks_all_nodes: false,
-    guards_own_store: true,
+    has_independent_nodes: false,
+    supports_lock_key: true,
     owner: Owner::Name,
-    hears_of_crashes: false,
+    releases_on_disconnect: false,
     errors: ErrorNames::NONE,
-    usual_client: LeaseSettings::plain,
-    objection: |_| None,
+    client_defaults: LeaseSettings::plain,
+    validate: |_| None,
     settings: &[
         (
             Setting {
                 key: "hello_every",
                 kind: Kind::POSITIVE,
-                about: "How often the nodes say hello",
+                description: "The interval between heartbeats",
             },
             Value::Duration(Duration::from_seconds(1)),
         ),
         (
-            Setting { key: "queue", kind: Kind::Word(|| vec!["yes", "no"]), about: "Who waits" },
-            Value::Word("yes"),
+            Setting {
+                key: "queue",
+                kind: Kind::Keyword(|| vec!["yes", "no"]),
+                description: "Queueing",
+            },
+            Value::Keyword("yes"),
         ),
     ],
     faults: &[],
@@ -49,15 +53,15 @@ pub(super) const DESCRIPTION: Description = Description {
 
 #[derive(Clone, Debug, Default)]
 struct Pair {
-    holder: Option<(ProcessId, GrantNo)>,
+    holder: Option<(ProcessId, GrantId)>,
     queue: Vec<Requester>,
-    refused: Vec<ProcessId>,
+    denied: Vec<ProcessId>,
     heard_from_peer: bool,
-    n_ticks: u16,
+    tick_count: u16,
 }
 
 impl Machine for Pair {
-    fn begin(&mut self, node: &Node<'_>, out: &mut Effects) {
+    fn reset(&mut self, node: &Node<'_>, out: &mut Effects) {
         *self = Self { heard_from_peer: true, ..Self::default() };
         set_timer(node, out);
     }
@@ -77,13 +81,13 @@ impl Machine for Pair {
                         out.push(Effect::Note(Note::Queued {
                             client: from,
                             token: None,
-                            in_line: true,
+                            is_fifo: true,
                         }));
                         requester.respond(Payload::Queued, out);
                     }
                     Payload::Acquire { .. } => {
-                        self.refused.push(from);
-                        requester.deny(RequestKind::Acquire, Refusal::Held, out);
+                        self.denied.push(from);
+                        requester.deny(RequestKind::Acquire, DenialReason::Held, out);
                     }
                     Payload::Release { grant, .. } => {
                         requester.respond(Payload::Released { grant }, out);
@@ -96,7 +100,7 @@ impl Machine for Pair {
         }
     }
 
-    fn holds(&self, _: &Node<'_>, grant: GrantNo) -> bool {
+    fn holds(&self, _: &Node<'_>, grant: GrantId) -> bool {
         self.holder.is_some_and(|(_, held)| held == grant)
     }
 }
@@ -104,16 +108,16 @@ impl Machine for Pair {
 impl Pair {
     /// Sends a heartbeat, and revokes the lease if none has arrived since the last tick.
     fn tick(&mut self, node: &Node<'_>, out: &mut Effects) {
-        self.n_ticks += 1;
+        self.tick_count += 1;
         let first = node.settings.first_node;
         let to = if node.me == first { ProcessId(first.0 + 1) } else { first };
-        let label = MessageName::new(node.me, RequestKind::Peer, self.n_ticks).label();
-        let payload = Payload::Peer { what: "says hello", data: [0, 0] };
+        let label = MessageName::new(node.me, RequestKind::Peer, self.tick_count).label();
+        let payload = Payload::Peer { description: "says hello", data: [0, 0] };
         out.push(Effect::Send { to, thread: Thread::Any, label, payload });
         if !std::mem::take(&mut self.heard_from_peer)
             && let Some((client, grant)) = self.holder
         {
-            notify_client(client, self.n_ticks, Payload::LeaseLost { grant }, out);
+            notify_client(client, self.tick_count, Payload::LeaseLost { grant }, out);
             self.free(node, GrantEnd::StateLost, out);
         }
         set_timer(node, out);
@@ -137,8 +141,8 @@ impl Pair {
             let next = self.queue.remove(0);
             self.grant(node, next, out);
         }
-        for client in self.refused.drain(..) {
-            notify_client(client, self.n_ticks, Payload::LockFree, out);
+        for client in self.denied.drain(..) {
+            notify_client(client, self.tick_count, Payload::LockFree, out);
         }
     }
 }

@@ -3,38 +3,38 @@
 
 use crate::lease::record::{ADMIN_RELEASE, AtExpiry, Record, Rules};
 use crate::lease::{CodeLine, CodeValue, Description, Owner};
-use crate::protocol::{ErrorNames, LearnsOfLoss, LeaseSettings, ReadMode, Ttl};
+use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, ReadMode, Ttl};
 use crate::time::Duration;
 
 const ELECTION_TIMEOUT: Duration = Duration::from_seconds(1);
 
 pub(super) const DESCRIPTION: Description = Description {
-    word: "raft-term",
+    keyword: "raft-term",
     name: "Raft term",
-    title: "Raft group that grants by term",
+    title: "Raft leader election",
     server: Some("the Raft group"),
-    about: "Whoever is elected leader holds the lock, and the term is the token. The others vote for \
-        somebody else only when they have heard nothing from the leader for an election timeout, \
-        which is the TTL here. Until somebody else is elected, the leader stays, however late its \
-        heartbeats are. The group's own log refuses an older term; other resources must compare it. \
-        One node stands for the whole group.",
+    description: "The elected leader holds the lock, and its term is the token. Followers vote for \
+        another candidate only after an election timeout without hearing from the leader. That \
+        timeout is the TTL here. A leader keeps the lock until another is elected, however late \
+        its heartbeats are. The group's own log rejects older terms; other resources must check \
+        the term themselves. One node represents the whole group.",
     ttl: Ttl::After(ELECTION_TIMEOUT),
     first_token: 1,
-    asks_all_nodes: false,
-    guards_own_store: true,
+    has_independent_nodes: false,
+    supports_lock_key: true,
     owner: Owner::Name,
-    hears_of_crashes: false,
+    releases_on_disconnect: false,
     errors: ErrorNames { lost: "ErrLeadershipLost", write: "ErrNotLeader", ..ErrorNames::NONE },
     // With check quorum, a leader steps down after an election timeout without a quorum.
-    usual_client: |ttl| {
+    client_defaults: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
-        lease.renew_every = ttl.length().map(|ttl| Duration::from_micros(ttl.micros() / 5));
-        lease.retry.interval = ttl.length().unwrap_or(ELECTION_TIMEOUT);
-        lease.deadline.limit = ttl.length();
-        lease.loss.detection = LearnsOfLoss::Deadline;
+        lease.renew_every = ttl.duration().map(|ttl| Duration::from_micros(ttl.micros() / 5));
+        lease.retry.interval = ttl.duration().unwrap_or(ELECTION_TIMEOUT);
+        lease.deadline.limit = ttl.duration();
+        lease.loss.detection = LossDetection::Deadline;
         lease
     },
-    objection: |_| None,
+    validate: |_| None,
     settings: &[],
     faults: &[ADMIN_RELEASE],
     nodes: (1, 1),
@@ -47,7 +47,7 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     renew_code: &[
         CodeLine("fn append_entries(leader_term) {", None),
-        CodeLine("    if leader_term < term { return No(term) }", Some(CodeValue::RenewalRefused)),
+        CodeLine("    if leader_term < term { return No(term) }", Some(CodeValue::RenewalDenied)),
         CodeLine("    heard_from_leader = now; return Yes", Some(CodeValue::Expires)),
         CodeLine("}", None),
     ],
@@ -55,15 +55,15 @@ pub(super) const DESCRIPTION: Description = Description {
 };
 
 /// Returns examples of real systems that use `mode`, as text for display.
-pub fn systems_that_read_by(mode: ReadMode) -> &'static str {
+pub fn systems_using(mode: ReadMode) -> &'static str {
     match mode {
-        ReadMode::ReadIndex => "etcd; raft-rs, if not told otherwise",
+        ReadMode::ReadIndex => "etcd; raft-rs by default",
         ReadMode::Lease => "TiKV",
         ReadMode::LeaseWithoutClock => {
             "Consul's default reads; an option of raft-rs and of etcd's Raft library"
         }
         ReadMode::Local => "etcd's serializable reads, Consul's stale reads",
-        ReadMode::Log => "any system that can write",
+        ReadMode::Log => "any Raft implementation",
     }
 }
 
@@ -82,7 +82,7 @@ mod tests {
         let scenario =
             json!({ "service": { "system": "raft-term" }, "until": "10s", "clients": clients });
         let mut log = decisions(scenario);
-        log.retain(|line| !line.contains("renews") && !line.contains("refuses B"));
+        log.retain(|line| !line.contains("renews") && !line.contains("denies B"));
         log
     }
 
@@ -92,6 +92,6 @@ mod tests {
         let deposed = ["0.1 grants A #1", "3.1 ends A: takeover", "3.1 grants B #2"];
         let log = pause("3s");
         assert_eq!(log[..3], deposed);
-        assert_eq!(log[3], "7.3 refuses A renew", "it hears of the higher term when it wakes");
+        assert_eq!(log[3], "7.3 denies A renew", "A sees the higher term after resuming");
     }
 }

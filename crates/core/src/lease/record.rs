@@ -5,52 +5,53 @@
 
 use std::fmt;
 
-use crate::id::{FencingToken, GrantNo, IdentityId, ProcessId};
+use crate::id::{FencingToken, GrantId, IdentityId, ProcessId};
 use crate::kernel::{Effect, Readings, Wake};
 use crate::lease::{
     Effects, FaultEffect, Machine, Node, Requester, ServiceFault, Settings, note_until,
     notify_client,
 };
 use crate::protocol::{
-    ClockKind, GrantEnd, Note, Payload, Refusal, ReleaseChecks, RenewAs, RequestKind, Ttl,
+    ClockKind, DenialReason, GrantEnd, Note, Payload, ReleaseChecks, RenewAs, RequestKind, Ttl,
 };
 use crate::time::LocalTime;
 
 pub(super) const RESTART_WITHOUT_STATE: ServiceFault = ServiceFault {
-    word: "restart-without-state",
-    title: "restart of the lock service without its state",
-    about: "it restarts and has forgotten the holder and the counter; with `for` it is down for so long",
+    keyword: "restart-without-state",
+    title: "lock service restart with data loss",
+    description: "the service restarts and loses the holder and the token counter; `for` sets the \
+        downtime",
     effect: FaultEffect::Restart,
-    forgets_tokens: true,
+    resets_tokens: true,
 };
 pub(super) const EVICT: ServiceFault = ServiceFault {
-    word: "evict",
+    keyword: "evict",
     title: "loss of the lease record",
-    about: "it loses the lease's record and tells nobody; the counter stays",
-    effect: FaultEffect::Tell,
-    forgets_tokens: false,
+    description: "the service silently loses the lease record but keeps the token counter",
+    effect: FaultEffect::Notify,
+    resets_tokens: false,
 };
 pub(super) const ADMIN_RELEASE: ServiceFault = ServiceFault {
-    word: "admin-release",
+    keyword: "admin-release",
     title: "release by an administrator",
-    about: "an administrator ends the lease; the counter stays",
-    effect: FaultEffect::Tell,
-    forgets_tokens: false,
+    description: "an administrator ends the lease; the token counter is kept",
+    effect: FaultEffect::Notify,
+    resets_tokens: false,
 };
 pub(super) const DELETE_RECORD: ServiceFault = ServiceFault {
-    word: "delete-record",
+    keyword: "delete-record",
     title: "deletion of the lease record",
-    about: "the lease's record is deleted, and the counter begins again",
-    effect: FaultEffect::Tell,
-    forgets_tokens: true,
+    description: "the lease record is deleted, which resets the token counter",
+    effect: FaultEffect::Notify,
+    resets_tokens: true,
 };
 
 pub(super) const FAILOVER: ServiceFault = ServiceFault {
-    word: "failover",
+    keyword: "failover",
     title: "failover to a replica",
-    about: "it is lost, and a replica takes over at once that does not have its last write",
-    effect: FaultEffect::Tell,
-    forgets_tokens: true,
+    description: "the primary fails, and a replica that missed the last write takes over immediately",
+    effect: FaultEffect::Notify,
+    resets_tokens: true,
 };
 
 /// The parameters of one system.
@@ -90,13 +91,13 @@ pub(super) trait Hooks: fmt::Debug + Sync {
     }
 
     /// Returns the new hold count when the holder acquires again, or `None` to deny the request.
-    fn on_reentry(&self, _n_holds: u32) -> Option<u32> {
+    fn on_reentry(&self, _hold_count: u32) -> Option<u32> {
         Some(1)
     }
 
     /// Returns the response to a client that finds the lock held.
     fn on_contention(&self, _: &mut Record, _now: Readings, _client: ProcessId) -> Payload {
-        Payload::Refused { why: Refusal::Held }
+        Payload::Denied { reason: DenialReason::Held }
     }
 
     /// Called for a fault that the shared state machine does not handle.
@@ -121,14 +122,14 @@ pub(super) enum AtExpiry {
 /// The contents of the record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Lease {
-    grant: GrantNo,
+    grant: GrantId,
     identity: IdentityId,
     client: ProcessId,
     ttl: Ttl,
     /// On the clock named by [`Rules::clock`]. `None` if the lease never expires.
     pub(super) expires: Option<LocalTime>,
     /// The reentrancy count.
-    n_holds: u32,
+    hold_count: u32,
     watch: bool,
     /// Whether the end of the lease has been recorded in the trace.
     has_ended: bool,
@@ -137,7 +138,7 @@ pub(super) struct Lease {
 }
 
 impl Lease {
-    fn new(grant: GrantNo, request: Request) -> Self {
+    fn new(grant: GrantId, request: Request) -> Self {
         let Request { requester, identity, ttl, expires, watch, .. } = request;
         Self {
             grant,
@@ -145,7 +146,7 @@ impl Lease {
             client: requester.client,
             ttl,
             expires,
-            n_holds: 1,
+            hold_count: 1,
             watch,
             has_ended: false,
             is_broken: false,
@@ -158,7 +159,7 @@ impl Lease {
 struct Snapshot {
     lease: Option<Lease>,
     next_token: FencingToken,
-    newest_token: Option<FencingToken>,
+    latest_token: Option<FencingToken>,
 }
 
 /// The state machine of a node that keeps one record.
@@ -169,7 +170,7 @@ pub(super) struct Record {
     /// The latest lease, even if it has expired, unless its record was deleted.
     pub(super) lease: Option<Lease>,
     next_token: FencingToken,
-    newest_token: Option<FencingToken>,
+    latest_token: Option<FencingToken>,
     /// The clients to notify of a release.
     pub(super) subscribers: Vec<ProcessId>,
     /// The state before the last write, which a failover restores.
@@ -190,11 +191,11 @@ struct Request {
 }
 
 impl Machine for Record {
-    fn begin(&mut self, node: &Node<'_>, _: &mut Effects) {
+    fn reset(&mut self, node: &Node<'_>, _: &mut Effects) {
         self.rules = (self.make_rules)(node.settings);
         self.lease = None;
         self.next_token = node.settings.first_token;
-        self.newest_token = None;
+        self.latest_token = None;
         self.subscribers.clear();
         self.replica = self.snapshot();
         self.saved_at = None;
@@ -216,7 +217,7 @@ impl Machine for Record {
             }
             Wake::Alarm => self.note_expiry(node.now, out),
             Wake::ClockStepped => self.handle_clock_step(node.now, out),
-            Wake::Told { fault } => self.apply_fault(node, fault, out),
+            Wake::Fault { fault } => self.apply_fault(node, fault, out),
             Wake::Crashed => {
                 if self.rules.is_in_memory && self.saved_at != Some(node.now.monotonic) {
                     self.delete(node.settings, GrantEnd::StateLost, out);
@@ -226,7 +227,7 @@ impl Machine for Record {
         }
     }
 
-    fn holds(&self, node: &Node<'_>, grant: GrantNo) -> bool {
+    fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool {
         self.live(node.now).is_some_and(|lease| lease.grant == grant)
     }
 }
@@ -238,7 +239,7 @@ impl Record {
             rules: Rules::PLAIN,
             lease: None,
             next_token: FencingToken::default(),
-            newest_token: None,
+            latest_token: None,
             subscribers: Vec::new(),
             replica: Snapshot::default(),
             saved_at: None,
@@ -248,7 +249,7 @@ impl Record {
     /// Returns the stored state. Expiry is not a write, so it is left out.
     fn snapshot(&self) -> Snapshot {
         let lease = self.lease.map(|lease| Lease { has_ended: false, ..lease });
-        Snapshot { lease, next_token: self.next_token, newest_token: self.newest_token }
+        Snapshot { lease, next_token: self.next_token, latest_token: self.latest_token }
     }
 
     /// Returns the lease if it is still valid.
@@ -266,7 +267,7 @@ impl Record {
     /// Returns the expiry of a lease that starts now. `wall` is the client's wall clock.
     fn expiry(&self, now: Readings, ttl: Ttl, wall: LocalTime) -> Option<LocalTime> {
         let from = self.rules.hooks.ttl_start(self.rules.clock.read(now), wall);
-        ttl.length().map(|ttl| from + ttl)
+        ttl.duration().map(|ttl| from + ttl)
     }
 
     fn handle_request(
@@ -300,7 +301,7 @@ impl Record {
                 let is_match =
                     |lease: &Lease| checks.allow(lease.identity == identity, lease.grant == grant);
                 if let Some(lease) =
-                    self.live(now).copied().filter(|lease| is_match(lease) && lease.n_holds > 1)
+                    self.live(now).copied().filter(|lease| is_match(lease) && lease.hold_count > 1)
                 {
                     self.release_one_hold(now, lease, requester, out);
                 } else if self.release(now, requester, is_match, checks, out) {
@@ -314,11 +315,11 @@ impl Record {
                 };
                 let holds = self.live(now).is_some_and(is_match);
                 let client = requester.client;
-                out.push(Effect::Note(Note::CheckAnswered { client, holds }));
-                requester.respond(Payload::CheckAnswer { holds }, out);
+                out.push(Effect::Note(Note::CheckServed { client, holds }));
+                requester.respond(Payload::CheckResponse { holds }, out);
             }
-            Payload::AskNewestToken => {
-                requester.respond(Payload::NewestToken { token: self.newest_token }, out);
+            Payload::GetLatestToken => {
+                requester.respond(Payload::LatestToken { token: self.latest_token }, out);
             }
             _ => {}
         }
@@ -326,15 +327,15 @@ impl Record {
 
     fn acquire(&mut self, node: &Node<'_>, request: Request, out: &mut Effects) {
         let Request { requester, kind, identity, expires, .. } = request;
-        let mut n_holds = 1;
+        let mut hold_count = 1;
         if let Some(lease) = self.live(node.now) {
             let is_own = lease.identity == identity && !lease.is_broken;
-            if is_own && let Some(count) = self.rules.hooks.on_reentry(lease.n_holds) {
-                n_holds = count;
+            if is_own && let Some(count) = self.rules.hooks.on_reentry(lease.hold_count) {
+                hold_count = count;
                 self.end(GrantEnd::Reacquired, out);
             } else if self.is_unexpired(node.now, lease) {
-                let (client, why) = (requester.client, Refusal::Held);
-                out.push(Effect::Note(Note::Refused { client, request: kind, why }));
+                let (client, reason) = (requester.client, DenialReason::Held);
+                out.push(Effect::Note(Note::Denied { client, request: kind, reason }));
                 requester.respond(self.rules.hooks.on_contention(self, node.now, client), out);
                 return;
             } else {
@@ -348,10 +349,10 @@ impl Record {
         }
         let grant = node.next_grant();
         let token = Some(self.next_token).filter(|_| self.rules.has_tokens);
-        self.newest_token = token;
+        self.latest_token = token;
         self.next_token = FencingToken(self.next_token.0.saturating_add(1));
         let client = requester.client;
-        self.lease = Some(Lease { n_holds, ..Lease::new(grant, request) });
+        self.lease = Some(Lease { hold_count, ..Lease::new(grant, request) });
         self.note_until(Note::Granted { grant, client, token }, expires, out);
         requester.respond(Payload::Granted { grant, token }, out);
     }
@@ -380,7 +381,7 @@ impl Record {
     }
 
     /// Writes the record unconditionally, which revives the old grant.
-    fn overwrite(&mut self, now: Readings, request: Request, grant: GrantNo, out: &mut Effects) {
+    fn overwrite(&mut self, now: Readings, request: Request, grant: GrantId, out: &mut Effects) {
         let Request { requester, expires, .. } = request;
         let was_live = self.live(now).copied();
         let note = if was_live.is_some_and(|lease| lease.grant == grant) {
@@ -407,9 +408,9 @@ impl Record {
         requester: Requester,
         out: &mut Effects,
     ) {
-        let (grant, token) = (lease.grant, self.newest_token);
-        let expires = lease.ttl.length().map(|ttl| self.rules.clock.read(now) + ttl);
-        self.lease = Some(Lease { expires, n_holds: lease.n_holds - 1, ..lease });
+        let (grant, token) = (lease.grant, self.latest_token);
+        let expires = lease.ttl.duration().map(|ttl| self.rules.clock.read(now) + ttl);
+        self.lease = Some(Lease { expires, hold_count: lease.hold_count - 1, ..lease });
         self.note_until(Note::Renewed { grant }, expires, out);
         requester.respond(Payload::StillHeld { grant, token }, out);
     }
@@ -447,9 +448,9 @@ impl Record {
     }
 
     /// Returns the reason for denying a request that does not match a valid lease.
-    fn denial_reason(&self, is_match: impl Fn(&Lease) -> bool) -> Refusal {
+    fn denial_reason(&self, is_match: impl Fn(&Lease) -> bool) -> DenialReason {
         let is_expired = self.lease.as_ref().is_some_and(is_match);
-        if is_expired { Refusal::Expired } else { Refusal::NotHolder }
+        if is_expired { DenialReason::Expired } else { DenialReason::NotHolder }
     }
 
     /// Records the end of the lease, once, if it has expired.
@@ -492,16 +493,16 @@ impl Record {
 
     fn apply_fault(&mut self, node: &Node<'_>, fault: u16, out: &mut Effects) {
         let by = match node.settings.fault(fault) {
-            word if word == RESTART_WITHOUT_STATE.word => GrantEnd::StateLost,
-            word if word == EVICT.word => GrantEnd::Evicted,
-            word if word == ADMIN_RELEASE.word => GrantEnd::AdminRelease,
-            word if word == DELETE_RECORD.word => GrantEnd::RecordDeleted,
-            word if word == FAILOVER.word => return self.fail_over(node.now, out),
+            keyword if keyword == RESTART_WITHOUT_STATE.keyword => GrantEnd::StateLost,
+            keyword if keyword == EVICT.keyword => GrantEnd::Evicted,
+            keyword if keyword == ADMIN_RELEASE.keyword => GrantEnd::AdminRelease,
+            keyword if keyword == DELETE_RECORD.keyword => GrantEnd::RecordDeleted,
+            keyword if keyword == FAILOVER.keyword => return self.fail_over(node.now, out),
             "restart" => {
                 self.saved_at = Some(node.now.monotonic);
                 return;
             }
-            word => return self.rules.hooks.on_fault(self, node, word, out),
+            keyword => return self.rules.hooks.on_fault(self, node, keyword, out),
         };
         self.delete(node.settings, by, out);
     }
@@ -513,7 +514,7 @@ impl Record {
         self.lease = None;
         if matches!(by, GrantEnd::StateLost | GrantEnd::RecordDeleted) {
             self.next_token = settings.first_token;
-            self.newest_token = None;
+            self.latest_token = None;
         }
         // Only deliberate deletions trigger a notification.
         if matches!(by, GrantEnd::AdminRelease | GrantEnd::RecordDeleted)
@@ -527,12 +528,12 @@ impl Record {
     fn fail_over(&mut self, now: Readings, out: &mut Effects) {
         self.note_expiry(now, out);
         let current = self.live(now).copied();
-        let Snapshot { lease, next_token, newest_token } = self.replica;
+        let Snapshot { lease, next_token, latest_token } = self.replica;
         let is_same = |lease: &Lease| current.is_some_and(|current| current.grant == lease.grant);
         if !lease.as_ref().is_some_and(is_same) {
             self.end(GrantEnd::StateLost, out);
         }
-        (self.next_token, self.newest_token) = (next_token, newest_token);
+        (self.next_token, self.latest_token) = (next_token, latest_token);
         // An older lease already ended in the trace.
         self.lease = lease.map(|lease| Lease { has_ended: !is_same(&lease), ..lease });
         match lease.filter(|lease| self.is_unexpired(now, lease)) {

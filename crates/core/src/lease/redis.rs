@@ -12,40 +12,41 @@ use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
-    word: "redis",
+    keyword: "redis",
     name: "Redis",
     title: "Redis server",
     server: Some("Redis"),
-    about: "A key with a random value and an expiry, which `SET NX PX` writes if there is none. The \
-        server compares the expiry with its wall clock: setting that clock ahead frees the lock. \
-        There is no token, unless clients raise a counter with `INCR`, which is lost with the data. \
-        A client that asks again is refused while its own key is there. Keys are in memory: a crash \
-        loses them, unless there is a log of writes, and a replica may lack the last one.",
+    description: "The lock is a key with a random value and an expiry time. `SET NX PX` creates it only \
+        if it does not exist, so even the holder's own requests are denied. The server compares \
+        the expiry with its wall clock: setting that clock forward frees the lock. There is no \
+        token unless clients increment a counter with `INCR`, and that counter can be lost like \
+        any other key. Keys live in memory, so a crash loses them unless `appendonly` is on. A \
+        failover can lose the last write.",
     ttl: Ttl::After(Duration::from_seconds(30)),
     first_token: 1,
-    asks_all_nodes: false,
-    guards_own_store: true,
+    has_independent_nodes: false,
+    supports_lock_key: true,
     owner: Owner::Process,
-    hears_of_crashes: false,
+    releases_on_disconnect: false,
     errors: ErrorNames { held: "nil", lost: "0", ..ErrorNames::NONE },
-    usual_client: |ttl| {
+    client_defaults: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
         lease.ownership.release_checks = ReleaseChecks::Grant;
         lease
     },
-    objection: |_| None,
+    validate: |_| None,
     settings: &[TOKEN, APPENDONLY],
     faults: &[RESTART_WITHOUT_STATE, EVICT, ADMIN_RELEASE, DELETE_RECORD, FAILOVER],
     nodes: (1, 1),
     acquire_code: &[
         CodeLine("SET lock <random> NX PX <ttl>", Some(CodeValue::Granted)),
         CodeLine("    -- the key expires", Some(CodeValue::Expires)),
-        CodeLine("    -- nil: there is one already", Some(CodeValue::HeldBy)),
+        CodeLine("    -- nil: the key exists", Some(CodeValue::HeldBy)),
     ],
     renew_code: &[
         CodeLine("if redis.call(\"GET\", \"lock\") == random then", None),
         CodeLine("    return redis.call(\"PEXPIRE\", \"lock\", ttl)", Some(CodeValue::Expires)),
-        CodeLine("else return 0 end", Some(CodeValue::RenewalRefused)),
+        CodeLine("else return 0 end", Some(CodeValue::RenewalDenied)),
     ],
     machine: || {
         Record::machine(|settings| Rules {
@@ -59,20 +60,19 @@ pub(super) const DESCRIPTION: Description = Description {
 pub(super) const TOKEN: (Setting, Value) = (
     Setting {
         key: "token",
-        kind: Kind::Word(|| vec!["none", "counter"]),
-        about: "Where a fencing token comes from: there is `none`, or clients take it from a \
-            `counter` beside the lock",
+        kind: Kind::Keyword(|| vec!["none", "counter"]),
+        description: "The source of fencing tokens: `none`, or a `counter` stored next to the lock",
     },
-    Value::Word("none"),
+    Value::Keyword("none"),
 );
 
 pub(super) const APPENDONLY: (Setting, Value) = (
     Setting {
         key: "appendonly",
-        kind: Kind::Word(|| vec!["no", "yes"]),
-        about: "Whether it keeps a log of writes, so that a crash loses nothing",
+        kind: Kind::Keyword(|| vec!["no", "yes"]),
+        description: "Whether the server logs every write to disk, so that a crash loses nothing",
     },
-    Value::Word("no"),
+    Value::Keyword("no"),
 );
 
 /// Returns the rules of a Redis server, which are the same for every client library.
@@ -92,7 +92,7 @@ struct SetNx;
 
 impl Hooks for SetNx {
     /// `SET NX` fails even for the holder.
-    fn on_reentry(&self, _n_holds: u32) -> Option<u32> {
+    fn on_reentry(&self, _hold_count: u32) -> Option<u32> {
         None
     }
 }
@@ -110,7 +110,7 @@ mod tests {
         let clients = json!([holder("A", "0s", "1m"), b]);
         let mut log =
             decisions(json!({ "service": service, "clients": clients, "faults": faults }));
-        log.retain(|line| !line.contains("refuses"));
+        log.retain(|line| !line.contains("denies"));
         log
     }
 
@@ -142,7 +142,7 @@ mod tests {
         assert_eq!(log[1..3], ["30.1 ends A: expiry", "35.1 grants B #2"]);
         let restart = json!([{ "at": "7s", "service": "restart", "for": "1s" }]);
         let log = two_clients(with("no"), restart);
-        assert_eq!(log[1..3], ["30.1 ends A: expiry", "35.1 grants B #2"], "it saves its data");
+        assert_eq!(log[1..3], ["30.1 ends A: expiry", "35.1 grants B #2"], "data is saved");
     }
 
     #[test]
@@ -171,7 +171,7 @@ mod tests {
         let client = json!({ "name": "A", "steps": steps });
         let log =
             decisions(json!({ "service": { "system": "redis" }, "clients": [client.clone()] }));
-        assert_eq!(log[..2], ["0.1 grants A", "0.3 refuses A acquire"]);
+        assert_eq!(log[..2], ["0.1 grants A", "0.3 denies A acquire"]);
         let log = decisions(json!({ "service": { "system": "redisson" }, "clients": [client] }));
         assert_eq!(log[..3], ["0.1 grants A", "0.3 ends A: reacquired", "0.3 grants A"]);
     }
@@ -206,7 +206,7 @@ mod tests {
 
     #[test]
     fn lost_token_is_not_reported_as_the_newest() {
-        // B writes with token 2, the server loses the counter, and A then fetches the newest token.
+        // B writes with token 2, the server loses the counter, and A then fetches the latest token.
         let log = |fault: &str| {
             let (mut a, mut b) = (holder("A", "0s", "40s"), holder("B", "31s", "0s"));
             let late = json!({ "write": { "value": "late", "token": "reread" } });

@@ -7,39 +7,41 @@ use crate::lease::record::{
 };
 use crate::lease::redis::{APPENDONLY, TOKEN, rules};
 use crate::lease::{CodeLine, CodeValue, Description, Owner};
-use crate::protocol::{ErrorNames, LearnsOfLoss, LeaseSettings, Payload, Refusal, RenewAs, Ttl};
+use crate::protocol::{
+    DenialReason, ErrorNames, LeaseSettings, LossDetection, Payload, RenewAs, Ttl,
+};
 use crate::time::Duration;
 
 /// `lockWatchdogTimeout`, the TTL of a lock acquired without a `leaseTime`.
 const WATCHDOG_TTL: Ttl = Ttl::After(Duration::from_seconds(30));
 
 pub(super) const DESCRIPTION: Description = Description {
-    word: "redisson",
+    keyword: "redisson",
     name: "Redisson",
     title: "Redis server behind Redisson",
     server: Some("Redis"),
-    about: "As Redis, with the lock of the library Redisson. Its watchdog renews the lock every 10 s \
-        of 30 s, even while the work is frozen. It does so only for a lock that was taken without a \
-        time of its own (`leaseTime`): with another TTL than 30 s, nobody renews, unless you set \
-        `renew_every`. If a renewal finds no lock, the watchdog stops and tells nobody; only `unlock` \
-        throws. Whoever waits is told of an unlock, and otherwise asks again when the lock would \
-        expire. The owner may lock again, and must then unlock as often. Its fenced lock takes a \
+    description: "Redisson is a client library for Redis. Its watchdog renews a 30 s lock every 10 s, \
+        even while the worker thread is paused. The watchdog runs only for locks acquired without \
+        a `leaseTime`, so a TTL other than 30 s is not renewed unless you set `renew_every`. If a \
+        renewal finds the lock gone, the watchdog stops silently; only `unlock` throws. Waiting \
+        clients retry when they are notified of an unlock or when the lock is due to expire. The \
+        lock is reentrant: each acquire needs a matching release. Redisson's fenced lock takes its \
         token from a counter.",
     ttl: WATCHDOG_TTL,
     first_token: 1,
-    asks_all_nodes: false,
-    guards_own_store: true,
+    has_independent_nodes: false,
+    supports_lock_key: true,
     owner: Owner::Process,
-    hears_of_crashes: false,
+    releases_on_disconnect: false,
     errors: ErrorNames { held: "false", lost: "IllegalMonitorStateException", ..ErrorNames::NONE },
-    usual_client: |ttl| {
+    client_defaults: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
         lease.renew_every = (ttl == WATCHDOG_TTL).then_some(Duration::from_seconds(10));
         lease.renewal.mode = RenewAs::Owner;
-        lease.loss.detection = LearnsOfLoss::Never;
+        lease.loss.detection = LossDetection::Never;
         lease
     },
-    objection: |_| None,
+    validate: |_| None,
     settings: &[TOKEN, APPENDONLY],
     faults: &[RESTART_WITHOUT_STATE, EVICT, ADMIN_RELEASE, DELETE_RECORD, FAILOVER],
     nodes: (1, 1),
@@ -53,7 +55,7 @@ pub(super) const DESCRIPTION: Description = Description {
     renew_code: &[
         CodeLine("if redis.call('hexists', lock, owner) == 1 then", None),
         CodeLine("    redis.call('pexpire', lock, ttl); return 1 end", Some(CodeValue::Expires)),
-        CodeLine("return 0", Some(CodeValue::RenewalRefused)),
+        CodeLine("return 0", Some(CodeValue::RenewalDenied)),
     ],
     machine: || Record::machine(|settings| Rules { hooks: &Redisson, ..rules(settings) }),
 };
@@ -62,19 +64,19 @@ pub(super) const DESCRIPTION: Description = Description {
 struct Redisson;
 
 impl Hooks for Redisson {
-    fn on_reentry(&self, n_holds: u32) -> Option<u32> {
-        Some(n_holds + 1)
+    fn on_reentry(&self, hold_count: u32) -> Option<u32> {
+        Some(hold_count + 1)
     }
 
     /// The lock script returns the remaining TTL, and the client subscribes to unlock messages.
     fn on_contention(&self, record: &mut Record, now: Readings, client: ProcessId) -> Payload {
         let Some(expires) = record.lease.and_then(|lease| lease.expires) else {
-            return Payload::Refused { why: Refusal::Held };
+            return Payload::Denied { reason: DenialReason::Held };
         };
         if !record.subscribers.contains(&client) {
             record.subscribers.push(client);
         }
-        Payload::HeldFor { left: expires.since(now.wall) }
+        Payload::HeldFor { remaining: expires.since(now.wall) }
     }
 }
 
@@ -92,7 +94,7 @@ mod tests {
             decisions(json!({ "service": { "system": "redisson" }, "clients": clients,
                 "faults": [{ "at": "8s", "crash": { "process": "A" } }] }))
         };
-        let crashed = ["0.1 grants A", "1.1 refuses B acquire", "30.1 ends A: expiry"];
+        let crashed = ["0.1 grants A", "1.1 denies B acquire", "30.1 ends A: expiry"];
         assert_eq!(log(a.clone())[..3], crashed);
         assert_eq!(log(a.clone())[3], "30.1 grants B");
         a["steps"].as_array_mut().expect("steps").push(json!({ "release": {} }));
@@ -112,7 +114,7 @@ mod tests {
             "10.3 renews A",
             "20.5 renews A",
             "25.0 ends A: evict",
-            "30.7 refuses A renew",
+            "30.7 denies A renew",
         ];
         assert_eq!(log[..5], expected);
     }
@@ -139,7 +141,7 @@ mod tests {
                 "faults": [{ "at": "5s", "crash": crash }] }))
         };
         let expected =
-            ["0.1 grants A", "6.1 refuses A acquire", "30.1 ends A: expiry", "30.1 grants A"];
+            ["0.1 grants A", "6.1 denies A acquire", "30.1 ends A: expiry", "30.1 grants A"];
         assert_eq!(log(None), expected);
         assert_eq!(log(Some("worker-7"))[1..3], ["6.1 ends A: reacquired", "6.1 grants A"]);
     }

@@ -3,50 +3,50 @@
 //!
 //! The 1% drift allowance is that of node-redlock and redsync.
 
-use crate::id::GrantNo;
+use crate::id::GrantId;
 use crate::kernel::{Effect, Label, Wake, When};
 use crate::lease::record::{EVICT, RESTART_WITHOUT_STATE};
 use crate::lease::redis::APPENDONLY;
 use crate::lease::{CodeLine, CodeValue, Description, Effects, Machine, Node, Owner, Requester};
 use crate::protocol::{
-    CountedFrom, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, Refusal, ReleaseChecks,
+    CountedFrom, DenialReason, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, ReleaseChecks,
     RequestKind, Ttl,
 };
 use crate::time::{Duration, LocalTime};
 
 pub(super) const DESCRIPTION: Description = Description {
-    word: "redlock",
+    keyword: "redlock",
     name: "Redlock",
     title: "Redlock servers",
     server: Some("Redis"),
-    about: "Independent Redis servers, usually five. The client asks all of them, and holds the lock \
-        if a majority says yes before the TTL is over. The lock is valid until the TTL has passed \
-        since it asked, less 1 % for clocks that run at different rates. The library only tells the \
-        program until when: nothing stops a program that does not look (`check`, `how`: `local`). \
-        Without a majority, the client releases the keys it got, and tries again after a random \
-        time. There is no token. Each server judges its key by its own wall clock, and a crash loses \
-        it unless there is a log of writes.",
+    description: "Redlock uses independent Redis servers, usually five. The client sends its request to \
+        all of them, and holds the lock if a majority accepts within the TTL. The lock is valid \
+        for one TTL from the request, minus 1% for clock drift. The library only reports this \
+        deadline, so the program must check it (`check`, `how`: `local`). Without a majority, the \
+        client releases the keys it got and retries after a random delay. There is no token. Each \
+        server expires its key by its own wall clock, and loses it in a crash unless `appendonly` \
+        is on.",
     ttl: Ttl::After(Duration::from_seconds(10)),
     first_token: 1,
-    asks_all_nodes: true,
-    guards_own_store: false,
+    has_independent_nodes: true,
+    supports_lock_key: false,
     owner: Owner::Process,
-    hears_of_crashes: false,
+    releases_on_disconnect: false,
     errors: ErrorNames { held: "ExecutionError", lost: "ExecutionError", ..ErrorNames::NONE },
-    usual_client: |ttl| {
+    client_defaults: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
         // A server that is down must not keep the client from trying again.
         lease.retry.timeout =
-            ttl.length().map_or(Duration::from_seconds(1), |ttl| ttl.divided_by(10));
+            ttl.duration().map_or(Duration::from_seconds(1), |ttl| ttl.divided_by(10));
         lease.retry.interval = Duration::from_millis(100);
         lease.retry.jitter = Duration::from_millis(200);
         lease.deadline.safety_margin =
-            ttl.length().map_or(Duration::ZERO, |ttl| ttl.divided_by(100));
+            ttl.duration().map_or(Duration::ZERO, |ttl| ttl.divided_by(100));
         lease.deadline.counted_from = CountedFrom::Request;
         lease.ownership.release_checks = ReleaseChecks::Grant;
         lease
     },
-    objection: |_| None,
+    validate: |_| None,
     settings: &[APPENDONLY],
     faults: &[RESTART_WITHOUT_STATE, EVICT],
     nodes: (5, 9),
@@ -58,7 +58,7 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("for each server: unlock", None),
     ],
     renew_code: &[
-        CodeLine("for each server: if GET lock == <random>", Some(CodeValue::RenewalRefused)),
+        CodeLine("for each server: if GET lock == <random>", Some(CodeValue::RenewalDenied)),
         CodeLine("    PEXPIRE lock <ttl>", Some(CodeValue::Expires)),
     ],
     machine: || Box::new(Server::default()),
@@ -81,7 +81,7 @@ struct Key {
 }
 
 impl Machine for Server {
-    fn begin(&mut self, _: &Node<'_>, _: &mut Effects) {
+    fn reset(&mut self, _: &Node<'_>, _: &mut Effects) {
         *self = Self::default();
     }
 
@@ -92,11 +92,13 @@ impl Machine for Server {
                 self.handle_request(node, Requester { client: from, thread, label }, payload, out);
             }
             Wake::ClockStepped => self.set_alarm(out),
-            Wake::Told { fault } => match node.settings.fault(fault) {
-                word if word == RESTART_WITHOUT_STATE.word => {
+            Wake::Fault { fault } => match node.settings.fault(fault) {
+                keyword if keyword == RESTART_WITHOUT_STATE.keyword => {
                     self.delete_key(node, GrantEnd::StateLost, out);
                 }
-                word if word == EVICT.word => self.delete_key(node, GrantEnd::Evicted, out),
+                keyword if keyword == EVICT.keyword => {
+                    self.delete_key(node, GrantEnd::Evicted, out)
+                }
                 _ => self.saved_at = Some(node.now.monotonic),
             },
             Wake::Crashed
@@ -110,7 +112,7 @@ impl Machine for Server {
     }
 
     /// Models a script that runs on the first server.
-    fn holds(&self, node: &Node<'_>, grant: GrantNo) -> bool {
+    fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool {
         let key = self.key.filter(|key| key.expires.is_none_or(|at| node.now.wall < at));
         key.is_some_and(|key| node.grant_of(key.attempt) == Some(grant))
     }
@@ -124,11 +126,11 @@ impl Server {
         payload: Payload,
         out: &mut Effects,
     ) {
-        let expiry = |ttl: Ttl| ttl.length().map(|ttl| node.now.wall + ttl);
+        let expiry = |ttl: Ttl| ttl.duration().map(|ttl| node.now.wall + ttl);
         let own = |grant| self.key.filter(|key| node.grant_of(key.attempt) == Some(grant));
         match payload {
             Payload::Acquire { .. } if self.key.is_some() => {
-                requester.deny(RequestKind::Acquire, Refusal::Held, out);
+                requester.deny(RequestKind::Acquire, DenialReason::Held, out);
             }
             Payload::Acquire { ttl, .. } => {
                 let (attempt, expires) = (requester.label, expiry(ttl));
@@ -136,38 +138,40 @@ impl Server {
                 let until = expires.map(When::Wall);
                 let grant = node.record_vote(attempt, requester.client, until, out);
                 self.set_alarm(out);
-                requester.respond(Payload::Yes { grant }, out);
+                requester.respond(Payload::Vote { grant }, out);
             }
             Payload::Renew { grant, ttl, .. } => {
                 let Some(key) = own(grant) else {
-                    requester.deny(RequestKind::Renew, Refusal::NotHolder, out);
+                    requester.deny(RequestKind::Renew, DenialReason::NotHolder, out);
                     return;
                 };
                 let expires = expiry(ttl);
                 self.key = Some(Key { expires, ..key });
                 node.record_renewal(key.attempt, requester.label, expires.map(When::Wall), out);
                 self.set_alarm(out);
-                requester.respond(Payload::Yes { grant: Some(grant) }, out);
+                requester.respond(Payload::Vote { grant: Some(grant) }, out);
             }
             Payload::Release { grant, .. } => {
                 if own(grant).is_none() {
-                    requester.deny(RequestKind::Release, Refusal::NotHolder, out);
+                    requester.deny(RequestKind::Release, DenialReason::NotHolder, out);
                     return;
                 }
                 self.delete_key(node, GrantEnd::Release, out);
-                requester.respond(Payload::Yes { grant: Some(grant) }, out);
+                requester.respond(Payload::Vote { grant: Some(grant) }, out);
             }
-            Payload::TakeBack { attempt } if self.key.is_some_and(|key| key.attempt == attempt) => {
+            Payload::Rollback { attempt } if self.key.is_some_and(|key| key.attempt == attempt) => {
                 self.delete_key(node, GrantEnd::Release, out);
             }
             Payload::Check { grant, .. } => {
                 let holds = own(grant).is_some();
-                out.push(Effect::Note(Note::CheckAnswered { client: requester.client, holds }));
-                let no = Payload::Refused { why: Refusal::NotHolder };
-                requester
-                    .respond(if holds { Payload::Yes { grant: Some(grant) } } else { no }, out);
+                out.push(Effect::Note(Note::CheckServed { client: requester.client, holds }));
+                let denial = Payload::Denied { reason: DenialReason::NotHolder };
+                requester.respond(
+                    if holds { Payload::Vote { grant: Some(grant) } } else { denial },
+                    out,
+                );
             }
-            Payload::AskNewestToken => requester.respond(Payload::NewestToken { token: None }, out),
+            Payload::GetLatestToken => requester.respond(Payload::LatestToken { token: None }, out),
             _ => {}
         }
     }
@@ -208,7 +212,7 @@ mod tests {
             scenario[key] = value.clone();
         }
         let mut log = decisions(scenario);
-        log.retain(|line| !line.contains("refuses"));
+        log.retain(|line| !line.contains("denies"));
         log
     }
 
@@ -248,7 +252,7 @@ mod tests {
             "clients": [holder("A", "0s", "1s"), holder("B", "0s", "1s")],
         }));
         log.truncate(1);
-        assert_ne!(log, ["0.1 grants A"], "neither has three of four");
+        assert_ne!(log, ["0.1 grants A"], "neither client has a quorum");
     }
 
     #[test]
@@ -276,8 +280,8 @@ mod tests {
             |ttl| beliefs(&format!(r#""system": "redlock", "ttl": "{ttl}""#), &client.to_string());
         let late = run("80ms");
         assert_eq!(late.matches("Granted").count(), 3, "every attempt gets a quorum: {late}");
-        assert!(!late.contains("Believed"), "{late}");
-        assert!(run("120ms").contains("A: Believed"));
+        assert!(!late.contains("BeliefStarted"), "{late}");
+        assert!(run("120ms").contains("A: BeliefStarted"));
     }
 
     #[test]

@@ -5,32 +5,32 @@
 
 use std::fmt;
 
-use crate::id::{FencingToken, GrantNo, IdentityId};
+use crate::id::{FencingToken, GrantId, IdentityId};
 use crate::kernel::{Effect, Readings, Thread, Wake, When};
 use crate::lease::{
     Effects, FaultEffect, Machine, Node, Requester, ServiceFault, Settings, note_until,
     notify_client,
 };
-use crate::protocol::{GrantEnd, Note, Payload, Refusal, RequestKind, Ttl};
+use crate::protocol::{DenialReason, GrantEnd, Note, Payload, RequestKind, Ttl};
 use crate::time::{Duration, LocalTime};
 
 pub(super) const LEADER_CHANGE: ServiceFault = ServiceFault {
-    word: "leader-change",
-    title: "change of the lock service's leader",
-    about: "another of its servers becomes the leader, and every session has its whole time again; \
-        with `for` there is no leader for so long",
+    keyword: "leader-change",
+    title: "lock service leader change",
+    description: "another server becomes the leader and resets the TTL of every session; `for` sets the \
+        time without a leader",
     effect: FaultEffect::Restart,
-    forgets_tokens: false,
+    resets_tokens: false,
 };
 
 pub(super) const OLD_LEADER: ServiceFault = ServiceFault {
-    word: "old-leader",
-    title: "old leader that still answers",
-    about: "another of its servers becomes the leader, but the old one does not notice: it goes on \
-        saying yes to the holder's renewals, which no longer count, until the next `leader-change` \
+    keyword: "old-leader",
+    title: "deposed leader that still responds",
+    description: "another server becomes the leader, but the old one does not notice: it keeps \
+        acknowledging the holder's renewals, which have no effect, until the next `leader-change` \
         or `restart`",
-    effect: FaultEffect::Tell,
-    forgets_tokens: false,
+    effect: FaultEffect::Notify,
+    resets_tokens: false,
 };
 
 /// The parameters of one system.
@@ -48,7 +48,7 @@ pub(super) struct Rules {
     pub(super) failover_grace: Duration,
     /// The time between the decision to expire a session and its effect.
     pub(super) commit_time: Duration,
-    /// The length of a delay started by [`Sessions::delay_lock`].
+    /// The duration of a delay started by [`Sessions::delay_lock`].
     pub(super) lock_delay: Duration,
     /// Whether a session can be renewed between the end of its TTL and its actual expiry.
     pub(super) renews_after_ttl: bool,
@@ -76,7 +76,7 @@ impl Rules {
     };
 
     fn granted_ttl(&self, requested: Ttl) -> Ttl {
-        let Some(ttl) = requested.length() else { return requested };
+        let Some(ttl) = requested.duration() else { return requested };
         let rounded = Duration::from_micros(ttl.micros().next_multiple_of(self.ttl_unit.micros()));
         Ttl::After(rounded.clamp(self.min_ttl, self.max_ttl))
     }
@@ -85,7 +85,7 @@ impl Rules {
 /// Behavior that only one system has. `()` has none.
 pub(super) trait Hooks: fmt::Debug + Sync {
     /// Called at the start of a run, after the state has been reset.
-    fn on_begin(&self, _: &mut Sessions) {}
+    fn on_reset(&self, _: &mut Sessions) {}
 
     /// Called before a session is opened.
     fn on_open(&self, _: &mut Sessions) {}
@@ -150,9 +150,9 @@ pub(super) struct Session {
     /// The revision of the lock entry, which orders the queue.
     create_revision: u64,
     token: FencingToken,
-    pub(super) grant: Option<GrantNo>,
+    pub(super) grant: Option<GrantId>,
     /// The number of releases needed to free the lock.
-    pub(super) n_holds: u32,
+    pub(super) hold_count: u32,
     late_renewal: Option<Requester>,
 }
 
@@ -183,14 +183,14 @@ pub(super) struct Sessions {
     pub(super) revision: u64,
     /// The lock's counter is `counter_base + n_entries`.
     pub(super) counter_base: u64,
-    n_entries: u64,
-    newest_token: Option<FencingToken>,
+    entry_count: u64,
+    latest_token: Option<FencingToken>,
     last_released: LocalTime,
-    n_events: u16,
+    event_count: u16,
     /// Whether the next leader is a restarted server, which replays its log.
     pub(super) replays_log: bool,
     /// The grant whose renewals still go to a deposed leader.
-    at_old_leader: Option<GrantNo>,
+    at_old_leader: Option<GrantId>,
 }
 
 mod slot {
@@ -199,7 +199,7 @@ mod slot {
 }
 
 impl Machine for Sessions {
-    fn begin(&mut self, node: &Node<'_>, _: &mut Effects) {
+    fn reset(&mut self, node: &Node<'_>, _: &mut Effects) {
         self.sessions.clear();
         *self = Self {
             rules: (self.make_rules)(node.settings),
@@ -209,7 +209,7 @@ impl Machine for Sessions {
             last_released: node.now.monotonic,
             ..Self::new(self.make_rules)
         };
-        self.rules.hooks.on_begin(self);
+        self.rules.hooks.on_reset(self);
     }
 
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
@@ -219,7 +219,7 @@ impl Machine for Sessions {
             }
             Wake::Timer { slot: slot::EXPIRY } => self.expire_sessions(node, out),
             Wake::Timer { .. } | Wake::Restarted => self.become_leader(node, out),
-            Wake::Told { fault } => self.apply_fault(node, node.settings.fault(fault), out),
+            Wake::Fault { fault } => self.apply_fault(node, node.settings.fault(fault), out),
             Wake::ClockStepped => return self.rules.hooks.on_clock_step(self, node.now, out),
             Wake::Alarm | Wake::Crashed | Wake::Step { .. } => return,
         }
@@ -228,7 +228,7 @@ impl Machine for Sessions {
 
     /// Models a transaction on the holder's entry, which succeeds until the entry is deleted, even
     /// past the TTL.
-    fn holds(&self, _: &Node<'_>, grant: GrantNo) -> bool {
+    fn holds(&self, _: &Node<'_>, grant: GrantId) -> bool {
         self.holder().is_some_and(|index| self.sessions[index].grant == Some(grant))
     }
 
@@ -261,10 +261,10 @@ impl Sessions {
             delayed_until: None,
             revision: 0,
             counter_base: 0,
-            n_entries: 0,
-            newest_token: None,
+            entry_count: 0,
+            latest_token: None,
             last_released: LocalTime::default(),
-            n_events: 0,
+            event_count: 0,
             replays_log: true,
             at_old_leader: None,
         }
@@ -295,7 +295,7 @@ impl Sessions {
     }
 
     pub(super) fn reset_counter(&mut self) {
-        self.n_entries = 0;
+        self.entry_count = 0;
     }
 
     /// Counts a write to the store and returns its revision.
@@ -332,7 +332,7 @@ impl Sessions {
                         create_revision: 0,
                         token: FencingToken::default(),
                         grant: None,
-                        n_holds: 0,
+                        hold_count: 0,
                         late_renewal: None,
                     };
                     session.extend(&self.rules, node.now, Duration::ZERO);
@@ -353,7 +353,7 @@ impl Sessions {
             Payload::Renew { grant, .. } => {
                 self.renew(node, requester, self.session_of(grant), false, out);
             }
-            Payload::KeepPlace { identity } => {
+            Payload::KeepWaiting { identity } => {
                 self.renew(node, requester, self.newest_session(requester, identity), true, out);
             }
             Payload::Withdraw { identity } => {
@@ -364,8 +364,8 @@ impl Sessions {
             Payload::Release { grant, .. } => {
                 if let Some(index) = self.session_of(grant) {
                     let session = &mut self.sessions[index];
-                    if session.n_holds > 1 {
-                        session.n_holds -= 1;
+                    if session.hold_count > 1 {
+                        session.hold_count -= 1;
                         let token = Some(session.token);
                         requester.respond(Payload::StillHeld { grant, token }, out);
                         return;
@@ -379,17 +379,17 @@ impl Sessions {
                 let index = self.session_of(grant);
                 let holds =
                     index.is_some_and(|index| self.sessions[index].status == Status::Holding);
-                out.push(Effect::Note(Note::CheckAnswered { client: requester.client, holds }));
-                requester.respond(Payload::CheckAnswer { holds }, out);
+                out.push(Effect::Note(Note::CheckServed { client: requester.client, holds }));
+                requester.respond(Payload::CheckResponse { holds }, out);
             }
-            Payload::AskNewestToken => {
-                requester.respond(Payload::NewestToken { token: self.newest_token }, out);
+            Payload::GetLatestToken => {
+                requester.respond(Payload::LatestToken { token: self.latest_token }, out);
             }
             _ => {}
         }
     }
 
-    fn session_of(&self, grant: GrantNo) -> Option<usize> {
+    fn session_of(&self, grant: GrantId) -> Option<usize> {
         self.sessions.iter().position(|session| session.grant == Some(grant))
     }
 
@@ -405,7 +405,7 @@ impl Sessions {
     fn negotiate_ttl(&self, requester: Requester, requested: Ttl, out: &mut Effects) -> Ttl {
         let granted = self.rules.granted_ttl(requested);
         if granted != requested {
-            notify_client(requester.client, 0, Payload::TtlGiven { ttl: granted }, out);
+            notify_client(requester.client, 0, Payload::TtlAdjusted { ttl: granted }, out);
         }
         granted
     }
@@ -435,8 +435,8 @@ impl Sessions {
             }
             _ if !waits => {
                 self.sessions.remove(index);
-                let why = if is_held { Refusal::Held } else { Refusal::LockDelay };
-                requester.deny(RequestKind::Acquire, why, out);
+                let reason = if is_held { DenialReason::Held } else { DenialReason::LockDelay };
+                requester.deny(RequestKind::Acquire, reason, out);
             }
             _ if is_held => {
                 let mut token = None;
@@ -448,7 +448,7 @@ impl Sessions {
                 out.push(Effect::Note(Note::Queued {
                     client: requester.client,
                     token,
-                    in_line: self.rules.is_fair,
+                    is_fifo: self.rules.is_fair,
                 }));
                 requester.respond(Payload::Queued, out);
             }
@@ -457,7 +457,7 @@ impl Sessions {
                 let session = &mut self.sessions[index];
                 session.status = Status::Idle;
                 session.extend(&self.rules, node.now, Duration::ZERO);
-                requester.deny(RequestKind::Acquire, Refusal::LockDelay, out);
+                requester.deny(RequestKind::Acquire, DenialReason::LockDelay, out);
             }
         }
     }
@@ -470,20 +470,20 @@ impl Sessions {
         session.create_revision = revision;
         session.token = FencingToken(match self.rules.tokens {
             Tokens::Revision => revision,
-            Tokens::Counter => self.counter_base.saturating_add(self.n_entries),
+            Tokens::Counter => self.counter_base.saturating_add(self.entry_count),
             Tokens::Constant => 0,
         });
-        self.n_entries += 1;
+        self.entry_count += 1;
     }
 
     fn grant(&mut self, node: &Node<'_>, index: usize, out: &mut Effects) {
         let grant = node.next_grant();
         let session = &mut self.sessions[index];
-        (session.status, session.grant, session.n_holds) = (Status::Holding, Some(grant), 1);
+        (session.status, session.grant, session.hold_count) = (Status::Holding, Some(grant), 1);
         let (client, token) = (session.requester.client, Some(session.token));
         session.note(Note::Granted { grant, client, token }, out);
         session.requester.respond(Payload::Granted { grant, token }, out);
-        self.newest_token = token;
+        self.latest_token = token;
     }
 
     /// Handles a keep-alive. The response to a waiter repeats any event that it may have missed.
@@ -496,7 +496,7 @@ impl Sessions {
         out: &mut Effects,
     ) {
         let Some(index) = index else {
-            requester.deny(RequestKind::Renew, Refusal::Expired, out);
+            requester.deny(RequestKind::Renew, DenialReason::Expired, out);
             return;
         };
         let session = &mut self.sessions[index];
@@ -544,13 +544,13 @@ impl Sessions {
     fn close(&mut self, node: &Node<'_>, index: usize, by: GrantEnd, out: &mut Effects) {
         let session = self.sessions.remove(index);
         if let Some(requester) = session.late_renewal {
-            requester.deny(RequestKind::Renew, Refusal::Expired, out);
+            requester.deny(RequestKind::Renew, DenialReason::Expired, out);
         }
         match session.status {
             Status::Holding => self.free(node, session, by, out),
             Status::Waiting | Status::Notified => {
                 self.next_revision();
-                out.push(Effect::Note(Note::Unqueued { client: session.requester.client }));
+                out.push(Effect::Note(Note::Dequeued { client: session.requester.client }));
             }
             Status::Idle | Status::Committing { .. } => {}
         }
@@ -612,8 +612,8 @@ impl Sessions {
     }
 
     pub(super) fn notify(&mut self, requester: Requester, payload: Payload, out: &mut Effects) {
-        self.n_events = self.n_events.wrapping_add(1);
-        notify_client(requester.client, self.n_events, payload, out);
+        self.event_count = self.event_count.wrapping_add(1);
+        notify_client(requester.client, self.event_count, payload, out);
     }
 
     /// Denies all lock requests for the next [`Rules::lock_delay`].
@@ -630,7 +630,7 @@ impl Sessions {
         for session in &mut self.sessions {
             session.extend(&self.rules, node.now, self.rules.failover_grace);
             if let (Status::Holding, Some(grant)) = (session.status, session.grant) {
-                session.note(Note::Rearmed { grant }, out);
+                session.note(Note::TtlReset { grant }, out);
             }
         }
         self.rules.hooks.on_new_leader(self, node, out);
@@ -641,7 +641,7 @@ impl Sessions {
         match (fault, self.holder()) {
             ("restart" | "leader-change" | "old-leader", holder) => {
                 self.replays_log = fault == "restart";
-                let at_old_leader = holder.filter(|_| fault == OLD_LEADER.word);
+                let at_old_leader = holder.filter(|_| fault == OLD_LEADER.keyword);
                 self.at_old_leader = at_old_leader.and_then(|index| self.sessions[index].grant);
                 // If the fault includes downtime, the crash cancels this timer and the restart
                 // takes its place.
@@ -673,7 +673,7 @@ impl Session {
     /// Restarts the TTL, with `grace` added.
     fn extend(&mut self, rules: &Rules, now: Readings, grace: Duration) {
         self.renewed_at = now.monotonic + grace;
-        if let Some(ttl) = self.ttl.length() {
+        if let Some(ttl) = self.ttl.duration() {
             self.expire_at(rules, now, now.wall + grace + ttl.times(rules.ttl_multiplier));
         }
     }
@@ -681,12 +681,12 @@ impl Session {
     /// Schedules the expiry for the first scan after the wall clock is expected to read `wall`.
     pub(super) fn expire_at(&mut self, rules: &Rules, now: Readings, wall: LocalTime) {
         let due = (now.monotonic + wall.since(now.wall)).next_multiple(rules.scan_interval);
-        self.expires = self.ttl.length().map(|_| due);
+        self.expires = self.ttl.duration().map(|_| due);
         self.wall_expiry = wall;
     }
 
     pub(super) fn ttl_end(&self) -> Option<LocalTime> {
-        self.ttl.length().map(|ttl| self.renewed_at + ttl)
+        self.ttl.duration().map(|ttl| self.renewed_at + ttl)
     }
 
     /// Records a note that holds until the TTL runs out.

@@ -5,23 +5,23 @@ use serde_json::{Value, json};
 use crate::protocol::{Note, Payload};
 use crate::scenario::{Document, compile, simulate};
 use crate::time::Instant;
-use crate::trace::What;
+use crate::trace::RecordKind;
 
 /// Runs a scenario with 100 ms links and returns one line per decision of the service or a
 /// resource, such as `2.1 grants B #34`. Times are in seconds.
 pub(super) fn decisions(scenario: Value) -> Vec<String> {
-    let mut whole = json!({ "leaseline": 1, "until": "2m", "network": { "one_way": "100ms" } });
+    let mut merged = json!({ "leaseline": 1, "until": "2m", "network": { "one_way": "100ms" } });
     for (key, value) in scenario.as_object().expect("an object") {
-        whole[key] = value.clone();
+        merged[key] = value.clone();
     }
-    let document = Document::parse(&whole.to_string()).unwrap_or_else(|errors| panic!("{errors}"));
+    let document = Document::parse(&merged.to_string()).unwrap_or_else(|errors| panic!("{errors}"));
     let plan = compile(&document.scenario).unwrap_or_else(|errors| panic!("{errors}")).plan;
     let info = &plan.run_info;
     let mut holders = Vec::new();
     let mut log = Vec::new();
     for record in simulate(&plan).records {
-        let line = match record.what {
-            What::Note { note, .. } => match note {
+        let line = match record.kind {
+            RecordKind::Note { note, .. } => match note {
                 Note::Granted { client, token, .. } => {
                     holders.push(info.name(client));
                     let token = token.map_or(String::new(), |token| format!(" #{token}"));
@@ -30,19 +30,19 @@ pub(super) fn decisions(scenario: Value) -> Vec<String> {
                 Note::Renewed { grant } => format!("renews {}", holders[grant.index()]),
                 Note::GrantRevived { grant } => format!("revives {}", holders[grant.index()]),
                 Note::GrantEnded { grant, by } => {
-                    format!("ends {}: {}", holders[grant.index()], by.word())
+                    format!("ends {}: {}", holders[grant.index()], by.keyword())
                 }
                 Note::Queued { client, .. } => format!("queues {}", info.name(client)),
-                Note::Refused { client, request, .. } => {
-                    format!("refuses {} {}", info.name(client), request.word())
+                Note::Denied { client, request, .. } => {
+                    format!("denies {} {}", info.name(client), request.keyword())
                 }
                 Note::Decided(decision) => {
-                    format!("storage {} {}", decision.outcome.word(), info.name(decision.client))
+                    format!("storage {} {}", decision.outcome.keyword(), info.name(decision.client))
                 }
                 _ => continue,
             },
-            What::Sent { payload: Payload::LeaseLost { .. }, to, .. } => {
-                format!("tells {}", info.name(to))
+            RecordKind::Sent { payload: Payload::LeaseLost { .. }, to, .. } => {
+                format!("notifies {}", info.name(to))
             }
             _ => continue,
         };
@@ -70,16 +70,16 @@ pub(super) fn beliefs(service: &str, clients: &str) -> String {
         Err(errors) => return errors.to_string(),
     };
     let line = |record: crate::trace::Record| {
-        let What::Note { note, .. } = record.what else { return None };
+        let RecordKind::Note { note, .. } = record.kind else { return None };
         let is_relevant = matches!(
             note,
             Note::Granted { .. }
                 | Note::GrantEnded { .. }
                 | Note::GrantRevived { .. }
-                | Note::Refused { .. }
-                | Note::Believed { .. }
+                | Note::Denied { .. }
+                | Note::BeliefStarted { .. }
                 | Note::BeliefEnded { .. }
-                | Note::LossLearned { .. }
+                | Note::LossDetected { .. }
                 | Note::Checked { .. }
         );
         let at = record.at.since(Instant::ZERO);

@@ -9,7 +9,7 @@ use crate::lease::{
     Settings,
 };
 use crate::protocol::{
-    ErrorNames, LearnsOfLoss, LeaseSettings, MessageName, OnDoubt, SessionNames, Ttl,
+    ErrorNames, LeaseSettings, LossDetection, MessageName, OnDoubt, SessionNames, Ttl,
 };
 use crate::setting::{Kind, Setting, Value};
 use crate::time::{Duration, LocalTime};
@@ -20,65 +20,66 @@ pub(super) const TICK: Duration = Duration::from_seconds(3);
 const CONTAINER_CHECK_INTERVAL: Duration = Duration::from_seconds(60);
 
 pub(super) const DESCRIPTION: Description = Description {
-    word: "zookeeper",
+    keyword: "zookeeper",
     name: "ZooKeeper",
-    title: "lock service ZooKeeper",
+    title: "ZooKeeper ensemble",
     server: Some("ZooKeeper"),
-    about: "A client creates a node that is deleted with its session, and waits until the node before \
-        its own is gone. The TTL is the session's timeout, from 2 to 20 ticks. A session ends at the \
-        first multiple of the tick after its timeout, so up to a tick late. After a restart or a \
-        change of its leader, every session has its whole timeout again. A write to ZooKeeper itself \
-        can depend on the node in the same transaction (`lock-key`). Curator, the usual \
-        client, is SUSPENDED when it has heard nothing for two thirds of the timeout. Its \
-        `LeaderLatch` takes that for a loss, and so do clients here. Its `InterProcessMutex` does \
-        nothing then: with `on_doubt` `ignore`, a client works on until its session is LOST, after \
-        four thirds. Whoever takes the lock several times must release it as often.",
+    description: "A client creates an ephemeral node, which is deleted when its session ends, and waits \
+        until the preceding node is gone. The TTL is the session timeout, between 2 and 20 ticks. \
+        Sessions expire only on a tick, so up to one tick late. A restart or leader change resets \
+        the timeout of every session. A write to ZooKeeper itself can check the node in the same \
+        transaction (`lock-key`). Curator, the standard client, becomes SUSPENDED after two thirds \
+        of the timeout without a response. Its `LeaderLatch` treats that as a loss, and so do the \
+        simulated clients. Its `InterProcessMutex` does not: with `on_doubt` set to `ignore`, a \
+        client keeps working until its session is LOST, after four thirds of the timeout. The lock \
+        is reentrant: each acquire needs a matching release.",
     ttl: Ttl::After(Duration::from_seconds(60)),
     // The zxid of the first lock node on a fresh server, after its parents are created.
     first_token: 6,
-    hears_of_crashes: false,
-    asks_all_nodes: false,
-    guards_own_store: true,
+    releases_on_disconnect: false,
+    has_independent_nodes: false,
+    supports_lock_key: true,
     owner: Owner::Session,
     errors: ErrorNames {
         held: "",
         lost: "SessionExpired",
         write: "NoNode",
-        session: SessionNames { in_doubt: "SUSPENDED", back: "RECONNECTED", lost: "LOST" },
+        session: SessionNames { in_doubt: "SUSPENDED", reconnected: "RECONNECTED", lost: "LOST" },
     },
-    usual_client,
-    objection: |_| None,
+    client_defaults,
+    validate: |_| None,
     settings: &[
         (
             Setting {
                 key: "tick",
                 kind: Kind::POSITIVE,
-                about: "Its unit of time (`tickTime`), at whose multiples sessions end",
+                description: "The server's unit of time (`tickTime`). Sessions expire only at multiples \
+                    of it",
             },
             Value::Duration(TICK),
         ),
         (
             Setting {
                 key: "token_from",
-                kind: Kind::Word(|| vec!["czxid", "sequence", "version"]),
-                about: "What serves as the token: the number of the transaction that created the \
-                    node (`czxid`); the `sequence` number in its name, which begins again at 0 when \
-                    nobody has used the lock for a minute and its parent node is deleted; or the \
-                    node's `version`, which is 0 for everybody",
+                kind: Kind::Keyword(|| vec!["czxid", "sequence", "version"]),
+                description: "The source of the token: the id of the transaction that created the node \
+                    (`czxid`); the `sequence` number in its name, which resets to 0 when the \
+                    parent node is deleted after an idle minute; or the node's `version`, which is \
+                    always 0",
             },
-            Value::Word("czxid"),
+            Value::Keyword("czxid"),
         ),
     ],
     faults: &[
         LEADER_CHANGE,
         EVICT,
         ServiceFault {
-            word: "delete-parent",
+            keyword: "delete-parent",
             title: "deletion of the lock's parent node",
-            about: "the lock's parent node is deleted with all that is in it, and sequence numbers \
-                begin again",
-            effect: FaultEffect::Tell,
-            forgets_tokens: true,
+            description: "the lock's parent node is deleted with all its children, which resets the \
+                sequence numbers",
+            effect: FaultEffect::Notify,
+            resets_tokens: true,
         },
     ],
     nodes: (1, 1),
@@ -91,7 +92,7 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     renew_code: &[
         CodeLine("fn ping(session) {", None),
-        CodeLine("    if session.is_closing { return Expired }", Some(CodeValue::RenewalRefused)),
+        CodeLine("    if session.is_closing { return Expired }", Some(CodeValue::RenewalDenied)),
         CodeLine("    session.ends = next_tick(now + timeout);", Some(CodeValue::Expires)),
         CodeLine("}", None),
     ],
@@ -111,8 +112,8 @@ pub(super) const fn server_rules(tick: Duration) -> Rules {
 
 fn rules(settings: &Settings) -> Rules {
     let tokens = match settings.value("token_from") {
-        Some(Value::Word("sequence")) => Tokens::Counter,
-        Some(Value::Word("version")) => Tokens::Constant,
+        Some(Value::Keyword("sequence")) => Tokens::Counter,
+        Some(Value::Keyword("version")) => Tokens::Constant,
         _ => Tokens::Revision,
     };
     Rules { tokens, hooks: &ZooKeeper, ..server_rules(settings.duration("tick").unwrap_or(TICK)) }
@@ -123,7 +124,7 @@ struct ZooKeeper;
 
 impl Hooks for ZooKeeper {
     /// Sequence numbers start at 0, and the first session takes the zxid before the first token.
-    fn on_begin(&self, server: &mut Sessions) {
+    fn on_reset(&self, server: &mut Sessions) {
         server.counter_base = 0;
         server.revision = server.revision.saturating_sub(1);
     }
@@ -144,7 +145,7 @@ impl Hooks for ZooKeeper {
     /// Curator's mutex is reentrant. A retry of the same step does not count.
     fn on_reentry(&self, session: &mut Session, requester: Requester) {
         let step = |requester: Requester| MessageName::from_label(requester.label).n;
-        session.n_holds += u32::from(step(session.requester) != step(requester));
+        session.hold_count += u32::from(step(session.requester) != step(requester));
     }
 
     /// The upper 32 bits of a zxid are the leader's epoch.
@@ -161,15 +162,15 @@ impl Hooks for ZooKeeper {
     }
 }
 
-fn usual_client(ttl: Ttl) -> LeaseSettings {
-    let third = ttl.length().map(|ttl| ttl.divided_by(3));
+fn client_defaults(ttl: Ttl) -> LeaseSettings {
+    let third = ttl.duration().map(|ttl| ttl.divided_by(3));
     let mut lease = LeaseSettings::plain(ttl);
     lease.renew_every = third.map(|third| third.min(Duration::from_seconds(10)));
     lease.retry.renewal_timeout = third;
     lease.deadline.doubt_timeout = third.map(|third| third.times(2));
     lease.deadline.on_doubt = OnDoubt::Loss;
     lease.deadline.grace_period = third.or(Some(Duration::ZERO));
-    lease.loss.detection = LearnsOfLoss::Deadline;
+    lease.loss.detection = LossDetection::Deadline;
     lease
 }
 
@@ -193,7 +194,7 @@ mod tests {
         let cut = r#"{ "name": "A", "steps": [ { "acquire": {} }, { "work": "1m" } ] } ],
             "faults": [ { "at": "1s", "partition": "A" }"#;
         let log = beliefs(r#""system": "zookeeper", "tick": "1s""#, cut);
-        let lost = log.lines().find(|line| line.contains("LossLearned")).unwrap_or_default();
+        let lost = log.lines().find(|line| line.contains("LossDetected")).unwrap_or_default();
         assert!(lost.starts_with("13."), "{log}");
     }
 

@@ -1,11 +1,8 @@
 //! Checks a run and explains the result.
 //!
-//! [`Monitors`] judge the records as they stream by, and nothing else produces findings. The
+//! [`Monitors`] check records as they are produced and are the only source of findings. The
 //! `explain` module turns findings into sentences. A [`Report`] combines the two, and [`compare`]
 //! checks it against an [`Expectation`].
-
-// Fields and values that speak for themselves have no comment.
-#![allow(missing_docs)]
 
 mod expectation;
 mod explain;
@@ -21,7 +18,8 @@ pub use expectation::{
     ExpectedWrite, Mismatch, Protection, compare,
 };
 pub use explain::LeaderChange;
-pub use monitors::{ClientSet, Found, Monitors, is_linearizable};
+pub use monitors::{ClientSet, Monitors, RawFinding, is_linearizable};
 pub use report::{
-    ChainLink, Finding, FindingId, Heading, Metric, Metrics, Overlap, Report, Severity, Verdict,
+    ChainLink, Finding, FindingId, Metric, Metrics, Overlap, Report, ReportHeader, Severity,
+    Verdict,
 };

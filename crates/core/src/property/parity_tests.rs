@@ -53,7 +53,7 @@ fn resource_findings_do_not_depend_on_the_coordinator() {
         ("none", json!([read, wait, cached]), &write, &none, "stale-read"),
     ] {
         for report in run_both(check, [steps, json!([other])], faults.clone()) {
-            let ids: Vec<_> = report.findings.iter().map(|finding| finding.id.word()).collect();
+            let ids: Vec<_> = report.findings.iter().map(|finding| finding.id.keyword()).collect();
             assert_eq!(ids.join(" "), expected, "{check}: {}", report.description());
         }
     }

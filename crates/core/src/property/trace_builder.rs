@@ -1,6 +1,6 @@
-//! Hand-made records, for tests of monitors and reports that need no simulator.
+//! Handwritten traces for testing monitors and reports without the simulator.
 
-use crate::id::{FencingToken, GrantNo, KeyId, ProcessId, RecordNo, ResourceNo, ValueId};
+use crate::id::{FencingToken, GrantId, KeyId, ProcessId, RecordId, ResourceId, ValueId};
 use crate::kernel::Label;
 use crate::kernel::Thread;
 use crate::property::{Monitors, Report};
@@ -10,7 +10,7 @@ use crate::protocol::{
 };
 use crate::resource::{Check, Kind};
 use crate::time::{Duration, Instant};
-use crate::trace::{MonitorConfig, PauseInfo, Record, RunInfo, Trace, What};
+use crate::trace::{MonitorConfig, PauseInfo, Record, RecordKind, RunInfo, Trace};
 
 pub(crate) const A: ProcessId = ProcessId(0);
 pub(crate) const B: ProcessId = ProcessId(1);
@@ -18,22 +18,22 @@ pub(crate) const C: ProcessId = ProcessId(2);
 pub(crate) const SERVICE: ProcessId = ProcessId(3);
 pub(crate) const STORAGE: ProcessId = ProcessId(4);
 
-/// A run of the clients A, B and C, one lock service and one storage, written down by hand.
-/// Times are in tenths of a second.
+/// A builder for runs with clients A, B and C, one lock service and one storage resource. Times are
+/// in tenths of a second.
 pub(crate) struct TraceBuilder {
     pub(crate) run_info: RunInfo,
     pub(crate) config: MonitorConfig,
     pub(crate) trace: Trace,
     highest: FencingToken,
     version: u32,
-    n_grants: u32,
+    grant_count: u32,
 }
 
-pub(crate) fn grant(number: u32) -> GrantNo {
-    GrantNo::after(number - 1)
+pub(crate) fn grant(number: u32) -> GrantId {
+    GrantId::after(number - 1)
 }
 
-/// An accepted write under that grant (its token is 32 more) by that client.
+/// Returns an accepted write under grant `number`, with token `32 + number`.
 pub(crate) fn write(client: ProcessId, number: u32) -> Decision {
     let kind = RequestKind::Write;
     Decision {
@@ -45,7 +45,7 @@ pub(crate) fn write(client: ProcessId, number: u32) -> Decision {
         value: ValueId(client.0.into()),
         key: None,
         version: 0,
-        lock_refused: false,
+        lock_denied: false,
         computed_from: None,
         outcome: Outcome::Accepted,
         reason: None,
@@ -58,16 +58,16 @@ pub(crate) fn read(client: ProcessId, number: u32) -> Decision {
     Decision { is_write: false, ..write(client, number) }
 }
 
-pub(crate) fn refused(decision: Decision, reason: Reason) -> Decision {
+pub(crate) fn rejected(decision: Decision, reason: Reason) -> Decision {
     Decision { outcome: Outcome::Rejected, reason: Some(reason), ..decision }
 }
 
 impl TraceBuilder {
-    /// An empty run of `until` tenths of a second, with a TTL of 10 s.
+    /// Creates an empty run that ends at `until`, with a TTL of 10 s.
     pub(crate) fn new(until: u64) -> Self {
         let pause = |cause, scope, slices| PauseInfo {
             process: A,
-            place: 0,
+            index: 0,
             cause,
             scope,
             pinned: false,
@@ -77,8 +77,8 @@ impl TraceBuilder {
         let slices = Some((Duration::from_millis(10), Duration::from_millis(90)));
         let run_info = RunInfo {
             names: ["A", "B", "C", "service", "storage"].map(str::to_owned).to_vec(),
-            n_clients: 3,
-            n_nodes: 1,
+            client_count: 3,
+            node_count: 1,
             values: ["by A", "by B", "by C"].map(str::to_owned).to_vec(),
             keys: vec!["invoice-7".to_owned(), "invoice-8".to_owned()],
             pauses: vec![
@@ -101,33 +101,33 @@ impl TraceBuilder {
             until: Instant::from_micros(until * 100_000),
         };
         let highest = FencingToken(32);
-        Self { run_info, config, trace: Trace::default(), highest, version: 0, n_grants: 0 }
+        Self { run_info, config, trace: Trace::default(), highest, version: 0, grant_count: 0 }
     }
 
     fn push(
         &mut self,
         at: u64,
         process: ProcessId,
-        cause: Option<RecordNo>,
-        what: What,
-    ) -> RecordNo {
-        let number = RecordNo::after(self.trace.records.len() as u32);
+        cause: Option<RecordId>,
+        kind: RecordKind,
+    ) -> RecordId {
+        let number = RecordId::after(self.trace.records.len() as u32);
         let at = Instant::from_micros(at * 100_000);
-        self.trace.records.push(Record { number, cause, at, process, what });
+        self.trace.records.push(Record { number, cause, at, process, kind });
         number
     }
 
-    pub(crate) fn what(&mut self, at: u64, process: ProcessId, what: What) -> RecordNo {
-        self.push(at, process, None, what)
+    pub(crate) fn event(&mut self, at: u64, process: ProcessId, event: RecordKind) -> RecordId {
+        self.push(at, process, None, event)
     }
 
-    pub(crate) fn note(&mut self, at: u64, process: ProcessId, note: Note) -> RecordNo {
-        self.push(at, process, None, What::Note { note, refers_to: None })
+    pub(crate) fn note(&mut self, at: u64, process: ProcessId, note: Note) -> RecordId {
+        self.push(at, process, None, RecordKind::Note { note, refers_to: None })
     }
 
-    pub(crate) fn grants(&mut self, at: u64, client: ProcessId) -> RecordNo {
-        self.n_grants += 1;
-        let token = Some(FencingToken(32 + u64::from(self.n_grants)));
+    pub(crate) fn grants(&mut self, at: u64, client: ProcessId) -> RecordId {
+        self.grant_count += 1;
+        let token = Some(FencingToken(32 + u64::from(self.grant_count)));
         self.grants_token(at, client, token)
     }
 
@@ -136,74 +136,74 @@ impl TraceBuilder {
         at: u64,
         client: ProcessId,
         token: Option<FencingToken>,
-    ) -> RecordNo {
+    ) -> RecordId {
         let granted = (self.trace.records.iter())
-            .filter(|r| matches!(r.what, What::Note { note: Note::Granted { .. }, .. }));
-        let grant = GrantNo::after(granted.count() as u32);
+            .filter(|r| matches!(r.kind, RecordKind::Note { note: Note::Granted { .. }, .. }));
+        let grant = GrantId::after(granted.count() as u32);
         let refers_to = Some(Instant::from_micros((at + 100) * 100_000));
         let note = Note::Granted { grant, client, token };
-        self.push(at, SERVICE, None, What::Note { note, refers_to })
+        self.push(at, SERVICE, None, RecordKind::Note { note, refers_to })
     }
 
-    pub(crate) fn ends(&mut self, at: u64, number: u32, by: GrantEnd) -> RecordNo {
+    pub(crate) fn ends(&mut self, at: u64, number: u32, by: GrantEnd) -> RecordId {
         self.note(at, SERVICE, Note::GrantEnded { grant: grant(number), by })
     }
 
-    pub(crate) fn believes(&mut self, at: u64, client: ProcessId, number: u32) -> RecordNo {
+    pub(crate) fn believes(&mut self, at: u64, client: ProcessId, number: u32) -> RecordId {
         let token = Some(FencingToken(32 + u64::from(number)));
-        self.note(at, client, Note::Believed { grant: grant(number), token })
+        self.note(at, client, Note::BeliefStarted { grant: grant(number), token })
     }
 
-    pub(crate) fn disbelieves(&mut self, at: u64, client: ProcessId, number: u32) -> RecordNo {
+    pub(crate) fn stops_believing(&mut self, at: u64, client: ProcessId, number: u32) -> RecordId {
         let why = BeliefEnd::Released;
-        self.note(at, client, Note::BeliefEnded { grant: grant(number), why })
+        self.note(at, client, Note::BeliefEnded { grant: grant(number), reason: why })
     }
 
-    pub(crate) fn pause(&mut self, from: u64, client: ProcessId, pause: u16, to: u64) -> RecordNo {
+    pub(crate) fn pause(&mut self, from: u64, client: ProcessId, pause: u16, to: u64) -> RecordId {
         let until = Instant::from_micros(to * 100_000);
-        self.what(from, client, What::PauseBegan { pause, until })
+        self.event(from, client, RecordKind::PauseStarted { pause, until })
     }
 
-    pub(crate) fn wakes(&mut self, at: u64, client: ProcessId, pause: u16) -> RecordNo {
-        self.what(at, client, What::PauseEnded { pause })
+    pub(crate) fn resumes(&mut self, at: u64, client: ProcessId, pause: u16) -> RecordId {
+        self.event(at, client, RecordKind::PauseEnded { pause })
     }
 
-    pub(crate) fn sends(&mut self, at: u64, client: ProcessId, number: u32) -> RecordNo {
+    pub(crate) fn sends(&mut self, at: u64, client: ProcessId, number: u32) -> RecordId {
         let request = WriteRequest {
             grant: Some(grant(number)),
             token: None,
             value: ValueId(0),
             version: 0,
             key: None,
-            lock_refused: false,
+            lock_denied: false,
             computed_from: None,
         };
         let payload = Payload::Write(request);
         let label = write(client, number).request.label();
-        let what = What::Sent { to: STORAGE, label, payload, arrives: None };
-        self.what(at, client, what)
+        let kind = RecordKind::Sent { to: STORAGE, label, payload, arrives_at: None };
+        self.event(at, client, kind)
     }
 
-    /// The storage decides; the fence rises with what it accepts.
-    pub(crate) fn decides(&mut self, at: u64, decision: Decision) -> RecordNo {
+    /// Adds a request and the storage's decision. An accepted operation raises the fence.
+    pub(crate) fn decides(&mut self, at: u64, decision: Decision) -> RecordId {
         let message = self.sends(at, decision.client, 1);
-        self.decides_about(at, Some(message), decision)
+        self.decides_on(at, Some(message), decision)
     }
 
-    /// The storage decides about a message.
-    pub(crate) fn decides_about(
+    /// Adds the storage's decision on a request that was already sent.
+    pub(crate) fn decides_on(
         &mut self,
         at: u64,
-        message: Option<RecordNo>,
+        message: Option<RecordId>,
         decision: Decision,
-    ) -> RecordNo {
+    ) -> RecordId {
         let from = decision.client;
         let cause = message.map(|message| {
             self.push(
                 at,
                 STORAGE,
                 Some(message),
-                What::Delivered { message, from, label: Label(0) },
+                RecordKind::Delivered { message, from, label: Label(0) },
             )
         });
         let before = self.highest;
@@ -214,26 +214,25 @@ impl TraceBuilder {
         let (highest_after, version) = (self.highest, self.version);
         let decision = Decision { highest_before: before, highest_after, version, ..decision };
         let note = Note::Decided(decision);
-        self.push(at, STORAGE, cause, What::Note { note, refers_to: None })
+        self.push(at, STORAGE, cause, RecordKind::Note { note, refers_to: None })
     }
 
-    /// The client reads its copy, which has that version.
-    pub(crate) fn reads_own_copy(&mut self, at: u64, client: ProcessId, version: u32) -> RecordNo {
-        self.note(at, client, Note::OwnCopyRead { resource: ResourceNo(0), version })
+    pub(crate) fn reads_own_copy(&mut self, at: u64, client: ProcessId, version: u32) -> RecordId {
+        self.note(at, client, Note::CacheRead { resource: ResourceId(0), version })
     }
 
-    /// The answer to the client's write arrives.
-    pub(crate) fn hears(&mut self, at: u64, client: ProcessId) -> RecordNo {
-        let label = write(client, 1).request.answer().label();
-        let message = RecordNo::after(0);
-        self.what(at, client, What::Delivered { message, from: STORAGE, label })
+    /// Delivers the response to the client's write.
+    pub(crate) fn receives_response(&mut self, at: u64, client: ProcessId) -> RecordId {
+        let label = write(client, 1).request.response().label();
+        let message = RecordId::after(0);
+        self.event(at, client, RecordKind::Delivered { message, from: STORAGE, label })
     }
 
     pub(crate) fn keyed(decision: Decision, key: u16) -> Decision {
         Decision { key: Some(KeyId(key)), ..decision }
     }
 
-    pub(crate) fn watched(&self) -> Monitors {
+    pub(crate) fn monitors(&self) -> Monitors {
         Monitors::replay(&self.run_info, &self.config, &self.trace)
     }
 
@@ -241,15 +240,15 @@ impl TraceBuilder {
         Report::new(&self.run_info, &self.config, &self.trace)
     }
 
-    /// The flagship by hand: A is frozen from 4.2 s to 15.2 s, B writes at 12.0 s, and what
-    /// becomes of A's write at 15.3 s is given.
+    /// Builds the paused-holder scenario: A is paused from 4.2 s to 15.2 s and B writes at 12.0 s.
+    /// `last` is the decision on A's write at 15.3 s.
     pub(crate) fn flagship(last: Decision) -> Self {
         let mut builder = Self::new(220);
-        builder.note(4, A, Note::WaitBegan);
+        builder.note(4, A, Note::WaitStarted);
         builder.grants(5, A);
         builder.note(6, A, Note::WaitEnded);
         builder.believes(6, A, 1);
-        builder.note(17, B, Note::WaitBegan);
+        builder.note(17, B, Note::WaitStarted);
         builder.note(42, A, Note::Checked { at_service: true, holds: true });
         builder.pause(42, A, 0, 152);
         builder.ends(105, 1, GrantEnd::Expiry);
@@ -257,11 +256,11 @@ impl TraceBuilder {
         builder.note(113, B, Note::WaitEnded);
         builder.believes(113, B, 2);
         let sent = builder.sends(117, B, 2);
-        builder.decides_about(120, Some(sent), write(B, 2));
-        builder.wakes(152, A, 0);
+        builder.decides_on(120, Some(sent), write(B, 2));
+        builder.resumes(152, A, 0);
         let sent = builder.sends(152, A, 1);
-        builder.decides_about(153, Some(sent), last);
-        builder.disbelieves(154, A, 1);
+        builder.decides_on(153, Some(sent), last);
+        builder.stops_believing(154, A, 1);
         builder.ends(210, 2, GrantEnd::Expiry);
         builder
     }

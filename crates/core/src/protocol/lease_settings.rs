@@ -2,7 +2,7 @@
 //! supply their defaults.
 
 use crate::kernel::{Readings, When};
-use crate::setting::{Kind, Setting, Typed, Value, Word as _, word_enums};
+use crate::setting::{Keyword as _, Kind, Setting, SettingType, Value, keyword_enums};
 use crate::time::{Duration, LocalTime};
 
 /// The lifetime of a lease after a grant or renewal.
@@ -16,25 +16,25 @@ pub enum Ttl {
 
 impl Ttl {
     /// Returns the duration, or `None` if the lease never expires.
-    pub const fn length(self) -> Option<Duration> {
+    pub const fn duration(self) -> Option<Duration> {
         match self {
-            Self::After(length) => Some(length),
+            Self::After(duration) => Some(duration),
             Self::Never => None,
         }
     }
 }
 
-impl Typed for Ttl {
+impl SettingType for Ttl {
     fn to_value(self) -> Value {
-        self.length().to_value()
+        self.duration().to_value()
     }
 
     fn from_value(value: Value) -> Option<Self> {
-        Option::from_value(value).map(|length| length.map_or(Self::Never, Self::After))
+        Option::from_value(value).map(|duration| duration.map_or(Self::Never, Self::After))
     }
 }
 
-/// Declares [`LeaseSettings`], its sections and [`LeaseChoices`] from one table.
+/// Declares [`LeaseSettings`], its sections and [`LeaseOverrides`] from one table.
 ///
 /// A row of a section reads `file_key => field: Type = default, kind;`. Its doc comment is also the
 /// help text in the form and the schema. Scenario files list the keys flat, in the table's order.
@@ -69,49 +69,49 @@ macro_rules! lease_settings {
             }
         }
 
-        lease_choices! {
+        lease_overrides! {
             $($(#[doc = $top_doc])+ $top => $top: $top_type, $top_kind;)*
             $($($(#[doc = $doc])+ $key => $section.$field: $type, $kind;)*)*
         }
     };
 }
 
-/// Declares [`LeaseChoices`], given each key's path in [`LeaseSettings`].
-macro_rules! lease_choices {
-    ($($(#[doc = $about:literal])+ $key:ident => $($path:ident).+: $type:ty, $kind:expr;)*) => {
-        /// What a scenario says about how a client handles its lease. What it does not say (none)
-        /// is as the lock service's usual client does it.
+/// Declares [`LeaseOverrides`], given each key's path in [`LeaseSettings`].
+macro_rules! lease_overrides {
+    ($($(#[doc = $doc:literal])+ $key:ident => $($path:ident).+: $type:ty, $kind:expr;)*) => {
+        /// The lease settings that a scenario specifies for a client. A `None` field uses the
+        /// default of the lock service's standard client.
         #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-        pub struct LeaseChoices {
-            $($(#[doc = $about])+ pub $key: Option<$type>,)*
+        pub struct LeaseOverrides {
+            $($(#[doc = $doc])+ pub $key: Option<$type>,)*
         }
 
-        impl LeaseChoices {
-            /// Every setting, in the format's order.
+        impl LeaseOverrides {
+            /// All settings, in file order.
             pub const SETTINGS: &'static [Setting] = &[
-                $(Setting { key: stringify!($key), kind: $kind, about: concat!($($about),+) },)*
+                $(Setting { key: stringify!($key), kind: $kind, description: concat!($($doc),+) },)*
             ];
 
-            /// Their keys.
+            /// The keys of all settings, in file order.
             pub const KEYS: &'static [&'static str] = &[$(stringify!($key)),*];
 
-            /// What is chosen for the setting of that name.
+            /// Returns the value of `key`, or `None` if it is unset or unknown.
             pub fn get(&self, key: &str) -> Option<Value> {
                 match key {
-                    $(stringify!($key) => self.$key.map(Typed::to_value),)*
+                    $(stringify!($key) => self.$key.map(SettingType::to_value),)*
                     _ => None,
                 }
             }
 
-            /// Chooses a value for the setting of that name.
+            /// Sets `key`, if it exists. A value of the wrong type clears the setting.
             pub fn set(&mut self, key: &str, value: Value) {
                 match key {
-                    $(stringify!($key) => self.$key = Typed::from_value(value),)*
+                    $(stringify!($key) => self.$key = SettingType::from_value(value),)*
                     _ => {}
                 }
             }
 
-            /// Leaves the setting of that name to the usual client.
+            /// Resets `key` to its default.
             pub fn clear(&mut self, key: &str) {
                 match key {
                     $(stringify!($key) => self.$key = None,)*
@@ -119,15 +119,15 @@ macro_rules! lease_choices {
                 }
             }
 
-            /// The choices, and where there is none, what is usual.
-            pub fn or(&self, usual: &LeaseSettings) -> LeaseSettings {
-                let mut settings = *usual;
-                $(settings.$($path).+ = self.$key.unwrap_or(usual.$($path).+);)*
+            /// Returns complete settings, using `defaults` for those that are unset.
+            pub fn or(&self, defaults: &LeaseSettings) -> LeaseSettings {
+                let mut settings = *defaults;
+                $(settings.$($path).+ = self.$key.unwrap_or(defaults.$($path).+);)*
                 settings
             }
         }
 
-        impl From<LeaseSettings> for LeaseChoices {
+        impl From<LeaseSettings> for LeaseOverrides {
             fn from(settings: LeaseSettings) -> Self {
                 Self { $($key: Some(settings.$($path).+),)* }
             }
@@ -137,96 +137,97 @@ macro_rules! lease_choices {
 
 lease_settings! {
     {
-        /// How long the lease it asks for lives, or `never`
-        ttl: Ttl, Kind::OR_NEVER;
-        /// How long after the last answer it renews, or `never`
-        renew_every: Option<Duration>, Kind::OR_NEVER;
+        /// The lease duration that the client requests, or `never`
+        ttl: Ttl, Kind::POSITIVE_OR_NEVER;
+        /// The delay between a response and the next renewal, or `never`
+        renew_every: Option<Duration>, Kind::POSITIVE_OR_NEVER;
     }
 
     /// Timeouts and retries of requests.
     retry: Retry {
-        /// Least time from one attempt to the next; never before the answer or its timeout
+        /// The minimum time between attempts. A retry also waits for the response or timeout
         retry_every => interval: Duration = Duration::from_millis(500), Kind::POSITIVE;
-        /// At random, up to so much longer from one attempt to the next
-        retry_jitter => jitter: Duration = Duration::ZERO, Kind::LENGTH;
-        /// How long it waits for any answer
+        /// The maximum random delay added between attempts
+        retry_jitter => jitter: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
+        /// The time that the client waits for a response
         request_timeout => timeout: Duration = Duration::from_seconds(5), Kind::POSITIVE;
-        /// How many more times it asks when no answer came
+        /// The maximum number of retries after a timeout
         retries => limit: u16 = 0, Kind::Number(1000);
-        /// How long after a renewal without an answer it sends the next one; `never`: not before it has
-        /// stopped waiting for the answer
-        renew_retry => renewal_timeout: Option<Duration> = None, Kind::OR_NEVER;
-        /// It never renews again once no renewal has been answered for so long; `never`: it goes on trying
-        renews_for => renewal_window: Option<Duration> = None, Kind::OR_NEVER;
+        /// The delay between an unanswered renewal and the next one. With `never`, the client waits
+        /// for the request timeout
+        renew_retry => renewal_timeout: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        /// The time without a response after which the client stops renewing, or `never`
+        renews_for => renewal_window: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
     }
 
     /// The client's own estimate of when its lease ends.
     deadline: Deadline {
-        /// It stops believing when no renewal has succeeded for so long. Implies `learns_of_loss`:
+        /// The time without a successful renewal after which the client considers its lease lost.
+        /// Implies `learns_of_loss`: `deadline`
+        renew_deadline => limit: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        /// The time subtracted from the TTL to get the deadline. Implies `learns_of_loss`:
         /// `deadline`
-        renew_deadline => limit: Option<Duration> = None, Kind::OR_NEVER;
-        /// How long before the end of the TTL its deadline is. Implies `learns_of_loss`: `deadline`
-        safety_margin => safety_margin: Duration = Duration::ZERO, Kind::LENGTH;
-        /// How long after the end of the TTL its deadline is; `never`: it has none
+        safety_margin => safety_margin: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
+        /// The time added to the TTL to get the deadline. With `never`, the TTL sets no deadline
         overtime => grace_period: Option<Duration> = Some(Duration::ZERO),
-            Kind::Duration { zero: true, never: true };
-        /// How often it looks whether its deadline has passed; `0s`: all the time
-        looks_every => poll_interval: Duration = Duration::ZERO, Kind::LENGTH;
-        /// It is no longer sure of its lease when it has heard nothing for so long
-        doubts_after => doubt_timeout: Option<Duration> = None, Kind::OR_NEVER;
-        /// What it does when it is not sure: `ignore` that, or take it for a `loss`
-        on_doubt => on_doubt: OnDoubt = OnDoubt::Ignore, Kind::Word(OnDoubt::words);
-        /// The deadline counts from sending the `request`; from its `first-request` for the lock, also if
-        /// only a later one was granted; from handling the `reply`; or from when it next begins to try a
-        /// `renewal`: a client that wakes late then tries that long once more
+            Kind::Duration { allow_zero: true, allow_never: true };
+        /// The interval between deadline checks. With `0s`, the client checks continuously
+        looks_every => poll_interval: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
+        /// The time without a response after which the client's lease is in doubt
+        doubts_after => doubt_timeout: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        /// The reaction when the lease is in doubt: `ignore` it, or treat it as a `loss`
+        on_doubt => on_doubt: OnDoubt = OnDoubt::Ignore, Kind::Keyword(OnDoubt::keywords);
+        /// The event that the deadline counts from: sending the `request`; the `first-request` for
+        /// the lock, even if a later one was granted; handling the `reply`; or starting the next
+        /// `renewal`, so that a client gets the full time to renew even after a pause
         counted_from => counted_from: CountedFrom = CountedFrom::Reply,
-            Kind::Word(CountedFrom::words);
-        /// The deadline is read on its `monotonic` or its `wall` clock
-        deadline_clock => clock: ClockKind = ClockKind::Monotonic, Kind::Word(ClockKind::words);
+            Kind::Keyword(CountedFrom::keywords);
+        /// The clock that measures the deadline: `monotonic` or `wall`
+        deadline_clock => clock: ClockKind = ClockKind::Monotonic, Kind::Keyword(ClockKind::keywords);
     }
 
     /// Detection of a lost lease, and the reaction to it.
     loss: Loss {
-        /// How it learns that the lease is gone: `never`; from a `reply` that says so; from its own
-        /// `deadline`; from the lock service's `event`. Each includes those before it
-        learns_of_loss => detection: LearnsOfLoss = LearnsOfLoss::Reply,
-            Kind::Word(LearnsOfLoss::words);
-        /// What it does then: `ignore` it, `stop` the program, or `restart` it
-        on_loss => action: OnLoss = OnLoss::Stop, Kind::Word(OnLoss::words);
-        /// After a restart of its process it will `forget` its lease, or `believe` in it until the deadline,
-        /// because it has saved both
+        /// The way the client detects a lost lease: `never`, from a `reply`, from its own
+        /// `deadline`, or from a lock service `event`. Each option includes the previous ones
+        learns_of_loss => detection: LossDetection = LossDetection::Reply,
+            Kind::Keyword(LossDetection::keywords);
+        /// The reaction to a lost lease: `ignore` the loss, or `stop` or `restart` the program
+        on_loss => action: OnLoss = OnLoss::Stop, Kind::Keyword(OnLoss::keywords);
+        /// Whether a restarted client will `forget` its lease, or restore it from disk and
+        /// `believe` in it until the deadline
         after_restart => after_restart: AfterRestart = AfterRestart::Forget,
-            Kind::Word(AfterRestart::words);
-        /// How long it works on after learning of the loss, before it stops
-        stop_after => stop_delay: Duration = Duration::ZERO, Kind::LENGTH;
-        /// Whether it will `finish` or `cancel` what it began before the loss
-        in_flight => in_flight: InFlight = InFlight::Finish, Kind::Word(InFlight::words);
+            Kind::Keyword(AfterRestart::keywords);
+        /// The time that the client keeps working after it detects a loss
+        stop_after => stop_delay: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
+        /// Whether the client will `finish` or `cancel` its current step after a loss
+        in_flight => in_flight: InFlight = InFlight::Finish, Kind::Keyword(InFlight::keywords);
     }
 
     /// The conditions for taking over and releasing the lock.
     ownership: Ownership {
-        /// Where clients judge the lock's record themselves, a candidate waits for the lease duration in
-        /// the `record`, or for its `own`
-        judges_by => takeover_ttl: JudgesBy = JudgesBy::Record, Kind::Word(JudgesBy::words);
-        /// What its release must match: `none`, the `owner`, or the `grant`
+        /// The lease duration that a candidate waits before taking over a lock record: the one in
+        /// the `record`, or its `own`. Applies only to systems in which clients decide expiry
+        judges_by => takeover_ttl: TakeoverTtl = TakeoverTtl::Record, Kind::Keyword(TakeoverTtl::keywords);
+        /// The condition for a release: `none`, a matching `owner`, or a matching `grant`
         release_checks => release_checks: ReleaseChecks = ReleaseChecks::Owner,
-            Kind::Word(ReleaseChecks::words);
+            Kind::Keyword(ReleaseChecks::keywords);
     }
 
     /// The way renewals are sent.
     renewal: Renewal {
-        /// What its renewal extends: this `grant` only; whatever the `owner` holds; `reacquire`: it asks
-        /// for a new grant; `overwrite`: it writes its old grant back, whoever holds the lease
-        renew_as => mode: RenewAs = RenewAs::Grant, Kind::Word(RenewAs::words);
-        /// Who renews: a `thread` of its own, or the `worker` between its steps
-        renewed_by => sender: RenewedBy = RenewedBy::Thread, Kind::Word(RenewedBy::words);
-        /// It renews until it sends its `release`; until the release is answered or its program `exit`s;
-        /// or `for-ever`, whatever the program does
-        renews_until => until: RenewsUntil = RenewsUntil::Exit, Kind::Word(RenewsUntil::words);
+        /// The effect of a renewal: extend this `grant` only, extend any grant of the same `owner`,
+        /// `reacquire` the lock, or `overwrite` the current lease regardless of its holder
+        renew_as => mode: RenewAs = RenewAs::Grant, Kind::Keyword(RenewAs::keywords);
+        /// The sender of renewals: a background `thread`, or the `worker` between steps
+        renewed_by => sender: RenewedBy = RenewedBy::Thread, Kind::Keyword(RenewedBy::keywords);
+        /// The end of renewals: when the client sends its `release`; when the release completes or
+        /// the program ends (`exit`); or only when the process crashes (`for-ever`)
+        renews_until => until: RenewsUntil = RenewsUntil::Exit, Kind::Keyword(RenewsUntil::keywords);
     }
 }
 
-word_enums! {
+keyword_enums! {
     /// The event from which a client counts its deadline.
     pub enum CountedFrom {
         /// Sending the request. This is safe regardless of network delay.
@@ -248,7 +249,7 @@ word_enums! {
     }
 
     /// The signals from which a client detects a lost lease. Each includes the previous ones.
-    pub enum LearnsOfLoss {
+    pub enum LossDetection {
         /// No detection.
         Never = "never",
         /// A denial or rejection.
@@ -308,7 +309,7 @@ word_enums! {
         /// The release completes or the program exits.
         Exit = "exit",
         /// Only a crash stops the renewals.
-        ForEver = "for-ever",
+        Forever = "for-ever",
     }
 
     /// The semantics of a renewal.
@@ -324,7 +325,7 @@ word_enums! {
     }
 
     /// The TTL that a candidate waits for before it takes over a lock record.
-    pub enum JudgesBy {
+    pub enum TakeoverTtl {
         /// The TTL stored in the record.
         Record = "record",
         /// The candidate's own TTL.
@@ -362,11 +363,11 @@ impl ClockKind {
 
 impl ReleaseChecks {
     /// Returns whether a release succeeds, given whether its owner and grant match the lock's.
-    pub const fn allow(self, names_owner: bool, names_grant: bool) -> bool {
+    pub const fn allow(self, owner_matches: bool, grant_matches: bool) -> bool {
         match self {
             Self::Nothing => true,
-            Self::Owner => names_owner,
-            Self::Grant => names_grant,
+            Self::Owner => owner_matches,
+            Self::Grant => grant_matches,
         }
     }
 }

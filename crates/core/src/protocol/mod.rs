@@ -9,13 +9,13 @@ mod payload;
 mod raft;
 
 pub use lease_settings::{
-    AfterRestart, ClockKind, CountedFrom, Deadline, InFlight, JudgesBy, LearnsOfLoss, LeaseChoices,
-    LeaseSettings, Loss, OnDoubt, OnLoss, Ownership, ReleaseChecks, RenewAs, Renewal, RenewedBy,
-    RenewsUntil, Retry, Ttl,
+    AfterRestart, ClockKind, CountedFrom, Deadline, InFlight, LeaseOverrides, LeaseSettings, Loss,
+    LossDetection, OnDoubt, OnLoss, Ownership, ReleaseChecks, RenewAs, Renewal, RenewedBy,
+    RenewsUntil, Retry, TakeoverTtl, Ttl,
 };
-pub use note::{BeliefEnd, Decision, ExitCause, GrantEnd, LossSign, Note};
+pub use note::{BeliefEnd, Decision, ExitCause, GrantEnd, LossSignal, Note};
 pub use payload::{
-    ErrorNames, LockRecord, MessageName, Outcome, Payload, Reason, RecordWrite, Refusal,
+    DenialReason, ErrorNames, LockRecord, MessageName, Outcome, Payload, Reason, RecordWrite,
     RequestKind, SessionNames, WriteRequest,
 };
 pub use raft::{

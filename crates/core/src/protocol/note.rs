@@ -1,8 +1,8 @@
 //! The events that processes record in the trace.
 
-use crate::id::{FencingToken, GrantNo, KeyId, ProcessId, ResourceNo, StepNo, ValueId};
-use crate::protocol::{MessageName, Outcome, RaftNote, Reason, Refusal, RequestKind};
-use crate::setting::word_enums;
+use crate::id::{FencingToken, GrantId, KeyId, ProcessId, ResourceId, StepId, ValueId};
+use crate::protocol::{DenialReason, MessageName, Outcome, RaftNote, Reason, RequestKind};
+use crate::setting::keyword_enums;
 use crate::time::Instant;
 
 /// An event that a process records about itself.
@@ -10,49 +10,49 @@ use crate::time::Instant;
 /// For grants, renewals and revivals, the enclosing record's `refers_to` is the expiry, if any.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Note {
-    /// A client began a step.
-    StepBegan {
+    /// A client started a step.
+    StepStarted {
         /// The index of the step.
-        step: StepNo,
+        step: StepId,
         /// The scheduled time, which is earlier than the record if a pause delayed the step.
         due: Instant,
     },
     /// A client completed its last step. Its process stays alive.
     ProgramEnded,
-    /// A client began waiting for the lock.
-    WaitBegan,
+    /// A client started waiting for the lock.
+    WaitStarted,
     /// A client stopped waiting, with or without the lock.
     WaitEnded,
-    /// A client began to believe that it holds the lock.
-    Believed {
+    /// A client started to believe that it holds the lock.
+    BeliefStarted {
         /// The grant concerned.
-        grant: GrantNo,
+        grant: GrantId,
         /// The fencing token, if the system issues one.
         token: Option<FencingToken>,
     },
     /// A client received the confirmation of a renewal.
-    RenewalHeard {
+    RenewalConfirmed {
         /// The grant concerned.
-        grant: GrantNo,
+        grant: GrantId,
     },
     /// A client stopped believing that it holds the lock.
     BeliefEnded {
         /// The grant concerned.
-        grant: GrantNo,
+        grant: GrantId,
         /// The reason.
-        why: BeliefEnd,
+        reason: BeliefEnd,
     },
     /// A client has not heard from the lock service for too long.
-    Doubted {
+    InDoubt {
         /// The grant concerned.
-        grant: GrantNo,
+        grant: GrantId,
     },
     /// A client detected the loss of its lease. It may keep working anyway.
-    LossLearned {
+    LossDetected {
         /// The grant concerned.
-        grant: GrantNo,
+        grant: GrantId,
         /// The evidence for the loss.
-        how: LossSign,
+        signal: LossSignal,
     },
     /// A client checked its lease.
     Checked {
@@ -62,9 +62,9 @@ pub enum Note {
         holds: bool,
     },
     /// A client read its cached copy of a resource.
-    OwnCopyRead {
+    CacheRead {
         /// The cached resource.
-        resource: ResourceNo,
+        resource: ResourceId,
         /// The version of the copy.
         version: u32,
     },
@@ -78,7 +78,7 @@ pub enum Note {
     /// A client's program ended early.
     Exited {
         /// The reason.
-        why: ExitCause,
+        reason: ExitCause,
     },
     /// A client restarted its program after a loss.
     ProgramRestarted,
@@ -86,7 +86,7 @@ pub enum Note {
     /// The service granted the lock.
     Granted {
         /// The grant concerned.
-        grant: GrantNo,
+        grant: GrantId,
         /// The requesting client.
         client: ProcessId,
         /// The fencing token, if the system issues one.
@@ -99,48 +99,48 @@ pub enum Note {
         /// The waiter's future token, if it is already assigned.
         token: Option<FencingToken>,
         /// Whether waiters are served in order instead of racing for the lock.
-        in_line: bool,
+        is_fifo: bool,
     },
     /// The service removed a waiter.
-    Unqueued {
+    Dequeued {
         /// The former waiter.
         client: ProcessId,
     },
     /// The service denied a request.
-    Refused {
+    Denied {
         /// The requesting client.
         client: ProcessId,
         /// The kind of request.
         request: RequestKind,
         /// The reason.
-        why: Refusal,
+        reason: DenialReason,
     },
     /// The service renewed a grant.
     Renewed {
         /// The grant concerned.
-        grant: GrantNo,
+        grant: GrantId,
     },
     /// A grant ended at the service.
     GrantEnded {
         /// The grant concerned.
-        grant: GrantNo,
+        grant: GrantId,
         /// The cause.
         by: GrantEnd,
     },
     /// A grant that had ended became valid again.
     GrantRevived {
         /// The grant concerned.
-        grant: GrantNo,
+        grant: GrantId,
     },
     /// The service restarted a grant's TTL without a renewal, for example after a failover.
-    Rearmed {
+    TtlReset {
         /// The grant concerned.
-        grant: GrantNo,
+        grant: GrantId,
     },
     /// The service denies all lock requests until the record's `refers_to`.
     LockDelayed,
     /// The service responded to a check.
-    CheckAnswered {
+    CheckServed {
         /// The requesting client.
         client: ProcessId,
         /// Whether the client holds the lock.
@@ -169,7 +169,7 @@ pub struct Decision {
     /// The client that issued the operation.
     pub client: ProcessId,
     /// The client's latest grant when it sent the request.
-    pub grant: Option<GrantNo>,
+    pub grant: Option<GrantId>,
     /// The fencing token in the request.
     pub token: Option<FencingToken>,
     /// The value to write. Meaningless for a read.
@@ -178,8 +178,8 @@ pub struct Decision {
     pub key: Option<KeyId>,
     /// The version in the response. Each accepted write increments the version.
     pub version: u32,
-    /// See [`WriteRequest::lock_refused`](super::WriteRequest::lock_refused).
-    pub lock_refused: bool,
+    /// See [`WriteRequest::lock_denied`](super::WriteRequest::lock_denied).
+    pub lock_denied: bool,
     /// See [`WriteRequest::computed_from`](super::WriteRequest::computed_from).
     pub computed_from: Option<u32>,
     /// The result.
@@ -198,7 +198,7 @@ pub enum BeliefEnd {
     /// The client sent a release.
     Released,
     /// The client reacted to a loss.
-    Lost(LossSign),
+    Lost(LossSignal),
     /// The program ended early.
     Exited,
     /// The process crashed.
@@ -209,15 +209,15 @@ pub enum BeliefEnd {
 
 /// The evidence from which a client concluded that it had lost its lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum LossSign {
+pub enum LossSignal {
     /// A renewal was denied.
-    RenewalRefused,
+    RenewalDenied,
     /// A check at the lock service failed.
     CheckFailed,
     /// A release was denied.
-    ReleaseRefused,
+    ReleaseDenied,
     /// A resource rejected a read or write because the client was not the current holder.
-    WriteRefused,
+    WriteRejected,
     /// The client's deadline passed.
     Deadline,
     /// The lock service was silent for too long.
@@ -240,12 +240,12 @@ pub enum ExitCause {
     /// An `acquire` step reached its time limit.
     GaveUp,
     /// A write was rejected.
-    WriteRefused,
+    WriteRejected,
     /// The lease was lost.
     Loss,
 }
 
-word_enums! {
+keyword_enums! {
     /// The reason that a grant ended at the lock service.
     pub enum GrantEnd {
         /// The lease or session expired.

@@ -1,9 +1,9 @@
 //! Messages and their names.
 
-use crate::id::{FencingToken, GrantNo, IdentityId, KeyId, ProcessId, ValueId};
+use crate::id::{FencingToken, GrantId, IdentityId, KeyId, ProcessId, ValueId};
 use crate::kernel::Label;
 use crate::protocol::{RaftMessage, ReleaseChecks, RenewAs, Ttl};
-use crate::setting::word_enums;
+use crate::setting::keyword_enums;
 use crate::time::{Duration, LocalTime};
 use serde::{Deserialize, Serialize};
 
@@ -24,8 +24,8 @@ pub enum Payload {
         wall: LocalTime,
     },
     /// Keeps a waiter's queue entry alive. The response is `Queued`, `Granted`, `LockFree` or
-    /// `Refused`.
-    KeepPlace {
+    /// `Denied`.
+    KeepWaiting {
         /// The client's identity.
         identity: IdentityId,
     },
@@ -39,7 +39,7 @@ pub enum Payload {
         /// The client's identity.
         identity: IdentityId,
         /// The grant to renew.
-        grant: GrantNo,
+        grant: GrantId,
         /// The condition for renewing.
         renew_as: RenewAs,
         /// The requested TTL.
@@ -54,7 +54,7 @@ pub enum Payload {
         /// The client's identity.
         identity: IdentityId,
         /// The grant concerned.
-        grant: GrantNo,
+        grant: GrantId,
         /// The condition for releasing.
         checks: ReleaseChecks,
     },
@@ -63,80 +63,80 @@ pub enum Payload {
         /// The client's identity.
         identity: IdentityId,
         /// The grant concerned.
-        grant: GrantNo,
+        grant: GrantId,
     },
     /// Asks for the most recently issued token.
-    AskNewestToken,
+    GetLatestToken,
 
     /// Grants the lock.
     Granted {
         /// The grant concerned.
-        grant: GrantNo,
+        grant: GrantId,
         /// The fencing token, if the system issues one.
         token: Option<FencingToken>,
     },
     /// Confirms that a lock request is queued. `Granted` or `LockFree` follows.
     Queued,
     /// Announces, before a grant, that the service adjusted the requested TTL.
-    TtlGiven {
+    TtlAdjusted {
         /// The effective TTL.
         ttl: Ttl,
     },
     /// Confirms a renewal.
     Renewed {
         /// The grant concerned.
-        grant: GrantNo,
+        grant: GrantId,
     },
     /// Confirms a release.
     Released {
         /// The grant concerned.
-        grant: GrantNo,
+        grant: GrantId,
     },
     /// Confirms the release of one hold on a reentrant lock that has more.
     StillHeld {
         /// The grant concerned.
-        grant: GrantNo,
+        grant: GrantId,
         /// The fencing token, if the system issues one.
         token: Option<FencingToken>,
     },
     /// Denies a request to the lock service.
-    Refused {
+    Denied {
         /// The reason.
-        why: Refusal,
+        reason: DenialReason,
     },
     /// The response to `Check`.
-    CheckAnswer {
+    CheckResponse {
         /// Whether the client holds the lock.
         holds: bool,
     },
-    /// The response to `AskNewestToken`.
-    NewestToken {
+    /// The response to `GetLatestToken`.
+    LatestToken {
         /// The fencing token, if the system issues one.
         token: Option<FencingToken>,
     },
     /// Notifies a subscribed client that its grant has ended.
     LeaseLost {
         /// The grant concerned.
-        grant: GrantNo,
+        grant: GrantId,
     },
     /// Notifies a client that its watch failed. The grant may still be valid.
     WatchFailed {
         /// The grant concerned.
-        grant: GrantNo,
+        grant: GrantId,
     },
     /// Notifies a waiter that it should request the lock again.
     LockFree,
     /// A message between lock service nodes.
     Peer {
         /// A description for display, such as "copies its state".
-        what: &'static str,
+        description: &'static str,
         /// System-specific data.
         data: [u64; 2],
     },
     /// A message between Raft replicas.
     Raft(RaftMessage),
     /// Redirects a client to the Raft leader.
-    AskInstead {
+    Redirect {
         /// The presumed leader.
         node: ProcessId,
     },
@@ -144,7 +144,7 @@ pub enum Payload {
     /// Reads a resource.
     Read {
         /// The reader's latest grant.
-        grant: Option<GrantNo>,
+        grant: Option<GrantId>,
         /// The fencing token, if the system issues one.
         token: Option<FencingToken>,
     },
@@ -157,14 +157,14 @@ pub enum Payload {
     },
 
     /// The response to `Read`.
-    ReadAnswer {
+    ReadResponse {
         /// The reason, if the read was rejected.
-        refused: Option<Reason>,
+        rejection: Option<Reason>,
         /// The current version.
         version: u32,
     },
     /// The response to `Write`.
-    WriteAnswer {
+    WriteResponse {
         /// The resource's decision.
         outcome: Outcome,
         /// The reason, if the write was rejected.
@@ -187,12 +187,12 @@ pub enum Payload {
     WriteRecord(RecordWrite),
 
     /// A vote in favor, from one of several independent nodes.
-    Yes {
+    Vote {
         /// The grant, once a majority has accepted the lock request.
-        grant: Option<GrantNo>,
+        grant: Option<GrantId>,
     },
     /// Tells independent nodes to undo a failed lock request.
-    TakeBack {
+    Rollback {
         /// The label of the failed request.
         attempt: Label,
     },
@@ -200,7 +200,7 @@ pub enum Payload {
     /// Denies a lock request. `LockFree` follows if the holder releases early.
     HeldFor {
         /// The holder's remaining TTL.
-        left: Duration,
+        remaining: Duration,
     },
 }
 
@@ -223,7 +223,7 @@ pub struct RecordWrite {
     /// The expected version, or `None` to create the record.
     pub replaces: Option<Label>,
     /// The grant being renewed, or `None` to acquire the lock.
-    pub renews: Option<GrantNo>,
+    pub renews: Option<GrantId>,
     /// The TTL to store.
     pub ttl: Ttl,
 }
@@ -232,7 +232,7 @@ pub struct RecordWrite {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct WriteRequest {
     /// The writer's latest grant. Used only by monitors and the `lock-key` check.
-    pub grant: Option<GrantNo>,
+    pub grant: Option<GrantId>,
     /// The fencing token.
     pub token: Option<FencingToken>,
     /// The value to write.
@@ -242,7 +242,7 @@ pub struct WriteRequest {
     /// The idempotency key.
     pub key: Option<KeyId>,
     /// Whether the writer's last lock request was denied or timed out. Used only by monitors.
-    pub lock_refused: bool,
+    pub lock_denied: bool,
     /// For a read-modify-write, the version that was read, or 0 if no read succeeded. Used only by
     /// monitors.
     pub computed_from: Option<u32>,
@@ -250,7 +250,7 @@ pub struct WriteRequest {
 
 /// The reason that a lock service denied a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Refusal {
+pub enum DenialReason {
     /// The lock is already held.
     Held,
     /// The grant has expired.
@@ -284,7 +284,7 @@ pub struct SessionNames {
     /// The service has been silent for too long.
     pub in_doubt: &'static str,
     /// Contact has been restored.
-    pub back: &'static str,
+    pub reconnected: &'static str,
     /// The session has ended and the lock is lost.
     pub lost: &'static str,
 }
@@ -295,20 +295,20 @@ impl ErrorNames {
         held: "",
         lost: "",
         write: "",
-        session: SessionNames { in_doubt: "", back: "", lost: "" },
+        session: SessionNames { in_doubt: "", reconnected: "", lost: "" },
     };
 
     /// Returns the error reported for a denial.
-    pub const fn of(&self, why: Refusal) -> &'static str {
-        match why {
-            Refusal::Held | Refusal::LockDelay => self.held,
-            Refusal::Expired | Refusal::NotHolder => self.lost,
-            Refusal::Disconnected => "",
+    pub const fn for_denial(&self, reason: DenialReason) -> &'static str {
+        match reason {
+            DenialReason::Held | DenialReason::LockDelay => self.held,
+            DenialReason::Expired | DenialReason::NotHolder => self.lost,
+            DenialReason::Disconnected => "",
         }
     }
 }
 
-word_enums! {
+keyword_enums! {
     /// The result of an operation on a resource.
     pub enum Outcome {
         /// The write was applied or the read was served.
@@ -320,7 +320,7 @@ word_enums! {
     }
 }
 
-word_enums! {
+keyword_enums! {
     /// The reason that a resource rejected an operation.
     pub enum Reason {
         /// The token is lower than the highest one seen.
@@ -340,7 +340,7 @@ word_enums! {
 
 impl Reason {
     /// Returns whether this rejection proves to a client that it has lost its lease.
-    pub const fn tells_of_loss(self) -> bool {
+    pub const fn implies_loss(self) -> bool {
         matches!(self, Self::StaleToken | Self::NotTheHolder)
     }
 }
@@ -360,7 +360,7 @@ pub enum RequestKind {
     Read = 5,
     /// A write.
     Write = 6,
-    /// A request for the newest token.
+    /// A request for the latest token.
     Token = 7,
     /// A request to fence out a client.
     FenceOut = 8,
@@ -387,7 +387,7 @@ pub struct MessageName {
 
 impl RequestKind {
     /// Returns the name used in scenario files.
-    pub const fn word(self) -> &'static str {
+    pub const fn keyword(self) -> &'static str {
         match self {
             Self::Acquire => "acquire",
             Self::Renew => "renew",
@@ -425,7 +425,7 @@ impl MessageName {
     }
 
     /// Returns whether a fault in a scenario file can refer to this message.
-    pub const fn can_be_named(self) -> bool {
+    pub const fn is_addressable(self) -> bool {
         !matches!(self.kind, RequestKind::Token | RequestKind::FenceOut | RequestKind::Event)
     }
 
@@ -441,7 +441,7 @@ impl MessageName {
     }
 
     /// Returns whether `label` has the given kind, without unpacking it.
-    pub const fn is_of(label: Label, kind: RequestKind) -> bool {
+    pub const fn has_kind(label: Label, kind: RequestKind) -> bool {
         label.0 >> 40 & 0xff == kind as u64
     }
 
@@ -457,16 +457,16 @@ impl MessageName {
     }
 
     /// Returns the name of the response to this request.
-    pub const fn answer(self) -> Self {
+    pub const fn response(self) -> Self {
         Self { reply: true, ..self }
     }
 
     /// Formats the name as in scenario files: `A.write#1`, `A.acquire#1.try2.reply`.
-    pub fn text(self, client: &str) -> String {
+    pub fn format(self, client: &str) -> String {
         let attempt =
             if self.attempt > 1 { format!(".try{}", self.attempt) } else { String::new() };
         let reply = if self.reply { ".reply" } else { "" };
-        format!("{client}.{}#{}{attempt}{reply}", self.kind.word(), self.n)
+        format!("{client}.{}#{}{attempt}{reply}", self.kind.keyword(), self.n)
     }
 }
 
@@ -478,10 +478,10 @@ mod tests {
     fn message_names_match_the_file_format() {
         let (client, kind) = (ProcessId(1), RequestKind::Write);
         let name = MessageName { client, kind, n: 2, attempt: 1, reply: false };
-        assert_eq!(name.text("B"), "B.write#2");
+        assert_eq!(name.format("B"), "B.write#2");
         // A token request has attempt number 0.
-        assert_eq!(MessageName { attempt: 0, ..name }.text("B"), "B.write#2");
-        let again = MessageName { attempt: 3, ..name }.answer();
-        assert_eq!(again.text("B"), "B.write#2.try3.reply");
+        assert_eq!(MessageName { attempt: 0, ..name }.format("B"), "B.write#2");
+        let retry = MessageName { attempt: 3, ..name }.response();
+        assert_eq!(retry.format("B"), "B.write#2.try3.reply");
     }
 }

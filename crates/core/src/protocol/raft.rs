@@ -1,9 +1,9 @@
 //! Raft messages and trace notes. See [`crate::raft`] for the sources cited.
 
 use crate::id::{ProcessId, ValueId};
-use crate::setting::word_enums;
+use crate::setting::keyword_enums;
 
-word_enums! {
+keyword_enums! {
     /// The way a Raft group serves reads.
     #[derive(Default)]
     pub enum ReadMode {
@@ -22,7 +22,7 @@ word_enums! {
     }
 }
 
-word_enums! {
+keyword_enums! {
     /// A rule that leader leases depend on, and that a scenario can disable.
     #[derive(Default)]
     pub enum SafetyRule {
@@ -183,7 +183,7 @@ pub enum RaftNote {
         /// The client's serial number for the read.
         n: u16,
         /// Whether a quorum confirmed the leadership first.
-        asked_majority: bool,
+        quorum_confirmed: bool,
     },
     /// The leader started a leadership transfer.
     TransferStarted {

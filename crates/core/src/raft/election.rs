@@ -76,7 +76,7 @@ impl Replica {
     /// Returns whether vote requests are ignored because a leader may be alive (thesis §4.2.3).
     fn has_promised(&self, cx: &Context<'_>) -> bool {
         let is_leader = self.volatile.role == ReplicaRole::Leader;
-        (is_leader && cx.settings.keeps(SafetyRule::VoteRefusal))
+        (is_leader && cx.settings.enforces(SafetyRule::VoteRefusal))
             || cx.now < self.volatile.promised_until
     }
 
@@ -127,7 +127,7 @@ impl Replica {
     }
 
     /// Starts the run as an established leader.
-    pub(super) fn begin_as_leader(&mut self, cx: &mut Context<'_>) {
+    pub(super) fn start_as_leader(&mut self, cx: &mut Context<'_>) {
         let settings = cx.settings;
         let mut leader_state = LeaderState {
             next_index: [2; _],
@@ -216,7 +216,7 @@ impl Replica {
         if self.volatile.role != ReplicaRole::Leader {
             return;
         }
-        let keeps_lease = !cx.settings.keeps(SafetyRule::LeaseEndsAtTransfer);
+        let keeps_lease = !cx.settings.enforces(SafetyRule::LeaseEndsAtTransfer);
         self.volatile.leader_state.may_use_lease &= keeps_lease;
         cx.note(RaftNote::TransferStarted { to, keeps_lease });
         self.volatile.leader_state.transferee = Some(to);

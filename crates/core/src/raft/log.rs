@@ -199,7 +199,7 @@ impl Replica {
                 self.serve_read(cx, request, true);
             } else {
                 let (outcome, reason) = (Outcome::Accepted, None);
-                request.respond(Payload::WriteAnswer { outcome, reason, version }, cx);
+                request.respond(Payload::WriteResponse { outcome, reason, version }, cx);
             }
         }
     }

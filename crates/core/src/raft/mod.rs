@@ -30,12 +30,12 @@ pub struct Group {
 
 impl Group {
     /// Resets replica `me` for a new run.
-    pub fn begin(&mut self, settings: &Settings, me: ProcessId, now: Readings, out: &mut Effects) {
+    pub fn reset(&mut self, settings: &Settings, me: ProcessId, now: Readings, out: &mut Effects) {
         let index = settings.index_of(me);
         if self.replicas.len() <= index {
             self.replicas.resize_with(index + 1, Replica::default);
         }
-        self.replicas[index].begin(&mut Context::new(settings, me, now, out));
+        self.replicas[index].reset(&mut Context::new(settings, me, now, out));
     }
 
     /// Handles an event at replica `me`.

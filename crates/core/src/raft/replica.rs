@@ -43,7 +43,7 @@ impl<'a> Context<'a> {
         clocks: Readings,
         out: &'a mut Effects,
     ) -> Self {
-        let lease_clock = match settings.keeps(SafetyRule::MonotonicClock) {
+        let lease_clock = match settings.enforces(SafetyRule::MonotonicClock) {
             true => clocks.monotonic,
             false => clocks.wall,
         };
@@ -61,7 +61,7 @@ impl<'a> Context<'a> {
 
     /// Records a note that holds until the lease clock reads `until`.
     pub(super) fn note_lease(&mut self, note: RaftNote, until: LocalTime) {
-        let when = match self.settings.keeps(SafetyRule::MonotonicClock) {
+        let when = match self.settings.enforces(SafetyRule::MonotonicClock) {
             true => When::Monotonic(until),
             false => When::Wall(until),
         };
@@ -87,8 +87,8 @@ pub struct Replica {
     pub(super) log: Vec<LogEntry>,
     pub(super) volatile: Volatile,
     /// Counters for random timeouts and message names, which must not repeat after a crash.
-    pub(super) n_draws: u32,
-    pub(super) n_messages: u16,
+    pub(super) draw_count: u32,
+    pub(super) message_count: u16,
 }
 
 /// State that is lost in a crash.
@@ -179,12 +179,12 @@ impl Replica {
     }
 
     /// Resets the replica. If the settings name a leader, the run starts in the middle of its term.
-    pub(super) fn begin(&mut self, cx: &mut Context<'_>) {
+    pub(super) fn reset(&mut self, cx: &mut Context<'_>) {
         let settings = cx.settings;
         let start = &settings.replicas[settings.index_of(cx.me)];
         (self.term, self.voted_for) = (settings.term, settings.leader);
         self.log.clear();
-        (self.n_draws, self.n_messages) = (0, 0);
+        (self.draw_count, self.message_count) = (0, 0);
         self.volatile = Volatile { election_start: cx.now, ..Volatile::default() };
         if let Some(leader) = settings.leader {
             // The leader's no-op was committed before the run.
@@ -196,7 +196,7 @@ impl Replica {
         }
         Self::schedule_transfer(cx);
         if settings.leader == Some(cx.me) {
-            self.begin_as_leader(cx);
+            self.start_as_leader(cx);
             return;
         }
         self.volatile.randomized_election_timeout = self.next_election_timeout(cx);
@@ -210,7 +210,7 @@ impl Replica {
 
     /// Promises not to vote for one election timeout after hearing from `leader` (thesis §4.2.3).
     pub(super) fn promise(&mut self, cx: &mut Context<'_>, leader: ProcessId) {
-        if cx.settings.keeps(SafetyRule::VoteRefusal) {
+        if cx.settings.enforces(SafetyRule::VoteRefusal) {
             let until = self.volatile.election_start + cx.settings.election_timeout;
             self.volatile.promised_until = self.volatile.promised_until.max(until);
             cx.note_until(RaftNote::Promised { leader }, until);
@@ -237,7 +237,7 @@ impl Replica {
             Wake::Timer { .. } => self.transfer_leader(cx),
             Wake::Restarted => self.restart(cx),
             Wake::Crashed => self.volatile = Volatile::default(),
-            Wake::Alarm | Wake::Step { .. } | Wake::ClockStepped | Wake::Told { .. } => {}
+            Wake::Alarm | Wake::Step { .. } | Wake::ClockStepped | Wake::Fault { .. } => {}
         }
     }
 
@@ -274,7 +274,7 @@ impl Replica {
     /// Recovers from a crash. The replica may have forgotten a promise, so it does not vote for one
     /// election timeout.
     fn restart(&mut self, cx: &mut Context<'_>) {
-        let quiet = cx.settings.keeps(SafetyRule::QuietRestart);
+        let quiet = cx.settings.enforces(SafetyRule::QuietRestart);
         let until = cx.now + cx.settings.election_timeout;
         self.volatile = Volatile {
             election_start: cx.now,
@@ -298,17 +298,17 @@ impl Replica {
     }
 
     pub(super) fn send(&mut self, cx: &mut Context<'_>, to: ProcessId, message: RaftMessage) {
-        self.n_messages = self.n_messages.wrapping_add(1);
-        let label = MessageName::new(cx.me, RequestKind::Peer, self.n_messages).label();
+        self.message_count = self.message_count.wrapping_add(1);
+        let label = MessageName::new(cx.me, RequestKind::Peer, self.message_count).label();
         let payload = Payload::Raft(message);
         cx.out.push(Effect::Send { to, thread: Thread::Any, label, payload });
     }
 
     pub(super) fn next_election_timeout(&mut self, cx: &Context<'_>) -> Duration {
         let first = cx.settings.replicas[cx.settings.index_of(cx.me)].first_timeout;
-        self.n_draws += 1;
-        let first = first.filter(|_| self.n_draws == 1);
-        first.unwrap_or_else(|| cx.settings.randomized_election_timeout(cx.me, self.n_draws))
+        self.draw_count += 1;
+        let first = first.filter(|_| self.draw_count == 1);
+        first.unwrap_or_else(|| cx.settings.randomized_election_timeout(cx.me, self.draw_count))
     }
 
     pub(super) fn set_election_timer(&mut self, cx: &mut Context<'_>) {

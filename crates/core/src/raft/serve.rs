@@ -24,7 +24,7 @@ impl Request {
     }
 
     pub(super) fn respond(self, payload: Payload, cx: &mut Context<'_>) {
-        let label = MessageName::from_label(self.label).answer().label();
+        let label = MessageName::from_label(self.label).response().label();
         cx.out.push(Effect::Send { to: self.client, thread: self.thread, label, payload });
     }
 }
@@ -42,7 +42,7 @@ impl Replica {
             Payload::Write(write) => Some(write),
             Payload::Read { .. } => None,
             // Relay the external resource's response to a forwarded write.
-            Payload::WriteAnswer { .. } => {
+            Payload::WriteResponse { .. } => {
                 let to = MessageName::from_label(label).client;
                 cx.out.push(Effect::Send { to, thread, label, payload });
                 return;
@@ -89,14 +89,14 @@ impl Replica {
     pub(super) fn redirect_waiting(&mut self, cx: &mut Context<'_>) {
         let Some(node) = self.volatile.leader.filter(|leader| *leader != cx.me) else { return };
         for request in std::mem::take(&mut self.volatile.waiting) {
-            request.respond(Payload::AskInstead { node }, cx);
+            request.respond(Payload::Redirect { node }, cx);
         }
     }
 
     /// Adds a read or an external write to the current batch, starting one if necessary.
     fn add_to_batch(&mut self, cx: &mut Context<'_>, request: Request) {
         if self.volatile.batch.is_empty() {
-            let checks_once = !cx.settings.keeps(SafetyRule::CheckForEachRead);
+            let checks_once = !cx.settings.enforces(SafetyRule::CheckForEachRead);
             self.volatile.batch_has_lease = checks_once && self.can_read_locally(cx);
             let when = When::Running(cx.settings.read_time);
             cx.out.push(Effect::SetTimer { slot: slot::BATCH, thread: Thread::Any, when });
@@ -127,7 +127,7 @@ impl Replica {
         let mut is_local = self.volatile.batch_has_lease;
         let mut needs_round = false;
         for request in std::mem::take(&mut self.volatile.batch) {
-            if cx.settings.keeps(SafetyRule::CheckForEachRead) {
+            if cx.settings.enforces(SafetyRule::CheckForEachRead) {
                 is_local = self.can_read_locally(cx);
             }
             if is_local {
@@ -200,7 +200,7 @@ impl Replica {
         &mut self,
         cx: &mut Context<'_>,
         request: Request,
-        asked_majority: bool,
+        quorum_confirmed: bool,
     ) {
         let MessageName { client, n, .. } = MessageName::from_label(request.label);
         match (request.write, cx.settings.writes_to) {
@@ -211,9 +211,9 @@ impl Replica {
                 cx.out.push(Effect::Send { to, thread, label, payload });
             }
             _ => {
-                cx.note(RaftNote::ReadServed { client, n, asked_majority });
+                cx.note(RaftNote::ReadServed { client, n, quorum_confirmed });
                 let version = self.volatile.version;
-                request.respond(Payload::ReadAnswer { refused: None, version }, cx);
+                request.respond(Payload::ReadResponse { rejection: None, version }, cx);
             }
         }
     }

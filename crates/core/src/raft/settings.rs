@@ -21,7 +21,7 @@ pub struct Settings {
     /// The way reads are served.
     pub reads: ReadMode,
     /// The safety rules that are disabled.
-    pub without: Vec<SafetyRule>,
+    pub disabled_rules: Vec<SafetyRule>,
     /// An external resource that receives the writes, with the leader's term as the fencing token.
     pub writes_to: Option<ProcessId>,
     /// The initial leader.
@@ -64,10 +64,10 @@ impl Settings {
     ///
     /// [`ReadMode::LeaseWithoutClock`] disables [`SafetyRule::QuietRestart`]: as in raft-rs, a
     /// restarted replica knows of no leader and may vote immediately.
-    pub fn keeps(&self, rule: SafetyRule) -> bool {
+    pub fn enforces(&self, rule: SafetyRule) -> bool {
         let is_unsupported =
             rule == SafetyRule::QuietRestart && self.reads == ReadMode::LeaseWithoutClock;
-        !is_unsupported && !self.without.contains(&rule)
+        !is_unsupported && !self.disabled_rules.contains(&rule)
     }
 
     /// Returns the lease duration: the election timeout divided by the drift bound (thesis §6.4.1).

@@ -4,9 +4,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::codec::ShortOrLong;
-use crate::setting::word_enums;
+use crate::setting::keyword_enums;
 
-word_enums! {
+keyword_enums! {
     /// A condition that a resource checks before it accepts a write.
     pub enum Check {
         /// No check, although one could be added.
@@ -41,7 +41,7 @@ impl Check {
     }
 
     /// Returns whether the check accepts everything.
-    pub const fn is_nothing(self) -> bool {
+    pub const fn is_noop(self) -> bool {
         matches!(self, Self::None | Self::External)
     }
 }
@@ -88,7 +88,7 @@ impl From<Vec<Check>> for Checks {
 
 impl Checks {
     /// Returns whether the list contains `check`.
-    pub fn has(&self, check: Check) -> bool {
+    pub fn contains(&self, check: Check) -> bool {
         self.0.contains(&check)
     }
 

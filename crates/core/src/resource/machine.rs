@@ -1,7 +1,7 @@
 //! The state machine of a resource.
 
 use crate::copy::clone_in_place;
-use crate::id::{FencingToken, GrantNo, KeyId, ProcessId};
+use crate::id::{FencingToken, GrantId, KeyId, ProcessId};
 use crate::kernel::{Effect, Label, Readings, Thread, Wake};
 use crate::protocol::{
     Decision, Effects, MessageName, Note, Outcome, Payload, Reason, WriteRequest,
@@ -41,7 +41,7 @@ clone_in_place!(Resource { highest, first_token, raised_by, version, results, fe
 
 impl Resource {
     /// Resets the resource for a new run.
-    pub fn begin(&mut self, settings: &Settings) {
+    pub fn reset(&mut self, settings: &Settings) {
         self.highest = settings.highest_token;
         self.first_token = None;
         self.raised_by = None;
@@ -56,7 +56,7 @@ impl Resource {
         settings: &Settings,
         now: Readings,
         wake: Wake<Payload>,
-        holds: impl Fn(GrantNo) -> bool,
+        holds: impl Fn(GrantId) -> bool,
         out: &mut Effects,
     ) {
         let Wake::Message { from, thread, label, payload } = wake else { return };
@@ -80,13 +80,13 @@ impl Resource {
         now: Readings,
         request: MessageName,
         write: WriteRequest,
-        holds: impl Fn(GrantNo) -> bool,
+        holds: impl Fn(GrantId) -> bool,
         out: &mut Effects,
     ) -> Payload {
         let client = request.client;
         let highest_before = self.highest_seen();
         let failure = self.run_checks(settings, now, client, &write, holds);
-        let (outcome, refused, version) = match failure {
+        let (outcome, rejection, version) = match failure {
             Some(Failure::Rejected(reason)) => (Outcome::Rejected, Some(reason), self.version),
             Some(Failure::Duplicate { version }) => (Outcome::Deduplicated, None, version),
             None => {
@@ -103,36 +103,36 @@ impl Resource {
             value: write.value,
             key: write.key,
             version,
-            lock_refused: write.lock_refused,
+            lock_denied: write.lock_denied,
             computed_from: write.computed_from,
             outcome,
-            reason: refused,
+            reason: rejection,
             highest_before,
             highest_after: self.highest_seen(),
         })));
-        Payload::WriteAnswer { outcome, reason: refused, version }
+        Payload::WriteResponse { outcome, reason: rejection, version }
     }
 
     fn read(
         &mut self,
         settings: &Settings,
         request: MessageName,
-        grant: Option<GrantNo>,
+        grant: Option<GrantId>,
         token: Option<FencingToken>,
         out: &mut Effects,
     ) -> Payload {
         let client = request.client;
         let highest_before = self.highest_seen();
         let fence = settings.checks.fence().filter(|_| settings.fence_on_reads);
-        let refused = match (fence, token) {
+        let rejection = match (fence, token) {
             _ if self.is_fenced_out(client) => Some(Reason::FencedOut),
             (Some(fence), Some(token)) => self.check_fence(fence, client, token),
             _ => None,
         };
-        if let (None, Some(_), Some(token)) = (refused, fence, token) {
+        if let (None, Some(_), Some(token)) = (rejection, fence, token) {
             self.raise(client, token);
         }
-        let outcome = if refused.is_some() { Outcome::Rejected } else { Outcome::Accepted };
+        let outcome = if rejection.is_some() { Outcome::Rejected } else { Outcome::Accepted };
         out.push(Effect::Note(Note::Decided(Decision {
             request,
             is_write: false,
@@ -142,14 +142,14 @@ impl Resource {
             value: crate::id::ValueId::default(),
             key: None,
             version: self.version,
-            lock_refused: false,
+            lock_denied: false,
             computed_from: None,
             outcome,
-            reason: refused,
+            reason: rejection,
             highest_before,
             highest_after: self.highest_seen(),
         })));
-        Payload::ReadAnswer { refused, version: self.version }
+        Payload::ReadResponse { rejection, version: self.version }
     }
 
     /// Runs the checks in order and returns the first failure.
@@ -159,7 +159,7 @@ impl Resource {
         now: Readings,
         client: ProcessId,
         write: &WriteRequest,
-        holds: impl Fn(GrantNo) -> bool,
+        holds: impl Fn(GrantId) -> bool,
     ) -> Option<Failure> {
         if self.is_fenced_out(client) {
             return Some(Failure::Rejected(Reason::FencedOut));
@@ -178,7 +178,7 @@ impl Resource {
         check: Check,
         client: ProcessId,
         write: &WriteRequest,
-        holds: &impl Fn(GrantNo) -> bool,
+        holds: &impl Fn(GrantId) -> bool,
     ) -> Option<Reason> {
         match check {
             Check::None | Check::External | Check::IdempotencyKey => None,
@@ -216,14 +216,14 @@ impl Resource {
     ) {
         self.version += 1;
         if let Some(token) = write.token {
-            if settings.checks.has(Check::TokenEqual) {
+            if settings.checks.contains(Check::TokenEqual) {
                 self.first_token = Some(token);
             }
             if settings.checks.fence().is_some() {
                 self.raise(client, token);
             }
         }
-        if let Some(key) = write.key.filter(|_| settings.checks.has(Check::IdempotencyKey)) {
+        if let Some(key) = write.key.filter(|_| settings.checks.contains(Check::IdempotencyKey)) {
             self.results.retain(|first| first.key != key);
             self.results.push(StoredResult { key, at: now.monotonic, version: self.version });
         }
@@ -257,6 +257,6 @@ impl Resource {
 }
 
 fn reply(to: ProcessId, thread: Thread, label: Label, payload: Payload, out: &mut Effects) {
-    let label = MessageName::from_label(label).answer().label();
+    let label = MessageName::from_label(label).response().label();
     out.push(Effect::Send { to, thread, label, payload });
 }

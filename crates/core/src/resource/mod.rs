@@ -7,10 +7,10 @@ pub use check::{Check, Checks};
 pub use machine::Resource;
 
 use crate::id::FencingToken;
-use crate::setting::word_enums;
+use crate::setting::keyword_enums;
 use crate::time::Duration;
 
-word_enums! {
+keyword_enums! {
     /// The data model of a resource.
     pub enum Kind {
         /// Keeps only the last value.

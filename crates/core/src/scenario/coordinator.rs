@@ -1,7 +1,7 @@
 //! The choice between a lock service and a Raft group.
 
 use crate::copy::clone_in_place;
-use crate::id::{GrantNo, ProcessId};
+use crate::id::{GrantId, ProcessId};
 use crate::kernel::{Readings, Wake};
 use crate::protocol::{Effects, Payload};
 use crate::time::Duration;
@@ -58,8 +58,8 @@ pub(super) struct Nodes {
 clone_in_place!(Nodes { service, group });
 
 impl Nodes {
-    /// Resets `node` for a new run. Nodes must begin in order.
-    pub(super) fn begin(
+    /// Resets `node` for a new run. Nodes must be reset in order.
+    pub(super) fn reset(
         &mut self,
         coordinator: &Coordinator,
         node: ProcessId,
@@ -67,8 +67,8 @@ impl Nodes {
         out: &mut Effects,
     ) {
         match coordinator {
-            Coordinator::Lock(settings) => self.service.begin(settings, node, now, out),
-            Coordinator::Raft(settings) => self.group.begin(settings, node, now, out),
+            Coordinator::Lock(settings) => self.service.reset(settings, node, now, out),
+            Coordinator::Raft(settings) => self.group.reset(settings, node, now, out),
         }
     }
 
@@ -88,7 +88,7 @@ impl Nodes {
     }
 
     /// Returns whether `grant` is current when the first node's clocks read `now`.
-    pub(super) fn holds(&self, coordinator: &Coordinator, now: Readings, grant: GrantNo) -> bool {
+    pub(super) fn holds(&self, coordinator: &Coordinator, now: Readings, grant: GrantId) -> bool {
         coordinator.lock().is_some_and(|settings| self.service.holds(settings, now, grant))
     }
 

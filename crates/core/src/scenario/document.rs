@@ -1,10 +1,10 @@
-//! Scenario files: a scenario, its variants, and what its author expects of each run.
+//! Scenario files: a scenario with its variants, expectations and lesson.
 
 use serde_json::Value;
 
 use crate::codec::quoted;
 use crate::property::Expectation;
-use crate::scenario::error::Place;
+use crate::scenario::error::Path;
 use crate::scenario::format::{File, VariantKeys, decode};
 use crate::scenario::{Errors, Lesson, Operation, Scenario, json, lesson, patch, validate};
 
@@ -16,28 +16,28 @@ pub(super) const MAX_VARIANTS: usize = 64;
 pub struct Document {
     /// The JSON of the file.
     pub value: Value,
-    /// The scenario.
+    /// The base scenario.
     pub scenario: Scenario,
-    /// Its variants, in the order of the file.
+    /// The variants, in file order.
     pub variants: Vec<Variant>,
-    /// What the author expects of the scenario without a variant.
+    /// The expected outcome of the base scenario.
     pub expect: Option<Expectation>,
-    /// The lesson that it tells, if it tells one.
+    /// The lesson, if any.
     pub lesson: Option<Lesson>,
 }
 
-/// A changed version of the scenario.
+/// A modified version of the base scenario.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Variant {
-    /// Its name, by which it is chosen.
+    /// The name that selects the variant.
     pub name: String,
     /// The title that readers see instead of the name.
     pub title: Option<String>,
-    /// The changes.
+    /// The JSON Patch to apply to the base scenario.
     pub patch: Vec<Operation>,
-    /// What the author expects of it.
+    /// The expected outcome.
     pub expect: Option<Expectation>,
-    /// The changed scenario.
+    /// The patched scenario.
     pub scenario: Scenario,
 }
 
@@ -46,51 +46,62 @@ impl Document {
     ///
     /// # Errors
     ///
-    /// Returns the first syntax error, unknown key or value of the wrong type. If there is none, returns
-    /// all validation errors. Each error has its path and its range in `text`.
+    /// Returns the first syntax error, unknown key or type error. If there is none, returns all
+    /// validation errors. Each error has a path and a byte range in `text`.
     pub fn parse(text: &str) -> Result<Self, Errors> {
         let json::Parsed { value, position, errors } = json::parse(text)?;
-        Self::checked(value, errors).map_err(|mut errors| {
+        Self::validated(value, errors).map_err(|mut errors| {
             for error in &mut errors.0 {
-                error.range = Some(position.find(&error.place));
+                error.range = Some(position.find(&error.path));
             }
             errors
         })
     }
 
-    /// Like [`Document::parse`], for JSON that is already parsed.
+    /// Deserializes and validates JSON that is already parsed.
+    ///
+    /// # Errors
+    ///
+    /// Fails like [`Document::parse`], but the errors have no byte ranges.
     pub fn from_value(value: Value) -> Result<Self, Errors> {
-        Self::checked(value, Errors::default())
+        Self::validated(value, Errors::default())
     }
 
     /// Deserializes and validates a file, adding to the errors of the JSON parser.
-    fn checked(value: Value, mut errors: Errors) -> Result<Self, Errors> {
+    fn validated(value: Value, mut errors: Errors) -> Result<Self, Errors> {
         let Some(file) = errors.collect(File::from_value(&value)) else { return Err(errors) };
         let File { scenario, variants, expect, lesson, .. } = file;
-        errors.0.extend(validate::judge(&scenario).0);
+        errors.0.extend(validate::check(&scenario).0);
         if let Some(expect) = &expect {
-            validate::expectation(expect, &Place::Root.key("expect"), &scenario, &mut errors);
+            validate::expectation(expect, &Path::Root.key("expect"), &scenario, &mut errors);
         }
         let variants = resolve_variants(variants, &value, &mut errors);
         let lesson =
             lesson.map(|lesson| lesson::resolve(lesson, &scenario, &variants, &mut errors));
-        errors.or(Self { value, scenario, variants, expect, lesson })
+        errors.into_result(Self { value, scenario, variants, expect, lesson })
     }
 
-    /// Returns the document with a variant's changes, and with its expectation.
+    /// Returns a variant and its expectation as a standalone document.
+    ///
+    /// # Errors
+    ///
+    /// Fails if no variant is called `name`.
     pub fn variant(&self, name: &str) -> Result<Self, Errors> {
         let Some(variant) = self.variants.iter().find(|variant| variant.name == name) else {
             let names: Vec<String> = self.variants.iter().map(|v| quoted(&v.name)).collect();
-            let has = if names.is_empty() {
+            let hint = if names.is_empty() {
                 "the scenario has no variants".into()
             } else {
                 format!("the variants are {}", names.join(", "))
             };
-            return Err(Errors::one("", format!("there is no variant {}; {has}", quoted(name))));
+            return Err(Errors::single(
+                "",
+                format!("there is no variant {}; {hint}", quoted(name)),
+            ));
         };
-        let variants = Place::Root.key("variants");
-        let place = variants.key(name);
-        let mut value = patch::apply(&self.value, &variant.patch, &place.key("patch"))?;
+        let variants = Path::Root.key("variants");
+        let path = variants.key(name);
+        let mut value = patch::apply(&self.value, &variant.patch, &path.key("patch"))?;
         let expect = self.value["variants"][name].get("expect");
         if let (Value::Object(map), Some(expect)) = (&mut value, expect) {
             map.insert("expect".to_owned(), expect.clone());
@@ -111,11 +122,11 @@ fn resolve_variants(
     file: &Value,
     errors: &mut Errors,
 ) -> Vec<Variant> {
-    let place = Place::Root.key("variants");
+    let path = Path::Root.key("variants");
     let mut variants = Vec::new();
     if declared.len() > MAX_VARIANTS {
         let found = declared.len();
-        errors.add(place, format!("may have at most {MAX_VARIANTS} variants (found {found})"));
+        errors.add(path, format!("must have at most {MAX_VARIANTS} variants (found {found})"));
         return variants;
     }
     let inherited = errors.clone();
@@ -123,24 +134,24 @@ fn resolve_variants(
         if errors.is_full() {
             break;
         }
-        let place = place.key(&name);
-        validate::text(&place.key("title"), title.as_deref().unwrap_or_default(), errors);
-        validate::text(&place, &name, errors);
-        let Some(patched) = errors.collect(patch::apply(file, &patch, &place.key("patch"))) else {
+        let path = path.key(&name);
+        validate::text(&path.key("title"), title.as_deref().unwrap_or_default(), errors);
+        validate::text(&path, &name, errors);
+        let Some(patched) = errors.collect(patch::apply(file, &patch, &path.key("patch"))) else {
             continue;
         };
         let (own_errors, scenario) = match File::from_value(&patched) {
-            Ok(file) => (validate::judge(&file.scenario), Some(file.scenario)),
+            Ok(file) => (validate::check(&file.scenario), Some(file.scenario)),
             Err(errors) => (errors, None),
         };
         for error in own_errors.0.into_iter().filter(|error| !inherited.0.contains(error)) {
-            errors.add(format!("{place}, patched: {}", error.place), error.message);
+            errors.add(format!("{path}, patched: {}", error.path), error.message);
         }
         let Some(scenario) = scenario else { continue };
-        let place = place.key("expect");
+        let path = path.key("expect");
         let expect = expect
-            .and_then(|expect| errors.collect(decode(&expect, &place, scenario.began.as_ref())))
-            .inspect(|expect| validate::expectation(expect, &place, &scenario, errors));
+            .and_then(|expect| errors.collect(decode(&expect, &path, scenario.began.as_ref())))
+            .inspect(|expect| validate::expectation(expect, &path, &scenario, errors));
         variants.push(Variant { name, title, patch, expect, scenario });
     }
     variants
@@ -163,24 +174,24 @@ mod tests {
     }
 
     #[track_caller]
-    fn refuses(variants: &str, errors: &str) {
+    fn assert_errors(variants: &str, errors: &str) {
         assert_eq!(with_variants(variants).unwrap_err().to_string(), errors);
     }
 
     #[test]
-    fn a_key_given_twice_hides_nothing_else() {
-        let wrong = r#"{ "leaseline": 1,
+    fn duplicate_key_does_not_hide_other_errors() {
+        let invalid = r#"{ "leaseline": 1,
             "clients": [ { "name": "A", "name": "B", "steps": [ { "work": 5 } ] } ] }"#;
-        let errors = Document::parse(wrong).unwrap_err().to_string();
-        for place in ["clients[0].name: is given twice", "clients[0].steps[0].work"] {
-            assert!(errors.contains(place), "{place} in {errors}");
+        let errors = Document::parse(invalid).unwrap_err().to_string();
+        for path in ["clients[0].name: duplicate key", "clients[0].steps[0].work"] {
+            assert!(errors.contains(path), "{path} in {errors}");
         }
     }
 
     #[test]
-    fn what_is_not_an_object_is_one_error() {
-        for wrong in ["null", "[]", "7"] {
-            assert_eq!(Document::parse(wrong).unwrap_err().0.len(), 1, "{wrong}");
+    fn non_object_gives_a_single_error() {
+        for invalid in ["null", "[]", "7"] {
+            assert_eq!(Document::parse(invalid).unwrap_err().0.len(), 1, "{invalid}");
         }
     }
 
@@ -208,35 +219,35 @@ mod tests {
     }
 
     #[test]
-    fn an_error_in_a_patch_has_its_place() {
-        refuses(
+    fn patch_errors_have_paths() {
+        assert_errors(
             r#"{ "fencing off": { "patch": [ { "op": "remove", "path": "/nothing" } ] } }"#,
             r#"variants["fencing off"].patch[0]: the scenario has no "/nothing""#,
         );
-        refuses(
+        assert_errors(
             r#"{ "x": { "patch": [ { "op": "frobnicate", "path": "/a" }, 3 ] }, "y": {} }"#,
             "variants.x.patch[0].op: must be \"add\", \"remove\", \"replace\", \"move\", \"copy\" or \
              \"test\" (found \"frobnicate\")",
         );
-        refuses(
+        assert_errors(
             r#"{ "x": { "patch": [ { "op": "move", "path": "" } ] } }"#,
             "variants.x.patch[0].from: is missing",
         );
-        refuses(
+        assert_errors(
             r#"{ "x": { "patch": [ { "op": "add", "path": "/network/one_way", "value": null, "note": 1 } ] } }"#,
             r#"variants.x.patch[0]: the scenario has no "/network"; use "add" with this path to create it"#,
         );
-        refuses(
+        assert_errors(
             r#"{ "x": { "patch": [ { "op": "add", "path": "/expect", "value": {} } ] } }"#,
             "variants.x.patch: must change the scenario, not its variants or expectations",
         );
     }
 
     #[test]
-    fn a_variant_is_judged_as_a_whole_scenario() {
-        refuses(
+    fn variant_is_validated_after_patching() {
+        assert_errors(
             r#"{ "x": { "patch": [ { "op": "remove", "path": "/resources/0" } ] } }"#,
-            "variants.x, patched: clients[0].steps[1].write: needs a resource, and the scenario \
+            "variants.x, patched: clients[0].steps[1].write: requires a resource, but the scenario \
              has none",
         );
     }
@@ -249,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn patches_cannot_blow_a_file_up() {
+    fn patched_size_is_limited() {
         let copies = r#"{ "op": "copy", "from": "/clients", "path": "/clients/-" },"#;
         let patch = format!(
             r#"{{ "x": {{ "patch": [ {} {{ "op": "test", "path": "/leaseline", "value": 1 }} ] }} }}"#,

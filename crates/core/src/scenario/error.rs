@@ -1,41 +1,41 @@
-//! Errors in scenario files, each with its place.
+//! Errors in scenario files, and the paths that locate them.
 
 use std::fmt;
 use std::ops::Range;
 
-/// One error, displayed with its place: `clients[1].pauses[0].for: must be longer than 0s (found "0s")`.
+/// An error such as `clients[1].pauses[0].for: must be longer than 0s (found "0s")`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Error {
-    /// The path of the value, such as `clients[1].name`. Empty for the whole file; line and column if
-    /// the text is not JSON.
-    pub place: String,
-    /// What is wrong, what was found and what is allowed.
+    /// The path of the value, such as `clients[1].name`. It is empty for the whole file, and a line
+    /// and column for a syntax error.
+    pub path: String,
+    /// A description of the problem, including the actual and the allowed values.
     pub message: String,
-    /// The part of the text with the error, in bytes, if the scenario was read from a text.
+    /// The byte range in the source text, if the scenario was parsed from text.
     pub range: Option<Range<usize>>,
 }
 
-/// All errors in one file, displayed one a line.
+/// All errors in a file, displayed one per line.
 #[derive(Clone, Debug, Default, PartialEq, Eq, thiserror::Error)]
 pub struct Errors(pub Vec<Error>);
 
 impl Errors {
-    /// A single error.
-    pub fn one(place: impl fmt::Display, message: impl Into<String>) -> Self {
+    /// Creates a list with one error.
+    pub fn single(path: impl fmt::Display, message: impl Into<String>) -> Self {
         let mut errors = Self::default();
-        errors.add(place, message);
+        errors.add(path, message);
         errors
     }
 
     /// Adds an error, unless there are already 100.
-    pub fn add(&mut self, place: impl fmt::Display, message: impl Into<String>) {
+    pub fn add(&mut self, path: impl fmt::Display, message: impl Into<String>) {
         if !self.is_full() {
-            self.0.push(Error { place: place.to_string(), message: message.into(), range: None });
+            self.0.push(Error { path: path.to_string(), message: message.into(), range: None });
         }
     }
 
-    /// Returns `value` if there are no errors.
-    pub fn or<T>(self, value: T) -> Result<T, Self> {
+    /// Returns `Ok(value)` if there are no errors, and `Err(self)` otherwise.
+    pub fn into_result<T>(self, value: T) -> Result<T, Self> {
         if self.0.is_empty() { Ok(value) } else { Err(self) }
     }
 
@@ -51,18 +51,18 @@ impl Errors {
 }
 
 impl Error {
-    /// Returns the error as text that can follow a line number.
-    pub fn after_line(&self) -> String {
-        if self.place.starts_with("line ") { self.message.clone() } else { self.to_string() }
+    /// Formats the error for callers that print their own line number.
+    pub fn without_line_number(&self) -> String {
+        if self.path.starts_with("line ") { self.message.clone() } else { self.to_string() }
     }
 }
 
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.place.is_empty() {
+        if self.path.is_empty() {
             f.write_str(&self.message)
         } else {
-            write!(f, "{}: {}", self.place, self.message)
+            write!(f, "{}: {}", self.path, self.message)
         }
     }
 }
@@ -79,9 +79,9 @@ impl fmt::Display for Errors {
     }
 }
 
-/// The path of a value in a file. Only an error turns it into text.
+/// The path of a value in a file. It is formatted only when an error is reported.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Place<'a> {
+pub(super) enum Path<'a> {
     /// The whole file.
     Root,
     /// The value of a key.
@@ -90,18 +90,18 @@ pub(super) enum Place<'a> {
     Item(&'a Self, usize),
 }
 
-impl<'a> Place<'a> {
+impl<'a> Path<'a> {
     /// Returns the path of the value of `key`.
     pub(super) const fn key(&'a self, key: &'a str) -> Self {
         Self::Key(self, key)
     }
 
-    /// Returns the last part of the path: `name`, `["fencing off"]` or `[3]`.
-    pub(super) fn last_part(&self) -> String {
+    /// Returns the last segment of the path: `name`, `["fencing off"]` or `[3]`.
+    pub(super) fn last_segment(&self) -> String {
         match self {
             Self::Root => String::new(),
-            Self::Key(_, key) => Place::Root.key(key).to_string(),
-            Self::Item(_, i) => Place::Root.item(*i).to_string(),
+            Self::Key(_, key) => Path::Root.key(key).to_string(),
+            Self::Item(_, i) => Path::Root.item(*i).to_string(),
         }
     }
 
@@ -111,7 +111,7 @@ impl<'a> Place<'a> {
     }
 }
 
-impl fmt::Display for Place<'_> {
+impl fmt::Display for Path<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Root => Ok(()),
@@ -125,7 +125,7 @@ impl fmt::Display for Place<'_> {
     }
 }
 
-/// Whether a key can stand in a path without quotes.
+/// Returns whether a key can appear in a path without quotes.
 fn is_plain(key: &str) -> bool {
     !key.is_empty() && key.chars().all(|c| c.is_ascii_alphanumeric() || c == '_' || c == '-')
 }
@@ -135,12 +135,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_place_reads_as_a_path() {
-        let variants = Place::Root.key("variants");
+    fn path_displays_keys_and_indexes() {
+        let variants = Path::Root.key("variants");
         let variant = variants.key("fencing off");
         let patch = variant.key("patch");
         assert_eq!(patch.item(0).to_string(), r#"variants["fencing off"].patch[0]"#);
-        let error = Errors::one(Place::Root, "is empty");
+        let error = Errors::single(Path::Root, "is empty");
         assert_eq!(error.to_string(), "is empty");
     }
 }

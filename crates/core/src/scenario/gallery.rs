@@ -1,23 +1,23 @@
-//! The scenarios that come with the program.
+//! The built-in scenarios.
 
-/// One scenario of the gallery.
+/// A built-in scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// Its name: the file's name without `.json`.
+    /// The file name without `.json`.
     pub name: &'static str,
-    /// The question that it answers, with others: its group in the menu.
+    /// The menu heading under which the scenario is listed.
     pub group: &'static str,
-    /// The text of the file.
+    /// The contents of the file.
     pub json: &'static str,
 }
 
-/// One line for each file, below its group.
+/// Builds the entries from lists of the form `"group" => ["name", ...]`.
 macro_rules! entries {
     ($($group:literal => [$($name:literal),* $(,)?]),* $(,)?) => {
         &[$($(Entry {
             name: $name,
             group: $group,
-            // Relative to the list, which stands beside the files.
+            // The path is relative to `gallery.in`.
             json: include_str!(concat!($name, ".json")),
         },)*)*]
     };
@@ -25,21 +25,21 @@ macro_rules! entries {
 
 const ENTRIES: &[Entry] = include!("../../../../scenarios/gallery.in");
 
-/// Every scenario of the gallery.
+/// Returns all built-in scenarios.
 pub const fn gallery() -> &'static [Entry] {
     ENTRIES
 }
 
-/// A scenario of the gallery.
+/// Looks up a built-in scenario by name.
 pub fn gallery_entry(name: &str) -> Option<&'static Entry> {
     gallery().iter().find(|entry| entry.name == name)
 }
 
-/// The scenario that the workbench shows if nothing else was asked for.
+/// The scenario that the workbench opens by default.
 pub const DEFAULT_SCENARIO: &str = "paused-holder";
 
-/// Returns the file name of the picture of a scenario or variant. The build puts these pictures into
-/// the folder `pictures/` beside the page.
+/// Returns the file name of the picture of a scenario or variant. The build writes these files to
+/// the site's `pictures/` directory.
 pub fn picture_name(scenario: &str, variant: Option<&str>) -> String {
     let Some(variant) = variant else { return format!("{scenario}.svg") };
     format!("{scenario}.{}.svg", variant.replace(|c: char| !c.is_ascii_alphanumeric(), "-"))
@@ -55,11 +55,11 @@ mod tests {
 
     #[test]
     fn every_file_is_listed_once() {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scenarios");
-        let files: BTreeSet<String> = std::fs::read_dir(folder)
+        let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scenarios");
+        let files: BTreeSet<String> = std::fs::read_dir(directory)
             .unwrap()
             .map(|file| file.unwrap().path())
-            .filter(|path| path.extension().is_some_and(|ending| ending == "json"))
+            .filter(|path| path.extension().is_some_and(|extension| extension == "json"))
             .map(|path| path.file_stem().unwrap().to_str().unwrap().to_owned())
             .collect();
         let listed: BTreeSet<String> = gallery().iter().map(|e| e.name.to_owned()).collect();
@@ -68,7 +68,7 @@ mod tests {
     }
 
     #[test]
-    fn every_run_of_the_gallery_has_a_picture_of_its_own() {
+    fn picture_names_are_unique() {
         assert_eq!(picture_name("any-ttl", None), "any-ttl.svg");
         let name = picture_name("any-ttl", Some("TTL 2 s, fenced"));
         assert_eq!(name, "any-ttl.TTL-2-s--fenced.svg");
@@ -83,13 +83,13 @@ mod tests {
     }
 
     #[test]
-    fn every_scenario_is_valid_without_warnings_and_says_what_it_expects() {
+    fn every_scenario_compiles_cleanly_and_has_an_expectation() {
         for entry in gallery() {
             let document = Document::parse(entry.json)
                 .unwrap_or_else(|errors| panic!("{}:\n{errors}", entry.name));
             assert!(!document.scenario.title.is_empty(), "{} has no title", entry.name);
             assert!(!document.scenario.summary.is_empty(), "{} has no summary", entry.name);
-            assert!(document.expect.is_some(), "{} expects nothing", entry.name);
+            assert!(document.expect.is_some(), "{} has no expectation", entry.name);
             let scenarios = document.variants.iter().map(|variant| &variant.scenario);
             for scenario in scenarios.chain([&document.scenario]) {
                 assert_eq!(compile(scenario).unwrap().warnings, [""; 0], "{}", entry.name);

@@ -1,13 +1,13 @@
-//! The scenario format: the document, its validation, its gallery, and how it is run.
+//! Parses, validates, compiles and runs scenarios.
 //!
 //! A file becomes a [`Document`] in three passes: parsing the JSON, deserializing it into a
 //! [`Scenario`], and validating names and limits. [`compile()`] then resolves names and fills in
 //! defaults, which gives a [`Plan`].
 
-mod began;
 mod compile;
 mod coordinator;
 mod document;
+mod duration;
 mod error;
 mod format;
 mod gallery;
@@ -20,19 +20,19 @@ mod outcome;
 mod patch;
 mod plan;
 mod program;
-mod quantity;
 mod run;
 mod simulate;
+mod start_time;
 mod sweep;
 mod validate;
 
 pub use crate::codec::closest;
-pub use crate::setting::Word;
-pub use began::{Began, since_beginning, time_of_day as parse_time_of_day};
+pub use crate::setting::Keyword;
 pub use compile::defaults::lease as lease_settings;
 pub use compile::{Compiled, compile, service_fault, unmatched_faults};
 pub use coordinator::Coordinator;
 pub use document::{Document, Variant};
+pub use duration::duration as parse_duration;
 pub use error::{Error, Errors};
 pub use format::{print, schema};
 pub use gallery::{DEFAULT_SCENARIO, Entry, gallery, gallery_entry, picture_name};
@@ -40,7 +40,7 @@ pub use lesson::{
     Answer, Lesson, LessonStep, Mark, Paragraph, Span, Task, parse_mark, verify_lesson,
 };
 pub use model::{
-    Action, CheckHow, CheckStep, Client, Clock, ClockStep, Cut, Fault, FenceOn, FollowerStart,
+    Action, CheckMethod, CheckStep, Client, Clock, ClockStep, Cut, Fault, FenceOn, FollowerStart,
     Group, GroupStart, Link, Network, Node, Pause, PauseCause, PauseStart, Resource, Scenario,
     ServedBy, Service, Source, Step, Transfer, Write,
 };
@@ -48,14 +48,14 @@ pub use names::ProcessName;
 pub use outcome::write_outcome;
 pub use patch::{Op, Operation};
 pub use plan::Plan;
-pub use program::{step_names, step_place};
-pub use quantity::duration as parse_duration;
+pub use program::{step_names, step_path};
 pub use run::Run;
-pub use simulate::{Rest, Simulator, simulate};
-pub use sweep::{Axis, Sweep, SweptRun};
+pub use simulate::{Quiescence, Simulator, simulate};
+pub use start_time::{StartTime, elapsed_since_start, time_of_day as parse_time_of_day};
+pub use sweep::{Axis, Sweep, SweepOutcome};
 pub use validate::{
-    MAX_CLIENTS, MAX_FAULTS, MAX_PAUSES, MAX_RATE_PPM, MAX_RESOURCES, MAX_STEPS, MAX_TEXT,
-    MAX_TOKEN, objection,
+    MAX_CLIENTS, MAX_FAULTS, MAX_PAUSES, MAX_RATE_PPM, MAX_RESOURCES, MAX_STEPS, MAX_STRING_BYTES,
+    MAX_TOKEN, settings_error,
 };
 
 use crate::codec::quoted;

@@ -6,20 +6,20 @@ use std::ops::Deref;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::codec::listed;
-use crate::id::{ProcessId, ResourceNo};
+use crate::codec::quoted_list;
+use crate::id::{ProcessId, ResourceId};
 use crate::protocol::{MessageName, RequestKind};
-use crate::scenario::validate::MAX_NAME;
+use crate::scenario::validate::MAX_NAME_CHARS;
 use crate::scenario::{Node, Scenario};
 
 /// The name of a client, node, replica or resource, made of letters, digits, `-` and `_`.
 ///
-/// The name `service` refers to the lock service. Renaming a process updates every key of this type.
+/// The name `service` refers to the lock service. Renaming a process updates all references to it.
 #[derive(
     Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
 )]
 #[serde(transparent)]
-#[schemars(!transparent, extend("x-kind" = "process", "minLength" = 1, "maxLength" = MAX_NAME))]
+#[schemars(!transparent, extend("x-kind" = "process", "minLength" = 1, "maxLength" = MAX_NAME_CHARS))]
 pub struct ProcessName(String);
 
 impl ProcessName {
@@ -55,20 +55,20 @@ impl fmt::Display for ProcessName {
     }
 }
 
-/// The lock service's own name, which no client or resource may have.
+/// The reserved name of the lock service.
 pub(super) const SERVICE: &str = "service";
 
-/// The names of nodes that a scenario only counts.
+/// The default node names, used when a scenario gives only a count.
 pub(super) const NODE_NAMES: [&str; 9] =
     ["node-1", "node-2", "node-3", "node-4", "node-5", "node-6", "node-7", "node-8", "node-9"];
 
-/// So many nodes as a scenario means that only counts them.
-pub(super) fn unnamed_nodes(n: usize) -> Vec<Node> {
+/// Returns `n` nodes with default names.
+pub(super) fn default_nodes(n: usize) -> Vec<Node> {
     let names = if n == 1 { &[SERVICE][..] } else { &NODE_NAMES[..n] };
     names.iter().map(|&name| Node { name: name.into(), ..Node::default() }).collect()
 }
 
-/// The kinds of request that a message can be named by.
+/// The request kinds that can appear in a message name.
 pub(super) const MESSAGE_KINDS: [RequestKind; 6] = [
     RequestKind::Acquire,
     RequestKind::Renew,
@@ -85,64 +85,63 @@ pub(super) struct Names<'a> {
 }
 
 impl<'a> Names<'a> {
-    pub(super) const fn of(scenario: &'a Scenario) -> Self {
+    pub(super) const fn new(scenario: &'a Scenario) -> Self {
         Self { scenario }
     }
 
     pub(super) fn client(self, name: &str) -> Option<ProcessId> {
-        let place = self.scenario.clients.iter().position(|client| client.name == name)?;
-        Some(ProcessId(place as u8))
+        let index = self.scenario.clients.iter().position(|client| client.name == name)?;
+        Some(ProcessId(index as u8))
     }
 
-    pub(super) fn resource(self, name: &str) -> Option<ResourceNo> {
-        let place = self.scenario.resources.iter().position(|resource| resource.name == name)?;
-        Some(ResourceNo(place as u8))
+    pub(super) fn resource(self, name: &str) -> Option<ResourceId> {
+        let index = self.scenario.resources.iter().position(|resource| resource.name == name)?;
+        Some(ResourceId(index as u8))
     }
 
-    /// The process of that name. The lock service's own name stands for its first node.
+    /// Looks up a process. `service` resolves to the lock service's first node.
     pub(super) fn process(self, name: &str) -> Option<ProcessId> {
-        let place = match name {
+        let index = match name {
             SERVICE if self.scenario.group.is_none() => Some(self.scenario.clients.len()),
             _ => self.processes().position(|known| known == name),
         };
-        place.map(|place| ProcessId(place as u8))
+        index.map(|index| ProcessId(index as u8))
     }
 
-    /// The node of that name.
     pub(super) fn node(self, name: &str) -> Option<ProcessId> {
-        let n_clients = self.scenario.clients.len();
-        let nodes = n_clients..n_clients + self.nodes().count();
+        let client_count = self.scenario.clients.len();
+        let nodes = client_count..client_count + self.nodes().count();
         self.process(name).filter(|process| nodes.contains(&process.index()))
     }
 
-    /// The message of that name; the error says what is wrong with it.
+    /// Parses a message name such as `A.write#1.try2.reply`.
     pub(super) fn message(self, text: &str) -> Result<MessageName, String> {
-        const FORM: &str =
+        const SYNTAX_ERROR: &str =
             "must name a message as in \"A.write#1\", \"A.renew#2.reply\" or \"A.check#1.try2\"";
-        let (client, rest) = text.split_once('.').ok_or(FORM)?;
-        let (kind, rest) = rest.split_once('#').ok_or(FORM)?;
+        let (client, rest) = text.split_once('.').ok_or(SYNTAX_ERROR)?;
+        let (kind, rest) = rest.split_once('#').ok_or(SYNTAX_ERROR)?;
         let mut parts = rest.split('.').peekable();
-        let n = ordinal(parts.next().unwrap_or_default()).ok_or(FORM)?;
+        let n = ordinal(parts.next().unwrap_or_default()).ok_or(SYNTAX_ERROR)?;
         let attempt = match parts.peek().and_then(|part| part.strip_prefix("try")) {
             Some(number) => {
                 parts.next();
-                ordinal(number).ok_or(FORM)?
+                ordinal(number).ok_or(SYNTAX_ERROR)?
             }
             None => 1,
         };
         let reply = parts.next_if_eq(&"reply").is_some();
         if parts.next().is_some() {
-            return Err(FORM.into());
+            return Err(SYNTAX_ERROR.into());
         }
         let Some(client) = self.client(client) else {
             let clients: Vec<&str> = self.clients().collect();
             return Err(format!(
-                "must begin with the name of a client: {}",
-                listed(&clients, "or")
+                "must start with the name of a client: {}",
+                quoted_list(&clients, "or")
             ));
         };
-        let Some(kind) = MESSAGE_KINDS.into_iter().find(|known| known.word() == kind) else {
-            let kinds = MESSAGE_KINDS.map(RequestKind::word);
+        let Some(kind) = MESSAGE_KINDS.into_iter().find(|known| known.keyword() == kind) else {
+            let kinds = MESSAGE_KINDS.map(RequestKind::keyword);
             return Err(format!("must name one of these kinds: {}", kinds.join(", ")));
         };
         Ok(MessageName { client, kind, n, attempt, reply })
@@ -156,17 +155,16 @@ impl<'a> Names<'a> {
         self.scenario.resources.iter().map(|resource| resource.name.as_str())
     }
 
-    /// The nodes of the lock service, of which a single one is called as the service is; or the
-    /// replicas of the group.
+    /// Returns the names of the nodes or replicas. A single unnamed node is called `service`.
     pub(super) fn nodes(self) -> impl Iterator<Item = &'a str> {
         let (nodes, system) = (self.scenario.nodes(), self.scenario.service.system);
-        let usual = match (nodes.len(), system.nodes.0) {
+        let defaults = match (nodes.len(), system.nodes.0) {
             _ if self.scenario.group.is_some() => &[],
             (0, 1) => &[SERVICE][..],
             (0, n) => &NODE_NAMES[..n],
             _ => &[],
         };
-        nodes.iter().map(|node| node.name.as_str()).chain(usual.iter().copied())
+        nodes.iter().map(|node| node.name.as_str()).chain(defaults.iter().copied())
     }
 
     pub(super) fn processes(self) -> impl Iterator<Item = &'a str> {
@@ -174,7 +172,7 @@ impl<'a> Names<'a> {
     }
 }
 
-/// A number from 1 without sign or leading zeros.
+/// Parses a positive integer with no sign or leading zeros.
 pub(super) fn ordinal(text: &str) -> Option<u16> {
     let plain = text.bytes().all(|b| b.is_ascii_digit()) && !text.starts_with('0');
     text.parse().ok().filter(|_| plain)

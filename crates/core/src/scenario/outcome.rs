@@ -1,4 +1,4 @@
-//! Writes down what runs come to now, as the expectations of a scenario file.
+//! Records the current outcome of each run as the expectations of a scenario file.
 
 use std::ops::Range;
 
@@ -9,34 +9,37 @@ use crate::property::{
     Bounds, Expectation, ExpectedGrant, ExpectedLeader, ExpectedRead, ExpectedWrite, Metric,
     Verdict,
 };
-use crate::scenario::error::Place;
-use crate::scenario::json::{Position, parse, print_readable};
-use crate::scenario::{Document, Errors, Run, Scenario, Word as _};
+use crate::scenario::error::Path;
+use crate::scenario::json::{Position, parse, pretty_print};
+use crate::scenario::{Document, Errors, Keyword as _, Run, Scenario};
 use crate::time::Instant;
 
-/// Writes the present outcome of a scenario and of each variant into their `expect`, and returns the
-/// changed file. Everything else in the text stays as it is, and so do expectations other than the
-/// verdict, the events, the data and the counts of harm.
+/// Returns `text` with each `expect` updated to the current outcome of its scenario or variant.
+/// Only the verdict, events, data and harm counts change; the rest of the file is preserved.
+///
+/// # Errors
+///
+/// Fails if the file is invalid or the result exceeds the file size limit.
 pub fn write_outcome(text: &str) -> Result<String, Errors> {
     let document = Document::parse(text)?;
     let position = parse(text)?.position;
-    let mut edits = vec![edit(text, &position, &Place::Root, &document.value, &document.scenario)?];
-    let variants = Place::Root.key("variants");
+    let mut edits = vec![edit(text, &position, &Path::Root, &document.value, &document.scenario)?];
+    let variants = Path::Root.key("variants");
     for variant in &document.variants {
-        let (place, value) = (variants.key(&variant.name), &document.value["variants"]);
-        edits.push(edit(text, &position, &place, &value[&variant.name], &variant.scenario)?);
+        let (path, value) = (variants.key(&variant.name), &document.value["variants"]);
+        edits.push(edit(text, &position, &path, &value[&variant.name], &variant.scenario)?);
     }
     edits.sort_by_key(|(range, _)| range.start);
-    let mut written = text.to_owned();
+    let mut updated = text.to_owned();
     for (range, new) in edits.into_iter().rev() {
-        written.replace_range(range, &new);
+        updated.replace_range(range, &new);
     }
-    // It may have become too long for a file.
-    Document::parse(&written).map(|_| written)
+    // The result may exceed the file size limit.
+    Document::parse(&updated).map(|_| updated)
 }
 
 /// Returns the outcome of a run as an expectation: the verdict, every grant and write, the final
-/// data, and the counts of harm.
+/// data, and the harm counts.
 fn expectation(Run { plan, report, .. }: &Run) -> Expectation {
     let (run_info, history) = (&plan.run_info, &report.history);
     let name = |process| run_info.name(process).to_owned();
@@ -49,8 +52,8 @@ fn expectation(Run { plan, report, .. }: &Run) -> Expectation {
         });
         let reads = group.reads().map(|read| ExpectedRead {
             client: Some(name(read.client)),
-            value: Some(read.answered.map(|_| read.value.clone())),
-            at: read.answered.map(Bounds::exactly),
+            value: Some(read.completed_at.map(|_| read.value.clone())),
+            at: read.completed_at.map(Bounds::exactly),
         });
         expect.leaders = Some(leaders.collect());
         expect.reads = Some(reads.collect());
@@ -62,10 +65,10 @@ fn expectation(Run { plan, report, .. }: &Run) -> Expectation {
         });
         expect.grants = Some(grants.collect());
     }
-    if history.group.is_none() || run_info.n_resources() > 0 {
+    if history.group.is_none() || run_info.resource_count() > 0 {
         let writes = history.writes.iter().map(|write| ExpectedWrite {
             client: Some(name(write.client)),
-            resource: (run_info.n_resources() > 1).then(|| name(write.resource)),
+            resource: (run_info.resource_count() > 1).then(|| name(write.resource)),
             value: None,
             outcome: Some(write.outcome),
             reason: write.reason.map(Some),
@@ -84,46 +87,45 @@ fn expectation(Run { plan, report, .. }: &Run) -> Expectation {
     expect
 }
 
-/// The change that writes the outcome of a scenario into the object at `place`, which may have an
-/// `expect` already.
+/// Returns the text edit that adds or updates `expect` in the object at `path`.
 fn edit(
     text: &str,
     position: &Position,
-    place: &Place<'_>,
+    path: &Path<'_>,
     object: &Value,
     scenario: &Scenario,
 ) -> Result<(Range<usize>, String), Errors> {
     let mut expect = codec::to_value(&expectation(&scenario.run()?));
     let old = object.get("expect");
-    let is_written = |key: &str| {
-        let is_harm = || Metric::from_format_word(key).is_some_and(Metric::is_harm);
+    let is_generated = |key: &str| {
+        let is_harm = || Metric::from_keyword(key).is_some_and(Metric::is_harm);
         ["verdict", "grants", "writes", "leaders", "reads", "data"].contains(&key) || is_harm()
     };
     for (key, value) in old.and_then(Value::as_object).into_iter().flatten() {
-        if !is_written(key) {
+        if !is_generated(key) {
             expect[key] = value.clone();
         }
     }
     if old.is_some() {
-        let range = position.find(&place.key("expect").to_string());
-        let (indent, column) = line_of(text, range.start);
-        return Ok((range, print_readable(&expect, indent, column)));
+        let range = position.find(&path.key("expect").to_string());
+        let (indent, column) = indent_and_column(text, range.start);
+        return Ok((range, pretty_print(&expect, indent, column)));
     }
-    // Behind the last value of the object.
-    let end = position.find(&place.to_string()).end - 1;
+    // Insert after the object's last value.
+    let end = position.find(&path.to_string()).end - 1;
     let at = text[..end].trim_end().len();
-    let (indent, column) = line_of(text, end);
+    let (indent, column) = indent_and_column(text, end);
     if text[at..end].contains('\n') {
         let head = format!(",\n{}\"expect\": ", " ".repeat(indent + 2));
-        let value = print_readable(&expect, indent + 2, head.len() - 2);
+        let value = pretty_print(&expect, indent + 2, head.len() - 2);
         return Ok((at..at, head + &value));
     }
     let head = ", \"expect\": ";
-    Ok((at..at, format!("{head}{}", print_readable(&expect, indent, column + head.len()))))
+    Ok((at..at, format!("{head}{}", pretty_print(&expect, indent, column + head.len()))))
 }
 
-/// How many spaces the line around a place begins with, and how many letters stand before the place.
-fn line_of(text: &str, at: usize) -> (usize, usize) {
+/// Returns the line's indentation and the zero-based column at byte offset `at`.
+fn indent_and_column(text: &str, at: usize) -> (usize, usize) {
     let before = text[..at].rsplit('\n').next().unwrap_or_default();
     (before.len() - before.trim_start().len(), before.chars().count())
 }
@@ -133,7 +135,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_expectations_of_a_text_change() {
+    fn changes_only_the_expectations() {
         let before = r#"{
   "clients":   [ { "name": "A", "steps": [ { "acquire": {} } ] } ],
   "expect": { "verdict": "violated", "stale_reads": 3, "holder_at": { "2s": "A" } },

@@ -11,9 +11,9 @@ use serde_json::Value;
 
 use crate::codec::quoted;
 use crate::scenario::Errors;
-use crate::scenario::error::Place;
+use crate::scenario::error::Path;
 use crate::scenario::json::FILE_LIMIT;
-use crate::setting::word_enums;
+use crate::setting::keyword_enums;
 
 /// The maximum number of operations in a patch.
 const MAX_OPERATIONS: usize = 256;
@@ -22,7 +22,7 @@ const MAX_DEPTH: usize = 127;
 /// The keys of a file that are not part of its scenario.
 const DOCUMENT_KEYS: [&str; 3] = ["variants", "expect", "lesson"];
 
-word_enums! {
+keyword_enums! {
     /// The kind of an [`Operation`].
     pub enum Op {
         /// Inserts a value.
@@ -55,13 +55,13 @@ pub struct Operation {
 }
 
 impl Operation {
-    fn compile(&self, place: &Place<'_>) -> Result<PatchOperation, Errors> {
-        let missing = |key| Errors::one(place.key(key), "is missing");
+    fn compile(&self, location: &Path<'_>) -> Result<PatchOperation, Errors> {
+        let missing = |key| Errors::single(location.key(key), "is missing");
         let pointer = |key, text: &str| {
             PointerBuf::parse(text).map_err(|_| {
                 let message = "must be a JSON Pointer, such as \"/clients/0/pauses\", with ~1 for \
                                a slash and ~0 for a tilde in a name";
-                Errors::one(place.key(key), format!("{message} (found {})", quoted(text)))
+                Errors::single(location.key(key), format!("{message} (found {})", quoted(text)))
             })
         };
         let path = pointer("path", &self.path)?;
@@ -81,7 +81,7 @@ impl Operation {
         self.from.as_deref().unwrap_or_default()
     }
 
-    /// Returns the size of the value that it inserts, or `None` if that would nest too deeply.
+    /// Returns the size of the inserted value, or `None` if it would nest too deeply.
     fn cost(&self, scenario: &Value) -> Option<usize> {
         let inserted = match self.op {
             Op::Move | Op::Copy => scenario.pointer(self.source()),
@@ -116,41 +116,45 @@ fn not_found(scenario: &Value, path: &str) -> String {
     format!("the scenario has no {}", quoted(missing.unwrap_or(path)))
 }
 
-/// Checks that the patch at `place` is well formed.
+/// Checks that a patch is well formed. Errors are reported under `location`.
 pub(super) fn compile(
     patch: &[Operation],
-    place: &Place<'_>,
+    location: &Path<'_>,
 ) -> Result<Vec<PatchOperation>, Errors> {
     if patch.len() > MAX_OPERATIONS {
         let message =
-            format!("may have at most {MAX_OPERATIONS} operations (found {})", patch.len());
-        return Err(Errors::one(place, message));
+            format!("must have at most {MAX_OPERATIONS} operations (found {})", patch.len());
+        return Err(Errors::single(location, message));
     }
-    patch.iter().enumerate().map(|(i, operation)| operation.compile(&place.item(i))).collect()
+    patch.iter().enumerate().map(|(i, operation)| operation.compile(&location.item(i))).collect()
 }
 
-/// Applies the patch at `place` to a file without its variants, expectation and lesson.
-pub(super) fn apply(file: &Value, patch: &[Operation], place: &Place<'_>) -> Result<Value, Errors> {
+/// Applies a patch to `file`, after stripping its variants, expectation and lesson.
+pub(super) fn apply(
+    file: &Value,
+    patch: &[Operation],
+    location: &Path<'_>,
+) -> Result<Value, Errors> {
     const TOO_LARGE: &str = "makes the scenario too large or too deep";
     let entries = file.as_object().into_iter().flatten();
     let entries = entries.filter(|(key, _)| !DOCUMENT_KEYS.contains(&key.as_str()));
     let mut scenario: Value = entries.map(|(key, value)| (key, value.clone())).collect();
     // Each copy can double the size, so operations are charged before they run.
     let mut budget = 2 * FILE_LIMIT;
-    for (i, (operation, compiled)) in patch.iter().zip(compile(patch, place)?).enumerate() {
-        let left = operation.cost(&scenario).and_then(|cost| budget.checked_sub(cost));
-        budget = left.ok_or_else(|| Errors::one(place.item(i), TOO_LARGE))?;
+    for (i, (operation, compiled)) in patch.iter().zip(compile(patch, location)?).enumerate() {
+        let remaining = operation.cost(&scenario).and_then(|cost| budget.checked_sub(cost));
+        budget = remaining.ok_or_else(|| Errors::single(location.item(i), TOO_LARGE))?;
         // "Unsafe" only means that a failed patch is not rolled back.
         json_patch::patch_unsafe(&mut scenario, &[compiled]).map_err(|error| {
-            Errors::one(place.item(i), operation.explain(&error.kind, &scenario))
+            Errors::single(location.item(i), operation.explain(&error.kind, &scenario))
         })?;
     }
     if size(&scenario, MAX_DEPTH).is_none_or(|size| size > FILE_LIMIT) {
-        return Err(Errors::one(place, TOO_LARGE));
+        return Err(Errors::single(location, TOO_LARGE));
     }
     if DOCUMENT_KEYS.iter().any(|key| scenario.get(key).is_some()) {
-        return Err(Errors::one(
-            place,
+        return Err(Errors::single(
+            location,
             "must change the scenario, not its variants or expectations",
         ));
     }

@@ -10,11 +10,11 @@ use crate::{client, kernel, resource};
 pub struct Plan {
     /// The names and roles of the processes.
     pub run_info: RunInfo,
-    /// Processes, links, pauses, faults, and when the run ends.
+    /// The processes, links, pauses, faults and end time.
     pub kernel: kernel::Setup,
     /// The lock service or Raft group.
     pub coordinator: Coordinator,
-    /// The resources, indexed by [`ResourceNo`](crate::id::ResourceNo).
+    /// The resources, indexed by [`ResourceId`](crate::id::ResourceId).
     pub resources: Vec<resource::Settings>,
     /// The clients, indexed by [`ProcessId`](crate::id::ProcessId).
     pub clients: Vec<client::Settings>,

@@ -1,29 +1,29 @@
-//! A client's program with its repeats written out, and how its steps are named.
+//! Unrolls a client's repeats and resolves references to its steps.
 
-use crate::id::StepNo;
+use crate::id::StepId;
 use crate::protocol::RequestKind;
 use crate::scenario::names::ordinal;
 use crate::scenario::{Action, Client, Step};
 use crate::time::Duration;
 
-/// One operation of a program that has no repeats any more.
+/// One operation of an unrolled program.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Flat<'a> {
-    pub(super) what: FlatKind<'a>,
-    /// Which of its kind of request it is, from 1; 0 for what is no request.
+pub(super) struct FlatOp<'a> {
+    pub(super) kind: FlatKind<'a>,
+    /// The 1-based number among requests of the same kind, or 0 if this is not a request.
     pub(super) n: u16,
-    /// The place of the step in the scenario's outermost list.
+    /// The index of the top-level step that produced the operation.
     pub(super) source: u16,
 }
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum FlatKind<'a> {
     Step(&'a Step),
-    /// A repeat with a rhythm begins.
-    RoundsBegin {
+    /// Records the start time of a repeat that has `every`.
+    RepeatStart {
         slot: u8,
     },
-    /// The next round begins no earlier than this.
+    /// Delays the next round until `after` has elapsed since the repeat started.
     RoundDue {
         slot: u8,
         after: Duration,
@@ -31,8 +31,8 @@ pub(super) enum FlatKind<'a> {
 }
 
 impl Action {
-    /// The format's word for the step.
-    pub const fn word(&self) -> &'static str {
+    /// Returns the action's keyword in the file format.
+    pub const fn keyword(&self) -> &'static str {
         match self {
             Self::Acquire { .. } => "acquire",
             Self::TryAcquire { .. } => "try_acquire",
@@ -49,7 +49,6 @@ impl Action {
         }
     }
 
-    /// Whether it is about the lock.
     pub(super) const fn needs_lock_service(&self) -> bool {
         match self {
             Self::Acquire { .. } | Self::TryAcquire { .. } | Self::Check(_) | Self::Release => true,
@@ -64,7 +63,7 @@ impl Action {
         }
     }
 
-    /// The kind of request by which its messages are numbered.
+    /// Returns the request kind under which the action's messages are numbered.
     const fn request(&self) -> Option<RequestKind> {
         match self {
             Self::Acquire { .. } | Self::TryAcquire { .. } => Some(RequestKind::Acquire),
@@ -81,26 +80,26 @@ impl Action {
 /// Counts the steps of a program with its repeats unrolled.
 ///
 /// An empty round counts as one step, so that the count also bounds the work of [`flatten`].
-pub(super) fn n_steps(steps: &[Step]) -> u64 {
+pub(super) fn step_count(steps: &[Step]) -> u64 {
     steps.iter().fold(0, |sum: u64, step| {
         sum.saturating_add(match &step.action {
             Action::Repeat { times, steps, .. } => {
-                n_steps(steps).max(1).saturating_mul(u64::from(*times).max(1))
+                step_count(steps).max(1).saturating_mul(u64::from(*times).max(1))
             }
             _ => 1,
         })
     })
 }
 
-/// The program with its repeats written out. The caller has looked at [`n_steps`].
-pub(super) fn flatten(client: &Client) -> Vec<Flat<'_>> {
+/// Unrolls a client's program. The caller must first check that [`step_count`] is within limits.
+pub(super) fn flatten(client: &Client) -> Vec<FlatOp<'_>> {
     let mut flat = Vec::new();
     for (source, step) in client.steps.iter().enumerate() {
         push(&mut flat, step, source as u16, 0);
     }
     let mut counts = [0_u16; RequestKind::Event as usize + 1];
     for op in &mut flat {
-        if let FlatKind::Step(step) = op.what
+        if let FlatKind::Step(step) = op.kind
             && let Some(kind) = step.action.request()
         {
             counts[kind as usize] += 1;
@@ -110,18 +109,18 @@ pub(super) fn flatten(client: &Client) -> Vec<Flat<'_>> {
     flat
 }
 
-fn push<'a>(flat: &mut Vec<Flat<'a>>, step: &'a Step, source: u16, slot: u8) {
+fn push<'a>(flat: &mut Vec<FlatOp<'a>>, step: &'a Step, source: u16, slot: u8) {
     let Action::Repeat { times, every, steps } = &step.action else {
-        flat.push(Flat { what: FlatKind::Step(step), n: 0, source });
+        flat.push(FlatOp { kind: FlatKind::Step(step), n: 0, source });
         return;
     };
     if every.is_some() {
-        flat.push(Flat { what: FlatKind::RoundsBegin { slot }, n: 0, source });
+        flat.push(FlatOp { kind: FlatKind::RepeatStart { slot }, n: 0, source });
     }
     for round in 0..*times {
         if let Some(every) = every.filter(|_| round > 0) {
             let after = every.times(u64::from(round));
-            flat.push(Flat { what: FlatKind::RoundDue { slot, after }, n: 0, source });
+            flat.push(FlatOp { kind: FlatKind::RoundDue { slot, after }, n: 0, source });
         }
         for step in steps {
             push(flat, step, source, slot.saturating_add(1));
@@ -129,28 +128,28 @@ fn push<'a>(flat: &mut Vec<Flat<'a>>, step: &'a Step, source: u16, slot: u8) {
     }
 }
 
-/// Where a step of the written-out program stands in the scenario's lists: the place in the
-/// outermost list, then in the list of each repeat. None for what only counts rounds.
-pub fn step_place(client: &Client, step: StepNo) -> Option<Vec<usize>> {
-    let mut left = step.index();
-    place(&client.steps, &mut left)
+/// Maps an unrolled step back to the scenario: its top-level index, then its index in each nested
+/// repeat. Returns `None` if `step` is out of range or is a repeat's timing operation.
+pub fn step_path(client: &Client, step: StepId) -> Option<Vec<usize>> {
+    let mut remaining = step.index();
+    find_path(&client.steps, &mut remaining)
 }
 
-fn place(steps: &[Step], left: &mut usize) -> Option<Vec<usize>> {
+fn find_path(steps: &[Step], remaining: &mut usize) -> Option<Vec<usize>> {
     for (n, step) in steps.iter().enumerate() {
         let Action::Repeat { times, every, steps } = &step.action else {
-            if *left == 0 {
+            if *remaining == 0 {
                 return Some(vec![n]);
             }
-            *left -= 1;
+            *remaining -= 1;
             continue;
         };
         for _ in 0..*times {
-            // The first round's beginning and the later rounds' rhythm are steps, too.
+            // Each round of a timed repeat starts with one timing operation.
             if every.is_some() {
-                *left = left.checked_sub(1)?;
+                *remaining = remaining.checked_sub(1)?;
             }
-            if let Some(mut inner) = place(steps, left) {
+            if let Some(mut inner) = find_path(steps, remaining) {
                 inner.insert(0, n);
                 return Some(inner);
             }
@@ -159,64 +158,64 @@ fn place(steps: &[Step], left: &mut usize) -> Option<Vec<usize>> {
     None
 }
 
-/// The place of the step that `reference` names: a label, or a kind with a number (`write#2`;
-/// without a number the first one).
-pub(super) fn find(program: &[Flat<'_>], reference: &str) -> Option<usize> {
+/// Returns the index of the step that `reference` names by label or kind, as in `write#2`. The
+/// number defaults to 1.
+pub(super) fn find(program: &[FlatOp<'_>], reference: &str) -> Option<usize> {
     let (name, n) = match reference.rsplit_once('#') {
         Some((name, n)) => (name, ordinal(n)),
         None => (reference, Some(1)),
     };
-    let labelled = |label: &str, n| nth(program, n, |step| step.label.as_deref() == Some(label));
-    labelled(reference, 1)
+    let labeled = |label: &str, n| nth(program, n, |step| step.label.as_deref() == Some(label));
+    labeled(reference, 1)
         .or_else(|| nth(program, n?, |step| is_kind(&step.action, name)))
-        .or_else(|| labelled(name, n?))
+        .or_else(|| labeled(name, n?))
 }
 
-/// The name by which a pause can follow each step of the written-out program: its label, or its
-/// kind with a number. None for what only counts rounds, and where another step's label reads the
-/// same.
+/// Returns the name that a pause's `after` can use for each unrolled step. An entry is `None` for
+/// a repeat's timing operation, or if another step's label shadows the name.
 pub fn step_names(client: &Client) -> Vec<Option<String>> {
     let program = flatten(client);
-    let name = |place: usize| {
-        let FlatKind::Step(step) = program[place].what else { return None };
-        let number = |is: &dyn Fn(&Step) -> bool| {
-            let so_far = program[..=place].iter();
-            so_far.filter(|op| matches!(op.what, FlatKind::Step(it) if is(it))).count()
+    let name = |index: usize| {
+        let FlatKind::Step(step) = program[index].kind else { return None };
+        let number = |predicate: &dyn Fn(&Step) -> bool| {
+            let so_far = program[..=index].iter();
+            so_far.filter(|op| matches!(op.kind, FlatKind::Step(other) if predicate(other))).count()
         };
-        let word = step.action.word();
-        let by_kind = format!("{word}#{}", number(&|it| is_kind(&it.action, word)));
+        let keyword = step.action.keyword();
+        let by_kind = format!("{keyword}#{}", number(&|other| is_kind(&other.action, keyword)));
         let by_label = step.label.iter().flat_map(|label| {
-            [label.clone(), format!("{label}#{}", number(&|it| it.label == step.label))]
+            [label.clone(), format!("{label}#{}", number(&|other| other.label == step.label))]
         });
-        by_label.chain([by_kind]).find(|name| find(&program, name) == Some(place))
+        by_label.chain([by_kind]).find(|name| find(&program, name) == Some(index))
     };
     (0..program.len()).map(name).collect()
 }
 
-/// Whether a step counts as one of that kind: a `try_acquire` is an `acquire`, too, as it is where
-/// messages are numbered.
+/// Returns whether `action` is of the named kind. As in message names, `try_acquire` also counts
+/// as `acquire`.
 fn is_kind(action: &Action, name: &str) -> bool {
     let counts_as = action.request().filter(|kind| *kind == RequestKind::Acquire);
-    action.word() == name || counts_as.is_some_and(|kind| kind.word() == name)
+    action.keyword() == name || counts_as.is_some_and(|kind| kind.keyword() == name)
 }
 
-fn nth(program: &[Flat<'_>], n: u16, is: impl Fn(&Step) -> bool) -> Option<usize> {
-    let matching = program.iter().enumerate().filter(|(_, op)| match op.what {
-        FlatKind::Step(step) => is(step),
+fn nth(program: &[FlatOp<'_>], n: u16, predicate: impl Fn(&Step) -> bool) -> Option<usize> {
+    let matching = program.iter().enumerate().filter(|(_, op)| match op.kind {
+        FlatKind::Step(step) => predicate(step),
         _ => false,
     });
-    matching.map(|(place, _)| place).nth(usize::from(n) - 1)
+    matching.map(|(index, _)| index).nth(usize::from(n) - 1)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// A program of these steps; a word with a colon before it has that label.
+    /// Builds a client from steps of the form `keyword` or `label:keyword`.
     fn program(steps: &[&str]) -> Client {
         let step = |text: &&str| {
-            let (label, word) = text.rsplit_once(':').map_or((None, *text), |(l, w)| (Some(l), w));
-            let action = match word {
+            let (label, keyword) =
+                text.rsplit_once(':').map_or((None, *text), |(l, w)| (Some(l), w));
+            let action = match keyword {
                 "acquire" => Action::Acquire { retry_every: None, give_up_after: None },
                 "try_acquire" => Action::TryAcquire { or: None },
                 "release" => Action::Release,
@@ -238,8 +237,8 @@ mod tests {
             let names: Vec<_> = step_names(&client).into_iter().flatten().collect();
             assert_eq!(names, expected);
             let program = flatten(&client);
-            for (place, name) in names.iter().enumerate() {
-                assert_eq!(find(&program, name), Some(place), "{name}");
+            for (index, name) in names.iter().enumerate() {
+                assert_eq!(find(&program, name), Some(index), "{name}");
             }
         }
         let hidden = step_names(&program(&["work", "work#1:release"]));
@@ -247,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn every_written_out_step_is_found_where_it_stands() {
+    fn unrolled_steps_map_back_to_their_paths() {
         let work = |n| Step { action: Action::Work(Duration::from_seconds(n)), label: None };
         let repeat = |times, every: Option<u64>, steps| Step {
             action: Action::Repeat { times, every: every.map(Duration::from_seconds), steps },
@@ -257,22 +256,22 @@ mod tests {
         let steps = vec![work(1), repeat(3, Some(9), vec![work(2), inner]), work(5)];
         let client = Client { steps, ..Default::default() };
         for (n, op) in flatten(&client).iter().enumerate() {
-            let place = step_place(&client, StepNo(n as u16));
-            let FlatKind::Step(step) = op.what else {
-                assert_eq!(place, None, "{n}");
+            let path = step_path(&client, StepId(n as u16));
+            let FlatKind::Step(step) = op.kind else {
+                assert_eq!(path, None, "{n}");
                 continue;
             };
-            let place = place.expect("a step stands somewhere");
+            let path = path.expect("every step has a path");
             let mut steps = &client.steps;
             let mut found = None;
-            for at in place {
-                found = Some(&steps[at]);
-                if let Action::Repeat { steps: inner, .. } = &steps[at].action {
+            for index in path {
+                found = Some(&steps[index]);
+                if let Action::Repeat { steps: inner, .. } = &steps[index].action {
                     steps = inner;
                 }
             }
             assert_eq!(found, Some(step), "{n}");
         }
-        assert_eq!(step_place(&client, StepNo(99)), None);
+        assert_eq!(step_path(&client, StepId(99)), None);
     }
 }

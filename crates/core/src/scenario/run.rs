@@ -1,7 +1,7 @@
-//! Running a scenario in one call.
+//! Compiles, simulates and checks a scenario in one call.
 
 use crate::property::Report;
-use crate::scenario::{Began, Compiled, Errors, Plan, Scenario, compile, simulate};
+use crate::scenario::{Compiled, Errors, Plan, Scenario, StartTime, compile, simulate};
 use crate::trace::Trace;
 use crate::trace::describe::TimeFormat;
 
@@ -21,7 +21,7 @@ pub struct Run {
 impl Scenario {
     /// Returns the format of instants in text about this scenario.
     pub fn time_format(&self) -> TimeFormat {
-        TimeFormat { began: self.began.as_ref().map(Began::time) }
+        TimeFormat { start: self.began.as_ref().map(StartTime::time) }
     }
 
     /// Simulates the scenario and checks the result. The same scenario always gives the same run.

@@ -24,7 +24,7 @@ pub struct Simulator {
     effects: Effects,
     /// The last time a client was neither finished nor waiting for the lock.
     last_activity: Instant,
-    /// Whether the run has stopped early; see [`Rest`].
+    /// Whether the run has stopped early; see [`Quiescence`].
     is_stopped: bool,
 }
 
@@ -42,11 +42,11 @@ clone_in_place!(Simulator {
 ///
 /// It holds once every client has finished or has waited for the lock longer than any lease lasts.
 #[derive(Clone, Copy, Debug)]
-pub struct Rest {
-    /// The last instant at which a fault begins or ends.
+pub struct Quiescence {
+    /// The last instant at which a fault starts or ends.
     pub last_fault: Instant,
     /// The wait after which a client is assumed to be blocked forever.
-    pub patience: Duration,
+    pub timeout: Duration,
 }
 
 /// Runs a plan once and returns all its records.
@@ -64,18 +64,18 @@ impl Simulator {
 
     /// Runs a plan to its end and returns the number of records.
     pub fn run<O: Observer<Payload, Note>>(&mut self, plan: &Plan, observer: &mut O) -> u32 {
-        self.begin(plan, observer);
+        self.reset(plan, observer);
         self.run_until(plan, plan.until(), None, observer)
     }
 
-    /// Continues the current run up to and including `until`, or until `rest` holds.
+    /// Continues the current run up to and including `until`, or until it reaches `quiescence`.
     ///
     /// Returns the number of records so far.
     pub fn run_until<O: Observer<Payload, Note>>(
         &mut self,
         plan: &Plan,
         until: Instant,
-        rest: Option<Rest>,
+        quiescence: Option<Quiescence>,
         observer: &mut O,
     ) -> u32 {
         while !self.is_stopped
@@ -83,14 +83,18 @@ impl Simulator {
         {
             self.wake(plan, process, wake);
             self.kernel.apply(&plan.kernel, process, &mut self.effects, observer);
-            if let Some(rest) = rest {
-                self.is_stopped = self.is_at_rest(plan, rest);
+            if let Some(quiescence) = quiescence {
+                self.is_stopped = self.is_quiescent(plan, quiescence);
             }
         }
-        self.kernel.n_records()
+        self.kernel.record_count()
     }
 
-    fn is_at_rest(&mut self, plan: &Plan, Rest { last_fault, patience }: Rest) -> bool {
+    fn is_quiescent(
+        &mut self,
+        plan: &Plan,
+        Quiescence { last_fault, timeout }: Quiescence,
+    ) -> bool {
         let now = self.kernel.now();
         let clients = || self.clients.iter().zip(&plan.clients);
         if !clients().all(|(client, settings)| client.is_finished(settings) || client.is_waiting())
@@ -103,33 +107,33 @@ impl Simulator {
         // Once all clients are done, a paused replica matters only if it writes to a resource.
         let is_self_contained =
             plan.coordinator.raft().is_some_and(|group| group.writes_to.is_none());
-        now > if all_finished { last_fault } else { last_activity + patience }
+        now > if all_finished { last_fault } else { last_activity + timeout }
             && (self.kernel.is_idle() || all_finished && is_self_contained)
     }
 
     /// Resets the simulator to the start of `plan`.
-    pub fn begin<O: Observer<Payload, Note>>(&mut self, plan: &Plan, observer: &mut O) {
-        let n_resources = plan.resources.len();
+    pub fn reset<O: Observer<Payload, Note>>(&mut self, plan: &Plan, observer: &mut O) {
+        let resource_count = plan.resources.len();
         (self.last_activity, self.is_stopped) = (Instant::ZERO, false);
-        self.kernel.begin(&plan.kernel);
+        self.kernel.reset(&plan.kernel);
         for node in plan.run_info.nodes() {
             let now = self.kernel.readings(node);
-            self.nodes.begin(&plan.coordinator, node, now, &mut self.effects);
+            self.nodes.reset(&plan.coordinator, node, now, &mut self.effects);
             self.kernel.apply(&plan.kernel, node, &mut self.effects, observer);
         }
         // Surplus machines are kept for later plans.
         if self.clients.len() < plan.clients.len() {
             self.clients.resize_with(plan.clients.len(), Client::default);
         }
-        if self.resources.len() < n_resources {
-            self.resources.resize_with(n_resources, Resource::default);
+        if self.resources.len() < resource_count {
+            self.resources.resize_with(resource_count, Resource::default);
         }
         for (resource, settings) in self.resources.iter_mut().zip(&plan.resources) {
-            resource.begin(settings);
+            resource.reset(settings);
         }
         for (index, settings) in plan.clients.iter().enumerate() {
-            self.clients[index].begin(settings, n_resources);
-            self.kernel.start(ProcessId(index as u8), settings.starts);
+            self.clients[index].reset(settings, resource_count);
+            self.kernel.start(ProcessId(index as u8), settings.starts_at);
         }
     }
 
@@ -143,16 +147,16 @@ impl Simulator {
                     me: process,
                     service: plan.clients[process.index()].node,
                     first_resource: ProcessId(
-                        (plan.run_info.n_clients + plan.run_info.n_nodes) as u8,
+                        (plan.run_info.client_count + plan.run_info.node_count) as u8,
                     ),
-                    n_resources: plan.resources.len() as u8,
+                    resource_count: plan.resources.len() as u8,
                 };
                 let index = process.index();
                 self.clients[index].wake(&plan.clients[index], wiring, now, wake, out);
             }
             Role::Service => self.nodes.wake(&plan.coordinator, process, now, wake, out),
-            Role::Resource(number) => {
-                let index = number.index();
+            Role::Resource(id) => {
+                let index = id.index();
                 let holds = |grant| {
                     let now = self.kernel.readings(plan.run_info.service());
                     self.nodes.holds(&plan.coordinator, now, grant)
@@ -165,7 +169,7 @@ impl Simulator {
                     }
                     _ => false,
                 };
-                if settings.checks.has(Check::LockKey) && out.iter().any(is_write) {
+                if settings.checks.contains(Check::LockKey) && out.iter().any(is_write) {
                     self.nodes.store_changed();
                 }
             }

@@ -1,11 +1,11 @@
-//! A fingerprint of a trace, the same on every machine.
+//! A platform-independent fingerprint of a trace.
 
 use std::hash::{Hash as _, Hasher};
 
 use crate::trace::Trace;
 
-/// FNV-1a with 64 bits, over integers written in eight little-endian bytes each: a machine's word
-/// size and byte order make no difference.
+/// 64-bit FNV-1a. Integers are hashed as eight little-endian bytes, so the result does not depend
+/// on word size or byte order.
 struct Fnv(u64);
 
 impl Hasher for Fnv {
@@ -41,8 +41,8 @@ impl Hasher for Fnv {
 }
 
 impl Trace {
-    /// FNV-1a over the records. Two runs of one version of this program have the same hash if and
-    /// (but for chance) only if they left the same records.
+    /// Returns the FNV-1a hash of the records. It is stable across platforms, but not across
+    /// versions of this crate.
     pub fn fingerprint(&self) -> u64 {
         let mut hasher = Fnv(0xcbf2_9ce4_8422_2325);
         for record in &self.records {
@@ -55,9 +55,9 @@ impl Trace {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::id::{ProcessId, RecordNo};
+    use crate::id::{ProcessId, RecordId};
     use crate::time::Instant;
-    use crate::trace::{Record, What};
+    use crate::trace::{Record, RecordKind};
 
     #[test]
     fn the_hash_is_fnv_1a() {
@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn word_size_leaves_no_mark() {
+    fn hash_is_independent_of_word_size() {
         let hash = |write: fn(&mut Fnv)| {
             let mut hasher = Fnv(1);
             write(&mut hasher);
@@ -80,17 +80,17 @@ mod tests {
     #[test]
     fn every_part_of_a_record_counts() {
         let record = Record {
-            number: RecordNo::after(0),
+            number: RecordId::after(0),
             cause: None,
             at: Instant::from_micros(5),
             process: ProcessId(1),
-            what: What::Crashed,
+            kind: RecordKind::Crashed,
         };
         let others = [
-            Record { cause: Some(RecordNo::after(0)), ..record },
+            Record { cause: Some(RecordId::after(0)), ..record },
             Record { at: Instant::from_micros(6), ..record },
             Record { process: ProcessId(2), ..record },
-            Record { what: What::Restarted, ..record },
+            Record { kind: RecordKind::Restarted, ..record },
         ];
         let hash = |record| Trace { records: vec![record] }.fingerprint();
         for other in others {

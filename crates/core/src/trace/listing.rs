@@ -1,18 +1,18 @@
-//! What happened, record by record: a listing to compare, and what stands below an ASCII timeline.
+//! Plain-text lists of records: the full trace, and the events below an ASCII timeline.
 
 use std::fmt::Write as _;
 
 use crate::time::Instant;
-use crate::trace::describe::{EventWords, TimeFormat};
+use crate::trace::describe::{EventFormatter, TimeFormat};
 use crate::trace::history::History;
-use crate::trace::{Record, Role, RunInfo, Trace, What};
+use crate::trace::{Record, RecordKind, Role, RunInfo, Trace};
 
-/// How many columns a line may have.
+/// The maximum line width.
 pub(super) const COLUMNS: usize = 100;
-/// How many of them names may take.
+/// The maximum width of a process name.
 pub(super) const LONGEST_NAME: usize = 24;
 
-/// The trace with one line a record: number, time, process, cause, words. Times are exact.
+/// Renders one line per record: id, exact time, process, cause and description.
 pub fn listing(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
     let width = run_info.names.iter().map(|name| name.chars().count()).max().unwrap_or(0);
     let digits = trace.records.len().max(1).ilog10() as usize + 1;
@@ -25,32 +25,33 @@ pub fn listing(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
             record.number,
             run_info.time.exact(record.at),
             run_info.name(record.process),
-            exactly(run_info, history, record)
+            describe_exact(run_info, history, record)
         );
     }
     text
 }
 
-/// A record in words, with exact times and the names of messages.
-fn exactly(run_info: &RunInfo, history: &History, record: &Record) -> String {
-    let words = EventWords { run_info, history, time: TimeFormat::exact };
-    let clause = words.clause(record, "");
-    match words.details(record) {
+/// Describes a record with exact times and message names.
+fn describe_exact(run_info: &RunInfo, history: &History, record: &Record) -> String {
+    let formatter = EventFormatter { run_info, history, time: TimeFormat::exact };
+    let clause = formatter.clause(record, "");
+    match formatter.details(record) {
         Some(details) => format!("{clause} ({details})"),
         None => clause,
     }
 }
 
-/// What happened, instant by instant. Arrivals are left out: the sending names them.
+/// Appends the events grouped by instant. Deliveries are omitted, since each send shows its
+/// arrival.
 pub(super) fn events(
     text: &mut String,
     run_info: &RunInfo,
     trace: &Trace,
     history: &History,
-    label: usize,
+    label_width: usize,
 ) {
     let mut last: Option<Instant> = None;
-    let arrives = |record: &&Record| matches!(record.what, What::Delivered { .. });
+    let arrives = |record: &&Record| matches!(record.kind, RecordKind::Delivered { .. });
     for record in trace.records.iter().filter(|record| !arrives(record)) {
         let time =
             if last == Some(record.at) { String::new() } else { run_info.time.exact(record.at) };
@@ -60,23 +61,22 @@ pub(super) fn events(
             Role::Client => name,
             _ => format!("  {name}"),
         };
-        let width = label + 2;
-        // Long lines go on below, so that the text stays within its columns.
-        let room = COLUMNS - 12 - width;
+        let width = label_width + 2;
+        let max_width = COLUMNS - 12 - width;
         let mut head = format!("{:>10}  {lane:<width$}", time.replace('\u{a0}', " "));
-        for part in wrapped(&exactly(run_info, history, record), room) {
-            // Times keep together until the lines are broken.
+        for part in wrap(&describe_exact(run_info, history, record), max_width) {
+            // Non-breaking spaces are replaced only after wrapping, so times stay on one line.
             let _ = writeln!(text, "{head}{}", part.replace('\u{a0}', " "));
             head = " ".repeat(12 + width + 2);
         }
     }
 }
 
-/// A text in lines of at most `room` characters (the later ones two fewer), broken at spaces.
-fn wrapped(text: &str, room: usize) -> Vec<String> {
+/// Wraps `text` at spaces. Continuation lines are two characters shorter, to allow for an indent.
+fn wrap(text: &str, max_width: usize) -> Vec<String> {
     let mut lines = vec![String::new()];
     for word in text.split(' ') {
-        let limit = if lines.len() == 1 { room } else { room - 2 };
+        let limit = if lines.len() == 1 { max_width } else { max_width - 2 };
         let line = lines.last_mut().map_or(0, |line| line.chars().count());
         if line > 0 && line + 1 + word.chars().count() > limit {
             lines.push(word.to_owned());
@@ -95,8 +95,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn long_texts_are_wrapped_at_spaces() {
-        assert_eq!(wrapped("one two three four", 9), ["one two", "three", "four"]);
-        assert_eq!(wrapped("", 9), [""]);
+    fn wraps_at_spaces() {
+        assert_eq!(wrap("one two three four", 9), ["one two", "three", "four"]);
+        assert_eq!(wrap("", 9), [""]);
     }
 }

@@ -1,7 +1,4 @@
-//! What happened in a run: the stored records, who took part, and derived renderings.
-
-// Fields and values that speak for themselves have no comment.
-#![allow(missing_docs)]
+//! The records of a run, the metadata needed to interpret them, and text renderings.
 
 mod ascii;
 pub mod describe;
@@ -12,200 +9,211 @@ mod listing;
 pub use ascii::ascii;
 pub use listing::listing;
 
-use crate::id::{KeyId, ProcessId, RecordNo, ResourceNo, ValueId};
+use crate::id::{KeyId, ProcessId, RecordId, ResourceId, ValueId};
 use crate::kernel::{self, Observer, Thread};
 use crate::protocol::{ErrorNames, Note, Payload, ReadMode};
 use crate::resource::{Check, Kind};
 use crate::time::{Duration, Instant};
 
-/// A record of this program's runs.
+/// A kernel record with Leaseline's payload and note types.
 pub type Record = kernel::Record<Payload, Note>;
-/// What a record says.
-pub type What = kernel::What<Payload, Note>;
+/// The event in a [`Record`].
+pub type RecordKind = kernel::RecordKind<Payload, Note>;
 
-/// Who takes part in a run, and the texts that records name by number.
+/// The static metadata of a run: its processes, and the tables that records index into.
 ///
 /// Processes are numbered: clients, then the lock service's nodes, then resources.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RunInfo {
     /// Every process's name, by [`ProcessId`].
     pub names: Vec<String>,
-    pub n_clients: usize,
-    /// How many are nodes of the lock service.
-    pub n_nodes: usize,
-    /// The texts written, by [`ValueId`].
+    /// The number of clients.
+    pub client_count: usize,
+    /// The number of lock service nodes or Raft replicas.
+    pub node_count: usize,
+    /// The written values, by [`ValueId`].
     pub values: Vec<String>,
     /// The idempotency keys, by [`KeyId`].
     pub keys: Vec<String>,
-    /// Every pause, by the number that records give it.
+    /// All pauses. Records refer to them by index.
     pub pauses: Vec<PauseInfo>,
-    /// Every fault with an instant, by the number that records give it.
+    /// All timed faults. Records refer to them by index.
     pub faults: Vec<FaultInfo>,
-    /// Every client's program, by client: what each step is, by [`crate::id::StepNo`].
+    /// The clients' programs, indexed by client and then by step.
     pub steps: Vec<Vec<StepInfo>>,
     /// The checks of each resource, in order. Each has at least one.
     pub checks: Vec<Vec<Check>>,
     /// The kind of each resource.
     pub kinds: Vec<Kind>,
-    /// What sentences call the lock service, if it has a name of its own.
+    /// The lock service's display name; `None` for a generic service.
     pub service: Option<&'static str>,
-    /// What clients report when the lock service, or its own store, says no.
+    /// The error names that clients report for denied requests and rejected writes.
     pub errors: ErrorNames,
     /// The format of instants in text about this run.
     pub time: describe::TimeFormat,
-    /// The nodes are not those of a lock service, but replicas that keep a register.
+    /// The group's settings, if the nodes are Raft replicas rather than a lock service.
     pub group: Option<GroupInfo>,
 }
 
-/// What is to be known of a group of replicas.
+/// The settings of a Raft group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GroupInfo {
+    /// The minimum time without a heartbeat before a follower campaigns.
     pub election_timeout: Duration,
+    /// The interval between heartbeats.
     pub heartbeat: Duration,
-    /// How long a lease lasts, from the sending of the round that a majority answered.
+    /// The lease duration, measured from the start of the acknowledged heartbeat round.
     pub lease: Duration,
+    /// The clock drift that the lease allows for, in parts per million.
     pub drift_allowance_ppm: u32,
+    /// The method for serving reads.
     pub reads: ReadMode,
-    /// What the register holds at first.
+    /// The register's initial value.
     pub value: String,
-    /// Whether writes go to a resource outside.
-    pub writes_outside: bool,
-    /// Whether a replica that has crashed forgets for how long it had promised to vote for nobody else.
+    /// Whether the leader forwards writes to an external resource.
+    pub writes_externally: bool,
+    /// Whether a restarted replica forgets its promise not to vote for a new leader.
     pub forgets_promises: bool,
-    /// Whether leases are measured with the wall clock, so that its steps move their end.
+    /// Whether leases use the wall clock, so that clock steps shift their expiry.
     pub leases_by_wall_clock: bool,
-    /// How much faster than true time each replica's clock runs, in parts per million.
+    /// Each replica's clock drift, in parts per million. Positive means fast.
     pub rates_ppm: Vec<i32>,
-    /// Who hands over, in the order of the scenario's list.
+    /// The outgoing leader of each transfer, in scenario order.
     pub transfers: Vec<ProcessId>,
 }
 
-/// What a pause is called, and where it stands in the scenario.
+/// The settings of a pause and its position in the scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PauseInfo {
+    /// The paused process.
     pub process: ProcessId,
-    /// Its place in that process's own list, from 0.
-    pub place: usize,
-    /// Its cause in the format's word: "gc".
+    /// The index in that process's list of pauses.
+    pub index: usize,
+    /// The `cause` keyword, such as "gc".
     pub cause: &'static str,
-    /// The thread that it freezes; [`Thread::Any`] is the whole process.
+    /// The paused thread; [`Thread::Any`] is the whole process.
     pub scope: Thread,
     /// Whether it is pinned to a step and moves with it.
     pub pinned: bool,
-    /// Whether the process's monotonic clock stands still meanwhile.
+    /// Whether the process's monotonic clock stops during the pause.
     pub stops_clock: bool,
-    /// For a throttled process: how long it runs and how long it stalls, in turns.
+    /// The alternating run and stall durations, if the process is throttled.
     pub slices: Option<(Duration, Duration)>,
 }
 
-/// What a fault with an instant is called, where it stands in the scenario, and when it happens.
+/// The settings of a timed fault and its position in the scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FaultInfo {
-    /// What it is: "partition between A and service".
-    pub phrase: String,
-    /// Its place in the scenario's list of all faults, from 0.
-    pub place: usize,
+    /// A noun phrase, such as "partition between A and service".
+    pub description: String,
+    /// The index in the scenario's list of all faults.
+    pub index: usize,
+    /// The start time.
     pub at: Instant,
-    /// How long it lasts, as the scenario says; none: to the end of the run, or only an instant.
-    pub length: Option<Duration>,
-    /// Whether it has no length: a step of a clock, a lost record.
-    pub instant: bool,
-    /// Whether a client crashes, which has a mark of its own in the drawing.
+    /// The configured duration; `None` if the fault is permanent or instantaneous.
+    pub duration: Option<Duration>,
+    /// Whether the fault takes no time, like a clock step or a lost record.
+    pub is_instantaneous: bool,
+    /// Whether it crashes a client. The drawing marks those faults separately.
     pub crashes_client: bool,
-    /// The links that it cuts, each in its direction.
+    /// The directed links that it cuts, as `(from, to)`.
     pub cuts: Vec<(ProcessId, ProcessId)>,
-    /// Whether it makes the lock service forget which tokens it has handed out.
+    /// Whether it resets the lock service's token counter.
     pub forgets_tokens: bool,
 }
 
-/// What a step of a program is.
+/// The metadata of a step in a client's program.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StepInfo {
-    /// The format's word: "write".
+    /// The step's keyword, such as "write".
     pub kind: &'static str,
+    /// The label from the scenario, if any.
     pub label: Option<String>,
-    /// The place of the step in the scenario's own outermost list, from 0.
+    /// The index of the top-level scenario step that it was expanded from.
     pub source: usize,
 }
 
-/// What the verdict is measured by.
+/// The parameters of the monitors.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct MonitorConfig {
-    /// One TTL, the yardstick for "too long"; none where leases never expire.
+    /// The TTL, used as the threshold for unavailability; `None` if leases never expire.
     pub ttl: Option<Duration>,
+    /// The scheduled end of the run.
     pub until: Instant,
 }
 
-/// What a process is.
+/// The role of a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Role {
+    /// A client.
     Client,
-    /// A node of the lock service.
+    /// A lock service node or Raft replica.
     Service,
-    Resource(ResourceNo),
+    /// A resource.
+    Resource(ResourceId),
 }
 
 impl RunInfo {
-    /// The process's name.
+    /// Returns a process's name.
     pub fn name(&self, process: ProcessId) -> &str {
         &self.names[process.index()]
     }
 
-    /// What the process is.
+    /// Returns a process's role.
     pub fn role(&self, process: ProcessId) -> Role {
         match process.index() {
-            i if i < self.n_clients => Role::Client,
-            i if i < self.n_clients + self.n_nodes => Role::Service,
-            i => Role::Resource(ResourceNo((i - self.n_clients - self.n_nodes) as u8)),
+            i if i < self.client_count => Role::Client,
+            i if i < self.client_count + self.node_count => Role::Service,
+            i => Role::Resource(ResourceId((i - self.client_count - self.node_count) as u8)),
         }
     }
 
-    /// The clients, in the order of the scenario.
+    /// Returns the clients in scenario order.
     pub fn clients(&self) -> impl DoubleEndedIterator<Item = ProcessId> + use<> {
-        (0..self.n_clients as u8).map(ProcessId)
+        (0..self.client_count as u8).map(ProcessId)
     }
 
-    /// The lock service (its first node).
+    /// Returns the lock service's first node.
     pub fn service(&self) -> ProcessId {
-        ProcessId(self.n_clients as u8)
+        ProcessId(self.client_count as u8)
     }
 
-    /// All nodes of the lock service.
+    /// Returns all lock service nodes or Raft replicas.
     pub fn nodes(&self) -> impl DoubleEndedIterator<Item = ProcessId> + use<> {
-        (self.n_clients as u8..(self.n_clients + self.n_nodes) as u8).map(ProcessId)
+        (self.client_count as u8..(self.client_count + self.node_count) as u8).map(ProcessId)
     }
 
-    /// How many resources there are.
-    pub fn n_resources(&self) -> usize {
-        self.names.len() - self.n_clients - self.n_nodes
+    /// Returns the number of resources.
+    pub fn resource_count(&self) -> usize {
+        self.names.len() - self.client_count - self.node_count
     }
 
-    /// The resources, in the order of the scenario.
+    /// Returns the resources in scenario order.
     pub fn resources(&self) -> impl DoubleEndedIterator<Item = ProcessId> + use<> {
-        ((self.n_clients + self.n_nodes) as u8..self.names.len() as u8).map(ProcessId)
+        ((self.client_count + self.node_count) as u8..self.names.len() as u8).map(ProcessId)
     }
 
-    /// The process of a resource.
-    pub fn resource(&self, resource: ResourceNo) -> ProcessId {
-        ProcessId((self.n_clients + self.n_nodes) as u8 + resource.0)
+    /// Returns a resource's process id.
+    pub fn resource(&self, resource: ResourceId) -> ProcessId {
+        ProcessId((self.client_count + self.node_count) as u8 + resource.0)
     }
 
-    /// The place of a resource's process in tables indexed by resource.
-    pub fn resource_place(&self, resource: ProcessId) -> usize {
-        resource.index() - self.n_clients - self.n_nodes
+    /// Returns a resource's index in per-resource tables.
+    pub fn resource_index(&self, resource: ProcessId) -> usize {
+        resource.index() - self.client_count - self.node_count
     }
 
     /// Returns a resource's checks, in order.
     pub fn checks(&self, resource: ProcessId) -> &[Check] {
-        &self.checks[self.resource_place(resource)]
+        &self.checks[self.resource_index(resource)]
     }
 
-    /// Whether a resource makes this check.
+    /// Returns whether a resource performs `check`.
     pub fn has_check(&self, resource: ProcessId, check: Check) -> bool {
         self.checks(resource).contains(&check)
     }
 
-    /// Whether a process is shown tokens; an outside API takes none.
+    /// Returns whether requests to a process can carry tokens. External APIs do not accept them.
     pub fn sees_tokens(&self, process: ProcessId) -> bool {
         match self.role(process) {
             Role::Resource(_) => !self.has_check(process, Check::External),
@@ -213,27 +221,27 @@ impl RunInfo {
         }
     }
 
-    /// Whether a resource holds only the value written last.
+    /// Returns whether a resource keeps only the last value written.
     pub fn keeps_one_value(&self, resource: ProcessId) -> bool {
-        self.kinds[self.resource_place(resource)] == Kind::Register
+        self.kinds[self.resource_index(resource)] == Kind::Register
     }
 
-    /// Whether a resource compares the tokens of writes.
+    /// Returns whether a resource compares the tokens of writes.
     pub fn compares_tokens(&self, resource: ProcessId) -> bool {
         self.checks(resource).iter().any(|check| check.compares_tokens())
     }
 
-    /// Whether a resource recognizes a write by its idempotency key.
+    /// Returns whether a resource deduplicates writes by idempotency key.
     pub fn checks_keys(&self, resource: ProcessId) -> bool {
         self.has_check(resource, Check::IdempotencyKey)
     }
 
-    /// A written text.
+    /// Looks up a written value.
     pub fn value(&self, value: ValueId) -> &str {
         &self.values[value.0 as usize]
     }
 
-    /// An idempotency key.
+    /// Looks up an idempotency key.
     pub fn key(&self, key: KeyId) -> &str {
         &self.keys[key.0 as usize]
     }
@@ -242,24 +250,24 @@ impl RunInfo {
 /// The records of one run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Trace {
-    /// In the order of happening; record number n stands at place n - 1.
+    /// The records in chronological order. Record `n` is at index `n - 1`.
     pub records: Vec<Record>,
 }
 
 impl Trace {
-    /// The record of that number.
-    pub fn get(&self, number: RecordNo) -> &Record {
+    /// Returns the record with the given id. Panics if it is not in this trace.
+    pub fn get(&self, number: RecordId) -> &Record {
         &self.records[number.index()]
     }
 
-    /// The sending of the request that a decision, an answer or the end of a grant came from.
-    pub fn request_behind(&self, record: &Record) -> Option<&Record> {
+    /// Follows a record's causes back to the nearest `Sent` record.
+    pub fn originating_request(&self, record: &Record) -> Option<&Record> {
         let mut cause = record.cause?;
         loop {
             let record = self.get(cause);
-            match record.what {
-                What::Sent { .. } => return Some(record),
-                What::Delivered { message, .. } => cause = message,
+            match record.kind {
+                RecordKind::Sent { .. } => return Some(record),
+                RecordKind::Delivered { message, .. } => cause = message,
                 _ => cause = record.cause?,
             }
         }

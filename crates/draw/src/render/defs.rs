@@ -1,4 +1,4 @@
-//! Hatches.
+//! SVG definitions of the hatched fills.
 
 use yew::{AttrValue, Html, html};
 
@@ -16,36 +16,36 @@ impl Hatch {
         }
     }
 
-    /// A fill with it, in the drawing of that name.
+    /// Returns the `fill` attribute for this hatch in the drawing with the given `id`.
     pub(super) fn fill(self, id: &str) -> String {
         format!("url(#{id}-{})", self.name())
     }
 }
 
-/// Parallel stripes that fill a shape, each of them from one place to another in a stretch that is repeated.
+/// Parallel stripes. `bands` holds the start and end of each stripe within one `period`, in pixels.
 ///
-/// They are gradients and no patterns: a browser draws a shape with a pattern several times slower, and when
-/// something is dragged over a change of the outcome, two milliseconds of a frame went there.
+/// These are gradients because browsers paint SVG patterns several times more slowly, which costs
+/// about 2 ms per frame during a drag.
 struct Stripes {
     hatch: Hatch,
-    stretch: f32,
-    at: &'static [(f32, f32)],
-    turned: f32,
+    period: f32,
+    bands: &'static [(f32, f32)],
+    angle: f32,
 }
 
 const STRIPES: [Stripes; 6] = [
-    Stripes { hatch: Hatch::Pause, stretch: 8.0, at: &[(0.6, 1.4)], turned: 45.0 },
-    Stripes { hatch: Hatch::Throttle, stretch: 6.0, at: &[(0.5, 1.5), (2.5, 3.5)], turned: 0.0 },
-    Stripes { hatch: Hatch::Late, stretch: 5.0, at: &[(0.6, 1.4)], turned: 45.0 },
-    Stripes { hatch: Hatch::Overtime, stretch: 7.0, at: &[(0.7, 1.3)], turned: 45.0 },
-    Stripes { hatch: Hatch::Fence, stretch: 6.0, at: &[(2.4, 3.6)], turned: 0.0 },
-    Stripes { hatch: Hatch::FenceDown, stretch: 6.0, at: &[(2.4, 3.6)], turned: 90.0 },
+    Stripes { hatch: Hatch::Pause, period: 8.0, bands: &[(0.6, 1.4)], angle: 45.0 },
+    Stripes { hatch: Hatch::Throttle, period: 6.0, bands: &[(0.5, 1.5), (2.5, 3.5)], angle: 0.0 },
+    Stripes { hatch: Hatch::Late, period: 5.0, bands: &[(0.6, 1.4)], angle: 45.0 },
+    Stripes { hatch: Hatch::Overtime, period: 7.0, bands: &[(0.7, 1.3)], angle: 45.0 },
+    Stripes { hatch: Hatch::Fence, period: 6.0, bands: &[(2.4, 3.6)], angle: 0.0 },
+    Stripes { hatch: Hatch::FenceDown, period: 6.0, bands: &[(2.4, 3.6)], angle: 90.0 },
 ];
 
-/// How far an edge fades to either side: a gradient has no smooth edges of its own.
-const FADES: f32 = 0.3;
+/// The blur on each side of a stripe's edge, in pixels. Gradients are not antialiased.
+const FEATHER: f32 = 0.3;
 
-/// The definitions that fills refer to; `drawing` tells apart the drawings of one page.
+/// Renders the `<defs>` element. `drawing` is an id prefix that is unique within the page.
 pub(super) fn hatches(drawing: &AttrValue) -> Html {
     html! { <defs>{ for STRIPES.iter().map(|stripes| stripes.draw(drawing)) }</defs> }
 }
@@ -53,22 +53,22 @@ pub(super) fn hatches(drawing: &AttrValue) -> Html {
 impl Stripes {
     fn draw(&self, drawing: &str) -> Html {
         let name = self.hatch.name();
-        let stop = |(place, class): (f32, String)| {
-            html! { <stop class={class} offset={format!("{:.3}", place / self.stretch)} /> }
+        let stop = |(position, class): (f32, String)| {
+            html! { <stop class={class} offset={format!("{:.3}", position / self.period)} /> }
         };
-        let stops = self.at.iter().flat_map(|(from, to)| {
+        let stops = self.bands.iter().flat_map(|(from, to)| {
             let (line, between) = (format!("h-{name}"), format!("h-{name}-between"));
             [
-                (from - FADES, between.clone()),
-                (from + FADES, line.clone()),
-                (to - FADES, line),
-                (to + FADES, between),
+                (from - FEATHER, between.clone()),
+                (from + FEATHER, line.clone()),
+                (to - FEATHER, line),
+                (to + FEATHER, between),
             ]
         });
         html! {
             <linearGradient id={format!("{drawing}-{name}")} gradientUnits="userSpaceOnUse"
-                x2={self.stretch.to_string()} spreadMethod="repeat"
-                gradientTransform={format!("rotate({})", self.turned)}>
+                x2={self.period.to_string()} spreadMethod="repeat"
+                gradientTransform={format!("rotate({})", self.angle)}>
                 { for stops.map(stop) }
             </linearGradient>
         }

@@ -3,10 +3,10 @@
 use yew::{Html, html};
 
 use super::shape::plain;
-use crate::view::{Class, Look, Point, Px, Shape, Sign, px};
+use crate::view::{Appearance, Class, Point, Px, Shape, Sign, px};
 
 /// Renders a client's badge as an icon.
-pub fn badge_icon(look: Look) -> Html {
+pub fn badge_icon(look: Appearance) -> Html {
     html! {
         <svg class="ll badge" width="12" height="12" viewBox="0 0 12 12" aria-hidden="true">
             { plain(&[badge(look, Point::new(px(6), px(6)), look.solid())]) }
@@ -15,7 +15,7 @@ pub fn badge_icon(look: Look) -> Html {
 }
 
 /// Returns a badge about 9 px wide, centered on `at`.
-pub(super) fn badge(look: Look, at: Point, class: Class) -> Shape {
+pub(super) fn badge(look: Appearance, at: Point, class: Class) -> Shape {
     let corners: &[_] = match look.badge {
         0 => &[(-45, -45), (45, -45), (45, 45), (-45, 45)],
         1 => return Shape::Circle { at, radius: px(5), class },

@@ -9,7 +9,7 @@ use yew::{Html, html};
 
 use super::shape::{plain, rect};
 use crate::Shared;
-use crate::view::gesture::{Part, Speed, TimelineItem, usual_tick};
+use crate::view::gesture::{Part, RateSetting, TimelineItem, default_tick};
 use crate::view::{Area, Frame, Handle, Px, Shape, center, px};
 
 /// The minimum size of a pointer target.
@@ -53,7 +53,7 @@ fn fault_grips(handle: &Handle, frame: &Frame) -> Html {
     html! {
         <>
             { grip("body", None, (from, to), across) }
-            if handle.length.is_some() && to - from > MIN_TARGET {
+            if handle.duration.is_some() && to - from > MIN_TARGET {
                 { edge("start", from) }
                 { edge("end", to - px(8)) }
             } else if is_line {
@@ -66,7 +66,7 @@ fn fault_grips(handle: &Handle, frame: &Frame) -> Html {
 /// Outlines the selected item. Pauses have their own ring.
 pub(super) fn selection(handle: &Handle) -> Html {
     match handle.item {
-        TimelineItem::Pause { .. } | TimelineItem::ScaleEnd(_) => Html::default(),
+        TimelineItem::Pause { .. } | TimelineItem::LeaseEnd(_) => Html::default(),
         TimelineItem::Message(_) | TimelineItem::Step { .. } => {
             rect(handle.area, px(9), "selected")
         }
@@ -99,7 +99,7 @@ pub(super) fn pause(props: &PauseProps) -> Html {
     let body = if allows(Part::Body) {
         let mut group = item_group(pause.item, "grip", format!("{}-body", pause.test_id));
         let (start, length) =
-            (pause.range.from, describe::duration(pause.length.unwrap_or_default()));
+            (pause.range.from, describe::duration(pause.duration.unwrap_or_default()));
         slider(&mut group, frame, name, [Instant::ZERO, start, frame.until]);
         group.add_attribute(
             "aria-valuetext",
@@ -126,7 +126,7 @@ pub(super) fn pause(props: &PauseProps) -> Html {
 }
 
 fn pause_edge(pause: &Handle, frame: &Frame, name: &str, part: Part) -> Html {
-    let (orientation, range, tick) = (frame.orientation, pause.range, usual_tick(frame.until));
+    let (orientation, range, tick) = (frame.orientation, pause.range, default_tick(frame.until));
     let ((start, end), across) = orientation.spans(pause.area);
     // On a short pause the target extends outward, so that the body can still be grabbed.
     let inward = MIN_TARGET.half().min(Px((end - start).0 / 4));
@@ -163,7 +163,7 @@ fn item_group(item: TimelineItem, class: &'static str, test_id: String) -> VTag 
         TimelineItem::Message(name) => set("data-message", &name.label().0),
         TimelineItem::Fault(index) => set("data-fault", &index),
         TimelineItem::Transfer(index) => set("data-transfer", &index),
-        TimelineItem::Pause { process, place } => {
+        TimelineItem::Pause { process, index: place } => {
             set("data-process", &process.0);
             set("data-place", &place);
         }
@@ -171,12 +171,12 @@ fn item_group(item: TimelineItem, class: &'static str, test_id: String) -> VTag 
             set("data-process", &process.0);
             set("data-step", &step.0);
         }
-        TimelineItem::ScaleEnd(end) => {
+        TimelineItem::LeaseEnd(end) => {
             set("data-process", &end.process.0);
-            set("data-whole", &end.whole.micros());
-            match end.speed {
-                Speed::Allowance => set("data-speed", &"allowance"),
-                Speed::Clock(index) => set("data-speed", &index),
+            set("data-whole", &end.nominal.micros());
+            match end.rate {
+                RateSetting::Allowance => set("data-speed", &"allowance"),
+                RateSetting::Clock(index) => set("data-speed", &index),
             }
         }
     }

@@ -37,14 +37,14 @@ const LOCK: &[Entry] = &[
     ("both believe", OVERLAP),
     PAUSE,
     (
-        "message, reply",
+        "request, response",
         &[
             Path("m plain-line", "M0 4h20"),
             Path("m plain-line reply", "M26 11h-20"),
             Path("dot", "m26 4-6 2.4v-4.8zM0 11l6 2.4v-4.8z"),
         ],
     ),
-    ("request refused", &[Path("refusal", "M8 7a5 5 0 0 0 10 0A5 5 0 0 0 8 7m1.7 3.3 6.6-6.6")]),
+    ("request denied", &[Path("refusal", "M8 7a5 5 0 0 0 10 0A5 5 0 0 0 8 7m1.7 3.3 6.6-6.6")]),
 ];
 
 const RAFT: &[Entry] = &[
@@ -58,7 +58,7 @@ const RAFT: &[Entry] = &[
         &[Path("beat h0-line", "M4 1l1 12M12 1l1 12"), Path("beat counted h0-line", "M20 1l1 12")],
     ),
     (
-        "lost heartbeats; a link that is cut",
+        "lost heartbeats; a cut link",
         &[Path("beat unheard", "M6 1v6M19 1v6"), Path("cut", "M0 10h26")],
     ),
     PAUSE,
@@ -82,9 +82,9 @@ const REGISTER: &[Entry] = &[
 /// Renders the legend for a run. `id` is that of the drawing, whose hatches the legend reuses.
 pub fn legend(info: &RunInfo, id: &str) -> Html {
     let sections = match &info.group {
-        None => [LOCK, RESOURCE, &[("tokens refused from here on", FENCE)]],
-        Some(group) if group.writes_outside => {
-            [RAFT, RESOURCE, &[("lower terms are refused", FENCE)]]
+        None => [LOCK, RESOURCE, &[("tokens rejected from here on", FENCE)]],
+        Some(group) if group.writes_externally => {
+            [RAFT, RESOURCE, &[("lower terms are rejected", FENCE)]]
         }
         Some(_) => [RAFT, REGISTER, &[]],
     };

@@ -15,7 +15,7 @@ mod tests;
 
 use std::rc::Rc;
 
-use leaseline::id::RecordNo;
+use leaseline::id::RecordId;
 use leaseline::time::{Duration, Instant};
 use yew::{AttrValue, Html, html};
 
@@ -37,7 +37,7 @@ pub struct TimelineProps {
     pub scene: Rc<Scene>,
     /// While a pause is dragged, the scene from before the drag. Its other handles are kept,
     /// because updating them is slow and they cannot be reached anyway.
-    pub held: Option<Rc<Scene>>,
+    pub before_drag: Option<Rc<Scene>>,
     /// The inspected instant. Everything after it is dimmed.
     pub playhead: Option<Instant>,
     /// Whether to hide everything after the playhead instead of dimming it.
@@ -45,7 +45,7 @@ pub struct TimelineProps {
     /// The selected item.
     pub selected: Option<TimelineItem>,
     /// The operations whose outcome differs in the compared run.
-    pub differing: Rc<Vec<RecordNo>>,
+    pub differing: Rc<Vec<RecordId>>,
     /// A pause and the length at which it would cause harm.
     pub limit: Option<(TimelineItem, Duration)>,
     /// Outlines of the unedited run.
@@ -63,7 +63,7 @@ impl TimelineProps {
     pub fn picture(scene: Rc<Scene>, id: impl Into<AttrValue>) -> Self {
         Self {
             scene,
-            held: None,
+            before_drag: None,
             playhead: None,
             hides_future: false,
             selected: None,
@@ -141,17 +141,17 @@ fn sections(
     slots.enumerate().filter_map(|(key, shapes)| Some((key, Rc::clone(shapes?).into())))
 }
 
-/// Renders one section. Yew can lose its position if a part's first element changes, hence the `<g>`.
+/// Renders one section. The `<g>` gives Yew a stable first element to track its position by.
 fn section((shapes, renderer): &(Shared<Vec<Shape>>, Renderer)) -> Html {
     html! { <g>{ renderer.shapes(shapes) }</g> }
 }
 
 /// Renders all handles. Their order never changes, because moving an element takes its focus away.
 fn all_handles(props: &TimelineProps) -> Html {
-    let TimelineProps { scene, held, selected, editable, only, .. } = props;
-    let held = held.as_ref().unwrap_or(scene);
-    let others = held.lanes.iter().filter(|_| *editable && only.is_none()).map(|lane| {
-        keyed(lane.process.0, (Rc::clone(&lane.handles).into(), held.frame), handles::others)
+    let TimelineProps { scene, before_drag, selected, editable, only, .. } = props;
+    let before_drag = before_drag.as_ref().unwrap_or(scene);
+    let others = before_drag.lanes.iter().filter(|_| *editable && only.is_none()).map(|lane| {
+        keyed(lane.process.0, (Rc::clone(&lane.handles).into(), before_drag.frame), handles::others)
     });
     let pauses = scene.lanes.iter().flat_map(Lane::pauses).map(|pause| {
         let (frame, selected) = (scene.frame, *selected == Some(pause.item));
@@ -174,7 +174,7 @@ fn all_handles(props: &TimelineProps) -> Html {
 }
 
 /// Draws a square around an operation if it is one of `differing`.
-fn difference(figure: &Figure, differing: &[RecordNo]) -> Option<Html> {
+fn difference(figure: &Figure, differing: &[RecordId]) -> Option<Html> {
     let Subject::Operation { at, .. } = figure.subject else { return None };
     let (_, id) = figure.test_id.as_ref()?.split_once('-')?;
     let Area { x, y, w, h } = Area::around(at, px(12));

@@ -61,7 +61,7 @@ impl Renderer {
         let (role, name, fold) = match &figure.subject {
             Subject::Heading(summary) => (Some("group"), Some(summary.clone()), None),
             Subject::Fold(bracket) if self.editable => {
-                (Some("button"), figure.title.clone(), Some(bracket.text()))
+                (Some("button"), figure.title.clone(), Some(bracket.encode()))
             }
             _ => (None, None, None),
         };
@@ -74,7 +74,7 @@ impl Renderer {
         html! {
             <g class={figure.class} data-testid={figure.test_id.clone()}
                 data-token={token.map(|token| token.to_string())}
-                data-outcome={outcome.map(|outcome| outcome.word())}
+                data-outcome={outcome.map(|outcome| outcome.keyword())}
                 data-stale={stale.then_some("true")} data-late={late.then_some("true")}
                 data-record={figure.record.map(|record| record.to_string())}
                 data-fold={fold} {role} {tabindex} aria-label={name}>

@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use leaseline::Run;
-use leaseline::id::{ProcessId, RecordNo};
+use leaseline::id::{ProcessId, RecordId};
 use leaseline::time::TimeRange;
-use leaseline::trace::history::{History, Operation, StepBegun};
+use leaseline::trace::history::{History, Operation, StepStart};
 use leaseline::trace::{Role, RunInfo, describe};
 
 use super::gesture::TimelineItem;
@@ -97,7 +97,7 @@ impl<'a> Canvas<'a> {
     }
 
     /// Returns a resource's first decision on a request.
-    pub(super) fn operation(&self, request: RecordNo) -> Option<&'a Operation> {
+    pub(super) fn operation(&self, request: RecordId) -> Option<&'a Operation> {
         let index = self.operations.partition_point(|op| op.sent_record < Some(request));
         self.operations.get(index).copied().filter(|op| op.sent_record == Some(request))
     }
@@ -120,7 +120,7 @@ impl<'a> Canvas<'a> {
     ) -> Heading {
         let mut names = vec![describe::heading(self.info, process)];
         names.push(match self.info.role(process) {
-            Role::Service if self.info.n_nodes <= 1 => "Lock".to_owned(),
+            Role::Service if self.info.node_count <= 1 => "Lock".to_owned(),
             _ => self.info.name(process).to_owned(),
         });
         let is_detailed = self.layout.density == Density::Full && self.layout.layers.remarks;
@@ -213,19 +213,19 @@ impl<'a> Canvas<'a> {
     }
 
     /// Draws the start of a client's step, with a handle.
-    pub(super) fn step(&mut self, client: ProcessId, step: &StepBegun, range: TimeRange, line: Px) {
+    pub(super) fn step(&mut self, client: ProcessId, step: &StepStart, range: TimeRange, line: Px) {
         let (frame, name, number) = (self.frame, self.info.name(client), step.step.0 + 1);
         let info = self.info.steps[client.index()].get(step.step.index());
         let Some(info) = info.filter(|_| frame.shows(step.at)) else { return };
         let mut title = format!("{name}, step {number}: {}", info.kind.replace('_', " "));
         title.extend(info.label.iter().map(|label| format!(" ({label})")));
-        title += &format!(", began at {}", frame.time(step.at));
+        title += &format!(", started at {}", frame.time(step.at));
         if step.due < step.at {
             title += &format!("; it was due at {}", frame.time(step.due));
         }
         let at = frame.point(step.at, line);
         let item = TimelineItem::Step { process: client, step: step.step };
-        let hint = format!("{title}. Drag it to make the work before it longer");
+        let hint = format!("{title}. Drag it to extend the preceding work");
         self.handle(Handle::point(
             item,
             format!("hold-{name}-{number}"),
@@ -254,11 +254,11 @@ impl<'a> Canvas<'a> {
 
     /// Queues a label for [`Self::place_labels`].
     pub(super) fn label(&mut self, priority: Priority, site: Site, tone: Tone, texts: Vec<String>) {
-        let places = self.strategy.places(self.frame, site);
-        if !texts.is_empty() && !places.is_empty() && self.requests.len() < MAX_LABELS * 4 {
+        let placements = self.strategy.placements(self.frame, site);
+        if !texts.is_empty() && !placements.is_empty() && self.requests.len() < MAX_LABELS * 4 {
             let within = self.strategy.label_bounds(self.frame, self.lane());
             let crossings = self.strategy.max_crossings(priority);
-            let request = LabelRequest { texts, tone, places, within, crossings };
+            let request = LabelRequest { texts, tone, placements, within, crossings };
             self.requests.push((priority, self.current, request));
         }
     }
@@ -278,7 +278,7 @@ impl<'a> Canvas<'a> {
 
     /// Places a label immediately and returns its area, or `None` if there is no room.
     pub(super) fn place(&mut self, request: LabelRequest) -> Option<Area> {
-        let (label, place) = self.placer.place(request)?;
+        let (label, placement) = self.placer.place(request)?;
         let area = label.area();
         let straddles = self.shaded.iter().any(|(shaded, _)| shaded.overlaps(area));
         let class = match self.shaded.iter().find(|(shaded, _)| shaded.covers(area)) {
@@ -286,7 +286,7 @@ impl<'a> Canvas<'a> {
             None if straddles && self.metrics.strict_lanes => "",
             None => "halo",
         };
-        self.extend(Depth::Guides, place.leader.map(|line| Shape::lines([line], "lead")));
+        self.extend(Depth::Guides, placement.leader.map(|line| Shape::lines([line], "lead")));
         self.extend(Depth::Text, label.with_class(class).lines());
         Some(area)
     }

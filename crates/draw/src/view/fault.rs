@@ -1,6 +1,6 @@
 //! Scheduled faults: partitions, slow links, crashes, and failures of the lock service.
 
-use leaseline::id::{ProcessId, RecordNo};
+use leaseline::id::{ProcessId, RecordId};
 use leaseline::time::TimeRange;
 use leaseline::trace::history::FaultSpan;
 use leaseline::trace::{FaultInfo, describe};
@@ -12,7 +12,7 @@ use super::{Area, Canvas, Depth, Figure, Handle, Priority, Shape, Site, Tone, px
 pub(super) struct Fault<'a> {
     pub info: &'a FaultInfo,
     pub range: TimeRange,
-    record: RecordNo,
+    record: RecordId,
 }
 
 /// Returns the faults that match `filter`, at most one for each entry in the scenario.
@@ -24,10 +24,10 @@ pub(super) fn find<'a>(
     for span in &canvas.history.faults {
         let info = canvas.info.faults.get(usize::from(span.fault));
         let Some(info) = info.filter(|info| filter(span, info)) else { continue };
-        let end = info.length.map_or(until, |length| (info.at + length).min(until));
+        let end = info.duration.map_or(until, |length| (info.at + length).min(until));
         // Several processes can record one fault, and a slow restart includes a crash.
-        faults.retain(|fault| fault.info.place != info.place);
-        faults.push(Fault { info, range: TimeRange::new(info.at, end), record: span.began });
+        faults.retain(|fault| fault.info.index != info.index);
+        faults.push(Fault { info, range: TimeRange::new(info.at, end), record: span.start_record });
     }
     faults
 }
@@ -38,7 +38,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId) {
     let across = (edge + px(3), edge + px(7));
     for fault in find(canvas, |span, _| span.process == process) {
         let (info, along) = (fault.info, frame.along(fault.info.at));
-        let area = if info.instant {
+        let area = if info.is_instantaneous {
             frame
                 .shows(info.at)
                 .then(|| frame.orientation.area((along - px(3), along + px(3)), across))
@@ -48,7 +48,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId) {
         let Some(area) = area else { continue };
         // A client's crash is already marked on its line, so the bar only serves as a handle.
         if !info.crashes_client {
-            canvas.label(Priority::Fault, Site::Fault(area), Tone::Bad, vec![info.phrase.clone()]);
+            canvas.label(
+                Priority::Fault,
+                Site::Fault(area),
+                Tone::Bad,
+                vec![info.description.clone()],
+            );
         } else if !canvas.layout.layers.remarks {
             continue;
         }
@@ -62,21 +67,21 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId) {
 impl Fault<'_> {
     pub(super) fn add_handle(&self, canvas: &mut Canvas<'_>, area: Area) {
         canvas.handle(Handle {
-            item: TimelineItem::Fault(self.info.place),
+            item: TimelineItem::Fault(self.info.index),
             area,
             range: self.range,
-            length: self.info.length,
+            duration: self.info.duration,
             record: Some(self.record),
-            test_id: format!("fault-{}", self.info.place + 1),
-            name: Some(self.info.phrase.clone()),
-            title: format!("{}. Drag it to another time, or its ends", self.title(canvas)),
+            test_id: format!("fault-{}", self.info.index + 1),
+            name: Some(self.info.description.clone()),
+            title: format!("{}. Drag to move or resize it", self.title(canvas)),
         });
     }
 
     fn title(&self, canvas: &Canvas<'_>) -> String {
-        let name = describe::capitalized(&self.info.phrase);
+        let name = describe::capitalized(&self.info.description);
         let [from, to] = [self.range.from, self.range.to].map(|at| canvas.frame.time(at));
-        if self.info.instant {
+        if self.info.is_instantaneous {
             format!("{name} at {from}")
         } else {
             format!("{name}, from {from} to {to}")

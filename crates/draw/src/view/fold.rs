@@ -1,8 +1,8 @@
-//! Requests of one kind with one result in a row, drawn as one bracket.
+//! Folds consecutive requests of the same kind and result into one bracket.
 
 use std::collections::BTreeMap;
 
-use leaseline::id::{ProcessId, RecordNo};
+use leaseline::id::{ProcessId, RecordId};
 use leaseline::kernel::LossCause;
 use leaseline::property::Report;
 use leaseline::protocol::{Outcome, Payload, RequestKind};
@@ -11,173 +11,183 @@ use leaseline::trace::history::{History, Message};
 use leaseline::trace::{Record, Trace};
 
 use super::{
-    Area, Canvas, Depth, Figure, Folding, Font, Frame, Label, Look, Px, Shape, Subject, Tone, px,
+    Appearance, Area, Canvas, Depth, Figure, Folding, Font, Frame, Label, Px, Shape, Subject, Tone,
+    px,
 };
 
-/// From so many on, requests in a row are folded.
-const FEWEST: usize = 4;
+/// The shortest series that is folded.
+const MIN_SERIES_LEN: usize = 4;
 
-/// What came of the requests in a row.
+/// The result shared by all requests in a fold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Repeated {
-    /// The lock service refused them.
-    Refused,
+pub enum FoldKind {
+    /// The lock service denied the requests.
+    Denied,
     /// The lease was renewed.
     Renewed,
-    /// Renewals that a cut link swallowed.
+    /// The renewals were lost in a partition.
     RenewalLost,
     /// The resource accepted the writes.
     Written,
 }
 
-/// Which requests a bracket stands for.
+/// The key that identifies a bracket's requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Bracket {
+    /// The sender.
     pub client: ProcessId,
-    /// Who got them.
+    /// The recipient.
     pub to: ProcessId,
-    pub result: Repeated,
+    /// The result of each request.
+    pub result: FoldKind,
 }
 
-/// Requests in a row.
+/// A series of requests drawn as one bracket.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct FoldedRow {
+pub struct Fold {
+    /// The sender, recipient and result.
     pub bracket: Bracket,
-    /// From the first that is not drawn to the end of the last.
+    /// The time from the first hidden request until the last one completes.
     pub range: TimeRange,
-    /// How many are not drawn.
+    /// The number of hidden requests.
     pub hidden: usize,
     /// The record of the first hidden request.
-    pub(super) first: RecordNo,
+    pub(super) first: RecordId,
 }
 
-/// The requests that are not drawn one by one.
+/// All folds of a run.
 #[derive(Debug, Default)]
 pub struct Folds {
-    /// The records of their sending, sorted, with the place of their row.
-    hidden: Vec<(RecordNo, usize)>,
-    rows: Vec<FoldedRow>,
-    /// The bracket whose requests are drawn.
-    open: Option<Bracket>,
+    /// The send record and fold index of each hidden request, sorted by record.
+    hidden: Vec<(RecordId, usize)>,
+    rows: Vec<Fold>,
+    /// The bracket that the user has expanded.
+    expanded: Option<Bracket>,
 }
 
-/// A request, what came of it, and when that was known.
-type Exchange<'a> = (&'a Message, Repeated, Instant);
+/// A request with its result and completion time.
+type Exchange<'a> = (&'a Message, FoldKind, Instant);
 
-/// Finds what came of a client's requests.
-struct Results<'a> {
+/// Decides which requests can be folded.
+struct Classifier<'a> {
     history: &'a History,
-    /// By the request that each of them answers, sorted.
-    answers: Vec<(RecordNo, &'a Message)>,
-    /// How long a message takes from one process to another, if nothing holds it up.
-    usual: BTreeMap<(ProcessId, ProcessId), Duration>,
-    /// What the reasons of the verdict name, which is always drawn.
-    named: Vec<RecordNo>,
+    /// Responses, sorted by the record of their request.
+    responses: Vec<(RecordId, &'a Message)>,
+    /// The lowest latency seen on each link.
+    min_latency: BTreeMap<(ProcessId, ProcessId), Duration>,
+    /// Requests that the verdict's explanation refers to. These are never folded.
+    in_chain: Vec<RecordId>,
     folding: Folding,
 }
 
-impl<'a> Results<'a> {
+impl<'a> Classifier<'a> {
     fn new(trace: &Trace, report: &'a Report, folding: Folding) -> Self {
         let history = &report.history;
-        let mut answers: Vec<_> =
-            history.messages.iter().filter_map(|it| Some((it.answers?, it))).collect();
-        answers.sort_by_key(|(request, _)| *request);
-        let behind = |record| trace.request_behind(trace.get(record)).map(|it| it.number);
-        let named = report.chain.iter().filter_map(|link| behind(link.record)).collect();
-        let mut usual = BTreeMap::new();
+        let mut responses: Vec<_> = history
+            .messages
+            .iter()
+            .filter_map(|message| Some((message.in_reply_to?, message)))
+            .collect();
+        responses.sort_by_key(|(request, _)| *request);
+        let request_id =
+            |record| trace.originating_request(trace.get(record)).map(|request| request.number);
+        let in_chain = report.chain.iter().filter_map(|link| request_id(link.record)).collect();
+        let mut min_latency = BTreeMap::new();
         for message in &history.messages {
-            if let Some(takes) = takes(message) {
-                let least = usual.entry((message.from, message.to)).or_insert(takes);
-                *least = takes.min(*least);
+            if let Some(latency) = latency(message) {
+                let min = min_latency.entry((message.from, message.to)).or_insert(latency);
+                *min = latency.min(*min);
             }
         }
-        Self { history, answers, usual, named, folding }
+        Self { history, responses, min_latency, in_chain, folding }
     }
 
-    /// Whether a message took as long as others do.
-    fn in_time(&self, message: &Message) -> bool {
-        takes(message).as_ref() == self.usual.get(&(message.from, message.to))
+    /// Returns whether a message arrived without extra delay.
+    fn is_on_time(&self, message: &Message) -> bool {
+        latency(message).as_ref() == self.min_latency.get(&(message.from, message.to))
     }
 
-    /// What came of a request, if nothing about it is worth a look.
-    fn of(&self, request: &'a Message) -> Option<Exchange<'a>> {
-        if !request.repeated.is_empty() || self.named.contains(&request.record) {
+    /// Returns a request's result, or `None` if the request must be drawn individually.
+    fn classify(&self, request: &'a Message) -> Option<Exchange<'a>> {
+        if !request.duplicates.is_empty() || self.in_chain.contains(&request.record) {
             return None;
         }
-        let all = self.folding != Folding::Refusals;
+        let all = self.folding != Folding::Denials;
         let arrival = request.arrival?;
-        if let Some(why) = arrival.lost {
-            // What is lost by itself has a fault of its own.
-            let is_cut = why == LossCause::Partition && all;
+        if let Some(cause) = arrival.lost {
+            // A message dropped by its own fault stays visible.
+            let is_cut = cause == LossCause::Partition && all;
             let is_renewal = request.name.kind == RequestKind::Renew;
-            return (is_cut && is_renewal).then_some((request, Repeated::RenewalLost, arrival.at));
+            return (is_cut && is_renewal).then_some((request, FoldKind::RenewalLost, arrival.at));
         }
-        let place = self.answers.partition_point(|(it, _)| *it < request.record);
-        let (_, answer) = self.answers.get(place).filter(|(it, _)| *it == request.record)?;
-        let heard = answer.arrival.filter(|it| it.lost.is_none())?.at;
-        let result = match (&answer.payload, request.name.kind) {
-            (Payload::Refused { .. }, _) => Repeated::Refused,
-            (_, RequestKind::Renew) if all => Repeated::Renewed,
-            (Payload::WriteAnswer { outcome: Outcome::Accepted, .. }, _) if all => {
+        let index = self.responses.partition_point(|(id, _)| *id < request.record);
+        let (_, response) = self.responses.get(index).filter(|(id, _)| *id == request.record)?;
+        let received = response.arrival.filter(|arrival| arrival.lost.is_none())?.at;
+        let result = match (&response.payload, request.name.kind) {
+            (Payload::Denied { .. }, _) => FoldKind::Denied,
+            (_, RequestKind::Renew) if all => FoldKind::Renewed,
+            (Payload::WriteResponse { outcome: Outcome::Accepted, .. }, _) if all => {
                 let mut writes = self.history.writes.iter();
-                let write = writes.find(|it| it.sent_record == Some(request.record))?;
-                (!write.stale && !write.late).then_some(Repeated::Written)?
+                let write = writes.find(|write| write.sent_record == Some(request.record))?;
+                (!write.stale && !write.late).then_some(FoldKind::Written)?
             }
             _ => return None,
         };
-        (self.in_time(request) && self.in_time(answer)).then_some((request, result, heard))
+        (self.is_on_time(request) && self.is_on_time(response))
+            .then_some((request, result, received))
     }
 }
 
-fn takes(message: &Message) -> Option<Duration> {
+fn latency(message: &Message) -> Option<Duration> {
     Some(message.arrives?.since(message.sent))
 }
 
-impl Repeated {
-    const ALL: [Self; 4] = [Self::Refused, Self::Renewed, Self::RenewalLost, Self::Written];
+impl FoldKind {
+    const ALL: [Self; 4] = [Self::Denied, Self::Renewed, Self::RenewalLost, Self::Written];
 }
 
 impl Bracket {
-    /// As a text that [`Bracket::parse`] reads, for the document.
-    pub fn text(&self) -> String {
-        let result = Repeated::ALL.iter().position(|it| *it == self.result);
+    /// Serializes the key for the `data-fold` attribute.
+    pub fn encode(&self) -> String {
+        let result = FoldKind::ALL.iter().position(|kind| *kind == self.result);
         format!("{} {} {}", self.client.0, self.to.0, result.unwrap_or_default())
     }
 
-    /// Reads [`Bracket::text`].
+    /// Parses the output of [`Bracket::encode`].
     pub fn parse(text: &str) -> Option<Self> {
         let mut parts = text.split(' ').map(|part| part.parse::<u8>().ok());
         let mut next = || parts.next().flatten();
         let (client, to) = (ProcessId(next()?), ProcessId(next()?));
-        let result = *Repeated::ALL.get(usize::from(next()?))?;
+        let result = *FoldKind::ALL.get(usize::from(next()?))?;
         Some(Self { client, to, result })
     }
 }
 
 impl Folds {
-    /// Finds the requests that end in the same way in a row. The first of each row stays, of writes the last,
-    /// too, and so does what the reasons of the verdict name.
+    /// Finds series of requests with the same result. The first request of a series stays visible,
+    /// as do the last write and any request that the verdict's explanation refers to.
     pub fn new(trace: &Trace, report: &Report, folding: Folding) -> Self {
-        let open = if let Folding::But(bracket) = folding { Some(bracket) } else { None };
-        let mut folds = Self { open, ..Self::default() };
+        let expanded = if let Folding::Except(bracket) = folding { Some(bracket) } else { None };
+        let mut folds = Self { expanded, ..Self::default() };
         if folding == Folding::Nothing {
             return folds;
         }
-        let results = Results::new(trace, report, folding);
-        for client in 0..results.history.clients.len() {
+        let classifier = Classifier::new(trace, report, folding);
+        for client in 0..classifier.history.clients.len() {
             let client = ProcessId(client as u8);
-            // Renewals go on while a client writes, so each kind has a row of its own.
+            // Renewals interleave with writes, so track one series per kind and recipient.
             let mut rows: Vec<((RequestKind, ProcessId), Vec<Exchange<'_>>)> = Vec::new();
-            let messages = results.history.messages.iter();
-            for request in messages.filter(|it| it.from == client && !it.name.reply) {
+            let messages = classifier.history.messages.iter();
+            for request in messages.filter(|message| message.from == client && !message.name.reply)
+            {
                 let key = (request.name.kind, request.to);
-                let place = rows.iter().position(|(of, _)| *of == key).unwrap_or_else(|| {
+                let index = rows.iter().position(|(other, _)| *other == key).unwrap_or_else(|| {
                     rows.push((key, Vec::new()));
                     rows.len() - 1
                 });
-                let row = &mut rows[place].1;
-                let exchange = results.of(request);
-                if row.last().map(|it| it.1) != exchange.map(|it| it.1) {
+                let row = &mut rows[index].1;
+                let exchange = classifier.classify(request);
+                if row.last().map(|exchange| exchange.1) != exchange.map(|exchange| exchange.1) {
                     folds.close(row);
                 }
                 row.extend(exchange);
@@ -192,17 +202,17 @@ impl Folds {
         let all = std::mem::take(row);
         let Some(&(request, result, _)) = all.first() else { return };
         let bracket = Bracket { client: request.from, to: request.to, result };
-        if self.open == Some(bracket) {
+        if self.expanded == Some(bracket) {
             return;
         }
-        let n_last = usize::from(result == Repeated::Written);
-        let hidden = &all[1..all.len().saturating_sub(n_last).max(1)];
+        let kept_at_end = usize::from(result == FoldKind::Written);
+        let hidden = &all[1..all.len().saturating_sub(kept_at_end).max(1)];
         if let (Some((first, ..)), Some((.., end))) = (hidden.first(), hidden.last())
-            && hidden.len() + 1 >= FEWEST
+            && hidden.len() + 1 >= MIN_SERIES_LEN
         {
-            let place = self.rows.len();
-            self.hidden.extend(hidden.iter().map(|(request, ..)| (request.record, place)));
-            self.rows.push(FoldedRow {
+            let index = self.rows.len();
+            self.hidden.extend(hidden.iter().map(|(request, ..)| (request.record, index)));
+            self.rows.push(Fold {
                 bracket,
                 range: TimeRange::new(first.sent, *end),
                 hidden: hidden.len(),
@@ -211,23 +221,23 @@ impl Folds {
         }
     }
 
-    /// The row in which a request is folded, by the record of its sending, with its place among all rows.
-    pub fn row_of(&self, request: &Record) -> Option<(usize, FoldedRow)> {
+    /// Returns the index and the fold that hide a request, given its send record.
+    pub fn find(&self, request: &Record) -> Option<(usize, Fold)> {
         let found = self.hidden.binary_search_by_key(&request.number, |(record, _)| *record);
-        let (_, place) = self.hidden[found.ok()?];
-        Some((place, self.rows[place]))
+        let (_, index) = self.hidden[found.ok()?];
+        Some((index, self.rows[index]))
     }
 
-    /// Whether a request, by the record of its sending, is not drawn by itself.
-    pub(super) fn hides(&self, request: RecordNo) -> bool {
+    /// Returns whether a request is folded, given its send record.
+    pub(super) fn hides(&self, request: RecordId) -> bool {
         self.hidden.binary_search_by_key(&request, |(record, _)| *record).is_ok()
     }
 
-    /// Whether a client has a bracket of refused requests.
-    pub(super) fn refuses(&self, client: ProcessId) -> bool {
+    /// Returns whether a client has a bracket of denied requests.
+    pub(super) fn has_denials(&self, client: ProcessId) -> bool {
         self.rows
             .iter()
-            .any(|row| row.bracket.client == client && row.bracket.result == Repeated::Refused)
+            .any(|row| row.bracket.client == client && row.bracket.result == FoldKind::Denied)
     }
 }
 
@@ -235,7 +245,7 @@ impl Folds {
 pub(super) fn draw(
     canvas: &mut Canvas<'_>,
     name: &str,
-    across: impl Fn(&Canvas<'_>, &FoldedRow) -> Option<Px>,
+    across: impl Fn(&Canvas<'_>, &Fold) -> Option<Px>,
 ) {
     let brackets = |terse| -> Vec<_> {
         let rows = canvas.folds.rows.iter();
@@ -256,15 +266,16 @@ pub(super) fn draw(
 }
 
 /// Returns the area of a bracket's button, and the bracket.
-fn bracket(frame: &Frame, row: &FoldedRow, across: Px, terse: bool) -> Option<(Area, Figure)> {
+fn bracket(frame: &Frame, row: &Fold, across: Px, terse: bool) -> Option<(Area, Figure)> {
     let middle = frame.area(row.range, (across, across))?.middle();
-    let what = match row.bracket.result {
-        Repeated::Refused => "requests refused",
-        Repeated::Renewed => "renewals",
-        Repeated::RenewalLost => "renewals lost",
-        Repeated::Written => "writes accepted",
+    let noun = match row.bracket.result {
+        FoldKind::Denied => "requests denied",
+        FoldKind::Renewed => "renewals",
+        FoldKind::RenewalLost => "renewals lost",
+        FoldKind::Written => "writes accepted",
     };
-    let (long, look) = (format!("{} more {what}", row.hidden), Look::of(row.bracket.client));
+    let (long, look) =
+        (format!("{} more {noun}", row.hidden), Appearance::for_client(row.bracket.client));
     let fits = frame.plot().x + Font::LABEL.width(&long).half() <= middle.x;
     let text = if terse || !fits { &format!("+{}", row.hidden) } else { &long };
     let pill = Area::centered(middle, Font::LABEL.width(text) + px(18), px(20));
@@ -273,6 +284,6 @@ fn bracket(frame: &Frame, row: &FoldedRow, across: Px, terse: bool) -> Option<(A
         Shape::rounded(pill, px(10), look.stroke()),
         Label::centered(text, middle, Tone::Holder(look.hue)).into(),
     ]);
-    let title = format!("{long}, one after the other. Click to see each.");
+    let title = format!("{long} in a row. Click to expand.");
     Some((pill, figure.class("fold").subject(Subject::Fold(row.bracket)).title(title)))
 }

@@ -8,7 +8,9 @@ use super::{Anchor, Area, Label, Orientation, Point, Px, Span, TimeScale, Tone, 
 /// Maps times and positions across the time axis to screen coordinates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Frame {
+    /// The direction of the time axis.
     pub orientation: Orientation,
+    /// The mapping from time to positions along the axis.
     pub scale: TimeScale,
     /// The width and height of the drawing.
     pub size: Point,

@@ -1,94 +1,94 @@
-//! Long stretches in which nothing happens, drawn short.
+//! Collapses long idle intervals on the time axis.
 
 use leaseline::time::{Duration, Instant, TimeRange};
 
-/// The most gaps that are drawn short.
-const MOST: usize = 4;
+const MAX_GAPS: usize = 4;
 
-/// The stretches that are drawn short, in order of time. Immutable, and small enough to be copied.
+/// The collapsed intervals of a run, in chronological order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Gaps {
-    list: [Option<TimeRange>; MOST],
-    /// How long each of them is drawn.
-    looks: Duration,
+    list: [Option<TimeRange>; MAX_GAPS],
+    /// The duration that each gap occupies on the axis.
+    collapsed: Duration,
 }
 
 impl Gaps {
-    /// The gaps between instants at which something happens, in any order, in a run from zero to
-    /// `until`: those that are longer than all the rest of the run together.
-    pub fn of(mut busy: Vec<Instant>, until: Instant) -> Self {
+    /// Finds the idle intervals that are longer than the rest of the run combined. `busy` lists the
+    /// event times in any order, and `until` is the end of the run.
+    pub fn from_events(mut busy: Vec<Instant>, until: Instant) -> Self {
         busy.retain(|at| *at < until);
         busy.extend([Instant::ZERO, until]);
         busy.sort_by_key(|at| *at);
-        let mut free: Vec<TimeRange> = busy
+        let mut idle: Vec<TimeRange> = busy
             .windows(2)
             .map(|pair| TimeRange::new(pair[0], pair[1]))
-            .filter(|range| range.length().micros() > until.micros() / 100)
+            .filter(|range| range.duration().micros() > until.micros() / 100)
             .collect();
-        // The longest first; of equal ones the earliest.
-        free.sort_by_key(|range| std::cmp::Reverse(range.length()));
-        let mut left = until.micros();
+        // Longest first. The stable sort breaks ties by time.
+        idle.sort_by_key(|range| std::cmp::Reverse(range.duration()));
+        let mut remaining = until.micros();
         let mut long = Vec::new();
-        for range in free.into_iter().take(MOST) {
-            if range.length().micros() < left / 2 {
+        for range in idle.into_iter().take(MAX_GAPS) {
+            if range.duration().micros() < remaining / 2 {
                 break;
             }
-            left -= range.length().micros();
+            remaining -= range.duration().micros();
             long.push(range);
         }
-        // A little is left on both sides: what happens there does not touch the break.
-        let (edge, looks) = (Duration::from_micros(left / 16), Duration::from_micros(left / 10));
-        long.retain(|range| range.length() > edge + edge + looks);
+        // Leave a margin, so that neighboring events do not touch the axis break.
+        let (edge, collapsed) =
+            (Duration::from_micros(remaining / 16), Duration::from_micros(remaining / 10));
+        long.retain(|range| range.duration() > edge + edge + collapsed);
         long.sort_by_key(|range| range.from);
-        let mut gaps = Self { looks, ..Self::default() };
-        for (place, range) in gaps.list.iter_mut().zip(long) {
-            *place = Some(TimeRange::new(range.from + edge, range.to - edge));
+        let mut gaps = Self { collapsed, ..Self::default() };
+        for (slot, range) in gaps.list.iter_mut().zip(long) {
+            *slot = Some(TimeRange::new(range.from + edge, range.to - edge));
         }
         gaps
     }
 
-    /// The gaps, in order of time.
+    /// Iterates over the gaps in chronological order.
     pub fn iter(&self) -> impl Iterator<Item = TimeRange> + use<> {
         self.list.into_iter().flatten()
     }
 
-    /// Whether there are any.
+    /// Returns `true` if there are no gaps.
     pub fn is_empty(&self) -> bool {
         self.list[0].is_none()
     }
 
-    /// Whether an instant lies inside a gap.
-    pub fn hide(&self, at: Instant) -> bool {
+    /// Returns whether an instant lies strictly inside a gap.
+    pub fn contains(&self, at: Instant) -> bool {
         self.iter().any(|gap| gap.from < at && at < gap.to)
     }
 
-    /// How many microseconds from the beginning an instant looks.
-    pub(super) fn squeezed(&self, micros: f64) -> f64 {
-        let looks = self.looks.micros() as f64;
+    /// Converts true time to time on the collapsed axis, both in microseconds.
+    pub(super) fn compress(&self, micros: f64) -> f64 {
+        let collapsed = self.collapsed.micros() as f64;
         let mut saved = 0.0;
         for gap in self.iter() {
-            let (from, length) = (gap.from.micros() as f64, gap.length().micros() as f64);
+            let (from, length) = (gap.from.micros() as f64, gap.duration().micros() as f64);
             if micros <= from {
                 break;
             }
             let inside = (micros - from).min(length);
-            saved += inside - inside / length * looks;
+            saved += inside - inside / length * collapsed;
         }
         micros - saved
     }
 
-    /// The instant that looks so many microseconds from the beginning.
-    pub(super) fn stretched(&self, micros: f64) -> f64 {
-        let looks = self.looks.micros() as f64;
+    /// Inverts [`Self::compress`].
+    pub(super) fn expand(&self, micros: f64) -> f64 {
+        let collapsed = self.collapsed.micros() as f64;
         let mut added = 0.0;
         for gap in self.iter() {
-            let length = gap.length().micros() as f64;
+            let length = gap.duration().micros() as f64;
             let from = gap.from.micros() as f64 - added;
             if micros <= from {
                 break;
             }
-            let inside = (micros - from).min(looks);
-            added += inside / looks * length - inside;
+            let inside = (micros - from).min(collapsed);
+            added += inside / collapsed * length - inside;
         }
         micros + added
     }
@@ -102,34 +102,34 @@ mod tests {
         Instant::from_micros(seconds * 1_000_000)
     }
 
-    /// A lid that is closed for half an hour.
-    fn lid() -> Gaps {
-        Gaps::of([0, 1, 4, 5, 14, 1804, 1805].map(at).to_vec(), at(1810))
+    /// Returns the gaps of a run in which a laptop sleeps for half an hour.
+    fn suspended() -> Gaps {
+        Gaps::from_events([0, 1, 4, 5, 14, 1804, 1805].map(at).to_vec(), at(1810))
     }
 
     #[test]
-    fn the_long_stretch_is_found_and_the_short_ones_stay() {
-        let gaps: Vec<_> = lid().iter().collect();
+    fn only_long_intervals_are_collapsed() {
+        let gaps: Vec<_> = suspended().iter().collect();
         assert_eq!(gaps.len(), 1);
         assert!(gaps[0].from > at(14) && gaps[0].to < at(1804));
-        assert!(lid().hide(at(900)) && !lid().hide(at(14)));
+        assert!(suspended().contains(at(900)) && !suspended().contains(at(14)));
     }
 
     #[test]
-    fn a_run_that_is_busy_throughout_has_none() {
-        assert!(Gaps::of((0..22).map(at).collect(), at(22)).is_empty());
-        assert!(Gaps::of(Vec::new(), Instant::ZERO).is_empty());
+    fn busy_run_has_no_gaps() {
+        assert!(Gaps::from_events((0..22).map(at).collect(), at(22)).is_empty());
+        assert!(Gaps::from_events(Vec::new(), Instant::ZERO).is_empty());
     }
 
     #[test]
-    fn instants_go_there_and_back() {
-        let gaps = lid();
+    fn compress_and_expand_round_trip() {
+        let gaps = suspended();
         for seconds in (0..1810).step_by(7) {
             let micros = (seconds * 1_000_000) as f64;
-            let back = gaps.stretched(gaps.squeezed(micros));
+            let back = gaps.expand(gaps.compress(micros));
             assert!((back - micros).abs() < 1.0, "{seconds}: {back}");
         }
-        let whole = gaps.squeezed(1_810_000_000.0);
+        let whole = gaps.compress(1_810_000_000.0);
         assert!(whole < 30_000_000.0, "{whole}");
     }
 }

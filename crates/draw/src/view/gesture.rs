@@ -1,141 +1,157 @@
-//! Dragging something along the time axis, as a state machine over coordinates: the page feeds it
-//! pointer positions and gets the edited item back.
+//! A state machine that turns pointer positions along the time axis into edits.
 //!
-//! Every item is a stretch of time: pauses and faults have a beginning and an end, a message ends
-//! when it arrives, and a step when the work before it ends. A press becomes a drag only
-//! after a few pixels, so that a click selects and changes nothing. Times are snapped to ticks,
-//! and the two ends of a stretch never cross.
+//! Every draggable item is a time interval. A press becomes a drag only after a few pixels, so a
+//! click selects an item without changing it. Times snap to ticks, and the ends never cross.
 
 use crate::view::{TimeScale, snap};
-use leaseline::id::{ProcessId, StepNo};
+use leaseline::id::{ProcessId, StepId};
 use leaseline::protocol::MessageName;
 use leaseline::time::{Duration, Instant};
 
-/// How far, in pixels, a pointer may move before a press becomes a drag.
+/// The distance in pixels at which a press becomes a drag.
 const THRESHOLD: f64 = 3.0;
 
-/// What is held.
+/// An item that can be selected and dragged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum TimelineItem {
     /// A pause.
     Pause {
+        /// The paused process.
         process: ProcessId,
-        /// Its place in that process's own list in the scenario, from 0.
-        place: usize,
+        /// The index into that process's pauses in the scenario.
+        index: usize,
     },
-    /// A message: from when it would arrive if nothing delayed it to when it does.
+    /// A message's delay, from its normal arrival time to its actual one.
     Message(MessageName),
-    /// What comes before a step of a client's program: the work or wait that the step ends.
-    Step { process: ProcessId, step: StepNo },
-    /// A fault, by its place in the scenario's list.
+    /// The work or wait that precedes a client's step.
+    Step {
+        /// The client.
+        process: ProcessId,
+        /// The step that follows the work or wait.
+        step: StepId,
+    },
+    /// A fault, by its index in the scenario.
     Fault(usize),
-    /// A leader's handing over, by its place in the group's list.
+    /// A leader transfer, by its index in the group.
     Transfer(usize),
     /// The end of a leader's lease, or of a follower's promise to it.
-    ScaleEnd(ScaleEnd),
+    LeaseEnd(LeaseEnd),
 }
 
-/// The end of a scale whose length follows from a speed.
+/// The end of a lease or promise. Dragging it changes a clock rate or the drift allowance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct ScaleEnd {
-    /// Whose scale it is.
+pub struct LeaseEnd {
+    /// The replica that holds the lease or made the promise.
     pub process: ProcessId,
-    /// What sets the length.
-    pub speed: Speed,
-    /// How long the scale is at a speed of 0 %.
-    pub whole: Duration,
+    /// The setting that determines the duration.
+    pub rate: RateSetting,
+    /// The duration when the setting is 0%.
+    pub nominal: Duration,
 }
 
-/// A speed in a group of replicas, as a difference from true time.
+/// A Raft group setting that is expressed as a relative clock rate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Speed {
-    /// By how much clocks may differ for a lease to be safe.
+pub enum RateSetting {
+    /// The clock drift that the lease tolerates.
     Allowance,
-    /// That of a replica's clock, by its place in the group.
+    /// The clock rate of the replica at this index.
     Clock(usize),
 }
 
-/// Which part of it is held.
+/// The part of an item that is dragged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Part {
-    /// The handle at its beginning: the end stays.
+    /// The start. The end stays fixed.
     Start,
-    /// The handle at its end: the beginning stays.
+    /// The end. The start stays fixed.
     End,
-    /// The block: its length stays.
+    /// The whole item. Its duration stays fixed.
     Body,
 }
 
-/// How finely times are snapped.
+/// The granularity of snapping.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Precision {
+    /// A tenth of a tick.
     Fine,
+    /// One tick.
     #[default]
     Normal,
+    /// Ten ticks.
     Coarse,
 }
 
-/// An item as it was when it was grabbed.
+/// The state of an item at the start of a gesture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Grip {
+    /// The grabbed item.
     pub item: TimelineItem,
+    /// The grabbed part.
     pub part: Part,
+    /// The original start time.
     pub start: Instant,
-    pub length: Duration,
-    /// The tick that times are snapped to if nobody asks for a finer or coarser one.
+    /// The original duration.
+    pub duration: Duration,
+    /// The snapping interval at [`Precision::Normal`].
     pub tick: Duration,
 }
 
 /// An item with its new times.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Change {
+    /// The edited item.
     pub item: TimelineItem,
+    /// The new start time.
     pub start: Instant,
-    pub length: Duration,
+    /// The new duration.
+    pub duration: Duration,
 }
 
 /// The state of a gesture.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub enum Gesture {
-    /// Nothing is held.
+    /// No gesture is in progress.
     #[default]
     Idle,
-    /// Something is held, and nothing has been moved.
+    /// The pointer is down but has not passed the drag threshold.
     Pressed {
+        /// The pressed item.
         grip: Grip,
-        /// Where it was pressed, in pixels along the time axis.
+        /// The position of the press, in pixels along the time axis.
         at: f64,
     },
-    /// It is being moved.
+    /// A drag is in progress.
     Dragging {
+        /// The item before the drag.
         grip: Grip,
+        /// The position of the press, in pixels along the time axis.
         at: f64,
         /// The item with its new times.
         change: Change,
     },
 }
 
-/// What a gesture came to when it ended.
+/// The result of a finished gesture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ended {
-    /// Nothing was held.
+pub enum GestureOutcome {
+    /// No gesture was in progress.
     Nothing,
-    /// It was not moved: select it.
+    /// The item was clicked and should be selected.
     Click(Grip),
-    /// It was moved: this is one edit.
+    /// The item was dragged. The whole drag counts as one edit.
     Drag(Change),
-    /// It was cancelled: restore what was there.
+    /// The drag was canceled. Applying the change restores the original times.
     Cancel(Change),
 }
 
-/// The usual tick in a run: a tenth of a second, or a hundredth where a whole run lasts only seconds.
-pub const fn usual_tick(until: Instant) -> Duration {
+/// Returns the snapping interval: 100 ms, or 10 ms for a run shorter than 5 s.
+pub const fn default_tick(until: Instant) -> Duration {
     const SHORT: u64 = 5_000_000;
     Duration::from_millis(if until.micros() < SHORT { 10 } else { 100 })
 }
 
-impl Speed {
-    /// What it may be, in per cent.
+impl RateSetting {
+    /// Returns the minimum and maximum, in percent.
     pub const fn bounds(self) -> (i32, i32) {
         match self {
             Self::Allowance => (0, 50),
@@ -144,27 +160,31 @@ impl Speed {
     }
 }
 
-impl ScaleEnd {
-    /// The speed, in whole per cent, at which the scale is about so long.
-    pub fn percent(&self, length: Duration) -> i32 {
-        let ratio = self.whole.micros() as f64 / length.micros().max(1) as f64;
-        let (least, most) = self.speed.bounds();
-        (((ratio - 1.0) * 100.0).round() as i32).clamp(least, most)
+impl LeaseEnd {
+    /// Returns the setting, in whole percent, that comes closest to producing `duration`.
+    pub fn percent(&self, duration: Duration) -> i32 {
+        let ratio = self.nominal.micros() as f64 / duration.micros().max(1) as f64;
+        let (min, max) = self.rate.bounds();
+        (((ratio - 1.0) * 100.0).round() as i32).clamp(min, max)
     }
 }
 
 impl Change {
-    /// Begins at one of these instants if it would begin near it. A pause that begins between a check and
-    /// what follows from it is what people look for, and a pixel is often longer than that.
+    /// Snaps the start to the nearest of `instants` within 15 ms. The window between a check and
+    /// the action it guards is often narrower than a pixel, yet that is where a pause matters most.
     #[must_use]
-    pub fn drawn_to(self, part: Part, instants: &[Instant]) -> Self {
-        const NEAR: Duration = Duration::from_millis(15);
-        let away = |at: &Instant| at.since(self.start).max(self.start.since(*at));
-        let nearest = instants.iter().copied().min_by_key(away).filter(|at| away(at) <= NEAR);
+    pub fn snapped_to(self, part: Part, instants: &[Instant]) -> Self {
+        const SNAP_DISTANCE: Duration = Duration::from_millis(15);
+        let distance = |at: &Instant| at.since(self.start).max(self.start.since(*at));
+        let nearest = instants
+            .iter()
+            .copied()
+            .min_by_key(distance)
+            .filter(|at| distance(at) <= SNAP_DISTANCE);
         match (nearest, part) {
             (Some(start), Part::Body) => Self { start, ..self },
-            (Some(start), Part::Start) if start < self.start + self.length => {
-                Self { start, length: (self.start + self.length).since(start), ..self }
+            (Some(start), Part::Start) if start < self.start + self.duration => {
+                Self { start, duration: (self.start + self.duration).since(start), ..self }
             }
             _ => self,
         }
@@ -180,59 +200,59 @@ impl Grip {
         }
     }
 
-    /// The item unchanged.
+    /// Returns a change that keeps the original times.
     pub const fn unchanged(&self) -> Change {
-        let Self { item, start, length, .. } = *self;
-        Change { item, start, length }
+        let Self { item, start, duration, .. } = *self;
+        Change { item, start, duration }
     }
 
-    /// Whether its length may become zero. Pauses and faults stay long enough to be grabbed.
-    const fn may_vanish(&self) -> bool {
+    /// Returns whether the duration may be zero. Pauses and faults must remain grabbable.
+    const fn can_be_empty(&self) -> bool {
         matches!(self.item, TimelineItem::Message(_) | TimelineItem::Step { .. })
     }
 
-    /// The item after the held part is moved by so many microseconds.
+    /// Returns the result of moving the grabbed part by `micros` microseconds.
     pub fn moved(&self, micros: f64, precision: Precision) -> Change {
         let tick = self.tick(precision);
         let shifted = |at: Instant| {
             let to = (at.micros() as f64 + micros).clamp(0.0, Instant::MAX.micros() as f64);
             snap(Instant::from_micros(to as u64), tick)
         };
-        let end = self.start + self.length;
-        let (start, length) = match self.part {
-            Part::Body => (shifted(self.start), self.length),
+        let end = self.start + self.duration;
+        let (start, duration) = match self.part {
+            Part::Body => (shifted(self.start), self.duration),
             Part::Start => {
-                // One tick before the end, or at the beginning of the run.
+                // The subtraction saturates at the start of the run.
                 let start = shifted(self.start).min(end - tick);
                 (start, end.since(start))
             }
             Part::End => {
-                // People read the length of a delay but the end of a pause.
-                let end = if self.may_vanish() {
-                    self.start + shifted(Instant::ZERO + self.length).since(Instant::ZERO)
+                // Snap the value that users look at: a delay's duration, but a pause's end.
+                let end = if self.can_be_empty() {
+                    self.start + shifted(Instant::ZERO + self.duration).since(Instant::ZERO)
                 } else {
                     shifted(end).max(self.start + tick)
                 };
                 (self.start, end.since(self.start))
             }
         };
-        Change { start, length, ..self.unchanged() }
+        Change { start, duration, ..self.unchanged() }
     }
 
-    /// The item after the held part is moved by so many ticks with a key.
+    /// Returns the result of moving the grabbed part by whole ticks, for keyboard input.
     pub fn nudged(&self, ticks: i32, precision: Precision) -> Change {
         self.moved(f64::from(ticks) * self.tick(precision).micros() as f64, precision)
     }
 }
 
 impl Gesture {
-    /// A part of something is pressed at `at`, in pixels along the time axis.
+    /// Starts a gesture at `at`, in pixels along the time axis.
     pub fn press(&mut self, grip: Grip, at: f64) {
         *self = Self::Pressed { grip, at };
     }
 
-    /// The pointer moved to `at`. Returns the item with its new times if they changed.
-    pub fn moved(&mut self, at: f64, precision: Precision, scale: &TimeScale) -> Option<Change> {
+    /// Handles a pointer move. Returns the item's new times if they changed.
+    pub fn move_to(&mut self, at: f64, precision: Precision, scale: &TimeScale) -> Option<Change> {
         let (grip, from, before) = match *self {
             Self::Idle => return None,
             Self::Pressed { at: from, .. } if (at - from).abs() < THRESHOLD => return None,
@@ -244,25 +264,25 @@ impl Gesture {
         (change != before).then_some(change)
     }
 
-    /// The pointer was released.
-    pub fn release(&mut self) -> Ended {
+    /// Ends the gesture when the pointer is released.
+    pub fn release(&mut self) -> GestureOutcome {
         match std::mem::take(self) {
-            Self::Idle => Ended::Nothing,
-            Self::Pressed { grip, .. } => Ended::Click(grip),
-            Self::Dragging { change, .. } => Ended::Drag(change),
+            Self::Idle => GestureOutcome::Nothing,
+            Self::Pressed { grip, .. } => GestureOutcome::Click(grip),
+            Self::Dragging { change, .. } => GestureOutcome::Drag(change),
         }
     }
 
-    /// The gesture was cancelled: by Escape, or because the browser took the pointer.
-    pub fn cancel(&mut self) -> Ended {
+    /// Cancels the gesture, on Escape or `pointercancel`.
+    pub fn cancel(&mut self) -> GestureOutcome {
         match std::mem::take(self) {
-            Self::Idle => Ended::Nothing,
-            Self::Pressed { grip, .. } => Ended::Click(grip),
-            Self::Dragging { grip, .. } => Ended::Cancel(grip.unchanged()),
+            Self::Idle => GestureOutcome::Nothing,
+            Self::Pressed { grip, .. } => GestureOutcome::Click(grip),
+            Self::Dragging { grip, .. } => GestureOutcome::Cancel(grip.unchanged()),
         }
     }
 
-    /// What is held.
+    /// Returns the pressed or dragged item, if any.
     pub const fn grip(&self) -> Option<&Grip> {
         match self {
             Self::Idle => None,
@@ -270,7 +290,7 @@ impl Gesture {
         }
     }
 
-    /// The item being dragged, with its new times.
+    /// Returns the pending change during a drag.
     pub const fn change(&self) -> Option<&Change> {
         match self {
             Self::Dragging { change, .. } => Some(change),
@@ -286,124 +306,127 @@ mod tests {
     use crate::view::px;
     use leaseline::time::TimeRange;
 
-    fn seconds(tenths: u64) -> Instant {
+    fn tenths(tenths: u64) -> Instant {
         Instant::from_micros(tenths * 100_000)
     }
 
     fn scale() -> TimeScale {
-        TimeScale::new(TimeRange::new(seconds(0), seconds(220)), px(132), px(880))
+        TimeScale::new(TimeRange::new(tenths(0), tenths(220)), px(132), px(880))
     }
 
-    /// The flagship's pause: from 4.2 s, 11 s long; 40 px are one second.
+    /// Grabs an 11 s pause that starts at 4.2 s. The scale is 40 px per second.
     fn grip(part: Part) -> Grip {
-        let item = TimelineItem::Pause { process: ProcessId(0), place: 0 };
-        let (start, length) = (seconds(42), Duration::from_seconds(11));
-        Grip { item, part, start, length, tick: usual_tick(seconds(220)) }
+        let item = TimelineItem::Pause { process: ProcessId(0), index: 0 };
+        let (start, duration) = (tenths(42), Duration::from_seconds(11));
+        Grip { item, part, start, duration, tick: default_tick(tenths(220)) }
     }
 
     fn drag(part: Part, pixels: f64, precision: Precision) -> Change {
         let mut gesture = Gesture::default();
         gesture.press(grip(part), 500.0);
-        gesture.moved(500.0 + pixels, precision, &scale());
+        gesture.move_to(500.0 + pixels, precision, &scale());
         match gesture.release() {
-            Ended::Drag(change) => change,
+            GestureOutcome::Drag(change) => change,
             other => panic!("{other:?}"),
         }
     }
 
     #[test]
-    fn a_trembling_press_is_a_click() {
+    fn small_movement_is_a_click() {
         let mut gesture = Gesture::default();
         gesture.press(grip(Part::Body), 500.0);
-        assert_eq!(gesture.moved(502.0, Precision::Normal, &scale()), None);
-        assert_eq!(gesture.release(), Ended::Click(grip(Part::Body)));
+        assert_eq!(gesture.move_to(502.0, Precision::Normal, &scale()), None);
+        assert_eq!(gesture.release(), GestureOutcome::Click(grip(Part::Body)));
         assert_eq!(gesture, Gesture::Idle);
     }
 
     #[test]
-    fn the_end_moves_and_the_beginning_stays() {
+    fn dragging_the_end_keeps_the_start() {
         let change = drag(Part::End, -200.0, Precision::Normal);
-        assert_eq!((change.start, change.length), (seconds(42), Duration::from_seconds(6)));
+        assert_eq!((change.start, change.duration), (tenths(42), Duration::from_seconds(6)));
     }
 
     #[test]
-    fn the_beginning_moves_and_the_end_stays() {
+    fn dragging_the_start_keeps_the_end() {
         let change = drag(Part::Start, 40.0, Precision::Normal);
-        assert_eq!((change.start, change.length), (seconds(52), Duration::from_seconds(10)));
+        assert_eq!((change.start, change.duration), (tenths(52), Duration::from_seconds(10)));
     }
 
     #[test]
-    fn the_block_moves_and_keeps_its_length() {
+    fn dragging_the_body_keeps_the_duration() {
         let change = drag(Part::Body, 81.0, Precision::Normal);
-        assert_eq!((change.start, change.length), (seconds(62), Duration::from_seconds(11)));
+        assert_eq!((change.start, change.duration), (tenths(62), Duration::from_seconds(11)));
         assert_eq!(drag(Part::Body, -999.0, Precision::Normal).start, Instant::ZERO);
     }
 
     #[test]
     fn the_ends_never_cross() {
         let tick = Duration::from_millis(100);
-        assert_eq!(drag(Part::End, -900.0, Precision::Normal).length, tick);
+        assert_eq!(drag(Part::End, -900.0, Precision::Normal).duration, tick);
         let change = drag(Part::Start, 900.0, Precision::Normal);
-        assert_eq!((change.start, change.length), (seconds(151), tick));
+        assert_eq!((change.start, change.duration), (tenths(151), tick));
     }
 
     #[test]
-    fn a_message_can_lose_all_of_its_delay_and_a_pause_keeps_a_tick() {
-        let item = TimelineItem::Step { process: ProcessId(0), step: StepNo(2) };
+    fn step_can_shrink_to_zero() {
+        let item = TimelineItem::Step { process: ProcessId(0), step: StepId(2) };
         let grip = Grip { item, ..grip(Part::End) };
-        assert_eq!(grip.moved(-1e9, Precision::Normal).length, Duration::ZERO);
+        assert_eq!(grip.moved(-1e9, Precision::Normal).duration, Duration::ZERO);
     }
 
     #[test]
     fn modifiers_make_the_ticks_finer_and_coarser() {
-        let micros = |change: Change| change.length.micros();
+        let micros = |change: Change| change.duration.micros();
         assert_eq!(micros(drag(Part::End, 11.0, Precision::Fine)), 11_280_000);
         assert_eq!(micros(drag(Part::End, 11.0, Precision::Normal)), 11_300_000);
         assert_eq!(micros(drag(Part::End, 51.0, Precision::Coarse)), 11_800_000, "ends at 16 s");
     }
 
     #[test]
-    fn a_pause_begins_just_after_a_check_if_it_begins_near_one() {
+    fn pause_snaps_to_a_nearby_check() {
         let millis = |millis: u64| Instant::from_micros(millis * 1000);
         let change = |at| Change { start: millis(at), ..grip(Part::Body).unchanged() };
         let checks = [millis(252), millis(900)];
-        let begins = |at| change(at).drawn_to(Part::Body, &checks).start;
-        assert_eq!([240, 260, 270].map(begins), [252, 252, 270].map(millis));
-        let longer = change(260).drawn_to(Part::Start, &checks);
-        assert_eq!(longer.length, Duration::from_millis(11_008), "its end stays");
-        assert_eq!(change(260).drawn_to(Part::End, &checks), change(260));
+        let start = |at| change(at).snapped_to(Part::Body, &checks).start;
+        assert_eq!([240, 260, 270].map(start), [252, 252, 270].map(millis));
+        let longer = change(260).snapped_to(Part::Start, &checks);
+        assert_eq!(longer.duration, Duration::from_millis(11_008), "its end stays");
+        assert_eq!(change(260).snapped_to(Part::End, &checks), change(260));
     }
 
     #[test]
-    fn the_end_of_a_scale_says_how_fast_a_clock_is() {
-        let whole = Duration::from_seconds(1);
-        let end = |speed| ScaleEnd { process: ProcessId(3), speed, whole };
-        let percent = |speed, millis| end(speed).percent(Duration::from_millis(millis));
-        assert_eq!(percent(Speed::Clock(1), 769), 30);
-        assert_eq!(percent(Speed::Clock(1), 1250), -20);
-        assert_eq!(percent(Speed::Allowance, 909), 10);
-        assert_eq!((percent(Speed::Allowance, 1300), percent(Speed::Allowance, 0)), (0, 50));
+    fn lease_end_determines_the_rate() {
+        let nominal = Duration::from_seconds(1);
+        let end = |rate| LeaseEnd { process: ProcessId(3), rate, nominal };
+        let percent = |rate, millis| end(rate).percent(Duration::from_millis(millis));
+        assert_eq!(percent(RateSetting::Clock(1), 769), 30);
+        assert_eq!(percent(RateSetting::Clock(1), 1250), -20);
+        assert_eq!(percent(RateSetting::Allowance, 909), 10);
+        assert_eq!(
+            (percent(RateSetting::Allowance, 1300), percent(RateSetting::Allowance, 0)),
+            (0, 50)
+        );
     }
 
     #[test]
     fn a_short_run_has_a_finer_tick() {
-        let short = Grip { tick: usual_tick(seconds(21)), ..grip(Part::End) };
-        assert_eq!(short.nudged(1, Precision::Normal).length.micros(), 11_010_000);
-        assert_eq!(short.nudged(1, Precision::Coarse).length.micros(), 11_100_000);
+        let short = Grip { tick: default_tick(tenths(21)), ..grip(Part::End) };
+        assert_eq!(short.nudged(1, Precision::Normal).duration.micros(), 11_010_000);
+        assert_eq!(short.nudged(1, Precision::Coarse).duration.micros(), 11_100_000);
     }
 
     #[test]
-    fn the_same_place_again_is_no_news_and_cancelling_puts_back_what_was() {
+    fn repeated_position_is_ignored_and_cancel_reverts() {
         let mut gesture = Gesture::default();
         gesture.press(grip(Part::End), 500.0);
-        assert!(gesture.moved(540.0, Precision::Normal, &scale()).is_some());
-        assert_eq!(gesture.moved(540.4, Precision::Normal, &scale()), None);
-        assert_eq!(gesture.cancel(), Ended::Cancel(grip(Part::End).unchanged()));
+        assert!(gesture.move_to(540.0, Precision::Normal, &scale()).is_some());
+        assert_eq!(gesture.move_to(540.4, Precision::Normal, &scale()), None);
+        assert_eq!(gesture.cancel(), GestureOutcome::Cancel(grip(Part::End).unchanged()));
     }
 
     #[test]
     fn keys_move_by_ticks() {
-        assert_eq!(grip(Part::Body).nudged(-1, Precision::Normal).start, seconds(41));
-        assert_eq!(grip(Part::End).nudged(1, Precision::Coarse).length.micros(), 11_800_000);
+        assert_eq!(grip(Part::Body).nudged(-1, Precision::Normal).start, tenths(41));
+        assert_eq!(grip(Part::End).nudged(1, Precision::Coarse).duration.micros(), 11_800_000);
     }
 }

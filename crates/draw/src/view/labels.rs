@@ -7,50 +7,58 @@ use super::{Area, Class, Font, Point, Px, px};
 
 const LINE_HEIGHT: Px = px(14);
 
-/// What a text is about, which decides its color and weight.
+/// The role of a label, which determines its color and font.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Tone {
+    /// Ordinary text.
     #[default]
     Plain,
-    /// Less important than plain.
+    /// Secondary text.
     Faint,
-    /// An important statement.
+    /// Emphasized text.
     Strong,
-    /// About a holder; the number is its hue.
+    /// Text in a holder's color, given as a hue index.
     Holder(u8),
-    /// Something wrong.
+    /// A fault or problem.
     Bad,
-    /// Something wrong, emphasized.
+    /// A stale or rejected operation.
     Outcome,
-    /// About the fence.
+    /// A label on the fence.
     Fence,
-    /// The fence, emphasized.
+    /// An emphasized label on the fence.
     FenceStrong,
     /// The name of a lane.
     Name,
-    /// A number of the token axis or of the time axis.
+    /// An axis label.
     Number,
-    /// On a pause.
+    /// A label on a pause.
     Pause,
 }
 
-/// Which point of a text its place names.
+/// Text alignment, as in SVG's `text-anchor`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Anchor {
+    /// The text starts at the anchor point.
     #[default]
     Start,
+    /// The text is centered on the anchor point.
     Middle,
+    /// The text ends at the anchor point.
     End,
 }
 
-/// A positioned text.
+/// Text with a position and style.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Label {
+    /// The displayed text.
     pub text: String,
     /// The anchor point on the first baseline.
     pub at: Point,
+    /// The alignment relative to `at`.
     pub anchor: Anchor,
+    /// The color and font.
     pub tone: Tone,
+    /// Additional CSS classes.
     pub class: Class,
     /// Whether the text is rotated clockwise by 90° around its anchor.
     pub rotated: bool,
@@ -60,7 +68,7 @@ pub struct Label {
 
 /// A candidate position for a label.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Place {
+pub(super) struct Placement {
     pub at: Point,
     pub anchor: Anchor,
     /// A line from the labeled point to the label.
@@ -71,7 +79,7 @@ pub(super) struct Place {
 pub(super) struct LabelRequest {
     pub texts: Vec<String>,
     pub tone: Tone,
-    pub places: Vec<Place>,
+    pub placements: Vec<Placement>,
     pub within: Area,
     /// The number of lines that may cross the label.
     pub crossings: usize,
@@ -101,8 +109,8 @@ impl Label {
     }
 
     /// Creates a label that is truncated to `width`.
-    pub(super) fn shortened(text: &str, at: Point, tone: Tone, width: Px) -> Self {
-        let short = tone.font().shortened(text, width);
+    pub(super) fn truncated(text: &str, at: Point, tone: Tone, width: Px) -> Self {
+        let short = tone.font().truncate(text, width);
         let full = (short != text).then(|| text.to_owned());
         Self { full, ..Self::new(&short, at, Anchor::Start, tone) }
     }
@@ -135,14 +143,14 @@ impl LabelRequest {
     pub(super) const fn new(
         texts: Vec<String>,
         tone: Tone,
-        places: Vec<Place>,
+        placements: Vec<Placement>,
         within: Area,
     ) -> Self {
-        Self { texts, tone, places, within, crossings: 2 }
+        Self { texts, tone, placements, within, crossings: 2 }
     }
 }
 
-impl Place {
+impl Placement {
     /// Returns the position `dx` pixels to the right of `at` and `dy` pixels below it.
     pub(super) fn near(at: Point, dx: i32, dy: i32, anchor: Anchor) -> Self {
         Self { at: at.shifted(px(dx), px(dy)), anchor, leader: None }
@@ -153,7 +161,7 @@ impl Place {
     }
 }
 
-/// Returns the bounding box of a text whose first baseline starts at the origin.
+/// Returns the bounding box of `text` when its first baseline starts at the origin.
 fn measure(text: &str, font: Font) -> Area {
     let w = text.lines().map(|line| font.width(line)).max().unwrap_or_default();
     let (ascent, descent) = (Px(font.size.0 * 8 / 10), Px(font.size.0 / 4));
@@ -161,7 +169,7 @@ fn measure(text: &str, font: Font) -> Area {
     Area { x: Px::ZERO, y: -ascent, w, h: ascent + descent + extra_lines }
 }
 
-/// Moves a measured text to its anchor.
+/// Moves a bounding box from the origin to its anchor.
 fn anchored(text: Area, at: Point, anchor: Anchor) -> Area {
     let x = match anchor {
         Anchor::Start => at.x,
@@ -171,7 +179,7 @@ fn anchored(text: Area, at: Point, anchor: Anchor) -> Area {
     Area { x, y: at.y + text.y, ..text }
 }
 
-/// Finds room for labels among what is drawn already.
+/// A spatial index of obstacles, used to find free space for labels.
 pub(super) struct Placer {
     bounds: Area,
     columns: i32,
@@ -179,14 +187,14 @@ pub(super) struct Placer {
     lines: Vec<Vec<(Point, Point)>>,
 }
 
-/// How much more room a label keeps to its sides than above and below.
-const APART: Px = px(5);
+/// The extra margin to the left and right of a label.
+const SIDE_MARGIN: Px = px(5);
 
-/// The size of the cells by which the placer looks things up.
+/// The cell size of the spatial index.
 const CELL: Px = px(48);
 
 impl Placer {
-    /// A placer for a drawing that fills `bounds`.
+    /// Creates a placer for an empty drawing.
     pub(super) fn new(bounds: Area) -> Self {
         let columns = (bounds.w.0 / CELL.0 + 1).max(1);
         let cells = (columns * (bounds.h.0 / CELL.0 + 1).max(1)) as usize;
@@ -203,61 +211,67 @@ impl Placer {
     /// Makes labels avoid this line where they can.
     pub(super) fn line(&mut self, a: Point, b: Point) {
         for cell in self.cells(Area::between(a, b)) {
-            let here = Area {
+            let cell_area = Area {
                 x: self.bounds.x + Px(cell as i32 % self.columns * CELL.0),
                 y: self.bounds.y + Px(cell as i32 / self.columns * CELL.0),
                 w: CELL,
                 h: CELL,
             };
-            if here.meets_line(a, b) {
+            if cell_area.intersects_line(a, b) {
                 self.lines[cell].push((a, b));
             }
         }
     }
 
-    /// Whether this rectangle is free and inside the drawing.
+    /// Returns whether `area` is unoccupied and inside the drawing.
     pub(super) fn is_free(&self, area: Area) -> bool {
         self.bounds.covers(area)
-            && self.cells(area).all(|cell| !self.taken[cell].iter().any(|it| it.overlaps(area)))
+            && self
+                .cells(area)
+                .all(|cell| !self.taken[cell].iter().any(|other| other.overlaps(area)))
     }
 
-    /// Finds room for a label and takes it.
-    pub(super) fn place(&mut self, request: LabelRequest) -> Option<(Label, Place)> {
+    /// Picks the best text and position that fit, and reserves the space.
+    pub(super) fn place(&mut self, request: LabelRequest) -> Option<(Label, Placement)> {
         let font = request.tone.font();
-        let mut best: Option<(usize, usize, Place, Area)> = None;
+        let mut best: Option<(usize, usize, Placement, Area)> = None;
         for (n, text) in request.texts.iter().enumerate() {
             let size = measure(text, font);
-            for (m, place) in request.places.iter().enumerate() {
+            for (m, placement) in request.placements.iter().enumerate() {
                 let cost = n * 8 + m;
-                if best.is_some_and(|(least, ..)| least <= cost) {
+                if best.is_some_and(|(min, ..)| min <= cost) {
                     break;
                 }
-                let area = anchored(size, place.at, place.anchor);
-                let lead = place.leader.map(|(from, to)| Area::between(from, to).grown(px(1)));
+                let area = anchored(size, placement.at, placement.anchor);
+                let lead = placement.leader.map(|(from, to)| Area::between(from, to).grown(px(1)));
                 let blocked = |area| !request.within.covers(area) || !self.is_free(area);
                 if blocked(area) || lead.is_some_and(|lead| !self.is_free(lead)) {
                     continue;
                 }
-                let crossed = self.crossed(area);
-                let cost = cost + crossed * 10;
-                if crossed <= request.crossings && best.is_none_or(|(least, ..)| cost < least) {
-                    best = Some((cost, n, *place, area));
+                let crossings = self.crossings(area);
+                let cost = cost + crossings * 10;
+                if crossings <= request.crossings && best.is_none_or(|(min, ..)| cost < min) {
+                    best = Some((cost, n, *placement, area));
                 }
             }
         }
-        let (_, n, place, area) = best?;
-        // Side by side, two texts with a narrow gap read as one.
+        let (_, n, placement, area) = best?;
+        // Without a margin, adjacent labels would read as one.
         let around = area.grown(px(2));
-        self.block(Area { x: around.x - APART, w: around.w + APART + APART, ..around });
-        if let Some((from, to)) = place.leader {
+        self.block(Area {
+            x: around.x - SIDE_MARGIN,
+            w: around.w + SIDE_MARGIN + SIDE_MARGIN,
+            ..around
+        });
+        if let Some((from, to)) = placement.leader {
             self.block(Area::between(from, to).grown(px(1)));
         }
         let full = (n > 0).then(|| request.texts[0].clone());
-        let label = Label::new(&request.texts[n], place.at, place.anchor, request.tone);
-        Some((Label { full, ..label }, place))
+        let label = Label::new(&request.texts[n], placement.at, placement.anchor, request.tone);
+        Some((Label { full, ..label }, placement))
     }
 
-    /// Takes the first free one of some rectangles.
+    /// Reserves and returns the first of `choices` that is free.
     pub(super) fn place_area(&mut self, mut choices: impl Iterator<Item = Area>) -> Option<Area> {
         let found = choices.find(|&area| self.is_free(area))?;
         self.block(found.grown(px(1)));
@@ -265,11 +279,11 @@ impl Placer {
     }
 
     /// Returns the number of lines that cross an area.
-    pub(super) fn crossed(&self, area: Area) -> usize {
+    pub(super) fn crossings(&self, area: Area) -> usize {
         let mut seen: Vec<(Point, Point)> = Vec::new();
         for cell in self.cells(area) {
             for &(a, b) in &self.lines[cell] {
-                if area.meets_line(a, b) && !seen.contains(&(a, b)) {
+                if area.intersects_line(a, b) && !seen.contains(&(a, b)) {
                     seen.push((a, b));
                 }
             }
@@ -279,9 +293,9 @@ impl Placer {
 
     fn cells(&self, area: Area) -> impl Iterator<Item = usize> + use<> {
         let rows = self.taken.len() as i32 / self.columns;
-        let span = |low: Px, length: Px, most: i32| {
-            let first = (low.0.div_euclid(CELL.0)).clamp(0, most - 1);
-            let last = ((low + length).0.div_euclid(CELL.0)).clamp(0, most - 1);
+        let span = |low: Px, length: Px, count: i32| {
+            let first = (low.0.div_euclid(CELL.0)).clamp(0, count - 1);
+            let last = ((low + length).0.div_euclid(CELL.0)).clamp(0, count - 1);
             first..=last
         };
         let across = span(area.x - self.bounds.x, area.w, self.columns);
@@ -301,14 +315,16 @@ mod tests {
         Point::new(px(x), px(y))
     }
 
-    fn request(texts: &[&str], places: &[(i32, i32)]) -> LabelRequest {
+    fn request(texts: &[&str], placements: &[(i32, i32)]) -> LabelRequest {
         let texts = texts.iter().map(|&text| text.to_owned()).collect();
-        let places =
-            places.iter().map(|&(x, y)| Place::near(at(x, y), 0, 0, Anchor::Start)).collect();
+        let placements = placements
+            .iter()
+            .map(|&(x, y)| Placement::near(at(x, y), 0, 0, Anchor::Start))
+            .collect();
         LabelRequest {
             texts,
             tone: Tone::Plain,
-            places,
+            placements,
             within: Area::between(at(0, 0), at(400, 200)),
             crossings: 1,
         }
@@ -319,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn a_label_gives_way_to_one_that_is_there() {
+    fn labels_avoid_earlier_labels() {
         let mut placer = placer();
         let first = placer.place(request(&["refused"], &[(10, 50)])).unwrap().0;
         let second = placer.place(request(&["granted"], &[(20, 50), (20, 80)])).unwrap().0;
@@ -329,7 +345,7 @@ mod tests {
     }
 
     #[test]
-    fn labels_side_by_side_do_not_read_as_one() {
+    fn adjacent_labels_keep_a_margin() {
         let mut placer = placer();
         let first = placer.place(request(&["first"], &[(10, 20)])).unwrap().0.area();
         let second = |x| request(&["second"], &[(x, 20)]);
@@ -339,7 +355,7 @@ mod tests {
     }
 
     #[test]
-    fn a_label_says_less_where_there_is_less_room() {
+    fn shorter_text_is_used_when_space_is_tight() {
         let mut placer = placer();
         placer.block(Area::between(at(60, 0), at(400, 200)));
         let label =
@@ -349,7 +365,7 @@ mod tests {
     }
 
     #[test]
-    fn a_label_avoids_lines_but_stands_on_one_rather_than_nowhere() {
+    fn labels_cross_lines_only_as_a_last_resort() {
         let mut placer = placer();
         placer.line(at(30, 0), at(30, 200));
         let beside = placer.place(request(&["granted"], &[(10, 50), (40, 50)])).unwrap().0;

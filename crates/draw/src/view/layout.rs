@@ -1,85 +1,89 @@
-//! How large the drawing is to be, and which way time runs.
+//! The size, orientation and level of detail of a drawing.
 
 use crate::view::{Bracket, Orientation};
 use leaseline::time::TimeRange;
 
-/// What the page asks of a drawing.
+/// The settings for laying out a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Layout {
-    /// Its width in pixels. A drawing with more lanes than that can hold is wider.
+    /// The width in pixels. The drawing exceeds it if the lanes do not fit.
     pub width: u32,
+    /// The direction of the time axis.
     pub orientation: Orientation,
+    /// The level of detail.
     pub density: Density,
-    /// Whether its rows are as low as can be read: a laptop's window has to show the reasons, too.
-    pub low: bool,
-    /// The stretch of time drawn; none: the whole run.
+    /// Whether to use shorter rows, so that the explanation also fits on a laptop screen.
+    pub compact: bool,
+    /// The visible time range, or `None` for the whole run.
     pub range: Option<TimeRange>,
-    /// Whether long stretches in which nothing happens are drawn short.
+    /// Whether to collapse long idle intervals.
     pub collapse: bool,
-    /// The length of the time axis in pixels where time runs down; none: what suits the run.
-    pub length: Option<u32>,
+    /// The length of a vertical time axis in pixels, or `None` to derive it from the run.
+    pub axis_length: Option<u32>,
+    /// The optional content to draw.
     pub layers: Layers,
 }
 
-/// What is drawn beside the course of events. A lesson leaves out what it has not explained yet.
+/// The optional content of a drawing. Lessons hide concepts that they have yet to introduce.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Layers {
     /// Fencing tokens, and the fence that compares them.
     pub tokens: bool,
-    /// Who believes that it holds the lease.
+    /// The intervals in which clients believe they hold the lease.
     pub beliefs: bool,
-    /// What is good to know, and not needed to follow the run.
+    /// Secondary labels, such as latencies.
     pub remarks: bool,
-    /// Which requests in a row are one bracket.
+    /// The repeated requests to fold.
     pub folds: Folding,
 }
 
-/// Which requests of one kind, with one result, are drawn as one bracket.
+/// The kinds of repeated requests that are folded into brackets.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Folding {
-    /// None of them.
+    /// No requests.
     #[default]
     Nothing,
-    /// Those that the lock service refused.
-    Refusals,
-    /// Renewals and accepted writes, too.
+    /// Denied requests only.
+    Denials,
+    /// Denied requests, renewals and accepted writes.
     Repeats,
-    /// The same, but those of one bracket are drawn one by one.
-    But(Bracket),
+    /// Like [`Self::Repeats`], but with one bracket expanded.
+    Except(Bracket),
 }
 
-/// How much a drawing shows.
+/// The level of detail of a drawing.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Density {
+    /// Full detail.
     #[default]
     Full,
-    /// What an embedded drawing has room for.
+    /// Reduced detail, for embeds.
     Min,
 }
 
-/// Up to this width time runs down.
+/// The maximum width of a vertical layout, in pixels.
 const NARROW: u32 = 640;
-/// An embedded drawing is expected to be small, so it turns later.
+/// The corresponding limit for embeds, which need less width.
 const NARROW_MIN: u32 = 480;
 
 impl Layers {
-    /// Everything.
+    /// All layers enabled.
     pub const ALL: Self =
         Self { tokens: true, beliefs: true, remarks: true, folds: Folding::Repeats };
 }
 
 impl Layout {
-    /// A full drawing of that width.
+    /// Creates a fully detailed layout, `width` pixels wide.
     pub const fn full(width: u32) -> Self {
-        Self::of(width, Density::Full, NARROW)
+        Self::new(width, Density::Full, NARROW)
     }
 
-    /// A drawing of that width to be embedded.
+    /// Creates a layout for an embed, `width` pixels wide.
     pub const fn min(width: u32) -> Self {
-        Self::of(width, Density::Min, NARROW_MIN)
+        Self::new(width, Density::Min, NARROW_MIN)
     }
 
-    const fn of(width: u32, density: Density, narrow: u32) -> Self {
+    const fn new(width: u32, density: Density, narrow: u32) -> Self {
         let orientation =
             if width <= narrow { Orientation::Vertical } else { Orientation::Horizontal };
         let layers = Layers::ALL;
@@ -87,10 +91,10 @@ impl Layout {
             width,
             orientation,
             density,
-            low: false,
+            compact: false,
             range: None,
             collapse: false,
-            length: None,
+            axis_length: None,
             layers,
         }
     }

@@ -7,9 +7,6 @@
 //! Layout code works in coordinates *along* and *across* the time axis. Only [`Orientation`] knows
 //! which way time runs.
 
-// Self-explanatory fields and variants have no comment.
-#![allow(missing_docs)]
-
 /// Formats the alternative texts of a label, from longest to shortest.
 macro_rules! texts {
     ($($text:literal),* $(,)?) => { vec![$(format!($text)),*] };
@@ -40,7 +37,7 @@ mod ticks;
 #[cfg(test)]
 pub(crate) mod tests;
 
-pub use fold::{Bracket, FoldedRow, Folds, Repeated};
+pub use fold::{Bracket, Fold, FoldKind, Folds};
 pub use frame::Frame;
 pub use gaps::Gaps;
 pub use labels::{Anchor, Label, Tone};
@@ -48,14 +45,14 @@ pub use layout::{Density, Folding, Layers, Layout};
 pub use orientation::Orientation;
 pub use original::OriginalOverlay;
 pub use px::{Area, Point, Px, Span, px};
-pub use scale::{TimeScale, fitting_tick, snap};
-pub use scene::{Handle, Lane, Scene, SceneOptions, quiet};
-pub use shape::{Arrow, Class, Fate, Figure, Hatch, Look, Shape, Sign, Subject};
+pub use scale::{TimeScale, snap, tick_for_range};
+pub use scene::{Handle, Lane, Scene, SceneOptions, idle_gaps};
+pub use shape::{Appearance, Arrow, Class, Delivery, Figure, Hatch, Shape, Sign, Subject};
 
 pub(crate) use px::center;
 pub(crate) use shape::Depth;
 pub(crate) use text::Font;
 
 use canvas::{Canvas, Priority};
-use labels::{LabelRequest, Place, Placer};
+use labels::{LabelRequest, Placement, Placer};
 use orientation::{Heading, Metrics, Room, Site};

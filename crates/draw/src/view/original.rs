@@ -1,6 +1,6 @@
 //! Outlines of the original run, drawn over an edited one.
 
-use leaseline::id::RecordNo;
+use leaseline::id::RecordId;
 
 use super::{Px, Scene, Shape, Sign, Subject, px};
 
@@ -16,7 +16,7 @@ pub struct OriginalOverlay {
 impl OriginalOverlay {
     /// Compares two scenes, matching lanes by name. `differing` lists the records of the original
     /// operations whose outcome changed.
-    pub fn new(edited: &Scene, original: &Scene, differing: &[RecordNo]) -> Self {
+    pub fn new(edited: &Scene, original: &Scene, differing: &[RecordId]) -> Self {
         let (frame, orientation) = (&edited.frame, edited.frame.orientation);
         let mut overlay = Self::default();
         for lane in &edited.lanes {
@@ -25,8 +25,7 @@ impl OriginalOverlay {
             };
             // The lane may have moved or changed size.
             let [from, to] = [old, lane].map(|lane| orientation.spans(lane.area).1);
-            let project =
-                |at: Px| to.0.towards(to.1, (at - from.0).get() / (from.1 - from.0).get());
+            let project = |at: Px| to.0.lerp(to.1, (at - from.0).get() / (from.1 - from.0).get());
             for pause in old.pauses().filter(|old| lane.pauses().all(|new| new.range != old.range))
             {
                 let (_, across) = orientation.spans(pause.area);
@@ -39,7 +38,7 @@ impl OriginalOverlay {
                 {
                     let at =
                         orientation.point(frame.along(decided), project(orientation.across(at)));
-                    let sign = Sign::of(outcome, stale);
+                    let sign = Sign::from_outcome(outcome, stale);
                     overlay.signs.push(Shape::Sign { at, radius: Px(65), sign });
                 }
             }

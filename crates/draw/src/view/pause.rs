@@ -27,7 +27,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId, across: Span) {
         let mut earlier = pauses[..index].iter().filter(|(_, other)| other.scope == info.scope);
         let is_nested = earlier.any(|(outer, _)| outer.range.to > pause.range.from);
         let inset = if is_nested { Px((to - from).0 / 6) } else { Px::ZERO };
-        let number = if pauses.len() > 1 { format!(" {}", info.place + 1) } else { String::new() };
+        let number = if pauses.len() > 1 { format!(" {}", info.index + 1) } else { String::new() };
         let name = format!("{} pause{number}", canvas.info.name(process));
         block(canvas, pause, info, (from + inset, to - inset), thread, name);
     }
@@ -54,8 +54,10 @@ fn block(
     let due: Vec<_> = delayed.iter().map(|(at, _)| frame.line_at(*at, inner)).collect();
     let hatch = Some(if info.slices.is_some() { Hatch::Throttle } else { Hatch::Pause });
     let rect = Shape::Rect { area, radius: px(2), class: "pause".into(), hatch };
-    canvas
-        .add(Depth::Pauses, Figure::new(vec![rect, Shape::lines(due, "due")]).record(pause.began));
+    canvas.add(
+        Depth::Pauses,
+        Figure::new(vec![rect, Shape::lines(due, "due")]).record(pause.start_record),
+    );
 
     let length = pause.ends.since(range.from);
     let (cause, time) = (describe::pause_cause(info.cause), describe::duration(length));
@@ -77,12 +79,12 @@ fn block(
         format!("{subject} is {}, from {from} to {to}", describe::pause_effect(info, length));
     title.extend(delayed.iter().map(|(_, texts)| format!("; {}", texts[0])));
     canvas.handle(Handle {
-        item: TimelineItem::Pause { process, place: info.place },
+        item: TimelineItem::Pause { process, index: info.index },
         area,
         range,
-        length: Some(length),
-        record: Some(pause.began),
-        test_id: format!("pause-{}-{}", canvas.info.name(process), info.place + 1),
+        duration: Some(length),
+        record: Some(pause.start_record),
+        test_id: format!("pause-{}-{}", canvas.info.name(process), info.index + 1),
         name: Some(name),
         title,
     });
@@ -158,14 +160,14 @@ impl Scene {
         let area = frame.area(TimeRange::new(pause.range.to, end), across)?;
         let text = format!(
             "{} longer does harm",
-            describe::duration(harmful.saturating_sub(pause.length?))
+            describe::duration(harmful.saturating_sub(pause.duration?))
         );
         let background = self.background.iter().filter_map(Shape::as_label);
         let taken: Vec<_> = lane.labels().chain(background).map(Label::area).collect();
-        let places = frame.orientation.strategy().places(frame, Site::Limit(area));
-        let callout = places.into_iter().find_map(|place| {
-            let label = Label::new(&text, place.at, place.anchor, Tone::Outcome);
-            let (area, (from, to)) = (label.area(), place.leader?);
+        let placements = frame.orientation.strategy().placements(frame, Site::Limit(area));
+        let callout = placements.into_iter().find_map(|placement| {
+            let label = Label::new(&text, placement.at, placement.anchor, Tone::Outcome);
+            let (area, (from, to)) = (label.area(), placement.leader?);
             let leader = Shape::polyline(vec![from, Point::new(from.x, to.y), to], "lead");
             let is_free = lane.area.grown(px(6)).covers(area)
                 && area.y >= Px::ZERO

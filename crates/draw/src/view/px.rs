@@ -1,4 +1,4 @@
-//! Coordinates in whole tenths of a pixel, and the shapes made of them.
+//! Fixed-point coordinates, points and rectangles.
 
 use std::fmt;
 use std::ops::{Add, AddAssign, Neg, Sub};
@@ -9,19 +9,25 @@ use std::ops::{Add, AddAssign, Neg, Sub};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Px(pub i32);
 
-/// A point of the drawing.
+/// A point in screen coordinates.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Point {
+    /// The distance from the left edge of the drawing.
     pub x: Px,
+    /// The distance from the top edge of the drawing.
     pub y: Px,
 }
 
-/// A rectangle of the drawing.
+/// An axis-aligned rectangle.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Area {
+    /// The left edge.
     pub x: Px,
+    /// The top edge.
     pub y: Px,
+    /// The width.
     pub w: Px,
+    /// The height.
     pub h: Px,
 }
 
@@ -41,59 +47,59 @@ impl Px {
     /// Zero.
     pub const ZERO: Self = Self(0);
 
-    /// The nearest tenth.
+    /// Rounds `pixels` to the nearest tenth.
     pub fn nearest(pixels: f64) -> Self {
         Self((pixels * 10.0).round() as i32)
     }
 
-    /// As a float, for ratios.
+    /// Returns the value in pixels.
     pub fn get(self) -> f64 {
         f64::from(self.0) / 10.0
     }
 
-    /// Half of it.
+    /// Divides by two, rounding toward zero.
     pub const fn half(self) -> Self {
         Self(self.0 / 2)
     }
 
-    /// The point `share` of the way from `self` to `other`.
-    pub fn towards(self, other: Self, share: f64) -> Self {
-        Self::nearest(self.get() + (other.get() - self.get()) * share)
+    /// Interpolates linearly between `self` (at 0) and `other` (at 1).
+    pub fn lerp(self, other: Self, fraction: f64) -> Self {
+        Self::nearest(self.get() + (other.get() - self.get()) * fraction)
     }
 }
 
 impl Point {
-    /// The point at these coordinates.
+    /// Creates a point.
     pub const fn new(x: Px, y: Px) -> Self {
         Self { x, y }
     }
 
-    /// The point `share` of the way from `self` to `other`.
-    pub fn towards(self, other: Self, share: f64) -> Self {
-        Self::new(self.x.towards(other.x, share), self.y.towards(other.y, share))
+    /// Interpolates linearly between `self` (at 0) and `other` (at 1).
+    pub fn lerp(self, other: Self, fraction: f64) -> Self {
+        Self::new(self.x.lerp(other.x, fraction), self.y.lerp(other.y, fraction))
     }
 
-    /// The point so much further right and down.
+    /// Returns the point moved right by `dx` and down by `dy`.
     pub fn shifted(self, dx: Px, dy: Px) -> Self {
         Self::new(self.x + dx, self.y + dy)
     }
 
-    /// How far it is to `other`, in pixels.
+    /// Returns the distance to `other`, in pixels.
     pub fn distance(self, other: Self) -> f64 {
         (other.x - self.x).get().hypot((other.y - self.y).get())
     }
 }
 
 impl Area {
-    /// The rectangle with these corners, in any order.
+    /// Creates a rectangle from two opposite corners, in any order.
     pub fn between(a: Point, b: Point) -> Self {
         let (x, y) = (a.x.min(b.x), a.y.min(b.y));
         Self { x, y, w: a.x.max(b.x) - x, h: a.y.max(b.y) - y }
     }
 
-    /// The square with that middle that reaches `reach` to each side.
-    pub fn around(middle: Point, reach: Px) -> Self {
-        Self { x: middle.x - reach, y: middle.y - reach, w: reach + reach, h: reach + reach }
+    /// Creates a square that extends `radius` to each side of `middle`.
+    pub fn around(middle: Point, radius: Px) -> Self {
+        Self { x: middle.x - radius, y: middle.y - radius, w: radius + radius, h: radius + radius }
     }
 
     /// Returns a rectangle of the given size, centered on `middle`.
@@ -101,27 +107,27 @@ impl Area {
         Self { x: middle.x - w.half(), y: middle.y - h.half(), w, h }
     }
 
-    /// The rectangle grown by `by` on every side.
+    /// Returns the rectangle with a margin added on every side.
     pub fn grown(self, by: Px) -> Self {
         Self { x: self.x - by, y: self.y - by, w: self.w + by + by, h: self.h + by + by }
     }
 
-    /// The right edge.
+    /// Returns the right edge.
     pub fn right(self) -> Px {
         self.x + self.w
     }
 
-    /// The lower edge.
+    /// Returns the bottom edge.
     pub fn bottom(self) -> Px {
         self.y + self.h
     }
 
-    /// The point in the middle.
+    /// Returns the center.
     pub fn middle(self) -> Point {
         Point::new(self.x + self.w.half(), self.y + self.h.half())
     }
 
-    /// Whether the two share more than an edge.
+    /// Returns whether the rectangles overlap. A shared edge does not count.
     pub fn overlaps(self, other: Self) -> bool {
         self.x < other.right()
             && other.x < self.right()
@@ -129,7 +135,7 @@ impl Area {
             && other.y < self.bottom()
     }
 
-    /// Whether `other` lies inside.
+    /// Returns whether `other` lies entirely inside this rectangle.
     pub fn covers(self, other: Self) -> bool {
         self.x <= other.x
             && self.y <= other.y
@@ -137,14 +143,14 @@ impl Area {
             && other.bottom() <= self.bottom()
     }
 
-    /// Whether the straight line from `a` to `b` touches it.
-    pub fn meets_line(self, a: Point, b: Point) -> bool {
-        self.part_inside(a, b).is_some()
+    /// Returns whether the segment from `a` to `b` touches the rectangle.
+    pub fn intersects_line(self, a: Point, b: Point) -> bool {
+        self.clip_line(a, b).is_some()
     }
 
-    /// How far along the straight line from `a` to `b` it begins and ends to lie inside, in shares
-    /// of its length.
-    pub fn part_inside(self, a: Point, b: Point) -> Option<(f64, f64)> {
+    /// Returns the fractions of the segment from `a` to `b` at which it enters and leaves the
+    /// rectangle, or `None` if it misses (Liang-Barsky clipping).
+    pub fn clip_line(self, a: Point, b: Point) -> Option<(f64, f64)> {
         let (mut enters, mut leaves) = (0.0_f64, 1.0_f64);
         let sides = [(a.x, b.x, self.x, self.right()), (a.y, b.y, self.y, self.bottom())];
         for (from, to, low, high) in sides {
@@ -165,21 +171,21 @@ impl Area {
 
 impl Add for Px {
     type Output = Self;
-    fn add(self, more: Self) -> Self {
-        Self(self.0 + more.0)
+    fn add(self, rhs: Self) -> Self {
+        Self(self.0 + rhs.0)
     }
 }
 
 impl AddAssign for Px {
-    fn add_assign(&mut self, more: Self) {
-        self.0 += more.0;
+    fn add_assign(&mut self, rhs: Self) {
+        self.0 += rhs.0;
     }
 }
 
 impl Sub for Px {
     type Output = Self;
-    fn sub(self, less: Self) -> Self {
-        Self(self.0 - less.0)
+    fn sub(self, rhs: Self) -> Self {
+        Self(self.0 - rhs.0)
     }
 }
 
@@ -191,7 +197,7 @@ impl Neg for Px {
 }
 
 impl fmt::Display for Px {
-    /// As SVG wants it: `12`, `-0.5`.
+    /// Formats the value in pixels, as an SVG number: `12`, `-0.5`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.0 < 0 {
             f.write_str("-")?;
@@ -206,19 +212,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn coordinates_print_as_svg_wants_them() {
+    fn coordinates_format_as_svg_numbers() {
         let shown = |tenths| Px(tenths).to_string();
         assert_eq!([shown(0), shown(5), shown(-5), shown(120)], ["0", "0.5", "-0.5", "12"]);
         assert_eq!(Px::nearest(7.24), Px(72));
     }
 
     #[test]
-    fn a_line_meets_a_rectangle_it_crosses_and_no_other() {
+    fn line_intersection() {
         let corner = |x, y| Point::new(px(x), px(y));
         let area = Area::between(corner(10, 10), corner(20, 20));
-        assert!(area.meets_line(corner(0, 0), corner(30, 30)));
-        assert!(area.meets_line(corner(15, 0), corner(15, 40)));
-        assert!(!area.meets_line(corner(0, 0), corner(5, 5)), "it ends before");
-        assert!(!area.meets_line(corner(0, 15), corner(30, 45)), "it passes by");
+        assert!(area.intersects_line(corner(0, 0), corner(30, 30)));
+        assert!(area.intersects_line(corner(15, 0), corner(15, 40)));
+        assert!(!area.intersects_line(corner(0, 0), corner(5, 5)), "the segment stops short");
+        assert!(!area.intersects_line(corner(0, 15), corner(30, 45)), "the segment misses");
     }
 }

@@ -1,10 +1,9 @@
-//! Between instants and coordinates.
+//! Converts between instants and coordinates.
 
 use crate::view::{Gaps, Px};
 use leaseline::time::{Duration, Instant, TimeRange};
 
-/// The map from true time to a coordinate along the time axis, and back. Immutable: zooming and
-/// panning give another one.
+/// A mapping between true time and coordinates along the time axis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct TimeScale {
     range: TimeRange,
@@ -13,93 +12,93 @@ pub struct TimeScale {
     gaps: Gaps,
 }
 
-/// The shortest stretch of time that can be zoomed to.
-const CLOSEST: Duration = Duration::from_micros(100);
+/// The visible duration at maximum zoom.
+const MIN_RANGE: Duration = Duration::from_micros(100);
 
 impl TimeScale {
-    /// The scale that draws `range` from coordinate `start` on, over `length`.
+    /// Creates a scale that maps `range` to `start..start + length`.
     pub fn new(range: TimeRange, start: Px, length: Px) -> Self {
         let to = range.to.max(range.from + Duration::from_micros(1));
         let range = TimeRange::new(range.from, to);
         Self { range, start, length: Px(length.0.max(1)), gaps: Gaps::default() }
     }
 
-    /// The same with long stretches drawn short.
+    /// Returns the scale with `gaps` collapsed.
     pub const fn with_gaps(self, gaps: Gaps) -> Self {
         Self { gaps, ..self }
     }
 
-    /// The stretches that are drawn short.
+    /// Returns the collapsed intervals.
     pub const fn gaps(&self) -> &Gaps {
         &self.gaps
     }
 
-    /// How many microseconds the drawn range looks, and where it begins.
-    fn looks(&self) -> (f64, f64) {
-        let from = self.gaps.squeezed(self.range.from.micros() as f64);
-        (self.gaps.squeezed(self.range.to.micros() as f64) - from, from)
+    /// Returns the visible duration and its start after collapsing gaps, in microseconds.
+    fn compressed_range(&self) -> (f64, f64) {
+        let from = self.gaps.compress(self.range.from.micros() as f64);
+        (self.gaps.compress(self.range.to.micros() as f64) - from, from)
     }
 
-    /// The time that is drawn.
+    /// Returns the visible time range.
     pub const fn range(&self) -> TimeRange {
         self.range
     }
 
-    /// The coordinate of the range's beginning.
+    /// Returns the coordinate at which the axis starts.
     pub const fn start(&self) -> Px {
         self.start
     }
 
-    /// The coordinate of the range's end.
+    /// Returns the coordinate at which the axis ends.
     pub fn end(&self) -> Px {
         self.start + self.length
     }
 
-    /// The coordinate of an instant. Instants outside the range lie outside the axis.
+    /// Returns the coordinate of an instant, which may lie beyond either end of the axis.
     pub fn x_from_instant(&self, at: Instant) -> Px {
-        let (looks, from) = self.looks();
-        let share = (self.gaps.squeezed(at.micros() as f64) - from) / looks;
-        // Far outside is as good as just outside, and cannot overflow.
-        Px::nearest(self.start.get() + (share * self.length.get()).clamp(-1e6, 1e6))
+        let (span, from) = self.compressed_range();
+        let fraction = (self.gaps.compress(at.micros() as f64) - from) / span;
+        // Clamp distant instants to prevent overflow.
+        Px::nearest(self.start.get() + (fraction * self.length.get()).clamp(-1e6, 1e6))
     }
 
-    /// The coordinate of an instant, kept on the axis.
+    /// Returns the coordinate of an instant, clamped to the axis.
     pub fn x_clamped(&self, at: Instant) -> Px {
         self.x_from_instant(at).clamp(self.start, self.end())
     }
 
-    /// The instant at a coordinate in pixels, kept at or after the run's beginning.
+    /// Returns the instant at `x` pixels, saturating at the start of the run.
     pub fn instant_from_x(&self, x: f64) -> Instant {
-        let (_, from) = self.looks();
-        let micros = self.gaps.stretched(from + self.micros_in(x - self.start.get()));
+        let (_, from) = self.compressed_range();
+        let micros = self.gaps.expand(from + self.micros_in(x - self.start.get()));
         Instant::from_micros(micros.round().clamp(0.0, Instant::MAX.micros() as f64) as u64)
     }
 
-    /// How many microseconds a distance in pixels stands for outside of gaps, signed.
+    /// Converts a signed distance in pixels to microseconds, assuming it spans no gap.
     pub fn micros_in(&self, pixels: f64) -> f64 {
-        pixels / self.length.get() * self.looks().0
+        pixels / self.length.get() * self.compressed_range().0
     }
 
-    /// The range after zooming by `factor` (above 1: closer) with the instant at `x` kept in
-    /// place, inside `whole`.
-    pub fn zoomed(&self, x: f64, factor: f64, whole: TimeRange) -> TimeRange {
-        let span = self.range.length().micros() as f64 / factor.max(1e-6);
-        let span = bounded(span, CLOSEST.micros() as f64, whole.length().micros().max(1) as f64);
-        let share = ((x - self.start.get()) / self.length.get()).clamp(0.0, 1.0);
-        let held = self.instant_from_x(x).micros() as f64;
-        within(whole, held - share * span, span)
+    /// Returns the range after zooming around `x`, within `bounds`. A `factor` above 1 zooms in.
+    pub fn zoomed(&self, x: f64, factor: f64, bounds: TimeRange) -> TimeRange {
+        let span = self.range.duration().micros() as f64 / factor.max(1e-6);
+        let span =
+            bounded(span, MIN_RANGE.micros() as f64, bounds.duration().micros().max(1) as f64);
+        let fraction = ((x - self.start.get()) / self.length.get()).clamp(0.0, 1.0);
+        let anchor = self.instant_from_x(x).micros() as f64;
+        clamp_range(bounds, anchor - fraction * span, span)
     }
 
-    /// The range after panning by so many pixels (positive: later), inside `whole`.
-    pub fn panned(&self, pixels: f64, whole: TimeRange) -> TimeRange {
+    /// Returns the range after panning forward in time by `pixels`, within `bounds`.
+    pub fn panned(&self, pixels: f64, bounds: TimeRange) -> TimeRange {
         let from = self.range.from.micros() as f64 + self.micros_in(pixels);
-        within(whole, from, self.range.length().micros() as f64)
+        clamp_range(bounds, from, self.range.duration().micros() as f64)
     }
 }
 
-/// The range of length `span` nearest to one from `from` on that lies inside `whole`.
-fn within(whole: TimeRange, from: f64, span: f64) -> TimeRange {
-    let (low, high) = (whole.from.micros() as f64, whole.to.micros() as f64);
+/// Shifts `from..from + span`, in microseconds, so that it lies within `bounds`.
+fn clamp_range(bounds: TimeRange, from: f64, span: f64) -> TimeRange {
+    let (low, high) = (bounds.from.micros() as f64, bounds.to.micros() as f64);
     let from = bounded(from, low, (high - span).max(low));
     let to = (from + span).min(high);
     TimeRange::new(
@@ -108,15 +107,14 @@ fn within(whole: TimeRange, from: f64, span: f64) -> TimeRange {
     )
 }
 
-/// The multiple of `tick` nearest to an instant.
+/// Rounds an instant to the nearest multiple of `tick`.
 pub fn snap(at: Instant, tick: Duration) -> Instant {
     let tick = tick.micros().max(1);
     Instant::from_micros((at.micros() + tick / 2) / tick * tick)
 }
 
-/// The step that fits a stretch of time drawn as a whole: a tenth of a second, or as much shorter as
-/// makes at least some two hundred of it.
-pub fn fitting_tick(range: Duration) -> Duration {
+/// Returns the largest power of ten, up to 100 ms, that divides `range` into at least 200 steps.
+pub fn tick_for_range(range: Duration) -> Duration {
     let mut tick = Duration::from_millis(100);
     while tick.micros() > 1 && range.micros() / tick.micros() < 200 {
         tick = Duration::from_micros(tick.micros() / 10);
@@ -124,8 +122,7 @@ pub fn fitting_tick(range: Duration) -> Duration {
     tick
 }
 
-/// `f64::clamp` would print its bounds if they were the wrong way round, and printing floats is
-/// 12 kB of code.
+/// Clamps without `f64::clamp`, whose panic message links in 12 kB of float formatting.
 fn bounded(value: f64, low: f64, high: f64) -> f64 {
     value.max(low).min(high)
 }
@@ -139,38 +136,38 @@ mod tests {
         Instant::from_micros(seconds * 1_000_000)
     }
 
-    fn flagship() -> TimeScale {
+    fn example() -> TimeScale {
         TimeScale::new(TimeRange::new(seconds(0), seconds(22)), px(132), px(880))
     }
 
     #[test]
-    fn a_tick_fits_what_is_drawn() {
+    fn tick_scales_with_the_range() {
         let ticks = [(22_000_000, 100_000), (1_800_000_000, 100_000), (40_000, 100), (100, 1)];
         for (range, tick) in ticks {
             let range = Duration::from_micros(range);
-            assert_eq!(fitting_tick(range), Duration::from_micros(tick), "{range:?}");
+            assert_eq!(tick_for_range(range), Duration::from_micros(tick), "{range:?}");
         }
     }
 
     #[test]
-    fn instants_go_to_coordinates_and_back() {
-        let scale = flagship();
+    fn instants_and_coordinates_round_trip() {
+        let scale = example();
         assert_eq!(scale.x_from_instant(Instant::from_micros(15_200_000)), px(740));
         assert_eq!(scale.instant_from_x(740.0), Instant::from_micros(15_200_000));
-        assert_eq!(scale.instant_from_x(0.0), Instant::ZERO, "never before the beginning");
+        assert_eq!(scale.instant_from_x(0.0), Instant::ZERO, "saturates at zero");
         assert_eq!(scale.x_clamped(seconds(90)), scale.end());
     }
 
     #[test]
     fn zooming_keeps_the_instant_under_the_pointer_and_stays_inside_the_run() {
-        let whole = TimeRange::new(seconds(0), seconds(22));
-        let closer = flagship().zoomed(572.0, 2.0, whole);
-        assert_eq!(closer.length(), Duration::from_seconds(11));
+        let bounds = TimeRange::new(seconds(0), seconds(22));
+        let closer = example().zoomed(572.0, 2.0, bounds);
+        assert_eq!(closer.duration(), Duration::from_seconds(11));
         let scale = TimeScale::new(closer, px(132), px(880));
         assert_eq!(scale.x_from_instant(seconds(11)), px(572));
-        assert_eq!(scale.zoomed(572.0, 0.01, whole), whole);
-        assert_eq!(scale.panned(-1e9, whole).from, Instant::ZERO);
-        assert_eq!(scale.panned(1e9, whole).to, seconds(22));
+        assert_eq!(scale.zoomed(572.0, 0.01, bounds), bounds);
+        assert_eq!(scale.panned(-1e9, bounds).from, Instant::ZERO);
+        assert_eq!(scale.panned(1e9, bounds).to, seconds(22));
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use leaseline::Run;
-use leaseline::id::{ProcessId, RecordNo};
+use leaseline::id::{ProcessId, RecordId};
 use leaseline::property::Report;
 use leaseline::protocol::MessageName;
 use leaseline::time::{Duration, Instant, TimeRange};
@@ -20,6 +20,7 @@ use super::{
 /// Everything that is drawn for one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Scene {
+    /// The coordinate system.
     pub frame: Frame,
     /// Clients, then the lock service or the replicas, then resources.
     pub lanes: Vec<Lane>,
@@ -34,7 +35,9 @@ pub struct Scene {
 /// The part of a scene that belongs to one process.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lane {
+    /// The process that the lane shows.
     pub process: ProcessId,
+    /// The name used in test ids and to match lanes between scenes.
     pub name: String,
     /// The whole lane, including its heading.
     pub area: Area,
@@ -44,16 +47,18 @@ pub struct Lane {
     pub(crate) handles: Rc<Vec<Handle>>,
 }
 
-/// Something that can be dragged along the time axis.
+/// A target for dragging an item along the time axis.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Handle {
+    /// The item that a drag edits.
     pub item: TimelineItem,
+    /// The item's bounding box.
     pub area: Area,
     /// The time that the item covers in this run. Empty for a point in time.
     pub range: TimeRange,
     /// The configured duration, if it can be changed. It may extend past the end of the run.
-    pub(crate) length: Option<Duration>,
-    pub(crate) record: Option<RecordNo>,
+    pub(crate) duration: Option<Duration>,
+    pub(crate) record: Option<RecordId>,
     pub(crate) test_id: String,
     /// The accessible name, if the handle is a slider.
     pub(crate) name: Option<String>,
@@ -73,6 +78,7 @@ pub struct SceneOptions<'a> {
     pub token_name: Option<&'a str>,
     /// Fades the messages sent before this instant, except for those in `highlighted`.
     pub fade_before: Option<Instant>,
+    /// Messages that are never faded.
     pub highlighted: &'a [MessageName],
 }
 
@@ -97,8 +103,9 @@ impl Scene {
     /// Lays out a run with additional inputs.
     pub fn with_options(run: &Run, layout: &Layout, mut options: SceneOptions<'_>) -> Self {
         let (info, complete) = (&run.plan.run_info, options.complete_run.unwrap_or(run));
-        let is_used = |_: &ProcessId| info.group.as_ref().is_none_or(|group| group.writes_outside);
-        let levels = |resource| (resource, Levels::of(complete, resource, layout));
+        let is_used =
+            |_: &ProcessId| info.group.as_ref().is_none_or(|group| group.writes_externally);
+        let levels = |resource| (resource, Levels::from_run(complete, resource, layout));
         let mut levels: Vec<_> = info.resources().filter(is_used).map(levels).collect();
         let metrics = metrics(run, complete, layout, &levels);
 
@@ -153,6 +160,7 @@ impl Scene {
         self
     }
 
+    /// Returns the lane of a process, if it has one.
     pub fn lane(&self, process: ProcessId) -> Option<&Lane> {
         self.lanes.iter().find(|lane| lane.process == process)
     }
@@ -192,7 +200,7 @@ impl Scene {
     }
 
     /// Returns the time range of the whole run.
-    pub fn whole(&self) -> TimeRange {
+    pub fn full_range(&self) -> TimeRange {
         TimeRange::new(Instant::ZERO, self.frame.until)
     }
 
@@ -202,6 +210,7 @@ impl Scene {
 }
 
 impl Lane {
+    /// Iterates over the lane's figures, from back to front.
     pub fn figures(&self) -> impl Iterator<Item = &Figure> {
         self.stack.iter().filter_map(Shape::as_figure)
     }
@@ -211,6 +220,7 @@ impl Lane {
         self.stack.iter().flat_map(Shape::parts).filter_map(Shape::as_label)
     }
 
+    /// Iterates over the handles of the lane's visible pauses.
     pub fn pauses(&self) -> impl Iterator<Item = &Handle> {
         self.handles.iter().filter(|handle| handle.is_pause())
     }
@@ -222,12 +232,12 @@ impl Handle {
         item: TimelineItem,
         test_id: String,
         title: String,
-        record: RecordNo,
+        record: RecordId,
         time: Instant,
         at: Point,
     ) -> Self {
         let (area, range) = (Area::around(at, px(9)), TimeRange::new(time, time));
-        Self { item, area, range, length: None, record: Some(record), test_id, name: None, title }
+        Self { item, area, range, duration: None, record: Some(record), test_id, name: None, title }
     }
 
     pub(crate) const fn is_pause(&self) -> bool {
@@ -266,22 +276,26 @@ fn metrics(run: &Run, complete: &Run, layout: &Layout, levels: &[(ProcessId, Lev
     let resources = levels.iter().map(|(id, levels)| width(*id) + levels.width() + px(38));
     let content = Content {
         range: layout.range.unwrap_or(TimeRange::new(Instant::ZERO, until)),
-        gaps: if layout.collapse { quiet(&run.trace, &run.report, until) } else { Gaps::default() },
+        gaps: if layout.collapse {
+            idle_gaps(&run.trace, &run.report, until)
+        } else {
+            Gaps::default()
+        },
         time_format: info.time,
-        clients: info.n_clients as i32,
-        replicas: info.group.as_ref().map_or(0, |_| info.n_nodes as i32),
+        clients: info.client_count as i32,
+        replicas: info.group.as_ref().map_or(0, |_| info.node_count as i32),
         resources: levels.len() as i32,
-        waiters: complete.report.history.longest_line() as i32,
+        waiters: complete.report.history.max_queue_len() as i32,
         heading_width: clients.chain(resources).max().unwrap_or_default(),
     };
     layout.orientation.strategy().metrics(layout, &content)
 }
 
 /// Finds the long intervals in which nothing happens.
-pub fn quiet(trace: &Trace, report: &Report, until: Instant) -> Gaps {
+pub fn idle_gaps(trace: &Trace, report: &Report, until: Instant) -> Gaps {
     let mut busy: Vec<Instant> = trace.records.iter().map(|record| record.at).collect();
     let held = report.history.grants.iter().flat_map(|grant| &grant.held);
     let believed = report.history.beliefs().map(|belief| &belief.range);
     busy.extend(held.chain(believed).map(|range| range.to));
-    Gaps::of(busy, until)
+    Gaps::from_events(busy, until)
 }

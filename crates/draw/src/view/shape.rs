@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use leaseline::id::{FencingToken, GrantNo, ProcessId, RecordNo};
+use leaseline::id::{FencingToken, GrantId, ProcessId, RecordId};
 use leaseline::protocol::{MessageName, Outcome};
 use leaseline::time::Instant;
 
@@ -11,49 +11,118 @@ use super::{Area, Bracket, Label, Point, Px};
 /// One element of the drawing, in screen coordinates.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Shape {
-    Rect { area: Area, radius: Px, class: Class, hatch: Option<Hatch> },
-    Lines { lines: Vec<(Point, Point)>, class: Class },
-    Polyline { points: Vec<Point>, class: Class, hatch: Option<Hatch> },
-    Circle { at: Point, radius: Px, class: Class },
-    Badge { at: Point, look: Look, class: Class },
-    Sign { at: Point, radius: Px, sign: Sign },
+    /// A rectangle.
+    Rect {
+        /// The position and size.
+        area: Area,
+        /// The corner radius.
+        radius: Px,
+        /// The CSS classes.
+        class: Class,
+        /// The striped fill, if any.
+        hatch: Option<Hatch>,
+    },
+    /// Separate line segments, rendered as one path.
+    Lines {
+        /// The endpoints of each segment.
+        lines: Vec<(Point, Point)>,
+        /// The CSS classes.
+        class: Class,
+    },
+    /// Connected line segments.
+    Polyline {
+        /// The vertices. The path is closed if the last equals the first.
+        points: Vec<Point>,
+        /// The CSS classes.
+        class: Class,
+        /// The striped fill, if any.
+        hatch: Option<Hatch>,
+    },
+    /// A circle.
+    Circle {
+        /// The center.
+        at: Point,
+        /// The radius.
+        radius: Px,
+        /// The CSS classes.
+        class: Class,
+    },
+    /// The icon of a client or replica.
+    Badge {
+        /// The center.
+        at: Point,
+        /// The appearance that selects the icon.
+        look: Appearance,
+        /// The CSS classes.
+        class: Class,
+    },
+    /// The result of a read or write.
+    Sign {
+        /// The center.
+        at: Point,
+        /// The radius of the outline.
+        radius: Px,
+        /// The symbol to draw.
+        sign: Sign,
+    },
+    /// One line of text.
     Text(Label),
+    /// A group of shapes.
     Figure(Box<Figure>),
 }
 
 /// Shapes that depict one thing and share a tooltip. Figures do not nest.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Figure {
+    /// The thing depicted.
     pub subject: Subject,
+    /// The `data-testid` attribute.
     pub test_id: Option<String>,
+    /// The CSS class of the group.
     pub class: Option<&'static str>,
+    /// The tooltip.
     pub title: Option<String>,
     /// The record whose causes and effects are highlighted on hover.
-    pub record: Option<RecordNo>,
+    pub record: Option<RecordId>,
+    /// The shapes, from back to front.
     pub shapes: Vec<Shape>,
 }
 
 /// The meaning of a figure, for code that annotates or reacts to the drawing.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Subject {
+    /// A figure with no special meaning.
     #[default]
     Other,
     /// A lane's heading, with a description for screen readers.
     Heading(String),
+    /// A message's arrow.
     Message(Arrow),
+    /// A lease bar in the lock service's lane.
     Grant {
-        number: GrantNo,
+        /// The grant's id.
+        number: GrantId,
+        /// The fencing token, if the lock service issues one.
         token: Option<FencingToken>,
-        look: Look,
+        /// The holder's appearance.
+        look: Appearance,
+        /// The visible part of the bar.
         area: Area,
     },
+    /// The sign of a read or write.
     Operation {
+        /// The center of the sign.
         at: Point,
+        /// The time of the resource's decision.
         decided: Instant,
+        /// The resource's decision.
         outcome: Outcome,
+        /// Whether the operation was stale.
         stale: bool,
+        /// Whether the client's grant had already ended.
         late: bool,
     },
+    /// A bracket of folded requests.
     Fold(Bracket),
     /// An interval in which a client believes it holds the lease.
     Belief(Area),
@@ -66,27 +135,37 @@ pub enum Subject {
 /// The visible part of a message's path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Arrow {
+    /// The message.
     pub name: MessageName,
+    /// The tail.
     pub from: Point,
+    /// The head.
     pub to: Point,
-    pub fate: Fate,
+    /// The state of the message at the head.
+    pub fate: Delivery,
     /// Whether a resource sends or receives the message.
     pub involves_resource: bool,
 }
 
 /// The state of a message at the end of its arrow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fate {
+pub enum Delivery {
+    /// The message was delivered.
     Arrived,
+    /// The message was lost.
     Lost,
+    /// The message is still in flight at the end of the visible range.
     InFlight,
 }
 
 /// The symbol for the result of a read or write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sign {
+    /// An accepted write or a fresh read.
     Accepted,
+    /// A rejected operation.
     Rejected,
+    /// A duplicate write that was not applied again.
     Deduplicated,
     /// A stale read, or a stale write that was accepted.
     Stale,
@@ -99,11 +178,17 @@ pub enum Sign {
 /// A striped fill.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Hatch {
+    /// A pause.
     Pause,
+    /// CPU throttling.
     Throttle,
+    /// Reliance on a lease that is no longer valid.
     Late,
+    /// A lease that is held past its TTL.
     Overtime,
+    /// The tokens that a fence rejects, in a horizontal layout.
     Fence,
+    /// The tokens that a fence rejects, in a vertical layout.
     FenceDown,
 }
 
@@ -134,7 +219,7 @@ pub(crate) enum Depth {
 
 /// The hue and badge of a client or replica. The badge ensures that color is never the only cue.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Look {
+pub struct Appearance {
     /// An index into the palette of `www/drawing.css`.
     pub hue: u8,
     /// 0 square, 1 circle, 2 triangle, 3 diamond, 4 house, 5 hexagon.
@@ -161,6 +246,7 @@ impl Shape {
         Self::Rect { area, radius: Px::ZERO, class: class.into(), hatch: Some(hatch) }
     }
 
+    /// Creates a shape from separate line segments.
     pub fn lines(lines: impl Into<Vec<(Point, Point)>>, class: impl Into<Class>) -> Self {
         Self::Lines { lines: lines.into(), class: class.into() }
     }
@@ -228,13 +314,13 @@ impl Figure {
         Self { title: Some(title), ..self }
     }
 
-    pub(crate) fn record(self, record: RecordNo) -> Self {
+    pub(crate) fn record(self, record: RecordId) -> Self {
         Self { record: Some(record), ..self }
     }
 }
 
 impl Sign {
-    pub(crate) const fn of(outcome: Outcome, stale: bool) -> Self {
+    pub(crate) const fn from_outcome(outcome: Outcome, stale: bool) -> Self {
         match outcome {
             Outcome::Accepted if stale => Self::Stale,
             Outcome::Accepted => Self::Accepted,
@@ -244,11 +330,11 @@ impl Sign {
     }
 }
 
-impl Look {
+impl Appearance {
     const HUES: u8 = 6;
 
-    /// Returns the look of a client. The first 36 are distinct.
-    pub const fn of(client: ProcessId) -> Self {
+    /// Returns the appearance of a client. The first 36 are distinct.
+    pub const fn for_client(client: ProcessId) -> Self {
         Self::nth(client.0)
     }
 

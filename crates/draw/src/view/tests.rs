@@ -8,7 +8,7 @@ use leaseline::time::Instant;
 
 use super::{Area, Class, Depth, Lane, Layout, Point, Scene, Shape, px};
 
-/// So many tenths of a second.
+/// Creates an instant from tenths of a second.
 pub(crate) const fn tenths(tenths: u64) -> Instant {
     Instant::from_micros(tenths * 100_000)
 }
@@ -26,12 +26,12 @@ pub(crate) fn gallery_run(name: &str) -> Run {
     }
 }
 
-/// The run of a document's text.
-pub(crate) fn run_text(text: &str) -> Run {
+/// Parses and runs a scenario.
+pub(crate) fn run_json(text: &str) -> Run {
     run(&Document::parse(text).unwrap_or_else(|errors| panic!("{errors}")))
 }
 
-/// Every scenario of the gallery with its variants, each under its name.
+/// Returns the name and run of every gallery scenario and variant.
 pub(crate) fn gallery_runs() -> Vec<(String, Run)> {
     let mut list = Vec::new();
     for entry in gallery() {
@@ -45,13 +45,12 @@ pub(crate) fn gallery_runs() -> Vec<(String, Run)> {
     list
 }
 
-/// The flagship, with its fence or without.
-pub(crate) fn flagship(fencing: bool) -> Run {
+pub(crate) fn paused_holder(fencing: bool) -> Run {
     gallery_run(if fencing { "paused-holder" } else { "paused-holder, fencing off" })
 }
 
-/// Scenarios that are hard to draw, each under its name.
-pub(crate) fn hard_runs() -> Vec<(String, Run)> {
+/// Returns named runs that are hard to lay out.
+pub(crate) fn stress_runs() -> Vec<(String, Run)> {
     let many = |n: usize| {
         let client = |n| {
             format!(
@@ -92,7 +91,7 @@ pub(crate) fn hard_runs() -> Vec<(String, Run)> {
         "resources":[{"name":"s","check":"none"}],"network":{"one_way":"20us"},
         "clients":[{"name":"A","steps":[{"acquire":{}},{"write":"v"}],"pauses":[{"at":"45us","for":"300us"}]},
           {"name":"B","lease":{"retry_every":"50us"},"steps":[{"acquire":{}},{"write":"w"}]}]}"#;
-    let lid = r#"{"leaseline":1,"title":"lid","service":{"ttl":"10s"},
+    let suspended = r#"{"leaseline":1,"title":"lid","service":{"ttl":"10s"},
         "resources":[{"name":"s","check":"token"}],
         "clients":[{"name":"A","steps":[{"acquire":{}},{"work":"5s"},{"write":"v"}],
           "pauses":[{"at":"2s","for":"30m","cause":"suspend"}]},
@@ -103,9 +102,9 @@ pub(crate) fn hard_runs() -> Vec<(String, Run)> {
         ("long names", long.to_owned()),
         ("faults", faulty.to_owned()),
         ("short", short.to_owned()),
-        ("lid", lid.to_owned()),
+        ("lid", suspended.to_owned()),
     ];
-    named.into_iter().map(|(name, text)| (name.to_owned(), run_text(&text))).collect()
+    named.into_iter().map(|(name, text)| (name.to_owned(), run_json(&text))).collect()
 }
 
 /// Returns the rectangles of a class in a lane.
@@ -154,12 +153,12 @@ pub(super) fn label_defects(name: &str, run: &Run, layout: &Layout) -> Vec<Strin
 fn labels_are_neither_clipped_nor_overlapping() {
     let mut layouts = [1440, 1034, 992, 700, 390, 320].map(Layout::full).to_vec();
     layouts.extend([
-        Layout { low: true, ..Layout::full(1026) },
+        Layout { compact: true, ..Layout::full(1026) },
         Layout::min(760),
         Layout::min(600),
     ]);
     let mut defects = Vec::new();
-    for (name, run) in gallery_runs().into_iter().chain(hard_runs()) {
+    for (name, run) in gallery_runs().into_iter().chain(stress_runs()) {
         defects.extend(layouts.iter().flat_map(|layout| label_defects(&name, &run, layout)));
     }
     assert!(defects.is_empty(), "{defects:#?}");

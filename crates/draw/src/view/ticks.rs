@@ -1,4 +1,4 @@
-//! Round numbers for the time axis.
+//! Chooses and formats the ticks of the time axis.
 
 use crate::view::TimeScale;
 use leaseline::time::{Duration, Instant};
@@ -8,11 +8,11 @@ use leaseline::trace::describe::{self, TimeFormat};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Tick {
     pub at: Instant,
-    /// Its number; none for a tick between two numbers.
+    /// The label, or `None` for a minor tick.
     pub text: Option<String>,
 }
 
-/// Steps between two numbers, in seconds, from one second up; below it is 1, 2 and 5.
+/// Intervals between major ticks, in seconds. Subsecond intervals follow the 1-2-5 series.
 const STEPS: [u64; 22] = [
     1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200, 86_400,
     172_800, 432_000, 864_000, 1_728_000,
@@ -20,32 +20,32 @@ const STEPS: [u64; 22] = [
 
 const SECOND: u64 = 1_000_000;
 
-/// The ticks of an axis whose numbers are at least `apart` pixels from each other.
-pub(super) fn ticks(scale: &TimeScale, time: TimeFormat, apart: f64) -> Vec<Tick> {
-    let step = step_of_at_least(scale.micros_in(apart));
-    // Between two numbers stands one tick, where that is a whole number of microseconds.
-    let small = if step.is_multiple_of(2) { step / 2 } else { step };
-    // Times of day are round where the time since the beginning need not be.
-    let began = time.began;
+/// Returns the ticks of an axis, with labels at least `min_spacing` pixels apart.
+pub(super) fn ticks(scale: &TimeScale, time: TimeFormat, min_spacing: f64) -> Vec<Tick> {
+    let step = round_step(scale.micros_in(min_spacing));
+    // Add a minor tick halfway, if that falls on a whole microsecond.
+    let minor_step = if step.is_multiple_of(2) { step / 2 } else { step };
+    // Align ticks to the time of day, if the run has one.
+    let began = time.start;
     let shift = began.unwrap_or_default().micros();
     let (from, to) = (scale.range().from.micros() + shift, scale.range().to.micros() + shift);
     let span = Duration::from_micros(to - from);
     let mut list = Vec::new();
-    let mut at = from.div_ceil(small) * small;
+    let mut at = from.div_ceil(minor_step) * minor_step;
     while at <= to {
-        let here = Instant::from_micros(at - shift);
-        if let Some(gap) = scale.gaps().iter().find(|gap| gap.from < here && here < gap.to) {
-            at = (gap.to.micros() + shift).div_ceil(small) * small;
+        let instant = Instant::from_micros(at - shift);
+        if let Some(gap) = scale.gaps().iter().find(|gap| gap.from < instant && instant < gap.to) {
+            at = (gap.to.micros() + shift).div_ceil(minor_step) * minor_step;
             continue;
         }
         let text = at.is_multiple_of(step).then(|| match began {
             Some(_) => describe::time_of_day(Duration::from_micros(at)),
-            None => number(at, step, span),
+            None => format_tick(at, step, span),
         });
-        list.push(Tick { at: here, text });
-        at += small;
+        list.push(Tick { at: instant, text });
+        at += minor_step;
     }
-    // Only the last number has the unit.
+    // Only the last label shows the unit.
     if began.is_none()
         && let Some(last) = list.iter_mut().rev().find_map(|tick| tick.text.as_mut())
     {
@@ -60,8 +60,8 @@ pub(super) fn without_unit(text: &str) -> &str {
     text.split_once('\u{a0}').map_or(text, |(number, _)| number)
 }
 
-/// The smallest round step of at least so many microseconds.
-fn step_of_at_least(micros: f64) -> u64 {
+/// Rounds `micros` up to the next tick interval.
+fn round_step(micros: f64) -> u64 {
     let mut decade = 1;
     while decade < SECOND {
         for factor in [1, 2, 5] {
@@ -76,7 +76,7 @@ fn step_of_at_least(micros: f64) -> u64 {
     fits.or(whole.max()).unwrap_or(SECOND)
 }
 
-/// What the numbers of an axis count.
+/// Returns the unit for an axis that covers `span`.
 fn unit(span: Duration) -> &'static str {
     match span.micros() / SECOND {
         0 => "ms",
@@ -87,18 +87,18 @@ fn unit(span: Duration) -> &'static str {
     }
 }
 
-fn number(at: u64, step: u64, span: Duration) -> String {
+fn format_tick(at: u64, step: u64, span: Duration) -> String {
     match unit(span) {
-        "ms" => decimal(at, 1000, step),
-        "s" => decimal(at, SECOND, step),
-        "min" => sixties(at / SECOND),
-        "h" => sixties(at / (60 * SECOND)),
-        _ => decimal(at, 86_400 * SECOND, step.max(8640 * SECOND)),
+        "ms" => format_decimal(at, 1000, step),
+        "s" => format_decimal(at, SECOND, step),
+        "min" => format_base_60(at / SECOND),
+        "h" => format_base_60(at / (60 * SECOND)),
+        _ => format_decimal(at, 86_400 * SECOND, step.max(8640 * SECOND)),
     }
 }
 
-/// `at` in `unit`s with as many decimals as `step` needs.
-fn decimal(at: u64, unit: u64, step: u64) -> String {
+/// Formats `at` in multiples of `unit`, with enough decimals to resolve `step`.
+fn format_decimal(at: u64, unit: u64, step: u64) -> String {
     let (whole, mut rest) = (at / unit, at % unit);
     let mut text = whole.to_string();
     let (mut size, mut point) = (unit, false);
@@ -114,8 +114,8 @@ fn decimal(at: u64, unit: u64, step: u64) -> String {
     text
 }
 
-/// Minutes and seconds, or hours and minutes: `1:30`.
-fn sixties(count: u64) -> String {
+/// Formats minutes and seconds, or hours and minutes: `1:30`.
+fn format_base_60(count: u64) -> String {
     let rest = count % 60;
     let zero = if rest < 10 { "0" } else { "" };
     format!("{}:{zero}{rest}", count / 60)
@@ -138,11 +138,11 @@ mod tests {
     }
 
     #[test]
-    fn the_axis_counts_in_round_numbers_of_a_fitting_unit() {
-        let flagship = numbers(22 * SECOND, 880);
-        assert_eq!(flagship.first().map(String::as_str), Some("0"));
-        assert_eq!(flagship[1], "2");
-        assert_eq!(flagship.last().map(String::as_str), Some("22\u{a0}s"));
+    fn ticks_are_round_numbers_in_a_suitable_unit() {
+        let seconds = numbers(22 * SECOND, 880);
+        assert_eq!(seconds.first().map(String::as_str), Some("0"));
+        assert_eq!(seconds[1], "2");
+        assert_eq!(seconds.last().map(String::as_str), Some("22\u{a0}s"));
         assert_eq!(numbers(3 * SECOND, 600)[1..3], ["0.5", "1.0"]);
         assert_eq!(numbers(500_000, 600)[1..3], ["50", "100"]);
         assert_eq!(numbers(1800 * SECOND, 600)[1..3], ["5:00", "10:00"]);
@@ -151,14 +151,14 @@ mod tests {
     }
 
     #[test]
-    fn the_axis_of_a_run_that_began_at_a_time_of_day_shows_round_ones() {
-        let time = TimeFormat { began: Some(Duration::from_millis(10_807_250)) };
+    fn time_of_day_ticks_are_round() {
+        let time = TimeFormat { start: Some(Duration::from_millis(10_807_250)) };
         assert_eq!(labels(time, 22 * SECOND, 880)[..2], ["03:00:08", "03:00:10"]);
         assert_eq!(labels(time, 2 * SECOND, 880)[..2], ["03:00:07.4", "03:00:07.6"]);
     }
 
     #[test]
-    fn an_axis_of_any_length_has_few_ticks() {
+    fn tick_count_is_bounded() {
         for exponent in 0..42 {
             let count = numbers(1 << exponent, 900).len();
             assert!(count <= 16, "{count} numbers at 2^{exponent} us");

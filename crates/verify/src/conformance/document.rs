@@ -1,26 +1,26 @@
-//! `docs/conformance.md`, written from the recorded answers and the models.
+//! Generates `docs/conformance.md` from the recordings and the models.
 
-use super::{Answer, Probe, RECORDED, Recording, Snippet, model_answers};
+use super::{Probe, RECORDED_SYSTEMS, Recording, Response, Snippet, model_responses};
 
-const HEAD: &str = "# Models and real servers
+const INTRO: &str = "# Models and real servers
 
-Leaseline simulates lock services. This page compares its models with the real ones: `./dev conformance`
-starts the servers on this machine, lets real processes take the steps of a scenario, freezes them with
-SIGSTOP, kills servers, sets their clocks, and writes down what every client was answered. The model gets
-the same steps. An answer counts as the same if it says the same, with a fencing token in the same order, at
-the same time within the tolerance that stands in `crates/conformance/behaviors/`. The code that the page shows for a
-system was run, too. [corrections.md](corrections.md) lists what is often believed and was wrong.
+This page compares Leaseline's models with the real lock services. `./dev conformance` starts local
+servers and runs each client of a scenario as a real process. It pauses processes with SIGSTOP,
+kills servers, shifts their clocks, and records every response. The model runs the same scenario.
+Two responses match if their results and token order agree and their times are within the tolerance
+set in `crates/conformance/behaviors/`. The suite also runs the example code for these systems.
+[corrections.md](corrections.md) lists common assumptions that proved wrong.
 
-A time is how long after the beginning the answer came; two times are the first and the last of several
-rounds. Every scenario with all answers is in `crates/conformance/answers/`.
+Times are measured from the start of the run. A range gives the minimum and maximum over several
+rounds. The full scenarios and responses are in `crates/conformance/answers/`.
 
-Run it while the machine has nothing else to do: on a busy one, answers come too late and count as others.
+Run the suite on an idle machine. Under load, late responses are reported as differences.
 ";
 
 const NOT_RUN: &str = "
 ## Not run
 
-These systems are modeled from their sources and documentation. No server was asked.
+These models are based on source code and documentation. They were not tested against a server.
 
 | System | Source |
 |---|---|
@@ -36,17 +36,17 @@ These systems are modeled from their sources and documentation. No server was as
 
 /// Renders the document.
 pub fn document() -> String {
-    [HEAD, &RECORDED.map(section).concat(), NOT_RUN].concat()
+    [INTRO, &RECORDED_SYSTEMS.map(section).concat(), NOT_RUN].concat()
 }
 
 fn section(key: &str) -> String {
     let Recording { system, version, day, behaviors, found, snippets } = Recording::load(key);
     let anchor = |id: &str| format!("<a id=\"{key}-{id}\"></a>");
-    let mut text = format!("\n## {system} {version}\n\nAsked on {day}.\n\n");
+    let mut text = format!("\n## {system} {version}\n\nRecorded on {day}.\n\n");
     text += "| Behavior | Server | Model | Verdict |\n|---|---|---|---|\n";
     for observed in behaviors {
-        let (model, verdict) = match model_answers(&observed.scenario) {
-            Err(_) => ("cannot do this".to_owned(), "not compared"),
+        let (model, verdict) = match model_responses(&observed.scenario) {
+            Err(_) => ("unsupported".to_owned(), "not compared"),
             Ok(model) if observed.differences(&model).is_empty() => (cell(&model), "same"),
             Ok(model) => (cell(&model), "**differs**"),
         };
@@ -57,7 +57,7 @@ fn section(key: &str) -> String {
         text += &format!("\n{}{title}.\n", anchor(&id));
     }
     if !snippets.is_empty() {
-        text += "\n| Code | With | What it did |\n|---|---|---|\n";
+        text += "\n| Example | Client | Result |\n|---|---|---|\n";
     }
     for Snippet { title, language, client, result, .. } in snippets {
         text += &format!("| {title} | {language}, {client} | {result} |\n");
@@ -65,8 +65,9 @@ fn section(key: &str) -> String {
     text
 }
 
-fn cell(answers: &[Answer]) -> String {
-    let with_client =
-        |answer: &Answer| format!("{} {answer}", answer.to.split('.').next().unwrap_or_default());
-    answers.iter().map(with_client).collect::<Vec<_>>().join("; ")
+fn cell(responses: &[Response]) -> String {
+    let with_client = |response: &Response| {
+        format!("{} {response}", response.to.split('.').next().unwrap_or_default())
+    };
+    responses.iter().map(with_client).collect::<Vec<_>>().join("; ")
 }

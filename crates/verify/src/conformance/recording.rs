@@ -1,4 +1,4 @@
-//! The JSON files in `crates/conformance/`: behaviors to test, and what the servers answered.
+//! The JSON files in `crates/conformance/`: behaviors to test and recorded server responses.
 
 use std::fmt;
 
@@ -14,43 +14,56 @@ use crate::files;
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Behavior {
+    /// An identifier that is unique within the system.
     pub id: String,
     /// A template with placeholders for measured values.
     pub title: String,
     /// The tolerance for response times.
     pub within: Time,
-    /// New values, by JSON Pointer, that take the rule under test out of the scenario.
+    /// Overrides, keyed by JSON Pointer, that disable the rule under test.
     pub broken_by: Map<String, Value>,
+    /// The cluster size. Defaults to 1.
     pub servers: Option<usize>,
+    /// The number of runs. Defaults to 1.
     pub rounds: Option<usize>,
-    /// When all servers but the leader are paused, and for how long. A scenario cannot express this,
-    /// because the model has one process for the whole cluster.
+    /// The start and duration of a pause of all followers. A scenario cannot express this, because
+    /// the model has one process for the whole cluster.
     pub followers_frozen: Option<(Time, Time)>,
+    /// The scenario, without the keys that all behaviors share.
     pub scenario: Value,
 }
 
 /// A file in `answers/`: everything recorded for one system.
 #[derive(Debug, Deserialize, Serialize)]
 pub struct Recording {
+    /// The system's display name.
     pub system: String,
+    /// The server version.
     pub version: String,
+    /// The recording date in UTC, as `YYYY-MM-DD`.
     pub day: String,
+    /// The result of each behavior.
     pub behaviors: Vec<Observation>,
+    /// The result of each probe.
     pub found: Vec<Probe>,
+    /// The examples that were run.
     pub snippets: Vec<Snippet>,
 }
 
 impl Behavior {
+    /// Loads a system's behaviors. Panics if the file is missing or invalid.
     pub fn load(system: &str) -> Vec<Self> {
         load(&format!("crates/conformance/behaviors/{system}.json"))
     }
 }
 
 impl Recording {
+    /// Returns the path of a system's recording, relative to the workspace root.
     pub fn path(system: &str) -> String {
         format!("crates/conformance/answers/{system}.json")
     }
 
+    /// Loads a system's recording. Panics if the file is missing or invalid.
     pub fn load(system: &str) -> Self {
         load(&Self::path(system))
     }
@@ -63,48 +76,62 @@ fn load<T: DeserializeOwned>(path: &str) -> T {
 /// The result of running a [`Behavior`] against real servers.
 #[derive(Debug, Deserialize, Serialize)]
 pub struct Observation {
+    /// See [`Behavior::id`].
     pub id: String,
+    /// The behavior's title, with measured values filled in.
     pub title: String,
+    /// The tolerance for response times.
     pub within: Time,
+    /// See [`Behavior::followers_frozen`].
     #[serde(skip_serializing_if = "Option::is_none")]
     pub followers_frozen: Option<(Time, Time)>,
     /// The complete scenario, with the measured duration of each fault.
     pub scenario: Value,
-    pub answers: Vec<Answer>,
+    /// The responses, in order of arrival.
+    pub answers: Vec<Response>,
 }
 
 /// The output of a program in `probes/`.
 #[derive(Debug, Deserialize, Serialize)]
 pub struct Probe {
+    /// The program's file stem, in kebab case.
     pub id: String,
+    /// The sentence that the program printed.
     pub title: String,
 }
 
-/// Example code for a system's card, and what it did.
+/// Example code for a system's card, and its result.
 #[derive(Debug, Deserialize, Serialize)]
 pub struct Snippet {
+    /// The heading on the card.
     pub title: String,
+    /// "Go" or "Python".
     pub language: String,
+    /// The name and version of the client library.
     pub client: String,
+    /// The source code between the markers.
     pub code: String,
+    /// A sentence that describes the outcome.
     pub result: String,
 }
 
 /// The response to one request.
 #[derive(Clone, Debug, Deserialize, Serialize)]
-pub struct Answer {
+pub struct Response {
     /// The request, as scenarios name it: `A.acquire#1`.
     pub to: String,
     /// "granted", "refused", "renewed", "released", "accepted" or "rejected".
     pub answer: String,
+    /// The arrival time at the client.
     pub at: Arrival,
+    /// The fencing token, if one was granted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub token: Option<u64>,
 }
 
-impl Answer {
-    /// Appends the response, replacing those to earlier attempts. A renewal is kept only if its result
-    /// differs from the previous one.
+impl Response {
+    /// Appends the response, replacing those to earlier attempts. A renewal is kept only if its
+    /// result differs from the previous one.
     pub fn push_to(self, list: &mut Vec<Self>) {
         if let Some((client, _)) = self.to.split_once(".renew") {
             let renewals = format!("{client}.renew");
@@ -119,7 +146,7 @@ impl Answer {
 }
 
 /// Formats as "granted 2 at 0.0 to 0.1 s".
-impl fmt::Display for Answer {
+impl fmt::Display for Response {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.answer)?;
         if let Some(token) = self.token {
@@ -130,12 +157,19 @@ impl fmt::Display for Answer {
     }
 }
 
-/// When a response arrived, over all rounds, measured from the start of the run.
+/// The arrival time of a response over all rounds, measured from the start of the run.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize)]
 #[serde(untagged)]
 pub enum Arrival {
+    /// The same time in every round.
     At(Time),
-    Between { min: Time, max: Time },
+    /// An inclusive range of times.
+    Between {
+        /// The earliest arrival.
+        min: Time,
+        /// The latest arrival.
+        max: Time,
+    },
 }
 
 impl Arrival {
@@ -166,6 +200,7 @@ impl Time {
         Self(Duration::from_millis(elapsed.as_millis() as u64))
     }
 
+    /// Converts to a standard library duration.
     pub fn real(self) -> std::time::Duration {
         std::time::Duration::from_micros(self.0.micros())
     }

@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 use fastrand::Rng;
 use leaseline::explore::{Budget, Options};
-use leaseline::property::{Heading, compare};
+use leaseline::property::{ReportHeader, compare};
 use leaseline::scenario::{link, print, verify_lesson};
 use leaseline::trace::{ascii, listing};
 use leaseline::{Document, Run, Scenario};
@@ -20,12 +20,12 @@ use leaseline_draw::view::{Layout, Scene};
 /// The number of trace records that the search may simulate per phase.
 const EXPLORE_BUDGET: u64 = 2_000;
 
-/// What the fuzzer is about to do. The last report before a hang or a crash locates it.
+/// The fuzzer's next action. The last one reported identifies the source of a hang or crash.
 #[derive(Clone, Copy, Debug)]
 pub enum Progress<'a> {
-    /// It parses this input.
+    /// Parsing this input.
     Input(&'a str),
-    /// It passes the last input to this stage.
+    /// Passing the last input to this stage.
     Stage(&'static str),
 }
 
@@ -62,7 +62,7 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
     stage("explain");
     let Run { plan, trace, report, warnings } = &run;
     assert!(!report.sentence.is_empty(), "the verdict has no explanation");
-    report.to_json(&plan.run_info, trace, &Heading { title: "", variant: None, warnings });
+    report.to_json(&plan.run_info, trace, &ReportHeader { title: "", variant: None, warnings });
     ascii(&plan.run_info, trace, &report.history);
     listing(&plan.run_info, trace, &report.history);
     compare(&expect.unwrap_or_default(), report, &plan.run_info);
@@ -79,7 +79,7 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
     Some(document)
 }
 
-/// Discards an error after checking that it is fit to be shown.
+/// Discards an error after checking that its message is printable.
 fn accept<T>(result: Result<T, impl ToString>) -> Option<T> {
     if let Err(error) = &result {
         let message = error.to_string();

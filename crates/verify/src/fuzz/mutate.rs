@@ -1,7 +1,7 @@
 //! Structure-aware mutation of scenario files.
 //!
-//! Most mutations keep the file's shape valid, so that they reach the simulator: they splice in what
-//! another file has under the same key, or push a value to an extreme of its own type.
+//! Most mutations keep the file's shape valid, so that they reach the simulator. They splice in
+//! another file's value for the same key, or replace a value with an extreme of the same type.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -33,7 +33,7 @@ struct Corpus {
 
 impl Corpus {
     fn load() -> Self {
-        let paths = files::below("scenarios").into_iter().filter(|path| path.ends_with(".json"));
+        let paths = files::walk("scenarios").into_iter().filter(|path| path.ends_with(".json"));
         let parse = |path: String| serde_json::from_str(&files::read(&path)).expect("valid JSON");
         let files: Vec<Value> = paths.map(parse).collect();
         let generated: Vec<_> = (0..100).map(|seed| generate(&mut Rng::with_seed(seed))).collect();

@@ -1,24 +1,23 @@
-//! The models answer as the real lock services did (`crates/conformance/answers/`, recorded by
-//! `./dev conformance`).
+//! Checks the models against the server responses that `./dev conformance` recorded.
 
 use serde_json::Value;
 
 use crate::documents::assert_up_to_date;
 use leaseline_verify::conformance::{
-    Behavior, RECORDED, Recording, Snippet, document, model_answers, model_differences,
+    Behavior, RECORDED_SYSTEMS, Recording, Snippet, document, model_differences, model_responses,
 };
 use leaseline_verify::files;
 
 #[test]
-fn the_models_answer_as_the_real_systems_did() {
+fn models_match_recorded_responses() {
     let differences = model_differences();
     assert!(differences.is_empty(), "\n{}", differences.join("\n"));
 }
 
 /// A behavior proves nothing if the model also passes it without the rule under test.
 #[test]
-fn each_row_notices_a_model_without_its_rule() {
-    for system in RECORDED {
+fn each_behavior_fails_without_the_rule_it_tests() {
+    for system in RECORDED_SYSTEMS {
         let behaviors = Behavior::load(system);
         for mut observed in Recording::load(system).behaviors {
             let id = &observed.id;
@@ -30,16 +29,16 @@ fn each_row_notices_a_model_without_its_rule() {
                     object => object[key] = value,
                 }
             }
-            let answers = model_answers(&observed.scenario)
+            let responses = model_responses(&observed.scenario)
                 .unwrap_or_else(|errors| panic!("{system}/{id}: {errors}"));
-            assert!(!observed.differences(&answers).is_empty(), "{system}/{id} still passes");
+            assert!(!observed.differences(&responses).is_empty(), "{system}/{id} still passes");
         }
     }
 }
 
 #[test]
-fn recordings_serialize_as_they_are_stored() {
-    for system in RECORDED {
+fn recordings_round_trip() {
+    for system in RECORDED_SYSTEMS {
         let stored: Value = files::read(&Recording::path(system)).parse().unwrap();
         assert!(serde_json::to_value(Recording::load(system)).unwrap() == stored, "{system}");
     }
@@ -50,34 +49,38 @@ fn the_comparison_is_up_to_date() {
     assert_up_to_date("docs/conformance.md", &document());
 }
 
-/// Each correction has its evidence: a row of the comparison.
 #[test]
-fn corrections_lead_to_what_was_tried() {
+fn corrections_link_to_recorded_evidence() {
     let (table, text) = (files::read("docs/conformance.md"), files::read("docs/corrections.md"));
     let links: Vec<_> = text.split("(conformance.md#").skip(1).collect();
     for link in &links {
-        let (row, _) = link.split_once(')').expect("a link ends");
+        let (row, _) = link.split_once(')').expect("a closing parenthesis");
         let anchor = format!("<a id=\"{row}\"></a>");
-        assert!(table.contains(&anchor), "docs/corrections.md: nothing tried is called {row}");
+        assert!(table.contains(&anchor), "docs/corrections.md: unknown anchor {row}");
     }
-    for point in text.split("\n- *").skip(1) {
-        assert!(point.contains("(conformance.md#"), "a correction without evidence: {point}");
+    for correction in text.split("\n- *").skip(1) {
+        assert!(
+            correction.contains("(conformance.md#"),
+            "a correction without evidence: {correction}"
+        );
     }
 }
 
-/// The code that the page shows is what was run.
 #[test]
-fn snippets_are_as_they_were_run() {
-    let folders = files::below("crates/conformance/snippets");
-    let programs: Vec<_> = folders.iter().map(|file| files::read(file)).collect();
-    for word in RECORDED {
-        for Snippet { title, code, .. } in Recording::load(word).snippets {
+fn recorded_snippets_match_their_sources() {
+    let paths = files::walk("crates/conformance/snippets");
+    let programs: Vec<_> = paths.iter().map(|file| files::read(file)).collect();
+    for system in RECORDED_SYSTEMS {
+        for Snippet { title, code, .. } in Recording::load(system).snippets {
             let lines: Vec<_> = code.lines().map(str::trim).collect();
-            let is_shown = programs.iter().any(|program| {
+            let is_in_source = programs.iter().any(|program| {
                 let program: Vec<_> = program.lines().map(str::trim).collect();
                 program.windows(lines.len()).any(|part| part == lines)
             });
-            assert!(is_shown, "{word}, {title}: was changed since; ./dev conformance {word}");
+            assert!(
+                is_in_source,
+                "{system}, {title}: out of date; run `./dev conformance {system}`"
+            );
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The colors of `www/tokens.css` have enough contrast: 4.5 to 1 for text, 3 to 1 for lines and fills.
+//! Checks the contrast of the colors in `www/tokens.css`: 4.5:1 for text, 3:1 for lines and fills.
 
 use std::collections::BTreeMap;
 
@@ -6,11 +6,11 @@ const TOKENS: &str = include_str!("../../../../www/tokens.css");
 
 type Tokens = BTreeMap<&'static str, [f64; 3]>;
 
-/// Returns the colors of a block.
+/// Parses the colors in a CSS block.
 fn tokens(block: &str) -> Tokens {
-    let (_, rest) = TOKENS.split_once(block).expect("the theme has its block");
-    let (block, _) = rest.split_once('}').expect("a block ends");
-    let pairs = block.split(';').filter_map(|it| it.trim().split_once(": #"));
+    let (_, rest) = TOKENS.split_once(block).expect("a block for the theme");
+    let (block, _) = rest.split_once('}').expect("a closing brace");
+    let pairs = block.split(';').filter_map(|declaration| declaration.trim().split_once(": #"));
     pairs.map(|(name, hex)| (name, color(hex))).collect()
 }
 
@@ -20,19 +20,21 @@ fn color(hex: &str) -> [f64; 3] {
     })
 }
 
-/// The contrast ratio as the accessibility guidelines define it.
+/// Returns the WCAG contrast ratio.
 fn contrast(a: [f64; 3], b: [f64; 3]) -> f64 {
     let linear = |c: f64| if c <= 0.040_45 { c / 12.92 } else { ((c + 0.055) / 1.055).powf(2.4) };
-    let light = |[r, g, b]: [f64; 3]| 0.2126 * linear(r) + 0.7152 * linear(g) + 0.0722 * linear(b);
-    let (a, b) = (light(a), light(b));
+    let luminance =
+        |[r, g, b]: [f64; 3]| 0.2126 * linear(r) + 0.7152 * linear(g) + 0.0722 * linear(b);
+    let (a, b) = (luminance(a), luminance(b));
     (a.max(b) + 0.05) / (a.min(b) + 0.05)
 }
 
 /// Returns pairs of foreground and background, with the contrast ratio that each needs.
 fn pairs() -> Vec<(String, String, f64)> {
     let mut list = Vec::new();
-    let mut add =
-        |on: &str, ground: &str, least| list.push((on.to_owned(), ground.to_owned(), least));
+    let mut add = |foreground: &str, background: &str, min_ratio| {
+        list.push((foreground.to_owned(), background.to_owned(), min_ratio))
+    };
     for hue in ["a", "b", "c", "d", "e", "f"] {
         add(&format!("--{hue}-ink"), "--surface", 4.5);
         add(&format!("--{hue}-ink"), "--both", 4.5);
@@ -42,7 +44,7 @@ fn pairs() -> Vec<(String, String, f64)> {
     for ink in ["--ink", "--ink2", "--ink3", "--ok-ink", "--bad-ink", "--fence-ink"] {
         add(ink, "--surface", 4.5);
     }
-    for (ink, ground) in [
+    for (ink, background) in [
         ("--ink", "--both"),
         ("--ink2", "--both"),
         ("--bad-ink", "--both"),
@@ -53,7 +55,7 @@ fn pairs() -> Vec<(String, String, f64)> {
         ("--bad-ink", "--bad-tint"),
         ("--surface", "--ink"),
     ] {
-        add(ink, ground, 4.5);
+        add(ink, background, 4.5);
     }
     for mark in ["--ok", "--bad", "--fence", "--ctl", "--pause-b", "--both-edge", "--focus"] {
         add(mark, "--surface", 3.0);
@@ -62,17 +64,19 @@ fn pairs() -> Vec<(String, String, f64)> {
 }
 
 #[test]
-fn texts_and_marks_stand_out_in_every_theme() {
+fn every_theme_has_enough_contrast() {
     let themes = [":root {", ":root[data-theme=\"dark\"] {", ":root[data-theme=\"print\"] {"];
-    let mut wrong = Vec::new();
+    let mut failures = Vec::new();
     for (theme, block) in ["light", "dark", "print"].into_iter().zip(themes) {
         let tokens = tokens(block);
-        for (on, ground, least) in pairs() {
-            let ratio = contrast(tokens[&*on], tokens[&*ground]);
-            if ratio < least {
-                wrong.push(format!("{theme}: {on} on {ground} is {ratio:.2}, needs {least}"));
+        for (foreground, background, min_ratio) in pairs() {
+            let ratio = contrast(tokens[&*foreground], tokens[&*background]);
+            if ratio < min_ratio {
+                failures.push(format!(
+                    "{theme}: {foreground} on {background} is {ratio:.2}, needs {min_ratio}"
+                ));
             }
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }

@@ -3,8 +3,8 @@
 use std::fs;
 
 use leaseline::lease::{Description, FaultEffect, System};
-use leaseline::protocol::{LeaseChoices, LeaseSettings};
-use leaseline::scenario::json::print_readable;
+use leaseline::protocol::{LeaseOverrides, LeaseSettings};
+use leaseline::scenario::json::pretty_print;
 use leaseline::setting::{self, Setting};
 
 use leaseline_verify::files;
@@ -24,25 +24,27 @@ pub(crate) fn assert_up_to_date(file: &str, text: &str) {
 
 #[test]
 fn the_schema_is_generated_from_the_types() {
-    assert_up_to_date(SCHEMA, &(print_readable(&leaseline::scenario::schema(), 0, 0) + "\n"));
+    assert_up_to_date(SCHEMA, &(pretty_print(&leaseline::scenario::schema(), 0, 0) + "\n"));
 }
 
 #[test]
 fn the_format_describes_every_setting_and_every_lock_service() {
     let text = files::read(FORMAT);
-    let text = with_part(&text, "lease", &lease_table());
-    let systems: Vec<String> = System::ALL.iter().map(|system| about(system)).collect();
-    let text = with_part(&text, "lock services", &systems.join("\n"));
-    let text = with_part(&text, "faults of the lock service", &fault_table());
+    let text = replace_section(&text, "lease", &lease_table());
+    let systems: Vec<String> = System::ALL.iter().map(|system| system_section(system)).collect();
+    let text = replace_section(&text, "lock services", &systems.join("\n"));
+    let text = replace_section(&text, "faults of the lock service", &fault_table());
     assert_up_to_date(FORMAT, &text);
 }
 
-/// The text with what stands between two marks replaced.
-fn with_part(text: &str, name: &str, part: &str) -> String {
-    let marks = [format!("<!-- written from the source: {name} -->\n"), "<!-- end -->".to_owned()];
-    let (before, rest) = text.split_once(&marks[0]).unwrap_or_else(|| panic!("no {}", marks[0]));
-    let (_, after) = rest.split_once(&marks[1]).expect("an end");
-    format!("{before}{}\n{part}\n{}{after}", marks[0], marks[1])
+/// Replaces the generated section called `name`.
+fn replace_section(text: &str, name: &str, section: &str) -> String {
+    let markers =
+        [format!("<!-- written from the source: {name} -->\n"), "<!-- end -->".to_owned()];
+    let (before, rest) =
+        text.split_once(&markers[0]).unwrap_or_else(|| panic!("no {}", markers[0]));
+    let (_, after) = rest.split_once(&markers[1]).expect("an end marker");
+    format!("{before}{}\n{section}\n{}{after}", markers[0], markers[1])
 }
 
 fn row(cells: [&str; 3]) -> String {
@@ -50,78 +52,79 @@ fn row(cells: [&str; 3]) -> String {
 }
 
 fn lease_table() -> String {
-    let usual = usual_client(&System::default());
+    let defaults = default_client(&System::default());
     let mut table = row(["Key", "Meaning", "Default"]) + "|---|---|---|\n";
-    for setting in LeaseChoices::SETTINGS {
+    for setting in LeaseOverrides::SETTINGS {
         let default = match setting.key {
             "ttl" => "the service's".to_owned(),
-            key => usual.get(key).map(text).unwrap_or_default(),
+            key => defaults.get(key).map(format_value).unwrap_or_default(),
         };
-        table += &row([&format!("`{}`", setting.key), setting.about.trim(), &default]);
+        table += &row([&format!("`{}`", setting.key), setting.description.trim(), &default]);
     }
     table
 }
 
-fn usual_client(system: &Description) -> LeaseChoices {
-    (system.usual_client)(system.ttl).into()
+fn default_client(system: &Description) -> LeaseOverrides {
+    (system.client_defaults)(system.ttl).into()
 }
 
-fn text(value: setting::Value) -> String {
+fn format_value(value: setting::Value) -> String {
     match value {
-        setting::Value::Duration(length) => format!("`\"{length}\"`"),
+        setting::Value::Duration(duration) => format!("`\"{duration}\"`"),
         setting::Value::Never => "`\"never\"`".to_owned(),
         setting::Value::Number(number) => number.to_string(),
-        setting::Value::Word(word) => format!("`{word}`"),
+        setting::Value::Keyword(keyword) => format!("`{keyword}`"),
     }
 }
 
-/// One lock service: what it does, and what only it has.
-fn about(system: &Description) -> String {
+/// Renders a lock service's description, settings and client defaults.
+fn system_section(system: &Description) -> String {
     let mut text =
-        format!("#### {} (`{}`)\n\n{}\n", system.name, system.word, wrapped(system.about));
+        format!("#### {} (`{}`)\n\n{}\n", system.name, system.keyword, wrapped(system.description));
     if !system.settings.is_empty() {
         text += &format!("\n{}|---|---|---|\n", row(["Setting", "Meaning", "Default"]));
         for (setting, default) in system.settings {
-            let default = self::text(*default);
-            text += &row([&format!("`{}`", setting.key), setting.about.trim(), &default]);
+            let default = self::format_value(*default);
+            text += &row([&format!("`{}`", setting.key), setting.description.trim(), &default]);
         }
     }
-    let plain: LeaseChoices = LeaseSettings::plain(system.ttl).into();
-    let usual = usual_client(system);
-    let differs = |setting: &&Setting| usual.get(setting.key) != plain.get(setting.key);
-    let others: Vec<String> = LeaseChoices::SETTINGS
+    let plain: LeaseOverrides = LeaseSettings::plain(system.ttl).into();
+    let defaults = default_client(system);
+    let differs = |setting: &&Setting| defaults.get(setting.key) != plain.get(setting.key);
+    let differences: Vec<String> = LeaseOverrides::SETTINGS
         .iter()
         .filter(differs)
         .filter_map(|setting| {
-            Some(format!("`{}` {}", setting.key, self::text(usual.get(setting.key)?)))
+            Some(format!("`{}` {}", setting.key, self::format_value(defaults.get(setting.key)?)))
         })
         .collect();
-    if !others.is_empty() {
+    if !differences.is_empty() {
         text +=
-            &format!("\n{}\n", wrapped(&format!("Its usual client has {}.", others.join(", "))));
+            &format!("\n{}\n", wrapped(&format!("Client defaults: {}.", differences.join(", "))));
     }
     text
 }
 
 fn fault_table() -> String {
-    let mut table = "| Fault | What happens | At |\n|---|---|---|\n".to_owned();
-    let mut told: Vec<&str> = Vec::new();
+    let mut table = "| Fault | Effect | Systems |\n|---|---|---|\n".to_owned();
+    let mut seen: Vec<&str> = Vec::new();
     for fault in System::ALL.iter().flat_map(|system| system.faults()) {
-        if told.contains(&fault.word) {
+        if seen.contains(&fault.keyword) {
             continue;
         }
-        told.push(fault.word);
-        let has_it = System::ALL.iter().filter(|system| system.fault(fault.word).is_some());
-        let names: Vec<&str> = has_it.map(|system| system.name).collect();
-        let at = if names.len() == System::ALL.len() { "all".to_owned() } else { names.join(", ") };
+        seen.push(fault.keyword);
+        let supporting = System::ALL.iter().filter(|system| system.fault(fault.keyword).is_some());
+        let names: Vec<&str> = supporting.map(|system| system.name).collect();
+        let systems =
+            if names.len() == System::ALL.len() { "all".to_owned() } else { names.join(", ") };
         let by = if fault.effect == FaultEffect::StepClock { ", \"by\": \"1h\"" } else { "" };
-        let json = format!("`{{\"service\": \"{}\"{by}}}`", fault.word);
-        table += &row([&json, fault.about, &at]);
+        let json = format!("`{{\"service\": \"{}\"{by}}}`", fault.keyword);
+        table += &row([&json, fault.description, &systems]);
     }
     table
 }
 
-/// A paragraph in lines of at most 100 letters.
+/// Wraps a paragraph at 100 columns.
 fn wrapped(text: &str) -> String {
     let mut lines = vec![String::new()];
     for word in text.split_whitespace() {

@@ -1,12 +1,11 @@
-//! Error messages of bad files: the place, what is allowed, what was found and what was probably
-//! meant.
+//! Checks the error messages for invalid files: path, allowed values, actual value and suggestion.
 
 use leaseline::lease::System;
 use leaseline::scenario::{Document, compile};
 use serde_json::{Value, json};
 
-/// A valid file with something of every kind in it.
-pub(crate) fn good() -> Value {
+/// Returns a valid file that uses most features of the format.
+pub(crate) fn valid_file() -> Value {
     json!({
         "$schema": "scenario.schema.json", "leaseline": 1, "title": "t", "summary": "s",
         "source": { "label": "l", "url": "https://example.org" },
@@ -23,11 +22,11 @@ pub(crate) fn good() -> Value {
     })
 }
 
-/// Returns the valid file with `value` at `place`. Null removes what is there.
-fn with(place: &str, value: &Value) -> Value {
-    let mut file = good();
-    let (parent, key) = place.rsplit_once('/').expect("a pointer");
-    let parent = file.pointer_mut(parent).unwrap_or_else(|| panic!("no {place}"));
+/// Returns the valid file with `value` at `pointer`. A null value removes the key.
+fn with(pointer: &str, value: &Value) -> Value {
+    let mut file = valid_file();
+    let (parent, key) = pointer.rsplit_once('/').expect("a pointer");
+    let parent = file.pointer_mut(parent).unwrap_or_else(|| panic!("no {pointer}"));
     match parent {
         Value::Object(map) if value.is_null() => drop(map.shift_remove(key)),
         Value::Object(map) => drop(map.insert(key.to_owned(), value.clone())),
@@ -35,7 +34,7 @@ fn with(place: &str, value: &Value) -> Value {
             Ok(i) if i < items.len() => items[i] = value.clone(),
             _ => items.push(value.clone()),
         },
-        _ => panic!("{place} is nowhere"),
+        _ => panic!("the parent of {pointer} is a scalar"),
     }
     file
 }
@@ -47,37 +46,38 @@ fn errors(file: &Value) -> String {
     }
 }
 
-/// Checks the errors that each edit of the valid file leads to.
+/// Applies each edit to the valid file and checks the resulting errors.
 #[track_caller]
-fn each(cases: &[(&str, Value, &str)]) {
-    // Systems come and go without a change here.
-    let systems: Vec<_> = System::ALL.iter().map(|it| format!("\"{}\"", it.word)).collect();
+fn assert_errors(cases: &[(&str, Value, &str)]) {
+    // Built from the registry, so that adding a system does not break these tests.
+    let systems: Vec<_> =
+        System::ALL.iter().map(|system| format!("\"{}\"", system.keyword)).collect();
     let (last, others) = systems.split_last().expect("there is a lock service");
     let systems = match others {
         [] => last.clone(),
         others => format!("{} or {last}", others.join(", ")),
     };
-    for (place, value, expected) in cases {
+    for (pointer, value, expected) in cases {
         let expected = expected.replace("SYSTEMS", &systems);
-        assert_eq!(errors(&with(place, value)), expected, "{value} at {place}");
+        assert_eq!(errors(&with(pointer, value)), expected, "{value} at {pointer}");
     }
 }
 
 #[test]
-fn the_good_file_is_good() {
-    let document = Document::from_value(good()).unwrap();
+fn valid_file_compiles_without_warnings() {
+    let document = Document::from_value(valid_file()).unwrap();
     assert_eq!(compile(&document.scenario).unwrap().warnings, [""; 0]);
 }
 
 #[test]
 fn validation_errors_are_reported_together() {
-    let mut file = good();
+    let mut file = valid_file();
     file["clients"][0]["pauses"][0]["for"] = json!("0s");
     file["clients"][1] = json!({ "name": "A" });
     file["network"]["links"][0]["between"][1] = json!("servcie");
     assert_eq!(
         errors(&file),
-        "clients[1].name: must be unique (found \"A\", as clients[0] has)\n\
+        "clients[1].name: duplicate name \"A\", already used by clients[0]\n\
          network.links[0].between[1]: must be the name of a process: \"A\", \"A\", \"service\", \
          \"storage\" or \"mail\" (found \"servcie\")\n\
          clients[0].pauses[0].for: must be longer than 0s (found \"0s\")"
@@ -85,45 +85,45 @@ fn validation_errors_are_reported_together() {
 }
 
 #[test]
-fn checks_that_make_no_sense_together() {
-    let place = "/resources/0/check";
-    each(&[
+fn incompatible_checks() {
+    let pointer = "/resources/0/check";
+    assert_errors(&[
         (
-            place,
+            pointer,
             json!([]),
             "resources[0].check: must have at least one check (found an empty list)",
         ),
         (
-            place,
+            pointer,
             json!(["token", 3]),
             "resources[0].check[1]: must be \"none\", \"token\", \"token-equal\", \"version\", \"idempotency-key\", \"token-one-writer\", \"lock-key\" or \"external\" (found 3)",
         ),
         (
-            place,
+            pointer,
             json!(["token", "version", "token"]),
-            "resources[0].check[2]: must be a check of its own (found \"token\" a second time)",
+            "resources[0].check[2]: duplicate check \"token\"",
         ),
         (
-            place,
+            pointer,
             json!(["version", "external"]),
-            "resources[0].check[1]: cannot stand beside \"version\" (found \"external\"): one of them means no check",
+            "resources[0].check[1]: cannot combine \"external\" with \"version\": one of them disables checking",
         ),
         (
-            place,
+            pointer,
             json!(["token", "token-equal"]),
-            "resources[0].check[1]: cannot stand beside \"token\" (found \"token-equal\"): both compare the token",
+            "resources[0].check[1]: cannot combine \"token-equal\" with \"token\": both compare the token",
         ),
     ]);
 }
 
 #[test]
-fn a_store_that_cannot_guard_a_write_with_the_lock() {
-    for system in System::ALL.iter().filter(|system| !system.guards_own_store) {
+fn lock_key_requires_a_transactional_store() {
+    for system in System::ALL.iter().filter(|system| !system.supports_lock_key) {
         let mut file = with("/resources/0/check", &json!(["version", "lock-key"]));
-        file["service"] = json!({ "system": system.word });
+        file["service"] = json!({ "system": system.keyword });
         let expected = format!(
-            "resources[0].check: cannot be \"lock-key\" with {}: no transaction there covers both the \
-             lock and other data",
+            "resources[0].check: \"lock-key\" is not supported by {}, which cannot check the lock \
+             and write data in one transaction",
             system.name
         );
         assert_eq!(errors(&file), expected);
@@ -132,21 +132,21 @@ fn a_store_that_cannot_guard_a_write_with_the_lock() {
 
 #[test]
 fn keys_and_types() {
-    each(&[
+    assert_errors(&[
         ("/leaseline", Value::Null, "leaseline: is missing"),
         ("/leaseline", json!(2), "leaseline: must be 1, the version of the format (found 2)"),
         ("/clients", Value::Null, "clients: is missing"),
         ("/clients", json!([]), "clients: must have at least one client (found none)"),
         ("/clients", json!("A"), "clients: must be a list (found \"A\")"),
         ("/clients/1", json!(3), "clients[1]: must be an object (found 3)"),
-        ("/untill", json!("3s"), "untill: is not a known key; did you mean \"until\"?"),
-        ("/expct", json!({}), "expct: is not a known key; did you mean \"expect\"?"),
-        ("/service/tll", json!("1s"), "service.tll: is not a known key; did you mean \"ttl\"?"),
+        ("/untill", json!("3s"), "untill: unknown key; did you mean \"until\"?"),
+        ("/expct", json!({}), "expct: unknown key; did you mean \"expect\"?"),
+        ("/service/tll", json!("1s"), "service.tll: unknown key; did you mean \"ttl\"?"),
         ("/faults/1/at", Value::Null, "faults[1].at: is missing"),
         (
             "/service",
             json!({ "lock_dela": "1s", "system": "consul" }),
-            "service.lock_dela: is not a known key; did you mean \"lock_delay\"?",
+            "service.lock_dela: unknown key; did you mean \"lock_delay\"?",
         ),
         (
             "/service/clock/rate_ppm",
@@ -174,54 +174,54 @@ fn keys_and_types() {
         (
             "/clients/0/lease/ttl",
             json!("ever"),
-            "clients[0].lease.ttl: must be a duration in h, m, s, ms and us, such as \"10s\", \"1m30s\" or \"250us\" (found \"ever\")",
+            "clients[0].lease.ttl: must be a duration in h, m, s, ms or us, such as \"10s\", \"1m30s\" or \"250us\" (found \"ever\")",
         ),
         (
             "/source",
             json!({ "label": "l", "url": "javascript:alert(1)" }),
-            "source.url: must begin with https:// or http:// (found \"javascript:alert(1)\")",
+            "source.url: must start with https:// or http:// (found \"javascript:alert(1)\")",
         ),
     ]);
 }
 
 #[test]
 fn names_are_unique_legal_and_known() {
-    each(&[
+    assert_errors(&[
         (
             "/clients/0/name",
             json!("a b"),
-            "clients[0].name: must be made of letters, digits, \"-\" and \"_\" (found \"a b\")\nnetwork.links[0].between[0]: must be the name of a process: \"a b\", \"B\", \"service\", \"storage\" or \"mail\" (found \"A\")\nfaults[0].drop.message: must begin with the name of a client: \"a b\" or \"B\" (found \"A.write#1\")\nfaults[1].partition.between[0]: must be the name of a process: \"a b\", \"B\", \"service\", \"storage\" or \"mail\" (found \"A\")",
+            "clients[0].name: must consist of letters, digits, \"-\" and \"_\" (found \"a b\")\nnetwork.links[0].between[0]: must be the name of a process: \"a b\", \"B\", \"service\", \"storage\" or \"mail\" (found \"A\")\nfaults[0].drop.message: must start with the name of a client: \"a b\" or \"B\" (found \"A.write#1\")\nfaults[1].partition.between[0]: must be the name of a process: \"a b\", \"B\", \"service\", \"storage\" or \"mail\" (found \"A\")",
         ),
         (
             "/clients/1/name",
             json!("service"),
-            "clients[1].name: must not be \"service\": that is the lock service",
+            "clients[1].name: must not be \"service\", which is reserved for the lock service",
         ),
         (
             "/clients/1/name",
             json!("storage"),
-            "resources[0].name: must be unique (found \"storage\", as clients[1] has)",
+            "resources[0].name: duplicate name \"storage\", already used by clients[1]",
         ),
         (
             "/clients/1/name",
             json!(""),
-            "clients[1].name: must be made of letters, digits, \"-\" and \"_\" (found \"\")",
+            "clients[1].name: must consist of letters, digits, \"-\" and \"_\" (found \"\")",
         ),
         (
             "/clients/1/name",
             json!("x".repeat(41)),
-            "clients[1].name: may have at most 40 characters (found 41)",
+            "clients[1].name: must have at most 40 characters (found 41)",
         ),
         (
             "/resources/1/name",
             json!("é".repeat(41)),
-            "resources[1].name: may have at most 40 characters (found 41)",
+            "resources[1].name: must have at most 40 characters (found 41)",
         ),
         ("/resources/1/name", Value::Null, "resources[1].name: is missing"),
         (
             "/network/links/0/between",
             json!(["A", "A"]),
-            "network.links[0].between: must be two processes (found \"A\" twice)",
+            "network.links[0].between: must name two different processes (found \"A\" twice)",
         ),
         (
             "/network/links/0/between",
@@ -236,7 +236,7 @@ fn names_are_unique_legal_and_known() {
         (
             "/network/links/1",
             json!({ "between": ["service", "A"], "one_way": "1s" }),
-            "network.links[1].between: must be a link of its own (found \"service\" and \"A\" a second time)",
+            "network.links[1].between: duplicate link between \"service\" and \"A\"",
         ),
         (
             "/clients/0/steps/2",
@@ -251,14 +251,14 @@ fn names_are_unique_legal_and_known() {
         (
             "/resources",
             json!([]),
-            "clients[0].steps[2].write: needs a resource, and the scenario has none",
+            "clients[0].steps[2].write: requires a resource, but the scenario has none",
         ),
     ]);
 }
 
 #[test]
 fn durations_instants_and_ranges() {
-    each(&[
+    assert_errors(&[
         ("/until", json!("721h"), "until: must be at most 30 days (\"720h\") (found \"721h\")"),
         ("/until", json!("0s"), "until: must be later than 0s (found \"0s\")"),
         ("/until", json!("-1s"), "until: must not be negative (found \"-1s\")"),
@@ -309,22 +309,26 @@ fn durations_instants_and_ranges() {
             Value::Null,
             "clients[0].steps[3].repeat.steps: is missing",
         ),
-        ("/title", json!("\u{1b}[31m"), "title: must have no control characters (found \\u{1b})"),
+        (
+            "/title",
+            json!("\u{1b}[31m"),
+            "title: must not contain control characters (found \\u{1b})",
+        ),
     ]);
 }
 
 #[test]
 fn steps_pauses_and_messages() {
-    each(&[
+    assert_errors(&[
         (
             "/clients/0/steps/0",
             json!({ "aquire": {} }),
-            "clients[0].steps[0].aquire: is not a known key; did you mean \"acquire\"?",
+            "clients[0].steps[0].aquire: unknown key; did you mean \"acquire\"?",
         ),
         (
             "/clients/0/steps/0",
             json!({ "sleep": "1s" }),
-            "clients[0].steps[0].sleep: is not a known key; did you mean \"wait\" or \"work\"?",
+            "clients[0].steps[0].sleep: unknown key; did you mean \"wait\" or \"work\"?",
         ),
         (
             "/clients/0/steps/0",
@@ -384,7 +388,7 @@ fn steps_pauses_and_messages() {
         (
             "/faults/0/drop/message",
             json!("C.write#1"),
-            "faults[0].drop.message: must begin with the name of a client: \"A\" or \"B\" (found \"C.write#1\")",
+            "faults[0].drop.message: must start with the name of a client: \"A\" or \"B\" (found \"C.write#1\")",
         ),
         (
             "/faults/0/drop/message",
@@ -396,7 +400,7 @@ fn steps_pauses_and_messages() {
 
 #[test]
 fn faults() {
-    each(&[
+    assert_errors(&[
         (
             "/faults/0",
             json!({ "at": "1s" }),
@@ -405,7 +409,7 @@ fn faults() {
         (
             "/faults/0",
             json!({ "crsh": { "process": "A" } }),
-            "faults[0].crsh: is not a known key; did you mean \"crash\"?",
+            "faults[0].crsh: unknown key; did you mean \"crash\"?",
         ),
         (
             "/faults/0",
@@ -430,7 +434,7 @@ fn faults() {
         (
             "/faults/1",
             json!({ "at": "1s", "for": "1s", "crash": { "process": "A" } }),
-            "faults[1].for: is not a known key; allowed here: \"at\"",
+            "faults[1].for: unknown key; expected \"at\"",
         ),
         (
             "/faults/1",
@@ -452,8 +456,8 @@ fn faults() {
 }
 
 #[test]
-fn systems_and_settings_that_this_version_has_not() {
-    each(&[
+fn unknown_systems_and_settings() {
+    assert_errors(&[
         ("/service/system", json!("chubby"), "service.system: must be SYSTEMS (found \"chubby\")"),
         (
             "/service/system",
@@ -463,13 +467,13 @@ fn systems_and_settings_that_this_version_has_not() {
         (
             "/service/lock_delay",
             json!("15s"),
-            "service.lock_delay: is a setting of the lock service Consul, not of the generic lock service",
+            "service.lock_delay: is a setting of the Consul cluster, not of the generic lock service",
         ),
     ]);
 }
 
 #[test]
-fn limits_are_errors_and_not_cut() {
+fn exceeding_a_limit_is_an_error() {
     let clients: Vec<Value> = (0..65).map(|i| json!({ "name": format!("c{i}") })).collect();
     let resources: Vec<Value> = (0..9).map(|i| json!({ "name": format!("r{i}") })).collect();
     let round = |steps: Value| json!([{ "repeat": { "times": u32::MAX, "steps": steps } }]);
@@ -480,50 +484,50 @@ fn limits_are_errors_and_not_cut() {
     let repeat =
         |times: u64| json!([{ "repeat": { "times": times, "steps": [{ "work": "1s" }] } }]);
     let nested = json!([{ "repeat": { "times": 40, "steps": [{ "repeat": { "times": 26, "steps": [{ "work": "1us" }] } }] } }]);
-    each(&[
-        ("/resources", json!(resources), "resources: may have at most 8 resources (found 9)"),
+    assert_errors(&[
+        ("/resources", json!(resources), "resources: must have at most 8 resources (found 9)"),
         (
             "/clients/1/pauses",
             json!(pauses),
-            "clients: may have at most 256 pauses in all (found 258)",
+            "clients: must have at most 256 pauses in total (found 258)",
         ),
         ("/clients/1/pauses", json!([throttled]), "no error"),
         (
             "/clients/1/pauses",
             json!([throttled, throttled]),
-            "clients[1].pauses: the 2 that are cpu-throttle may have at most 500000 slices in all (found 576002); one alone may have any number",
+            "clients[1].pauses: 2 cpu-throttle pauses must have at most 500000 slices in total (found 576002); a single pause has no limit",
         ),
-        ("/faults", json!(faults), "faults: may have at most 256 faults (found 257)"),
+        ("/faults", json!(faults), "faults: must have at most 256 faults (found 257)"),
         ("/clients/1/steps", repeat(995), "no error"),
         (
             "/clients/1/steps",
             repeat(996),
-            "clients: may have at most 1000 steps in all, with repeats written out (found 1001)",
+            "clients: must have at most 1000 steps in total after expanding repeats (found 1001)",
         ),
         (
             "/clients/1/steps",
             repeat(4_000_000_000),
-            "clients: may have at most 1000 steps in all, with repeats written out (found 4000000005)",
+            "clients: must have at most 1000 steps in total after expanding repeats (found 4000000005)",
         ),
         (
             "/clients/1/steps",
             endless,
-            "clients: may have at most 1000 steps in all, with repeats written out (found too many to count)",
+            "clients: must have at most 1000 steps in total after expanding repeats (found too many to count)",
         ),
         (
             "/clients/1/steps",
             nested,
-            "clients: may have at most 1000 steps in all, with repeats written out (found 1045)",
+            "clients: must have at most 1000 steps in total after expanding repeats (found 1045)",
         ),
-        ("/summary", json!("x".repeat(4097)), "summary: may have at most 4096 bytes (found 4097)"),
+        ("/summary", json!("x".repeat(4097)), "summary: must have at most 4096 bytes (found 4097)"),
         (
             "/clients/0/steps/2",
             json!({ "write": "x".repeat(5000) }),
-            "clients[0].steps[2].write: may have at most 4096 bytes (found 5000)",
+            "clients[0].steps[2].write: must have at most 4096 bytes (found 5000)",
         ),
     ]);
     let many = json!({ "leaseline": 1, "clients": clients });
-    assert_eq!(errors(&many), "clients: may have at most 64 clients (found 65)");
+    assert_eq!(errors(&many), "clients: must have at most 64 clients (found 65)");
 }
 
 #[test]
@@ -539,8 +543,11 @@ fn empty_repeats_count_toward_the_step_limit() {
 fn timed_repeats_have_a_nesting_limit() {
     let repeat = |steps, _| json!([{ "repeat": { "times": 1, "every": "1s", "steps": steps } }]);
     let nested = |depth| (0..depth).fold(json!([{ "work": "1s" }]), repeat);
-    let error = "clients[1].steps: may nest a repeat with \"every\" at most 8 deep";
-    each(&[("/clients/1/steps", nested(8), "no error"), ("/clients/1/steps", nested(9), error)]);
+    let error = "clients[1].steps: must not nest repeats with \"every\" more than 8 deep";
+    assert_errors(&[
+        ("/clients/1/steps", nested(8), "no error"),
+        ("/clients/1/steps", nested(9), error),
+    ]);
 }
 
 #[test]
@@ -558,7 +565,7 @@ fn a_group_rejects_lock_only_settings_and_unbounded_replicas() {
         ] }],
     });
     let errors = Document::from_value(file).unwrap_err();
-    let paths: Vec<&str> = errors.0.iter().map(|error| error.place.as_str()).collect();
+    let paths: Vec<&str> = errors.0.iter().map(|error| error.path.as_str()).collect();
     assert_eq!(
         paths,
         [
@@ -576,11 +583,11 @@ fn expectations() {
     for (expect, expected) in [
         (
             json!({ "verdict": "unsafe" }),
-            "expect.verdict: must be \"safe\", \"degraded\" or \"violated\" (found \"unsafe\"; in files the word is \"violated\")",
+            "expect.verdict: must be \"safe\", \"degraded\" or \"violated\" (found \"unsafe\"; the file format calls this \"violated\")",
         ),
         (
             json!({ "stale_write_accepted": 1 }),
-            "expect.stale_write_accepted: is not a known key; did you mean \"stale_writes_accepted\"?",
+            "expect.stale_write_accepted: unknown key; did you mean \"stale_writes_accepted\"?",
         ),
         (
             json!({ "stale_writes_accepted": "1" }),
@@ -593,11 +600,11 @@ fn expectations() {
         ),
         (
             json!({ "overlap": { "min": "2s", "max": "1s" } }),
-            "expect.overlap: must have a min that is not above its max (found \"2s\" and \"1s\")",
+            "expect.overlap: must have a min no greater than its max (found \"2s\" and \"1s\")",
         ),
         (
             json!({ "grants": [ { "client": "C" } ] }),
-            "expect.grants[0].client: \"C\" is not a known client; allowed here: \"A\" and \"B\"",
+            "expect.grants[0].client: unknown client; expected \"A\" or \"B\" (found \"C\")",
         ),
         (
             json!({ "writes": [ { "reason": "stale" } ] }),
@@ -609,7 +616,7 @@ fn expectations() {
         ),
         (
             json!({ "data": { "database": [] } }),
-            "expect.data.database: \"database\" is not a known resource; allowed here: \"storage\" and \"mail\"",
+            "expect.data.database: unknown resource; expected \"storage\" or \"mail\" (found \"database\")",
         ),
         (
             json!({ "findings": { "has": [ "overlaps" ] } }),
@@ -617,11 +624,11 @@ fn expectations() {
         ),
         (
             json!({ "holder_at": { "noon": "A" } }),
-            "expect.holder_at.noon: must be a duration in h, m, s, ms and us, such as \"10s\", \"1m30s\" or \"250us\" (found \"noon\")",
+            "expect.holder_at.noon: must be a duration in h, m, s, ms or us, such as \"10s\", \"1m30s\" or \"250us\" (found \"noon\")",
         ),
         (
             json!({ "holder_at": { "1s": "C", "2s": null } }),
-            "expect.holder_at.1s: \"C\" is not a known client; allowed here: \"A\" and \"B\"",
+            "expect.holder_at.1s: unknown client; expected \"A\" or \"B\" (found \"C\")",
         ),
         (
             json!({ "grants": [ { "client": "A", "token": null, "at": { "min": "1s" } } ], "writes": [ { "reason": null } ] }),

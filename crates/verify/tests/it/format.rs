@@ -1,4 +1,4 @@
-//! A printed scenario reads back as the same scenario.
+//! Checks that scenarios round-trip through the file format.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ use leaseline_verify::strategy::scenarios;
 
 proptest! {
     #[test]
-    fn a_printed_scenario_reads_back_as_itself(scenario in scenarios()) {
+    fn scenarios_round_trip(scenario in scenarios()) {
         let text = serde_json::to_string(&scenario).unwrap();
         prop_assert_eq!(&serde_json::from_str::<Scenario>(&text).unwrap(), &scenario);
         let document = Document::parse(&text).unwrap_or_else(|errors| panic!("{errors}\n{text}"));
@@ -24,7 +24,7 @@ proptest! {
 }
 
 #[test]
-fn the_gallery_prints_and_reads_back() {
+fn gallery_round_trips() {
     for entry in gallery() {
         let document = Document::parse(entry.json).unwrap();
         let printed = Document::from_value(print(&document.scenario)).unwrap();
@@ -33,7 +33,7 @@ fn the_gallery_prints_and_reads_back() {
 }
 
 #[test]
-fn what_is_printed_is_in_the_order_of_the_format() {
+fn keys_are_printed_in_format_order() {
     let document = Document::parse(gallery_entry(DEFAULT_SCENARIO).unwrap().json).unwrap();
     let mut written = document.value.clone();
     let map = written.as_object_mut().unwrap();
@@ -47,7 +47,7 @@ fn what_is_printed_is_in_the_order_of_the_format() {
 }
 
 #[test]
-fn a_list_of_one_check_is_printed_as_the_word() {
+fn single_check_is_printed_as_a_string() {
     for (written, printed) in [
         (json!(["token"]), json!("token")),
         (json!(["token", "idempotency-key"]), json!(["token", "idempotency-key"])),
@@ -62,7 +62,7 @@ fn a_list_of_one_check_is_printed_as_the_word() {
 
 #[test]
 fn an_expected_token_may_be_a_range() {
-    for (min, n_mismatches) in [(1, 0), (2, 1)] {
+    for (min, mismatch_count) in [(1, 0), (2, 1)] {
         let file = json!({
             "leaseline": 1,
             "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }],
@@ -75,7 +75,7 @@ fn an_expected_token_may_be_a_range() {
             &run.report,
             &run.plan.run_info,
         );
-        assert_eq!(mismatches.len(), n_mismatches);
+        assert_eq!(mismatches.len(), mismatch_count);
     }
 }
 

@@ -13,7 +13,7 @@ fn differences(document: &Document) -> Vec<String> {
     let plan = compile(&document.scenario).expect("a document is valid").plan;
     let trace = simulate(&plan);
     let report = Report::new(&plan.run_info, &plan.config(), &trace);
-    let expect = document.expect.as_ref().expect("every scenario of the gallery expects something");
+    let expect = document.expect.as_ref().expect("every gallery scenario has an expectation");
     let mismatches = compare(expect, &report, &plan.run_info);
     let mut differences: Vec<String> = mismatches.iter().map(ToString::to_string).collect();
     differences.extend(unmatched_faults(&plan, &trace));
@@ -21,40 +21,44 @@ fn differences(document: &Document) -> Vec<String> {
 }
 
 #[test]
-fn every_scenario_and_variant_comes_to_what_is_expected() {
+fn every_scenario_and_variant_meets_its_expectation() {
     let gallery = gallery().iter().map(|entry| (entry.name.to_owned(), entry.json.to_owned()));
-    let cases = files::below("scenarios/cases").into_iter().map(|file| {
+    let cases = files::walk("scenarios/cases").into_iter().map(|file| {
         let text = files::read(&file);
         (file, text)
     });
-    let mut wrong = Vec::new();
+    let mut failures = Vec::new();
     for (file, json) in gallery.chain(cases) {
         let base = Document::parse(&json).unwrap_or_else(|errors| panic!("{file}: {errors}"));
-        let variants = base.variants.iter().map(|v| base.variant(&v.name).expect("it exists"));
+        let variants =
+            base.variants.iter().map(|v| base.variant(&v.name).expect("a known variant"));
         let names = base.variants.iter().map(|v| format!(", {}", v.name));
         let all = [base.clone()].into_iter().chain(variants);
         for (document, name) in all.zip([String::new()].into_iter().chain(names)) {
             for difference in differences(&document) {
-                wrong.push(format!("{file}{name}: {difference}"));
+                failures.push(format!("{file}{name}: {difference}"));
             }
         }
     }
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
 }
 
-/// What a run comes to, and where it differs from an expectation.
+/// Runs a scenario. Returns a summary of its outcome and any mismatches with `expect`.
 fn outcome(scenario: &Scenario, expect: &Expectation) -> (String, Vec<String>) {
-    let plan = compile(scenario).expect("it can be run").plan;
+    let plan = compile(scenario).expect("a valid scenario").plan;
     let report = Report::new(&plan.run_info, &plan.config(), &simulate(&plan));
     let history = &report.history;
-    let grants = history.grants.iter().map(|it| (it.client, it.token, it.at));
+    let grants = history.grants.iter().map(|grant| (grant.client, grant.token, grant.at));
     let writes = history.writes.iter();
-    let writes = writes.map(|it| (it.client, it.resource, it.outcome, it.reason, it.decided));
-    let data = plan.run_info.resources().map(|it| history.data_at(it, Instant::MAX));
-    let harms = report.findings.iter().filter(|it| it.id.severity() == Severity::Harm);
-    let group = history.group.iter().map(|it| {
-        let leaders: Vec<_> = it.leaders().map(|it| (it.replica, it.range.from)).collect();
-        let reads: Vec<_> = it.reads().map(|it| (it.client, it.answered, &it.value)).collect();
+    let writes = writes
+        .map(|write| (write.client, write.resource, write.outcome, write.reason, write.decided));
+    let data = plan.run_info.resources().map(|resource| history.data_at(resource, Instant::MAX));
+    let harms = report.findings.iter().filter(|finding| finding.id.severity() == Severity::Harm);
+    let group = history.group.iter().map(|group| {
+        let leaders: Vec<_> =
+            group.leaders().map(|leader| (leader.replica, leader.range.from)).collect();
+        let reads: Vec<_> =
+            group.reads().map(|read| (read.client, read.completed_at, &read.value)).collect();
         format!("{leaders:?}{reads:?}")
     });
     let facts = (
@@ -63,61 +67,67 @@ fn outcome(scenario: &Scenario, expect: &Expectation) -> (String, Vec<String>) {
         grants.collect::<Vec<_>>(),
         writes.collect::<Vec<_>>(),
         data.collect::<Vec<_>>(),
-        harms.map(|it| it.id).collect::<Vec<_>>(),
+        harms.map(|finding| finding.id).collect::<Vec<_>>(),
     );
     let differences = compare(expect, &report, &plan.run_info);
     (format!("{facts:?}"), differences.iter().map(ToString::to_string).collect())
 }
 
-/// The scenario after changes of which at least one alters the outcome of any scenario.
-fn changed(scenario: &Scenario) -> [Scenario; 4] {
+/// Returns modified copies of a scenario, at least one of which should have a different outcome.
+fn mutants(scenario: &Scenario) -> [Scenario; 4] {
     let change = |edit: fn(&mut Scenario)| {
         let mut scenario = scenario.clone();
         edit(&mut scenario);
         scenario
     };
     [
-        change(|it| it.resources.iter_mut().for_each(|it| it.check = Some(Check::None.into()))),
-        change(|it| it.clients.iter_mut().for_each(|it| it.pauses.clear())),
-        change(|it| it.network.one_way = Some(Duration::from_millis(150))),
-        change(|it| {
-            it.clients.truncate(1);
-            it.clients[0].starts = Some(Instant::ZERO + Duration::from_millis(777));
-            it.faults.clear();
-            it.network.links.clear();
+        change(|scenario| {
+            scenario
+                .resources
+                .iter_mut()
+                .for_each(|resource| resource.check = Some(Check::None.into()))
+        }),
+        change(|scenario| scenario.clients.iter_mut().for_each(|client| client.pauses.clear())),
+        change(|scenario| scenario.network.one_way = Some(Duration::from_millis(150))),
+        change(|scenario| {
+            scenario.clients.truncate(1);
+            scenario.clients[0].starts = Some(Instant::ZERO + Duration::from_millis(777));
+            scenario.faults.clear();
+            scenario.network.links.clear();
         }),
     ]
 }
 
-/// What is written as the present outcome holds, until a change alters the outcome.
+/// A recorded expectation fails if and only if the outcome changes.
 #[test]
-fn the_present_outcome_makes_a_check() {
+fn recorded_outcome_detects_changes() {
     for entry in gallery() {
-        let written = write_outcome(entry.json).expect("it can be written");
+        let written = write_outcome(entry.json).expect("a valid scenario");
         assert_eq!(write_outcome(&written).as_ref(), Ok(&written), "{}", entry.name);
-        let base = Document::parse(&written).expect("it is valid");
-        let variants = base.variants.iter().map(|it| (&it.scenario, it.expect.as_ref()));
+        let base = Document::parse(&written).expect("a valid scenario");
+        let variants =
+            base.variants.iter().map(|variant| (&variant.scenario, variant.expect.as_ref()));
         for (scenario, expect) in
             [(&base.scenario, base.expect.as_ref())].into_iter().chain(variants)
         {
-            let expect = expect.expect("it has been written");
-            let (now, differences) = outcome(scenario, expect);
+            let expect = expect.expect("the outcome was recorded");
+            let (before, differences) = outcome(scenario, expect);
             assert!(differences.is_empty(), "{}: {differences:?}", entry.name);
-            let mut n_altered = 0;
-            for changed in changed(scenario) {
-                if compile(&changed).is_err() {
+            let mut altered_count = 0;
+            for mutant in mutants(scenario) {
+                if compile(&mutant).is_err() {
                     continue;
                 }
-                let (then, differences) = outcome(&changed, expect);
-                n_altered += usize::from(then != now);
+                let (after, differences) = outcome(&mutant, expect);
+                altered_count += usize::from(after != before);
                 assert_eq!(
-                    then != now,
+                    after != before,
                     !differences.is_empty(),
-                    "{}: {differences:?}\n{now}\n{then}",
+                    "{}: {differences:?}\n{before}\n{after}",
                     entry.name
                 );
             }
-            assert!(n_altered > 0, "{}: no change altered anything", entry.name);
+            assert!(altered_count > 0, "{}: no change altered anything", entry.name);
         }
     }
 }

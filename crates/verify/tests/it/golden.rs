@@ -1,6 +1,6 @@
-//! Golden timelines: every scenario of the gallery, drawn in characters, with what is said of it
-//! and of each of its variants. A change of any of them is read before it is accepted
-//! (`INSTA_UPDATE=always cargo test --test it golden`, then `git diff`).
+//! Snapshots the ASCII timeline and report of every gallery scenario and variant.
+//!
+//! To update, run `INSTA_UPDATE=always cargo test --test it golden` and review `git diff`.
 
 use leaseline::property::Report;
 use leaseline::scenario::{self, Document, Scenario};
@@ -19,19 +19,19 @@ pub(crate) fn run(scenario: &Scenario) -> Run {
     Run { run_info: plan.run_info, trace, report }
 }
 
-/// The verdict, why, and what was found.
-pub(crate) fn told(report: &Report) -> String {
-    let mut text = format!("{}: {}\n", report.verdict.word(), report.sentence);
+/// Formats the verdict, its explanation and the findings.
+pub(crate) fn format_report(report: &Report) -> String {
+    let mut text = format!("{}: {}\n", report.verdict.keyword(), report.sentence);
     for link in &report.chain {
         text += &format!("- {}\n", link.sentence);
     }
     for finding in &report.findings {
-        text += &format!("[{}] {}\n", finding.id.word(), finding.sentence);
+        text += &format!("[{}] {}\n", finding.id.keyword(), finding.sentence);
     }
     text
 }
 
-/// The lanes of a timeline, without what follows them.
+/// Renders only the lanes of the timeline.
 fn lanes(run: &Run) -> String {
     let text = ascii(&run.run_info, &run.trace, &run.report.history);
     text.split_once("\n\n").map_or(text.clone(), |(lanes, _)| format!("{lanes}\n"))
@@ -47,10 +47,15 @@ fn golden_timelines_of_the_gallery() {
         let document = Document::parse(entry.json).expect("a gallery scenario is valid");
         let base = run(&document.scenario);
         let timeline = ascii(&base.run_info, &base.trace, &base.report.history);
-        let mut text = format!("{}\n{timeline}", told(&base.report));
+        let mut text = format!("{}\n{timeline}", format_report(&base.report));
         for variant in &document.variants {
             let run = run(&variant.scenario);
-            text += &format!("\n== {} ==\n{}\n{}", variant.name, told(&run.report), lanes(&run));
+            text += &format!(
+                "\n== {} ==\n{}\n{}",
+                variant.name,
+                format_report(&run.report),
+                lanes(&run)
+            );
         }
         settings.bind(|| insta::assert_snapshot!(entry.name, text.replace('\u{a0}', " ")));
     }
@@ -88,7 +93,7 @@ fn a_band_shows_a_whole_token_or_none() {
                 .collect();
             let lanes = lanes(&run);
             let service = lanes.lines().find(|line| line.starts_with("service"));
-            for band in service.expect("a lane of the lock service").split('[').skip(1) {
+            for band in service.expect("a service lane").split('[').skip(1) {
                 let shown: String = band.chars().take_while(char::is_ascii_digit).collect();
                 assert!(shown.is_empty() || granted.contains(&shown), "{}: [{band}", entry.name);
             }

@@ -1,5 +1,4 @@
-//! Groups of replicas: their scenarios in the gallery and in `scenarios/group/`, the schedules that were
-//! worked out by hand, and random ones.
+//! Tests Raft groups with scenario files, hand-computed schedules and random schedules.
 
 use leaseline::property::{Report, compare};
 use leaseline::protocol::{ReadMode, ReplicaRole};
@@ -9,7 +8,7 @@ use leaseline::trace::{self, RunInfo, Trace};
 use leaseline_draw::view::{Layout, Scene, px};
 
 use leaseline_verify::files;
-use leaseline_verify::raft_schedules::{Dropped, checked, plan};
+use leaseline_verify::raft_schedules::{DroppedAssumptions, plan, run_and_check};
 
 struct Run {
     run_info: RunInfo,
@@ -18,7 +17,7 @@ struct Run {
 }
 
 fn run(scenario: &Scenario) -> Run {
-    let compiled = compile(scenario).expect("it can be run");
+    let compiled = compile(scenario).expect("the scenario compiles");
     assert_eq!(compiled.warnings, [""; 0]);
     let plan = compiled.plan;
     let trace = simulate(&plan);
@@ -26,55 +25,58 @@ fn run(scenario: &Scenario) -> Run {
     Run { run_info: plan.run_info, trace, report }
 }
 
-/// Every file, with its name.
+/// Returns every Raft scenario in the gallery and `scenarios/group/`, with its name.
 pub(crate) fn documents() -> Vec<(String, Document)> {
-    let files = files::below("scenarios/group").into_iter().map(|file| {
+    let files = files::walk("scenarios/group").into_iter().map(|file| {
         let text = files::read(&file);
         (file, text)
     });
     let gallery = gallery().iter().map(|entry| (entry.name.to_owned(), entry.json.to_owned()));
-    let read = |(file, text): (String, String)| {
+    let parse = |(file, text): (String, String)| {
         let document = Document::parse(&text);
         let document = document.unwrap_or_else(|errors| panic!("{file}:\n{errors}"));
         document.scenario.group.is_some().then_some((file, document))
     };
-    let all: Vec<_> = files.chain(gallery).filter_map(read).collect();
+    let all: Vec<_> = files.chain(gallery).filter_map(parse).collect();
     assert!(!all.is_empty());
     all
 }
 
 #[test]
-fn every_scenario_and_variant_comes_to_what_is_expected() {
-    let mut wrong = Vec::new();
+fn every_scenario_and_variant_meets_its_expectations() {
+    let mut failures = Vec::new();
     for (file, document) in documents() {
         assert!(!document.scenario.title.is_empty() && !document.scenario.summary.is_empty());
         let variants = document.variants.iter();
-        let variants = variants.map(|it| (it.name.as_str(), &it.scenario, it.expect.as_ref()));
+        let variants = variants
+            .map(|variant| (variant.name.as_str(), &variant.scenario, variant.expect.as_ref()));
         let base = ("", &document.scenario, document.expect.as_ref());
         for (name, scenario, expect) in [base].into_iter().chain(variants) {
-            let expect = expect.unwrap_or_else(|| panic!("{file} {name} expects nothing"));
+            let expect = expect.unwrap_or_else(|| panic!("{file} {name} has no `expect` block"));
             let run = run(scenario);
             let differences = compare(expect, &run.report, &run.run_info);
-            wrong.extend(differences.iter().map(|it| format!("{file} {name}: {it}")));
-            let printed = Document::from_value(print(scenario)).expect("it reads back");
+            failures.extend(
+                differences.iter().map(|difference| format!("{file} {name}: {difference}")),
+            );
+            let printed = Document::from_value(print(scenario)).expect("a printed scenario parses");
             assert_eq!(printed.scenario, *scenario);
         }
     }
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
 }
 
-/// What is worked out by hand for a schedule, in microseconds.
+/// The hand-computed event times of a scenario, in microseconds.
 struct Schedule {
     file: &'static str,
-    /// The last round that a majority answered: when it was sent and answered, and when the lease ends.
+    /// The last heartbeat to reach a quorum: send time, acknowledgment time and lease expiry.
     lease: [u64; 3],
-    /// When the followers' promises to the old leader end.
+    /// The expiry of each follower's promise to the old leader.
     promises: [u64; 2],
-    /// When the next leader asks who would vote for it, and when it leads.
+    /// The times at which the next leader starts its pre-vote and wins the election.
     election: [u64; 2],
-    /// When the write is committed and confirmed.
+    /// The commit time and acknowledgment time of the write.
     write: [u64; 2],
-    /// When the last read is sent, and when its answer arrives.
+    /// The request time and response time of the last read.
     read: [u64; 2],
 }
 
@@ -107,60 +109,70 @@ const SCHEDULES: [Schedule; 3] = [
 ];
 
 #[test]
-fn schedules_come_out_as_worked_out_by_hand() {
+fn schedules_match_hand_computed_times() {
     for schedule in SCHEDULES {
         let text = files::read(&format!("scenarios/{}.json", schedule.file));
-        let run = run(&Document::parse(&text).expect("it is valid").scenario);
-        let group = run.report.history.group.expect("it has a group");
+        let run = run(&Document::parse(&text).expect("a valid scenario").scenario);
+        let group = run.report.history.group.expect("a Raft group");
         let [a, b, c] = run.run_info.nodes().collect::<Vec<_>>()[..] else {
             panic!("three replicas")
         };
         let name = schedule.file;
 
-        let lease = group.leases.iter().rfind(|it| it.leader == a).expect("A has a lease");
-        let lease = [lease.range.from, lease.answered, lease.range.to].map(Instant::micros);
+        let lease = group.leases.iter().rfind(|lease| lease.leader == a).expect("A has a lease");
+        let lease = [lease.range.from, lease.acked_at, lease.range.to].map(Instant::micros);
         assert_eq!(lease, schedule.lease, "{name}: lease");
         let promise = |replica| {
-            let mut promises =
-                group.promises.iter().filter(|it| it.replica == replica && it.leader == a);
-            promises.next_back().expect("it has heard from A").range.to.micros()
+            let mut promises = group
+                .promises
+                .iter()
+                .filter(|promise| promise.replica == replica && promise.leader == a);
+            promises.next_back().expect("a promise to A").range.to.micros()
         };
         assert_eq!([promise(b), promise(c)], schedule.promises, "{name}: promises");
-        let since = |role| {
-            let mut roles = group.roles.iter().filter(|it| it.replica == b && it.role == role);
-            roles.next().expect("B stands and leads").range.from.micros()
+        let role_start = |role| {
+            let mut roles =
+                group.roles.iter().filter(|span| span.replica == b && span.role == role);
+            roles.next().expect("B campaigns and wins").range.from.micros()
         };
-        let election = [ReplicaRole::Candidate, ReplicaRole::Leader].map(since);
+        let election = [ReplicaRole::Candidate, ReplicaRole::Leader].map(role_start);
         assert_eq!(election, schedule.election, "{name}: election");
-        let write = group.operations.iter().find(|it| it.is_write).expect("a write");
+        let write = group.operations.iter().find(|operation| operation.is_write).expect("a write");
         let committed = group.writes[0].at.micros();
-        let confirmed = write.answered.expect("it is confirmed").micros();
+        let confirmed = write.completed_at.expect("the write is acknowledged").micros();
         assert_eq!([committed, confirmed], schedule.write, "{name}: write");
         let read = group.reads().next_back().expect("a read");
-        let read = [read.sent, read.answered.expect("it is answered")].map(Instant::micros);
+        let read = [read.sent, read.completed_at.expect("a response")].map(Instant::micros);
         assert_eq!(read, schedule.read, "{name}: read");
     }
 }
 
-/// What happened, without the heartbeats, and what is said of it.
-fn told(run: &Run) -> String {
-    let mut text = format!("{}: {}\n", run.report.verdict.word(), run.report.sentence);
+/// Formats the report and the event listing, omitting heartbeats.
+fn format_run(run: &Run) -> String {
+    let mut text = format!("{}: {}\n", run.report.verdict.keyword(), run.report.sentence);
     for link in &run.report.chain {
         text += &format!("- {}\n", link.sentence);
     }
     for finding in &run.report.findings {
-        text += &format!("[{}] {}\n", finding.id.word(), finding.sentence);
+        text += &format!("[{}] {}\n", finding.id.keyword(), finding.sentence);
     }
     text.push('\n');
     let listing = trace::listing(&run.run_info, &run.trace, &run.report.history);
-    let beats =
-        [": I lead, term", ": yes, term", "votes for nobody but", "hears from", "never gets"];
-    let lines = listing.lines().filter(|line| !beats.iter().any(|beat| line.contains(beat)));
+    let heartbeat_patterns = [
+        ": heartbeat, term",
+        ": acknowledged, term",
+        "will not vote to replace",
+        "hears from",
+        "never receives",
+    ];
+    let lines = listing
+        .lines()
+        .filter(|line| !heartbeat_patterns.iter().any(|pattern| line.contains(pattern)));
     lines.for_each(|line| text += &format!("{line}\n"));
     text.replace('\u{a0}', " ")
 }
 
-/// Read before they were accepted; see `golden.rs`.
+/// See `golden.rs` for how to update the snapshots.
 #[test]
 fn golden_schedules() {
     let mut settings = insta::Settings::clone_current();
@@ -169,44 +181,48 @@ fn golden_schedules() {
     settings.set_omit_expression(true);
     for schedule in SCHEDULES {
         let text = files::read(&format!("scenarios/{}.json", schedule.file));
-        let document = Document::parse(&text).expect("it is valid");
-        settings.bind(|| insta::assert_snapshot!(schedule.file, told(&run(&document.scenario))));
+        let document = Document::parse(&text).expect("a valid scenario");
+        settings
+            .bind(|| insta::assert_snapshot!(schedule.file, format_run(&run(&document.scenario))));
     }
 }
 
-/// A sample of what `./dev raft-check` runs: Raft keeps its promises, and which reads can be stale.
+/// Runs a small sample of `./dev raft-check`.
 #[test]
-fn random_schedules_keep_rafts_promises() {
+fn random_schedules_satisfy_raft_safety_properties() {
     const SCHEDULES: u64 = 60;
     let mut simulator = Simulator::default();
-    for reads in ReadMode::ALL {
-        let (mut answered, mut elections, mut stale) = (0, 0, 0);
+    for read_mode in ReadMode::ALL {
+        let (mut responses, mut elections, mut stale) = (0, 0, 0);
         for seed in 0..SCHEDULES {
-            let plan = plan(&mut fastrand::Rng::with_seed(seed), reads, &Dropped::default());
-            let outcome = checked(&mut simulator, &plan);
-            answered += outcome.n_answered;
-            elections += outcome.n_elections;
+            let plan = plan(
+                &mut fastrand::Rng::with_seed(seed),
+                read_mode,
+                &DroppedAssumptions::default(),
+            );
+            let outcome = run_and_check(&mut simulator, &plan);
+            responses += outcome.response_count;
+            elections += outcome.election_count;
             stale += outcome.stale_reads;
         }
         assert!(
-            answered > 500 && elections > 50,
-            "{reads:?}: {answered} answers, {elections} leaders"
+            responses > 500 && elections > 50,
+            "{read_mode:?}: {responses} responses, {elections} leaders"
         );
-        match reads {
+        match read_mode {
             ReadMode::ReadIndex | ReadMode::Lease | ReadMode::Log => {
-                assert_eq!(stale, 0, "{reads:?}")
+                assert_eq!(stale, 0, "{read_mode:?}")
             }
             ReadMode::Local => assert!(stale > 0, "nothing protects a local read"),
-            // Rare; `scenarios/partitioned-leader.json` has one.
+            // Stale reads are too rare for this sample; see `scenarios/partitioned-leader.json`.
             ReadMode::LeaseWithoutClock => {}
         }
     }
 }
 
-/// Everything that is wrong with a group is told, each with its place and what is allowed.
 #[test]
-fn errors_name_the_place_and_what_is_allowed() {
-    let wrong = r#"{
+fn errors_include_the_path_and_allowed_values() {
+    let invalid = r#"{
         "leaseline": 1,
         "service": { "ttl": "5s" },
         "group": {
@@ -226,29 +242,29 @@ fn errors_name_the_place_and_what_is_allowed() {
         ]
     }"#;
     let expected = "\
-service: cannot stand beside a group of replicas: there is no lock service then
-group.replicas: must be 3 to 7 replicas (found 2)
+service: is not allowed with a Raft group, which replaces the lock service
+group.replicas: must have 3 to 7 replicas (found 2)
 group.replicas[1].clock.rate_ppm: must be from -500000 to 500000 (found 600000)
 group.heartbeat: must be shorter than the election timeout, 1s (found \"2s\")
 group.drift_allowance_ppm: must be at most 500000 (found 500001)
-group.writes_to: names a resource, and there is none (found \"disk\")
-group.start.term: must be at least 1 where there is a leader (found 0)
+group.writes_to: must name a resource, but the scenario has none (found \"disk\")
+group.start.term: must be at least 1 if there is a leader (found 0)
 group.start.followers[0].name: must not be the leader (found \"A\")
 group.start.followers[1].first_timeout: must be at least the election timeout, 1s (found \"900ms\")
-group.start.followers[2].name: must be named once (found \"B\" a second time)
+group.start.followers[2].name: duplicate follower \"B\"
 group.transfers[0].to: must be \"B\" (found \"A\")
 group.transfers[1].to: must be the name of a node: \"A\" or \"B\" (found \"X\")
-group.transfers[1].from: may hand over once (found \"A\" a second time)
+group.transfers[1].from: can transfer leadership only once (found \"A\" again)
 clients[0].connects_to: must be the name of a node: \"A\" or \"B\" (found \"D\")
-clients[0].steps[0].acquire: needs a lock service, and the scenario has a group of replicas instead
-faults[0].service: needs a lock service, and the scenario has a group of replicas: a replica can be paused or crash
-faults[1].crash.restart_after: must be omitted: a client of a group does not come back";
-    let errors = Document::parse(wrong).expect_err("it is wrong").to_string();
+clients[0].steps[0].acquire: requires a lock service, but the scenario has a Raft group
+faults[0].service: requires a lock service; in a Raft group, pause or crash a replica
+faults[1].crash.restart_after: must be omitted: clients of a Raft group cannot restart";
+    let errors = Document::parse(invalid).expect_err("the scenario is invalid").to_string();
     assert_eq!(errors, expected);
 }
 
 #[test]
-fn no_text_of_the_drawing_leaves_it() {
+fn labels_stay_inside_the_drawing() {
     for (file, document) in documents() {
         let run = document.scenario.run().unwrap();
         for width in [390, 1034] {

@@ -1,5 +1,4 @@
-//! Other schedules of groups of replicas: which designs are protected, and for each assumption that a
-//! leader's lease rests on a schedule that does harm without it.
+//! Tests the explorer on Raft groups, with a counterexample for each leader lease assumption.
 
 use leaseline::explore::{Answer, Budget, Clocks, Conclusion, Options};
 use leaseline::property::{FindingId, Report, Verdict};
@@ -9,7 +8,7 @@ use leaseline::scenario::{Document, Fault, Scenario, compile, gallery_entry, pri
 use leaseline_verify::files;
 
 fn document(file: &str) -> Document {
-    // The counterexamples that are not in the gallery have a folder of their own.
+    // Some counterexamples are not in the gallery.
     let in_gallery = gallery_entry(file).map(|entry| entry.json.to_owned());
     let text = in_gallery.unwrap_or_else(|| files::read(&format!("scenarios/group/{file}.json")));
     Document::parse(&text).unwrap_or_else(|errors| panic!("{file}:\n{errors}"))
@@ -21,27 +20,27 @@ fn explore(scenario: &Scenario, clocks: Option<Clocks>) -> Conclusion {
     scenario.explore(options).expect("a valid scenario")
 }
 
-/// The report of the nearest schedule as a person would open it: printed and read again.
-fn opened(conclusion: &Conclusion) -> (Scenario, Report) {
-    let nearest = conclusion.counterexample.as_ref().expect("a schedule that does harm");
-    let scenario = Document::from_value(print(nearest)).expect("it is valid").scenario;
-    let plan = compile(&scenario).expect("it is valid").plan;
+/// Serializes, parses and runs the counterexample, as if a user had opened it from a file.
+fn replay_counterexample(conclusion: &Conclusion) -> (Scenario, Report) {
+    let counterexample = conclusion.counterexample.as_ref().expect("a counterexample");
+    let scenario = Document::from_value(print(counterexample)).expect("a valid scenario").scenario;
+    let plan = compile(&scenario).expect("a valid scenario").plan;
     let report = Report::new(&plan.run_info, &plan.config(), &simulate(&plan));
     (scenario, report)
 }
 
-/// The faults, however long a link stays cut: a story goes on for longer than the least that does harm.
-fn kinds(mut faults: Vec<Fault>) -> Vec<Fault> {
+/// Clears partition durations, which are longer in stored scenarios than in minimized ones.
+fn without_partition_durations(mut faults: Vec<Fault>) -> Vec<Fault> {
     for fault in &mut faults {
-        if let Fault::Partition { length, .. } = fault {
+        if let Fault::Partition { duration: length, .. } = fault {
             *length = None;
         }
     }
     faults
 }
 
-/// One scenario for each assumption that can be dropped, and what clocks may do then. Its schedule is the
-/// nearest one that the search finds from its variant "undisturbed".
+/// One scenario per assumption, with the clock bounds to explore. Each scenario is the
+/// counterexample that the explorer finds from its "undisturbed" variant.
 const COUNTEREXAMPLES: [(&str, Option<Clocks>); 7] = [
     ("vote-in-spite-of-leader", None),
     ("forgotten-promise", None),
@@ -53,52 +52,51 @@ const COUNTEREXAMPLES: [(&str, Option<Clocks>); 7] = [
 ];
 
 #[test]
-fn without_any_assumption_of_leases_a_stale_read_is_found() {
+fn dropping_any_lease_assumption_allows_a_stale_read() {
     for (file, clocks) in COUNTEREXAMPLES {
-        let kept = document(file);
-        let undisturbed = kept.variant("undisturbed").expect("it has this variant").scenario;
-        let conclusion = explore(&undisturbed, clocks);
+        let stored = document(file);
+        let baseline = stored.variant("undisturbed").expect("the variant exists").scenario;
+        let conclusion = explore(&baseline, clocks);
         assert_eq!(conclusion.answer, Answer::Lucky, "{file}: {}", conclusion.sentence);
-        let (found, report) = opened(&conclusion);
-        assert!(report.findings.iter().any(|it| it.id == FindingId::StaleRead), "{file}");
-        let scenario = kept.scenario;
+        let (found, report) = replay_counterexample(&conclusion);
+        assert!(report.findings.iter().any(|finding| finding.id == FindingId::StaleRead), "{file}");
+        let scenario = stored.scenario;
         assert_eq!(
-            (found.group, kinds(found.faults)),
-            (scenario.group, kinds(scenario.faults)),
+            (found.group, without_partition_durations(found.faults)),
+            (scenario.group, without_partition_durations(scenario.faults)),
             "{file}"
         );
     }
 }
 
-/// With an exact clock, the same cuts do no harm.
+/// The same partitions are harmless without clock drift.
 #[test]
-fn a_clock_that_is_too_fast_is_named_among_the_causes() {
+fn a_fast_clock_is_reported_as_a_cause() {
     let scenario = document("fast-follower-clock").scenario;
     let sentence = explore(&scenario, None).sentence;
     assert!(sentence.starts_with("The faults and B's clock are the cause"), "{sentence}");
 }
 
-/// The pause of a leader between its check and its answer is found, too, in reads and in writes outside.
+/// The explorer finds a pause between the leader's check and a read or an external write.
 #[test]
-fn a_check_that_is_not_made_for_each_request_does_harm() {
-    for (file, variant, harm) in [
+fn skipping_the_per_request_check_violates_safety() {
+    for (file, variant, violation) in [
         ("leader-paused", "shorter pause", FindingId::StaleRead),
         ("term-as-token", "term not checked", FindingId::StaleWriteAccepted),
     ] {
-        let mut scenario = document(file).variant(variant).expect("it has this variant").scenario;
-        scenario.group.iter_mut().for_each(|it| it.replicas[0].pauses.clear());
+        let mut scenario = document(file).variant(variant).expect("the variant exists").scenario;
+        scenario.group.iter_mut().for_each(|group| group.replicas[0].pauses.clear());
         let conclusion = explore(&scenario, None);
         assert_eq!(conclusion.answer, Answer::Lucky, "{file}: {}", conclusion.sentence);
-        let (_, report) = opened(&conclusion);
+        let (_, report) = replay_counterexample(&conclusion);
         assert_eq!(report.verdict, Verdict::Violated, "{file}");
-        assert!(report.findings.iter().any(|it| it.id == harm), "{file}");
+        assert!(report.findings.iter().any(|finding| finding.id == violation), "{file}");
     }
 }
 
-/// What files say of their design is what the search says. `leaseline check scenarios/group/*.json` looks at
-/// all of them.
+/// Checks a sample. `leaseline check scenarios/group/*.json` checks the whole directory.
 #[test]
-fn what_is_said_to_be_protected_is_so() {
+fn the_explorer_confirms_protected_expectations() {
     for (file, variant) in [
         ("drift-within-allowance", ""),
         ("leader-paused", "check for each read"),
@@ -108,9 +106,9 @@ fn what_is_said_to_be_protected_is_so() {
         let document = document(file);
         let document = match variant {
             "" => document,
-            _ => document.variant(variant).expect("it has this variant"),
+            _ => document.variant(variant).expect("the variant exists"),
         };
-        let expect = document.expect.expect("it expects something");
+        let expect = document.expect.expect("an `expect` block");
         assert!(expect.protected.is_some(), "{file} {variant}");
         let conclusion = explore(&document.scenario, None);
         let answer = conclusion.answer;
@@ -119,7 +117,7 @@ fn what_is_said_to_be_protected_is_so() {
 }
 
 #[test]
-fn asking_a_majority_prevents_a_stale_read_and_a_shorter_lease_does_not() {
+fn read_index_prevents_a_stale_read_but_a_shorter_lease_does_not() {
     let scenario = document("leader-paused").scenario;
     let budget = Budget { singles: 100_000, pairs: 100_000, shards: 1 };
     let conclusion = scenario.explore(Options { budget, ..Options::default() }).unwrap();
@@ -135,14 +133,14 @@ fn asking_a_majority_prevents_a_stale_read_and_a_shorter_lease_does_not() {
 }
 
 #[test]
-fn what_a_token_check_protects_does_not_rest_on_clocks() {
+fn token_checks_do_not_depend_on_clocks() {
     let conclusion = explore(&document("term-as-token").scenario, None);
     assert_eq!(conclusion.answer, Answer::Protected, "{}", conclusion.sentence);
     assert!(!conclusion.sentence.contains("clock"), "{}", conclusion.sentence);
 }
 
 #[test]
-fn a_duplicated_effect_behind_a_leader_is_unsafe() {
+fn a_duplicate_write_forwarded_by_the_leader_is_unsafe() {
     let text = r#"{
         "leaseline": 1, "until": "2s",
         "group": {

@@ -1,28 +1,32 @@
-//! What Raft demands of a replica in moments that the gallery has no scenario for.
+//! Raft edge cases that the gallery does not cover.
 
 use leaseline::property::{FindingId, Report};
 use leaseline::scenario::{Document, compile, simulate};
 use leaseline::time::Instant;
 
-/// The report of a group that is described by its own keys and by those of the scenario.
+/// Runs a scenario built from two JSON fragments: the group's keys and the top-level keys.
 fn report(group: &str, rest: &str) -> Report {
     let text = format!(
         r#"{{ "leaseline": 1, "network": {{ "one_way": "2ms" }},
             "group": {{ "value": "x = 1", {group} }}, {rest} }}"#
     );
     let document = Document::parse(&text).unwrap_or_else(|errors| panic!("{errors}"));
-    let plan = compile(&document.scenario).expect("it can be run").plan;
+    let plan = compile(&document.scenario).expect("the scenario compiles").plan;
     Report::new(&plan.run_info, &plan.config(), &simulate(&plan))
 }
 
-fn answers(report: &Report) -> Vec<(&str, Option<Instant>)> {
-    let group = report.history.group.as_ref().expect("it has a group");
-    group.operations.iter().map(|it| (it.value.as_str(), it.answered)).collect()
+fn responses(report: &Report) -> Vec<(&str, Option<Instant>)> {
+    let group = report.history.group.as_ref().expect("a Raft group");
+    group
+        .operations
+        .iter()
+        .map(|operation| (operation.value.as_str(), operation.completed_at))
+        .collect()
 }
 
-/// C hears of a newer term while it still owes A its promise. A's lease rests on that promise.
+/// C sees a newer term before its promise to A expires. A's lease depends on that promise.
 #[test]
-fn a_replica_keeps_its_promise_when_it_hears_of_a_newer_term() {
+fn a_replica_keeps_its_promise_after_seeing_a_newer_term() {
     let report = report(
         r#""replicas": [ { "name": "A" }, { "name": "B", "pauses": [ { "at": "1.03s", "for": "2.03s" } ] },
              { "name": "C" } ],
@@ -39,13 +43,13 @@ fn a_replica_keeps_its_promise_when_it_hears_of_a_newer_term() {
              { "at": "1.025s", "for": "10ms", "partition": { "from": "B", "to": "C" } } ]"#,
     );
     let is_stale = |id: FindingId| id == FindingId::StaleRead;
-    assert!(!report.findings.iter().any(|it| is_stale(it.id)), "{}", report.sentence);
+    assert!(!report.findings.iter().any(|finding| is_stale(finding.id)), "{}", report.sentence);
 }
 
-/// C has both writes, B the first one, and D and E are down: three of five have the first write, though
-/// the leader never heard of a moment at which that was the last one.
+/// C has both writes, B has only the first, and D and E are down. The first write is on three of
+/// five replicas, although C's match index skips past it.
 #[test]
-fn a_write_that_a_majority_has_is_confirmed_when_later_ones_are_not() {
+fn a_write_on_a_quorum_commits_even_if_later_writes_do_not() {
     let report = report(
         r#""replicas": [ { "name": "A" }, { "name": "B" }, { "name": "C" }, { "name": "D" }, { "name": "E" } ],
            "start": { "leader": "A", "term": 7 }"#,
@@ -58,13 +62,13 @@ fn a_write_that_a_majority_has_is_confirmed_when_later_ones_are_not() {
              { "at": "60ms", "for": "290ms", "partition": { "from": "C", "to": "A" } },
              { "at": "150ms", "partition": { "between": ["A", "B"] } } ]"#,
     );
-    let answers = answers(&report);
-    assert!(answers[0].1.is_some() && answers[1].1.is_none(), "{answers:?}");
+    let responses = responses(&report);
+    assert!(responses[0].1.is_some() && responses[1].1.is_none(), "{responses:?}");
 }
 
-/// Otherwise the successor would stand with an incomplete log, and nobody would vote for it.
+/// Otherwise the successor would campaign with an incomplete log and lose the election.
 #[test]
-fn a_leader_that_hands_over_takes_no_more_writes() {
+fn a_leader_accepts_no_writes_during_a_transfer() {
     let report = report(
         r#""replicas": [ { "name": "A" }, { "name": "B" }, { "name": "C" } ],
            "start": { "leader": "A", "term": 7 }, "transfers": [ { "at": "510ms", "from": "A", "to": "B" } ]"#,
@@ -75,12 +79,11 @@ fn a_leader_that_hands_over_takes_no_more_writes() {
     let leaders: Vec<_> = report.history.group.as_ref().expect("a group").leaders().collect();
     assert_eq!(leaders.len(), 2);
     assert!(leaders[1].range.from < Instant::from_micros(530_000), "{}", report.sentence);
-    assert!(answers(&report)[0].1.is_some_and(|at| at < Instant::from_micros(700_000)));
+    assert!(responses(&report)[0].1.is_some_and(|at| at < Instant::from_micros(700_000)));
 }
 
-/// The client has given up: that an answer arrives tells it nothing.
 #[test]
-fn an_answer_that_nobody_waits_for_is_none() {
+fn a_response_after_the_timeout_is_ignored() {
     let report = report(
         r#""replicas": [ { "name": "A", "pauses": [ { "at": "200ms", "for": "7s" } ] }, { "name": "B" },
              { "name": "C" } ],
@@ -91,12 +94,8 @@ fn an_answer_that_nobody_waits_for_is_none() {
                "steps": [ { "read": {} }, { "read": {} } ] } ]"#,
     );
     assert!(
-        report
-            .history
-            .group
-            .as_ref()
-            .expect("a group")
-            .reads()
-            .all(|read| { read.answered.is_none_or(|at| at < Instant::from_micros(7_000_000)) })
+        report.history.group.as_ref().expect("a group").reads().all(|read| {
+            read.completed_at.is_none_or(|at| at < Instant::from_micros(7_000_000))
+        })
     );
 }

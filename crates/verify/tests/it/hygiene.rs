@@ -1,25 +1,24 @@
-//! What must not stand in any file of the project. The words looked for are written here in two
-//! parts, so that this file does not find itself.
+//! Checks the repository for forbidden strings. Each pattern is split in two so that this file does
+//! not match it.
 
 use leaseline::lease::System;
 
 use leaseline_verify::files;
 
-/// Files that tools write.
-const WRITTEN_BY_TOOLS: [&str; 2] = ["Cargo.lock", "package-lock.json"];
+const GENERATED_FILES: [&str; 2] = ["Cargo.lock", "package-lock.json"];
 
-/// Fails with all places of all `words` in the files that `which` picks.
-fn assert_absent(which: impl Fn(&str) -> bool, words: &[String], why: &str) {
-    let mut places = Vec::new();
-    for file in files::below("").iter().filter(|file| which(file)) {
+/// Asserts that no file selected by `include` contains any of `patterns`.
+fn assert_absent(include: impl Fn(&str) -> bool, patterns: &[String], reason: &str) {
+    let mut violations = Vec::new();
+    for file in files::walk("").iter().filter(|file| include(file)) {
         let Some(text) = files::read_text(file) else { continue };
         for (line, content) in (1..).zip(text.lines()) {
-            for word in words.iter().filter(|word| content.contains(word.as_str())) {
-                places.push(format!("{file}:{line}: {word}"));
+            for pattern in patterns.iter().filter(|pattern| content.contains(pattern.as_str())) {
+                violations.push(format!("{file}:{line}: {pattern}"));
             }
         }
     }
-    assert!(places.is_empty(), "{why}:\n{}", places.join("\n"));
+    assert!(violations.is_empty(), "{reason}:\n{}", violations.join("\n"));
 }
 
 fn joined(parts: &[(&str, &str)]) -> Vec<String> {
@@ -27,7 +26,7 @@ fn joined(parts: &[(&str, &str)]) -> Vec<String> {
 }
 
 #[test]
-fn no_file_names_a_package_registrys_host() {
+fn no_file_hardcodes_a_package_registry() {
     let hosts = joined(&[
         ("static.rust-", "lang.org"),
         ("index.crates", ".io"),
@@ -39,15 +38,15 @@ fn no_file_names_a_package_registrys_host() {
         ("deb.deb", "ian.org"),
         ("proxy.go", "lang.org"),
     ]);
-    let why = "whoever builds this chooses the registry; npm: omit-lockfile-registry-resolved";
-    assert_absent(|_| true, &hosts, why);
+    let reason = "hardcoded registry (for npm, set omit-lockfile-registry-resolved)";
+    assert_absent(|_| true, &hosts, reason);
     let resolved = joined(&[("\"resolved", "\":")]);
-    assert_absent(|file| file == "package-lock.json", &resolved, why);
+    assert_absent(|file| file == "package-lock.json", &resolved, reason);
 }
 
 #[test]
-fn no_file_names_a_folder_of_one_machine() {
-    let folders = joined(&[
+fn no_file_contains_a_machine_specific_path() {
+    let dirs = joined(&[
         ("/ro", "ot/"),
         ("/ho", "me/"),
         ("/Us", "ers/"),
@@ -55,62 +54,64 @@ fn no_file_names_a_folder_of_one_machine() {
         ("/wo", "rk/"),
         ("C:", "\\Users"),
     ]);
-    let why = "a path that exists on one machine only";
-    assert_absent(|file| !WRITTEN_BY_TOOLS.contains(&file), &folders, why);
+    let reason = "machine-specific path";
+    assert_absent(|file| !GENERATED_FILES.contains(&file), &dirs, reason);
 }
 
 #[test]
-fn nothing_is_left_unfinished_or_switched_off() {
+fn no_stubs_or_disabled_tests() {
     let rust = joined(&[("todo", "!("), ("unimplemented", "!("), ("#[ign", "ore")]);
-    assert_absent(|file| file.ends_with(".rs"), &rust, "unfinished or switched off");
+    assert_absent(|file| file.ends_with(".rs"), &rust, "stub or disabled test");
     let script = joined(&[(".on", "ly("), (".sk", "ip("), ("waitFor", "Timeout(")]);
     let is_test = |file: &str| file.starts_with("e2e/");
-    assert_absent(is_test, &script, "a test that hides others, does not run, or waits blindly");
+    assert_absent(is_test, &script, "focused test, skipped test or fixed sleep");
 }
 
 #[test]
 fn no_source_file_is_too_long() {
-    const MOST_LINES: usize = 800;
-    let long: Vec<_> = files::below("")
+    const MAX_LINES: usize = 800;
+    let long: Vec<_> = files::walk("")
         .into_iter()
-        .filter(|file| [".rs", ".mjs", ".js", ".css"].iter().any(|end| file.ends_with(end)))
+        .filter(|file| {
+            [".rs", ".mjs", ".js", ".css"].iter().any(|extension| file.ends_with(extension))
+        })
         .map(|file| (files::read(&file).lines().count(), file))
-        .filter(|(n_lines, _)| *n_lines > MOST_LINES)
+        .filter(|(line_count, _)| *line_count > MAX_LINES)
         .collect();
-    assert!(long.is_empty(), "over {MOST_LINES} lines; is each one thing? {long:?}");
+    assert!(long.is_empty(), "split these files of over {MAX_LINES} lines: {long:?}");
 }
 
-/// Adding a lock service is one new place only as long as nothing elsewhere knows one from
-/// another: who needs to tell systems apart reads their descriptions.
+/// Other modules must use a system's properties instead of its name, so that adding a lock service
+/// stays a local change.
 #[test]
-fn nothing_outside_its_own_file_names_a_lock_service() {
-    let names = System::ALL.iter().flat_map(|system| [system.word, system.name, system.title]);
+fn lock_services_are_named_only_in_the_lease_module() {
+    let names = System::ALL.iter().flat_map(|system| [system.keyword, system.name, system.title]);
     let names: Vec<_> = names.collect();
-    let mut places = Vec::new();
+    let mut violations = Vec::new();
     for file in ["src", "crates/core/src", "crates/draw/src", "crates/cli/src"]
         .into_iter()
-        .flat_map(files::below)
+        .flat_map(files::walk)
     {
         if !file.ends_with(".rs") || file.starts_with("crates/core/src/lease/") {
             continue;
         }
         for (line, content) in (1..).zip(files::read(&file).lines()) {
-            // Every second piece between quotes is a text. Comments may say what they like.
+            // Check string literals only. Comments are exempt.
             let code = content.split("//").next().unwrap_or_default();
-            let texts = code.split('"').skip(1).step_by(2);
-            let named = |text: &str| names.iter().any(|name| has_word(text, name));
-            if texts.into_iter().any(named) {
-                places.push(format!("{file}:{line}: {}", content.trim()));
+            let literals = code.split('"').skip(1).step_by(2);
+            let names_system = |text: &str| names.iter().any(|name| has_word(text, name));
+            if literals.into_iter().any(names_system) {
+                violations.push(format!("{file}:{line}: {}", content.trim()));
             }
         }
     }
-    assert!(places.is_empty(), "say it in the system's own file:\n{}", places.join("\n"));
+    assert!(violations.is_empty(), "move these to the system's module:\n{}", violations.join("\n"));
 }
 
-/// Whether `text` has `word` in it, not as a part of another word.
+/// Returns whether `text` contains `word` as a whole word.
 fn has_word(text: &str, word: &str) -> bool {
-    let is_letter = |c: char| c.is_alphanumeric() || c == '-' || c == '_';
+    let is_word_char = |c: char| c.is_alphanumeric() || c == '-' || c == '_';
     text.match_indices(word).any(|(at, _)| {
-        !text[..at].ends_with(is_letter) && !text[at + word.len()..].starts_with(is_letter)
+        !text[..at].ends_with(is_word_char) && !text[at + word.len()..].starts_with(is_word_char)
     })
 }

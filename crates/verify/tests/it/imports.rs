@@ -26,7 +26,7 @@ fn may_use(module: &str, used: &str) -> bool {
 
 /// Finds paths that start at the crate root, in source code formatted by rustfmt.
 struct Scanner {
-    /// Comments, strings, test-only items, and the `super` with which an inline module names its file.
+    /// Comments, strings, test-only items, and `use super::` in inline modules.
     ignored: Regex,
     prefix: Regex,
     token: Regex,
@@ -71,7 +71,7 @@ impl Scanner {
 fn assert_layers(src: &str, may_use: impl Fn(&str, &str) -> bool) {
     let scanner = Scanner::new();
     let mut violations = Vec::new();
-    for file in files::below(src) {
+    for file in files::walk(src) {
         let Some(path) = file[src.len()..].strip_suffix(".rs") else { continue };
         let path: Vec<_> = path.trim_end_matches("/mod").split('/').collect();
         if path == ["lib"] || path.iter().any(|module| module.ends_with("tests")) {

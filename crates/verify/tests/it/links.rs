@@ -1,43 +1,42 @@
-//! Links: scenarios survive them unchanged, published ones still open, and hostile ones are refused
-//! with a reason.
+//! Checks that links round-trip, published links still open, and hostile links are rejected.
 
 use std::collections::BTreeSet;
 
 use leaseline::property::Report;
-use leaseline::scenario::link::{LONGEST_LINK, LinkError, decode, encode};
+use leaseline::scenario::link::{LinkError, MAX_LINK_LEN, decode, encode};
 use leaseline::scenario::{Document, compile, gallery, simulate};
 use proptest::prelude::*;
 
 use leaseline_verify::hostile_links;
 use leaseline_verify::strategy::scenarios;
 
-/// One line for each link: the verdict, a tab, the link. Lines are added with each release and never
-/// changed, because a link in somebody's course notes must still open and give the same verdict.
+/// One tab-separated verdict and link per line. Each release appends lines but never changes them,
+/// because a published link must keep giving the same verdict.
 const PUBLISHED: &str = include_str!("links.txt");
 
 fn verdict(document: &Document) -> &'static str {
     let plan = compile(&document.scenario).expect("a scenario that runs").plan;
     let trace = simulate(&plan);
-    Report::new(&plan.run_info, &plan.config(), &trace).verdict.word()
+    Report::new(&plan.run_info, &plan.config(), &trace).verdict.keyword()
 }
 
 proptest! {
     #[test]
-    fn a_scenario_comes_back_from_its_link(scenario in scenarios()) {
+    fn links_round_trip(scenario in scenarios()) {
         match encode(&scenario) {
             Ok(link) => {
-                prop_assert!(link.len() <= LONGEST_LINK);
+                prop_assert!(link.len() <= MAX_LINK_LEN);
                 let document = decode(&link).unwrap_or_else(|error| panic!("{error}: {link}"));
                 prop_assert_eq!(&document.scenario, &scenario);
-                prop_assert_eq!(encode(&document.scenario), Ok(link), "the link of what came back");
+                prop_assert_eq!(encode(&document.scenario), Ok(link), "encoding is stable");
             }
-            Err(LinkError::TooLarge(length)) => prop_assert!(length > LONGEST_LINK),
+            Err(LinkError::TooLarge(length)) => prop_assert!(length > MAX_LINK_LEN),
             Err(error) => panic!("{error}"),
         }
     }
 
     #[test]
-    fn a_link_opens_with_the_punctuation_behind_it(
+    fn ignores_trailing_punctuation(
         end in "(\\.|,|;|:|!|\\?|\\)|\\]|>|\"|'|”|»|…| |\n|%20|%22|%3E|%E2%80%9D){1,4}",
     ) {
         let link = encode(&Document::parse(gallery()[0].json).unwrap().scenario).unwrap();
@@ -47,7 +46,7 @@ proptest! {
     }
 
     #[test]
-    fn whatever_follows_the_number_ends_in_a_scenario_or_in_an_error(packed in "[A-Za-z0-9_-]{0,200}") {
+    fn arbitrary_payloads_do_not_panic(packed in "[A-Za-z0-9_-]{0,200}") {
         if let Err(error) = decode(&format!("#1.{packed}")) {
             prop_assert!(!error.to_string().is_empty());
         }
@@ -61,7 +60,7 @@ fn every_link_of_the_gallery_fits_and_opens() {
         let variants = document.variants.iter().map(|variant| &variant.scenario);
         for scenario in variants.chain([&document.scenario]) {
             let link = encode(scenario).unwrap_or_else(|error| panic!("{}: {error}", entry.name));
-            assert_eq!(decode(&link).expect("it opens").scenario, *scenario, "{}", entry.name);
+            assert_eq!(decode(&link).expect("a valid link").scenario, *scenario, "{}", entry.name);
         }
     }
 }
@@ -81,15 +80,19 @@ fn every_published_link_opens_with_the_same_verdict() {
 }
 
 #[test]
-fn every_hostile_link_is_refused_with_a_reason() {
+fn hostile_links_are_rejected_with_a_reason() {
     for hostile in hostile_links::all() {
         let Err(error) = decode(&hostile.link) else {
             panic!("{}: opened", hostile.name);
         };
         let message = error.to_string();
-        assert!(message.contains(hostile.says), "{}: {message}", hostile.name);
+        assert!(message.contains(hostile.expected_error), "{}: {message}", hostile.name);
         assert!(message.len() < 20_000, "{}: {} bytes", hostile.name, message.len());
-        let quiet = |c: char| c == '\n' || !c.is_control();
-        assert!(message.chars().all(quiet), "{}: a terminal would obey {message:?}", hostile.name);
+        let is_printable = |c: char| c == '\n' || !c.is_control();
+        assert!(
+            message.chars().all(is_printable),
+            "{}: control character in {message:?}",
+            hostile.name
+        );
     }
 }

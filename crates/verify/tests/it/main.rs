@@ -1,5 +1,6 @@
 //! One binary for all integration tests, so that the library is linked once.
 
+mod allocations;
 mod cards;
 mod conformance;
 mod contrast;
@@ -22,15 +23,13 @@ mod reference;
 mod schema;
 mod semantics;
 mod systems;
-mod warm;
 
 use leaseline_verify::files;
 
-/// The tests of a file that `main.rs` does not name would never run.
 #[test]
-fn no_file_of_this_folder_is_forgotten() {
+fn every_test_file_is_declared_as_a_module() {
     let main = files::read("crates/verify/tests/it/main.rs");
-    for file in files::below("crates/verify/tests/it") {
+    for file in files::walk("crates/verify/tests/it") {
         let name =
             file.strip_prefix("crates/verify/tests/it/").and_then(|rest| rest.strip_suffix(".rs"));
         let Some(name) = name else { continue };
@@ -40,7 +39,7 @@ fn no_file_of_this_folder_is_forgotten() {
         }
         assert!(
             main.contains(&format!("\nmod {module};")),
-            "crates/verify/tests/it/main.rs does not name `mod {module};`, so the tests of {file} never run"
+            "add `mod {module};` to main.rs, or the tests in {file} will not run"
         );
     }
 }

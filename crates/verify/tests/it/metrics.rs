@@ -1,5 +1,4 @@
-//! What is said of random runs: metrics against a slow reference, intervals well formed, tokens
-//! in order, and expectations that hold for the run they were taken from.
+//! Property tests for the metrics, intervals, token order and expectations of random runs.
 
 use leaseline::id::ProcessId;
 use leaseline::property::{Finding, FindingId, Metric, Report, compare};
@@ -13,8 +12,8 @@ use serde_json::{Value, json};
 use crate::reference::reference;
 use leaseline_verify::strategy::lock_scenarios;
 
-/// Runs longer than this say nothing that shorter ones do not, and the reference is slow.
-const LONGEST: usize = 200;
+/// Longer traces are skipped: they add little coverage, and the reference is slow.
+const MAX_RECORDS: usize = 200;
 
 fn run(scenario: &Scenario) -> (Plan, Trace, Report) {
     let plan = scenario::compile(scenario).expect("random scenarios are valid").plan;
@@ -23,49 +22,49 @@ fn run(scenario: &Scenario) -> (Plan, Trace, Report) {
     (plan, trace, report)
 }
 
-/// The answer takes longer than the client waits for it, so that it asks again and again. The last grant is
-/// of the run's last instant.
+/// The round trip exceeds the request timeout, so the client keeps retrying. The last grant
+/// coincides with the end of the run.
 #[test]
-fn a_lock_that_is_granted_anew_at_the_very_end_is_held_unknowingly() {
+fn a_lock_regranted_at_the_last_instant_is_held_unknowingly() {
     let text = r#"{ "leaseline": 1, "service": { "system": "kafka" },
         "network": { "links": [ { "between": ["A", "service"], "one_way": "5s" } ] },
         "clients": [ { "name": "A", "starts": "1.001s", "steps": [ { "acquire": {} } ] } ] }"#;
-    let scenario = Document::parse(text).expect("it is valid").scenario;
+    let scenario = Document::parse(text).expect("a valid scenario").scenario;
     let (plan, trace, report) = run(&scenario);
     assert_eq!(report.verdict, reference(&plan.run_info, &plan.config(), &trace).verdict);
-    assert!(report.findings.iter().any(|found| found.id == FindingId::HeldWithoutKnowing));
+    assert!(report.findings.iter().any(|finding| finding.id == FindingId::HeldWithoutKnowing));
 }
 
 proptest! {
     #![proptest_config(ProptestConfig { max_shrink_iters: 500, ..Default::default() })]
 
     #[test]
-    fn metrics_are_those_of_the_slow_reference(scenario in lock_scenarios()) {
+    fn metrics_match_the_reference_implementation(scenario in lock_scenarios()) {
         let (plan, trace, report) = run(&scenario);
-        if trace.records.len() > LONGEST {
+        if trace.records.len() > MAX_RECORDS {
             return Ok(());
         }
-        let slow = reference(&plan.run_info, &plan.config(), &trace);
-        prop_assert_eq!(report.metrics, slow.metrics);
-        // The reference does not judge what happens between two holders.
-        let judges_all = |finding: &Finding| {
+        let expected = reference(&plan.run_info, &plan.config(), &trace);
+        prop_assert_eq!(report.metrics, expected.metrics);
+        // The reference does not model late expiry or lock delays.
+        let is_supported = |finding: &Finding| {
             !matches!(finding.id, FindingId::ExpiredLate | FindingId::LockDelay)
         };
-        if report.findings.iter().all(judges_all) {
-            prop_assert_eq!(report.verdict, slow.verdict);
+        if report.findings.iter().all(is_supported) {
+            prop_assert_eq!(report.verdict, expected.verdict);
         }
         let operations = || report.history.writes.iter().chain(&report.history.reads);
         let stale = operations().filter(|op| op.stale).map(|op| op.record).collect();
-        prop_assert_eq!(slow.stale, stale);
+        prop_assert_eq!(expected.stale, stale);
         let late = operations().filter(|op| op.late).map(|op| op.record).collect();
-        prop_assert_eq!(slow.late, late);
+        prop_assert_eq!(expected.late, late);
         let overlaps: Vec<_> = (report.overlaps.iter())
             .map(|overlap| (overlap.range.from, overlap.range.to, overlap.clients.clone()))
             .collect();
-        prop_assert_eq!(slow.overlaps, overlaps);
+        prop_assert_eq!(expected.overlaps, overlaps);
         let unavailable: Vec<_> =
             report.unavailable.iter().map(|range| (range.from, range.to)).collect();
-        prop_assert_eq!(slow.unavailable, unavailable);
+        prop_assert_eq!(expected.unavailable, unavailable);
     }
 
     #[test]
@@ -78,8 +77,8 @@ proptest! {
             prop_assert!(grant.held.is_sorted_by(|one, next| one.to <= next.from));
         }
         for client in plan.run_info.clients() {
-            let own = report.history.beliefs().filter(|belief| belief.client == client);
-            let ranges: Vec<_> = own.map(|belief| belief.range).collect();
+            let beliefs = report.history.beliefs().filter(|belief| belief.client == client);
+            let ranges: Vec<_> = beliefs.map(|belief| belief.range).collect();
             prop_assert!(ranges.iter().all(|range| range.from <= range.to && range.to <= until));
             prop_assert!(ranges.is_sorted_by(|one, next| one.to <= next.from));
         }
@@ -102,14 +101,14 @@ proptest! {
     }
 
     #[test]
-    fn every_text_can_be_made_and_every_record_named_exists(scenario in lock_scenarios()) {
+    fn reports_render_and_refer_to_existing_records(scenario in lock_scenarios()) {
         let (plan, trace, report) = run(&scenario);
-        let known = |number: leaseline::id::RecordNo| number.index() < trace.records.len();
+        let exists = |number: leaseline::id::RecordId| number.index() < trace.records.len();
         prop_assert!(report.chain.len() <= 7);
         prop_assert!(!report.chain.is_empty() || report.history.grants.is_empty());
         prop_assert!(report.chain.is_sorted_by_key(|link| link.record));
-        prop_assert!(report.chain.iter().all(|link| known(link.record)));
-        prop_assert!(report.findings.iter().all(|f| f.records.iter().all(|r| known(*r))));
+        prop_assert!(report.chain.iter().all(|link| exists(link.record)));
+        prop_assert!(report.findings.iter().all(|f| f.records.iter().all(|r| exists(*r))));
         let texts = report.findings.iter().map(|f| &f.sentence);
         for text in texts.chain(report.chain.iter().map(|link| &link.sentence)) {
             prop_assert!(text.ends_with('.') && !text.contains("  ") && !text.contains(" ,"), "{}", text);
@@ -120,34 +119,34 @@ proptest! {
     }
 
     #[test]
-    fn what_is_expected_of_a_printed_run_holds_for_it(scenario in lock_scenarios()) {
+    fn a_run_meets_the_expectations_generated_from_it(scenario in lock_scenarios()) {
         let (plan, trace, report) = run(&scenario);
         let mut printed = scenario::print(&scenario);
         printed["expect"] = expectation(&plan, &trace, &report);
         let text = printed.to_string();
-        // What thousands of writes come to is more than a file may hold.
+        // Expectations for thousands of writes would exceed the file size limit.
         prop_assume!(text.len() <= 200_000);
         let document = Document::parse(&text);
         let document = document.map_err(|errors| TestCaseError::fail(errors.to_string()))?;
-        let (plan, _, again) = run(&document.scenario);
-        let expect = document.expect.as_ref().expect("it has one");
-        let differences = compare(expect, &again, &plan.run_info);
+        let (plan, _, rerun) = run(&document.scenario);
+        let expect = document.expect.as_ref().expect("an `expect` block");
+        let differences = compare(expect, &rerun, &plan.run_info);
         prop_assert!(differences.is_empty(), "{}", differences[0]);
     }
 }
 
-/// An `expect` block that says everything about a run that one can say.
+/// Builds an `expect` block that describes the run as fully as possible.
 fn expectation(plan: &Plan, trace: &Trace, report: &Report) -> Value {
-    let heading = leaseline::property::Heading { title: "", variant: None, warnings: &[] };
+    let heading = leaseline::property::ReportHeader { title: "", variant: None, warnings: &[] };
     let object = report.to_json(&plan.run_info, trace, &heading);
     let time = |micros: &Value| format!("{}us", micros.as_u64().expect("a number"));
-    let all = |key: &str| object[key].as_array().expect("a list").clone();
+    let array = |key: &str| object[key].as_array().expect("a list").clone();
     let mut expect = json!({
         "verdict": object["verdict"],
-        "grants": all("grants").iter().map(|grant| json!({
+        "grants": array("grants").iter().map(|grant| json!({
             "client": grant["client"], "token": grant["token"], "at": time(&grant["at_us"]),
         })).collect::<Vec<_>>(),
-        "writes": all("writes").iter().map(|write| {
+        "writes": array("writes").iter().map(|write| {
             let mut expected = json!({
                 "client": write["client"], "resource": write["resource"], "value": write["value"],
                 "outcome": write["outcome"], "at": time(&write["decided_at_us"]),
@@ -158,17 +157,17 @@ fn expectation(plan: &Plan, trace: &Trace, report: &Report) -> Value {
             expected
         }).collect::<Vec<_>>(),
         "data": object["data"],
-        "findings": { "has": all("findings").iter().map(|f| f["id"].clone()).collect::<Vec<_>>() },
+        "findings": { "has": array("findings").iter().map(|f| f["id"].clone()).collect::<Vec<_>>() },
     });
     for metric in Metric::ALL {
         let value = report.metrics.get(metric);
-        expect[metric.word()] =
+        expect[metric.keyword()] =
             if metric.is_duration() { json!(format!("{value}us")) } else { json!(value) };
     }
     let mut holders = serde_json::Map::new();
     for grant in report.history.grants.iter().filter(|grant| !grant.held[0].is_empty()) {
         let at = grant.at;
-        // Another grant within a millisecond before would do as well.
+        // Skip a grant that does not hold the lock at its own start time.
         if report.history.holder_at(at).is_some_and(|holder| holder.ordinal == grant.ordinal) {
             let name = plan.run_info.name(grant.client);
             holders.insert(format!("{}us", at.since(Instant::ZERO).micros()), json!(name));

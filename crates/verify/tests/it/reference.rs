@@ -1,24 +1,24 @@
-//! The metrics once more, slowly and from their definitions: at every instant the whole trace is
-//! read again. Compared with the monitors, which see each record once.
+//! A naive reference implementation of the metrics, used to check the single-pass monitors. It
+//! follows the definitions directly and rescans the trace for every instant.
 
 use std::collections::BTreeSet;
 
-use leaseline::id::{GrantNo, ProcessId, RecordNo};
+use leaseline::id::{GrantId, ProcessId, RecordId};
 use leaseline::kernel::Thread;
 use leaseline::property::{Metrics, Verdict};
 use leaseline::protocol::{Decision, Note, Outcome};
 use leaseline::resource::{Check, Kind};
 use leaseline::time::{Duration, Instant};
-use leaseline::trace::{MonitorConfig, Record, RunInfo, Trace, What};
+use leaseline::trace::{MonitorConfig, Record, RecordKind, RunInfo, Trace};
 
-/// What the reference makes of a run.
+/// The expected results for a run.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Reference {
     pub(crate) metrics: Metrics,
     pub(crate) verdict: Verdict,
-    /// Every stale and every late operation.
-    pub(crate) stale: BTreeSet<RecordNo>,
-    pub(crate) late: BTreeSet<RecordNo>,
+    /// The records of stale operations.
+    pub(crate) stale: BTreeSet<RecordId>,
+    pub(crate) late: BTreeSet<RecordId>,
     pub(crate) overlaps: Vec<(Instant, Instant, Vec<ProcessId>)>,
     pub(crate) unavailable: Vec<(Instant, Instant)>,
 }
@@ -33,19 +33,20 @@ struct Run<'a> {
     records: &'a [Record],
 }
 
-/// A condition over time, as its maximal intervals with everybody concerned.
+/// The maximal intervals in which a condition holds, each with the clients involved.
 type Intervals = Vec<(Instant, Instant, BTreeSet<ProcessId>)>;
 
 impl<'a> Run<'a> {
     fn reference(&self) -> Reference {
         let overlaps = self.intervals(|at| {
-            let believers: BTreeSet<_> = self.clients(|c| self.believes(c, at).is_some()).collect();
+            let believers: BTreeSet<_> =
+                self.clients(|c| self.believed_grant(c, at).is_some()).collect();
             (believers.len() >= 2).then_some(believers)
         });
         let unavailable = self.intervals(|at| {
-            let able = self.clients(|c| self.holds(c, at) && self.can_run(c, at)).count();
-            let waiting: BTreeSet<_> = self.clients(|c| self.waits(c, at)).collect();
-            (able == 0 && !waiting.is_empty()).then_some(waiting)
+            let active_holders = self.clients(|c| self.holds(c, at) && self.can_run(c, at)).count();
+            let waiting: BTreeSet<_> = self.clients(|c| self.is_waiting(c, at)).collect();
+            (active_holders == 0 && !waiting.is_empty()).then_some(waiting)
         });
         let mut metrics = self.counts();
         metrics.overlap = sum(&overlaps);
@@ -53,11 +54,11 @@ impl<'a> Run<'a> {
         metrics.believed_after_expiry = (self.clients(|_| true))
             .map(|client| {
                 sum(&self.intervals(|at| {
-                    let grant = self.believes(client, at)?;
+                    let grant = self.believed_grant(client, at)?;
                     (!self.is_current(grant, at)).then(BTreeSet::new)
                 }))
             })
-            .fold(Duration::ZERO, |total, one| total + one);
+            .fold(Duration::ZERO, |total, duration| total + duration);
         let late = |(record, decision): &(&Record, &Decision)| {
             decision.grant.is_some_and(|grant| !self.is_current(grant, record.at))
         };
@@ -70,61 +71,63 @@ impl<'a> Run<'a> {
                 .collect(),
             late: decisions().filter(late).map(|(record, _)| record.number).collect(),
             overlaps: (overlaps.into_iter())
-                .map(|(from, to, who)| (from, to, who.into_iter().collect()))
+                .map(|(from, to, clients)| (from, to, clients.into_iter().collect()))
                 .collect(),
             unavailable: unavailable.into_iter().map(|(from, to, _)| (from, to)).collect(),
         }
     }
 
     fn verdict(&self, metrics: &Metrics, unavailable: &Intervals) -> Verdict {
-        let harmed = [
+        let violation_counts = [
             metrics.stale_writes_accepted,
             metrics.writes_without_lock,
             metrics.lost_updates,
             metrics.duplicate_effects,
             metrics.stale_reads,
         ];
-        if harmed.iter().any(|n| *n > 0) {
+        if violation_counts.iter().any(|n| *n > 0) {
             return Verdict::Violated;
         }
-        let someone_waits = |at| self.clients(|c| self.waits(c, at)).count() > 0;
-        let hindered = self.clients(|_| true).any(|client| {
+        let has_waiter = |at| self.clients(|c| self.is_waiting(c, at)).count() > 0;
+        let is_blocked = self.clients(|_| true).any(|client| {
             let dead = self.intervals(|at| {
                 let held = self.holds(client, at) && self.is_dead(client, at);
-                (held && someone_waits(at)).then(BTreeSet::new)
+                (held && has_waiter(at)).then(BTreeSet::new)
             });
             let stuck = self.intervals(|at| {
                 let held = self.holds(client, at) && !self.is_dead(client, at);
-                let frozen = self.is_frozen(client, at);
-                (held && frozen && someone_waits(at)).then(BTreeSet::new)
+                let paused = self.is_paused(client, at);
+                (held && paused && has_waiter(at)).then(BTreeSet::new)
             });
-            let unknown = self.intervals(|at| {
+            let unaware = self.intervals(|at| {
                 let held = self.holds(client, at) && self.can_run(client, at);
-                let knows = self.believes(client, at).is_some();
-                (held && !knows && someone_waits(at)).then(BTreeSet::new)
+                let knows = self.believed_grant(client, at).is_some();
+                (held && !knows && has_waiter(at)).then(BTreeSet::new)
             });
-            let lasts = |it: &Intervals| it.last().is_some_and(|(_, to, _)| *to == self.end());
-            let for_ever = lasts(&stuck) || lasts(&unknown);
+            let reaches_end = |intervals: &Intervals| {
+                intervals.last().is_some_and(|(_, to, _)| *to == self.end())
+            };
+            let forever = reaches_end(&stuck) || reaches_end(&unaware);
             match self.config.ttl {
                 Some(ttl) => {
-                    longest(&dead) > ttl || longest(&stuck) > ttl || longest(&unknown) >= ttl
+                    longest(&dead) > ttl || longest(&stuck) > ttl || longest(&unaware) >= ttl
                 }
                 None => {
                     let end = self.end();
                     let lost = self.holds(client, end) && self.is_dead(client, end);
-                    !dead.is_empty() && lost || for_ever
+                    !dead.is_empty() && lost || forever
                 }
             }
         });
         let too_long = self.config.ttl.is_some_and(|ttl| longest(unavailable) > ttl);
-        let refused = metrics.rightful_writes_refused > 0;
-        match hindered || too_long || refused || self.swallows_a_write() {
+        let rejected = metrics.rightful_writes_refused > 0;
+        match is_blocked || too_long || rejected || self.swallows_a_write() {
             true => Verdict::Degraded,
             false => Verdict::Safe,
         }
     }
 
-    /// Whether a write was taken for the repetition of one that wrote something else.
+    /// Returns whether a write was deduplicated against one with a different value.
     fn swallows_a_write(&self) -> bool {
         self.decisions().any(|(record, decision)| {
             let same_key = self.decisions().filter(|(earlier, other)| {
@@ -134,8 +137,9 @@ impl<'a> Run<'a> {
                     && other.is_write
                     && other.key == decision.key
             });
-            let is_other = same_key.last().is_some_and(|(_, it)| it.value != decision.value);
-            decision.outcome == Outcome::Deduplicated && is_other
+            let value_differs =
+                same_key.last().is_some_and(|(_, original)| original.value != decision.value);
+            decision.outcome == Outcome::Deduplicated && value_differs
         })
     }
 
@@ -151,7 +155,7 @@ impl<'a> Run<'a> {
                 metrics.stale_writes_rejected += u32::from(rejected);
             }
             let others = self.clients(|c| c != decision.client && self.holds(c, record.at)).count();
-            let without_lock = accepted && decision.lock_refused && others > 0;
+            let without_lock = accepted && decision.lock_denied && others > 0;
             metrics.writes_without_lock += u32::from(without_lock);
             metrics.late_writes_accepted += u32::from(accepted && current == Some(false));
             metrics.rightful_writes_refused += u32::from(rejected && current == Some(true));
@@ -161,27 +165,27 @@ impl<'a> Run<'a> {
                 });
                 metrics.lost_updates += u32::from(others.filter(before).count() > 0);
             }
-            let is_repeated = accepted && self.is_repeated(record, decision);
-            metrics.duplicate_effects += u32::from(is_repeated);
+            let is_duplicate = accepted && self.is_duplicate(record, decision);
+            metrics.duplicate_effects += u32::from(is_duplicate);
         }
         let stale_reads = self.own_copy_reads().filter(|read| self.is_stale_copy(read)).count();
         metrics.stale_reads = stale_reads as u32;
         metrics
     }
 
-    /// The same effect took place before: under the same key, or at an outside API by the same step,
-    /// or by another client's write of the same value, if this client writes that for the first time.
-    fn is_repeated(&self, record: &Record, decision: &Decision) -> bool {
-        let earlier = |which: &dyn Fn(&Decision) -> bool| {
-            let mut same = self.accepted(record.process, |d| d.is_write && which(d));
+    /// Returns whether an earlier write had the same key. For a keyless external call, also matches
+    /// the same request, or another client's write of a value that is new to this client.
+    fn is_duplicate(&self, record: &Record, decision: &Decision) -> bool {
+        let earlier = |predicate: &dyn Fn(&Decision) -> bool| {
+            let mut same = self.accepted(record.process, |d| d.is_write && predicate(d));
             same.any(|earlier| earlier.number < record.number)
         };
         if decision.key.is_some() {
             return earlier(&|d| d.key == decision.key);
         }
-        let place = self.run_info.resource_place(record.process);
+        let index = self.run_info.resource_index(record.process);
         if !self.run_info.has_check(record.process, Check::External)
-            || self.run_info.kinds[place] == Kind::Register
+            || self.run_info.kinds[index] == Kind::Register
         {
             return false;
         }
@@ -193,13 +197,13 @@ impl<'a> Run<'a> {
         by_another || earlier(&|d| is_own(d) && d.request.n == decision.request.n)
     }
 
-    /// The resource had accepted a write of a later grant before; of what it did not accept: also a
-    /// read that raised the fence.
+    /// Returns whether the resource had already accepted a write under a later grant. If the
+    /// operation was not accepted, a read that raised the fence also counts.
     fn is_stale(&self, record: &Record, decision: &Decision) -> bool {
         let Some(grant) = decision.grant else { return false };
         let is_accepted = decision.outcome == Outcome::Accepted;
-        let by_effect = decision.key.is_some() && self.run_info.checks_keys(record.process);
-        if is_accepted && (by_effect || !decision.is_write) {
+        let checks_key = decision.key.is_some() && self.run_info.checks_keys(record.process);
+        if is_accepted && (checks_key || !decision.is_write) {
             return false;
         }
         let mut later = self.accepted(record.process, |d| {
@@ -211,9 +215,9 @@ impl<'a> Run<'a> {
         later.any(|earlier| earlier.number < record.number)
     }
 
-    /// The copy lacked a write that another client knew to be accepted.
+    /// Returns whether the local copy lacked a write already acknowledged to another client.
     fn is_stale_copy(&self, read: &Record) -> bool {
-        let What::Note { note: Note::OwnCopyRead { resource, version }, .. } = read.what else {
+        let RecordKind::Note { note: Note::CacheRead { resource, version }, .. } = read.kind else {
             return false;
         };
         let process = self.run_info.resource(resource);
@@ -223,34 +227,34 @@ impl<'a> Run<'a> {
             accepted && others && decision.version > version
         });
         newer.any(|(record, decision)| {
-            let confirmed = self.confirmed(decision);
-            confirmed.is_some_and(|at| record.number < at && at < read.number)
+            let acknowledgment = self.acknowledgment(decision);
+            acknowledgment.is_some_and(|at| record.number < at && at < read.number)
         })
     }
 
-    /// The record at which the answer to a write arrived, if its writer still waited for it.
-    fn confirmed(&self, write: &Decision) -> Option<RecordNo> {
-        let own = self.records.iter().filter(|record| record.process == write.client);
+    /// Returns the record that delivered a write's response, if the client was still waiting.
+    fn acknowledgment(&self, write: &Decision) -> Option<RecordId> {
+        let client_records = self.records.iter().filter(|record| record.process == write.client);
         let request = write.request;
-        let since = own.skip_while(|record| match record.what {
-            What::Sent { label, .. } => label != request.label(),
+        let since_sent = client_records.skip_while(|record| match record.kind {
+            RecordKind::Sent { label, .. } => label != request.label(),
             _ => true,
         });
-        let end = since.skip(1).find(|record| match record.what {
-            What::Delivered { label, .. } => label == request.answer().label(),
-            What::Note { note: Note::TimedOut { request: given_up, .. }, .. } => {
-                given_up == request
+        let end = since_sent.skip(1).find(|record| match record.kind {
+            RecordKind::Delivered { label, .. } => label == request.response().label(),
+            RecordKind::Note { note: Note::TimedOut { request: timed_out, .. }, .. } => {
+                timed_out == request
             }
-            What::Note { note: Note::Exited { .. } | Note::ProgramRestarted, .. } => true,
-            What::Crashed => true,
+            RecordKind::Note { note: Note::Exited { .. } | Note::ProgramRestarted, .. } => true,
+            RecordKind::Crashed => true,
             _ => false,
         });
-        end.filter(|end| matches!(end.what, What::Delivered { .. })).map(|end| end.number)
+        end.filter(|end| matches!(end.kind, RecordKind::Delivered { .. })).map(|end| end.number)
     }
 
     fn decisions(&self) -> impl Iterator<Item = (&'a Record, &'a Decision)> {
-        self.records.iter().filter_map(|record| match &record.what {
-            What::Note { note: Note::Decided(decision), .. } => Some((record, decision)),
+        self.records.iter().filter_map(|record| match &record.kind {
+            RecordKind::Note { note: Note::Decided(decision), .. } => Some((record, decision)),
             _ => None,
         })
     }
@@ -258,101 +262,118 @@ impl<'a> Run<'a> {
     fn accepted(
         &self,
         resource: ProcessId,
-        which: impl Fn(&Decision) -> bool,
+        predicate: impl Fn(&Decision) -> bool,
     ) -> impl Iterator<Item = &'a Record> {
         self.decisions()
             .filter(move |(record, decision)| {
                 record.process == resource
                     && decision.outcome == Outcome::Accepted
-                    && which(decision)
+                    && predicate(decision)
             })
             .map(|(record, _)| record)
     }
 
     fn own_copy_reads(&self) -> impl Iterator<Item = &'a Record> {
         self.records.iter().filter(|record| {
-            matches!(record.what, What::Note { note: Note::OwnCopyRead { .. }, .. })
+            matches!(record.kind, RecordKind::Note { note: Note::CacheRead { .. }, .. })
         })
     }
 
-    fn clients(&self, which: impl Fn(ProcessId) -> bool) -> impl Iterator<Item = ProcessId> {
-        self.run_info.clients().filter(move |client| which(*client))
+    fn clients(&self, predicate: impl Fn(ProcessId) -> bool) -> impl Iterator<Item = ProcessId> {
+        self.run_info.clients().filter(move |client| predicate(*client))
     }
 
     fn end(&self) -> Instant {
         match self.records.last() {
-            Some(Record { what: What::CutShort, at, .. }) => *at,
+            Some(Record { kind: RecordKind::Truncated, at, .. }) => *at,
             _ => self.config.until,
         }
     }
 
-    /// What happened up to an instant, that instant included, the latest first.
-    fn back_from(&self, at: Instant) -> impl Iterator<Item = &'a Record> {
+    /// Returns the records up to and including `at`, newest first.
+    fn records_newest_first(&self, at: Instant) -> impl Iterator<Item = &'a Record> {
         self.records.iter().rev().skip_while(move |record| record.at > at)
     }
 
-    /// By which grant a client believes, after all that happens at `at`.
-    fn believes(&self, client: ProcessId, at: Instant) -> Option<GrantNo> {
-        let own = self.back_from(at).filter(|record| record.process == client);
-        own.filter_map(|record| match record.what {
-            What::Note { note: Note::Believed { grant, .. }, .. } => Some(Some(grant)),
-            What::Note { note: Note::BeliefEnded { .. }, .. } | What::Crashed => Some(None),
-            _ => None,
-        })
-        .next()
-        .flatten()
+    /// Returns the grant that a client believes it holds after all events at `at`.
+    fn believed_grant(&self, client: ProcessId, at: Instant) -> Option<GrantId> {
+        let client_records =
+            self.records_newest_first(at).filter(|record| record.process == client);
+        client_records
+            .filter_map(|record| match record.kind {
+                RecordKind::Note { note: Note::BeliefStarted { grant, .. }, .. } => {
+                    Some(Some(grant))
+                }
+                RecordKind::Note { note: Note::BeliefEnded { .. }, .. } | RecordKind::Crashed => {
+                    Some(None)
+                }
+                _ => None,
+            })
+            .next()
+            .flatten()
     }
 
-    fn is_current(&self, grant: GrantNo, at: Instant) -> bool {
-        let change = self.back_from(at).find_map(|record| match record.what {
-            What::Note { note: Note::Granted { grant: g, .. }, .. } if g == grant => Some(true),
-            What::Note { note: Note::GrantRevived { grant: g }, .. } if g == grant => Some(true),
-            What::Note { note: Note::GrantEnded { grant: g, .. }, .. } if g == grant => Some(false),
+    fn is_current(&self, grant: GrantId, at: Instant) -> bool {
+        let change = self.records_newest_first(at).find_map(|record| match record.kind {
+            RecordKind::Note { note: Note::Granted { grant: g, .. }, .. } if g == grant => {
+                Some(true)
+            }
+            RecordKind::Note { note: Note::GrantRevived { grant: g }, .. } if g == grant => {
+                Some(true)
+            }
+            RecordKind::Note { note: Note::GrantEnded { grant: g, .. }, .. } if g == grant => {
+                Some(false)
+            }
             _ => None,
         });
         change == Some(true)
     }
 
     fn holds(&self, client: ProcessId, at: Instant) -> bool {
-        self.back_from(at).any(|record| match record.what {
-            What::Note { note: Note::Granted { grant, client: whose, .. }, .. } => {
-                whose == client && self.is_current(grant, at)
+        self.records_newest_first(at).any(|record| match record.kind {
+            RecordKind::Note { note: Note::Granted { grant, client: holder, .. }, .. } => {
+                holder == client && self.is_current(grant, at)
             }
             _ => false,
         })
     }
 
-    fn waits(&self, client: ProcessId, at: Instant) -> bool {
-        let own = self.back_from(at).filter(|record| record.process == client);
-        let change = own.filter_map(|record| match record.what {
-            What::Note { note: Note::WaitBegan, .. } => Some(true),
-            What::Note { note: Note::WaitEnded | Note::Exited { .. }, .. } => Some(false),
-            What::Crashed => Some(false),
+    fn is_waiting(&self, client: ProcessId, at: Instant) -> bool {
+        let client_records =
+            self.records_newest_first(at).filter(|record| record.process == client);
+        let change = client_records.filter_map(|record| match record.kind {
+            RecordKind::Note { note: Note::WaitStarted, .. } => Some(true),
+            RecordKind::Note { note: Note::WaitEnded | Note::Exited { .. }, .. } => Some(false),
+            RecordKind::Crashed => Some(false),
             _ => None,
         });
-        change.take(1).any(|waits| waits)
+        change.take(1).any(|is_waiting| is_waiting)
     }
 
     fn is_dead(&self, client: ProcessId, at: Instant) -> bool {
-        let own = self.back_from(at).filter(|record| record.process == client);
-        let change = own.filter_map(|record| match record.what {
-            What::Crashed | What::Note { note: Note::Exited { .. }, .. } => Some(true),
-            What::Restarted | What::Note { note: Note::ProgramRestarted, .. } => Some(false),
+        let client_records =
+            self.records_newest_first(at).filter(|record| record.process == client);
+        let change = client_records.filter_map(|record| match record.kind {
+            RecordKind::Crashed | RecordKind::Note { note: Note::Exited { .. }, .. } => Some(true),
+            RecordKind::Restarted | RecordKind::Note { note: Note::ProgramRestarted, .. } => {
+                Some(false)
+            }
             _ => None,
         });
         change.take(1).any(|dead| dead)
     }
 
-    fn is_frozen(&self, client: ProcessId, at: Instant) -> bool {
-        let freezes = |pause: u16| {
+    fn is_paused(&self, client: ProcessId, at: Instant) -> bool {
+        let stops_worker = |pause: u16| {
             let info = &self.run_info.pauses[pause as usize];
             info.slices.is_none() && info.scope != Thread::Renewer
         };
-        let own = self.back_from(at).filter(|record| record.process == client);
-        let depth: i32 = own
-            .map(|record| match record.what {
-                What::PauseBegan { pause, .. } if freezes(pause) => 1,
-                What::PauseEnded { pause } if freezes(pause) => -1,
+        let client_records =
+            self.records_newest_first(at).filter(|record| record.process == client);
+        let depth: i32 = client_records
+            .map(|record| match record.kind {
+                RecordKind::PauseStarted { pause, .. } if stops_worker(pause) => 1,
+                RecordKind::PauseEnded { pause } if stops_worker(pause) => -1,
                 _ => 0,
             })
             .sum();
@@ -360,10 +381,10 @@ impl<'a> Run<'a> {
     }
 
     fn can_run(&self, client: ProcessId, at: Instant) -> bool {
-        !self.is_dead(client, at) && !self.is_frozen(client, at)
+        !self.is_dead(client, at) && !self.is_paused(client, at)
     }
 
-    /// Where `condition` holds, asked once between every two instants at which anything happens.
+    /// Returns the intervals in which `condition` holds, evaluating it at every event time.
     fn intervals(&self, condition: impl Fn(Instant) -> Option<BTreeSet<ProcessId>>) -> Intervals {
         let mut instants: Vec<Instant> = vec![Instant::ZERO];
         instants.extend(self.records.iter().map(|record| record.at));
@@ -372,13 +393,13 @@ impl<'a> Run<'a> {
         let ends = instants.iter().skip(1).copied().chain([self.end()]);
         let mut intervals: Intervals = Vec::new();
         for (from, to) in instants.iter().copied().zip(ends) {
-            let Some(concerned) = condition(from) else { continue };
+            let Some(involved) = condition(from) else { continue };
             match intervals.last_mut() {
                 Some((_, last, all)) if *last == from => {
                     *last = to;
-                    all.extend(concerned);
+                    all.extend(involved);
                 }
-                _ => intervals.push((from, to, concerned)),
+                _ => intervals.push((from, to, involved)),
             }
         }
         intervals

@@ -1,4 +1,4 @@
-//! The JSON Schema that editors use says what the parser says.
+//! Checks that the JSON Schema, the parser and the format reference agree.
 
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
@@ -38,7 +38,7 @@ pub(crate) fn vocabulary(include: impl Fn(&str) -> bool, keyword: &str) -> BTree
 }
 
 #[test]
-fn the_document_names_every_key_and_word() {
+fn reference_mentions_every_key_and_keyword() {
     let text = files::read("docs/scenario-format.md");
     let quoted = |word: &str| {
         [format!("`{word}`"), format!("\"{word}\"")].iter().any(|form| text.contains(form))
@@ -47,25 +47,25 @@ fn the_document_names_every_key_and_word() {
     words.extend(schema()["properties"].as_object().unwrap().keys().cloned());
     words.extend(vocabulary(|name| matches!(name, "Checks" | "ExpectedFindings"), "enum"));
     let missing: Vec<_> = words.iter().filter(|word| !quoted(word)).collect();
-    assert!(missing.is_empty(), "docs/scenario-format.md does not say {missing:?}");
+    assert!(missing.is_empty(), "docs/scenario-format.md does not mention {missing:?}");
 }
 
 #[test]
-fn the_document_gives_each_finding_its_severity() {
+fn reference_lists_every_finding_severity() {
     let text = files::read("docs/scenario-format.md");
     for id in FindingId::ALL {
-        let row = format!("| `{}` | {} |", id.word(), id.severity().word());
-        assert!(text.contains(&row), "no row begins with {row}");
+        let row = format!("| `{}` | {} |", id.keyword(), id.severity().keyword());
+        assert!(text.contains(&row), "no row starts with {row}");
     }
 }
 
 #[test]
-fn the_documents_examples_are_scenarios() {
+fn reference_examples_are_valid() {
     let text = files::read("docs/scenario-format.md");
     let examples = text.split("```json\n").skip(1).map(|rest| rest.split("```").next().unwrap());
-    let whole: Vec<&str> = examples.filter(|example| example.starts_with('{')).collect();
-    assert_eq!(whole.len(), 2);
-    for example in whole {
+    let complete: Vec<&str> = examples.filter(|example| example.starts_with('{')).collect();
+    assert_eq!(complete.len(), 2);
+    for example in complete {
         Document::parse(example).unwrap_or_else(|errors| panic!("{example}\n{errors}"));
     }
 }
@@ -79,7 +79,7 @@ fn the_guides_exercise_can_be_solved() {
 }
 
 #[track_caller]
-fn fits(value: &Value) {
+fn assert_matches_schema(value: &Value) {
     if let Err(error) = VALIDATOR.validate(value) {
         panic!("the parser accepts what the schema rejects: {}: {error}", error.instance_path);
     }
@@ -87,7 +87,7 @@ fn fits(value: &Value) {
 
 /// serde's defaults would accept `null` for an optional key, and a list for an object.
 #[test]
-fn null_and_lists_are_no_substitute_for_other_values() {
+fn rejects_null_and_lists_in_place_of_other_values() {
     fn pointers(value: &Value, pointer: String, all: &mut Vec<String>) {
         for (key, value) in value.as_object().into_iter().flatten() {
             pointers(value, format!("{pointer}/{key}"), all);
@@ -98,7 +98,7 @@ fn null_and_lists_are_no_substitute_for_other_values() {
         all.push(pointer);
     }
 
-    let (good, mut all) = (crate::errors::good(), Vec::new());
+    let (good, mut all) = (crate::errors::valid_file(), Vec::new());
     pointers(&good, String::new(), &mut all);
     for pointer in all {
         for substitute in [json!(null), json!([[]])] {
@@ -112,36 +112,36 @@ fn null_and_lists_are_no_substitute_for_other_values() {
 }
 
 #[test]
-fn the_gallery_fits() {
+fn gallery_matches_the_schema() {
     for entry in gallery() {
-        fits(&Document::parse(entry.json).unwrap().value);
+        assert_matches_schema(&Document::parse(entry.json).unwrap().value);
     }
     for (_, document) in group::documents() {
-        fits(&document.value);
+        assert_matches_schema(&document.value);
     }
 }
 
 #[test]
-fn whatever_the_parser_accepts_fits() {
+fn schema_accepts_everything_the_parser_accepts() {
     let good: Vec<Document> =
         (0..1500).filter_map(|n| Document::parse(&fuzz::input(n, |_| false)).ok()).collect();
     assert!(good.len() > 500);
     for document in good {
-        fits(&document.value);
+        assert_matches_schema(&document.value);
     }
 }
 
-/// Puts an unknown key into object number `n` of those that the format knows.
-fn spoil(value: &mut Value, n: &mut usize) -> bool {
+/// Inserts an unknown key into the `n`th object, in preorder. Returns whether that object exists.
+fn insert_unknown_key(value: &mut Value, n: &mut usize) -> bool {
     match value {
-        Value::Array(items) => items.iter_mut().any(|item| spoil(item, n)),
+        Value::Array(items) => items.iter_mut().any(|item| insert_unknown_key(item, n)),
         Value::Object(map) => {
             if *n == 0 {
                 map.insert("unknown".into(), json!(1));
                 return true;
             }
             *n -= 1;
-            map.values_mut().any(|inner| spoil(inner, n))
+            map.values_mut().any(|inner| insert_unknown_key(inner, n))
         }
         _ => false,
     }
@@ -149,12 +149,12 @@ fn spoil(value: &mut Value, n: &mut usize) -> bool {
 
 proptest! {
     #[test]
-    fn an_unknown_key_fails_in_both(scenario in scenarios(), place in any::<prop::sample::Index>()) {
+    fn an_unknown_key_fails_in_both(scenario in scenarios(), target in any::<prop::sample::Index>()) {
         let good = print(&scenario);
-        let objects = (0..).take_while(|n| spoil(&mut good.clone(), &mut n.clone())).count();
+        let objects = (0..).take_while(|n| insert_unknown_key(&mut good.clone(), &mut n.clone())).count();
         let mut bad = good.clone();
-        prop_assert!(spoil(&mut bad, &mut place.index(objects)));
-        fits(&good);
+        prop_assert!(insert_unknown_key(&mut bad, &mut target.index(objects)));
+        assert_matches_schema(&good);
         prop_assert!(!VALIDATOR.is_valid(&bad));
         let errors = Document::from_value(bad).unwrap_err();
         prop_assert!(errors.to_string().contains("unknown"), "{errors}");

@@ -1,6 +1,6 @@
-//! Every lock service behaves as itself in a scenario that says nothing but its name: one golden
-//! trace each, in `crates/verify/tests/it/systems/`. To add one, name the system in the registry, run
-//! `INSTA_UPDATE=always cargo test --test it systems`, and read the new file.
+//! Snapshots one trace per lock service, with default settings. After registering a system, run
+//! `INSTA_UPDATE=always cargo test --test it systems` and review the new file in
+//! `crates/verify/tests/it/systems/`.
 
 use leaseline::id::ProcessId;
 use leaseline::lease::System;
@@ -9,14 +9,14 @@ use leaseline::scenario::Document;
 use leaseline::trace::ascii;
 use serde_json::json;
 
-use crate::golden::{Run, run, told};
+use crate::golden::{Run, format_report, run};
 
-/// A works and releases; B, which has waited, crashes while it holds the lock; A wants it again.
-fn both_want_the_lock(system: System, until: &str) -> Run {
+/// Runs a scenario in which A releases the lock, B acquires it and crashes, and A reacquires it.
+fn run_contended(system: System, until: &str) -> Run {
     let scenario = json!({
         "leaseline": 1,
         "until": until,
-        "service": { "system": system.word },
+        "service": { "system": system.keyword },
         "resources": [{ "name": "storage" }],
         "clients": [
             { "name": "A", "steps": [
@@ -31,7 +31,7 @@ fn both_want_the_lock(system: System, until: &str) -> Run {
         "faults": [{ "at": "9s", "crash": { "process": "B" } }],
     });
     let document = Document::parse(&scenario.to_string());
-    run(&document.unwrap_or_else(|errors| panic!("{}: {errors}", system.word)).scenario)
+    run(&document.unwrap_or_else(|errors| panic!("{}: {errors}", system.keyword)).scenario)
 }
 
 #[test]
@@ -42,19 +42,19 @@ fn golden_traces_of_every_lock_service() {
     settings.set_prepend_module_to_snapshot(false);
     settings.set_omit_expression(true);
     for system in System::ALL {
-        let word = system.word;
-        let history = both_want_the_lock(*system, "10m").report.history;
+        let keyword = system.keyword;
+        let history = run_contended(*system, "10m").report.history;
         let holders: Vec<_> = history.grants.iter().map(|grant| grant.client).collect();
-        assert_eq!(holders, [A, ProcessId(1), A], "{word}: who gets the lock");
+        assert_eq!(holders, [A, ProcessId(1), A], "{keyword}: the order of holders");
         let last = history.writes.last().map(|write| (write.client, write.outcome));
-        assert_eq!(last, Some((A, Outcome::Accepted)), "{word}: the last write");
-        let over = history.clients[A.index()].program_over;
-        let over = over.unwrap_or_else(|| panic!("{word}: A does not come to its end"));
-        // The same run, without the silence that follows.
-        let seconds = over.micros() / 1_000_000 + 1;
-        let run = both_want_the_lock(*system, &format!("{seconds}s"));
+        assert_eq!(last, Some((A, Outcome::Accepted)), "{keyword}: the last write");
+        let finished_at = history.clients[A.index()].program_end;
+        let finished_at = finished_at.unwrap_or_else(|| panic!("{keyword}: A did not finish"));
+        // Run again without the idle time at the end.
+        let seconds = finished_at.micros() / 1_000_000 + 1;
+        let run = run_contended(*system, &format!("{seconds}s"));
         let timeline = ascii(&run.run_info, &run.trace, &run.report.history);
-        let text = format!("{}\n{timeline}", told(&run.report));
-        settings.bind(|| insta::assert_snapshot!(word, text.replace('\u{a0}', " ")));
+        let text = format!("{}\n{timeline}", format_report(&run.report));
+        settings.bind(|| insta::assert_snapshot!(keyword, text.replace('\u{a0}', " ")));
     }
 }

@@ -1,35 +1,35 @@
-//! The selected fault: when it begins and how long it lasts.
+//! Fields for the selected fault's start and duration.
 
 use crate::app::edit::fault_time;
-use crate::app::{Command, Edit, FaultEdit, Shown};
+use crate::app::{Command, Edit, FaultEdit, ShownScenario};
 use crate::ui::control::{TimeField, time_field};
-use crate::ui::panel::{Picture, click, icon_button};
+use crate::ui::panel::{Icon, click, icon_button};
 use leaseline::time::{Duration, Instant};
 use yew::prelude::*;
 
-pub(super) fn fields(shown: &Shown, act: &Callback<Command>, place: usize) -> Html {
-    let fault = shown.scenario.faults.get(place);
-    let Some((at, length)) = fault.and_then(fault_time) else { return Html::default() };
+pub(super) fn fields(shown: &ShownScenario, dispatch: &Callback<Command>, index: usize) -> Html {
+    let fault = shown.scenario.faults.get(index);
+    let Some((at, duration)) = fault.and_then(fault_time) else { return Html::default() };
     let run_info = &shown.plan().run_info;
-    let info = run_info.faults.iter().rfind(|info| info.place == place);
-    let lasts = info.is_none_or(|info| !info.instant);
+    let info = run_info.faults.iter().rfind(|info| info.index == index);
+    let has_duration = info.is_none_or(|info| !info.is_instantaneous);
     let preview = |make: fn(Duration) -> FaultEdit| {
-        act.reform(move |value| Command::Preview(Edit::Fault(place, make(value))))
+        dispatch.reform(move |value| Command::Preview(Edit::Fault(index, make(value))))
     };
     let start =
-        TimeField::of_instant("begins", "fault-start", Some(at), shown.plan().run_info.time);
-    let length = TimeField {
+        TimeField::from_instant("starts", "fault-start", Some(at), shown.plan().run_info.time);
+    let duration = TimeField {
         placeholder: "to the end".to_owned(),
-        ..TimeField::new("lasts", "fault-length", length)
+        ..TimeField::new("lasts", "fault-length", duration)
     };
     html! {
         <>
-            { time_field(start, preview(|at| FaultEdit::Move(Instant::ZERO + at)), act) }
-            if lasts {
-                { time_field(length, preview(|length| FaultEdit::Length(Some(length))), act) }
+            { time_field(start, preview(|at| FaultEdit::Move(Instant::ZERO + at)), dispatch) }
+            if has_duration {
+                { time_field(duration, preview(|duration| FaultEdit::Duration(Some(duration))), dispatch) }
             }
-            { icon_button("fault-remove", "Remove the fault", "Remove the fault (Del)", Picture::BIN,
-                click(act, Command::Edit(Edit::RemoveFault(place)))) }
+            { icon_button("fault-remove", "Remove the fault", "Remove the fault (Del)", Icon::TRASH,
+                click(dispatch, Command::Edit(Edit::RemoveFault(index)))) }
         </>
     }
 }

@@ -1,4 +1,4 @@
-//! The selected part of the scenario, in fields and menus: everything that can also be dragged.
+//! The inspector: form controls for the selected item, as an alternative to dragging.
 
 mod add;
 mod fault;
@@ -15,40 +15,40 @@ use crate::ui::control::view_menu;
 use crate::ui::panel::click;
 use yew::prelude::*;
 
-/// What is selected, its fields, and the menu that adds pauses and faults.
-pub(crate) fn strip(app: &App, act: &Callback<Command>) -> Html {
+/// Renders the selection menu, the selected item's fields, and the Add and View menus.
+pub(crate) fn inspector(app: &App, dispatch: &Callback<Command>) -> Html {
     let shown = app.shown();
     let fields = match app.selection() {
-        Some(Selection::Pause(at)) => pause::fields(shown, act, at),
-        Some(Selection::Message(name)) => message::fields(shown, act, name),
-        Some(Selection::Step { client, step }) => step::fields(shown, act, client, step),
-        Some(Selection::Fault(place)) => fault::fields(shown, act, place),
-        Some(Selection::Transfer(place)) => transfer::fields(shown, act, place),
+        Some(Selection::Pause(pause_ref)) => pause::fields(shown, dispatch, pause_ref),
+        Some(Selection::Message(name)) => message::fields(shown, dispatch, name),
+        Some(Selection::Step { client, step }) => step::fields(shown, dispatch, client, step),
+        Some(Selection::Fault(index)) => fault::fields(shown, dispatch, index),
+        Some(Selection::Transfer(index)) => transfer::fields(shown, dispatch, index),
         Some(Selection::Process(client)) if client < shown.scenario.clients.len() => {
-            row::client(shown, act, client)
+            row::client(shown, dispatch, client)
         }
-        Some(Selection::Service) => service::fields(app, act),
-        Some(Selection::Resource(resource)) => row::resource(shown, act, resource),
+        Some(Selection::Service) => service::fields(app, dispatch),
+        Some(Selection::Resource(resource)) => row::resource(shown, dispatch, resource),
         // Replica settings are in the group's own bar.
         Some(Selection::Process(_)) | None => Html::default(),
     };
-    let key = app.panels.layout.arrange(|panels| {
-        panels.card = (panels.card != Some(Card::Key)).then_some(Card::Key);
+    let toggle_legend = app.panels.layout.update(|panels| {
+        panels.card = (panels.card != Some(Card::Legend)).then_some(Card::Legend);
     });
     html! {
         <section class="strip" aria-label="Edit" data-testid="strip">
-            { target::menu(shown, app.selection(), act) }
+            { target::menu(shown, app.selection(), dispatch) }
             { fields }
             <span class="grow" />
-            { add::menu(app, act) }
-            { view_menu(app, act) }
-            <button type="button" class="plain" data-testid="key" onclick={click(act, key)}>{ "Key" }</button>
-            { service::changed(app) }
+            { add::menu(app, dispatch) }
+            { view_menu(app, dispatch) }
+            <button type="button" class="plain" data-testid="key" onclick={click(dispatch, toggle_legend)}>{ "Legend" }</button>
+            { service::change_notice(app) }
         </section>
     }
 }
 
-/// A button that stays pressed.
+/// Renders a toggle button.
 fn toggle(
     label: &'static str,
     testid: &'static str,

@@ -1,6 +1,6 @@
-//! What keys do while the focus is inside the drawing.
+//! The timeline's keyboard handlers.
 
-use crate::app::{Command, Selection, process_to_disturb};
+use crate::app::{Command, Selection, fault_target};
 use crate::ui::page::drag::Drag;
 use crate::ui::page::hit::Hit;
 use crate::ui::page::keys::{ItemKey, Key, item_key, playhead_key, timeline_key};
@@ -10,25 +10,26 @@ use leaseline_draw::view::Folding;
 use yew::prelude::*;
 
 impl StageState {
-    /// Handles a pressed key.
-    pub(super) fn key(&self, event: &KeyboardEvent) {
-        if event.key() == "Escape" && self.drag.borrow_mut().give_up(None, &self.props.act) {
-            self.held_range.set(None);
+    /// Handles a key press.
+    pub(super) fn key_down(&self, event: &KeyboardEvent) {
+        if event.key() == "Escape" && self.drag.borrow_mut().cancel(None, &self.props.dispatch) {
+            self.pinned_range.set(None);
             return event.prevent_default();
         }
-        let did = match mark_key(event) {
+        let handled = match mark_key(event) {
             Some(forward) => self.go_to_mark(forward).is_some(),
-            None => Key::of(event, self.props.shortcuts).is_some_and(|key| self.react(&key, event)),
+            None => Key::from_event(event, self.props.shortcuts)
+                .is_some_and(|key| self.handle_key(&key, event)),
         };
-        if did {
+        if handled {
             event.prevent_default();
             event.stop_propagation();
         }
     }
 
-    /// Whether the key did something.
-    fn react(&self, key: &Key, event: &KeyboardEvent) -> bool {
-        let act = &self.props.act;
+    /// Runs the key's action and returns whether it had one.
+    fn handle_key(&self, key: &Key, event: &KeyboardEvent) -> bool {
+        let dispatch = &self.props.dispatch;
         if key.name == "Enter" && self.unfold(event.target()) {
             return true;
         }
@@ -38,15 +39,15 @@ impl StageState {
         {
             let Some(grip) = self.grip(item, part) else { return false };
             let selection = Selection::from(item);
-            act.emit(Command::Select(Some(selection)));
+            dispatch.emit(Command::Select(Some(selection)));
             match (item_key(key, grip, self.until()), selection.removal()) {
                 (Some(ItemKey::Change(change)), _) => {
-                    Drag::nudge(&self.drag, part, change, act.clone());
+                    Drag::nudge(&self.drag, part, change, dispatch.clone());
                     return true;
                 }
                 _ if self.props.lesson.is_some() => return false,
                 (Some(ItemKey::Remove), Some(removal)) => {
-                    act.emit(Command::Edit(removal));
+                    dispatch.emit(Command::Edit(removal));
                     if let Some(element) = self.element() {
                         let _ = element.focus();
                     }
@@ -55,34 +56,34 @@ impl StageState {
                 _ => {}
             }
         }
-        // What is left belongs to the workbench.
+        // The remaining keys apply only in the workbench.
         if self.props.lesson.is_some() {
             return false;
         }
         if hit == Some(Hit::Playhead)
             && let Some(command) = playhead_key(key, self.props.playhead, self.until())
         {
-            act.emit(command);
+            dispatch.emit(command);
             return true;
         }
         match (key.name.as_str(), hit) {
             ("Escape", _) if self.props.folding != Folding::Repeats => {
-                act.emit(Command::Fold(Folding::Repeats));
+                dispatch.emit(Command::Fold(Folding::Repeats));
             }
             ("?", _) if key.shortcuts => self.props.onhelp.emit(()),
             ("p" | "P", _) if key.shortcuts && self.props.edit => {
-                let process = process_to_disturb(self.props.selection, &self.props.shown.scenario);
+                let process = fault_target(self.props.selection, &self.props.shown.scenario);
                 self.add_pause(ProcessId(process as u8), self.props.playhead);
             }
             ("Delete" | "Backspace", None) if self.props.edit => {
                 let Some(removal) = self.props.selection.and_then(Selection::removal) else {
                     return false;
                 };
-                act.emit(Command::Edit(removal));
+                dispatch.emit(Command::Edit(removal));
             }
             ("m" | "M", _) if key.shortcuts => return self.go_to_mark(!key.shift).is_some(),
             _ => match timeline_key(key, self.props.playing) {
-                Some(command) => act.emit(command),
+                Some(command) => dispatch.emit(command),
                 None => return false,
             },
         }
@@ -90,13 +91,13 @@ impl StageState {
     }
 }
 
-/// Whether a key moves to the next mark (true) or the previous one (false). With Alt, these keys
-/// work even if single-key shortcuts are off.
+/// Returns `true` for Alt+Down (next mark) and `false` for Alt+Up (previous mark). These work even
+/// when single-key shortcuts are off.
 fn mark_key(event: &KeyboardEvent) -> Option<bool> {
-    let alone = event.alt_key() && !event.ctrl_key() && !event.meta_key();
+    let alt_only = event.alt_key() && !event.ctrl_key() && !event.meta_key();
     match event.key().as_str() {
-        "ArrowDown" if alone => Some(true),
-        "ArrowUp" if alone => Some(false),
+        "ArrowDown" if alt_only => Some(true),
+        "ArrowUp" if alt_only => Some(false),
         _ => None,
     }
 }

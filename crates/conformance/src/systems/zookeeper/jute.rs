@@ -72,20 +72,20 @@ impl Frame {
 }
 
 /// Consumes `N` bytes.
-fn take<const N: usize>(from: &mut &[u8]) -> Result<[u8; N]> {
-    let (head, rest) = from.split_at_checked(N).context("truncated response")?;
-    *from = rest;
+fn take<const N: usize>(input: &mut &[u8]) -> Result<[u8; N]> {
+    let (head, rest) = input.split_at_checked(N).context("truncated response")?;
+    *input = rest;
     Ok(head.try_into()?)
 }
 
-fn take_string(from: &mut &[u8]) -> Result<String> {
-    let length = i32::from_be_bytes(take(from)?) as usize;
-    let (head, rest) = from.split_at_checked(length).context("truncated response")?;
-    *from = rest;
+fn take_string(input: &mut &[u8]) -> Result<String> {
+    let length = i32::from_be_bytes(take(input)?) as usize;
+    let (head, rest) = input.split_at_checked(length).context("truncated response")?;
+    *input = rest;
     Ok(String::from_utf8_lossy(head).into_owned())
 }
 
-/// A session and its present connection.
+/// A session and its current connection.
 #[derive(Debug)]
 pub struct Session {
     stream: TcpStream,
@@ -93,7 +93,7 @@ pub struct Session {
     password: Vec<u8>,
     /// The timeout that the server negotiated.
     pub timeout: Duration,
-    n_requests: i32,
+    request_count: i32,
 }
 
 impl Session {
@@ -112,12 +112,12 @@ impl Session {
         let stream = open_stream(address)?;
         let hello = Frame::default().int(0).long(0).int(timeout.as_millis() as i32).long(id);
         let mut session =
-            Self { stream, id, password: Vec::new(), timeout: Duration::ZERO, n_requests: 0 };
+            Self { stream, id, password: Vec::new(), timeout: Duration::ZERO, request_count: 0 };
         session.send(&hello.bytes(password).flag(false))?;
         let response = session.receive()?;
         let mut rest = &response[4..];
-        let given = i32::from_be_bytes(take(&mut rest)?);
-        session.timeout = Duration::from_millis(given.max(0) as u64);
+        let timeout_ms = i32::from_be_bytes(take(&mut rest)?);
+        session.timeout = Duration::from_millis(timeout_ms.max(0) as u64);
         session.id = i64::from_be_bytes(take(&mut rest)?);
         let length = i32::from_be_bytes(take(&mut rest)?) as usize;
         session.password = rest.get(..length).context("truncated response")?.to_vec();
@@ -140,9 +140,9 @@ impl Session {
 
     /// Sends a request and returns the body of the response.
     fn request(&mut self, kind: i32, body: Frame) -> Response<Vec<u8>> {
-        self.n_requests += 1;
-        let number = if kind == PING { -2 } else { self.n_requests };
-        let mut request = Frame::default().int(number).int(kind);
+        self.request_count += 1;
+        let request_xid = if kind == PING { -2 } else { self.request_count };
+        let mut request = Frame::default().int(request_xid).int(kind);
         request.0.extend_from_slice(&body.0);
         self.send(&request)?;
         loop {
@@ -151,9 +151,9 @@ impl Session {
             let xid = i32::from_be_bytes(take(&mut rest)?);
             take::<8>(&mut rest)?;
             let code = i32::from_be_bytes(take(&mut rest)?);
-            if xid == number {
-                let refused = Err(ErrorCode(code));
-                return Ok(if code == 0 { Ok(rest.to_vec()) } else { refused });
+            if xid == request_xid {
+                let error = Err(ErrorCode(code));
+                return Ok(if code == 0 { Ok(rest.to_vec()) } else { error });
             }
         }
     }
@@ -177,11 +177,12 @@ impl Session {
         Ok(self.request(DELETE, body)?.map(|_| ()))
     }
 
-    /// The number of the transaction that created a node.
+    /// Returns the ID of the transaction that created a node.
     pub fn czxid(&mut self, path: &str) -> Response<i64> {
         let response = self.request(EXISTS, Frame::default().bytes(path.as_bytes()).flag(false))?;
-        let number = |stat: Vec<u8>| take(&mut stat.as_slice()).map(i64::from_be_bytes).map(Ok);
-        response.map_or_else(|code| Ok(Err(code)), number)
+        let parse_czxid =
+            |stat: Vec<u8>| take(&mut stat.as_slice()).map(i64::from_be_bytes).map(Ok);
+        response.map_or_else(|code| Ok(Err(code)), parse_czxid)
     }
 
     pub fn children(&mut self, path: &str) -> Response<Vec<String>> {
@@ -189,23 +190,24 @@ impl Session {
             self.request(GET_CHILDREN, Frame::default().bytes(path.as_bytes()).flag(false))?;
         let Ok(list) = response else { return Ok(Err(response.unwrap_err())) };
         let mut rest = list.as_slice();
-        let n = i32::from_be_bytes(take(&mut rest)?);
-        (0..n).map(|_| take_string(&mut rest)).collect::<Result<_>>().map(Ok)
+        let count = i32::from_be_bytes(take(&mut rest)?);
+        (0..count).map(|_| take_string(&mut rest)).collect::<Result<_>>().map(Ok)
     }
 
-    /// Writes; with `guard`, only if that node exists, in one transaction.
+    /// Sets a node's data. With `guard`, atomically checks first that the guard node exists.
     pub fn set_data(&mut self, path: &str, data: &str, guard: Option<&str>) -> Response<()> {
         let write = |frame: Frame| frame.bytes(path.as_bytes()).bytes(data.as_bytes()).int(-1);
         let Some(guard) = guard else {
             return Ok(self.request(SET_DATA, write(Frame::default()))?.map(|_| ()));
         };
-        let part = |frame: Frame, kind| frame.int(kind).flag(false).int(-1);
-        let body = part(Frame::default(), CHECK).bytes(guard.as_bytes()).int(-1);
-        let body = write(part(body, SET_DATA)).int(-1).flag(true).int(-1);
+        let op_header = |frame: Frame, kind| frame.int(kind).flag(false).int(-1);
+        let body = op_header(Frame::default(), CHECK).bytes(guard.as_bytes()).int(-1);
+        let body = write(op_header(body, SET_DATA)).int(-1).flag(true).int(-1);
         let response = self.request(MULTI, body)?;
-        // The parts' results follow; the first one's kind is -1 where the transaction failed.
-        let failed = |parts: &Vec<u8>| parts.starts_with(&(-1_i32).to_be_bytes());
-        Ok(response.and_then(|parts| if failed(&parts) { Err(ErrorCode(-101)) } else { Ok(()) }))
+        // If the transaction failed, the first result has type -1.
+        let failed = |results: &Vec<u8>| results.starts_with(&(-1_i32).to_be_bytes());
+        Ok(response
+            .and_then(|results| if failed(&results) { Err(ErrorCode(-101)) } else { Ok(()) }))
     }
 
     /// Ends the session.

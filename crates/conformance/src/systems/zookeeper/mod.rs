@@ -1,5 +1,5 @@
 //! ZooKeeper: an ephemeral, sequential node for each client; the lowest number holds the lock. The
-//! session is the lease, and whatever the client sends keeps it alive.
+//! session is the lease, and any request keeps it alive.
 
 mod jute;
 
@@ -39,11 +39,11 @@ pub(super) const SYSTEM: System = System {
         session.close()
     },
     leader: |addresses| {
-        let leads = |address: &String| {
+        let is_leader = |address: &String| {
             jute::four_letter_word(address, "srvr")
                 .is_ok_and(|stats| stats.contains("Mode: leader"))
         };
-        addresses.iter().position(leads).context("no leader")
+        addresses.iter().position(is_leader).context("no leader")
     },
     connect: |addresses, _, _| {
         Box::new(LockClient { addresses: addresses.to_vec(), session: None, node: None })
@@ -65,15 +65,15 @@ pub(super) const SYSTEM: System = System {
     },
 };
 
-fn nodes(folder: &Path, n: usize, service: &Service) -> Result<Vec<Node>> {
+fn nodes(dir: &Path, count: usize, service: &Service) -> Result<Vec<Node>> {
     let tick = service.tick.map_or(2_000, |tick| tick.real().as_millis());
-    let ports: Vec<_> = (0..n).map(|_| [free_port(), free_port(), free_port()]).collect();
+    let ports: Vec<_> = (0..count).map(|_| [free_port(), free_port(), free_port()]).collect();
     let mut members = String::new();
-    for (number, [_, peer, election]) in (1..).zip(&ports).filter(|_| n > 1) {
+    for (number, [_, peer, election]) in (1..).zip(&ports).filter(|_| count > 1) {
         members += &format!("server.{number}=127.0.0.1:{peer}:{election}\n");
     }
     let node = |(number, [port, ..]): (usize, &[u16; 3])| {
-        let node_dir = folder.join(format!("node-{number}"));
+        let node_dir = dir.join(format!("node-{number}"));
         std::fs::create_dir_all(&node_dir)?;
         std::fs::write(node_dir.join("myid"), number.to_string())?;
         let settings = format!(
@@ -100,11 +100,11 @@ struct LockClient {
 }
 
 /// A response, or `None` if the session has expired.
-type InSession<T> = Result<Option<T>>;
+type SessionResult<T> = Result<Option<T>>;
 
 impl LockClient {
     /// Sends a request within the session, reconnecting if necessary.
-    fn request<T>(&mut self, request: impl Fn(&mut Session) -> Result<T>) -> InSession<T> {
+    fn request<T>(&mut self, request: impl Fn(&mut Session) -> Result<T>) -> SessionResult<T> {
         let Some(session) = &mut self.session else { return Ok(None) };
         if let Ok(response) = request(session) {
             return Ok(Some(response));
@@ -130,9 +130,9 @@ impl Client for LockClient {
             Some(node) => node,
             None => {
                 let path = format!("{LOCKS}/lock-");
-                let made =
+                let created =
                     self.request(|session| session.create(&path, "", EPHEMERAL_SEQUENTIAL))?;
-                match made {
+                match created {
                     Some(Ok(node)) => node,
                     _ => return Ok(Acquisition::Denied),
                 }
@@ -144,8 +144,8 @@ impl Client for LockClient {
         if first.is_none_or(|first| format!("{LOCKS}/{first}") != node) {
             return Ok(Acquisition::Denied);
         }
-        let number = self.request(|session| session.czxid(&node))?.and_then(|number| number.ok());
-        Ok(number.map_or(Acquisition::Denied, |id| Acquisition::Granted { token: Some(id as u64) }))
+        let czxid = self.request(|session| session.czxid(&node))?.and_then(|czxid| czxid.ok());
+        Ok(czxid.map_or(Acquisition::Denied, |id| Acquisition::Granted { token: Some(id as u64) }))
     }
 
     fn renew(&mut self, _: Duration) -> Result<bool> {

@@ -1,19 +1,19 @@
 //! Evaluates design changes by applying each to the scenario and searching the result.
 
+mod lock;
 mod patch;
 mod raft;
-mod registry;
 mod safeguard;
 
 use crate::client::OpKind;
 use crate::explore::search::{Baseline, Search};
-use crate::explore::{Answer, Bounds, Budget, Conclusion, Options, Task, grouped};
-use crate::property::Found;
+use crate::explore::{Answer, Bounds, Budget, Conclusion, Options, Task, format_count};
+use crate::property::RawFinding;
 use crate::scenario::Scenario;
 use crate::time::Duration;
 use crate::trace::describe;
+use lock::{Candidate, Site};
 pub(super) use raft::rule_title;
-use registry::{Candidate, Site};
 
 /// The [`Remedy::id`] of the change that makes clients read before they write.
 pub const READS: &str = "reads";
@@ -79,8 +79,8 @@ impl Search {
         let candidates = match harm {
             Some(_) if scenario.group.is_some() => raft::REMEDIES,
             _ if scenario.resources.is_empty() => return Vec::new(),
-            Some(_) => registry::REMEDIES,
-            None if self.answer() == Answer::Blocked => registry::UNBLOCKING_REMEDIES,
+            Some(_) => lock::REMEDIES,
+            None if self.answer() == Answer::Blocked => lock::UNBLOCKING_REMEDIES,
             None => return Vec::new(),
         };
         let (resource, purpose) = match harm {
@@ -95,10 +95,10 @@ impl Search {
             let mut changed = scenario.clone();
             let title = (candidate.apply)(&mut Site { scenario: &mut changed, resource, ttl })?;
             // A longer TTL calls for longer pauses.
-            let longest = options.bounds(&changed).ok()?.longest.max(self.bounds.longest);
-            let bounds = Bounds { longest, ..self.bounds };
+            let longest = options.bounds(&changed).ok()?.max_duration.max(self.bounds.max_duration);
+            let bounds = Bounds { max_duration: longest, ..self.bounds };
             let search = Self::new(&changed, bounds, options.budget).ok()?;
-            if !blocked(&search).without(blocked(self)).is_empty() {
+            if !blocked(&search).difference(blocked(self)).is_empty() {
                 return None;
             }
             let readers = safeguard::with_reads(&changed).and_then(|reading| {
@@ -127,7 +127,7 @@ impl Search {
             .collect()
     }
 
-    fn harmed_resource(&self, harm: &Found) -> usize {
+    fn harmed_resource(&self, harm: &RawFinding) -> usize {
         let scenario = &self.original().scenario;
         if let Some(name) = scenario.group.as_ref().and_then(|group| group.writes_to.as_ref()) {
             return scenario
@@ -183,12 +183,13 @@ impl Trial {
         let mut sentence = match self.purpose {
             Purpose::Prevent { pause_limit } => self.effect(conclusion, pause_limit)?,
             Purpose::Unblock => {
-                format!("Everybody can work then. {}", self.effect(conclusion, None)?)
+                format!("Every client can make progress. {}", self.effect(conclusion, None)?)
             }
             Purpose::Weaken { .. } if coverage.harmful == 0 => return None,
             Purpose::Weaken { condition } => {
                 let verb = if coverage.harmful == 1 { "does" } else { "do" };
-                let (harmful, total) = (grouped(coverage.harmful), grouped(coverage.schedules));
+                let (harmful, total) =
+                    (format_count(coverage.harmful), format_count(coverage.schedules));
                 format!("{condition}, {harmful} of {total} schedules {verb} harm.")
             }
         };
@@ -213,14 +214,14 @@ impl Trial {
             && let Some(new) = self.search.pause_limit().filter(|new| *new > old)
         {
             let (old, new) = (describe::duration(old), describe::duration(new));
-            return Some(format!("Only moves the limit for this pause, from {old} to {new}."));
+            return Some(format!("Only raises the limit for this pause, from {old} to {new}."));
         }
-        let n = grouped(coverage.schedules);
+        let n = format_count(coverage.schedules);
         Some(match answer {
             Answer::Blocked => return None,
-            Answer::Protected if coverage.moves == 1 => format!(
-                "Protects: none of {n} schedules does harm, with one disturbance at a time."
-            ),
+            Answer::Protected if coverage.moves == 1 => {
+                format!("Protects: none of {n} schedules does harm, with one fault at a time.")
+            }
             Answer::Protected => format!("Protects: none of {n} schedules does harm."),
             Answer::NotKnown if coverage.moves >= coverage.bounds.moves => sentence,
             Answer::NotKnown if coverage.moves == 0 => {

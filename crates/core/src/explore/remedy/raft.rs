@@ -1,6 +1,6 @@
 //! Remedies and safeguards for Raft groups.
 
-use crate::explore::remedy::registry::{Candidate, Site, remedy};
+use crate::explore::remedy::lock::{Candidate, Site, remedy};
 use crate::protocol::{ReadMode, SafetyRule};
 use crate::resource::Check;
 use crate::scenario::{Group, MAX_RATE_PPM, Scenario};
@@ -15,7 +15,7 @@ pub(super) const REMEDIES: &[Candidate] = &[
 ];
 
 const READ_INDEX_TITLE: &str = "The leader asks a majority before each answer";
-const LEASE_TITLE: &str = "The leader answers only while its lease runs, by its own clock";
+const LEASE_TITLE: &str = "The leader answers only while its own clock says the lease is valid";
 
 /// Returns the group if clients read from its register.
 fn register<'a>(site: &'a mut Site<'_>) -> Option<&'a mut Group> {
@@ -54,22 +54,22 @@ fn keep_every_rule(site: &mut Site<'_>) -> Option<String> {
         return None;
     }
     let disabled = std::mem::take(&mut group.without);
-    let [rule] = disabled[..] else { return Some("Keep every safety rule".to_owned()) };
+    let [rule] = disabled[..] else { return Some("Enable every safety rule".to_owned()) };
     Some(rule_title(rule).to_owned())
 }
 
 /// Describes the behavior that a safety rule requires.
 pub(in crate::explore) const fn rule_title(rule: SafetyRule) -> &'static str {
     match rule {
-        SafetyRule::VoteRefusal => "Whoever hears a leader votes for nobody else",
+        SafetyRule::VoteRefusal => "A follower that hears from a leader votes for nobody else",
         SafetyRule::QuietRestart => {
-            "Whoever restarts votes for nobody until every old lease has ended"
+            "A restarted replica does not vote until every old lease has expired"
         }
-        SafetyRule::LeaseEndsAtTransfer => "A leader gives up its lease before it hands over",
+        SafetyRule::LeaseEndsAtTransfer => "A leader gives up its lease before a transfer",
         SafetyRule::CheckForEachRead => {
-            "The lease is checked for each read, after the read was taken"
+            "The lease is checked for each read, after the read is received"
         }
-        SafetyRule::MonotonicClock => "The lease is measured with a clock that nobody sets",
+        SafetyRule::MonotonicClock => "The lease is measured with a monotonic clock",
     }
 }
 
@@ -81,7 +81,7 @@ fn allow_more_drift(site: &mut Site<'_>) -> Option<String> {
         return None;
     }
     group.drift_allowance_ppm = Some(max);
-    Some("Allow for 50 % drift: a shorter lease".to_owned())
+    Some("The lease allows for 50 % drift, and is shorter".to_owned())
 }
 
 fn check_term(site: &mut Site<'_>) -> Option<String> {
@@ -108,7 +108,11 @@ pub(super) fn removals(scenario: &Scenario) -> Vec<(&'static str, String, Scenar
         ReadMode::Lease => {
             let kept = SafetyRule::ALL.into_iter().filter(|rule| !group.without.contains(rule));
             let rules = kept.map(|rule| {
-                (rule.word(), rule_title(rule).to_owned(), with(&|group| group.without.push(rule)))
+                (
+                    rule.keyword(),
+                    rule_title(rule).to_owned(),
+                    with(&|group| group.without.push(rule)),
+                )
             });
             [("lease", LEASE_TITLE.to_owned(), without_clock)].into_iter().chain(rules).collect()
         }

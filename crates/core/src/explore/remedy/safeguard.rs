@@ -1,7 +1,7 @@
 //! Weakens a design, to find out which safeguards it depends on.
 
+use crate::explore::remedy::lock::{Site, read_first};
 use crate::explore::remedy::raft;
-use crate::explore::remedy::registry::{Site, read_first};
 use crate::resource::{Check, Checks};
 use crate::scenario::{Action, Scenario, Step};
 use crate::trace::describe;
@@ -11,8 +11,8 @@ pub(super) const fn phrase(check: Check) -> Option<&'static str> {
     Some(match check {
         Check::Token | Check::TokenOneWriter => "checks the token",
         Check::Version => "compares the version that the writer read",
-        Check::IdempotencyKey => "recognizes a repetition by its idempotency key",
-        Check::LockKey => "accepts only writes of the lock's holder",
+        Check::IdempotencyKey => "detects duplicates by idempotency key",
+        Check::LockKey => "accepts writes only from the lock holder",
         Check::None | Check::External | Check::TokenEqual => return None,
     })
 }
@@ -21,7 +21,8 @@ pub(super) const fn phrase(check: Check) -> Option<&'static str> {
 /// read first, and a token does not reveal that the value they read is stale.
 pub(super) fn with_reads(scenario: &Scenario) -> Option<Scenario> {
     let is_token_only = |checks: &Checks| {
-        checks.as_slice().iter().any(|other| other.compares_tokens()) && !checks.has(Check::Version)
+        checks.as_slice().iter().any(|other| other.compares_tokens())
+            && !checks.contains(Check::Version)
     };
     let index = scenario
         .resources
@@ -63,7 +64,7 @@ pub(super) fn removals(scenario: &Scenario) -> Vec<(&'static str, String, Scenar
                 _ => others.into(),
             });
             found.push((
-                check.word(),
+                check.keyword(),
                 describe::capitalized(&format!("{} {phrase}", resource.name)),
                 without,
             ));

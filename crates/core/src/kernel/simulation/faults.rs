@@ -2,21 +2,23 @@
 
 use crate::id::ProcessId;
 use crate::kernel::queue::{Class, Event};
-use crate::kernel::{FaultKind, Kernel, Observer, PauseSetup, Setup, Thread, Wake, What, When};
+use crate::kernel::{
+    FaultKind, Kernel, Observer, PauseSetup, RecordKind, Setup, Thread, Wake, When,
+};
 use crate::time::{Duration, Instant, Offset};
 
 impl<P: Copy> Kernel<P> {
-    pub(super) fn begin_pause<N: Copy, O: Observer<P, N>>(
+    pub(super) fn start_pause<N: Copy, O: Observer<P, N>>(
         &mut self,
         setup: &Setup,
         pause: u16,
         observer: &mut O,
     ) {
-        let PauseSetup { process, length, .. } = setup.pauses[pause as usize];
+        let PauseSetup { process, duration, .. } = setup.pauses[pause as usize];
         self.charge_cpu_time(process);
         self.processes[process.index()].pause(self.now, &setup.pauses[pause as usize]);
-        let until = self.now + length;
-        self.record(process, What::PauseBegan { pause, until }, observer);
+        let until = self.now + duration;
+        self.record(process, RecordKind::PauseStarted { pause, until }, observer);
         self.queue.push(until, Class::Resume, Event::PauseEnd { pause });
         self.reschedule_cpu_timers(process);
     }
@@ -30,7 +32,7 @@ impl<P: Copy> Kernel<P> {
         let process = setup.pauses[pause as usize].process;
         self.charge_cpu_time(process);
         self.processes[process.index()].end_throttle(self.now);
-        let number = self.record(process, What::PauseEnded { pause }, observer);
+        let number = self.record(process, RecordKind::PauseEnded { pause }, observer);
         self.processes[process.index()].resumed_by = Some(number);
         self.reschedule_cpu_timers(process);
     }
@@ -42,7 +44,7 @@ impl<P: Copy> Kernel<P> {
         observer: &mut O,
     ) -> (ProcessId, Wake<P>) {
         self.processes[process.index()].wall_offset += by.micros();
-        self.cause = Some(self.record(process, What::ClockStepped { by }, observer));
+        self.cause = Some(self.record(process, RecordKind::ClockStepped { by }, observer));
         // Reschedule wall clock timers, except those that a pause has already deferred.
         for slot in 0..self.processes[process.index()].timers.len() {
             let timer = self.processes[process.index()].timers[slot];
@@ -55,7 +57,7 @@ impl<P: Copy> Kernel<P> {
         (process, Wake::ClockStepped)
     }
 
-    pub(super) fn begin_fault<N: Copy, O: Observer<P, N>>(
+    pub(super) fn start_fault<N: Copy, O: Observer<P, N>>(
         &mut self,
         setup: &Setup,
         fault: u16,
@@ -66,19 +68,19 @@ impl<P: Copy> Kernel<P> {
             return Some(self.step_clock(process, by, observer));
         }
         let process = affected_process(&spec.kind);
-        let number = self.record(process, What::FaultBegan { fault }, observer);
+        let number = self.record(process, RecordKind::FaultStarted { fault }, observer);
         self.cause = Some(number);
-        let ends = spec.length.map(|length| self.now + length);
+        let ends = spec.duration.map(|duration| self.now + duration);
         match spec.kind {
             FaultKind::Crash(_, restart_after) => {
                 return self.crash(process, restart_after, observer);
             }
-            FaultKind::Told(_) => return Some((process, Wake::Told { fault })),
+            FaultKind::Custom(_) => return Some((process, Wake::Fault { fault })),
             FaultKind::Stall(_) => {
                 self.processes[process.index()]
                     .pause_until(ends.unwrap_or(Instant::MAX), Thread::Any);
             }
-            _ => self.network.begin(fault, &spec.kind),
+            _ => self.network.apply(fault, &spec.kind),
         }
         if let Some(at) = ends {
             self.queue.push(at, Class::Resume, Event::FaultEnd { fault });
@@ -99,7 +101,7 @@ impl<P: Copy> Kernel<P> {
         state.is_down = true;
         state.epoch += 1;
         state.cancel_timers();
-        let number = self.record(process, What::Crashed, observer);
+        let number = self.record(process, RecordKind::Crashed, observer);
         self.cause = Some(number);
         if let Some(after) = restart_after {
             let event = Event::Restart { process, cause: number };
@@ -112,12 +114,12 @@ impl<P: Copy> Kernel<P> {
 /// Returns the process at which a fault is recorded.
 pub(super) fn affected_process(kind: &FaultKind) -> ProcessId {
     match kind {
-        FaultKind::Cut(links) | FaultKind::Slow(links, _) => {
+        FaultKind::Partition(links) | FaultKind::Slow(links, _) => {
             links.first().map_or(ProcessId(0), |link| link.0)
         }
         FaultKind::Crash(process, _)
         | FaultKind::Stall(process)
         | FaultKind::ClockStep(process, _)
-        | FaultKind::Told(process) => *process,
+        | FaultKind::Custom(process) => *process,
     }
 }

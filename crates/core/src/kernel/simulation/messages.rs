@@ -3,7 +3,7 @@
 use crate::id::ProcessId;
 use crate::kernel::network::{Message, duplicates};
 use crate::kernel::queue::{Class, Event, Key};
-use crate::kernel::{Kernel, Label, LossCause, Observer, Setup, Thread, Wake, What};
+use crate::kernel::{Kernel, Label, LossCause, Observer, RecordKind, Setup, Thread, Wake};
 use crate::time::Duration;
 
 impl<P: Copy> Kernel<P> {
@@ -21,18 +21,18 @@ impl<P: Copy> Kernel<P> {
         let delivery = self.network.delivery(setup, from, to, label);
         let lost = if delivery.dropped {
             Some(LossCause::Dropped)
-        } else if self.network.is_cut(from, to) {
+        } else if self.network.is_partitioned(from, to) {
             Some(LossCause::Partition)
         } else {
             None
         };
         let arrives = lost.is_none().then_some(self.now + delivery.delay);
         let is_wanted = observer.wants_message(&payload);
-        let what = || What::Sent { to, label, payload, arrives };
-        let sent = self.record_if(is_wanted, from, self.cause, what, observer);
-        if let Some(why) = lost {
-            let what = What::Lost { message: sent, from, label, why };
-            self.record_with(to, Some(sent), what, observer);
+        let kind = || RecordKind::Sent { to, label, payload, arrives_at: arrives };
+        let sent = self.record_if(is_wanted, from, self.cause, kind, observer);
+        if let Some(reason) = lost {
+            let kind = RecordKind::Lost { message: sent, from, label, reason };
+            self.record_with(to, Some(sent), kind, observer);
             return;
         }
         let message = Message { sent, from, to, thread, label, payload, delivered: None };
@@ -62,21 +62,21 @@ impl<P: Copy> Kernel<P> {
         observer: &mut O,
     ) -> Option<(ProcessId, Wake<P>)> {
         let Message { sent, to, from, label, .. } = self.messages[index as usize];
-        let lost = if self.network.is_cut(from, to) {
+        let lost = if self.network.is_partitioned(from, to) {
             Some(LossCause::Partition)
         } else if self.is_down(to) {
             Some(LossCause::ReceiverDown)
         } else {
             None
         };
-        if let Some(why) = lost {
-            let what = What::Lost { message: sent, from, label, why };
-            self.record_with(to, Some(sent), what, observer);
+        if let Some(reason) = lost {
+            let kind = RecordKind::Lost { message: sent, from, label, reason };
+            self.record_with(to, Some(sent), kind, observer);
             self.free_messages.push(index);
             return None;
         }
-        let what = What::Delivered { message: sent, from, label };
-        let number = self.record_with(to, Some(sent), what, observer);
+        let kind = RecordKind::Delivered { message: sent, from, label };
+        let number = self.record_with(to, Some(sent), kind, observer);
         self.messages[index as usize].delivered = Some(number);
         self.dispatch(key, index)
     }

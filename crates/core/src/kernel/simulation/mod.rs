@@ -1,11 +1,13 @@
 //! The event loop.
 
 use crate::copy::clone_in_place;
-use crate::id::{ProcessId, RecordNo};
+use crate::id::{ProcessId, RecordId};
 use crate::kernel::network::{Message, Network};
 use crate::kernel::process::{Process, TIMER_SLOTS};
 use crate::kernel::queue::{Class, Event, Key, Queue};
-use crate::kernel::{Effect, FaultKind, Observer, Readings, Record, Setup, Thread, Wake, What};
+use crate::kernel::{
+    Effect, FaultKind, Observer, Readings, Record, RecordKind, Setup, Thread, Wake,
+};
 use crate::time::Instant;
 
 use faults::affected_process;
@@ -21,29 +23,29 @@ pub const RECORD_LIMIT: u32 = 100_000;
 #[derive(Debug)]
 pub(crate) struct Kernel<P> {
     now: Instant,
-    n_records: u32,
-    is_cut_short: bool,
+    record_count: u32,
+    is_truncated: bool,
     queue: Queue,
     processes: Vec<Process>,
     network: Network,
     messages: Vec<Message<P>>,
     free_messages: Vec<u32>,
     /// The cause of the next record.
-    cause: Option<RecordNo>,
+    cause: Option<RecordId>,
     /// The event being handled.
     current: Option<Key>,
 }
 
 clone_in_place!(Kernel<P> {
-    now, n_records, is_cut_short, queue, processes, network, messages, free_messages, cause, current,
+    now, record_count, is_truncated, queue, processes, network, messages, free_messages, cause, current,
 });
 
 impl<P> Default for Kernel<P> {
     fn default() -> Self {
         Self {
             now: Instant::ZERO,
-            n_records: 0,
-            is_cut_short: false,
+            record_count: 0,
+            is_truncated: false,
             queue: Queue::default(),
             processes: Vec::new(),
             network: Network::default(),
@@ -57,10 +59,10 @@ impl<P> Default for Kernel<P> {
 
 impl<P: Copy> Kernel<P> {
     /// Resets the kernel and schedules the pauses and faults of `setup`.
-    pub(crate) fn begin(&mut self, setup: &Setup) {
+    pub(crate) fn reset(&mut self, setup: &Setup) {
         self.now = Instant::ZERO;
-        self.n_records = 0;
-        self.is_cut_short = false;
+        self.record_count = 0;
+        self.is_truncated = false;
         self.queue.clear();
         self.processes.truncate(setup.processes.len());
         for (process, setup) in self.processes.iter_mut().zip(&setup.processes) {
@@ -81,16 +83,16 @@ impl<P: Copy> Kernel<P> {
         }
         for (pause, at) in setup.pauses.iter().map(|pause| pause.at).enumerate() {
             if let Some(at) = at {
-                self.queue.push(at, Class::Begin, Event::PauseBegin { pause: pause as u16 });
+                self.queue.push(at, Class::Start, Event::PauseStart { pause: pause as u16 });
             }
         }
         for (index, fault) in setup.faults.iter().enumerate() {
             let class = if matches!(fault.kind, FaultKind::ClockStep(..)) {
                 Class::Clock
             } else {
-                Class::Begin
+                Class::Start
             };
-            self.queue.push(fault.at, class, Event::FaultBegin { fault: index as u16 });
+            self.queue.push(fault.at, class, Event::FaultStart { fault: index as u16 });
         }
     }
 
@@ -99,8 +101,8 @@ impl<P: Copy> Kernel<P> {
         self.queue.push(at, Class::Step, Event::Step { process, epoch: 0, cause: None });
     }
 
-    pub(crate) fn n_records(&self) -> u32 {
-        self.n_records
+    pub(crate) fn record_count(&self) -> u32 {
+        self.record_count
     }
 
     pub(crate) fn now(&self) -> Instant {
@@ -126,7 +128,7 @@ impl<P: Copy> Kernel<P> {
         observer: &mut O,
     ) -> Option<(ProcessId, Wake<P>)> {
         loop {
-            if self.is_cut_short {
+            if self.is_truncated {
                 return None;
             }
             let (key, event) = self.queue.pop(until)?;
@@ -182,8 +184,8 @@ impl<P: Copy> Kernel<P> {
                 self.cause = state.alarm.cause;
                 Some((process, Wake::Alarm))
             }
-            Event::PauseBegin { pause } => {
-                self.begin_pause(setup, pause, observer);
+            Event::PauseStart { pause } => {
+                self.start_pause(setup, pause, observer);
                 None
             }
             Event::PauseEnd { pause } => {
@@ -194,12 +196,12 @@ impl<P: Copy> Kernel<P> {
                 let by = setup.processes[process.index()].clock_steps[step as usize].1;
                 Some(self.step_clock(process, by, observer))
             }
-            Event::FaultBegin { fault } => self.begin_fault(setup, fault, observer),
+            Event::FaultStart { fault } => self.start_fault(setup, fault, observer),
             Event::FaultEnd { fault } => {
                 let kind = &setup.faults[fault as usize].kind;
-                self.network.end(fault, kind);
+                self.network.revert(fault, kind);
                 let process = affected_process(kind);
-                let number = self.record(process, What::FaultEnded { fault }, observer);
+                let number = self.record(process, RecordKind::FaultEnded { fault }, observer);
                 if matches!(kind, FaultKind::Stall(_)) {
                     self.processes[process.index()].resumed_by = Some(number);
                 }
@@ -207,7 +209,8 @@ impl<P: Copy> Kernel<P> {
             }
             Event::Restart { process, cause } => {
                 self.processes[process.index()].is_down = false;
-                let number = self.record_with(process, Some(cause), What::Restarted, observer);
+                let number =
+                    self.record_with(process, Some(cause), RecordKind::Restarted, observer);
                 self.cause = Some(number);
                 Some((process, Wake::Restarted))
             }
@@ -227,14 +230,14 @@ impl<P: Copy> Kernel<P> {
             match *effect {
                 Effect::Note(ref note) => {
                     let is_wanted = observer.wants_note(note);
-                    let what = || What::Note { note: *note, refers_to: None };
+                    let kind = || RecordKind::Note { note: *note, refers_to: None };
                     self.cause =
-                        Some(self.record_if(is_wanted, process, self.cause, what, observer));
+                        Some(self.record_if(is_wanted, process, self.cause, kind, observer));
                 }
                 Effect::NoteUntil(note, when) => {
                     let at = self.processes[process.index()].reached_at(self.now, when);
-                    let what = What::Note { note, refers_to: Some(at) };
-                    self.cause = Some(self.record(process, what, observer));
+                    let kind = RecordKind::Note { note, refers_to: Some(at) };
+                    self.cause = Some(self.record(process, kind, observer));
                 }
                 Effect::Send { to, thread, label, payload } => {
                     self.send(setup, process, to, thread, label, payload, observer);
@@ -264,8 +267,8 @@ impl<P: Copy> Kernel<P> {
                     let event = Event::Step { process, epoch, cause: self.cause };
                     self.queue.push_step(self.now, self.current, event);
                 }
-                Effect::BeginPause { pause } => {
-                    self.begin_pause(setup, pause, observer);
+                Effect::StartPause { pause } => {
+                    self.start_pause(setup, pause, observer);
                     // The following step is due now, even if the current event was deferred.
                     self.current = None;
                 }
@@ -277,20 +280,20 @@ impl<P: Copy> Kernel<P> {
     fn record<N: Copy, O: Observer<P, N>>(
         &mut self,
         process: ProcessId,
-        what: What<P, N>,
+        kind: RecordKind<P, N>,
         observer: &mut O,
-    ) -> RecordNo {
-        self.record_with(process, self.cause, what, observer)
+    ) -> RecordId {
+        self.record_with(process, self.cause, kind, observer)
     }
 
     fn record_with<N: Copy, O: Observer<P, N>>(
         &mut self,
         process: ProcessId,
-        cause: Option<RecordNo>,
-        what: What<P, N>,
+        cause: Option<RecordId>,
+        kind: RecordKind<P, N>,
         observer: &mut O,
-    ) -> RecordNo {
-        self.record_if(true, process, cause, || what, observer)
+    ) -> RecordId {
+        self.record_if(true, process, cause, || kind, observer)
     }
 
     /// Numbers a record, and builds it only if the observer wants it.
@@ -299,36 +302,42 @@ impl<P: Copy> Kernel<P> {
         &mut self,
         is_wanted: bool,
         process: ProcessId,
-        cause: Option<RecordNo>,
-        what: impl FnOnce() -> What<P, N>,
+        cause: Option<RecordId>,
+        kind: impl FnOnce() -> RecordKind<P, N>,
         observer: &mut O,
-    ) -> RecordNo {
-        if self.n_records + 1 >= RECORD_LIMIT {
-            return self.cut_short(process, cause, observer);
+    ) -> RecordId {
+        if self.record_count + 1 >= RECORD_LIMIT {
+            return self.truncate(process, cause, observer);
         }
-        let number = RecordNo::after(self.n_records);
-        self.n_records += 1;
+        let number = RecordId::after(self.record_count);
+        self.record_count += 1;
         if is_wanted {
-            observer.observe(&Record { number, cause, at: self.now, process, what: what() });
+            observer.observe(&Record { number, cause, at: self.now, process, kind: kind() });
         }
         number
     }
 
-    /// Ends the trace with a single `CutShort` record and discards later ones.
+    /// Ends the trace with a single `Truncated` record and discards later ones.
     #[cold]
-    fn cut_short<N: Copy, O: Observer<P, N>>(
+    fn truncate<N: Copy, O: Observer<P, N>>(
         &mut self,
         process: ProcessId,
-        cause: Option<RecordNo>,
+        cause: Option<RecordId>,
         observer: &mut O,
-    ) -> RecordNo {
-        if self.is_cut_short {
-            return RecordNo::after(self.n_records - 1);
+    ) -> RecordId {
+        if self.is_truncated {
+            return RecordId::after(self.record_count - 1);
         }
-        self.is_cut_short = true;
-        let number = RecordNo::after(self.n_records);
-        self.n_records += 1;
-        observer.observe(&Record { number, cause, at: self.now, process, what: What::CutShort });
+        self.is_truncated = true;
+        let number = RecordId::after(self.record_count);
+        self.record_count += 1;
+        observer.observe(&Record {
+            number,
+            cause,
+            at: self.now,
+            process,
+            kind: RecordKind::Truncated,
+        });
         number
     }
 }

@@ -1,6 +1,6 @@
 //! Timers, alarms, and deferring events while a process is paused.
 
-use crate::id::{ProcessId, RecordNo};
+use crate::id::{ProcessId, RecordId};
 use crate::kernel::process::Timer;
 use crate::kernel::queue::{Class, Event, Key};
 use crate::kernel::{Kernel, Thread, Wake, When};
@@ -50,7 +50,7 @@ impl<P: Copy> Kernel<P> {
     }
 
     /// Returns the end of the last pause as the cause of a deferred event.
-    pub(super) fn cause_of_deferred(&self, key: Key, process: ProcessId) -> Option<RecordNo> {
+    pub(super) fn cause_of_deferred(&self, key: Key, process: ProcessId) -> Option<RecordId> {
         if key.is_deferred() { self.processes[process.index()].resumed_by } else { None }
     }
 
@@ -137,7 +137,7 @@ impl<P: Copy> Kernel<P> {
         at
     }
 
-    /// Deducts elapsed CPU time from the CPU timers. Must be called before a pause begins or ends.
+    /// Deducts elapsed CPU time from the CPU timers. Must be called before a pause starts or ends.
     pub(super) fn charge_cpu_time(&mut self, process: ProcessId) {
         let now = self.now;
         let state = &mut self.processes[process.index()];
@@ -151,7 +151,7 @@ impl<P: Copy> Kernel<P> {
         }
     }
 
-    /// Reschedules the CPU timers after a pause has begun or ended.
+    /// Reschedules the CPU timers after a pause has started or ended.
     pub(super) fn reschedule_cpu_timers(&mut self, process: ProcessId) {
         for slot in 0..self.processes[process.index()].timers.len() {
             let timer = self.processes[process.index()].timers[slot];

@@ -1,4 +1,4 @@
-//! What an author expects of a run, and where a run differs from it.
+//! Compares a run with its scenario's `expect` block.
 
 mod model;
 
@@ -16,25 +16,27 @@ use crate::time::{Duration, Instant, TimeRange};
 use crate::trace::RunInfo;
 use crate::trace::history::{GroupHistory, RegisterOperation, RoleSpan};
 
-/// How much a time may differ from the one expected.
-const TOLERANCE: u64 = 1000;
+/// The allowed difference between an actual and an expected time.
+const TOLERANCE_MICROS: u64 = 1000;
 
-/// One difference between what was expected and what a run came to.
+/// A difference between the expected and the actual outcome of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mismatch {
-    /// Where in the `expect` block: `grants[1].at`.
+    /// The path within the `expect` block, such as `grants[1].at`.
     pub path: String,
+    /// The expected value, formatted for display.
     pub expected: String,
+    /// The actual value, formatted for display.
     pub found: String,
 }
 
 impl Bounds {
-    fn holds(self, value: u64, tolerance: u64) -> bool {
+    fn contains(self, value: u64, tolerance: u64) -> bool {
         self.min.is_none_or(|min| value.saturating_add(tolerance) >= min)
             && self.max.is_none_or(|max| value <= max.saturating_add(tolerance))
     }
 
-    fn words(self, show: impl Fn(u64) -> String) -> String {
+    fn describe(self, show: impl Fn(u64) -> String) -> String {
         match (self.min, self.max) {
             (Some(min), Some(max)) if min == max => show(min),
             (Some(min), Some(max)) => format!("{} to {}", show(min), show(max)),
@@ -51,12 +53,12 @@ impl fmt::Display for Mismatch {
     }
 }
 
-/// Every place in which the run differs from what was expected, in the order of the format. This is
-/// about one run; `protected` is about others.
+/// Returns all mismatches, in the key order of the file format. Ignores [`Expectation::protected`],
+/// which a single run cannot verify.
 pub fn compare(expected: &Expectation, report: &Report, run_info: &RunInfo) -> Vec<Mismatch> {
     let mut comparison = Comparison { run_info, mismatches: Vec::new() };
     if let Some(verdict) = expected.verdict {
-        comparison.equal("verdict", verdict.word(), report.verdict.word());
+        comparison.equal("verdict", verdict.keyword(), report.verdict.keyword());
     }
     if let Some(grants) = &expected.grants {
         comparison.grants(grants, report);
@@ -73,7 +75,7 @@ pub fn compare(expected: &Expectation, report: &Report, run_info: &RunInfo) -> V
     comparison.data(&expected.data, report);
     for (metric, bounds) in &expected.metrics {
         comparison.bounds(
-            metric.word(),
+            metric.keyword(),
             *bounds,
             report.metrics.get(*metric),
             metric.is_duration(),
@@ -103,60 +105,66 @@ impl Comparison<'_> {
     }
 
     fn bounds(&mut self, path: &str, bounds: Bounds, found: u64, is_time: bool) {
-        if bounds.holds(found, if is_time { TOLERANCE } else { 0 }) {
+        if bounds.contains(found, if is_time { TOLERANCE_MICROS } else { 0 }) {
             return;
         }
         let show = |value: u64| match is_time {
             true => Duration::from_micros(value).to_string(),
             false => value.to_string(),
         };
-        self.add(path, bounds.words(show), show(found));
+        self.add(path, bounds.describe(show), show(found));
     }
 
     fn instant(&mut self, path: &str, bounds: Bounds<Instant>, found: Instant) {
         self.bounds(path, bounds.map(Instant::micros), found.micros(), true);
     }
 
-    /// Whether two lists are equally long; a list is complete, so anything else is a difference.
-    fn length(&mut self, path: &str, expected: usize, found: &[String]) -> bool {
+    /// Returns whether the lengths match, and records a mismatch if they do not.
+    fn same_length(&mut self, path: &str, expected: usize, found: &[String]) -> bool {
         if expected != found.len() {
             let listed = if found.is_empty() { "none".to_owned() } else { found.join("; ") };
             let found = format!("{}: {listed}", found.len());
-            self.add(path, format!("{expected} in all"), found);
+            self.add(path, format!("{expected} in total"), found);
         }
         expected == found.len()
     }
 
     fn grants(&mut self, expected: &[ExpectedGrant], report: &Report) {
-        let shown = |token: Option<FencingToken>| match token {
+        let describe_token = |token: Option<FencingToken>| match token {
             Some(token) => format!("token {token}"),
             None => "no token".to_owned(),
         };
         let all: Vec<String> = (report.history.grants.iter())
-            .map(|g| format!("{} {} at {}", self.run_info.name(g.client), shown(g.token), g.at))
+            .map(|g| {
+                format!("{} {} at {}", self.run_info.name(g.client), describe_token(g.token), g.at)
+            })
             .collect();
-        if !self.length("grants", expected.len(), &all) {
+        if !self.same_length("grants", expected.len(), &all) {
             return;
         }
-        for (place, (want, got)) in expected.iter().zip(&report.history.grants).enumerate() {
+        for (index, (want, got)) in expected.iter().zip(&report.history.grants).enumerate() {
             if let Some(client) = &want.client {
                 let found = self.run_info.name(got.client).to_owned();
-                self.equal(&format!("grants[{place}].client"), client, &found);
+                self.equal(&format!("grants[{index}].client"), client, &found);
             }
             if let Some(token) = want.token {
                 let matches = match (token, got.token) {
-                    (Some(bounds), Some(found)) => bounds.holds(found.0, 0),
+                    (Some(bounds), Some(found)) => bounds.contains(found.0, 0),
                     (expected, found) => expected.is_none() && found.is_none(),
                 };
                 if !matches {
-                    let expected = token.map_or(shown(None), |bounds| {
-                        bounds.words(|token| shown(Some(FencingToken(token))))
+                    let expected = token.map_or(describe_token(None), |bounds| {
+                        bounds.describe(|token| describe_token(Some(FencingToken(token))))
                     });
-                    self.add(&format!("grants[{place}].token"), expected, shown(got.token));
+                    self.add(
+                        &format!("grants[{index}].token"),
+                        expected,
+                        describe_token(got.token),
+                    );
                 }
             }
             if let Some(at) = want.at {
-                self.instant(&format!("grants[{place}].at"), at, got.at);
+                self.instant(&format!("grants[{index}].at"), at, got.at);
             }
         }
     }
@@ -165,14 +173,14 @@ impl Comparison<'_> {
         let all: Vec<String> = (report.history.writes.iter())
             .map(|w| {
                 let (client, at) = (self.run_info.name(w.client), w.decided);
-                format!("{client} {} at {at}", w.outcome.word())
+                format!("{client} {} at {at}", w.outcome.keyword())
             })
             .collect();
-        if !self.length("writes", expected.len(), &all) {
+        if !self.same_length("writes", expected.len(), &all) {
             return;
         }
-        for (place, (want, got)) in expected.iter().zip(&report.history.writes).enumerate() {
-            let path = |key: &str| format!("writes[{place}].{key}");
+        for (index, (want, got)) in expected.iter().zip(&report.history.writes).enumerate() {
+            let path = |key: &str| format!("writes[{index}].{key}");
             let run_info = self.run_info;
             if let Some(client) = &want.client {
                 self.equal(&path("client"), client, run_info.name(got.client));
@@ -184,10 +192,10 @@ impl Comparison<'_> {
                 self.equal(&path("value"), value, &got.value);
             }
             if let Some(outcome) = want.outcome {
-                self.equal(&path("outcome"), outcome.word(), got.outcome.word());
+                self.equal(&path("outcome"), outcome.keyword(), got.outcome.keyword());
             }
             if let Some(reason) = want.reason {
-                let word = |reason: Option<Reason>| reason.map_or("none", Reason::word);
+                let word = |reason: Option<Reason>| reason.map_or("none", Reason::keyword);
                 self.equal(&path("reason"), word(reason), word(got.reason));
             }
             if let Some(at) = want.at {
@@ -200,23 +208,32 @@ impl Comparison<'_> {
         let leaders = report.history.group.iter().flat_map(GroupHistory::leaders);
         let leaders: Vec<_> = leaders.collect();
         let run_info = self.run_info;
-        let told = |it: &&RoleSpan| {
-            format!("{} in term {} from {}", run_info.name(it.replica), it.term, it.range.from)
+        let describe = |leader: &&RoleSpan| {
+            format!(
+                "{} in term {} from {}",
+                run_info.name(leader.replica),
+                leader.term,
+                leader.range.from
+            )
         };
-        if !self.length("leaders", expected.len(), &leaders.iter().map(told).collect::<Vec<_>>()) {
+        if !self.same_length(
+            "leaders",
+            expected.len(),
+            &leaders.iter().map(describe).collect::<Vec<_>>(),
+        ) {
             return;
         }
-        for (place, (want, got)) in expected.iter().zip(leaders).enumerate() {
+        for (index, (want, got)) in expected.iter().zip(leaders).enumerate() {
             if let Some(replica) = &want.replica {
-                let path = format!("leaders[{place}].replica");
+                let path = format!("leaders[{index}].replica");
                 self.equal(&path, replica, run_info.name(got.replica));
             }
             if let Some(term) = want.term {
-                let path = format!("leaders[{place}].term");
+                let path = format!("leaders[{index}].term");
                 self.bounds(&path, term, got.term.into(), false);
             }
             if let Some(at) = want.at {
-                self.instant(&format!("leaders[{place}].at"), at, got.range.from);
+                self.instant(&format!("leaders[{index}].at"), at, got.range.from);
             }
         }
     }
@@ -225,29 +242,34 @@ impl Comparison<'_> {
         let reads = report.history.group.iter().flat_map(GroupHistory::reads);
         let reads: Vec<_> = reads.collect();
         let run_info = self.run_info;
-        let value = |it: &RegisterOperation| match it.answered {
-            Some(_) => format!("{:?}", it.value),
-            None => "no answer".to_owned(),
+        let value = |read: &RegisterOperation| match read.completed_at {
+            Some(_) => format!("{:?}", read.value),
+            None => "no response".to_owned(),
         };
-        let told = |it: &&RegisterOperation| format!("{} {}", run_info.name(it.client), value(it));
-        if !self.length("reads", expected.len(), &reads.iter().map(told).collect::<Vec<_>>()) {
+        let describe =
+            |read: &&RegisterOperation| format!("{} {}", run_info.name(read.client), value(read));
+        if !self.same_length(
+            "reads",
+            expected.len(),
+            &reads.iter().map(describe).collect::<Vec<_>>(),
+        ) {
             return;
         }
-        for (place, (want, got)) in expected.iter().zip(reads).enumerate() {
+        for (index, (want, got)) in expected.iter().zip(reads).enumerate() {
             if let Some(client) = &want.client {
-                let path = format!("reads[{place}].client");
+                let path = format!("reads[{index}].client");
                 self.equal(&path, client, run_info.name(got.client));
             }
             if let Some(wanted) = &want.value {
                 let wanted = wanted.as_ref();
-                let wanted = wanted.map_or("no answer".to_owned(), |it| format!("{it:?}"));
-                self.equal(&format!("reads[{place}].value"), &wanted, &value(got));
+                let wanted = wanted.map_or("no response".to_owned(), |value| format!("{value:?}"));
+                self.equal(&format!("reads[{index}].value"), &wanted, &value(got));
             }
             if let Some(at) = want.at {
-                let path = format!("reads[{place}].at");
-                match got.answered {
+                let path = format!("reads[{index}].at");
+                match got.completed_at {
                     Some(answered) => self.instant(&path, at, answered),
-                    None => self.add(&path, "an answer".to_owned(), "no answer".to_owned()),
+                    None => self.add(&path, "a response".to_owned(), "no response".to_owned()),
                 }
             }
         }
@@ -266,16 +288,15 @@ impl Comparison<'_> {
         }
     }
 
-    /// Somebody holds who holds at any instant within the tolerance; nobody holds if there is an
-    /// instant within it at which nobody does.
+    /// Checks that the expected holder (or a free lock) occurs within the tolerance around `at`.
     fn holder(&mut self, at: Instant, expected: Option<&str>, report: &Report) {
-        let tolerance = Duration::from_micros(TOLERANCE);
+        let tolerance = Duration::from_micros(TOLERANCE_MICROS);
         let (from, to) = (at - tolerance, at + tolerance);
         let mut holders: Vec<(TimeRange, ProcessId)> = (report.history.grants.iter())
             .flat_map(|grant| grant.held.iter().map(|range| (*range, grant.client)))
             .filter(|(range, _)| !range.is_empty() && range.from <= to && range.to >= from)
             .collect();
-        holders.sort_by_key(|it| *it);
+        holders.sort_by_key(|holder| *holder);
         let holds = match expected {
             Some(name) => holders.iter().any(|(_, client)| self.run_info.name(*client) == name),
             None => {
@@ -294,15 +315,15 @@ impl Comparison<'_> {
     }
 
     fn findings(&mut self, expected: &Expectation, report: &Report) {
-        let there = |id: FindingId| report.findings.iter().any(|finding| finding.id == id);
-        for id in expected.findings.has.iter().filter(|id| !there(**id)) {
-            let mut all: Vec<&str> = report.findings.iter().map(|f| f.id.word()).collect();
+        let is_reported = |id: FindingId| report.findings.iter().any(|finding| finding.id == id);
+        for id in expected.findings.has.iter().filter(|id| !is_reported(**id)) {
+            let mut all: Vec<&str> = report.findings.iter().map(|f| f.id.keyword()).collect();
             all.dedup();
             let found = if all.is_empty() { "none".to_owned() } else { all.join(", ") };
-            self.add("findings.has", id.word().to_owned(), found);
+            self.add("findings.has", id.keyword().to_owned(), found);
         }
-        for id in expected.findings.lacks.iter().filter(|id| there(**id)) {
-            self.add("findings.lacks", format!("no {}", id.word()), id.word().to_owned());
+        for id in expected.findings.lacks.iter().filter(|id| is_reported(**id)) {
+            self.add("findings.lacks", format!("no {}", id.keyword()), id.keyword().to_owned());
         }
     }
 }

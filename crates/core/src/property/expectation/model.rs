@@ -8,10 +8,10 @@ use serde::de::{DeserializeSeed as _, Error as _, MapAccess};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Map, Value};
 
-use crate::codec::{self, FromMap, Parse, ShortOrLong, found, is_default, pairs};
+use crate::codec::{self, FromMap, Parse, ShortOrLong, describe_value, is_default, pairs};
 use crate::property::{FindingId, Metric, Verdict};
 use crate::protocol::{Outcome, Reason};
-use crate::setting::Word as _;
+use crate::setting::Keyword as _;
 use crate::time::{Duration, Instant};
 
 /// The expected outcome of a run. Omitted keys are not compared, and times may differ by 1 ms.
@@ -49,8 +49,8 @@ pub struct Expectation {
     #[serde(default, skip_serializing_if = "is_default", with = "pairs")]
     #[schemars(with = "BTreeMap<String, Option<String>>")]
     pub holder_at: Vec<(Instant, Option<String>)>,
-    /// Requires that no other schedule does harm either. One run cannot show this, so `leaseline check`
-    /// explores the scenario. `true` uses the default bounds.
+    /// Requires that no other schedule does harm either. One run cannot show this, so `leaseline
+    /// check` explores the scenario. `true` uses the default bounds.
     #[serde(default, deserialize_with = "protection", skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "protection_schema")]
     pub protected: Option<Protection>,
@@ -207,9 +207,7 @@ impl<'de, T: Deserialize<'de> + Serialize + Copy + Ord> Deserialize<'de> for Bou
             ShortOrLong::Long(Range { min: Some(min), max: Some(max) }) if min > max => {
                 let found =
                     format!("found {} and {}", codec::to_value(&min), codec::to_value(&max));
-                Err(D::Error::custom(format!(
-                    "must have a min that is not above its max ({found})"
-                )))
+                Err(D::Error::custom(format!("must have a min no greater than its max ({found})")))
             }
             ShortOrLong::Long(Range { min, max }) => Ok(Self { min, max }),
         }
@@ -222,7 +220,7 @@ fn protection<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Prote
         ShortOrLong::Short(Value::Bool(true)) => Ok(Some(Protection::default())),
         ShortOrLong::Short(other) => Err(D::Error::custom(format!(
             "must be true, or an object with bounds (found {})",
-            found(&other)
+            describe_value(&other)
         ))),
     }
 }
@@ -234,7 +232,7 @@ fn protection_schema(generator: &mut SchemaGenerator) -> Schema {
 fn moves<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u8>, D::Error> {
     let parse = |value: &Value| match value.as_u64() {
         Some(moves @ 1..=2) => Ok(Some(moves as u8)),
-        _ => Err(format!("must be 1 or 2 (found {})", found(value))),
+        _ => Err(format!("must be 1 or 2 (found {})", describe_value(value))),
     };
     Parse(&parse).deserialize(deserializer)
 }
@@ -244,15 +242,15 @@ fn serialize_metrics<S: Serializer>(
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
     serializer.collect_map(metrics.iter().map(|(metric, bounds)| match metric.is_duration() {
-        true => (metric.word(), codec::to_value(&bounds.map(Duration::from_micros))),
-        false => (metric.word(), codec::to_value(bounds)),
+        true => (metric.keyword(), codec::to_value(&bounds.map(Duration::from_micros))),
+        false => (metric.keyword(), codec::to_value(bounds)),
     }))
 }
 
 fn deserialize_metrics<'de, D: Deserializer<'de>>(
     deserializer: D,
 ) -> Result<Vec<(Metric, Bounds)>, D::Error> {
-    static KEYS: LazyLock<Vec<&str>> = LazyLock::new(Metric::words);
+    static KEYS: LazyLock<Vec<&str>> = LazyLock::new(Metric::keywords);
 
     struct Metrics(Vec<(Metric, Bounds)>);
 
@@ -260,7 +258,7 @@ fn deserialize_metrics<'de, D: Deserializer<'de>>(
         fn from_map<A: MapAccess<'de>>(mut map: A) -> Result<Self, A::Error> {
             let mut metrics = Vec::new();
             while let Some(key) = map.next_key::<String>()? {
-                let metric = Metric::from_format_word(&key)
+                let metric = Metric::from_keyword(&key)
                     .ok_or_else(|| A::Error::unknown_field(&key, &KEYS))?;
                 let bounds = match metric.is_duration() {
                     true => map.next_value::<Bounds<Duration>>()?.map(Duration::micros),
@@ -282,7 +280,7 @@ fn metrics_schema(generator: &mut SchemaGenerator) -> Schema {
             true => generator.subschema_for::<Bounds<Duration>>(),
             false => generator.subschema_for::<Bounds>(),
         };
-        (metric.word().to_owned(), schema.into())
+        (metric.keyword().to_owned(), schema.into())
     });
     json_schema!({ "properties": Map::from_iter(properties) })
 }

@@ -1,19 +1,19 @@
-//! What the report's sentences look up: names, tokens, reasons, and who was frozen when.
+//! Lookups and phrases shared by the report's sentences.
 
 use std::cell::OnceCell;
 
-use crate::id::{GrantNo, ProcessId, RecordNo};
+use crate::id::{GrantId, ProcessId, RecordId};
 use crate::kernel::Thread;
-use crate::property::{ClientSet, Found, Monitors};
+use crate::property::{ClientSet, Monitors, RawFinding};
 use crate::protocol::{BeliefEnd, Decision, Note, Outcome, Reason};
 use crate::resource::Check;
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::{
     Belief, ClientNote, Grant, History, Operation, PauseSpan, RegisterOperation,
 };
-use crate::trace::{MonitorConfig, PauseInfo, RunInfo, Trace, What, describe};
+use crate::trace::{MonitorConfig, PauseInfo, RecordKind, RunInfo, Trace, describe};
 
-/// One run, with everything that sentences need to look up.
+/// A read-only view of one run.
 #[derive(Clone, Copy)]
 pub(crate) struct Facts<'a> {
     pub(crate) run_info: &'a RunInfo,
@@ -32,15 +32,15 @@ pub(crate) struct Pause<'a> {
     pub(crate) span: &'a PauseSpan,
 }
 
-/// Why somebody waited for the lock too long.
+/// The cause of a long wait for the lock.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum WaitCause {
-    /// Somebody else held it and could not work.
+    /// Another client held the lock but could not work.
     Holder,
-    /// Nobody else held it; this client waited and was frozen itself.
-    FrozenItself(ProcessId),
-    /// It was free, and those who waited did not get it.
-    Unreached,
+    /// No other client held the lock, but this waiter was paused.
+    WaiterPaused(ProcessId),
+    /// The lock was free, but no waiter got it.
+    NotGranted,
 }
 
 impl<'a> Facts<'a> {
@@ -53,16 +53,16 @@ impl<'a> Facts<'a> {
         describe::list(&names)
     }
 
-    pub(crate) fn operation(&self, record: Option<RecordNo>) -> Option<&'a Operation> {
+    pub(crate) fn operation(&self, record: Option<RecordId>) -> Option<&'a Operation> {
         self.history.operation(record?)
     }
 
-    pub(crate) fn grant(&self, grant: Option<GrantNo>) -> Option<&'a Grant> {
+    pub(crate) fn grant(&self, grant: Option<GrantId>) -> Option<&'a Grant> {
         self.history.grant(grant?)
     }
 
-    /// Whether the sender of a late write held the lease when it was decided, by another grant.
-    pub(crate) fn holds_by_another(&self, late: &Operation) -> bool {
+    /// Returns whether the sender of a late write held a newer grant when the write was handled.
+    pub(crate) fn holds_newer_grant(&self, late: &Operation) -> bool {
         self.history.grants.iter().any(|grant| {
             grant.client == late.client
                 && grant.at <= late.decided
@@ -91,7 +91,7 @@ impl<'a> Facts<'a> {
         format!("{}'s {}", self.sender(operation), self.noun(operation))
     }
 
-    /// " with token 33", " without a token", or nothing where nobody has tokens.
+    /// Returns " with token 33", " without a token", or an empty string if tokens are not in use.
     pub(crate) fn with_token(&self, operation: &Operation) -> String {
         match operation.token {
             _ if !self.run_info.sees_tokens(operation.resource) => String::new(),
@@ -103,13 +103,12 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// "write" or "read".
     pub(crate) fn noun(&self, operation: &Operation) -> &'static str {
         if operation.is_write { "write" } else { "read" }
     }
 
-    /// A clause for why the resource refused, as after "refused it: ".
-    pub(crate) fn why_refused(&self, operation: &Operation) -> String {
+    /// Explains why the resource rejected an operation, as a clause that can follow "because".
+    pub(crate) fn why_rejected(&self, operation: &Operation) -> String {
         let client = self.name(operation.client);
         let (highest, noun) = (operation.highest_before, self.token_noun());
         match (operation.reason, operation.token) {
@@ -121,7 +120,7 @@ impl<'a> Facts<'a> {
                 format!("it accepts only the first token it saw, {highest}, and not {token}")
             }
             (Some(Reason::VersionChanged), _) => {
-                format!("it had changed since {client} last learned its version")
+                format!("the version had changed since {client} last saw it")
             }
             (Some(Reason::NotTheHolder), Some(token))
                 if self.run_info.has_check(operation.resource, Check::TokenOneWriter)
@@ -130,56 +129,56 @@ impl<'a> Facts<'a> {
                 format!("another client had already used token {token}")
             }
             (Some(Reason::NotTheHolder), _) => {
-                let error = describe::in_brackets(self.run_info.errors.write);
+                let error = describe::parenthesized(self.run_info.errors.write);
                 format!("{client} was not the holder of the lock{error}")
             }
             (Some(Reason::FencedOut), _) => format!("{client} had been fenced out"),
-            _ => "its check said no".to_owned(),
+            _ => "its check failed".to_owned(),
         }
     }
 
-    /// A clause for why the resource let it pass, as after "accepted it, because ".
-    pub(crate) fn why_passed(&self, operation: &Operation) -> String {
+    /// Explains why the resource accepted an operation, as a clause that can follow "because".
+    pub(crate) fn why_accepted(&self, operation: &Operation) -> String {
         let noun = self.token_noun();
         let own = self.grant(operation.grant).and_then(|own| own.token);
-        if self.run_info.checks_keys(operation.resource) && self.is_repetition(operation) {
+        if self.run_info.checks_keys(operation.resource) && self.is_duplicate(operation) {
             return "it no longer remembered the key".to_owned();
         }
-        // The first check says most: it is made first.
+        // Only the resource's first check is explained.
         match (self.run_info.checks(operation.resource)[0], operation.token) {
-            (Check::None, _) => format!("it checks no {noun}"),
+            (Check::None, _) => format!("it does not check {noun}s"),
             (Check::External, _) => "it cannot check tokens".to_owned(),
             (Check::TokenEqual, Some(token)) => {
-                format!("{noun} {token} is the one it saw first, and that is all it compares")
+                format!("{noun} {token} matches the first one it saw")
             }
             (Check::Token | Check::TokenOneWriter, Some(token))
                 if own != operation.token && operation.sender == operation.client =>
             {
-                format!("it showed token {token}, asked for just before, instead of its own")
+                format!("the client sent the newest token, {token}, instead of its own")
             }
             (Check::Token | Check::TokenOneWriter, Some(token)) => {
-                match self.overtaker(operation) {
+                match self.superseding_operation(operation) {
                     Some(read) if !read.is_write && read.token > operation.token => {
                         format!("{}'s read had not raised the fence", self.name(read.client))
                     }
                     _ => format!("{noun} {token} was not lower than any it had seen"),
                 }
             }
-            (Check::Version, _) => "its version was still the one that the writer knew".to_owned(),
-            (Check::IdempotencyKey, _) => {
-                "it looks for keys that it knows, not for tokens".to_owned()
+            (Check::Version, _) => {
+                "the version had not changed since the writer last saw it".to_owned()
             }
+            (Check::IdempotencyKey, _) => "it checks idempotency keys, not tokens".to_owned(),
             (Check::LockKey, _) => {
-                format!("{} had the writer as the holder", describe::service(self.run_info))
+                format!("{} listed the writer as the holder", describe::service(self.run_info))
             }
-            _ => "its check let it pass".to_owned(),
+            _ => "its check passed".to_owned(),
         }
     }
 
-    /// Why an accepted write is not stale although its grant was over; none if it is stale.
-    pub(crate) fn why_in_order(&self, write: &Operation) -> Option<&'static str> {
-        let later = self.overtaker(write).is_some_and(|later| later.is_write);
-        let by_effect =
+    /// Explains why a late write is not stale, or returns `None` if it is stale.
+    pub(crate) fn why_not_stale(&self, write: &Operation) -> Option<&'static str> {
+        let later = self.superseding_operation(write).is_some_and(|later| later.is_write);
+        let is_idempotent =
             self.run_info.checks_keys(write.resource) && self.key_of(write.record).is_some();
         match (write.stale, later) {
             (true, _) => None,
@@ -187,13 +186,15 @@ impl<'a> Facts<'a> {
                 Some("no later leader had written there yet")
             }
             (false, false) => Some("no later holder had written there yet"),
-            (false, true) if by_effect => Some("its idempotency key counts there, not its order"),
+            (false, true) if is_idempotent => {
+                Some("its idempotency key makes the order irrelevant")
+            }
             (false, true) => Some("it builds on what the later holder had written"),
         }
     }
 
-    /// Whether a write with the same idempotency key was accepted before.
-    fn is_repetition(&self, operation: &Operation) -> bool {
+    /// Returns whether an earlier write with the same idempotency key was accepted.
+    fn is_duplicate(&self, operation: &Operation) -> bool {
         let key = self.key_of(operation.record);
         let earlier = self.history.writes.iter().filter(|other| {
             other.resource == operation.resource
@@ -203,10 +204,9 @@ impl<'a> Facts<'a> {
         key.is_some() && earlier.map(|other| self.key_of(other.record)).any(|other| other == key)
     }
 
-    /// The accepted operation before this one, at the same resource, that decides about it: the
-    /// one that raised the fence it is refused at, that adopted another token, that changed the
-    /// version, or else the first of a later grant.
-    pub(crate) fn overtaker(&self, operation: &Operation) -> Option<&'a Operation> {
+    /// Returns the earlier operation that made this one stale or caused its rejection: the one that
+    /// set the fence or changed the version, or else the first one of a later epoch.
+    pub(crate) fn superseding_operation(&self, operation: &Operation) -> Option<&'a Operation> {
         let all = self.history.writes.iter().chain(&self.history.reads);
         let before = all.filter(|other| {
             other.resource == operation.resource
@@ -225,7 +225,7 @@ impl<'a> Facts<'a> {
             Some(Reason::NoToken | Reason::FencedOut) => None,
             None => {
                 let own = operation.epoch()?;
-                // A write says more than a read that came before it.
+                // Prefer a write, even if a read came first.
                 before
                     .filter(|other| other.epoch() > Some(own))
                     .min_by_key(|other| (!other.is_write, other.record))
@@ -233,7 +233,6 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// Every pause of a process, in order.
     pub(crate) fn pauses(&self, process: ProcessId) -> impl Iterator<Item = Pause<'a>> + use<'a> {
         let run_info = self.run_info;
         let info = |span: &PauseSpan| run_info.pauses.get(usize::from(span.pause));
@@ -242,36 +241,35 @@ impl<'a> Facts<'a> {
             .filter_map(move |span| Some(Pause { info: info(span)?, span }))
     }
 
-    /// The first pause that held up a client's worker in an interval.
+    /// Returns the first pause of a client's worker that overlaps `range`.
     pub(crate) fn pause_within(&self, client: ProcessId, range: TimeRange) -> Option<Pause<'a>> {
-        self.pauses(client)
-            .find(|pause| pause.span.range.overlaps(range) && pause.holds_up_worker())
+        self.pauses(client).find(|pause| pause.span.range.overlaps(range) && pause.affects_worker())
     }
 
-    /// Why somebody waited for the lock too long.
-    pub(crate) fn wait_cause(&self, found: &Found) -> WaitCause {
+    pub(crate) fn wait_cause(&self, found: &RawFinding) -> WaitCause {
         let range = found.range();
         let held = self.history.grants.iter().any(|grant| {
-            let meanwhile = |held: &TimeRange| held.overlaps(range);
-            !found.clients.contains(grant.client) && grant.held.iter().any(meanwhile)
+            let overlaps = |held: &TimeRange| held.overlaps(range);
+            !found.clients.contains(grant.client) && grant.held.iter().any(overlaps)
         });
-        let frozen = || found.clients.iter().find(|it| self.pause_within(*it, range).is_some());
-        match (held, frozen()) {
+        let paused =
+            || found.clients.iter().find(|client| self.pause_within(*client, range).is_some());
+        match (held, paused()) {
             (true, _) => WaitCause::Holder,
-            (false, Some(client)) => WaitCause::FrozenItself(client),
-            (false, None) => WaitCause::Unreached,
+            (false, Some(client)) => WaitCause::WaiterPaused(client),
+            (false, None) => WaitCause::NotGranted,
         }
     }
 
-    /// Whether clients waited for the lock that a finding is not about.
-    pub(crate) fn others_waited(&self, found: &Found) -> bool {
+    /// Returns whether any client not named in a finding was waiting for the lock during it.
+    pub(crate) fn others_waited(&self, found: &RawFinding) -> bool {
         let range = found.range();
         let others = self.run_info.clients().filter(|client| !found.clients.contains(*client));
         let mut waits = others.flat_map(|client| &self.history.clients[client.index()].waits);
         waits.any(|wait| wait.range.overlaps(range))
     }
 
-    /// What a client noted about itself in an interval, both ends included.
+    /// Returns a client's notes in `from..=to`.
     pub(crate) fn notes_between(
         &self,
         client: ProcessId,
@@ -281,32 +279,32 @@ impl<'a> Facts<'a> {
         self.history.clients[client.index()].notes_between(from, to)
     }
 
-    /// Whether a client stopped believing because it was careful, not because it had finished.
-    pub(crate) fn is_caution(&self, belief: &Belief) -> bool {
-        belief.ended.is_some_and(|record| match self.trace.get(record).what {
-            What::Note { note: Note::BeliefEnded { why, .. }, .. } => {
+    /// Returns whether a belief ended because the client detected a loss or exited.
+    pub(crate) fn ended_by_loss_or_exit(&self, belief: &Belief) -> bool {
+        belief.ended.is_some_and(|record| match self.trace.get(record).kind {
+            RecordKind::Note { note: Note::BeliefEnded { reason: why, .. }, .. } => {
                 matches!(why, BeliefEnd::Lost(_) | BeliefEnd::Exited)
             }
             _ => false,
         })
     }
 
-    /// Why a client stopped believing, as a clause; `record` is the note of it.
-    pub(crate) fn why_stopped_believing(&self, record: RecordNo) -> &'static str {
+    /// Describes the reason in a `BeliefEnded` record.
+    pub(crate) fn why_stopped_believing(&self, record: RecordId) -> &'static str {
         let ended = self.trace.get(record);
-        let What::Note { note: Note::BeliefEnded { why, .. }, .. } = ended.what else {
+        let RecordKind::Note { note: Note::BeliefEnded { reason: why, .. }, .. } = ended.kind
+        else {
             return describe::belief_end(BeliefEnd::Crashed);
         };
         let mut notes = self.notes_between(ended.process, ended.at, ended.at);
-        let exited = notes.find_map(|noted| match noted.note {
-            Note::Exited { why } => Some(describe::exit_cause(why)),
+        let exited = notes.find_map(|entry| match entry.note {
+            Note::Exited { reason: why } => Some(describe::exit_cause(why)),
             _ => None,
         });
         exited.filter(|_| why == BeliefEnd::Exited).unwrap_or(describe::belief_end(why))
     }
 
-    /// The read that a write was computed from: the last one whose answer its writer had when it
-    /// sent the write.
+    /// Returns the read that a write is based on: the last one to complete before it was sent.
     pub(crate) fn last_read(&self, write: &Operation) -> Option<&'a Operation> {
         let version = |record| self.decision(record).map(|decision| decision.version);
         let known = self.decision(write.record).and_then(|decision| decision.computed_from);
@@ -320,10 +318,10 @@ impl<'a> Facts<'a> {
         })
     }
 
-    /// The read or write that a client's own copy dates from.
-    pub(crate) fn copied(&self, copy: &Operation) -> Option<&'a Operation> {
-        let version = match self.trace.get(copy.record).what {
-            What::Note { note: Note::OwnCopyRead { version, .. }, .. } => version,
+    /// Returns the read or write that last updated a client's local copy.
+    pub(crate) fn copy_source(&self, copy: &Operation) -> Option<&'a Operation> {
+        let version = match self.trace.get(copy.record).kind {
+            RecordKind::Note { note: Note::CacheRead { version, .. }, .. } => version,
             _ => return None,
         };
         let known = self.history.reads.iter().chain(&self.history.writes).filter(|known| {
@@ -336,65 +334,64 @@ impl<'a> Facts<'a> {
         known.max_by_key(|known| known.record)
     }
 
-    /// Whether the answer to a read had arrived before a record.
-    fn was_answered(&self, read: &Operation, before: Option<RecordNo>) -> bool {
-        let answers = self
-            .history
-            .messages
-            .iter()
-            .filter(|message| message.answers.is_some() && message.answers == read.sent_record);
+    /// Returns whether the response to a read arrived before the given record.
+    fn was_answered(&self, read: &Operation, before: Option<RecordId>) -> bool {
+        let answers = self.history.messages.iter().filter(|message| {
+            message.in_reply_to.is_some() && message.in_reply_to == read.sent_record
+        });
         answers
             .flat_map(|answer| answer.arrival)
             .any(|arrival| arrival.lost.is_none() && Some(arrival.record) < before)
     }
 
-    /// The idempotency key of the operation that a record decided.
-    pub(crate) fn key_of(&self, record: RecordNo) -> Option<&'a str> {
+    pub(crate) fn key_of(&self, record: RecordId) -> Option<&'a str> {
         self.decision(record)?.key.map(|key| self.run_info.key(key))
     }
 
-    fn decision(&self, record: RecordNo) -> Option<&'a Decision> {
-        match &self.trace.get(record).what {
-            What::Note { note: Note::Decided(decision), .. } => Some(decision),
+    fn decision(&self, record: RecordId) -> Option<&'a Decision> {
+        match &self.trace.get(record).kind {
+            RecordKind::Note { note: Note::Decided(decision), .. } => Some(decision),
             _ => None,
         }
     }
 
-    /// What ended a client's life in an interval, with the record of it: crashes and exits.
-    pub(crate) fn deaths(
+    /// Returns a client's crashes and exits in `from..=to`, each with a verb phrase.
+    pub(crate) fn terminations(
         &self,
         client: ProcessId,
         from: Instant,
         to: Instant,
-    ) -> impl Iterator<Item = (RecordNo, Instant, String)> {
+    ) -> impl Iterator<Item = (RecordId, Instant, String)> {
         let crashes = self
             .history
             .outages_of(client)
             .filter(move |outage| from <= outage.range.from && outage.range.from <= to);
-        let crashes = crashes.map(|outage| (outage.began, outage.range.from, "crashed".to_owned()));
-        crashes.chain(self.notes_between(client, from, to).filter_map(|noted| match noted.note {
-            Note::Exited { why } => Some((noted.record, noted.at, describe::exited(why))),
+        let crashes =
+            crashes.map(|outage| (outage.start_record, outage.range.from, "crashed".to_owned()));
+        crashes.chain(self.notes_between(client, from, to).filter_map(|entry| match entry.note {
+            Note::Exited { reason: why } => Some((entry.record, entry.at, describe::exited(why))),
             _ => None,
         }))
     }
 
-    /// How the client that a finding is about had ended by then, as a verb.
-    pub(crate) fn death(&self, found: &Found) -> String {
+    /// Describes how a finding's client last terminated, such as "crashed".
+    pub(crate) fn last_termination(&self, found: &RawFinding) -> String {
         let client = found.clients.iter().next();
-        let deaths = client.map(|client| self.deaths(client, Instant::ZERO, found.at));
-        let last = deaths.and_then(|deaths| deaths.max_by_key(|(record, ..)| *record));
+        let terminations = client.map(|client| self.terminations(client, Instant::ZERO, found.at));
+        let last =
+            terminations.and_then(|terminations| terminations.max_by_key(|(record, ..)| *record));
         last.map_or("was gone".to_owned(), |(.., how)| how)
     }
 }
 
 impl Pause<'_> {
-    /// Whether it stopped the program at that instant.
+    /// Returns whether the worker is completely stopped at `at`.
     pub(crate) fn stops_worker_at(&self, at: Instant) -> bool {
-        self.span.range.contains(at) && self.holds_up_worker() && self.info.slices.is_none()
+        self.span.range.contains(at) && self.affects_worker() && self.info.slices.is_none()
     }
 
-    /// Whether it keeps the program from running.
-    pub(crate) fn holds_up_worker(&self) -> bool {
+    /// Returns whether the pause stops or throttles the worker.
+    pub(crate) fn affects_worker(&self) -> bool {
         self.info.scope != Thread::Renewer
     }
 }

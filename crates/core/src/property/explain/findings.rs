@@ -1,24 +1,21 @@
-//! One clause for each kind of finding. The verdict's sentence takes it without times, the list of
-//! findings with them.
+//! One clause for each kind of finding. The headline omits times; the list of findings has them.
 
 use crate::property::explain::facts::{Facts, WaitCause};
-use crate::property::{FindingId, Found};
+use crate::property::{FindingId, RawFinding};
 use crate::time::{Instant, TimeRange};
 use crate::trace::describe;
 use crate::trace::history::Operation;
 
-/// Words what was found.
 #[derive(Clone, Copy)]
-pub(crate) struct FindingWords<'a> {
+pub(crate) struct FindingFormatter<'a> {
     pub(crate) facts: Facts<'a>,
-    /// Whether instants are named.
     pub(crate) with_times: bool,
 }
 
 impl Facts<'_> {
     /// Returns a finding as a full sentence, with times.
-    pub(crate) fn explain_finding(&self, found: &Found) -> String {
-        let clause = FindingWords { facts: *self, with_times: true }.clause(found);
+    pub(crate) fn explain_finding(&self, found: &RawFinding) -> String {
+        let clause = FindingFormatter { facts: *self, with_times: true }.clause(found);
         // Names keep their spelling, even at the start of a sentence.
         let first = clause.split([' ', '\'']).next().unwrap_or_default();
         let is_name = self.run_info.names.iter().any(|name| name == first);
@@ -26,27 +23,27 @@ impl Facts<'_> {
     }
 }
 
-impl FindingWords<'_> {
-    /// " at 12.0 s", where instants are named.
+impl FindingFormatter<'_> {
+    /// Returns " at 12.0 s", or an empty string if times are omitted.
     fn at(&self, at: Instant) -> String {
         if self.with_times { format!(" at {}", self.facts.time(at)) } else { String::new() }
     }
 
-    /// The same with a comma behind, to go on after it.
-    fn at_which(&self, at: Instant) -> String {
+    /// Like [`Self::at`], with a trailing comma.
+    fn at_with_comma(&self, at: Instant) -> String {
         if self.with_times { self.at(at) + "," } else { String::new() }
     }
 
-    /// "for 4.2 s, from 11.3 s to 15.5 s"
-    pub(super) fn span(&self, found: &Found) -> String {
+    /// Formats a finding's time range: "for 4.2 s, from 11.3 s to 15.5 s".
+    pub(super) fn span(&self, found: &RawFinding) -> String {
         let TimeRange { from, to } = found.range();
-        let length = describe::duration(to.since(from));
+        let duration = describe::duration(to.since(from));
         let times = format!(", from {} to {}", self.facts.time(from), self.facts.time(to));
-        format!("for {length}{}", if self.with_times { &times } else { "" })
+        format!("for {duration}{}", if self.with_times { &times } else { "" })
     }
 
-    /// A clause for what was found, without a capital letter and a full stop.
-    pub(crate) fn clause(&self, found: &Found) -> String {
+    /// Describes a finding, without capitalization or a final period.
+    pub(crate) fn clause(&self, found: &RawFinding) -> String {
         let facts = &self.facts;
         let [before, operation] = found.records.map(|record| facts.operation(record));
         let names = facts.names(found.clients);
@@ -59,10 +56,10 @@ impl FindingWords<'_> {
             (FindingId::Overlap, _) => {
                 format!("{}, {}", self.span(found), both_believed(facts, found))
             }
-            (FindingId::StaleWriteRejected, Some(write)) => self.refused(write),
+            (FindingId::StaleWriteRejected, Some(write)) => self.rejected_write(write),
             (FindingId::RightfulWriteRefused, Some(write)) => {
                 let role = if write.grant.is_some() { "held the lease" } else { "was the leader" };
-                format!("{} {role}, but {}", facts.sender(write), self.refused(write))
+                format!("{} {role}, but {}", facts.sender(write), self.rejected_write(write))
             }
             (FindingId::StaleWriteAccepted, Some(write)) => self.stale_write(write),
             (FindingId::LateWriteAccepted, Some(write)) => self.late_write(write, found),
@@ -86,11 +83,11 @@ impl FindingWords<'_> {
             (FindingId::Unavailability, _) => self.unavailability(found),
             (FindingId::HeldByTheDead, _) => format!(
                 "{names} {} without releasing the lease, and others waited for it {}",
-                facts.death(found),
+                facts.last_termination(found),
                 self.span(found)
             ),
             (FindingId::HeldByAStuckWorker, _) => format!(
-                "{names}'s worker was frozen while {names} held the lease, and others waited for \
+                "{names}'s worker was paused while {names} held the lease, and others waited for \
                  it {}",
                 self.span(found)
             ),
@@ -116,68 +113,67 @@ impl FindingWords<'_> {
             (FindingId::DefectiveToken, _) => self.defective_token(found),
             (FindingId::LeaseCameBack, _) => self.lease_came_back(found),
             (FindingId::RunCutShort, _) => format!(
-                "the run was cut short after {} records, at {}; what comes later is not known",
+                "the run was cut short after {} records, at {}; the rest is unknown",
                 facts.trace.records.len(),
                 self.facts.time(found.at),
             ),
-            // A finding about an operation that is not in the trace: say at least what and when.
-            (id, _) => format!("{}{}", id.word(), self.at(found.at)),
+            // The operation is missing from the trace, so fall back to the finding's id.
+            (id, _) => format!("{}{}", id.keyword(), self.at(found.at)),
         }
     }
 
-    /// "B's write at 12.0 s"
+    /// Names another client's operation: "B's write at 12.0 s".
     fn other(&self, operation: Option<&Operation>, noun: &str) -> String {
-        operation.map_or(format!("another client's {noun}"), |it| {
-            format!("{}'s {noun}{}", self.facts.name(it.client), self.at(it.decided))
+        operation.map_or(format!("another client's {noun}"), |op| {
+            format!("{}'s {noun}{}", self.facts.name(op.client), self.at(op.decided))
         })
     }
 
-    /// That a resource refused a write, and why.
-    pub(crate) fn refused(&self, write: &Operation) -> String {
+    pub(crate) fn rejected_write(&self, write: &Operation) -> String {
         let adjective = match (write.late, write.stale) {
             (true, _) => "late ",
             (false, true) => "stale ",
             (false, false) => "",
         };
         let (resource, sender) = (self.facts.name(write.resource), self.facts.sender(write));
-        let (at, why) = (self.at(write.decided), self.facts.why_refused(write));
-        format!("{resource} refused {sender}'s {adjective}write{at}, because {why}")
+        let (at, why) = (self.at(write.decided), self.facts.why_rejected(write));
+        format!("{resource} rejected {sender}'s {adjective}write{at}, because {why}")
     }
 
     fn stale_write(&self, write: &Operation) -> String {
         let facts = &self.facts;
-        let after = facts.overtaker(write).map_or(String::new(), |other| {
+        let after = facts.superseding_operation(write).map_or(String::new(), |other| {
             format!(" after {}{}", facts.request(other), self.at(other.decided))
         });
         let (resource, sender) = (facts.name(write.resource), facts.sender(write));
-        let (at, why) = (self.at_which(write.decided), facts.why_passed(write));
+        let (at, why) = (self.at_with_comma(write.decided), facts.why_accepted(write));
         format!("{resource} accepted {sender}'s stale write{at}{after}, because {why}")
     }
 
-    fn late_write(&self, write: &Operation, found: &Found) -> String {
+    fn late_write(&self, write: &Operation, found: &RawFinding) -> String {
         let facts = &self.facts;
         let client = facts.sender(write);
         let tenure = if write.grant.is_some() { "lease" } else { "term" };
         let late = match found.records[0].map(|end| write.decided.since(facts.trace.get(end).at)) {
-            Some(_) if facts.holds_by_another(write) => {
-                format!("under a grant that was over, while {client} held the lease by a newer one")
+            Some(_) if facts.holds_newer_grant(write) => {
+                format!("under an old grant, while {client} held a newer one")
             }
-            Some(length) if length.micros() > 0 => {
-                format!("{} after {client}'s {tenure} ended", describe::duration(length))
+            Some(duration) if duration.micros() > 0 => {
+                format!("{} after {client}'s {tenure} ended", describe::duration(duration))
             }
-            _ => format!("at the instant when {client}'s {tenure} ended"),
+            _ => format!("just as {client}'s {tenure} ended"),
         };
-        let order = facts.why_in_order(write).map_or(String::new(), |why| format!("; {why}"));
-        let (resource, at) = (facts.name(write.resource), self.at_which(write.decided));
+        let order = facts.why_not_stale(write).map_or(String::new(), |why| format!("; {why}"));
+        let (resource, at) = (facts.name(write.resource), self.at_with_comma(write.decided));
         format!("{resource} accepted {client}'s write{at} {late}{order}")
     }
 
-    fn unlocked_write(&self, write: &Operation, found: &Found) -> String {
+    fn unlocked_write(&self, write: &Operation, found: &RawFinding) -> String {
         let (facts, at) = (&self.facts, self.at(write.decided));
         let (resource, client) = (facts.name(write.resource), facts.name(write.client));
         let holder = found.records[0].and_then(|record| facts.history.grant_of(record));
         let holder = holder.map_or("another client", |holder| facts.name(holder.client));
-        let denied = format!("{client} had been refused the lock, which {holder} held");
+        let denied = format!("{client} had been denied the lock, which {holder} held");
         format!("{resource} accepted {client}'s write{at} although {denied}")
     }
 
@@ -187,28 +183,31 @@ impl FindingWords<'_> {
         let why = match facts.last_read(write) {
             Some(read) => {
                 let others = other.map_or("another client", |other| facts.name(other.client));
-                format!("{client} had read{} before {others} wrote", self.at_which(read.decided))
+                format!(
+                    "{client} had read{} before {others} wrote",
+                    self.at_with_comma(read.decided)
+                )
             }
             None => format!("{client} had not read it"),
         };
         let (resource, at) = (facts.name(write.resource), self.at(write.decided));
         let update = self.other(other, "update");
-        format!("{client}'s write to {resource}{at} wiped out {update}, because {why}")
+        format!("{client}'s write to {resource}{at} overwrote {update}, because {why}")
     }
 
     fn duplicate_effect(&self, write: &Operation, first: Option<&Operation>) -> String {
         let facts = &self.facts;
         let effect = describe::quoted(facts.key_of(write.record).unwrap_or(&write.value));
-        let by = |it: &Operation| format!("{}{}", facts.name(it.client), self.at(it.decided));
+        let by = |op: &Operation| format!("{}{}", facts.name(op.client), self.at(op.decided));
         let first = first.map_or("another client".to_owned(), by);
         let (resource, second) = (facts.name(write.resource), by(write));
-        format!("the effect {effect} took place twice at {resource}: by {first}, then by {second}")
+        format!("the effect {effect} happened twice at {resource}: by {first}, then by {second}")
     }
 
     fn repeated_write(&self, write: &Operation, first: Option<&Operation>) -> String {
         let facts = &self.facts;
         let (resource, value) = (facts.name(write.resource), describe::quoted(&write.value));
-        let by = |it: &Operation| format!("{}{}", facts.name(it.client), self.at(it.decided));
+        let by = |op: &Operation| format!("{}{}", facts.name(op.client), self.at(op.decided));
         let from = match first.filter(|first| first.client != write.client) {
             Some(first) => format!("from {} and from {}", by(first), by(write)),
             None => format!("from {} again", by(write)),
@@ -220,17 +219,17 @@ impl FindingWords<'_> {
         let facts = &self.facts;
         let key = facts.key_of(write.record).map_or(String::new(), describe::quoted);
         format!(
-            "{} did not apply {}'s write {}{}: it took it for a repetition of {}, because both had the \
-             key {key}",
+            "{} did not apply {}'s write {}{}: it looked like a duplicate of {}, because both \
+             had the key {key}",
             facts.name(write.resource),
             facts.name(write.client),
             describe::quoted(&write.value),
             self.at(write.decided),
-            first.map_or("another".to_owned(), |it| describe::quoted(&it.value)),
+            first.map_or("another".to_owned(), |op| describe::quoted(&op.value)),
         )
     }
 
-    fn unavailability(&self, found: &Found) -> String {
+    fn unavailability(&self, found: &RawFinding) -> String {
         let (when, waiting) = (self.span(found), self.facts.names(found.clients));
         let ttl = self.facts.config.ttl.map_or(String::new(), |ttl| {
             format!(", longer than one TTL ({}),", describe::duration(ttl))
@@ -239,26 +238,24 @@ impl FindingWords<'_> {
             WaitCause::Holder => format!(
                 "nobody could work under the lock {when}{ttl} while {waiting} waited for it"
             ),
-            WaitCause::FrozenItself(client) => {
+            WaitCause::WaiterPaused(client) => {
                 let name = self.facts.name(client);
                 let who = if waiting == name { "it" } else { name };
-                format!(
-                    "{waiting} waited for the lock {when}{ttl} because {who} was frozen meanwhile"
-                )
+                format!("{waiting} waited for the lock {when}{ttl} because {who} was paused")
             }
-            WaitCause::Unreached => {
+            WaitCause::NotGranted => {
                 format!("nobody held the lock {when}{ttl} while {waiting} waited for it")
             }
         }
     }
 
-    fn held_without_knowing(&self, found: &Found) -> String {
+    fn held_without_knowing(&self, found: &RawFinding) -> String {
         let (names, span) = (self.facts.names(found.clients), self.span(found));
         let others = if self.facts.others_waited(found) { "others " } else { "" };
         format!("{names} held the lease without knowing it, and {others}waited for it {span}")
     }
 
-    fn never_stepped_down(&self, found: &Found) -> String {
+    fn never_stepped_down(&self, found: &RawFinding) -> String {
         let facts = &self.facts;
         let client = facts.names(found.clients);
         let own = facts.grant(found.grant);
@@ -268,8 +265,8 @@ impl FindingWords<'_> {
         };
         let over = own.ended.map_or(own.at, |(end, _)| end);
         format!(
-            "{client} still believed at the end of the run ({}) that it held the lease, which ended \
-             at {} and went to {} at {}",
+            "{client} still believed at the end of the run ({}) that it held the lease, which \
+             ended at {} and went to {} at {}",
             self.facts.time(found.at),
             self.facts.time(over),
             facts.name(next.client),
@@ -277,13 +274,13 @@ impl FindingWords<'_> {
         )
     }
 
-    fn lease_came_back(&self, found: &Found) -> String {
+    fn lease_came_back(&self, found: &RawFinding) -> String {
         let end = found.records[0].map(|record| self.at(self.facts.trace.get(record).at));
         let (names, end) = (self.facts.names(found.clients), end.unwrap_or_default());
-        format!("{names}'s lease had ended{end} and held again{}", self.at(found.at))
+        format!("{names}'s lease had ended{end} but was revived{}", self.at(found.at))
     }
 
-    fn defective_token(&self, found: &Found) -> String {
+    fn defective_token(&self, found: &RawFinding) -> String {
         let facts = &self.facts;
         let [earlier, later] =
             found.records.map(|record| record.and_then(|record| facts.history.grant_of(record)));
@@ -303,8 +300,8 @@ impl FindingWords<'_> {
     }
 }
 
-/// "A and B both believed they held the lease"
-pub(crate) fn both_believed(facts: &Facts<'_>, found: &Found) -> String {
+/// Describes an overlap: "A and B both believed they held the lease".
+pub(crate) fn both_believed(facts: &Facts<'_>, found: &RawFinding) -> String {
     let names = facts.names(found.clients);
     match found.clients.len() {
         2 => format!("{names} both believed they held the lease"),

@@ -1,20 +1,19 @@
-//! What a run's verdict is about, and the verdict in one sentence.
+//! The headline: a one-sentence explanation of the verdict.
 
-use crate::property::explain::findings::FindingWords;
+use crate::property::explain::findings::FindingFormatter;
 use crate::property::explain::{Facts, chain};
-use crate::property::{ChainLink, FindingId, Found, Severity, Verdict};
+use crate::property::{ChainLink, FindingId, RawFinding, Severity, Verdict};
 use crate::protocol::{ExitCause, Note, Outcome};
 use crate::trace::describe;
 use crate::trace::history::Operation;
 
-/// The one thing that a verdict's sentence and its causal chain are about.
+/// The event that the headline and the causal chain explain.
 #[derive(Clone, Copy)]
 pub(crate) enum Subject<'a> {
-    /// What was found.
-    Finding(&'a Found),
-    /// A write that was refused or recognized as a repetition, where nothing worse happened.
+    Finding(&'a RawFinding),
+    /// A rejected or deduplicated write, if nothing worse happened.
     Write(&'a Operation),
-    /// Nothing in particular.
+    /// An uneventful run.
     Nothing,
 }
 
@@ -27,8 +26,8 @@ impl Facts<'_> {
     }
 }
 
-/// Chooses what the sentence and the chain are about: the first of the worst.
-fn subject<'a>(facts: &Facts<'a>, verdict: Verdict, found: &'a [Found]) -> Subject<'a> {
+/// Selects the earliest event of the most serious kind.
+fn subject<'a>(facts: &Facts<'a>, verdict: Verdict, found: &'a [RawFinding]) -> Subject<'a> {
     use FindingId::{
         ExpiredLate, HeldByAStuckWorker, HeldByTheDead, HeldWithoutKnowing, LateWriteAccepted,
         LockDelay, Overlap, RightfulWriteRefused, StaleWriteRejected, Unavailability,
@@ -44,18 +43,18 @@ fn subject<'a>(facts: &Facts<'a>, verdict: Verdict, found: &'a [Found]) -> Subje
         Verdict::Violated => {
             let harms = || found.iter().filter(|found| found.id.severity() == Severity::Harm);
             let worst = harms().min_by_key(|found| found.id);
-            // What a write did says more than that it was stale.
-            let same =
-                |found: &&Found| worst.is_some_and(|worst| worst.records[1] == found.records[1]);
+            // Prefer the consequence of a write, such as a lost update, to its staleness.
+            let same = |found: &&RawFinding| {
+                worst.is_some_and(|worst| worst.records[1] == found.records[1])
+            };
             harms().filter(same).max_by_key(|found| found.id).map(Subject::Finding)
         }
         Verdict::Degraded => {
-            // What became of a late write is what most people look for. For how long nobody could work stands
-            // beside the sentence.
+            // Readers care most about late writes. Unavailability is shown next to the headline.
             let late = |write: &&Operation| write.outcome == Outcome::Rejected && write.late;
-            let refused = || facts.history.writes.iter().find(late).map(Subject::Write);
+            let rejected = || facts.history.writes.iter().find(late).map(Subject::Write);
             finding(&[HeldByTheDead, WriteSwallowed, RightfulWriteRefused])
-                .or_else(refused)
+                .or_else(rejected)
                 .or_else(|| finding(&[LateWriteAccepted, HeldByAStuckWorker, HeldWithoutKnowing]))
                 .or_else(|| finding(&[Unavailability, ExpiredLate, LockDelay]))
         }
@@ -67,37 +66,46 @@ fn subject<'a>(facts: &Facts<'a>, verdict: Verdict, found: &'a [Found]) -> Subje
     chosen.unwrap_or(Subject::Nothing)
 }
 
-/// The verdict in one sentence, without its word.
-fn sentence(facts: &Facts<'_>, verdict: Verdict, subject: Subject<'_>, found: &[Found]) -> String {
-    let words = FindingWords { facts: *facts, with_times: false };
+/// Builds the headline, without the verdict's title.
+fn sentence(
+    facts: &Facts<'_>,
+    verdict: Verdict,
+    subject: Subject<'_>,
+    found: &[RawFinding],
+) -> String {
+    let formatter = FindingFormatter { facts: *facts, with_times: false };
     let mut text = match subject {
-        Subject::Finding(about) => {
-            let n_more = found.iter().filter(|other| other.id == about.id).count() - 1;
-            let text = words.clause(about);
-            match n_more {
-                _ if about.id == FindingId::Overlap => {
-                    format!("{text}, but no write came from a client whose lease was over")
+        Subject::Finding(finding) => {
+            let more_count = found.iter().filter(|other| other.id == finding.id).count() - 1;
+            let text = formatter.clause(finding);
+            match more_count {
+                _ if finding.id == FindingId::Overlap => {
+                    format!("{text}, but no write came from a client whose lease had ended")
                 }
                 0 => text,
-                _ => format!("{text} (and {n_more} more like it)"),
+                _ => format!("{text} (and {more_count} more like it)"),
             }
         }
-        Subject::Write(write) if write.outcome == Outcome::Rejected => words.refused(write),
+        Subject::Write(write) if write.outcome == Outcome::Rejected => {
+            formatter.rejected_write(write)
+        }
         Subject::Write(write) => format!(
-            "{} recognized the key of {}'s repeated write and gave the first result back, so the \
-             effect took place once",
+            "{} recognized the key of {}'s repeated write and returned the original result, so the \
+             effect happened once",
             facts.name(write.resource),
             facts.name(write.client),
         ),
-        Subject::Nothing => facts.raft().map_or_else(|| quiet(facts), |raft| raft.why_safe()),
+        Subject::Nothing => {
+            facts.raft().map_or_else(|| uneventful_headline(facts), |raft| raft.why_safe())
+        }
     };
     let repeated = found.iter().find(|found| found.id == FindingId::RepeatedWrite);
     if let Some(repeated) = repeated.filter(|_| verdict == Verdict::Safe) {
-        text.push_str(&format!("; but {}", words.clause(repeated)));
+        text.push_str(&format!("; however, {}", formatter.clause(repeated)));
     }
     if facts.history.is_cut_short {
         text.push_str(&format!(
-            " (the run was cut short at {}; what comes later is not known)",
+            " (the run was cut short at {}; the rest is unknown)",
             facts.time(facts.history.end)
         ));
     }
@@ -105,7 +113,7 @@ fn sentence(facts: &Facts<'_>, verdict: Verdict, subject: Subject<'_>, found: &[
     text
 }
 
-fn quiet(facts: &Facts<'_>) -> String {
+fn uneventful_headline(facts: &Facts<'_>) -> String {
     let history = facts.history;
     if let Some(write) = history.writes.iter().find(|write| write.grant.is_none()) {
         return format!(
@@ -121,10 +129,10 @@ fn quiet(facts: &Facts<'_>) -> String {
     }
     // If a check stopped a client, that is why nothing was written.
     let notes = history.clients.iter().zip(facts.run_info.clients()).flat_map(|(client, id)| {
-        client.notes.iter().map(move |noted| (noted.record, id, noted.note))
+        client.notes.iter().map(move |entry| (entry.record, id, entry.note))
     });
     let stopped = notes.filter_map(|(record, client, note)| match note {
-        Note::Exited { why } if why != ExitCause::Step => Some((record, client, why)),
+        Note::Exited { reason: why } if why != ExitCause::Step => Some((record, client, why)),
         _ => None,
     });
     match stopped.min_by_key(|(record, ..)| *record) {

@@ -1,34 +1,34 @@
-//! Whether those who wait for the lock could ever get on: unavailability, and leases held by the
-//! dead, by a stuck worker, or by a client that does not know it.
+//! Detects periods in which clients wait for a lock that is free, or whose holder is dead, paused
+//! or unaware that it holds it.
 
 use crate::copy::clone_in_place;
-use crate::id::RecordNo;
+use crate::id::RecordId;
 use crate::kernel::Thread;
-use crate::property::monitors::interval::{Mark, Stretch, Stretches};
-use crate::property::{ClientSet, FindingId, Found};
+use crate::property::monitors::interval::{Cursor, Interval, Intervals};
+use crate::property::{ClientSet, FindingId, RawFinding};
 use crate::protocol::Note;
 use crate::time::{Duration, Instant};
-use crate::trace::{PauseInfo, Record, RunInfo, What};
+use crate::trace::{PauseInfo, Record, RecordKind, RunInfo};
 
 #[derive(Debug, Default)]
 pub(crate) struct Availability {
     pub(crate) clients: Clients,
-    /// Whether each pause freezes a worker. A throttled worker still makes progress.
-    freezes: Vec<bool>,
+    /// Whether each pause stops a worker. A throttled worker still makes progress.
+    stops_worker: Vec<bool>,
     /// The number of pauses in effect for each client's worker.
-    n_pauses: Vec<u16>,
-    mark: Mark,
-    pub(crate) unavailable: Stretches,
-    dead: Stretches,
-    stuck: Stretches,
-    unaware: Stretches,
+    pause_counts: Vec<u16>,
+    cursor: Cursor,
+    pub(crate) unavailable: Intervals,
+    dead: Intervals,
+    stuck: Intervals,
+    unaware: Intervals,
 }
 
 clone_in_place!(Availability {
     clients,
-    freezes,
-    n_pauses,
-    mark,
+    stops_worker,
+    pause_counts,
+    cursor,
     unavailable,
     dead,
     stuck,
@@ -42,17 +42,18 @@ pub(crate) struct Clients {
     believing: ClientSet,
     /// Crashed or exited, and so unable to release the lock.
     dead: ClientSet,
-    frozen: ClientSet,
+    paused: ClientSet,
 }
 
 impl Availability {
     pub(crate) fn reset(&mut self, run_info: &RunInfo) {
-        (self.clients, self.mark) = Default::default();
-        let freezes = |pause: &PauseInfo| pause.slices.is_none() && pause.scope != Thread::Renewer;
-        self.freezes.clear();
-        self.freezes.extend(run_info.pauses.iter().map(freezes));
-        self.n_pauses.clear();
-        self.n_pauses.resize(run_info.n_clients, 0);
+        (self.clients, self.cursor) = Default::default();
+        let stops_worker =
+            |pause: &PauseInfo| pause.slices.is_none() && pause.scope != Thread::Renewer;
+        self.stops_worker.clear();
+        self.stops_worker.extend(run_info.pauses.iter().map(stops_worker));
+        self.pause_counts.clear();
+        self.pause_counts.resize(run_info.client_count, 0);
         for list in [&mut self.unavailable, &mut self.dead, &mut self.stuck, &mut self.unaware] {
             list.clear();
         }
@@ -61,30 +62,30 @@ impl Availability {
     #[inline]
     pub(crate) fn observe(&mut self, record: &Record) {
         let client = record.process;
-        let Some(n_pauses) = self.n_pauses.get_mut(client.index()) else { return };
-        let freezes = |pause: &u16| self.freezes.get(usize::from(*pause)) == Some(&true);
-        match &record.what {
-            What::PauseBegan { pause, .. } if freezes(pause) => {
-                *n_pauses += 1;
-                self.update(record).frozen.insert(client);
+        let Some(pause_count) = self.pause_counts.get_mut(client.index()) else { return };
+        let stops_worker = |pause: &u16| self.stops_worker.get(usize::from(*pause)) == Some(&true);
+        match &record.kind {
+            RecordKind::PauseStarted { pause, .. } if stops_worker(pause) => {
+                *pause_count += 1;
+                self.update(record).paused.insert(client);
             }
-            What::PauseEnded { pause } if freezes(pause) => {
-                *n_pauses = n_pauses.saturating_sub(1);
-                if *n_pauses == 0 {
-                    self.update(record).frozen.remove(client);
+            RecordKind::PauseEnded { pause } if stops_worker(pause) => {
+                *pause_count = pause_count.saturating_sub(1);
+                if *pause_count == 0 {
+                    self.update(record).paused.remove(client);
                 }
             }
-            What::Crashed | What::Note { note: Note::Exited { .. }, .. } => {
+            RecordKind::Crashed | RecordKind::Note { note: Note::Exited { .. }, .. } => {
                 self.update(record).dead.insert(client);
                 self.clients.waiting.remove(client);
                 self.clients.believing.remove(client);
             }
-            What::Restarted => self.update(record).dead.remove(client),
-            What::Note { note, .. } => match note {
+            RecordKind::Restarted => self.update(record).dead.remove(client),
+            RecordKind::Note { note, .. } => match note {
                 Note::ProgramRestarted => self.update(record).dead.remove(client),
-                Note::WaitBegan => self.update(record).waiting.insert(client),
+                Note::WaitStarted => self.update(record).waiting.insert(client),
                 Note::WaitEnded => self.update(record).waiting.remove(client),
-                Note::Believed { .. } => self.update(record).believing.insert(client),
+                Note::BeliefStarted { .. } => self.update(record).believing.insert(client),
                 Note::BeliefEnded { .. } => self.update(record).believing.remove(client),
                 _ => {}
             },
@@ -98,27 +99,34 @@ impl Availability {
         &mut self.clients
     }
 
-    /// Without a TTL there is no yardstick for "too long". Then a lock held by the dead is lost if
-    /// they still hold it at the end, one held by a frozen worker if that never wakes, and one held
-    /// unknowingly if its holder never learns of it.
-    pub(crate) fn finish(&mut self, at: Instant, ttl: Option<Duration>, found: &mut Vec<Found>) {
+    /// Reports the intervals that outlast the TTL. Without a TTL, a dead, paused or unaware holder
+    /// is reported only if it still holds the lock at the end of the run.
+    pub(crate) fn finish(
+        &mut self,
+        at: Instant,
+        ttl: Option<Duration>,
+        found: &mut Vec<RawFinding>,
+    ) {
         self.advance(at, None);
-        let too_long = |stretch: &Stretch| ttl.is_some_and(|ttl| stretch.range.length() > ttl);
-        let mut report = |id, stretches: &Stretches, counts: &dyn Fn(&Stretch) -> bool| {
-            let counted = stretches.as_slice().iter().filter(|stretch| counts(stretch));
-            found.extend(counted.map(|stretch| stretch.finding(id)));
+        let too_long = |interval: &Interval| ttl.is_some_and(|ttl| interval.range.duration() > ttl);
+        let mut report = |id, intervals: &Intervals, counts: &dyn Fn(&Interval) -> bool| {
+            let counted = intervals.as_slice().iter().filter(|interval| counts(interval));
+            found.extend(counted.map(|interval| interval.finding(id)));
         };
         let without_ttl = ttl.is_none();
-        let still_held = self.clients.holding.and(self.clients.dead);
-        let lost = |stretch: &Stretch| {
-            too_long(stretch) || without_ttl && !stretch.clients.and(still_held).is_empty()
+        let still_held = self.clients.holding.intersection(self.clients.dead);
+        let lost = |interval: &Interval| {
+            too_long(interval)
+                || without_ttl && !interval.clients.intersection(still_held).is_empty()
         };
-        // Something may be recorded at the last instant, and change nothing.
-        let lasts = |stretch: &Stretch| stretch.range.to == at;
-        let stuck = |stretch: &Stretch| too_long(stretch) || without_ttl && lasts(stretch);
-        // A grant that nobody heard of lasts for one TTL, and not longer.
-        let unknown = |stretch: &Stretch| {
-            ttl.is_some_and(|ttl| stretch.range.length() >= ttl) || without_ttl && lasts(stretch)
+        // Compare times, because a record at the last instant may not have changed anything.
+        let lasts_to_end = |interval: &Interval| interval.range.to == at;
+        let stuck =
+            |interval: &Interval| too_long(interval) || without_ttl && lasts_to_end(interval);
+        // A grant whose response was lost lasts exactly one TTL, so the bound is inclusive.
+        let unknown = |interval: &Interval| {
+            ttl.is_some_and(|ttl| interval.range.duration() >= ttl)
+                || without_ttl && lasts_to_end(interval)
         };
         report(FindingId::Unavailability, &self.unavailable, &too_long);
         report(FindingId::HeldByTheDead, &self.dead, &lost);
@@ -126,26 +134,27 @@ impl Availability {
         report(FindingId::HeldWithoutKnowing, &self.unaware, &unknown);
     }
 
-    fn advance(&mut self, at: Instant, record: Option<RecordNo>) {
-        let Some(passed) = self.mark.advance(at, record) else { return };
+    fn advance(&mut self, at: Instant, record: Option<RecordId>) {
+        let Some(elapsed) = self.cursor.advance(at, record) else { return };
         if self.clients.waiting.is_empty() {
             return;
         }
-        let unable = self.clients.dead.union(self.clients.frozen);
-        if self.clients.holding.without(unable).is_empty() {
-            self.unavailable.add(Stretch { clients: self.clients.waiting, ..passed });
+        let unable = self.clients.dead.union(self.clients.paused);
+        if self.clients.holding.difference(unable).is_empty() {
+            self.unavailable.add(Interval { clients: self.clients.waiting, ..elapsed });
         }
-        let dead = self.clients.holding.and(self.clients.dead);
+        let dead = self.clients.holding.intersection(self.clients.dead);
         if !dead.is_empty() {
-            self.dead.add_for(Stretch { clients: dead, ..passed });
+            self.dead.add_per_client_set(Interval { clients: dead, ..elapsed });
         }
-        let stuck = self.clients.holding.and(self.clients.frozen).without(self.clients.dead);
+        let stuck =
+            self.clients.holding.intersection(self.clients.paused).difference(self.clients.dead);
         if !stuck.is_empty() {
-            self.stuck.add_for(Stretch { clients: stuck, ..passed });
+            self.stuck.add_per_client_set(Interval { clients: stuck, ..elapsed });
         }
-        let unknowing = self.clients.holding.without(self.clients.believing).without(unable);
-        if !unknowing.is_empty() {
-            self.unaware.add_for(Stretch { clients: unknowing, ..passed });
+        let unaware = self.clients.holding.difference(self.clients.believing).difference(unable);
+        if !unaware.is_empty() {
+            self.unaware.add_per_client_set(Interval { clients: unaware, ..elapsed });
         }
     }
 }

@@ -1,8 +1,8 @@
-//! The monitors of whatever decides who may write: a lock service or a Raft group.
+//! Dispatches to the monitors of the run's coordinator: a lock service or a Raft group.
 
 use crate::copy::clone_in_place;
-use crate::id::RecordNo;
-use crate::property::Found;
+use crate::id::RecordId;
+use crate::property::RawFinding;
 use crate::property::monitors::leaders::Leaders;
 use crate::property::monitors::lock::Lock;
 use crate::property::monitors::register::Register;
@@ -30,12 +30,12 @@ impl CoordinatorMonitor {
         self.lock.reset(run_info, ttl);
         if let Some(group) = &run_info.group {
             self.leaders.reset(group);
-            self.register.reset(run_info, group.writes_outside);
+            self.register.reset(run_info, group.writes_externally);
         }
     }
 
     #[inline]
-    pub(super) fn observe(&mut self, record: &Record, found: &mut Vec<Found>) {
+    pub(super) fn observe(&mut self, record: &Record, found: &mut Vec<RawFinding>) {
         if self.is_raft {
             self.leaders.observe(record, found);
             self.register.observe(record, found);
@@ -45,7 +45,7 @@ impl CoordinatorMonitor {
     }
 
     /// Ends the run and returns the longest period of unavailability.
-    pub(super) fn finish(&mut self, end: Instant, found: &mut Vec<Found>) -> Duration {
+    pub(super) fn finish(&mut self, end: Instant, found: &mut Vec<RawFinding>) -> Duration {
         if self.is_raft {
             self.leaders.finish(end, found);
             self.leaders.longest_gap
@@ -60,10 +60,10 @@ impl CoordinatorMonitor {
         decision.grant.map(|grant| grant.0.get().into()).or(term)
     }
 
-    /// Returns the record that began an operation's epoch and, if it is over, the one that ended it.
-    pub(super) fn tenure(&self, decision: &Decision) -> Option<(RecordNo, Option<RecordNo>)> {
+    /// Returns the records that started and, if applicable, ended an operation's epoch.
+    pub(super) fn tenure(&self, decision: &Decision) -> Option<(RecordId, Option<RecordId>)> {
         if let Some(grant) = decision.grant {
-            return self.lock.truth.get(grant).map(|grant| (grant.record, grant.end));
+            return self.lock.grants.get(grant).map(|grant| (grant.record, grant.end));
         }
         let (epoch, terms) = (self.epoch(decision)?, &self.leaders.terms);
         let own = terms.iter().find(|term| Epoch::from(term.number) == epoch)?;

@@ -1,60 +1,57 @@
-//! Effects that took place twice, and writes that did not take place because their key was taken.
+//! Detects duplicate effects, and writes that were dropped because they reused an idempotency key.
 
 use crate::copy::clone_in_place;
-use crate::id::{KeyId, RecordNo, ResourceNo, ValueId};
+use crate::id::{KeyId, RecordId, ResourceId, ValueId};
 use crate::property::{ClientSet, FindingId};
 use crate::protocol::{Decision, Outcome};
 use crate::resource::{Check, Kind};
 use crate::trace::RunInfo;
 
-/// The writes accepted so far, by what they did.
 #[derive(Debug, Default)]
 pub(crate) struct Effects {
-    n_keys: usize,
-    n_values: usize,
-    n_clients: usize,
+    key_count: usize,
+    value_count: usize,
+    client_count: usize,
     resources: Vec<ResourceKind>,
-    /// By resource and idempotency key: the last accepted write with it.
-    by_key: Vec<Option<Keyed>>,
-    /// By resource and value: the last accepted write of it, and everybody who wrote it.
-    by_value: Vec<(Option<RecordNo>, ClientSet)>,
-    /// By write step and client: the step's last accepted write.
-    by_step: Vec<Option<RecordNo>>,
-    /// The empty text, which says nothing about what a write does.
-    nothing: Option<ValueId>,
+    /// The last accepted write, indexed by resource and idempotency key.
+    by_key: Vec<Option<KeyedWrite>>,
+    /// The last accepted write and all writers, indexed by resource and value.
+    by_value: Vec<(Option<RecordId>, ClientSet)>,
+    /// The last accepted write, indexed by write step and client.
+    by_step: Vec<Option<RecordId>>,
+    /// The id of the empty string, which does not identify an effect.
+    empty_value: Option<ValueId>,
 }
 
 clone_in_place!(Effects {
-    n_keys,
-    n_values,
-    n_clients,
+    key_count,
+    value_count,
+    client_count,
     resources,
     by_key,
     by_value,
     by_step,
-    nothing
+    empty_value
 });
 
 #[derive(Clone, Copy, Debug)]
 struct ResourceKind {
-    /// Whether each write is an effect of its own. A register that is written the same value again
-    /// is as it was.
+    /// Whether every write is a separate effect. Writes to a register are idempotent.
     keeps_all: bool,
     is_external: bool,
 }
 
-/// An accepted write with a key.
 #[derive(Clone, Copy, Debug)]
-struct Keyed {
-    record: RecordNo,
+struct KeyedWrite {
+    record: RecordId,
     value: ValueId,
 }
 
 impl Effects {
     pub(crate) fn reset(&mut self, run_info: &RunInfo) {
-        (self.n_keys, self.n_values) = (run_info.keys.len(), run_info.values.len());
+        (self.key_count, self.value_count) = (run_info.keys.len(), run_info.values.len());
         let empty = run_info.values.iter().position(String::is_empty);
-        self.nothing = empty.map(|place| ValueId(place as u16));
+        self.empty_value = empty.map(|index| ValueId(index as u16));
         self.resources.clear();
         let kinds = run_info.resources().zip(&run_info.kinds);
         self.resources.extend(kinds.map(|(resource, kind)| ResourceKind {
@@ -62,21 +59,21 @@ impl Effects {
             is_external: run_info.has_check(resource, Check::External),
         }));
         self.by_key.clear();
-        self.by_key.resize(self.resources.len() * self.n_keys, None);
+        self.by_key.resize(self.resources.len() * self.key_count, None);
         self.by_value.clear();
-        self.by_value.resize(self.resources.len() * self.n_values, (None, ClientSet::EMPTY));
-        self.n_clients = run_info.n_clients;
+        self.by_value.resize(self.resources.len() * self.value_count, (None, ClientSet::EMPTY));
+        self.client_count = run_info.client_count;
         self.by_step.clear();
     }
 
-    /// What a decision about a write means for its effect, and the record of the earlier write.
+    /// Records a write. Returns the finding that it causes, if any, and the earlier write involved.
     pub(crate) fn decided(
         &mut self,
-        record: RecordNo,
-        resource: ResourceNo,
+        record: RecordId,
+        resource: ResourceId,
         decision: &Decision,
-    ) -> Option<(FindingId, RecordNo)> {
-        let same_key = decision.key.and_then(|key| self.by_key[self.key_place(resource, key)]);
+    ) -> Option<(FindingId, RecordId)> {
+        let same_key = decision.key.and_then(|key| self.by_key[self.key_index(resource, key)]);
         if decision.outcome == Outcome::Deduplicated {
             let other = same_key.filter(|first| first.value != decision.value)?;
             return Some((FindingId::WriteSwallowed, other.record));
@@ -95,40 +92,40 @@ impl Effects {
         earlier.map(|earlier| (id, earlier))
     }
 
-    /// Without a key, two writes are the same effect if they are the same step of a program (tried
-    /// again, delivered twice, or run again after a restart), or if a client writes what another has
-    /// written. What it writes again by a step of its own is meant.
-    fn same_effect(&self, resource: ResourceNo, decision: &Decision) -> Option<RecordNo> {
-        let same_step = self.by_step.get(self.step_place(decision)).copied().flatten();
-        let (last, writers) = self.by_value[self.value_place(resource, decision.value)];
-        let says_something = self.nothing != Some(decision.value);
-        let of_others = last.filter(|_| says_something && !writers.contains(decision.client));
-        same_step.or(of_others)
+    /// Returns the earlier write that a keyless write duplicates: one from the same step (a retry,
+    /// redelivery or restart), or one with the same value from another client. If a client repeats
+    /// its own value in a different step, that is assumed to be intentional.
+    fn same_effect(&self, resource: ResourceId, decision: &Decision) -> Option<RecordId> {
+        let same_step = self.by_step.get(self.step_index(decision)).copied().flatten();
+        let (last, writers) = self.by_value[self.value_index(resource, decision.value)];
+        let has_value = self.empty_value != Some(decision.value);
+        let by_other_client = last.filter(|_| has_value && !writers.contains(decision.client));
+        same_step.or(by_other_client)
     }
 
-    fn remember(&mut self, record: RecordNo, resource: ResourceNo, decision: &Decision) {
+    fn remember(&mut self, record: RecordId, resource: ResourceId, decision: &Decision) {
         if let Some(key) = decision.key {
-            let place = self.key_place(resource, key);
-            self.by_key[place] = Some(Keyed { record, value: decision.value });
+            let index = self.key_index(resource, key);
+            self.by_key[index] = Some(KeyedWrite { record, value: decision.value });
         }
-        let place = self.value_place(resource, decision.value);
-        let (last, writers) = &mut self.by_value[place];
+        let index = self.value_index(resource, decision.value);
+        let (last, writers) = &mut self.by_value[index];
         *last = Some(record);
         writers.insert(decision.client);
-        let place = self.step_place(decision);
-        self.by_step.resize(self.by_step.len().max(place + 1), None);
-        self.by_step[place] = Some(record);
+        let index = self.step_index(decision);
+        self.by_step.resize(self.by_step.len().max(index + 1), None);
+        self.by_step[index] = Some(record);
     }
 
-    fn step_place(&self, decision: &Decision) -> usize {
-        usize::from(decision.request.n) * self.n_clients + decision.client.index()
+    fn step_index(&self, decision: &Decision) -> usize {
+        usize::from(decision.request.n) * self.client_count + decision.client.index()
     }
 
-    fn key_place(&self, resource: ResourceNo, key: KeyId) -> usize {
-        resource.index() * self.n_keys + usize::from(key.0)
+    fn key_index(&self, resource: ResourceId, key: KeyId) -> usize {
+        resource.index() * self.key_count + usize::from(key.0)
     }
 
-    fn value_place(&self, resource: ResourceNo, value: ValueId) -> usize {
-        resource.index() * self.n_values + usize::from(value.0)
+    fn value_index(&self, resource: ResourceId, value: ValueId) -> usize {
+        resource.index() * self.value_count + usize::from(value.0)
     }
 }

@@ -1,99 +1,101 @@
-//! What keeps a lock from going on to the next client although nobody has a right to it: a lease that
-//! outlives its TTL, and a lock-delay. And how many clients are woken for one lock.
+//! Detects problems in passing the lock on: late expiry, lock-delay and thundering herds.
 
-use crate::id::{GrantNo, ProcessId, RecordNo};
-use crate::property::{ClientSet, FindingId, Found};
+use crate::id::{GrantId, ProcessId, RecordId};
+use crate::property::{ClientSet, FindingId, RawFinding};
 use crate::time::{Instant, TimeRange};
 use crate::trace::Record;
 
-/// So many clients woken at the same time for one lock are a herd.
-const HERD: u32 = 3;
+/// The number of simultaneously notified clients that counts as a thundering herd.
+const MIN_HERD_SIZE: u32 = 3;
 
-/// The monitor of what happens between two holders.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Handover {
-    /// The grant that holds, its last granting or renewal, and the end that was promised then.
-    promised: Option<(GrantNo, TimeRange, RecordNo)>,
-    /// A lock-delay, and who has waited in it.
-    delay: Option<Found>,
-    /// Who was woken in one instant.
-    woken: Option<Found>,
-    n_woken: u32,
+    /// The current grant, with the validity period and record of its last grant or renewal.
+    lease: Option<(GrantId, TimeRange, RecordId)>,
+    /// The current lock-delay and the clients that waited during it.
+    delay: Option<RawFinding>,
+    /// The clients notified at the most recent instant.
+    woken: Option<RawFinding>,
+    woken_count: u32,
 }
 
 impl Handover {
-    /// A grant was given or renewed, with its end.
-    pub(crate) fn promised(&mut self, record: &Record, grant: GrantNo, until: Option<Instant>) {
+    /// Records the expiry of a new or renewed grant.
+    pub(crate) fn set_expiry(&mut self, record: &Record, grant: GrantId, until: Option<Instant>) {
         let range = until.map(|until| TimeRange::new(record.at, until));
-        self.promised = range.map(|range| (grant, range, record.number));
+        self.lease = range.map(|range| (grant, range, record.number));
     }
 
-    /// A grant ended, while these clients waited. It is worth telling if that was later than half of
-    /// a TTL after its time was up.
+    /// Ends the grant. Reports it if it overran by more than half a TTL and clients are waiting.
     pub(crate) fn ended(
         &mut self,
         at: Instant,
-        record: Option<RecordNo>,
+        record: Option<RecordId>,
         waiting: ClientSet,
-        found: &mut Vec<Found>,
+        found: &mut Vec<RawFinding>,
     ) {
-        let Some((grant, promised, renewed)) = self.promised.take() else { return };
-        let late = at.since(promised.to);
-        if late.times(2) > promised.length() && !waiting.is_empty() {
-            found.push(Found {
-                lasts: Some(late),
+        let Some((grant, lease, renewed)) = self.lease.take() else { return };
+        let late = at.since(lease.to);
+        if late.times(2) > lease.duration() && !waiting.is_empty() {
+            found.push(RawFinding {
+                duration: Some(late),
                 grant: Some(grant),
                 records: [Some(renewed), record],
-                ..Found::new(FindingId::ExpiredLate, promised.to, waiting)
+                ..RawFinding::new(FindingId::ExpiredLate, lease.to, waiting)
             });
         }
     }
 
-    /// From now on nobody gets the lock for a while.
+    /// Starts a lock-delay.
     pub(crate) fn delayed(&mut self, record: &Record, until: Instant, waiting: ClientSet) {
-        self.delay = Some(Found {
-            lasts: Some(until.since(record.at)),
+        self.delay = Some(RawFinding {
+            duration: Some(until.since(record.at)),
             records: [Some(record.number), None],
-            ..Found::new(FindingId::LockDelay, record.at, waiting)
+            ..RawFinding::new(FindingId::LockDelay, record.at, waiting)
         });
     }
 
-    pub(crate) fn wait_began(&mut self, record: &Record) {
-        if let Some(delay) = self.delay.as_mut().filter(|it| it.range().contains(record.at)) {
+    pub(crate) fn wait_started(&mut self, record: &Record) {
+        if let Some(delay) = self.delay.as_mut().filter(|delay| delay.range().contains(record.at)) {
             delay.clients.insert(record.process);
         }
     }
 
-    /// A client is told that the lock is free.
-    pub(crate) fn wakes(&mut self, record: &Record, client: ProcessId, found: &mut Vec<Found>) {
+    /// Records that a client was notified of a free lock.
+    pub(crate) fn notified(
+        &mut self,
+        record: &Record,
+        client: ProcessId,
+        found: &mut Vec<RawFinding>,
+    ) {
         if self.woken.is_none_or(|woken| woken.at != record.at) {
             self.close_herd(found);
-            self.woken = Some(Found {
+            self.woken = Some(RawFinding {
                 records: [Some(record.number), None],
-                ..Found::new(FindingId::ThunderingHerd, record.at, ClientSet::EMPTY)
+                ..RawFinding::new(FindingId::ThunderingHerd, record.at, ClientSet::EMPTY)
             });
         }
         if let Some(woken) = &mut self.woken {
             woken.clients.insert(client);
             woken.records[1] = Some(record.number);
-            self.n_woken += 1;
+            self.woken_count += 1;
         }
     }
 
-    fn close_herd(&mut self, found: &mut Vec<Found>) {
-        let n_woken = std::mem::take(&mut self.n_woken);
-        found.extend(self.woken.take().filter(|_| n_woken >= HERD));
+    fn close_herd(&mut self, found: &mut Vec<RawFinding>) {
+        let woken_count = std::mem::take(&mut self.woken_count);
+        found.extend(self.woken.take().filter(|_| woken_count >= MIN_HERD_SIZE));
     }
 
-    /// The lock went to somebody, or the run is over.
-    pub(crate) fn close_delay(&mut self, at: Instant, found: &mut Vec<Found>) {
+    /// Ends the lock-delay, either at the next grant or at the end of the run.
+    pub(crate) fn close_delay(&mut self, at: Instant, found: &mut Vec<RawFinding>) {
         if let Some(mut delay) = self.delay.take().filter(|delay| !delay.clients.is_empty()) {
-            delay.lasts = delay.lasts.map(|length| length.min(at.since(delay.at)));
+            delay.duration = delay.duration.map(|length| length.min(at.since(delay.at)));
             found.push(delay);
         }
     }
 
-    pub(crate) fn finish(&mut self, end: Instant, waiting: ClientSet, found: &mut Vec<Found>) {
+    pub(crate) fn finish(&mut self, end: Instant, waiting: ClientSet, found: &mut Vec<RawFinding>) {
         self.ended(end, None, waiting, found);
         self.close_delay(end, found);
         self.close_herd(found);

@@ -1,92 +1,90 @@
-//! Intervals in which something was so, put together from the instants at which it may change.
+//! Accumulates the intervals in which a condition holds.
 
 use crate::copy::clone_in_place;
-use crate::id::RecordNo;
-use crate::property::{ClientSet, FindingId, Found};
+use crate::id::RecordId;
+use crate::property::{ClientSet, FindingId, RawFinding};
 use crate::time::{Duration, Instant, TimeRange};
 
-/// A maximal interval in which something was so.
+/// A maximal interval in which a condition held.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Stretch {
+pub(crate) struct Interval {
     pub(crate) range: TimeRange,
-    /// Everybody it concerned at some time in it.
+    /// The clients affected at any point in the interval.
     pub(crate) clients: ClientSet,
-    /// The record at which it began.
-    pub(crate) began: RecordNo,
-    /// The record at which it ended; none: the run ended first.
-    pub(crate) ended: Option<RecordNo>,
+    pub(crate) start_record: RecordId,
+    /// `None` if the run ended first.
+    pub(crate) end_record: Option<RecordId>,
 }
 
-impl Stretch {
-    pub(crate) fn finding(&self, id: FindingId) -> Found {
-        Found::during(id, self.range, self.clients, [Some(self.began), self.ended])
+impl Interval {
+    pub(crate) fn finding(&self, id: FindingId) -> RawFinding {
+        RawFinding::during(id, self.range, self.clients, [Some(self.start_record), self.end_record])
     }
 }
 
-/// Stretches of one condition, in order. Observers tell it of the time that has passed whenever
-/// the condition may change, so that changes within one instant leave no trace.
+/// The intervals of one condition, in order. Monitors add the elapsed time before each state
+/// change, so states that last no time are ignored.
 #[derive(Debug, Default)]
-pub(crate) struct Stretches {
-    list: Vec<Stretch>,
+pub(crate) struct Intervals {
+    list: Vec<Interval>,
 }
 
-clone_in_place!(Stretches { list });
+clone_in_place!(Intervals { list });
 
-impl Stretches {
+impl Intervals {
     pub(crate) fn clear(&mut self) {
         self.list.clear();
     }
 
-    pub(crate) fn as_slice(&self) -> &[Stretch] {
+    pub(crate) fn as_slice(&self) -> &[Interval] {
         &self.list
     }
 
-    /// The condition held during `range` (which is not empty) for these clients; it goes on the
-    /// last stretch where that ends as this begins.
-    pub(crate) fn add(&mut self, piece: Stretch) {
+    /// Appends a non-empty interval, merging it with the previous one if they are adjacent.
+    pub(crate) fn add(&mut self, interval: Interval) {
         match self.list.last_mut() {
-            Some(last) if last.range.to == piece.range.from => {
-                last.range.to = piece.range.to;
-                last.clients = last.clients.union(piece.clients);
-                last.ended = piece.ended;
+            Some(last) if last.range.to == interval.range.from => {
+                last.range.to = interval.range.to;
+                last.clients = last.clients.union(interval.clients);
+                last.end_record = interval.end_record;
             }
-            _ => self.list.push(piece),
+            _ => self.list.push(interval),
         }
     }
 
-    /// As [`Stretches::add`], but other clients make another stretch.
-    pub(crate) fn add_for(&mut self, piece: Stretch) {
+    /// Like [`Self::add`], but merges only intervals with the same clients.
+    pub(crate) fn add_per_client_set(&mut self, interval: Interval) {
         match self.list.last_mut() {
-            Some(last) if last.clients == piece.clients => self.add(piece),
-            _ => self.list.push(piece),
+            Some(last) if last.clients == interval.clients => self.add(interval),
+            _ => self.list.push(interval),
         }
     }
 
     pub(crate) fn longest(&self) -> Duration {
-        self.list.iter().map(|stretch| stretch.range.length()).max().unwrap_or_default()
+        self.list.iter().map(|interval| interval.range.duration()).max().unwrap_or_default()
     }
 
     pub(crate) fn total(&self) -> Duration {
-        self.list.iter().fold(Duration::ZERO, |sum, stretch| sum + stretch.range.length())
+        self.list.iter().fold(Duration::ZERO, |sum, interval| sum + interval.range.duration())
     }
 }
 
 /// The last instant up to which time has been accounted for, and the record it came from.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Mark {
+pub(crate) struct Cursor {
     pub(crate) at: Instant,
-    pub(crate) record: RecordNo,
+    pub(crate) record: RecordId,
 }
 
-impl Default for Mark {
+impl Default for Cursor {
     fn default() -> Self {
-        Self { at: Instant::ZERO, record: RecordNo::after(0) }
+        Self { at: Instant::ZERO, record: RecordId::after(0) }
     }
 }
 
-impl Mark {
-    /// Moves on to `at`; gives the time that has passed, if any, as a stretch without clients.
-    pub(crate) fn advance(&mut self, at: Instant, record: Option<RecordNo>) -> Option<Stretch> {
+impl Cursor {
+    /// Advances to `at` and returns the elapsed time, if any, as an interval without clients.
+    pub(crate) fn advance(&mut self, at: Instant, record: Option<RecordId>) -> Option<Interval> {
         let before = *self;
         self.record = record.unwrap_or(self.record);
         if at <= before.at {
@@ -95,6 +93,6 @@ impl Mark {
         self.at = at;
         let range = TimeRange::new(before.at, at);
         let clients = ClientSet::EMPTY;
-        Some(Stretch { range, clients, began: before.record, ended: record })
+        Some(Interval { range, clients, start_record: before.record, end_record: record })
     }
 }

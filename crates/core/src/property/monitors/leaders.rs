@@ -2,11 +2,11 @@
 //! both act without one.
 
 use crate::copy::clone_in_place;
-use crate::id::{ProcessId, RecordNo};
-use crate::property::{ClientSet, FindingId, Found};
+use crate::id::{ProcessId, RecordId};
+use crate::property::{ClientSet, FindingId, RawFinding};
 use crate::protocol::{Note, Payload, RaftNote, ReadMode, ReplicaRole};
 use crate::time::{Duration, Instant, TimeRange};
-use crate::trace::{GroupInfo, Record, What};
+use crate::trace::{GroupInfo, Record, RecordKind};
 
 #[derive(Debug, Default)]
 pub(super) struct Leaders {
@@ -31,7 +31,7 @@ struct Settings {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Term {
     pub(super) number: u32,
-    pub(super) elected: RecordNo,
+    pub(super) elected: RecordId,
     leader: ProcessId,
     range: TimeRange,
     lease: Lease,
@@ -54,14 +54,16 @@ impl Leaders {
         (self.last_quorum, self.longest_gap) = (Instant::ZERO, Duration::ZERO);
     }
 
-    pub(super) fn observe(&mut self, record: &Record, found: &mut Vec<Found>) {
+    pub(super) fn observe(&mut self, record: &Record, found: &mut Vec<RawFinding>) {
         let Record { process: leader, at, number: elected, .. } = *record;
         if let Some(term) = self.terms.iter_mut().rfind(|term| term.leader == leader) {
             term.update(record, self.settings.leases_by_wall_clock);
         }
-        match record.what {
-            What::PauseBegan { until, .. } => self.pauses.push((leader, TimeRange::new(at, until))),
-            What::Note { note: Note::Raft(note), .. } => match note {
+        match record.kind {
+            RecordKind::PauseStarted { until, .. } => {
+                self.pauses.push((leader, TimeRange::new(at, until)))
+            }
+            RecordKind::Note { note: Note::Raft(note), .. } => match note {
                 RaftNote::RoleChanged { role: ReplicaRole::Leader, term: number } => {
                     let (range, lease) = (TimeRange::new(at, Instant::MAX), Lease::default());
                     self.terms.push(Term { number, elected, leader, range, lease });
@@ -73,7 +75,7 @@ impl Leaders {
         }
     }
 
-    pub(super) fn finish(&mut self, end: Instant, found: &mut Vec<Found>) {
+    pub(super) fn finish(&mut self, end: Instant, found: &mut Vec<RawFinding>) {
         self.close_gap(end, found);
         self.terms.iter_mut().for_each(|term| term.range.to = term.range.to.min(end));
         for (index, new) in self.terms.iter().enumerate() {
@@ -82,7 +84,7 @@ impl Leaders {
                 if let Some(until) = until.filter(|until| *until > new.range.from) {
                     let range = TimeRange::new(new.range.from, until);
                     let records = [Some(old.elected), Some(new.elected)];
-                    found.push(Found::during(
+                    found.push(RawFinding::during(
                         FindingId::TwoLeaders,
                         range,
                         ClientSet::EMPTY,
@@ -94,7 +96,7 @@ impl Leaders {
     }
 
     /// Reports the time since the last quorum if it is longer than a few heartbeats.
-    fn close_gap(&mut self, at: Instant, found: &mut Vec<Found>) {
+    fn close_gap(&mut self, at: Instant, found: &mut Vec<RawFinding>) {
         let since = std::mem::replace(&mut self.last_quorum, at);
         let is_initial = |term: &Term| since == Instant::ZERO && term.range.from == since;
         if at.since(since) <= self.settings.heartbeat.times(3) || self.terms.iter().any(is_initial)
@@ -104,10 +106,15 @@ impl Leaders {
         let next = self.terms.last().filter(|term| term.range.from >= since);
         let gap = TimeRange::new(since, next.map_or(at, |term| term.range.from));
         // A normal election takes up to two timeouts.
-        let is_long = gap.length() > self.settings.election_timeout.times(2);
+        let is_long = gap.duration() > self.settings.election_timeout.times(2);
         let id = if is_long { FindingId::Unavailability } else { FindingId::NoLeader };
-        found.push(Found::during(id, gap, ClientSet::EMPTY, [None, next.map(|term| term.elected)]));
-        self.longest_gap = self.longest_gap.max(gap.length());
+        found.push(RawFinding::during(
+            id,
+            gap,
+            ClientSet::EMPTY,
+            [None, next.map(|term| term.elected)],
+        ));
+        self.longest_gap = self.longest_gap.max(gap.duration());
     }
 
     /// Returns when a leader stopped acting without a quorum, or `None` if it never started.
@@ -136,22 +143,22 @@ impl Term {
     /// Applies a record of this term's leader.
     fn update(&mut self, record: &Record, uses_wall_clock: bool) {
         let (at, lease) = (record.at, &mut self.lease);
-        match record.what {
-            What::Crashed => self.range.to = self.range.to.min(at),
-            What::ClockStepped { by } if uses_wall_clock => {
+        match record.kind {
+            RecordKind::Crashed => self.range.to = self.range.to.min(at),
+            RecordKind::ClockStepped { by } if uses_wall_clock => {
                 if let Some(end) = lease.expires.as_mut().filter(|end| **end > at) {
                     let moved = end.micros().saturating_add_signed(-by.micros());
                     *end = Instant::from_micros(moved).max(at);
                 }
             }
-            What::Sent { payload: Payload::Write(_), .. } if lease.passed_check => {
+            RecordKind::Sent { payload: Payload::Write(_), .. } if lease.passed_check => {
                 lease.last_used = at
             }
-            What::Note { note: Note::Raft(note), refers_to } => match note {
+            RecordKind::Note { note: Note::Raft(note), refers_to } => match note {
                 RaftNote::RoleChanged { .. } => self.range.to = self.range.to.min(at),
                 RaftNote::RoundAcked { .. } => lease.expires = refers_to.or(lease.expires),
                 RaftNote::LeaseChecked { valid } => lease.passed_check = valid,
-                RaftNote::ReadServed { asked_majority: false, .. } => lease.last_used = at,
+                RaftNote::ReadServed { quorum_confirmed: false, .. } => lease.last_used = at,
                 RaftNote::TransferStarted { keeps_lease: false, .. } => lease.given_up = Some(at),
                 _ => {}
             },

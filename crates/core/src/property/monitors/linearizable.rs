@@ -1,12 +1,12 @@
-//! Whether what clients were told of a register could have happened one after the other: each read and
-//! write at some instant between its request and its answer.
+//! A linearizability checker for a register: every operation must appear to take effect at some
+//! instant between its request and its response.
 //!
-//! Every write has a number of its own, and every read says which write it saw. The operations that
-//! name one write belong together. Two such groups contradict each other exactly if one had an answer
-//! before an operation of the other was asked for, and the other way round: then each write would have
-//! to come before the other. (Gibbons and Korach, "Testing shared memories", 1997.)
+//! Writes have unique versions, so each write forms a cluster with the reads that saw it. Two
+//! clusters conflict if each has an operation that returned before an operation of the other was
+//! invoked, because each write would then have to precede the other. See Gibbons and Korach,
+//! "Testing shared memories", 1997.
 
-use crate::id::RecordNo;
+use crate::id::RecordId;
 use crate::trace::history::{GroupHistory, RegisterOperation};
 
 /// Returns whether the operations on a Raft group's register are linearizable.
@@ -17,91 +17,93 @@ pub fn is_linearizable(group: &GroupHistory) -> bool {
 /// Returns a minimal set of operations that is not linearizable; empty if there is none.
 pub(crate) fn counterexample(group: &GroupHistory) -> Vec<RegisterOperation> {
     let applied = group.operations.iter().filter_map(|op| {
-        let (asked, answered) = (op.sent_record, op.answer_record);
-        Some((op, RegisterCall { asked, answered, is_write: op.is_write, write: op.version? }))
+        let (invoked, returned) = (op.sent_record, op.response_record);
+        Some((op, RegisterCall { invoked, returned, is_write: op.is_write, write: op.version? }))
     });
     let (operations, calls): (Vec<&RegisterOperation>, Vec<_>) = applied.unzip();
     contradiction(&calls).into_iter().flatten().map(|index| operations[index].clone()).collect()
 }
 
-/// One operation. Records are numbered in the order in which things happened.
+/// One operation. Record ids serve as timestamps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct RegisterCall {
-    asked: RecordNo,
-    /// None: no answer has come, and whether it was done is not known.
-    answered: Option<RecordNo>,
+    invoked: RecordId,
+    /// `None` if no response arrived, so the outcome is unknown.
+    returned: Option<RecordId>,
     is_write: bool,
-    /// Which write it is, or saw; 0 is what the register held at first.
+    /// The version written or read; 0 is the initial value.
     write: u32,
 }
 
-/// What is known of the operations that name one write.
+/// A write and the reads that saw it.
 #[derive(Clone, Copy, Debug)]
 struct Cluster {
     write: u32,
-    /// The operation that was answered first; none: what the register held at first was always there.
-    first_answer: Option<(RecordNo, usize)>,
-    /// The operation that was asked for last.
-    last_asked: Option<(RecordNo, usize)>,
+    /// The earliest response and the index of its call. Always `None` for the initial value.
+    first_return: Option<(RecordId, usize)>,
+    /// The latest request and the index of its call.
+    last_invocation: Option<(RecordId, usize)>,
 }
 
-/// The shortest part of a history that is not linearizable: the places of its operations, in the order
-/// in which they were asked for. None: the history is linearizable.
+/// Returns the indices of a minimal non-linearizable subset in invocation order, or `None` if the
+/// history is linearizable.
 fn contradiction(calls: &[RegisterCall]) -> Option<Vec<usize>> {
     let clusters = clusters(calls);
     let mut shortest: Option<Vec<usize>> = None;
-    for (place, one) in clusters.iter().enumerate() {
-        for other in &clusters[place + 1..] {
+    for (index, one) in clusters.iter().enumerate() {
+        for other in &clusters[index + 1..] {
             if !contradict(one, other) {
                 continue;
             }
-            let ends = [one.first_answer, one.last_asked, other.first_answer, other.last_asked];
+            let ends =
+                [one.first_return, one.last_invocation, other.first_return, other.last_invocation];
             let writes = calls.iter().enumerate().filter(|(_, call)| {
                 call.is_write && (call.write == one.write || call.write == other.write)
             });
-            let mut part: Vec<usize> = ends.iter().flatten().map(|(_, place)| *place).collect();
-            part.extend(writes.map(|(place, _)| place));
-            part.sort_unstable_by_key(|place| calls[*place].asked);
-            part.dedup();
-            let part = shortened(calls, part);
-            if shortest.as_ref().is_none_or(|shortest| part.len() < shortest.len()) {
-                shortest = Some(part);
+            let mut subset: Vec<usize> = ends.iter().flatten().map(|(_, index)| *index).collect();
+            subset.extend(writes.map(|(index, _)| index));
+            subset.sort_unstable_by_key(|index| calls[*index].invoked);
+            subset.dedup();
+            let subset = minimize(calls, subset);
+            if shortest.as_ref().is_none_or(|shortest| subset.len() < shortest.len()) {
+                shortest = Some(subset);
             }
         }
     }
     shortest
 }
 
-/// The same part without what it does not need. A write that a read has seen stays.
-fn shortened(calls: &[RegisterCall], mut part: Vec<usize>) -> Vec<usize> {
-    for place in part.clone() {
-        let rest: Vec<usize> = part.iter().copied().filter(|it| *it != place).collect();
-        let left: Vec<RegisterCall> = rest.iter().map(|it| calls[*it]).collect();
-        let one = calls[place];
-        let is_seen = one.is_write && left.iter().any(|it| !it.is_write && it.write == one.write);
+/// Removes the calls that the contradiction does not need, except writes that a read saw.
+fn minimize(calls: &[RegisterCall], mut subset: Vec<usize>) -> Vec<usize> {
+    for index in subset.clone() {
+        let rest: Vec<usize> = subset.iter().copied().filter(|other| *other != index).collect();
+        let left: Vec<RegisterCall> = rest.iter().map(|other| calls[*other]).collect();
+        let one = calls[index];
+        let is_seen =
+            one.is_write && left.iter().any(|call| !call.is_write && call.write == one.write);
         if !is_seen && has_contradiction(&left) {
-            part = rest;
+            subset = rest;
         }
     }
-    part
+    subset
 }
 
 fn has_contradiction(calls: &[RegisterCall]) -> bool {
     let clusters = clusters(calls);
     let mut all = clusters.iter().enumerate();
-    all.any(|(place, one)| clusters[place + 1..].iter().any(|other| contradict(one, other)))
+    all.any(|(index, one)| clusters[index + 1..].iter().any(|other| contradict(one, other)))
 }
 
-/// Whether each of two writes would have to come before the other.
+/// Returns whether each of two writes must precede the other.
 fn contradict(one: &Cluster, other: &Cluster) -> bool {
     one.is_before(other) && other.is_before(one)
 }
 
 impl Cluster {
-    /// Whether this write was done before an operation of the other was asked for.
+    /// Returns whether this write took effect before some operation of `other` was invoked.
     fn is_before(&self, other: &Self) -> bool {
-        match (self.first_answer, other.last_asked) {
-            (Some((answer, _)), Some((asked, _))) => answer < asked,
+        match (self.first_return, other.last_invocation) {
+            (Some((answer, _)), Some((invoked, _))) => answer < invoked,
             (None, Some(_)) => self.write == 0,
             _ => false,
         }
@@ -109,25 +111,25 @@ impl Cluster {
 }
 
 fn clusters(calls: &[RegisterCall]) -> Vec<Cluster> {
-    let mut clusters = vec![Cluster { write: 0, first_answer: None, last_asked: None }];
-    for (place, call) in calls.iter().enumerate() {
-        // A read without an answer has seen nothing.
-        if !call.is_write && call.answered.is_none() {
+    let mut clusters = vec![Cluster { write: 0, first_return: None, last_invocation: None }];
+    for (index, call) in calls.iter().enumerate() {
+        // A read without a response imposes no constraint.
+        if !call.is_write && call.returned.is_none() {
             continue;
         }
         let known = clusters.iter().position(|cluster| cluster.write == call.write);
         let known = known.unwrap_or_else(|| {
-            clusters.push(Cluster { write: call.write, first_answer: None, last_asked: None });
+            clusters.push(Cluster { write: call.write, first_return: None, last_invocation: None });
             clusters.len() - 1
         });
         let cluster = &mut clusters[known];
-        if let Some(answer) = call.answered.filter(|_| call.write != 0)
-            && cluster.first_answer.is_none_or(|(first, _)| answer < first)
+        if let Some(answer) = call.returned.filter(|_| call.write != 0)
+            && cluster.first_return.is_none_or(|(first, _)| answer < first)
         {
-            cluster.first_answer = Some((answer, place));
+            cluster.first_return = Some((answer, index));
         }
-        if cluster.last_asked.is_none_or(|(last, _)| call.asked > last) {
-            cluster.last_asked = Some((call.asked, place));
+        if cluster.last_invocation.is_none_or(|(last, _)| call.invoked > last) {
+            cluster.last_invocation = Some((call.invoked, index));
         }
     }
     clusters
@@ -139,23 +141,23 @@ mod tests {
 
     use super::*;
 
-    fn call(asked: u32, answered: Option<u32>, is_write: bool, write: u32) -> RegisterCall {
-        let (asked, answered) = (RecordNo::after(asked), answered.map(RecordNo::after));
-        RegisterCall { asked, answered, is_write, write }
+    fn call(invoked: u32, returned: Option<u32>, is_write: bool, write: u32) -> RegisterCall {
+        let (invoked, returned) = (RecordId::after(invoked), returned.map(RecordId::after));
+        RegisterCall { invoked, returned, is_write, write }
     }
 
     #[test]
-    fn a_read_behind_a_confirmed_write_must_see_it() {
+    fn read_after_a_confirmed_write_must_see_it() {
         let fresh = [call(1, Some(2), true, 1), call(3, Some(4), false, 1)];
         assert_eq!(contradiction(&fresh), None);
         let stale = [call(1, Some(2), true, 1), call(3, Some(4), false, 0)];
         assert_eq!(contradiction(&stale), Some(vec![0, 1]));
         let early = [call(1, Some(3), true, 1), call(2, Some(4), false, 0)];
-        assert_eq!(contradiction(&early), None, "it was asked for before the write was confirmed");
+        assert_eq!(contradiction(&early), None, "the read was sent before the write was confirmed");
     }
 
     #[test]
-    fn what_one_has_seen_the_next_one_sees() {
+    fn reads_are_monotonic() {
         let calls = [
             call(1, None, true, 1),
             call(2, Some(3), false, 1),
@@ -165,24 +167,24 @@ mod tests {
         assert_eq!(contradiction(&calls), Some(vec![0, 1, 2]));
     }
 
-    /// Tries every order of the operations that respects who had an answer before whom.
-    fn some_order_fits(calls: &[RegisterCall], done: &mut Vec<usize>, holds: u32) -> bool {
-        let is_open = |place: usize, done: &[usize]| !done.contains(&place);
-        if (0..calls.len()).all(|it| !is_open(it, done) || calls[it].answered.is_none()) {
+    /// Tries every order of the calls that is consistent with real time.
+    fn has_linearization(calls: &[RegisterCall], done: &mut Vec<usize>, current: u32) -> bool {
+        let is_open = |index: usize, done: &[usize]| !done.contains(&index);
+        if (0..calls.len()).all(|index| !is_open(index, done) || calls[index].returned.is_none()) {
             return true;
         }
-        for place in 0..calls.len() {
-            let call = calls[place];
+        for index in 0..calls.len() {
+            let call = calls[index];
             let waits = (0..calls.len()).any(|other| {
-                is_open(other, done) && calls[other].answered.is_some_and(|it| it < call.asked)
+                is_open(other, done) && calls[other].returned.is_some_and(|at| at < call.invoked)
             });
-            let fits = call.is_write || call.write == holds;
-            if !is_open(place, done) || waits || !fits {
+            let fits = call.is_write || call.write == current;
+            if !is_open(index, done) || waits || !fits {
                 continue;
             }
-            done.push(place);
-            let holds = if call.is_write { call.write } else { holds };
-            let found = some_order_fits(calls, done, holds);
+            done.push(index);
+            let current = if call.is_write { call.write } else { current };
+            let found = has_linearization(calls, done, current);
             done.pop();
             if found {
                 return true;
@@ -193,25 +195,25 @@ mod tests {
 
     proptest! {
         #[test]
-        fn finds_what_trying_every_order_finds(
-            drawn in proptest::collection::vec((0_u32..12, 1_u32..8, any::<bool>(), 0_u32..4), 1..6),
+        fn agrees_with_brute_force(
+            ops in proptest::collection::vec((0_u32..12, 1_u32..8, any::<bool>(), 0_u32..4), 1..6),
         ) {
-            let n_writes = drawn.iter().filter(|it| it.2).count() as u32;
-            let mut n_seen = 0;
-            let calls: Vec<_> = drawn.iter().enumerate().map(|(place, (asked, lasts, is_write, saw))| {
-                // No two things happen at the same time.
-                let (asked, lasts) = (asked * 6 + place as u32, lasts * 6 + 3);
-                n_seen += u32::from(*is_write);
-                let write = if *is_write { n_seen } else { saw % (n_writes + 1) };
-                call(asked, Some(asked + lasts * 6), *is_write, write)
+            let write_count = ops.iter().filter(|op| op.2).count() as u32;
+            let mut version = 0;
+            let calls: Vec<_> = ops.iter().enumerate().map(|(i, (start, len, is_write, saw))| {
+                // Keep timestamps distinct.
+                let (start, len) = (start * 6 + i as u32, len * 6 + 3);
+                version += u32::from(*is_write);
+                let write = if *is_write { version } else { saw % (write_count + 1) };
+                call(start, Some(start + len * 6), *is_write, write)
             }).collect();
-            // A read that saw a write before that was asked for is no history of a register at all.
-            let writes = |write| calls.iter().find(move |it| it.is_write && it.write == write);
-            let is_possible = |it: &RegisterCall| {
-                writes(it.write).is_none_or(|write| it.answered > Some(write.asked))
+            // Skip histories in which a read returns a value before its write is invoked.
+            let writes = |write| calls.iter().find(move |op| op.is_write && op.write == write);
+            let is_possible = |op: &RegisterCall| {
+                writes(op.write).is_none_or(|write| op.returned > Some(write.invoked))
             };
             prop_assume!(calls.iter().all(is_possible));
-            let fits = some_order_fits(&calls, &mut Vec::new(), 0);
+            let fits = has_linearization(&calls, &mut Vec::new(), 0);
             prop_assert_eq!(contradiction(&calls).is_none(), fits, "{:?}", calls);
         }
     }

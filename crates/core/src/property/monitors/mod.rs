@@ -1,12 +1,13 @@
-//! Monitors: they watch a run as it happens and keep what is wrong in it, as ids and record
-//! numbers. Once warm they allocate nothing, so that a sweep can judge thousands of runs without
-//! storing a trace.
+//! Monitors observe a run and collect findings. They reuse their buffers, so a sweep can check
+//! thousands of runs without allocating or storing a trace.
 
 mod availability;
 mod beliefs;
+mod client_set;
 mod confirmed;
 mod coordinator;
 mod effects;
+mod grants;
 mod handover;
 mod interval;
 mod leaders;
@@ -14,103 +15,104 @@ mod linearizable;
 mod lock;
 mod register;
 mod resources;
-mod set;
 #[cfg(test)]
 mod tests;
-mod truth;
 
 use crate::copy::clone_in_place;
-use crate::id::{GrantNo, RecordNo};
+use crate::id::{GrantId, RecordId};
 use crate::kernel::Observer;
 use crate::property::{FindingId, Metrics, Severity, Verdict};
 use crate::protocol::{Decision, MessageName, Note, Payload, RequestKind};
 use crate::time::{Duration, Instant, TimeRange};
-use crate::trace::{MonitorConfig, Record, RunInfo, Trace, What};
+use crate::trace::{MonitorConfig, Record, RecordKind, RunInfo, Trace};
 
 use coordinator::CoordinatorMonitor;
-use interval::Stretch;
-use resources::{Judged, Resources};
+use interval::Interval;
+use resources::{Classification, Resources};
 
+pub use client_set::ClientSet;
 pub(super) use linearizable::counterexample;
 pub use linearizable::is_linearizable;
-pub use set::ClientSet;
 
 /// The records that prove a finding: an earlier event, and the offending one.
-type Evidence = [Option<RecordNo>; 2];
+type Evidence = [Option<RecordId>; 2];
 
-/// One thing found, without words.
+/// A finding as the monitors produce it, without an explanation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Found {
+pub struct RawFinding {
+    /// The kind of finding.
     pub id: FindingId,
-    /// When, or since when.
+    /// The time at which it occurred or started.
     pub at: Instant,
-    /// How long, for what lasts.
-    pub lasts: Option<Duration>,
+    /// The duration; `None` if it is instantaneous.
+    pub duration: Option<Duration>,
+    /// The clients involved.
     pub clients: ClientSet,
-    pub grant: Option<GrantNo>,
-    /// The write or read, where a resource decided about one: `B.write#2`.
+    /// The grant involved, if any.
+    pub grant: Option<GrantId>,
+    /// The offending read or write, such as `B.write#2`.
     pub request: Option<MessageName>,
+    /// The evidence: an earlier event and the offending one.
     pub records: Evidence,
 }
 
-/// Watches one run after another.
+/// All monitors, reusable across runs.
 #[derive(Debug, Default)]
 pub struct Monitors {
     until: Instant,
     resources: Resources,
     coordinator: CoordinatorMonitor,
     metrics: Metrics,
-    found: Vec<Found>,
-    /// When the run was cut short.
-    cut: Option<Instant>,
+    found: Vec<RawFinding>,
+    cut_short_at: Option<Instant>,
 }
 
-clone_in_place!(Monitors { until, resources, coordinator, metrics, found, cut });
+clone_in_place!(Monitors { until, resources, coordinator, metrics, found, cut_short_at });
 
-impl Found {
-    /// From its beginning to its end; empty for what happened at an instant.
+impl RawFinding {
+    /// Returns the time range, which is empty for an instantaneous finding.
     pub(crate) fn range(&self) -> TimeRange {
-        TimeRange::new(self.at, self.at + self.lasts.unwrap_or_default())
+        TimeRange::new(self.at, self.at + self.duration.unwrap_or_default())
     }
 
     pub(crate) const fn new(id: FindingId, at: Instant, clients: ClientSet) -> Self {
-        Self { id, at, lasts: None, clients, grant: None, request: None, records: [None; 2] }
+        Self { id, at, duration: None, clients, grant: None, request: None, records: [None; 2] }
     }
 
     fn during(id: FindingId, range: TimeRange, clients: ClientSet, records: Evidence) -> Self {
-        Self { lasts: Some(range.length()), records, ..Self::new(id, range.from, clients) }
+        Self { duration: Some(range.duration()), records, ..Self::new(id, range.from, clients) }
     }
 
-    fn about(id: FindingId, at: Instant, decision: &Decision, records: Evidence) -> Self {
+    fn from_decision(id: FindingId, at: Instant, decision: &Decision, records: Evidence) -> Self {
         let (grant, request) = (decision.grant, Some(decision.request));
         Self { grant, request, records, ..Self::new(id, at, ClientSet::only(decision.client)) }
     }
 }
 
 impl Monitors {
-    /// Monitors that have seen nothing; [`Monitors::reset`] makes them ready for a run.
+    /// Creates monitors for a run.
     pub fn new(run_info: &RunInfo, config: &MonitorConfig) -> Self {
         let mut monitors = Self::default();
         monitors.reset(run_info, config);
         monitors
     }
 
-    /// Makes ready for a run of these, keeping the buffers.
+    /// Prepares for a new run, keeping the buffers.
     pub fn reset(&mut self, run_info: &RunInfo, config: &MonitorConfig) {
         self.until = config.until;
         self.resources.reset(run_info);
         self.coordinator.reset(run_info, config.ttl);
         self.metrics = Metrics::default();
         self.found.clear();
-        self.cut = None;
+        self.cut_short_at = None;
     }
 
-    /// The run ends then, and not when [`Monitors::reset`] was told.
-    pub fn ends_at(&mut self, until: Instant) {
+    /// Overrides the end time passed to [`Monitors::reset`].
+    pub fn set_end(&mut self, until: Instant) {
         self.until = until;
     }
 
-    /// Judges a stored run.
+    /// Checks a stored run.
     pub(crate) fn replay(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
         let mut monitors = Self::new(run_info, config);
         trace.records.iter().for_each(|record| monitors.observe(record));
@@ -119,10 +121,10 @@ impl Monitors {
         monitors
     }
 
-    /// Closes what is open; call it when the run is over, before asking for anything.
+    /// Ends the run. Must be called before reading any results.
     pub fn finish(&mut self) {
-        let end = self.cut.unwrap_or(self.until);
-        self.resources.close(&self.coordinator, &mut self.found);
+        let end = self.cut_short_at.unwrap_or(self.until);
+        self.resources.flush(&self.coordinator, &mut self.found);
         self.metrics = Metrics {
             longest_unavailable: self.coordinator.finish(end, &mut self.found),
             overlap: self.coordinator.lock.beliefs.overlaps.total(),
@@ -132,7 +134,7 @@ impl Monitors {
         self.found.iter().for_each(|found| self.metrics.count(found.id));
     }
 
-    /// What the run amounts to.
+    /// Returns the verdict, which follows from the most severe finding.
     pub fn verdict(&self) -> Verdict {
         match self.found.iter().map(|found| found.id.severity()).min() {
             Some(Severity::Harm) => Verdict::Violated,
@@ -141,34 +143,34 @@ impl Monitors {
         }
     }
 
-    /// The harms done: what, by whose which write, and when.
-    pub fn harms(&self) -> impl Iterator<Item = &Found> {
+    /// Returns the findings with [`Severity::Harm`].
+    pub fn harms(&self) -> impl Iterator<Item = &RawFinding> {
         self.found.iter().filter(|found| found.id.severity() == Severity::Harm)
     }
 
-    /// Counts and durations.
+    /// Returns the run's metrics.
     pub const fn metrics(&self) -> &Metrics {
         &self.metrics
     }
 
-    /// Everything found, in no particular order.
-    pub fn findings(&self) -> &[Found] {
+    /// Returns all findings, in no particular order.
+    pub fn findings(&self) -> &[RawFinding] {
         &self.found
     }
 
-    /// The intervals in which two or more clients believed.
-    pub(crate) fn overlaps(&self) -> &[Stretch] {
+    /// Returns the intervals in which two or more clients believed they held the lease.
+    pub(crate) fn overlaps(&self) -> &[Interval] {
         self.coordinator.lock.beliefs.overlaps.as_slice()
     }
 
-    /// The intervals in which somebody waited and nobody who held could work; with those who waited.
-    pub(crate) fn unavailable(&self) -> &[Stretch] {
+    /// Returns the intervals in which clients waited and no holder could work.
+    pub(crate) fn unavailable(&self) -> &[Interval] {
         self.coordinator.lock.availability.unavailable.as_slice()
     }
 
-    /// Every operation, in the order of the decisions.
-    pub(crate) fn operations(&self) -> &[Judged] {
-        &self.resources.judged
+    /// Returns the classification of every operation, in the order they were handled.
+    pub(crate) fn operations(&self) -> &[Classification] {
+        &self.resources.classifications
     }
 
     /// Returns when a term's leader stopped acting without a quorum, if it ever did so.
@@ -177,14 +179,14 @@ impl Monitors {
         leaders.lease_reliance_end(leaders.terms.iter().find(|other| other.number == term)?)
     }
 
-    fn judge(&mut self, record: &Record) {
+    fn dispatch(&mut self, record: &Record) {
         self.resources.observe(record, &self.coordinator, &mut self.found);
         self.coordinator.observe(record, &mut self.found);
-        if matches!(record.what, What::CutShort) {
-            self.cut = Some(record.at);
-            self.found.push(Found {
+        if matches!(record.kind, RecordKind::Truncated) {
+            self.cut_short_at = Some(record.at);
+            self.found.push(RawFinding {
                 records: [Some(record.number), None],
-                ..Found::new(FindingId::RunCutShort, record.at, ClientSet::EMPTY)
+                ..RawFinding::new(FindingId::RunCutShort, record.at, ClientSet::EMPTY)
             });
         }
     }
@@ -194,32 +196,32 @@ impl Monitors {
 impl Observer<Payload, Note> for Monitors {
     #[inline]
     fn wants_note(&self, note: &Note) -> bool {
-        use Note::{CheckAnswered, Checked, Refused, RenewalHeard, StepBegan};
-        !matches!(note, StepBegan { .. } | Refused { .. } | RenewalHeard { .. })
-            && !matches!(note, Checked { .. } | CheckAnswered { .. })
+        use Note::{CheckServed, Checked, Denied, RenewalConfirmed, StepStarted};
+        !matches!(note, StepStarted { .. } | Denied { .. } | RenewalConfirmed { .. })
+            && !matches!(note, Checked { .. } | CheckServed { .. })
     }
 
     #[inline]
     fn wants_message(&self, payload: &Payload) -> bool {
-        use Payload::{LockFree, Read, ReadAnswer, Write, WriteAnswer};
+        use Payload::{LockFree, Read, ReadResponse, Write, WriteResponse};
         match payload {
-            Read { .. } | ReadAnswer { .. } | WriteAnswer { .. } => self.coordinator.is_raft,
+            Read { .. } | ReadResponse { .. } | WriteResponse { .. } => self.coordinator.is_raft,
             _ => matches!(payload, Write(_) | LockFree),
         }
     }
 
     #[inline]
     fn observe(&mut self, record: &Record) {
-        let is_wanted = match &record.what {
-            What::Delivered { label, .. } => {
-                MessageName::is_of(*label, RequestKind::Write)
-                    || MessageName::is_of(*label, RequestKind::Read)
+        let is_wanted = match &record.kind {
+            RecordKind::Delivered { label, .. } => {
+                MessageName::has_kind(*label, RequestKind::Write)
+                    || MessageName::has_kind(*label, RequestKind::Read)
             }
-            What::Sent { payload, .. } => self.wants_message(payload),
+            RecordKind::Sent { payload, .. } => self.wants_message(payload),
             _ => true,
         };
         if is_wanted {
-            self.judge(record);
+            self.dispatch(record);
         }
     }
 }

@@ -2,75 +2,81 @@
 //! observed before the read was sent.
 
 use crate::copy::clone_in_place;
-use crate::id::RecordNo;
-use crate::property::{ClientSet, FindingId, Found};
+use crate::id::RecordId;
+use crate::property::{ClientSet, FindingId, RawFinding};
 use crate::protocol::{MessageName, Note, Payload, RequestKind};
-use crate::trace::{Record, RunInfo, What};
+use crate::trace::{Record, RecordKind, RunInfo};
 
 /// A version of the register, and the delivery that first revealed it to a client.
-type Observed = (u32, Option<RecordNo>);
+type Observation = (u32, Option<RecordId>);
 
 #[derive(Debug, Default)]
 pub(super) struct Register {
-    n_nodes: usize,
-    writes_outside: bool,
-    newest: Observed,
+    node_count: usize,
+    writes_externally: bool,
+    newest: Observation,
     clients: Vec<Client>,
     /// Each response that a replica sent, with the version in it.
-    responses: Vec<(RecordNo, u32)>,
+    responses: Vec<(RecordId, u32)>,
 }
 
-clone_in_place!(Register { n_nodes, writes_outside, newest, clients, responses });
+clone_in_place!(Register { node_count, writes_externally, newest, clients, responses });
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Client {
     /// The attempt in flight. The client ignores responses to any other.
     pending: Option<MessageName>,
     /// The number of the current read, and the newest version when it was first sent.
-    read: Option<(u16, Observed)>,
+    read: Option<(u16, Observation)>,
 }
 
 impl Register {
-    pub(super) fn reset(&mut self, run_info: &RunInfo, writes_outside: bool) {
-        (self.n_nodes, self.writes_outside) = (run_info.n_nodes, writes_outside);
+    pub(super) fn reset(&mut self, run_info: &RunInfo, writes_externally: bool) {
+        (self.node_count, self.writes_externally) = (run_info.node_count, writes_externally);
         self.newest = (0, None);
         self.clients.clear();
-        self.clients.resize(run_info.n_clients, Client::default());
+        self.clients.resize(run_info.client_count, Client::default());
         self.responses.clear();
     }
 
-    pub(super) fn observe(&mut self, record: &Record, found: &mut Vec<Found>) {
-        let is_resource = record.process.index() >= self.clients.len() + self.n_nodes;
-        match (&record.what, self.clients.get_mut(record.process.index())) {
-            (What::Sent { payload, .. }, None) if !is_resource => match *payload {
-                Payload::WriteAnswer { .. } if self.writes_outside => {}
-                Payload::ReadAnswer { version, .. } | Payload::WriteAnswer { version, .. } => {
+    pub(super) fn observe(&mut self, record: &Record, found: &mut Vec<RawFinding>) {
+        let is_resource = record.process.index() >= self.clients.len() + self.node_count;
+        match (&record.kind, self.clients.get_mut(record.process.index())) {
+            (RecordKind::Sent { payload, .. }, None) if !is_resource => match *payload {
+                Payload::WriteResponse { .. } if self.writes_externally => {}
+                Payload::ReadResponse { version, .. } | Payload::WriteResponse { version, .. } => {
                     self.responses.push((record.number, version));
                 }
                 _ => {}
             },
-            (What::Sent { label, .. }, Some(client)) => {
+            (RecordKind::Sent { label, .. }, Some(client)) => {
                 let name = MessageName::from_label(*label);
                 let retried = client.read.filter(|(n, _)| *n == name.n);
                 let read = retried.unwrap_or((name.n, self.newest));
                 client.read = (name.kind == RequestKind::Read).then_some(read);
                 client.pending = Some(name);
             }
-            (What::Note { note: Note::TimedOut { .. }, .. }, Some(client)) => client.pending = None,
-            (What::Delivered { message, label, .. }, Some(client)) => {
+            (RecordKind::Note { note: Note::TimedOut { .. }, .. }, Some(client)) => {
+                client.pending = None
+            }
+            (RecordKind::Delivered { message, label, .. }, Some(client)) => {
                 let name = MessageName::from_label(*label);
                 let response = self.responses.iter().rfind(|(sent, _)| sent == message);
                 let Some(&(_, version)) = response else { return };
-                if client.pending.take_if(|request| request.answer() == name).is_none() {
+                if client.pending.take_if(|request| request.response() == name).is_none() {
                     return;
                 }
                 if let Some((_, (newest, revealed))) = client.read.take()
                     && version < newest
                 {
-                    found.push(Found {
+                    found.push(RawFinding {
                         request: Some(name),
                         records: [revealed, Some(record.number)],
-                        ..Found::new(FindingId::StaleRead, record.at, ClientSet::only(name.client))
+                        ..RawFinding::new(
+                            FindingId::StaleRead,
+                            record.at,
+                            ClientSet::only(name.client),
+                        )
                     });
                 }
                 if version > self.newest.0 {

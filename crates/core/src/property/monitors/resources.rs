@@ -1,25 +1,25 @@
-//! What resources let through: stale and late writes, writes without the lock, lost updates, stale
-//! reads of a client's own copy, and rightful writes refused.
+//! Detects stale and late writes, writes without the lock, lost updates, stale reads of a local
+//! copy, and rejected writes by the current holder.
 
 use crate::copy::clone_in_place;
-use crate::id::{ProcessId, RecordNo, ResourceNo};
-use crate::property::monitors::confirmed::Confirmed;
+use crate::id::{ProcessId, RecordId, ResourceId};
+use crate::property::monitors::confirmed::ConfirmedWrites;
 use crate::property::monitors::coordinator::{CoordinatorMonitor, Epoch};
 use crate::property::monitors::effects::Effects;
-use crate::property::{ClientSet, FindingId, Found};
+use crate::property::{ClientSet, FindingId, RawFinding};
 use crate::protocol::{Decision, MessageName, Note, Outcome, Payload, RequestKind};
 use crate::time::Instant;
-use crate::trace::{Record, RunInfo, What};
+use crate::trace::{Record, RecordKind, RunInfo};
 
-/// What the monitor says about one operation.
+/// The classification of one operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Judged {
-    /// The record of the decision, or of the read of the own copy.
-    pub(crate) record: RecordNo,
-    /// The resource had already accepted a write of a later epoch (see `Resources::overtaken`);
-    /// of a read of the own copy: it lacked a confirmed write.
+pub(crate) struct Classification {
+    /// The record of the decision or of the local read.
+    pub(crate) record: RecordId,
+    /// Whether a later epoch superseded it (see `Resources::superseded_by`) or, for a local read,
+    /// whether it missed a confirmed write.
     pub(crate) stale: bool,
-    /// Decided when its epoch was over.
+    /// Whether it was handled after its epoch ended.
     pub(crate) late: bool,
 }
 
@@ -28,15 +28,15 @@ pub(crate) struct Judged {
 pub(crate) struct Resources {
     resources: Vec<ResourceState>,
     writes: Vec<EpochWrite>,
-    confirmed: Confirmed,
+    confirmed: ConfirmedWrites,
     effects: Effects,
-    /// By resource and client: of its accepted writes the one that it sent last.
-    newest: Vec<Option<Sent>>,
-    n_clients: usize,
-    n_nodes: usize,
-    pub(super) judged: Vec<Judged>,
-    /// Decisions of the present instant: whether they are late is known when it is over.
-    open: Vec<Open>,
+    /// The most recently sent of the accepted writes, indexed by resource and client.
+    newest: Vec<Option<SentWrite>>,
+    client_count: usize,
+    node_count: usize,
+    pub(super) classifications: Vec<Classification>,
+    /// The decisions of the current instant. A later record of that instant can make them late.
+    pending: Vec<PendingDecision>,
 }
 
 clone_in_place!(Resources {
@@ -45,106 +45,111 @@ clone_in_place!(Resources {
     confirmed,
     effects,
     newest,
-    n_clients,
-    n_nodes,
-    judged,
-    open
+    client_count,
+    node_count,
+    classifications,
+    pending
 });
 
 #[derive(Clone, Copy, Debug, Default)]
 struct ResourceState {
     checks_keys: bool,
     /// The latest epoch in which a write was accepted, and the record of the first one.
-    written: Option<(Epoch, RecordNo)>,
-    /// The same of writes, and of reads that raised the fence.
-    fenced: Option<(Epoch, RecordNo)>,
-    /// The last accepted write, and whose.
-    last: Option<(ProcessId, Written)>,
-    /// The last accepted write by anybody else.
-    before: Option<Written>,
+    written: Option<(Epoch, RecordId)>,
+    /// Like `written`, but includes reads that raised the fence.
+    fenced: Option<(Epoch, RecordId)>,
+    /// The last accepted write and its client.
+    last: Option<(ProcessId, AcceptedWrite)>,
+    /// The last accepted write by a different client than that of `last`.
+    last_by_other: Option<AcceptedWrite>,
 }
 
 /// An accepted write in an epoch.
 #[derive(Clone, Copy, Debug)]
 struct EpochWrite {
-    resource: ResourceNo,
+    resource: ResourceId,
     epoch: Epoch,
     version: u32,
 }
 
-/// An accepted write, and the version that it left behind.
+/// An accepted write and the resulting version.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Written {
-    pub(crate) record: RecordNo,
+pub(crate) struct AcceptedWrite {
+    pub(crate) record: RecordId,
     pub(crate) version: u32,
 }
 
-/// An accepted write by the order of sending. A client sends its writes in the order of their names,
-/// until its program begins again.
+/// An accepted write's position in send order. Request names increase until the program restarts.
 #[derive(Clone, Copy, Debug)]
-struct Sent {
+struct SentWrite {
     epoch: Epoch,
     request: MessageName,
-    record: RecordNo,
+    record: RecordId,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Open {
+struct PendingDecision {
     at: Instant,
     decision: Decision,
-    place: usize,
+    index: usize,
 }
 
 impl Resources {
     pub(crate) fn reset(&mut self, run_info: &RunInfo) {
-        let n_resources = run_info.n_resources();
+        let resource_count = run_info.resource_count();
         self.resources.clear();
         self.resources.extend(run_info.resources().map(|resource| ResourceState {
             checks_keys: run_info.checks_keys(resource),
             ..ResourceState::default()
         }));
         self.writes.clear();
-        self.confirmed.reset(run_info.n_clients, n_resources);
+        self.confirmed.reset(run_info.client_count, resource_count);
         self.effects.reset(run_info);
-        (self.n_clients, self.n_nodes) = (run_info.n_clients, run_info.n_nodes);
+        (self.client_count, self.node_count) = (run_info.client_count, run_info.node_count);
         self.newest.clear();
-        self.newest.resize(n_resources * self.n_clients, None);
-        self.judged.clear();
-        self.open.clear();
+        self.newest.resize(resource_count * self.client_count, None);
+        self.classifications.clear();
+        self.pending.clear();
     }
 
-    /// Judges a record. Must be called before the coordinator observes it.
+    /// Checks a record. Must be called before the coordinator observes it.
     #[inline]
     pub(super) fn observe(
         &mut self,
         record: &Record,
         coordinator: &CoordinatorMonitor,
-        found: &mut Vec<Found>,
+        found: &mut Vec<RawFinding>,
     ) {
-        if self.open.first().is_some_and(|open| open.at < record.at) {
-            self.close(coordinator, found);
+        if self.pending.first().is_some_and(|pending| pending.at < record.at) {
+            self.flush(coordinator, found);
         }
         let client = record.process;
-        match record.what {
-            What::Note { note: Note::Decided(ref decision), .. } => {
+        match record.kind {
+            RecordKind::Note { note: Note::Decided(ref decision), .. } => {
                 self.decided(record, decision, coordinator.epoch(decision), found);
             }
-            _ if client.index() >= self.n_clients => {}
-            What::Sent { label, payload: Payload::Write(_), .. } => self.confirmed.sent(label),
-            What::Delivered { label, .. } => self.confirmed.arrived(client, label),
-            What::Crashed => self.interrupted(client),
-            What::Note { ref note, .. } => match *note {
+            _ if client.index() >= self.client_count => {}
+            RecordKind::Sent { label, payload: Payload::Write(_), .. } => {
+                self.confirmed.sent(label)
+            }
+            RecordKind::Delivered { label, .. } => self.confirmed.arrived(client, label),
+            RecordKind::Crashed => self.interrupted(client),
+            RecordKind::Note { ref note, .. } => match *note {
                 Note::Exited { .. } | Note::ProgramRestarted => self.interrupted(client),
                 Note::TimedOut { request, .. } if request.kind == RequestKind::Write => {
-                    self.confirmed.given_up(client);
+                    self.confirmed.abandon(client);
                 }
-                Note::OwnCopyRead { resource, version } => {
+                Note::CacheRead { resource, version } => {
                     let missed = self.confirmed.missing(resource, client, version);
                     let stale = missed.is_some();
-                    self.judged.push(Judged { record: record.number, stale, late: false });
-                    found.extend(stale.then(|| Found {
+                    self.classifications.push(Classification {
+                        record: record.number,
+                        stale,
+                        late: false,
+                    });
+                    found.extend(stale.then(|| RawFinding {
                         records: [missed, Some(record.number)],
-                        ..Found::new(FindingId::StaleRead, record.at, ClientSet::only(client))
+                        ..RawFinding::new(FindingId::StaleRead, record.at, ClientSet::only(client))
                     }));
                 }
                 _ => {}
@@ -158,47 +163,59 @@ impl Resources {
         record: &Record,
         decision: &Decision,
         epoch: Option<Epoch>,
-        found: &mut Vec<Found>,
+        found: &mut Vec<RawFinding>,
     ) {
         let Record { at, number: record, process, .. } = *record;
         let Decision { client, version, request, is_write, outcome, .. } = *decision;
-        let resource = ResourceNo((process.index() - self.n_clients - self.n_nodes) as u8);
-        let mut report = |id, earlier: Option<RecordNo>| {
-            found.extend(earlier.map(|_| Found::about(id, at, decision, [earlier, Some(record)])));
+        let resource = ResourceId((process.index() - self.client_count - self.node_count) as u8);
+        let mut report = |id, earlier: Option<RecordId>| {
+            found.extend(
+                earlier
+                    .map(|_| RawFinding::from_decision(id, at, decision, [earlier, Some(record)])),
+            );
         };
-        let overtaken = epoch.and_then(|epoch| self.overtaken(resource, epoch, decision));
-        self.open.push(Open { at, decision: *decision, place: self.judged.len() });
-        self.judged.push(Judged { record, stale: overtaken.is_some(), late: false });
+        let superseded_by = epoch.and_then(|epoch| self.superseded_by(resource, epoch, decision));
+        self.pending.push(PendingDecision {
+            at,
+            decision: *decision,
+            index: self.classifications.len(),
+        });
+        self.classifications.push(Classification {
+            record,
+            stale: superseded_by.is_some(),
+            late: false,
+        });
         let state = &mut self.resources[resource.index()];
-        let raise = |mark: &mut Option<(Epoch, RecordNo)>| {
+        let raise = |mark: &mut Option<(Epoch, RecordId)>| {
             if epoch > mark.map(|(newest, _)| newest) {
                 *mark = epoch.zip(Some(record));
             }
         };
         match outcome {
             Outcome::Accepted if is_write => {
-                report(FindingId::StaleWriteAccepted, overtaken);
+                report(FindingId::StaleWriteAccepted, superseded_by);
                 raise(&mut state.written);
                 raise(&mut state.fenced);
                 let lost = decision.computed_from.and_then(|read| state.missed(client, read));
                 report(FindingId::LostUpdate, lost);
-                let written = Written { record, version };
+                let written = AcceptedWrite { record, version };
                 if let Some((writer, last)) = state.last.replace((client, written))
                     && writer != client
                 {
-                    state.before = Some(last);
+                    state.last_by_other = Some(last);
                 }
                 self.confirmed.accepted(resource, decision, written);
                 if let Some(epoch) = epoch {
                     self.writes.push(EpochWrite { resource, epoch, version });
-                    let later = self.overtaken_by_own(resource, Sent { epoch, request, record });
+                    let later =
+                        self.later_own_write(resource, SentWrite { epoch, request, record });
                     report(FindingId::OwnWritesReordered, later);
                 }
             }
             Outcome::Accepted if decision.highest_after > decision.highest_before => {
                 raise(&mut state.fenced);
             }
-            Outcome::Rejected if is_write => report(FindingId::StaleWriteRejected, overtaken),
+            Outcome::Rejected if is_write => report(FindingId::StaleWriteRejected, superseded_by),
             _ => {}
         }
         if is_write && let Some((id, earlier)) = self.effects.decided(record, resource, decision) {
@@ -207,9 +224,10 @@ impl Resources {
     }
 
     /// Returns an accepted write that the same client sent later in the same epoch.
-    fn overtaken_by_own(&mut self, resource: ResourceNo, write: Sent) -> Option<RecordNo> {
-        let Sent { epoch, request, .. } = write;
-        let newest = &mut self.newest[resource.index() * self.n_clients + request.client.index()];
+    fn later_own_write(&mut self, resource: ResourceId, write: SentWrite) -> Option<RecordId> {
+        let SentWrite { epoch, request, .. } = write;
+        let newest =
+            &mut self.newest[resource.index() * self.client_count + request.client.index()];
         if let Some(later) = newest.filter(|sent| (sent.epoch, sent.request) > (epoch, request)) {
             return (later.epoch == epoch).then_some(later.record);
         }
@@ -219,9 +237,9 @@ impl Resources {
 
     /// Forgets the writes of a client that crashed, exited or restarted its program.
     fn interrupted(&mut self, client: ProcessId) {
-        self.confirmed.given_up(client);
-        for of_resource in self.newest.chunks_mut(self.n_clients) {
-            of_resource[client.index()] = None;
+        self.confirmed.abandon(client);
+        for by_client in self.newest.chunks_mut(self.client_count) {
+            by_client[client.index()] = None;
         }
     }
 
@@ -229,11 +247,16 @@ impl Resources {
     ///
     /// An accepted write is not stale if nothing is lost: later epochs have only read, the resource
     /// deduplicates by key, or the write was computed from everything that later epochs wrote.
-    fn overtaken(&self, resource: ResourceNo, own: Epoch, decision: &Decision) -> Option<RecordNo> {
+    fn superseded_by(
+        &self,
+        resource: ResourceId,
+        own: Epoch,
+        decision: &Decision,
+    ) -> Option<RecordId> {
         let state = &self.resources[resource.index()];
-        let by_effect = state.checks_keys && decision.key.is_some();
+        let is_idempotent = state.checks_keys && decision.key.is_some();
         let latest = match decision.outcome {
-            Outcome::Accepted if by_effect || !decision.is_write => None,
+            Outcome::Accepted if is_idempotent || !decision.is_write => None,
             Outcome::Accepted => state.written,
             Outcome::Rejected | Outcome::Deduplicated => state.fenced,
         };
@@ -243,24 +266,29 @@ impl Resources {
         read.is_none_or(|read| later.any(|write| write.version > read)).then_some(first)
     }
 
-    /// Judges the decisions of an instant by the coordinator's state at the end of that instant.
-    pub(super) fn close(&mut self, coordinator: &CoordinatorMonitor, found: &mut Vec<Found>) {
-        for Open { at, decision, place } in self.open.drain(..) {
-            let judged = &mut self.judged[place];
+    /// Classifies the pending decisions using the coordinator's state at the end of their instant.
+    pub(super) fn flush(&mut self, coordinator: &CoordinatorMonitor, found: &mut Vec<RawFinding>) {
+        for PendingDecision { at, decision, index } in self.pending.drain(..) {
+            let classification = &mut self.classifications[index];
             let mut report = |id, proof| {
-                found.push(Found::about(id, at, &decision, [Some(proof), Some(judged.record)]));
+                found.push(RawFinding::from_decision(
+                    id,
+                    at,
+                    &decision,
+                    [Some(proof), Some(classification.record)],
+                ));
             };
-            if decision.lock_refused
+            if decision.lock_denied
                 && decision.outcome == Outcome::Accepted
-                && let Some(holder) = coordinator.lock.truth.held_by_another(decision.client)
+                && let Some(holder) = coordinator.lock.grants.held_by_another(decision.client)
             {
                 report(FindingId::WrittenWithoutLock, holder.record);
             }
-            let Some((began, ended)) = coordinator.tenure(&decision) else { continue };
-            judged.late = ended.is_some();
+            let Some((started, ended)) = coordinator.tenure(&decision) else { continue };
+            classification.late = ended.is_some();
             match (decision.is_write, decision.outcome, ended) {
                 (true, Outcome::Accepted, Some(end)) => report(FindingId::LateWriteAccepted, end),
-                (true, Outcome::Rejected, None) => report(FindingId::RightfulWriteRefused, began),
+                (true, Outcome::Rejected, None) => report(FindingId::RightfulWriteRefused, started),
                 _ => {}
             }
         }
@@ -268,11 +296,11 @@ impl Resources {
 }
 
 impl ResourceState {
-    /// The last accepted write of another client, if it came after a version that the client knows.
-    fn missed(&self, client: ProcessId, known: u32) -> Option<RecordNo> {
+    /// Returns the last accepted write by another client, if it is newer than version `known`.
+    fn missed(&self, client: ProcessId, known: u32) -> Option<RecordId> {
         let others = match self.last {
             Some((last, write)) if last != client => Some(write),
-            _ => self.before,
+            _ => self.last_by_other,
         };
         others.filter(|write| write.version > known).map(|write| write.record)
     }

@@ -9,14 +9,14 @@ use crate::time::{Instant, TimeRange};
 use crate::trace::describe::plain;
 use crate::trace::{RunInfo, Trace, history};
 
-/// What `run --json` prints beside the report.
+/// The scenario metadata that `run --json` prints with the report.
 #[derive(Clone, Copy, Debug)]
-pub struct Heading<'a> {
+pub struct ReportHeader<'a> {
     /// The scenario's title.
     pub title: &'a str,
-    /// The variant's name; none: the scenario as it is.
+    /// The variant's name; `None` for the base scenario.
     pub variant: Option<&'a str>,
-    /// What the scenario's author should look at.
+    /// Warnings about the scenario.
     pub warnings: &'a [String],
 }
 
@@ -128,7 +128,7 @@ struct RegisterOperation<'a> {
 
 impl Report {
     /// Serializes the report, with its keys in the documented order.
-    pub fn to_json(&self, run_info: &RunInfo, trace: &Trace, heading: &Heading<'_>) -> Value {
+    pub fn to_json(&self, run_info: &RunInfo, trace: &Trace, header: &ReportHeader<'_>) -> Value {
         let history = &self.history;
         let names = |ids: &[ProcessId]| ids.iter().map(|id| run_info.name(*id)).collect();
         let chain = self.chain.iter().map(|link| Link {
@@ -143,15 +143,15 @@ impl Report {
             at_us: grant.at.micros(),
             expires_at_us: grant.expires.map(Instant::micros),
             ended_at_us: grant.ended.map(|(at, _)| at.micros()),
-            ended_by: grant.ended.map(|(_, by)| by.word()),
+            ended_by: grant.ended.map(|(_, by)| by.keyword()),
         });
         let overlaps = (self.overlaps.iter())
             .map(|span| Overlap { clients: names(&span.clients), range: range(&span.range) });
         let data = (run_info.resources())
             .map(|id| (run_info.name(id).to_owned(), history.data_at(id, Instant::MAX).into()));
         let findings = self.findings.iter().map(|finding| Finding {
-            id: finding.id.word(),
-            severity: finding.id.severity().word(),
+            id: finding.id.keyword(),
+            severity: finding.id.severity().keyword(),
             at_us: finding.at.micros(),
             clients: names(&finding.clients),
             sentence: plain(&finding.sentence),
@@ -159,13 +159,13 @@ impl Report {
         });
         let metrics = Metric::ALL.into_iter().map(|metric| {
             let unit = if metric.is_duration() { "_us" } else { "" };
-            (format!("{}{unit}", metric.word()), self.metrics.get(metric).into())
+            (format!("{}{unit}", metric.keyword()), self.metrics.get(metric).into())
         });
         let output = Output {
             leaseline: 1,
-            title: heading.title,
-            variant: heading.variant,
-            verdict: self.verdict.word(),
+            title: header.title,
+            variant: header.variant,
+            verdict: self.verdict.keyword(),
             sentence: plain(&self.sentence),
             chain: chain.collect(),
             grants: grants.collect(),
@@ -178,7 +178,7 @@ impl Report {
             metrics: metrics.collect(),
             records: trace.records.len(),
             trace_hash: format!("{:016x}", trace.fingerprint()),
-            warnings: heading.warnings,
+            warnings: header.warnings,
             group: history.group.as_ref().map(|history| group(run_info, history)),
         };
         serde_json::to_value(output).expect("all keys are strings")
@@ -194,9 +194,9 @@ fn group<'a>(run_info: &'a RunInfo, group: &'a history::GroupHistory) -> Group<'
     let operations = group.operations.iter().map(|op| RegisterOperation {
         client: run_info.name(op.client),
         is_write: op.is_write,
-        value: (op.is_write || op.answered.is_some()).then_some(&op.value),
+        value: (op.is_write || op.completed_at.is_some()).then_some(&op.value),
         sent_at_us: op.sent.micros(),
-        answered_at_us: op.answered.map(Instant::micros),
+        answered_at_us: op.completed_at.map(Instant::micros),
         by: op.by.map(|by| run_info.name(by)),
         asked_majority: op.asked_majority,
     });
@@ -212,8 +212,8 @@ fn operation<'a>(run_info: &'a RunInfo, op: &'a history::Operation) -> Operation
         token: op.token.map(|token| token.0),
         sent_at_us: op.sent.micros(),
         decided_at_us: op.decided.micros(),
-        outcome: op.outcome.word(),
-        reason: op.reason.map(|reason| reason.word()),
+        outcome: op.outcome.keyword(),
+        reason: op.reason.map(|reason| reason.keyword()),
         highest_token_before: op.highest_before.0,
         stale: op.stale,
         late: op.late,

@@ -1,80 +1,105 @@
 //! The report of one run: everything that `run --json` prints and the page shows.
 
-// The fields are the keys of `run --json`; docs/scenario-format.md says what each means.
+// docs/scenario-format.md defines the findings and metrics in full.
 
 mod json;
 #[cfg(test)]
 mod tests;
 
-pub use json::Heading;
+pub use json::ReportHeader;
 
-use crate::id::{ProcessId, RecordNo};
+use crate::id::{ProcessId, RecordId};
 use crate::property::explain::Facts;
-use crate::property::{Found, LeaderChange, Monitors};
-use crate::setting::word_enums;
+use crate::property::{LeaderChange, Monitors, RawFinding};
+use crate::setting::keyword_enums;
 use crate::time::{Duration, Instant, TimeRange};
 use crate::trace::history::History;
 use crate::trace::{MonitorConfig, RunInfo, Trace};
 
-word_enums! {
-    /// What a run amounts to. People read "No harm", "Degraded", "Unsafe".
+keyword_enums! {
+    /// The overall result of a run, displayed as "No harm", "Degraded" or "Unsafe".
     #[derive(Default)]
     pub enum Verdict {
-        /// Nothing below happened.
+        /// Neither safety nor availability was affected.
         #[default]
         Safe = "safe",
-        /// Nobody's data was harmed, but somebody could not work.
+        /// No data was harmed, but a client could not make progress.
         Degraded = "degraded",
         /// Harm was done: see [`FindingId::severity`].
         Violated = "violated",
     }
 }
 
-word_enums! {
-    /// The kinds of finding, in the order of the format.
+keyword_enums! {
+    /// The kind of a finding.
     pub enum FindingId {
+        /// Several clients believed they held the lease at the same time.
         Overlap = "overlap",
+        /// A resource accepted a write after a later holder's write.
         StaleWriteAccepted = "stale-write-accepted",
+        /// A resource rejected a write after a later holder's operation.
         StaleWriteRejected = "stale-write-rejected",
+        /// A resource accepted a write after the writer's lease or term ended.
         LateWriteAccepted = "late-write-accepted",
+        /// A client that was denied the lock wrote while another client held it.
         WrittenWithoutLock = "written-without-lock",
+        /// A write based on an outdated read overwrote another client's update.
         LostUpdate = "lost-update",
+        /// The same side effect happened twice.
         DuplicateEffect = "duplicate-effect",
+        /// A read missed a confirmed write.
         StaleRead = "stale-read",
+        /// A resource accepted what may be the same write twice.
         RepeatedWrite = "repeated-write",
+        /// A write was dropped because its idempotency key had been used for another value.
         WriteSwallowed = "write-swallowed",
+        /// A client's writes were applied out of order.
         OwnWritesReordered = "own-writes-reordered",
+        /// No work was possible for more than one TTL or two election timeouts.
         Unavailability = "unavailable",
+        /// A resource rejected a write by the current holder or leader.
         RightfulWriteRefused = "rightful-write-refused",
+        /// A crashed or exited holder kept others waiting.
         HeldByTheDead = "held-by-the-dead",
+        /// A holder with a paused worker kept others waiting.
         HeldByAStuckWorker = "held-by-a-stuck-worker",
+        /// A holder that was unaware of its lease kept clients waiting.
         HeldWithoutKnowing = "held-without-knowing",
+        /// A lease lasted more than half a TTL past its expiry while clients waited.
         ExpiredLate = "expired-late",
+        /// Clients waited during a lock-delay.
         LockDelay = "lock-delay",
+        /// Three or more clients were woken for one lock.
         ThunderingHerd = "thundering-herd",
+        /// A replaced holder still believed it held the lease at the end of the run.
         NeverSteppedDown = "never-stepped-down",
+        /// A grant's token was not greater than all earlier ones.
         DefectiveToken = "defective-token",
+        /// An ended grant became active again.
         LeaseCameBack = "lease-came-back",
+        /// Two Raft leaders would both have acted without a quorum.
         TwoLeaders = "two-leaders",
+        /// A Raft group briefly had no leader with a quorum.
         NoLeader = "no-leader",
+        /// The run reached the record limit.
         RunCutShort = "run-cut-short",
     }
 }
 
-word_enums! {
-    /// How serious a finding is.
+keyword_enums! {
+    /// The severity of a finding.
     pub enum Severity {
-        /// Data was spoiled, or an effect took place twice: the run is violated.
+        /// A safety violation, such as corrupted data or a duplicate effect.
         Harm = "harm",
-        /// Somebody could not work: the run is degraded.
+        /// A client could not make progress, so the run is degraded.
         Hindrance = "hindrance",
-        /// Nothing came of it.
+        /// Information that does not affect the verdict.
         Remark = "remark",
     }
 }
 
 impl FindingId {
-    /// How serious findings of this kind are.
+    /// Returns the severity of this kind of finding.
     pub const fn severity(self) -> Severity {
         match self {
             Self::StaleWriteAccepted
@@ -106,91 +131,128 @@ impl FindingId {
     }
 }
 
-/// One thing found in a run, with the records that prove it.
+/// A finding, with its explanation and evidence.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
+    /// The kind of finding.
     pub id: FindingId,
+    /// The time at which it occurred or started.
     pub at: Instant,
-    /// How long it lasted, for findings that last.
-    pub lasts: Option<Duration>,
+    /// The duration; `None` if it is instantaneous.
+    pub duration: Option<Duration>,
+    /// The clients involved.
     pub clients: Vec<ProcessId>,
+    /// The explanation, as a full sentence.
     pub sentence: String,
-    pub records: Vec<RecordNo>,
+    /// The records that prove it.
+    pub records: Vec<RecordId>,
 }
 
 /// One sentence of the causal chain.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ChainLink {
+    /// The time of the event.
     pub at: Instant,
+    /// The explanation, as a full sentence.
     pub sentence: String,
-    pub record: RecordNo,
+    /// The record of the event.
+    pub record: RecordId,
 }
 
-/// An interval in which two or more clients believed at the same time.
+/// An interval in which two or more clients believed they held the lease.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Overlap {
+    /// The clients involved at any point.
     pub clients: Vec<ProcessId>,
+    /// The interval.
     pub range: TimeRange,
 }
 
-/// Every count and duration of the format's `expect`.
+/// The counts and durations that an `expect` block can check.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Metrics {
+    /// The number of `stale-write-accepted` findings.
     pub stale_writes_accepted: u32,
+    /// The number of `stale-write-rejected` findings.
     pub stale_writes_rejected: u32,
+    /// The number of `late-write-accepted` findings.
     pub late_writes_accepted: u32,
+    /// The number of `written-without-lock` findings.
     pub writes_without_lock: u32,
+    /// The number of `rightful-write-refused` findings.
     pub rightful_writes_refused: u32,
+    /// The number of `lost-update` findings.
     pub lost_updates: u32,
+    /// The number of `duplicate-effect` findings.
     pub duplicate_effects: u32,
+    /// The number of `stale-read` findings.
     pub stale_reads: u32,
+    /// The total duration of all overlaps.
     pub overlap: Duration,
+    /// The longest period of unavailability.
     pub longest_unavailable: Duration,
+    /// The time spent believing in an ended lease, summed over clients.
     pub believed_after_expiry: Duration,
 }
 
-/// Everything said about one run.
+/// The result of checking and explaining one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
+    /// The overall result.
     pub verdict: Verdict,
-    /// The verdict in one sentence, without its word: "storage refused A's late write, …".
+    /// The headline, without the verdict's title: "storage rejected A's late write, …".
     pub sentence: String,
-    /// Why, in at most seven sentences.
+    /// The events that led to the verdict, in at most seven sentences.
     pub chain: Vec<ChainLink>,
-    /// What happened, apart from what is wrong with it.
+    /// The indexed events of the run.
     pub history: History,
+    /// All overlaps, in chronological order.
     pub overlaps: Vec<Overlap>,
+    /// The periods in which clients waited and no holder could work.
     pub unavailable: Vec<TimeRange>,
+    /// All findings, in chronological order.
     pub findings: Vec<Finding>,
+    /// Summary counts and durations.
     pub metrics: Metrics,
-    /// Of a group of replicas: how its leader changed.
+    /// The decisive change of leader, if the run has a Raft group.
     pub leader_change: Option<LeaderChange>,
 }
 
-word_enums! {
+keyword_enums! {
     /// One of the [`Metrics`], by name.
     pub enum Metric {
+        /// The number of `stale-write-accepted` findings.
         StaleWritesAccepted = "stale_writes_accepted",
+        /// The number of `stale-write-rejected` findings.
         StaleWritesRejected = "stale_writes_rejected",
+        /// The number of `late-write-accepted` findings.
         LateWritesAccepted = "late_writes_accepted",
+        /// The number of `written-without-lock` findings.
         WritesWithoutLock = "writes_without_lock",
+        /// The number of `rightful-write-refused` findings.
         RightfulWritesRefused = "rightful_writes_refused",
+        /// The number of `lost-update` findings.
         LostUpdates = "lost_updates",
+        /// The number of `duplicate-effect` findings.
         DuplicateEffects = "duplicate_effects",
+        /// The number of `stale-read` findings.
         StaleReads = "stale_reads",
+        /// The total duration of all overlaps.
         Overlap = "overlap",
+        /// The longest period of unavailability.
         LongestUnavailable = "longest_unavailable",
+        /// The time spent believing in an ended lease, summed over clients.
         BelievedAfterExpiry = "believed_after_expiry",
     }
 }
 
 impl Metric {
-    /// Whether it is a length of time, or else a count.
+    /// Returns whether the metric is a duration rather than a count.
     pub const fn is_duration(self) -> bool {
         matches!(self, Self::Overlap | Self::LongestUnavailable | Self::BelievedAfterExpiry)
     }
 
-    /// Whether it counts findings that are harm.
+    /// Returns whether the metric counts findings with [`Severity::Harm`].
     pub fn is_harm(self) -> bool {
         let counts = |id: &FindingId| {
             let mut metrics = Metrics::default();
@@ -218,7 +280,7 @@ impl Metrics {
         *counter += 1;
     }
 
-    /// The value of one of them: a count, or a duration in microseconds.
+    /// Returns a metric's value: a count, or a duration in microseconds.
     pub const fn get(&self, metric: Metric) -> u64 {
         match metric {
             Metric::StaleWritesAccepted => self.stale_writes_accepted as u64,
@@ -237,20 +299,20 @@ impl Metrics {
 }
 
 impl Report {
-    /// Judges and explains a stored run.
+    /// Checks and explains a stored run.
     pub fn new(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
         let monitors = &Monitors::replay(run_info, config, trace);
         let mut history = History::new(run_info, config, trace);
-        for judged in monitors.operations() {
-            history.judge(judged.record, judged.stale, judged.late);
+        for operation in monitors.operations() {
+            history.classify(operation.record, operation.stale, operation.late);
         }
         let counterexample = &Default::default();
         let facts = Facts { run_info, config, trace, history: &history, monitors, counterexample };
         let (sentence, chain) = facts.explain_verdict();
-        let finding = |found: &Found| Finding {
+        let finding = |found: &RawFinding| Finding {
             id: found.id,
             at: found.at,
-            lasts: found.lasts,
+            duration: found.duration,
             clients: found.clients.iter().collect(),
             sentence: facts.explain_finding(found),
             records: found.records.into_iter().flatten().collect(),
@@ -270,14 +332,14 @@ impl Report {
         }
     }
 
-    /// The instant that a drawing opens at: what decides the verdict has just happened. What a group's
-    /// reads came to is drawn behind the answer, and must not be dimmed; so there it is the end.
-    pub fn opens_at(&self) -> Instant {
+    /// Returns the instant that the drawing initially shows: that of the decisive event. Raft runs
+    /// use the end instead, because read results are drawn after the response and would be dimmed.
+    pub fn initial_instant(&self) -> Instant {
         let last = self.chain.last().filter(|_| self.history.group.is_none());
         last.map_or(self.history.end, |link| link.at)
     }
 
-    /// The whole story in one paragraph, for those who do not see the picture.
+    /// Returns the verdict and causal chain as one paragraph, the drawing's text alternative.
     pub fn description(&self) -> String {
         let mut text = format!("{}: {}", self.verdict.title(), self.sentence);
         for link in &self.chain {
@@ -289,7 +351,7 @@ impl Report {
 }
 
 impl Verdict {
-    /// What people read.
+    /// Returns the display name.
     pub const fn title(self) -> &'static str {
         match self {
             Self::Safe => "No harm",

@@ -1,33 +1,33 @@
-//! What the report says in words, on records written down by hand.
+//! Tests the report's wording against handwritten traces.
 
 use crate::id::ValueId;
 use crate::property::Report;
-use crate::property::trace_builder::{A, B, STORAGE, TraceBuilder, grant, refused, write};
-use crate::protocol::{Decision, ExitCause, GrantEnd, LossSign, Note, Outcome, Reason};
+use crate::property::trace_builder::{A, B, STORAGE, TraceBuilder, grant, rejected, write};
+use crate::protocol::{Decision, ExitCause, GrantEnd, LossSignal, Note, Outcome, Reason};
 use crate::resource::{Check, Kind};
-use crate::trace::What;
+use crate::trace::RecordKind;
 
-/// Verdict, sentence, chain and findings, a line each.
-fn text_of(report: &Report) -> String {
-    let mut text = format!("{}: {}\n", report.verdict.word(), report.sentence);
+/// Renders the headline, chain links and findings, one per line.
+fn render(report: &Report) -> String {
+    let mut text = format!("{}: {}\n", report.verdict.keyword(), report.sentence);
     for link in &report.chain {
         text.push_str(&format!("- {}\n", link.sentence));
     }
     for finding in &report.findings {
-        text.push_str(&format!("[{}] {}\n", finding.id.word(), finding.sentence));
+        text.push_str(&format!("[{}] {}\n", finding.id.keyword(), finding.sentence));
     }
     text.replace('\u{a0}', " ")
 }
 
-/// What the storage holds at the end.
+/// Returns the final contents of the storage.
 fn data(builder: &TraceBuilder) -> Vec<String> {
     let end = crate::time::Instant::MAX;
     builder.report().history.data_at(STORAGE, end)
 }
 
-/// Only the verdict with its sentence.
+/// Returns the verdict and headline.
 fn sentence(builder: &TraceBuilder) -> String {
-    text_of(&builder.report()).lines().next().unwrap_or_default().to_owned()
+    render(&builder.report()).lines().next().unwrap_or_default().to_owned()
 }
 
 #[test]
@@ -37,7 +37,7 @@ fn a_register_keeps_the_last_value_and_a_log_all() {
     builder.decides(6, write(A, 1));
     builder.decides(7, write(B, 1));
     builder.decides(8, Decision { outcome: Outcome::Deduplicated, ..write(A, 1) });
-    builder.decides(9, refused(write(A, 1), Reason::NoToken));
+    builder.decides(9, rejected(write(A, 1), Reason::NoToken));
     assert_eq!(data(&builder), ["by A", "by B"]);
     builder.run_info.kinds = vec![Kind::Register];
     assert_eq!(data(&builder), ["by B"]);
@@ -52,13 +52,13 @@ fn quiet_runs_have_a_sentence_too() {
         sentence(&builder),
         "safe: no write reached a resource, so there was nothing to protect."
     );
-    builder.note(6, A, Note::Exited { why: ExitCause::CheckFailed });
+    builder.note(6, A, Note::Exited { reason: ExitCause::CheckFailed });
     assert_eq!(
         sentence(&builder),
-        "safe: no write reached a resource; A exited because its check said no."
+        "safe: no write reached a resource; A exited because its check failed."
     );
     builder.decides(7, write(A, 1));
-    insta::assert_snapshot!("quiet", text_of(&builder.report()));
+    insta::assert_snapshot!("quiet", render(&builder.report()));
     builder.decides(8, Decision { grant: None, ..write(B, 1) });
     assert_eq!(
         sentence(&builder),
@@ -72,8 +72,8 @@ fn a_defective_token_and_a_cut_run_in_words() {
     let token = Some(crate::id::FencingToken(33));
     builder.grants_token(5, A, token);
     builder.grants_token(20, B, token);
-    builder.what(60, A, What::CutShort);
-    insta::assert_snapshot!("defective-token", text_of(&builder.report()));
+    builder.event(60, A, RecordKind::Truncated);
+    insta::assert_snapshot!("defective-token", render(&builder.report()));
 }
 
 #[test]
@@ -91,17 +91,18 @@ fn a_chain_has_at_most_seven_sentences_in_order() {
 
 #[test]
 fn the_object_has_the_formats_keys_in_order() {
-    let builder = TraceBuilder::flagship(refused(write(A, 1), Reason::StaleToken));
-    let heading = crate::property::Heading { title: "Paused holder", variant: None, warnings: &[] };
-    let object = builder.report().to_json(&builder.run_info, &builder.trace, &heading);
-    let text = serde_json::to_string_pretty(&object).expect("prints");
+    let builder = TraceBuilder::flagship(rejected(write(A, 1), Reason::StaleToken));
+    let header =
+        crate::property::ReportHeader { title: "Paused holder", variant: None, warnings: &[] };
+    let object = builder.report().to_json(&builder.run_info, &builder.trace, &header);
+    let text = serde_json::to_string_pretty(&object).expect("serializable");
     // The hash changes with every new kind of record.
     let hash = format!("{:016x}", builder.trace.fingerprint());
     insta::assert_snapshot!("flagship-json", text.replace(&hash, "(hash)"));
 }
 
 #[test]
-fn a_late_write_of_the_holder_is_said_to_be_under_an_older_grant() {
+fn late_write_by_the_holder_mentions_the_older_grant() {
     let mut builder = TraceBuilder::new(100);
     builder.run_info.checks = vec![vec![Check::None]];
     builder.grants(1, A);
@@ -109,14 +110,14 @@ fn a_late_write_of_the_holder_is_said_to_be_under_an_older_grant() {
     builder.ends(11, 1, GrantEnd::Reacquired);
     builder.grants(11, A);
     builder.decides(33, write(A, 1));
-    let text = text_of(&builder.report());
-    assert!(text.contains("under a grant that was over, while A held the lease by a newer one"));
+    let text = render(&builder.report());
+    assert!(text.contains("under an old grant, while A held a newer one"));
     assert!(!text.contains("lease ended"), "{text}");
 }
 
 #[test]
-fn a_client_that_learned_of_its_loss_is_not_said_to_have_been_told_nothing() {
-    let learned = Note::LossLearned { grant: grant(1), how: LossSign::Deadline };
+fn chain_mentions_that_the_client_learned_of_its_loss() {
+    let learned = Note::LossDetected { grant: grant(1), signal: LossSignal::Deadline };
     for (at, pause) in [(95, None), (108, Some((120, 140))), (95, Some((60, 70)))] {
         let mut builder = TraceBuilder::new(200);
         builder.run_info.checks = vec![vec![Check::None]];
@@ -124,7 +125,7 @@ fn a_client_that_learned_of_its_loss_is_not_said_to_have_been_told_nothing() {
         builder.believes(6, A, 1);
         if let Some((from, to)) = pause.filter(|(from, _)| *from < at) {
             builder.pause(from, A, 0, to);
-            builder.wakes(to, A, 0);
+            builder.resumes(to, A, 0);
         }
         if at < 105 {
             builder.note(at, A, learned);
@@ -137,12 +138,12 @@ fn a_client_that_learned_of_its_loss_is_not_said_to_have_been_told_nothing() {
         builder.decides(115, write(B, 2));
         if let Some((from, to)) = pause.filter(|(from, _)| *from > at) {
             builder.pause(from, A, 0, to);
-            builder.wakes(to, A, 0);
+            builder.resumes(to, A, 0);
         }
         let sent = builder.sends(150, A, 1);
-        builder.decides_about(153, Some(sent), write(A, 1));
-        let text = text_of(&builder.report());
-        assert!(!text.contains("nothing told"), "{text}");
+        builder.decides_on(153, Some(sent), write(A, 1));
+        let text = render(&builder.report());
+        assert!(!text.contains("not notified"), "{text}");
         assert!(text.contains("A learned that its lease was gone"), "{text}");
     }
 }
@@ -151,13 +152,13 @@ fn a_client_that_learned_of_its_loss_is_not_said_to_have_been_told_nothing() {
 fn a_waiter_that_was_frozen_itself_is_not_said_to_wait_for_others() {
     let mut builder = TraceBuilder::new(400);
     builder.grants(5, A);
-    builder.note(10, B, Note::WaitBegan);
+    builder.note(10, B, Note::WaitStarted);
     builder.pause(15, B, 0, 300);
     builder.ends(20, 1, GrantEnd::Release);
-    builder.wakes(300, B, 0);
+    builder.resumes(300, B, 0);
     builder.grants(301, B);
     builder.note(302, B, Note::WaitEnded);
-    insta::assert_snapshot!("frozen-waiter", text_of(&builder.report()));
+    insta::assert_snapshot!("frozen-waiter", render(&builder.report()));
 }
 
 #[test]
@@ -179,7 +180,7 @@ fn the_same_value_accepted_twice_may_be_the_same_effect() {
     }
     assert_eq!(
         sentence(&run(Check::External)),
-        "violated: the effect “by A” took place twice at storage: by A, then by B."
+        "violated: the effect “by A” happened twice at storage: by A, then by B."
     );
     let mut register = run(Check::None);
     register.run_info.kinds = vec![Kind::Register];
@@ -187,12 +188,12 @@ fn the_same_value_accepted_twice_may_be_the_same_effect() {
 }
 
 #[test]
-fn an_outside_api_is_never_worded_as_if_it_saw_tokens() {
+fn text_about_an_external_api_omits_tokens() {
     let mut builder = TraceBuilder::flagship(write(A, 1));
     builder.run_info.checks = vec![vec![Check::External]];
-    let text = text_of(&builder.report());
-    let about = text.lines().filter(|line| line.contains("storage") || line.contains("write"));
-    for line in about {
-        assert!(!line.contains("with token") && !line.contains("checks no token"), "{line}");
+    let text = render(&builder.report());
+    let relevant = text.lines().filter(|line| line.contains("storage") || line.contains("write"));
+    for line in relevant {
+        assert!(!line.contains("with token") && !line.contains("does not check tokens"), "{line}");
     }
 }

@@ -1,14 +1,15 @@
-//! Clients: settings, programs and pauses.
+//! Compiles client settings, programs and pauses.
 
 use crate::client::{Else, Op, OpKind, Settings, TokenChoice, WriteElse, WriteOp};
-use crate::id::{IdentityId, KeyId, ProcessId, ResourceNo, ValueId};
+use crate::id::{IdentityId, KeyId, ProcessId, ResourceId, ValueId};
 use crate::kernel::{PauseSetup, Thread};
 use crate::lease::Owner;
-use crate::protocol::{AfterRestart, LearnsOfLoss, LeaseChoices, LeaseSettings};
+use crate::protocol::{AfterRestart, LeaseOverrides, LeaseSettings, LossDetection};
 use crate::scenario::compile::{Compiler, defaults};
-use crate::scenario::program::{Flat, FlatKind, find, flatten};
+use crate::scenario::program::{FlatKind, FlatOp, find, flatten};
 use crate::scenario::{
-    Action, CheckHow, CheckStep, Client, Pause, PauseCause, PauseStart, ServedBy, Word as _, Write,
+    Action, CheckMethod, CheckStep, Client, Keyword as _, Pause, PauseCause, PauseStart, ServedBy,
+    Write,
 };
 use crate::trace::{PauseInfo, StepInfo};
 
@@ -23,55 +24,55 @@ impl<'a> Compiler<'a> {
         }
         self.run_info.steps.push(flat.iter().map(step_info).collect());
         let mut pins = Vec::new();
-        for (place, pause) in client.pauses.iter().enumerate() {
+        for (index, pause) in client.pauses.iter().enumerate() {
             if let PauseStart::After(step) = &pause.start
-                && let Some(at) = find(&flat, step)
+                && let Some(step_index) = find(&flat, step)
             {
-                pins.push((at as u16, self.kernel.pauses.len() as u16));
+                pins.push((step_index as u16, self.kernel.pauses.len() as u16));
             }
-            self.pause(process, place, pause);
+            self.pause(process, index, pause);
         }
-        pins.sort_by_key(|it| *it);
-        let asks_all = self.scenario.service.system.asks_all_nodes;
+        pins.sort_by_key(|pin| *pin);
+        let uses_all_nodes = self.scenario.service.system.has_independent_nodes;
         let node = client
             .connects_to
             .as_deref()
-            .filter(|_| !asks_all)
+            .filter(|_| !uses_all_nodes)
             .and_then(|node| self.names.node(node));
         let lease = defaults::lease(self.scenario, &client.lease);
-        self.warn_of_ignored_deadline(process, &client.lease, &lease, &program);
+        self.warn_about_ignored_deadline(process, &client.lease, &lease, &program);
         Settings {
             identity: self.identity(client),
-            is_new_after_restart: match self.scenario.service.system.owner {
+            new_identity_on_restart: match self.scenario.service.system.owner {
                 Owner::Name => false,
-                // Who saves its lease saves whose it is, too.
+                // A client that persists its lease also persists its owner ID.
                 Owner::Process => {
                     client.identity.is_none() && lease.loss.after_restart == AfterRestart::Forget
                 }
                 Owner::Session => true,
             },
             node: node.unwrap_or(self.run_info.service()),
-            starts: client.starts.unwrap_or_default(),
+            starts_at: client.starts.unwrap_or_default(),
             seed: self.scenario.seed.unwrap_or_default(),
             lease,
-            n_asked: if asks_all { self.service.n_nodes } else { 1 },
-            is_connected: self.scenario.service.system.hears_of_crashes,
+            fanout: if uses_all_nodes { self.service.node_count } else { 1 },
+            reports_disconnect: self.scenario.service.system.releases_on_disconnect,
             program,
-            pins,
+            pinned_pauses: pins,
         }
     }
 
-    /// Adds a pause: number `place` in the list of its process.
-    pub(super) fn pause(&mut self, process: ProcessId, place: usize, pause: &Pause) {
+    /// Adds a pause. `index` is its position among the pauses of `process`.
+    pub(super) fn pause(&mut self, process: ProcessId, index: usize, pause: &Pause) {
         let cause = pause.cause.unwrap_or(PauseCause::Gc);
         let scope = pause.scope.unwrap_or(Thread::Any);
-        let (at, length, slices) = (pause.start.at(), pause.length, defaults::slices(pause));
+        let (at, duration, slices) = (pause.start.at(), pause.duration, defaults::slices(pause));
         let stops_clock = pause.stops_clock.unwrap_or(cause.stops_clock());
-        self.kernel.pauses.push(PauseSetup { process, at, length, scope, stops_clock, slices });
+        self.kernel.pauses.push(PauseSetup { process, at, duration, scope, stops_clock, slices });
         self.run_info.pauses.push(PauseInfo {
             process,
-            place,
-            cause: cause.word(),
+            index,
+            cause: cause.keyword(),
             scope,
             pinned: at.is_none(),
             stops_clock,
@@ -79,85 +80,87 @@ impl<'a> Compiler<'a> {
         });
     }
 
-    /// The author sets a deadline and says that the client does not look at it.
-    fn warn_of_ignored_deadline(
+    /// Warns if a client sets a deadline that it never checks.
+    fn warn_about_ignored_deadline(
         &mut self,
         client: ProcessId,
-        chosen: &LeaseChoices,
+        overrides: &LeaseOverrides,
         lease: &LeaseSettings,
         program: &[Op],
     ) {
-        let looks = program.iter().any(|op| matches!(op.kind, OpKind::CheckLocal { .. }));
-        let ignores = lease.loss.detection < LearnsOfLoss::Deadline && !looks;
-        if ignores && defaults::sets_deadline(chosen) {
-            let word = lease.loss.detection.format_word();
-            let place = format!("clients[{}].lease", client.index());
+        let checks_deadline = program.iter().any(|op| matches!(op.kind, OpKind::CheckLocal { .. }));
+        let ignores = lease.loss.detection < LossDetection::Deadline && !checks_deadline;
+        if ignores && defaults::sets_deadline(overrides) {
+            let keyword = lease.loss.detection.as_keyword();
+            let path = format!("clients[{}].lease", client.index());
             let message = format!(
-                "renew_deadline and safety_margin have no effect with learns_of_loss \"{word}\""
+                "renew_deadline and safety_margin have no effect with learns_of_loss \"{keyword}\""
             );
-            self.warn(&place, &message);
+            self.warn(&path, &message);
         }
     }
 
-    /// Clients of one identity share the number of the first of them.
+    /// Returns the client's owner ID: the index of the first client with the same identity.
     fn identity(&self, client: &Client) -> IdentityId {
         fn identity(client: &Client) -> &str {
             client.identity.as_deref().unwrap_or(&client.name)
         }
         let mut clients = self.scenario.clients.iter();
         let first = clients.position(|other| identity(other) == identity(client));
-        IdentityId { name: first.unwrap_or(0) as u8, life: 0 }
+        IdentityId { name: first.unwrap_or(0) as u8, incarnation: 0 }
     }
 
-    fn op(&mut self, op: &Flat<'_>, before: &[Op]) -> OpKind {
-        let step = match op.what {
+    fn op(&mut self, op: &FlatOp<'_>, preceding: &[Op]) -> OpKind {
+        let step = match op.kind {
             FlatKind::Step(step) => step,
-            FlatKind::RoundsBegin { slot } => return OpKind::RoundsBegin { slot },
+            FlatKind::RepeatStart { slot } => return OpKind::RepeatStart { slot },
             FlatKind::RoundDue { slot, after } => return OpKind::RoundDue { slot, after },
         };
         match &step.action {
             Action::Acquire { retry_every, give_up_after } => {
                 OpKind::Acquire { retry_every: *retry_every, give_up_after: *give_up_after }
             }
-            Action::TryAcquire { or } => OpKind::TryAcquire { or: or.unwrap_or(Else::Exit) },
-            Action::Work(length) => OpKind::Work(*length),
-            Action::Wait(length) => OpKind::Wait(*length),
-            Action::WaitUntil(at) => OpKind::WaitUntil(*at),
-            Action::Check(CheckStep { how: CheckHow::Local, or }) => {
-                OpKind::CheckLocal { or: or.unwrap_or(Else::Exit) }
+            Action::TryAcquire { or } => {
+                OpKind::TryAcquire { on_failure: or.unwrap_or(Else::Exit) }
             }
-            Action::Check(CheckStep { how: CheckHow::Service, or }) => {
-                OpKind::CheckService { or: or.unwrap_or(Else::Exit) }
+            Action::Work(duration) => OpKind::Work(*duration),
+            Action::Wait(duration) => OpKind::Wait(*duration),
+            Action::WaitUntil(at) => OpKind::WaitUntil(*at),
+            Action::Check(CheckStep { how: CheckMethod::Local, or }) => {
+                OpKind::CheckLocal { on_failure: or.unwrap_or(Else::Exit) }
+            }
+            Action::Check(CheckStep { how: CheckMethod::Service, or }) => {
+                OpKind::CheckService { on_failure: or.unwrap_or(Else::Exit) }
             }
             Action::Read { from, served_by } => OpKind::Read {
                 from: self.resource(from.as_deref()),
-                own_copy: *served_by == Some(ServedBy::OwnCopy),
+                cached: *served_by == Some(ServedBy::OwnCopy),
             },
-            Action::Write(write) => OpKind::Write(self.write(write, before)),
+            Action::Write(write) => OpKind::Write(self.write(write, preceding)),
             Action::FenceOut { client, from } => OpKind::FenceOut {
                 client: self.names.client(client).unwrap_or(ProcessId(0)),
                 from: from.as_deref().map(|name| self.resource(Some(name))),
             },
             Action::Release => OpKind::Release,
-            // Repeats are written out already.
+            // Repeats have already been unrolled.
             Action::Exit | Action::Repeat { .. } => OpKind::Exit,
         }
     }
 
-    /// The resource of that name. Where none is named, it is the first one, or the register of the
-    /// group, which counts as the last.
-    fn resource(&self, name: Option<&str>) -> ResourceNo {
+    /// Resolves a resource name. The default is the group's register, which is indexed after all
+    /// resources, or else the first resource.
+    fn resource(&self, name: Option<&str>) -> ResourceId {
         let register = self.scenario.resources.len() as u8;
-        let usual = ResourceNo(if self.scenario.group.is_some() { register } else { 0 });
-        name.and_then(|name| self.names.resource(name)).unwrap_or(usual)
+        let default = ResourceId(if self.scenario.group.is_some() { register } else { 0 });
+        name.and_then(|name| self.names.resource(name)).unwrap_or(default)
     }
 
-    fn write(&mut self, write: &Write, before: &[Op]) -> WriteOp {
+    fn write(&mut self, write: &Write, preceding: &[Op]) -> WriteOp {
         let to = self.resource(write.to.as_deref());
         let forwards_to = self.scenario.group.as_ref().and_then(|group| group.writes_to.as_deref());
         let store = self.resource(write.to.as_deref().or(forwards_to));
-        let read_it = |op: &Op| matches!(op.kind, OpKind::Read { from, .. } if from == store);
-        let again_from = before.iter().rposition(read_it).unwrap_or(before.len());
+        let reads_store = |op: &Op| matches!(op.kind, OpKind::Read { from, .. } if from == store);
+        let retry_from = preceding.iter().rposition(reads_store).unwrap_or(preceding.len());
         let key = write.idempotency_key.as_deref();
         WriteOp {
             to,
@@ -166,25 +169,25 @@ impl<'a> Compiler<'a> {
             key: key.map(|key| KeyId(intern(&mut self.run_info.keys, key))),
             token: write.token.unwrap_or(TokenChoice::Own),
             depends_on_read: write.depends_on_read.unwrap_or(false),
-            or: write.or.unwrap_or(WriteElse::Continue),
-            again_from: again_from as u16,
+            on_failure: write.or.unwrap_or(WriteElse::Continue),
+            retry_from: retry_from as u16,
         }
     }
 }
 
-/// The text's place in the table, where it is put if it is new.
+/// Returns the index of `text` in `table`, appending it if necessary.
 pub(super) fn intern(table: &mut Vec<String>, text: &str) -> u16 {
-    let place = table.iter().position(|known| known == text).unwrap_or_else(|| {
+    let index = table.iter().position(|known| known == text).unwrap_or_else(|| {
         table.push(text.to_owned());
         table.len() - 1
     });
-    place as u16
+    index as u16
 }
 
-fn step_info(op: &Flat<'_>) -> StepInfo {
-    let (kind, label) = match op.what {
-        FlatKind::Step(step) => (step.action.word(), step.label.clone()),
-        FlatKind::RoundsBegin { .. } | FlatKind::RoundDue { .. } => ("repeat", None),
+fn step_info(op: &FlatOp<'_>) -> StepInfo {
+    let (kind, label) = match op.kind {
+        FlatKind::Step(step) => (step.action.keyword(), step.label.clone()),
+        FlatKind::RepeatStart { .. } | FlatKind::RoundDue { .. } => ("repeat", None),
     };
     StepInfo { kind, label, source: usize::from(op.source) }
 }

@@ -1,4 +1,4 @@
-//! Faults, and which of them cannot match anything.
+//! Compiles faults and warns about those that can never take effect.
 
 use crate::client::{OpKind, Settings};
 use crate::id::ProcessId;
@@ -12,39 +12,44 @@ use crate::time::{Duration, Instant, Offset};
 use crate::trace::{FaultInfo, Role};
 
 impl<'a> Compiler<'a> {
-    /// Translates every fault; `clients` are the programs whose messages they may name.
+    /// Compiles all faults, checking message faults against the programs of `clients`.
     pub(super) fn faults(&mut self, clients: &[Settings]) {
         for (i, fault) in self.scenario.faults.iter().enumerate() {
             match fault {
                 Fault::Delay { message, by } => {
-                    self.on_message(i, "delay", message, MessageFault::Delay(*by), clients);
+                    self.message_fault(i, "delay", message, MessageFault::Delay(*by), clients);
                 }
                 Fault::Drop { message } => {
-                    self.on_message(i, "drop", message, MessageFault::Drop, clients);
+                    self.message_fault(i, "drop", message, MessageFault::Drop, clients);
                 }
                 Fault::Duplicate { message, after } => {
                     let fault = MessageFault::Duplicate(*after);
-                    self.on_message(i, "duplicate", message, fault, clients);
+                    self.message_fault(i, "duplicate", message, fault, clients);
                 }
-                Fault::Partition { cut, at, length } => {
+                Fault::Partition { cut, at, duration } => {
                     let (links, text) = self.cut(cut);
-                    self.push(i, *at, *length, FaultKind::Cut(links), text);
+                    self.push(i, *at, *duration, FaultKind::Partition(links), text);
                 }
-                Fault::Slow { between: [one, other], one_way, at, length } => {
+                Fault::Slow { between: [one, other], one_way, at, duration } => {
                     let links = self.both_ways(one, other);
                     let text = format!("slow link between {one} and {other}, {one_way} one way");
-                    self.push(i, *at, *length, FaultKind::Slow(links, *one_way), text);
+                    self.push(i, *at, *duration, FaultKind::Slow(links, *one_way), text);
                 }
                 Fault::Crash { process, restart_after, at } => {
                     let crashed = self.process(process);
                     let kind = FaultKind::Crash(crashed, *restart_after);
                     self.push(i, *at, None, kind, format!("crash of {process}"));
                 }
-                Fault::Service { fault, node, at, length, by } => {
+                Fault::Service { fault, node, at, duration, by } => {
                     let node = node.as_deref().unwrap_or(SERVICE);
                     let node = self.process(node);
                     if let Some(fault) = self.scenario.service.system.fault(fault) {
-                        self.service_fault(i, fault, node, (*at, *length, by.unwrap_or_default()));
+                        self.service_fault(
+                            i,
+                            fault,
+                            node,
+                            (*at, *duration, by.unwrap_or_default()),
+                        );
                     }
                 }
             }
@@ -69,7 +74,7 @@ impl<'a> Compiler<'a> {
         }
     }
 
-    fn on_message(
+    fn message_fault(
         &mut self,
         i: usize,
         kind: &str,
@@ -79,60 +84,60 @@ impl<'a> Compiler<'a> {
     ) {
         let Ok(name) = self.names.message(message) else { return };
         let client = &clients[name.client.index()];
-        let whose = self.run_info.name(name.client).to_owned();
+        let sender = self.run_info.name(name.client).to_owned();
         let sends = |op: &OpKind| match (name.kind, op) {
             (RequestKind::Acquire, OpKind::Acquire { .. } | OpKind::TryAcquire { .. })
             | (RequestKind::Check, OpKind::CheckService { .. })
             | (RequestKind::Release, OpKind::Release)
             | (RequestKind::Write, OpKind::Write(_)) => true,
-            (RequestKind::Read, OpKind::Read { own_copy, .. }) => !own_copy,
+            (RequestKind::Read, OpKind::Read { cached: own_copy, .. }) => !own_copy,
             _ => false,
         };
-        let never = match name.kind {
+        let is_never_sent = match name.kind {
             RequestKind::Renew => client.lease.renew_every.is_none(),
             _ => !client.program.iter().any(|op| op.n == name.n && sends(&op.kind)),
         };
-        if never {
-            let place = format!("faults[{i}].{kind}.message");
-            let why = if name.kind == RequestKind::Renew {
-                format!("{whose} never renews")
+        if is_never_sent {
+            let path = format!("faults[{i}].{kind}.message");
+            let reason = if name.kind == RequestKind::Renew {
+                format!("{sender} never renews")
             } else {
-                let kind = name.kind.word();
-                let n = client.program.iter().filter(|op| sends(&op.kind)).count();
+                let kind = name.kind.keyword();
+                let count = client.program.iter().filter(|op| sends(&op.kind)).count();
                 format!(
-                    "{whose} has no {kind}#{} that sends a message ({n} {kind} steps do)",
+                    "{sender} never sends {kind}#{} ({kind} requests in its program: {count})",
                     name.n
                 )
             };
-            self.warn(&place, &format!("\"{message}\" matches nothing: {why}"));
+            self.warn(&path, &format!("\"{message}\" matches nothing: {reason}"));
             return;
         }
         self.kernel.message_faults.push((name.label(), fault));
     }
 
-    /// A fault of one node, which may be two to the kernel.
+    /// Adds a lock service fault, which may expand to two kernel faults.
     fn service_fault(
         &mut self,
         i: usize,
         fault: &'static ServiceFault,
         node: ProcessId,
-        (at, length, by): (Instant, Option<Duration>, Offset),
+        (at, duration, by): (Instant, Option<Duration>, Offset),
     ) {
-        for setup in service_fault(fault, node, at, length, by) {
+        for setup in service_fault(fault, node, at, duration, by) {
             let text = match setup.kind {
                 FaultKind::ClockStep(_, by) => format!("{} by {by}", fault.title),
-                FaultKind::Crash(_, Some(length)) => {
-                    format!("{}, which takes {length}", fault.title)
+                FaultKind::Crash(_, Some(duration)) => {
+                    format!("{}, which takes {duration}", fault.title)
                 }
                 _ => fault.title.to_owned(),
             };
-            let is_told = matches!(setup.kind, FaultKind::Told(_));
-            if is_told {
-                self.service.faults.push((self.kernel.faults.len() as u16, fault.word));
+            let is_notification = matches!(setup.kind, FaultKind::Custom(_));
+            if is_notification {
+                self.service.faults.push((self.kernel.faults.len() as u16, fault.keyword));
             }
-            self.push(i, at, setup.length, setup.kind, text);
-            if let Some(info) = self.run_info.faults.last_mut().filter(|_| is_told) {
-                info.forgets_tokens = fault.forgets_tokens;
+            self.push(i, at, setup.duration, setup.kind, text);
+            if let Some(info) = self.run_info.faults.last_mut().filter(|_| is_notification) {
+                info.forgets_tokens = fault.resets_tokens;
             }
         }
     }
@@ -141,36 +146,36 @@ impl<'a> Compiler<'a> {
         &mut self,
         i: usize,
         at: Instant,
-        length: Option<Duration>,
+        duration: Option<Duration>,
         kind: FaultKind,
-        phrase: String,
+        description: String,
     ) {
         if at >= self.kernel.until {
             let message = format!("matches nothing: the run ends at {}", self.kernel.until);
             self.warn(&format!("faults[{i}].at"), &message);
         }
-        let (length_told, instant) = match kind {
+        let (reported_duration, instant) = match kind {
             FaultKind::Crash(_, restart_after) => (restart_after, false),
-            FaultKind::Told(_) | FaultKind::ClockStep(..) => (None, true),
-            _ => (length, false),
+            FaultKind::Custom(_) | FaultKind::ClockStep(..) => (None, true),
+            _ => (duration, false),
         };
         let is_client = |process| self.run_info.role(process) == Role::Client;
         let crashes_client = matches!(kind, FaultKind::Crash(process, _) if is_client(process));
         let cuts = match &kind {
-            FaultKind::Cut(links) => links.clone(),
+            FaultKind::Partition(links) => links.clone(),
             _ => Vec::new(),
         };
         self.run_info.faults.push(FaultInfo {
             cuts,
-            phrase,
-            place: i,
+            description,
+            index: i,
             at,
-            length: length_told,
-            instant,
+            duration: reported_duration,
+            is_instantaneous: instant,
             crashes_client,
             forgets_tokens: false,
         });
-        self.kernel.faults.push(FaultSetup { at, length, kind });
+        self.kernel.faults.push(FaultSetup { at, duration, kind });
     }
 
     fn cut(&self, cut: &Cut) -> (Vec<(ProcessId, ProcessId)>, String) {
@@ -204,21 +209,21 @@ impl<'a> Compiler<'a> {
     }
 }
 
-/// What the kernel is told of a fault of one node of the lock service. A restart that takes time is
-/// a crash that ends, and what the node forgets it has forgotten from the beginning.
+/// Translates a lock service fault into kernel faults. A restart with a duration adds a temporary
+/// crash; any state is lost at the start of the downtime.
 pub fn service_fault(
     fault: &ServiceFault,
     node: ProcessId,
     at: Instant,
-    length: Option<Duration>,
+    duration: Option<Duration>,
     by: Offset,
 ) -> impl Iterator<Item = FaultSetup> + use<> {
-    let (length, kind, lasts) = match fault.effect {
-        FaultEffect::Stall => (length, FaultKind::Stall(node), None),
+    let (duration, kind, downtime) = match fault.effect {
+        FaultEffect::Stall => (duration, FaultKind::Stall(node), None),
         FaultEffect::StepClock => (None, FaultKind::ClockStep(node, by), None),
-        FaultEffect::Restart | FaultEffect::Tell => (None, FaultKind::Told(node), length),
+        FaultEffect::Restart | FaultEffect::Notify => (None, FaultKind::Custom(node), duration),
     };
-    let down = lasts.map(|length| FaultKind::Crash(node, Some(length)));
-    let down = down.map(|kind| FaultSetup { at, length: None, kind });
-    [FaultSetup { at, length, kind }].into_iter().chain(down)
+    let crash = downtime.map(|duration| FaultKind::Crash(node, Some(duration)));
+    let crash = crash.map(|kind| FaultSetup { at, duration: None, kind });
+    [FaultSetup { at, duration, kind }].into_iter().chain(crash)
 }

@@ -1,4 +1,4 @@
-//! The group of replicas that keep a register.
+//! Compiles a Raft group.
 
 use crate::client::{self, Op, OpKind, TokenChoice};
 use crate::id::ProcessId;
@@ -27,7 +27,7 @@ impl Compiler<'_> {
             }
         }
         for (index, resource) in resources.iter().enumerate() {
-            if resource.checks.has(Check::LockKey) {
+            if resource.checks.contains(Check::LockKey) {
                 let message = "\"lock-key\" rejects every write in a Raft group, which has no lock";
                 self.warn(&format!("resources[{index}].check"), message);
             }
@@ -37,8 +37,8 @@ impl Compiler<'_> {
     pub(super) fn group(&mut self, group: &Group) -> Settings {
         let leader = group.start.leader.as_deref().and_then(|name| self.names.node(name));
         let resources = self.run_info.resources().zip(&self.scenario.resources);
-        let outside = group.writes_to.as_deref().and_then(|name| {
-            resources.into_iter().find(|(_, resource)| resource.name == name).map(|it| it.0)
+        let external = group.writes_to.as_deref().and_then(|name| {
+            resources.into_iter().find(|(_, resource)| resource.name == name).map(|entry| entry.0)
         });
         let heartbeat = group.heartbeat.unwrap_or(defaults::HEARTBEAT);
         let settings = Settings {
@@ -46,14 +46,18 @@ impl Compiler<'_> {
             election_timeout: group.election_timeout.unwrap_or(defaults::ELECTION_TIMEOUT),
             heartbeat,
             drift_allowance_ppm: group.drift_allowance_ppm.unwrap_or(defaults::DRIFT_ALLOWANCE_PPM),
-            read_time: group.answers_in.unwrap_or(defaults::ANSWERS_IN),
+            read_time: group.answers_in.unwrap_or(defaults::READ_TIME),
             reads: group.reads.unwrap_or_default(),
-            without: group.without.clone(),
-            writes_to: outside,
+            disabled_rules: group.without.clone(),
+            writes_to: external,
             leader,
             term: group.start.term.unwrap_or(u32::from(leader.is_some())),
             seed: self.scenario.seed.unwrap_or_default(),
-            replicas: group.replicas.iter().map(|it| self.replica(group, &it.name)).collect(),
+            replicas: group
+                .replicas
+                .iter()
+                .map(|replica| self.replica(group, &replica.name))
+                .collect(),
         };
         let clocks = self.run_info.nodes().map(|node| self.kernel.processes[node.index()].rate_ppm);
         self.run_info.group = Some(GroupInfo {
@@ -63,25 +67,29 @@ impl Compiler<'_> {
             drift_allowance_ppm: settings.drift_allowance_ppm,
             reads: settings.reads,
             value: group.value.clone().unwrap_or_default(),
-            writes_outside: outside.is_some(),
-            forgets_promises: !settings.keeps(SafetyRule::QuietRestart),
-            leases_by_wall_clock: !settings.keeps(SafetyRule::MonotonicClock),
+            writes_externally: external.is_some(),
+            forgets_promises: !settings.enforces(SafetyRule::QuietRestart),
+            leases_by_wall_clock: !settings.enforces(SafetyRule::MonotonicClock),
             rates_ppm: clocks.collect(),
-            transfers: group.transfers.iter().filter_map(|it| self.names.node(&it.from)).collect(),
+            transfers: group
+                .transfers
+                .iter()
+                .filter_map(|transfer| self.names.node(&transfer.from))
+                .collect(),
         });
         settings
     }
 
     fn replica(&self, group: &Group, name: &str) -> ReplicaStart {
-        let start = group.start.followers.iter().find(|it| it.name == name);
-        let transfer = group.transfers.iter().find(|it| it.from == name);
-        let to = |name: &str| self.names.node(name).unwrap_or(ProcessId(0));
+        let start = group.start.followers.iter().find(|follower| follower.name == name);
+        let transfer = group.transfers.iter().find(|transfer| transfer.from == name);
+        let node_id = |name: &str| self.names.node(name).unwrap_or(ProcessId(0));
         ReplicaStart {
             since_heartbeat: start
                 .and_then(|start| start.heard)
                 .unwrap_or(group.heartbeat.unwrap_or(defaults::HEARTBEAT)),
             first_timeout: start.and_then(|start| start.first_timeout),
-            transfer: transfer.map(|transfer| (transfer.at, to(&transfer.to))),
+            transfer: transfer.map(|transfer| (transfer.at, node_id(&transfer.to))),
         }
     }
 }

@@ -1,5 +1,4 @@
-//! From a scenario to a plan: names become numbers, repeats are written out, omitted settings
-//! take their defaults.
+//! Compiles a scenario into a plan: resolves names, unrolls repeats and fills in defaults.
 
 mod client;
 pub(super) mod defaults;
@@ -19,34 +18,38 @@ use crate::scenario::compile::network::is_hosted;
 use crate::scenario::names::Names;
 use crate::scenario::{Clock, Coordinator, Errors, FenceOn, Plan, Scenario, validate};
 use crate::time::{Duration, HORIZON, Instant};
-use crate::trace::{RunInfo, Trace, What};
+use crate::trace::{RecordKind, RunInfo, Trace};
 use crate::{client as lease_client, kernel};
 
 /// A scenario ready to run.
 #[derive(Clone, Debug)]
 pub struct Compiled {
-    /// What is run.
+    /// The input for the simulator.
     pub plan: Plan,
-    /// What its author should know: faults that cannot match anything.
+    /// Likely mistakes, such as faults that can never take effect.
     pub warnings: Vec<String>,
 }
 
-/// Makes a scenario ready to run, or tells everything that is wrong with it.
+/// Validates a scenario and compiles it into a plan.
+///
+/// # Errors
+///
+/// Fails if the scenario is invalid, or if it omits `until` and would run for more than 30 days.
 pub fn compile(scenario: &Scenario) -> Result<Compiled, Errors> {
-    validate::judge(scenario).or(())?;
+    validate::check(scenario).into_result(())?;
     let until = until::until(scenario);
     if until.since(Instant::ZERO) > HORIZON {
-        let message = "must be given: without it this run would last longer than 30 days";
-        return Err(Errors::one("until", message));
+        let message = "is required because the run would otherwise last longer than 30 days";
+        return Err(Errors::single("until", message));
     }
     Ok(Compiler::new(scenario, until).compile())
 }
 
-/// One warning for each message fault that matched no message of a run.
+/// Returns a warning for each message fault that matched no message in `trace`.
 pub fn unmatched_faults(plan: &Plan, trace: &Trace) -> Vec<String> {
     let mut faults = plan.kernel.message_faults.clone();
     for record in &trace.records {
-        if let What::Sent { label, to, .. } = record.what {
+        if let RecordKind::Sent { label, to, .. } = record.kind {
             let applies = |fault| plan.kernel.fault_applies(label, fault, [record.process, to]);
             faults.retain(|(target, fault)| *target != label || !applies(*fault));
         }
@@ -54,13 +57,13 @@ pub fn unmatched_faults(plan: &Plan, trace: &Trace) -> Vec<String> {
     faults.dedup_by_key(|(label, _)| *label);
     let unmatched = |(label, _)| {
         let name = MessageName::from_label(label);
-        let text = name.text(plan.run_info.name(name.client));
+        let text = name.format(plan.run_info.name(name.client));
         format!("the fault on {text} matches nothing: that message was never sent")
     };
     faults.into_iter().map(unmatched).collect()
 }
 
-/// What the passes over one scenario share.
+/// The state shared by the compilation passes.
 struct Compiler<'a> {
     scenario: &'a Scenario,
     names: Names<'a>,
@@ -72,14 +75,14 @@ struct Compiler<'a> {
 
 impl<'a> Compiler<'a> {
     fn new(scenario: &'a Scenario, until: Instant) -> Self {
-        let names = Names::of(scenario);
+        let names = Names::new(scenario);
         Self {
             scenario,
             names,
             run_info: RunInfo {
                 names: names.processes().map(str::to_owned).collect(),
-                n_clients: scenario.clients.len(),
-                n_nodes: names.nodes().count(),
+                client_count: scenario.clients.len(),
+                node_count: names.nodes().count(),
                 service: scenario.service.system.server,
                 errors: scenario.service.system.errors,
                 time: scenario.time_format(),
@@ -101,8 +104,8 @@ impl<'a> Compiler<'a> {
         let clients: Vec<lease_client::Settings> =
             self.scenario.clients.iter().map(|client| self.client(client)).collect();
         for (node, process) in self.scenario.nodes().iter().zip(self.run_info.nodes()) {
-            for (place, pause) in node.pauses.iter().enumerate() {
-                self.pause(process, place, pause);
+            for (index, pause) in node.pauses.iter().enumerate() {
+                self.pause(process, index, pause);
             }
         }
         self.faults(&clients);
@@ -114,7 +117,7 @@ impl<'a> Compiler<'a> {
         }
         Compiled {
             plan: Plan {
-                // Nobody in a group asks for a lease.
+                // Clients of a Raft group never request a lease.
                 ttl: longest_ttl(&clients).filter(|_| group.is_none()),
                 coordinator: group.map_or(Coordinator::Lock(self.service), Coordinator::Raft),
                 run_info: self.run_info,
@@ -134,8 +137,8 @@ impl<'a> Compiler<'a> {
             ..process(&resource.clock)
         });
         let nodes = self.scenario.nodes();
-        let nodes = (0..self.run_info.n_nodes).map(|n| match nodes.get(n) {
-            // A node without a clock of its own has that of the service.
+        let nodes = (0..self.run_info.node_count).map(|n| match nodes.get(n) {
+            // Nodes inherit the service's clock settings by default.
             Some(node) if node.clock != Clock::default() => process(&node.clock),
             _ => process(&self.scenario.service.clock),
         });
@@ -151,13 +154,14 @@ impl<'a> Compiler<'a> {
             fence_on_reads: resource.fence_on == Some(FenceOn::ReadsAndWrites),
         };
         let resources: Vec<_> = self.scenario.resources.iter().map(settings).collect();
-        self.run_info.checks = resources.iter().map(|it| it.checks.as_slice().to_vec()).collect();
+        self.run_info.checks =
+            resources.iter().map(|resource| resource.checks.as_slice().to_vec()).collect();
         self.run_info.kinds = resources.iter().map(|r| r.kind).collect();
         resources
     }
 
-    fn warn(&mut self, place: &str, message: &str) {
-        self.warnings.push(format!("{place}: {message}"));
+    fn warn(&mut self, path: &str, message: &str) {
+        self.warnings.push(format!("{path}: {message}"));
     }
 }
 
@@ -172,9 +176,9 @@ fn process(clock: &Clock) -> ProcessSetup {
     }
 }
 
-/// The longest TTL that any client asks for: the yardstick for "too long".
+/// Returns the longest TTL that any client requests. Monitors use it to detect excessive waits.
 fn longest_ttl(clients: &[lease_client::Settings]) -> Option<Duration> {
-    clients.iter().filter_map(|client| client.lease.ttl.length()).max()
+    clients.iter().filter_map(|client| client.lease.ttl.duration()).max()
 }
 
 #[cfg(test)]

@@ -6,9 +6,9 @@ use crate::scenario::Resource;
 use crate::scenario::compile::{Compiler, defaults};
 use crate::scenario::names::SERVICE;
 
-/// Whether a resource lives in the lock service's own store.
+/// Returns whether a resource lives in the lock service's own store.
 pub(super) fn is_hosted(resource: &Resource) -> bool {
-    resource.check.as_ref().is_some_and(|checks| checks.has(Check::LockKey))
+    resource.check.as_ref().is_some_and(|checks| checks.contains(Check::LockKey))
 }
 
 impl Compiler<'_> {
@@ -20,11 +20,12 @@ impl Compiler<'_> {
         let n = self.run_info.names.len();
         let network = &self.scenario.network;
         self.kernel.one_way = vec![network.one_way.unwrap_or(defaults::ONE_WAY); n * n];
-        // Links of the lock service first, so that a resource's own link comes after.
-        for hosted_too in [true, false] {
+        // The second pass lets a hosted resource's own link override the inherited one.
+        for include_hosted in [true, false] {
             for link in &network.links {
-                let [one, other] = [&link.between[0], &link.between[1]]
-                    .map(|name| if hosted_too { self.with_hosted(name) } else { self.named(name) });
+                let [one, other] = [&link.between[0], &link.between[1]].map(|name| {
+                    if include_hosted { self.with_hosted(name) } else { self.named(name) }
+                });
                 for (a, b) in pairs(&one, &other) {
                     self.kernel.one_way[a.index() * n + b.index()] = link.one_way;
                     self.kernel.one_way[b.index() * n + a.index()] = link.one_way;
@@ -33,7 +34,7 @@ impl Compiler<'_> {
         }
     }
 
-    /// The processes of that name: the lock service's own name stands for all its nodes.
+    /// Resolves a name to processes. `service` expands to all nodes of the lock service.
     fn named(&self, name: &str) -> Vec<ProcessId> {
         if name == SERVICE {
             return self.run_info.nodes().collect();
@@ -41,7 +42,7 @@ impl Compiler<'_> {
         self.names.process(name).into_iter().collect()
     }
 
-    /// The processes of that name, and those that live in their store.
+    /// Like [`Self::named`], but includes the resources that those processes host.
     pub(super) fn with_hosted(&self, name: &str) -> Vec<ProcessId> {
         let named = self.named(name);
         let hosted = self.run_info.resources().filter(|_| named.contains(&self.run_info.service()));
@@ -51,7 +52,7 @@ impl Compiler<'_> {
         named.into_iter().chain(hosted).collect()
     }
 
-    /// The links from `one` to `other`, and from and to what lives in their stores.
+    /// Returns the directed links from `one` to `other`, including those of hosted resources.
     pub(super) fn links(&self, one: &str, other: &str) -> Vec<(ProcessId, ProcessId)> {
         pairs(&self.with_hosted(one), &self.with_hosted(other)).collect()
     }

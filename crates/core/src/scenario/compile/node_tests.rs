@@ -1,10 +1,10 @@
-//! The lock service `pair`, which exists in tests only, shows that a lock service can have several
-//! nodes, timers, a queue, events and settings of its own.
+//! Tests multiple nodes, timers, queues, events and custom settings with the test-only lock service
+//! `pair`.
 
 use crate::lease::System;
 use crate::protocol::{GrantEnd, Note, Payload};
 use crate::scenario::{Document, Plan, compile, print, simulate};
-use crate::trace::{Trace, What};
+use crate::trace::{RecordKind, Trace};
 
 fn run(service: &str, faults: &str) -> (Plan, Trace) {
     let text = format!(
@@ -30,10 +30,10 @@ fn run(service: &str, faults: &str) -> (Plan, Trace) {
 
 const NODES: &str = r#""nodes": [ { "name": "left" }, { "name": "right" } ]"#;
 
-/// Who was granted the lease, in order, with the number of the grant and whole seconds.
+/// Returns the client, ID and time in whole seconds of each grant.
 fn grants(plan: &Plan, trace: &Trace) -> Vec<(String, u32, u64)> {
-    let granted = trace.records.iter().filter_map(|record| match record.what {
-        What::Note { note: Note::Granted { grant, client, .. }, .. } => {
+    let granted = trace.records.iter().filter_map(|record| match record.kind {
+        RecordKind::Note { note: Note::Granted { grant, client, .. }, .. } => {
             let name = plan.run_info.name(client).to_owned();
             Some((
                 name,
@@ -47,7 +47,7 @@ fn grants(plan: &Plan, trace: &Trace) -> Vec<(String, u32, u64)> {
 }
 
 #[test]
-fn two_nodes_grant_without_taking_each_others_numbers_and_a_queue_is_served_in_turn() {
+fn nodes_issue_distinct_grant_ids_and_serve_the_queue_in_order() {
     let (plan, trace) = run(NODES, "");
     assert_eq!(plan.run_info.names, ["A", "B", "C", "left", "right"]);
     let expected = [("A", 1, 0), ("B", 2, 1), ("C", 3, 5)];
@@ -55,36 +55,38 @@ fn two_nodes_grant_without_taking_each_others_numbers_and_a_queue_is_served_in_t
     let queued = |note: &Note| matches!(note, Note::Queued { client, .. } if client.index() == 2);
     assert!(notes(&trace).any(|note| queued(&note)), "C waits in the queue");
     let timed_out = |note: &Note| matches!(note, Note::TimedOut { .. });
-    assert!(!notes(&trace).any(|note| timed_out(&note)), "waiting in a queue is not silence");
+    assert!(!notes(&trace).any(|note| timed_out(&note)), "queued requests do not time out");
 }
 
 #[test]
-fn those_who_were_refused_are_told_when_the_lock_is_free() {
+fn denied_clients_are_notified_when_the_lock_is_free() {
     let (plan, trace) = run(&format!(r#"{NODES}, "queue": "no""#), "");
-    // It would have asked again after an hour.
+    // Without the notification, C would not retry for an hour.
     assert_eq!(grants(&plan, &trace)[2], ("C".to_owned(), 3, 5));
 }
 
 #[test]
-fn nodes_that_lose_sight_of_each_other_end_the_session_and_say_so() {
+fn partitioned_nodes_end_sessions_and_notify_clients() {
     let cut = r#"{ "at": "2500ms", "partition": { "between": ["left", "right"] } }"#;
     let (_, trace) = run(&format!(r#"{NODES}, "hello_every": "500ms""#), cut);
     let lost = |note: &Note| matches!(note, Note::GrantEnded { by: GrantEnd::StateLost, .. });
     assert_eq!(notes(&trace).filter(lost).count(), 3);
-    let told = |what: &What| matches!(what, What::Sent { payload: Payload::LeaseLost { .. }, .. });
-    assert!(trace.records.iter().any(|record| told(&record.what)));
-    assert!(notes(&trace).any(|note| matches!(note, Note::LossLearned { .. })), "A hears of it");
+    let is_loss_event = |kind: &RecordKind| {
+        matches!(kind, RecordKind::Sent { payload: Payload::LeaseLost { .. }, .. })
+    };
+    assert!(trace.records.iter().any(|record| is_loss_event(&record.kind)));
+    assert!(notes(&trace).any(|note| matches!(note, Note::LossDetected { .. })), "A is notified");
 }
 
 fn notes(trace: &Trace) -> impl Iterator<Item = Note> {
-    trace.records.iter().filter_map(|record| match record.what {
-        What::Note { note, .. } => Some(note),
+    trace.records.iter().filter_map(|record| match record.kind {
+        RecordKind::Note { note, .. } => Some(note),
         _ => None,
     })
 }
 
 #[test]
-fn nodes_that_are_only_counted_have_names_and_the_wrong_number_is_refused() {
+fn node_count_gives_default_names_and_is_validated() {
     let errors = |service: &str| {
         let text = format!(
             r#"{{ "leaseline": 1, "service": {{ {service} }},
@@ -95,7 +97,7 @@ fn nodes_that_are_only_counted_have_names_and_the_wrong_number_is_refused() {
     assert_eq!(errors(r#""system": "pair""#), "");
     assert_eq!(errors(r#""system": "pair", "nodes": 2"#), "");
     let many = errors(r#""system": "pair", "nodes": 3"#);
-    assert_eq!(many, "service.nodes: may be at most 2 nodes for the pair of nodes (found 3)");
+    assert_eq!(many, "service.nodes: must have at most 2 nodes for the pair of nodes (found 3)");
     let one = errors("");
     assert_eq!(
         one,

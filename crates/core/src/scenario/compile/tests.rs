@@ -1,7 +1,7 @@
 use crate::client::{Op, OpKind};
 use crate::id::ProcessId;
 use crate::kernel::{FaultKind, MessageFault};
-use crate::protocol::{LearnsOfLoss, MessageName, RequestKind, Ttl};
+use crate::protocol::{LossDetection, MessageName, RequestKind, Ttl};
 use crate::scenario::{Compiled, Document, compile};
 use crate::time::{Duration, Instant};
 
@@ -11,7 +11,7 @@ fn compiled(text: &str) -> Compiled {
     compile(&document.scenario).unwrap_or_else(|errors| panic!("{errors}"))
 }
 
-/// A scenario of one client A with these steps, and one storage.
+/// Builds a scenario with one resource and one client, A. `rest` adds keys to the client.
 fn with_steps(steps: &str, rest: &str) -> String {
     format!(
         r#"{{ "leaseline": 1, "resources": [ {{ "name": "storage" }} ],
@@ -28,12 +28,12 @@ fn numbered(program: &[Op]) -> Vec<(u16, u16)> {
 }
 
 #[test]
-fn the_flagship_is_what_the_format_says() {
+fn compiles_the_paused_holder() {
     let Compiled { plan, warnings } =
         compiled(include_str!("../../../../../scenarios/paused-holder.json"));
     assert!(warnings.is_empty());
     assert_eq!(plan.run_info.names, ["A", "B", "service", "storage"]);
-    assert_eq!((plan.run_info.n_clients, plan.run_info.n_nodes), (2, 1));
+    assert_eq!((plan.run_info.client_count, plan.run_info.node_count), (2, 1));
     assert_eq!(plan.run_info.checks, [[crate::resource::Check::Token]]);
     assert_eq!(plan.until(), seconds(22));
     assert_eq!(plan.coordinator.lock().unwrap().first_token.0, 33);
@@ -43,12 +43,12 @@ fn the_flagship_is_what_the_format_says() {
     assert_eq!(one_way(0, 2), Duration::from_millis(100));
     assert_eq!(one_way(1, 3), Duration::from_millis(300));
     assert_eq!(one_way(3, 1), Duration::from_millis(300));
-    assert_eq!(plan.kernel.pauses[0].length, Duration::from_seconds(11));
+    assert_eq!(plan.kernel.pauses[0].duration, Duration::from_seconds(11));
     assert_eq!(plan.run_info.value(crate::id::ValueId(1)), "B: write under valid lease");
 }
 
 #[test]
-fn repeats_are_written_out_and_requests_numbered_in_program_order() {
+fn unrolls_repeats_and_numbers_requests_in_program_order() {
     let plan = compiled(&with_steps(
         r#"{ "try_acquire": {} }, { "check": "local" },
            { "repeat": { "times": 3, "every": "1s", "steps": [
@@ -59,7 +59,7 @@ fn repeats_are_written_out_and_requests_numbered_in_program_order() {
     .plan;
     let program = &plan.clients[0].program;
     let round = |slot, after| OpKind::RoundDue { slot, after: Duration::from_seconds(after) };
-    assert_eq!(program[2].kind, OpKind::RoundsBegin { slot: 0 });
+    assert_eq!(program[2].kind, OpKind::RepeatStart { slot: 0 });
     assert_eq!(program[6].kind, round(0, 1));
     assert_eq!(program[10].kind, round(0, 2));
     assert_eq!(
@@ -87,7 +87,7 @@ fn repeats_are_written_out_and_requests_numbered_in_program_order() {
 }
 
 #[test]
-fn a_pause_stands_after_a_label_or_a_kind_and_number() {
+fn pauses_refer_to_steps_by_label_or_kind() {
     let text = with_steps(
         r#"{ "acquire": {} }, { "check": "local", "label": "look" }, { "write": "a" },
            { "repeat": { "times": 2, "every": "1s", "steps": [ { "write": "b", "label": "b" } ] } }"#,
@@ -96,29 +96,29 @@ fn a_pause_stands_after_a_label_or_a_kind_and_number() {
             { "after": "b#2", "for": "1s" }, { "at": "1s", "for": "1s" } ]"#,
     );
     let plan = compiled(&text).plan;
-    assert_eq!(plan.clients[0].pins, [(1, 1), (1, 2), (4, 3), (6, 0), (6, 4)]);
+    assert_eq!(plan.clients[0].pinned_pauses, [(1, 1), (1, 2), (4, 3), (6, 0), (6, 4)]);
     assert!(plan.kernel.pauses[0].at.is_none());
     assert!(plan.run_info.pauses[0].pinned && !plan.run_info.pauses[5].pinned);
 }
 
 #[test]
-fn a_write_again_begins_at_the_last_read_of_its_resource() {
+fn write_retry_restarts_at_the_last_read() {
     let program = compiled(&with_steps(
         r#"{ "read": {} }, { "work": "1s" }, { "write": { "value": "a", "else": "again" } }"#,
         "",
     ));
-    let again_from =
+    let retry_from =
         |compiled: &Compiled, op: usize| match &compiled.plan.clients[0].program[op].kind {
-            OpKind::Write(write) => write.again_from,
+            OpKind::Write(write) => write.retry_from,
             other => panic!("{other:?}"),
         };
-    assert_eq!(again_from(&program, 2), 0);
+    assert_eq!(retry_from(&program, 2), 0);
     let program = compiled(&with_steps(r#"{ "work": "1s" }, { "write": { "value": "a" } }"#, ""));
-    assert_eq!(again_from(&program, 1), 1);
+    assert_eq!(retry_from(&program, 1), 1);
 }
 
 #[test]
-fn a_run_ends_two_ttls_after_the_last_that_is_named_or_to_be_done() {
+fn run_ends_two_ttls_after_the_last_scheduled_event() {
     let until = |steps: &str, rest: &str| compiled(&with_steps(steps, rest)).plan.until();
     assert_eq!(until("", ""), seconds(20));
     assert_eq!(until(r#"{ "wait_until": "7s" }"#, ""), seconds(27));
@@ -137,45 +137,46 @@ fn a_run_ends_two_ttls_after_the_last_that_is_named_or_to_be_done() {
 fn a_derived_end_beyond_the_horizon_is_an_error() {
     let text = with_steps(r#"{ "work": "1s" }"#, r#", "lease": { "ttl": "720h" }"#);
     let errors = compile(&Document::parse(&text).unwrap().scenario).unwrap_err();
-    assert!(errors.to_string().starts_with("until: must be given"), "{errors}");
+    assert!(errors.to_string().starts_with("until: is required"), "{errors}");
 }
 
-const WORLD: &str = r#"{ "leaseline": 1,
+const TEMPLATE: &str = r#"{ "leaseline": 1,
     "resources": [ { "name": "storage" }, { "name": "row", "check": "lock-key" } ],
     "network": { "one_way": "2ms", "links": [ { "between": ["service", "A"], "one_way": "7ms" } ] },
     "clients": [ { "name": "A", "steps": [ { "acquire": {} }, { "check": "local" }, { "write": "x" } ] },
                  { "name": "B", "identity": "A", "lease": { "renew_every": "3s" } } ],
     "faults": [ FAULTS ] }"#;
 
-fn world(faults: &str) -> Compiled {
-    compiled(&WORLD.replace("FAULTS", faults))
+fn with_faults(faults: &str) -> Compiled {
+    compiled(&TEMPLATE.replace("FAULTS", faults))
 }
 
 #[test]
-fn a_resource_in_the_services_store_shares_its_links_and_its_fate() {
-    let plan = world(r#"{ "at": "1s", "partition": { "from": "A", "to": "service" } }"#).plan;
+fn hosted_resource_shares_service_links_and_faults() {
+    let plan = with_faults(r#"{ "at": "1s", "partition": { "from": "A", "to": "service" } }"#).plan;
     let (a, service, row) = (ProcessId(0), ProcessId(2), ProcessId(4));
     assert_eq!(plan.kernel.processes[row.index()].hosted_by, Some(service));
     assert_eq!(plan.kernel.one_way[row.index()], Duration::from_millis(7));
     assert_eq!(plan.kernel.one_way[3], Duration::from_millis(2));
-    assert_eq!(plan.kernel.faults[0].kind, FaultKind::Cut(vec![(a, service), (a, row)]));
-    assert_eq!(plan.run_info.faults[0].phrase, "partition from A to service");
+    assert_eq!(plan.kernel.faults[0].kind, FaultKind::Partition(vec![(a, service), (a, row)]));
+    assert_eq!(plan.run_info.faults[0].description, "partition from A to service");
     assert_eq!(plan.clients[1].identity, plan.clients[0].identity);
 }
 
 #[test]
-fn a_name_alone_cuts_all_links() {
-    let plan = world(r#"{ "at": "1s", "for": "2s", "partition": "B" }"#).plan;
-    let FaultKind::Cut(links) = &plan.kernel.faults[0].kind else { panic!() };
+fn partitioning_one_process_cuts_all_its_links() {
+    let plan = with_faults(r#"{ "at": "1s", "for": "2s", "partition": "B" }"#).plan;
+    let FaultKind::Partition(links) = &plan.kernel.faults[0].kind else { panic!() };
     assert_eq!(links.len(), 8);
-    assert_eq!(plan.kernel.faults[0].length, Some(Duration::from_seconds(2)));
-    let alone = world(r#"{ "at": "1s", "for": "2s", "partition": { "between": ["B"] } }"#).plan;
+    assert_eq!(plan.kernel.faults[0].duration, Some(Duration::from_seconds(2)));
+    let alone =
+        with_faults(r#"{ "at": "1s", "for": "2s", "partition": { "between": ["B"] } }"#).plan;
     assert_eq!(alone.kernel.faults, plan.kernel.faults);
 }
 
 #[test]
 fn message_faults_become_labels_and_those_that_match_nothing_become_warnings() {
-    let Compiled { plan, warnings } = world(
+    let Compiled { plan, warnings } = with_faults(
         r#"{ "delay": { "message": "A.write#1", "by": "9s" } },
            { "drop": { "message": "A.acquire#1.try3.reply" } },
            { "duplicate": { "message": "B.renew#7", "after": "1s" } },
@@ -201,10 +202,10 @@ fn message_faults_become_labels_and_those_that_match_nothing_become_warnings() {
     assert_eq!(
         warnings,
         [
-            "faults[3].drop.message: \"A.write#2\" matches nothing: A has no write#2 that sends a \
-             message (1 write steps do)",
-            "faults[4].drop.message: \"A.check#1\" matches nothing: A has no check#1 that sends a \
-             message (0 check steps do)",
+            "faults[3].drop.message: \"A.write#2\" matches nothing: A never sends write#2 \
+             (write requests in its program: 1)",
+            "faults[4].drop.message: \"A.check#1\" matches nothing: A never sends check#1 \
+             (check requests in its program: 0)",
             "faults[5].drop.message: \"A.renew#1\" matches nothing: A never renews",
         ]
     );
@@ -214,8 +215,8 @@ fn message_faults_become_labels_and_those_that_match_nothing_become_warnings() {
 }
 
 #[test]
-fn faults_of_the_service_keep_their_numbers() {
-    let plan = world(
+fn service_faults_keep_their_indexes() {
+    let plan = with_faults(
         r#"{ "at": "1s", "service": "stall", "for": "2s" },
            { "at": "2s", "service": "evict" },
            { "at": "3s", "service": "restart-without-state", "for": "1s" },
@@ -229,13 +230,13 @@ fn faults_of_the_service_keep_their_numbers() {
         plan.coordinator.lock().unwrap().faults,
         [(1, "evict"), (2, "restart-without-state")]
     );
-    assert_eq!(plan.kernel.faults[1].kind, FaultKind::Told(service));
+    assert_eq!(plan.kernel.faults[1].kind, FaultKind::Custom(service));
     assert_eq!(
         plan.kernel.faults[3].kind,
         FaultKind::Crash(service, Some(Duration::from_seconds(1)))
     );
     assert_eq!(plan.run_info.faults.len(), plan.kernel.faults.len());
-    assert_eq!(plan.run_info.faults[4].phrase, "step of the lock service's clock by -1h");
+    assert_eq!(plan.run_info.faults[4].description, "step of the lock service's clock by -1h");
     assert_eq!(
         plan.kernel.faults[6].kind,
         FaultKind::Slow(
@@ -246,9 +247,9 @@ fn faults_of_the_service_keep_their_numbers() {
 }
 
 #[test]
-fn a_fault_after_the_end_is_warned_of() {
+fn warns_about_a_fault_after_the_end() {
     let warnings = compiled(
-        &WORLD
+        &TEMPLATE
             .replace("FAULTS", r#"{ "at": "9s", "service": "stall" }"#)
             .replace("\"leaseline\": 1,", "\"leaseline\": 1, \"until\": \"9s\","),
     )
@@ -257,20 +258,20 @@ fn a_fault_after_the_end_is_warned_of() {
 }
 
 #[test]
-fn a_deadline_that_is_set_is_kept_and_one_that_is_ignored_is_a_warning() {
+fn explicit_deadline_is_enforced_or_produces_a_warning() {
     let with_lease = |lease: &str| {
         compiled(&with_steps(r#"{ "acquire": {} }"#, &format!(r#", "lease": {{ {lease} }}"#)))
     };
     let set = with_lease(r#""safety_margin": "1s""#);
-    assert_eq!(set.plan.clients[0].lease.loss.detection, LearnsOfLoss::Deadline);
+    assert_eq!(set.plan.clients[0].lease.loss.detection, LossDetection::Deadline);
     assert_eq!(set.warnings, [""; 0]);
     let ignored = with_lease(r#""renew_deadline": "5s", "learns_of_loss": "reply""#);
-    assert_eq!(ignored.plan.clients[0].lease.loss.detection, LearnsOfLoss::Reply);
+    assert_eq!(ignored.plan.clients[0].lease.loss.detection, LossDetection::Reply);
     let warning = "clients[0].lease: renew_deadline and safety_margin have no effect with \
         learns_of_loss \"reply\"";
     assert_eq!(ignored.warnings, [warning]);
     let neither = with_lease(r#""safety_margin": "0s""#);
-    assert_eq!(neither.plan.clients[0].lease.loss.detection, LearnsOfLoss::Reply);
+    assert_eq!(neither.plan.clients[0].lease.loss.detection, LossDetection::Reply);
 }
 
 #[test]

@@ -1,11 +1,11 @@
-//! When a run ends that does not say so.
+//! Derives the end of a run when the scenario omits `until`.
 
 use crate::scenario::compile::defaults;
 use crate::scenario::{Action, Client, Clock, Fault, Node, Scenario, Step};
 use crate::time::{Duration, Instant};
 
-/// The end given, or else: the latest instant named, or the latest end of a client's start plus
-/// its works, waits and pauses, plus two TTLs.
+/// Returns the end of the run. The default is two TTLs after the last scheduled instant or the
+/// estimated end of the last program, whichever is later.
 pub(super) fn until(scenario: &Scenario) -> Instant {
     if let Some(until) = scenario.until {
         return until;
@@ -14,38 +14,39 @@ pub(super) fn until(scenario: &Scenario) -> Instant {
     let faults = scenario.faults.iter().filter_map(fault);
     let resources = scenario.resources.iter().flat_map(|resource| clock(&resource.clock));
     let service = clock(&scenario.service.clock).chain(scenario.nodes().iter().flat_map(node));
-    let transfers = scenario.group.iter().flat_map(|group| &group.transfers).map(|it| it.at);
-    let named = clients.chain(faults).chain(resources).chain(service).chain(transfers);
-    named.max().unwrap_or_default() + ttl(scenario).times(2)
+    let transfers =
+        scenario.group.iter().flat_map(|group| &group.transfers).map(|transfer| transfer.at);
+    let instants = clients.chain(faults).chain(resources).chain(service).chain(transfers);
+    instants.max().unwrap_or_default() + ttl(scenario).times(2)
 }
 
-/// Where no lease expires, a run ends as if they lived so long.
-const WITHOUT_TTL: Duration = Duration::from_seconds(10);
+/// The TTL to assume when no lease expires.
+const FALLBACK_TTL: Duration = Duration::from_seconds(10);
 
-/// The longest TTL; in a group, the election timeout.
+/// Returns the longest TTL, or the election timeout of a Raft group.
 fn ttl(scenario: &Scenario) -> Duration {
     if let Some(group) = &scenario.group {
         return group.election_timeout.unwrap_or(defaults::ELECTION_TIMEOUT);
     }
     let service = defaults::service_ttl(scenario);
     let clients = scenario.clients.iter();
-    let longest = clients.filter_map(|client| client.lease.ttl.unwrap_or(service).length()).max();
-    longest.unwrap_or(WITHOUT_TTL)
+    let longest = clients.filter_map(|client| client.lease.ttl.unwrap_or(service).duration()).max();
+    longest.unwrap_or(FALLBACK_TTL)
 }
 
 fn client(client: &Client) -> impl Iterator<Item = Instant> {
     let starts = client.starts.unwrap_or_default();
-    let pauses = client.pauses.iter().fold(Duration::ZERO, |sum, pause| sum + pause.length);
-    let pause_begins = client.pauses.iter().filter_map(|pause| pause.start.at());
-    [starts + length(&client.steps) + pauses]
+    let pauses = client.pauses.iter().fold(Duration::ZERO, |sum, pause| sum + pause.duration);
+    let pause_starts = client.pauses.iter().filter_map(|pause| pause.start.at());
+    [starts + total_duration(&client.steps) + pauses]
         .into_iter()
-        .chain(named(&client.steps))
-        .chain(pause_begins)
+        .chain(latest_wait_until(&client.steps))
+        .chain(pause_starts)
         .chain(clock(&client.clock))
 }
 
 fn node(node: &Node) -> impl Iterator<Item = Instant> {
-    let pauses = node.pauses.iter().filter_map(|pause| Some(pause.start.at()? + pause.length));
+    let pauses = node.pauses.iter().filter_map(|pause| Some(pause.start.at()? + pause.duration));
     pauses.chain(clock(&node.clock))
 }
 
@@ -53,26 +54,25 @@ fn clock(clock: &Clock) -> impl Iterator<Item = Instant> {
     clock.steps.iter().map(|step| step.at)
 }
 
-/// The works and waits of a program; a repeat with a rhythm waits for its rounds.
-fn length(steps: &[Step]) -> Duration {
+/// Sums a program's work and wait times, including the gaps between rounds of a timed repeat.
+fn total_duration(steps: &[Step]) -> Duration {
     steps.iter().fold(Duration::ZERO, |sum, step| {
         sum + match &step.action {
-            Action::Work(length) | Action::Wait(length) => *length,
+            Action::Work(duration) | Action::Wait(duration) => *duration,
             Action::Repeat { times, every, steps } => {
-                let round = length(steps);
-                let rhythm = every.map_or(round, |every| every.max(round));
-                rhythm.times(u64::from(times.saturating_sub(1))) + round
+                let round = total_duration(steps);
+                let period = every.map_or(round, |every| every.max(round));
+                period.times(u64::from(times.saturating_sub(1))) + round
             }
             _ => Duration::ZERO,
         }
     })
 }
 
-/// The latest instant that a program names.
-fn named(steps: &[Step]) -> Option<Instant> {
+fn latest_wait_until(steps: &[Step]) -> Option<Instant> {
     let latest = |step: &Step| match &step.action {
         Action::WaitUntil(at) => Some(*at),
-        Action::Repeat { steps, .. } => named(steps),
+        Action::Repeat { steps, .. } => latest_wait_until(steps),
         _ => None,
     };
     steps.iter().filter_map(latest).max()

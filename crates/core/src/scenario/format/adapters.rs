@@ -7,10 +7,10 @@ use serde::de::{DeserializeOwned, DeserializeSeed as _};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
-use super::scalars::word_index;
-use crate::codec::{self, Parse, ShortOrLong, found};
-use crate::scenario::names::{NODE_NAMES, unnamed_nodes};
-use crate::scenario::{CheckHow, CheckStep, Node, Write};
+use super::scalars::keyword_index;
+use crate::codec::{self, Parse, ShortOrLong, describe_value};
+use crate::scenario::names::{NODE_NAMES, default_nodes};
+use crate::scenario::{CheckMethod, CheckStep, Node, Write};
 
 /// An integer with limits, which appear in the schema and in type errors.
 ///
@@ -39,7 +39,7 @@ impl<const MIN: i64, const MAX: u64> Integer<MIN, MAX> {
 }
 
 pub(super) fn out_of_range(min: i64, max: u64, value: &Value) -> String {
-    format!("must be a whole number from {min} to {max} (found {})", found(value))
+    format!("must be a whole number from {min} to {max} (found {})", describe_value(value))
 }
 
 // The value of a step without parameters.
@@ -58,27 +58,28 @@ impl EmptyObject {
     }
 }
 
-/// Writes whether a clock stops as `runs` or `stops`.
+/// Serializes a pause's `stops_clock` flag as `runs` or `stops`.
 pub(crate) struct RunsOrStops;
 
 impl RunsOrStops {
-    const WORDS: [&str; 2] = ["runs", "stops"];
+    const KEYWORDS: [&str; 2] = ["runs", "stops"];
 
     pub(crate) fn serialize<S: Serializer>(
         stops: &Option<bool>,
         serializer: S,
     ) -> Result<S::Ok, S::Error> {
-        stops.map(|stops| Self::WORDS[usize::from(stops)]).serialize(serializer)
+        stops.map(|stops| Self::KEYWORDS[usize::from(stops)]).serialize(serializer)
     }
 
     pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
         deserializer: D,
     ) -> Result<Option<bool>, D::Error> {
-        Parse(&|value| Ok(Some(word_index(&Self::WORDS, value)? == 1))).deserialize(deserializer)
+        Parse(&|value| Ok(Some(keyword_index(&Self::KEYWORDS, value)? == 1)))
+            .deserialize(deserializer)
     }
 }
 
-impl_schema!(RunsOrStops, named: false, |_| json_schema!({ "enum": Self::WORDS }));
+impl_schema!(RunsOrStops, named: false, |_| json_schema!({ "enum": Self::KEYWORDS }));
 
 /// A list or object that a scalar can abbreviate.
 pub(crate) trait Abbreviate: Serialize + DeserializeOwned + JsonSchema + PartialEq {
@@ -125,13 +126,13 @@ impl Abbreviate for Write {
 }
 
 impl Abbreviate for CheckStep {
-    type Short = CheckHow;
+    type Short = CheckMethod;
 
-    fn abbreviate(&self) -> CheckHow {
+    fn abbreviate(&self) -> CheckMethod {
         self.how
     }
 
-    fn expand(how: CheckHow) -> Self {
+    fn expand(how: CheckMethod) -> Self {
         Self { how, or: None }
     }
 }
@@ -144,7 +145,7 @@ impl Abbreviate for Vec<Node> {
     }
 
     fn expand(count: NodeCount) -> Self {
-        unnamed_nodes(count.0)
+        default_nodes(count.0)
     }
 }
 

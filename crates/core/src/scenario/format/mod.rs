@@ -35,18 +35,18 @@ pub(super) use adapters::{EmptyObject, Integer, RunsOrStops, Shorthand};
 pub use schema::schema;
 pub(super) use settings::SystemSettings;
 
-use crate::codec::{self, Segment, found, pairs};
+use crate::codec::{self, Segment, describe_value, pairs};
 use crate::property::Expectation;
 use crate::scenario::document::MAX_VARIANTS;
-use crate::scenario::error::Place;
+use crate::scenario::error::Path;
 use crate::scenario::model::ScenarioKeys;
-use crate::scenario::{Began, Errors, Lesson, Operation, Scenario};
+use crate::scenario::{Errors, Lesson, Operation, Scenario, StartTime};
 
 /// The version of the file format.
 const VERSION: u64 = 1;
 
-/// A scenario file, as described in docs/scenario-format.md. Leaseline also checks rules that a schema
-/// cannot express, such as that names exist.
+/// A scenario file, as described in docs/scenario-format.md. Leaseline also checks rules that a
+/// schema cannot express, such as references between names.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(title = "Leaseline scenario, format 1")]
@@ -90,41 +90,41 @@ pub(super) struct VariantKeys {
 impl File {
     /// Deserializes a file without validating it.
     pub(super) fn from_value(value: &Value) -> Result<Self, Errors> {
-        // These two keys determine how the rest is read.
+        // These two keys determine how the rest is parsed.
         match value.get("leaseline") {
-            None if value.is_object() => return Err(Errors::one("leaseline", "is missing")),
+            None if value.is_object() => return Err(Errors::single("leaseline", "is missing")),
             Some(version) if *version != VERSION => {
-                let found = found(version);
+                let found = describe_value(version);
                 let message =
                     format!("must be {VERSION}, the version of the format (found {found})");
-                return Err(Errors::one("leaseline", message));
+                return Err(Errors::single("leaseline", message));
             }
             _ => {}
         }
-        let began = value.get("began").map(|began| decode(began, &Place::Root.key("began"), None));
-        decode(value, &Place::Root, began.transpose()?.as_ref())
+        let began = value.get("began").map(|began| decode(began, &Path::Root.key("began"), None));
+        decode(value, &Path::Root, began.transpose()?.as_ref())
     }
 }
 
-/// Deserializes the part of a file at `place`. Times of day are relative to `began`.
+/// Deserializes the part of a file at `path`. Times of day are relative to `began`.
 pub(super) fn decode<T: DeserializeOwned>(
     value: &Value,
-    place: &Place<'_>,
-    began: Option<&Began>,
+    path: &Path<'_>,
+    began: Option<&StartTime>,
 ) -> Result<T, Errors> {
-    codec::from_value(&Began::without_times(began, value))
-        .map_err(|error| Errors::one(join(place, &error.path), error.message))
+    codec::from_value(&StartTime::resolve_times_of_day(began, value))
+        .map_err(|error| Errors::single(join(path, &error.path), error.message))
 }
 
-fn join(place: &Place<'_>, path: &[Segment]) -> String {
+fn join(parent: &Path<'_>, path: &[Segment]) -> String {
     match path {
-        [] => place.to_string(),
-        [Segment::Key(key), rest @ ..] => join(&place.key(key), rest),
-        [Segment::Index(index), rest @ ..] => join(&place.item(*index), rest),
+        [] => parent.to_string(),
+        [Segment::Key(key), rest @ ..] => join(&parent.key(key), rest),
+        [Segment::Index(index), rest @ ..] => join(&parent.item(*index), rest),
     }
 }
 
-/// Returns a scenario in the file format, using short forms and leaving out omitted keys.
+/// Serializes a scenario in the file format, using short forms and skipping unset keys.
 pub fn print(scenario: &Scenario) -> Value {
     #[derive(Serialize)]
     struct Versioned<'a> {
@@ -135,7 +135,7 @@ pub fn print(scenario: &Scenario) -> Value {
 
     let mut value = codec::to_value(&Versioned { leaseline: VERSION, scenario });
     if let Some(began) = &scenario.began {
-        began.put_times(&mut value);
+        began.restore_times_of_day(&mut value);
     }
     value
 }

@@ -1,4 +1,4 @@
-//! Times and enumerations, which the format writes as strings.
+//! Times and keywords, which are serialized as strings.
 
 use schemars::{Schema, json_schema};
 use serde::de::DeserializeSeed as _;
@@ -6,15 +6,15 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
 use crate::client::{Else, TokenChoice, WriteElse};
-use crate::codec::{Parse, found, one_of};
+use crate::codec::{Parse, describe_value, one_of};
 use crate::kernel::Thread;
 use crate::lease::System;
 use crate::property::{FindingId, Verdict};
 use crate::protocol::{Outcome, ReadMode, Reason, SafetyRule, Ttl};
 use crate::resource::{Check, Kind};
 use crate::scenario::patch::Op;
-use crate::scenario::{Began, CheckHow, FenceOn, PauseCause, ServedBy, quantity};
-use crate::setting::{Typed as _, Word};
+use crate::scenario::{CheckMethod, FenceOn, PauseCause, ServedBy, StartTime, duration};
+use crate::setting::{Keyword, SettingType as _};
 use crate::time::{Duration, Instant, Offset};
 
 /// Implements `Deserialize` with a parser, and `Serialize` with an expression that is `Display`.
@@ -35,15 +35,15 @@ macro_rules! impl_string {
     };
 }
 
-macro_rules! impl_words {
+macro_rules! impl_keywords {
     ($($type:ty),*) => {$(
-        impl_string!($type, word, |value| value.format_word());
-        impl_schema!($type, named: false, |_| json_schema!({ "enum": Self::words() }));
+        impl_string!($type, keyword, |value| value.as_keyword());
+        impl_schema!($type, named: false, |_| json_schema!({ "enum": Self::keywords() }));
     )*};
 }
 
-impl_words! {
-    Check, CheckHow, Else, FenceOn, FindingId, Kind, Op, Outcome, PauseCause, ReadMode, Reason,
+impl_keywords! {
+    Check, CheckMethod, Else, FenceOn, FindingId, Kind, Op, Outcome, PauseCause, ReadMode, Reason,
     SafetyRule, ServedBy, System, Thread, TokenChoice, Verdict, WriteElse
 }
 
@@ -51,18 +51,18 @@ impl_string!(Duration, duration, |duration| duration);
 impl_string!(Instant, instant, |instant| instant);
 impl_string!(Offset, offset, |offset| offset);
 impl_string!(Ttl, ttl, |ttl| ttl.to_value());
-impl_string!(Began, began, |began| began.as_str());
+impl_string!(StartTime, start_time, |start_time| start_time.as_str());
 
-fn word<T: Word>(value: &Value) -> Result<T, String> {
-    word_index(&T::words(), value).map(|index| T::VALUES[index])
+fn keyword<T: Keyword>(value: &Value) -> Result<T, String> {
+    keyword_index(&T::keywords(), value).map(|index| T::VALUES[index])
 }
 
-pub(super) fn word_index(words: &[&str], value: &Value) -> Result<usize, String> {
-    words.iter().position(|word| value == word).ok_or_else(|| one_of(words, value))
+pub(super) fn keyword_index(keywords: &[&str], value: &Value) -> Result<usize, String> {
+    keywords.iter().position(|keyword| value == keyword).ok_or_else(|| one_of(keywords, value))
 }
 
 pub(super) fn duration(value: &Value) -> Result<Duration, String> {
-    quantity(value, quantity::duration)
+    with_unit(value, duration::duration)
 }
 
 pub(super) fn ttl(value: &Value) -> Result<Ttl, String> {
@@ -73,37 +73,34 @@ fn instant(value: &Value) -> Result<Instant, String> {
     // Valid times of day have already been replaced.
     if value.as_str().is_some_and(|text| text.contains(':')) {
         return Err(format!(
-            "must be a time since the beginning, such as \"7.25s\"; in a scenario with `began` it may \
-             be a time of day, such as \"03:00:07.250\", or a date and time, but not before that \
-             (found {})",
-            found(value)
+            "must be an elapsed time, such as \"7.25s\"; a timestamp or a time of day, such as \
+             \"03:00:07.250\", requires `began` and must be no earlier than it (found {})",
+            describe_value(value)
         ));
     }
     duration(value).map(|elapsed| Instant::ZERO + elapsed)
 }
 
 fn offset(value: &Value) -> Result<Offset, String> {
-    let (is_negative, length) = quantity(value, quantity::signed_duration)?;
-    let micros = length.micros() as i64;
+    let (is_negative, magnitude) = with_unit(value, duration::signed_duration)?;
+    let micros = magnitude.micros() as i64;
     Ok(Offset::from_micros(if is_negative { -micros } else { micros }))
 }
 
-fn quantity<T>(value: &Value, parse: fn(&str) -> Result<T, String>) -> Result<T, String> {
+fn with_unit<T>(value: &Value, parse: fn(&str) -> Result<T, String>) -> Result<T, String> {
     let result = match value {
         Value::String(text) => parse(text),
         // Always fails, with a message that suggests a unit.
         Value::Number(number) => parse(&number.to_string()),
         _ => Err("must be a duration, such as \"10s\"".into()),
     };
-    result.map_err(|message| format!("{message} (found {})", found(value)))
+    result.map_err(|message| format!("{message} (found {})", describe_value(value)))
 }
 
-fn began(value: &Value) -> Result<Began, String> {
-    value.as_str().and_then(Began::parse).ok_or_else(|| {
-        let found = found(value);
-        format!(
-            "must be a date and time that exists, such as \"2026-12-01T03:00:00Z\" (found {found})"
-        )
+fn start_time(value: &Value) -> Result<StartTime, String> {
+    value.as_str().and_then(StartTime::parse).ok_or_else(|| {
+        let found = describe_value(value);
+        format!("must be a valid date and time, such as \"2026-12-01T03:00:00Z\" (found {found})")
     })
 }
 
@@ -130,6 +127,6 @@ impl_schema!(Instant, named: true, |_| time_schema(
     &format!("{DURATION}|{TIME}|{DATE}{TIME}{ZONE}"),
     "The time since the start of the run. With `began`, also a time of day or a date and time.",
 ));
-impl_schema!(Began, named: false, |_| {
+impl_schema!(StartTime, named: false, |_| {
     json_schema!({ "type": "string", "pattern": format!("^{DATE}{TIME}{ZONE}$") })
 });

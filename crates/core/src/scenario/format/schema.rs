@@ -10,7 +10,7 @@ use crate::codec::FLATTEN;
 
 /// Returns the JSON Schema of scenario files.
 ///
-/// The annotation `x-kind` tells the setup form how to edit a value when its JSON type is not enough.
+/// The `x-kind` annotation selects an editor in the setup form when the JSON type is not enough.
 pub fn schema() -> Value {
     let settings = SchemaSettings::draft2020_12().with_transform(RecursiveTransform(adjust));
     json!(settings.into_generator().into_root_schema_for::<File>())
@@ -58,7 +58,7 @@ fn flatten(inner: &Value, parent: &mut Map<String, Value>, properties: &mut Map<
     parent.insert("oneOf".to_owned(), choices.collect());
 }
 
-/// Removes the `null` that schemars allows for every `Option`, unless the field is marked `nullable`.
+/// Removes the `null` that schemars allows for every `Option`, unless the field is `nullable`.
 fn forbid_null(property: &mut Map<String, Value>) {
     if property.shift_remove("nullable").is_some() {
         return;

@@ -9,32 +9,34 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Map, Value};
 
 use super::adapters::out_of_range;
-use super::scalars::{duration, ttl, word_index};
+use super::scalars::{duration, keyword_index, ttl};
 use crate::codec::{FromMap, MapVisitor, Parse, pairs};
 use crate::lease::System;
-use crate::protocol::{LeaseChoices, Ttl};
-use crate::setting::{self, Kind, Setting, Typed as _};
+use crate::protocol::{LeaseOverrides, Ttl};
+use crate::setting::{self, Kind, Setting, SettingType as _};
 use crate::time::Duration;
 
 impl Setting {
     fn parse(&self, value: &Value) -> Result<setting::Value, String> {
         match self.kind {
-            Kind::Duration { never: true, .. } => ttl(value).map(Ttl::to_value),
+            Kind::Duration { allow_never: true, .. } => ttl(value).map(Ttl::to_value),
             Kind::Duration { .. } => duration(value).map(setting::Value::Duration),
             Kind::Number(max) => match value.as_u64() {
                 Some(number) if number <= max => Ok(setting::Value::Number(number)),
                 _ => Err(out_of_range(0, max, value)),
             },
-            Kind::Word(words) => Ok(setting::Value::Word(words()[word_index(&words(), value)?])),
+            Kind::Keyword(keywords) => {
+                Ok(setting::Value::Keyword(keywords()[keyword_index(&keywords(), value)?]))
+            }
         }
     }
 
     fn schema(&self, description: String, generator: &mut SchemaGenerator) -> (String, Value) {
         let mut schema: Schema = match self.kind {
-            Kind::Duration { never: true, .. } => generator.subschema_for::<Ttl>(),
+            Kind::Duration { allow_never: true, .. } => generator.subschema_for::<Ttl>(),
             Kind::Duration { .. } => generator.subschema_for::<Duration>(),
             Kind::Number(max) => json_schema!({ "type": "integer", "minimum": 0, "maximum": max }),
-            Kind::Word(words) => json_schema!({ "enum": words() }),
+            Kind::Keyword(keywords) => json_schema!({ "enum": keywords() }),
         };
         schema.insert("description".to_owned(), description.into());
         (self.key.to_owned(), schema.into())
@@ -50,19 +52,19 @@ impl Serialize for setting::Value {
     }
 }
 
-impl Serialize for LeaseChoices {
+impl Serialize for LeaseOverrides {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_map(Self::KEYS.iter().filter_map(|key| Some((key, self.get(key)?))))
     }
 }
 
-impl<'de> Deserialize<'de> for LeaseChoices {
+impl<'de> Deserialize<'de> for LeaseOverrides {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         deserializer.deserialize_map(MapVisitor(PhantomData))
     }
 }
 
-impl<'de> FromMap<'de> for LeaseChoices {
+impl<'de> FromMap<'de> for LeaseOverrides {
     fn from_map<A: MapAccess<'de>>(mut map: A) -> Result<Self, A::Error> {
         let mut lease = Self::default();
         while let Some(key) = map.next_key::<String>()? {
@@ -74,8 +76,8 @@ impl<'de> FromMap<'de> for LeaseChoices {
     }
 }
 
-impl_schema!(LeaseChoices, named: true, |generator| {
-    let property = |setting: &Setting| setting.schema(setting.about.trim().into(), generator);
+impl_schema!(LeaseOverrides, named: true, |generator| {
+    let property = |setting: &Setting| setting.schema(setting.description.trim().into(), generator);
     let properties: Map<_, _> = Self::SETTINGS.iter().map(property).collect();
     json_schema!({ "type": "object", "properties": properties, "additionalProperties": false })
 });
@@ -107,7 +109,8 @@ impl<'de> FromMap<'de> for SystemSettings {
     fn from_map<A: MapAccess<'de>>(mut map: A) -> Result<Self, A::Error> {
         let (mut system, mut settings) = (System::default(), Vec::new());
         while let Some(key) = map.next_key::<String>()? {
-            let find = |system: &System| system.settings.iter().find(|(own, _)| own.key == key);
+            let find =
+                |system: &System| system.settings.iter().find(|(setting, _)| setting.key == key);
             if key == "system" {
                 system = map.next_value()?;
             } else if let Some((setting, _)) = find(&system) {
@@ -122,7 +125,7 @@ impl<'de> FromMap<'de> for SystemSettings {
                 return Err(A::Error::unknown_field(&key, keys(system)));
             }
         }
-        let find = |key: &&str| settings.iter().find(|(chosen, _)| chosen == key).copied();
+        let find = |key: &&str| settings.iter().find(|(name, _)| name == key).copied();
         Ok(Self(keys(system).iter().filter_map(find).collect()))
     }
 }
@@ -130,7 +133,8 @@ impl<'de> FromMap<'de> for SystemSettings {
 /// Returns the keys of a system's settings, with the lifetime that serde's errors require.
 fn keys(system: System) -> &'static [&'static str] {
     static KEYS: LazyLock<Vec<Vec<&str>>> = LazyLock::new(|| {
-        let keys = |system: &System| system.settings.iter().map(|(own, _)| own.key).collect();
+        let keys =
+            |system: &System| system.settings.iter().map(|(setting, _)| setting.key).collect();
         System::ALL.iter().map(keys).collect()
     });
     System::ALL.iter().position(|known| *known == system).map_or(&[], |index| &KEYS[index])
@@ -141,7 +145,7 @@ impl_schema!(SystemSettings, named: false, |generator| {
     for (setting, default) in System::ALL.iter().flat_map(|system| system.settings) {
         let systems = System::ALL.iter().filter(|system| keys(**system).contains(&setting.key));
         let systems = systems.map(|system| system.name).collect::<Vec<_>>().join(", ");
-        let description = format!("{systems}: {} (default `{default}`)", setting.about.trim());
+        let description = format!("{systems}: {} (default `{default}`)", setting.description.trim());
         properties.extend([setting.schema(description, generator)]);
     }
     json_schema!({ "properties": properties })

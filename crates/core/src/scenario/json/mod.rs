@@ -4,7 +4,7 @@ mod position;
 mod print;
 
 pub(super) use position::Position;
-pub use print::print_readable;
+pub use print::pretty_print;
 
 use serde_json::Value;
 
@@ -13,7 +13,7 @@ use crate::scenario::Errors;
 /// The maximum size of a file, in bytes.
 pub(super) const FILE_LIMIT: usize = 256 * 1024;
 
-/// A parsed JSON text.
+/// A parsed JSON file.
 pub(super) struct Parsed {
     pub(super) value: Value,
     pub(super) position: Position,
@@ -24,9 +24,8 @@ pub(super) struct Parsed {
 /// Parses a file, which may start with a byte order mark.
 pub(super) fn parse(text: &str) -> Result<Parsed, Errors> {
     if text.len() > FILE_LIMIT {
-        let message =
-            format!("a file may have at most {FILE_LIMIT} bytes, this one has {}", text.len());
-        return Err(Errors::one("", message));
+        let message = format!("the file must be at most {FILE_LIMIT} bytes (found {})", text.len());
+        return Err(Errors::single("", message));
     }
     let json = text.strip_prefix('\u{feff}').unwrap_or(text);
     let start = text.len() - json.len();
@@ -35,7 +34,7 @@ pub(super) fn parse(text: &str) -> Result<Parsed, Errors> {
     Ok(Parsed { value, position, errors })
 }
 
-/// Converts an error in `json`, which begins at byte `start` of the file.
+/// Converts an error in `json`, which starts at byte `start` of the file.
 fn syntax_error(json: &str, start: usize, error: &serde_json::Error) -> Errors {
     // serde_json counts columns in bytes; editors count characters.
     let lines = json.split_inclusive('\n').take(error.line().saturating_sub(1));
@@ -45,13 +44,13 @@ fn syntax_error(json: &str, start: usize, error: &serde_json::Error) -> Errors {
     let column = json[..at].chars().rev().take_while(|c| *c != '\n').count() + 1;
     let message = error.to_string();
     let reason = match message.split(" at line ").next().unwrap_or_default() {
-        _ if error.is_eof() => "the text ends too early",
+        _ if error.is_eof() => "unexpected end of input",
         "recursion limit exceeded" => "lists and objects are nested too deeply",
         "expected ident" | "expected value" => "expected a value",
         reason => reason,
     };
     let mut errors =
-        Errors::one(format!("line {line}, column {column}"), format!("is not JSON: {reason}"));
+        Errors::single(format!("line {line}, column {column}"), format!("invalid JSON: {reason}"));
     errors.0[0].range = Some(start + at..start + end);
     errors
 }
@@ -61,13 +60,13 @@ mod tests {
     use super::*;
 
     fn value(text: &str) -> Result<Value, Errors> {
-        parse(text).and_then(|parsed| parsed.errors.or(parsed.value))
+        parse(text).and_then(|parsed| parsed.errors.into_result(parsed.value))
     }
 
     #[test]
     fn a_syntax_error_has_its_line_and_column() {
         let error = value("{\n  \"leaseline\": 1,,\n}").unwrap_err().to_string();
-        assert!(error.starts_with("line 2, column 18: is not JSON: "), "{error}");
+        assert!(error.starts_with("line 2, column 18: invalid JSON: "), "{error}");
         assert!(!error.contains("at line"), "{error}");
         assert!(value("").unwrap_err().to_string().starts_with("line 1, column 1:"));
         assert!(value("{} {}").unwrap_err().to_string().contains("trailing"));
@@ -76,20 +75,20 @@ mod tests {
     }
 
     #[test]
-    fn nesting_without_end_is_an_error() {
+    fn deep_nesting_is_an_error() {
         let error = value(&"[".repeat(100_000)).unwrap_err().to_string();
         assert!(error.contains("too deep"), "{error}");
     }
 
     #[test]
-    fn every_key_given_twice_is_an_error() {
+    fn reports_every_duplicate_key() {
         let error = value(r#"{"a":[{"b":1,"b":2}],"a":3}"#).unwrap_err().to_string();
-        assert!(error.contains("a[0].b: is given twice"), "{error}");
-        assert!(error.contains("\na: is given twice"), "{error}");
+        assert!(error.contains("a[0].b: duplicate key"), "{error}");
+        assert!(error.contains("\na: duplicate key"), "{error}");
     }
 
     #[test]
-    fn values_are_those_of_the_text() {
+    fn values_match_serde_json() {
         let text = r#"{"a":[null,true,-3,18446744073709551615,0.5,"x"],"b":{}}"#;
         assert_eq!(value(text), Ok(serde_json::from_str(text).unwrap()));
         assert!(value("\u{feff}{}").is_ok());
@@ -99,7 +98,7 @@ mod tests {
     fn every_value_has_its_position() {
         let text = "\u{feff}{ \"a\": [1, { \"b c\": \"é\" }], \"d\": {} }";
         let position = parse(text).ok().unwrap().position;
-        for (place, found) in [
+        for (path, found) in [
             ("a[0]", "1"),
             ("a[1][\"b c\"]", "\"é\""),
             ("a[1].missing", "{ \"b c\": \"é\" }"),
@@ -107,12 +106,12 @@ mod tests {
             ("d", "{}"),
             ("", &text[3..]),
         ] {
-            assert_eq!(&text[position.find(place)], found, "{place}");
+            assert_eq!(&text[position.find(path)], found, "{path}");
         }
     }
 
     #[test]
-    fn a_file_has_a_limit() {
+    fn file_size_is_limited() {
         assert!(parse(&format!("\"{}\"", "x".repeat(FILE_LIMIT - 2))).is_ok());
         let error = parse(&" ".repeat(FILE_LIMIT + 1)).err().unwrap().to_string();
         assert!(error.contains("at most 262144 bytes"), "{error}");

@@ -1,4 +1,4 @@
-//! Positions of values in a JSON text.
+//! Maps paths to byte ranges in JSON source text.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -6,30 +6,29 @@ use std::ops::Range;
 use serde_json::{Deserializer, Value};
 
 use crate::scenario::Errors;
-use crate::scenario::error::Place;
+use crate::scenario::error::Path;
 
-/// The position of a value and of everything in it.
+/// The position of a value and its descendants.
 #[derive(Debug, Default)]
 pub(in crate::scenario) struct Position {
-    /// The value, in bytes of the text.
+    /// The byte range of the value.
     range: Range<usize>,
-    /// The values in it by the last part of their place: `name`, `["fencing off"]` or `[3]`.
-    inner: BTreeMap<String, Self>,
+    /// The children, keyed by path segment: `name`, `["fencing off"]` or `[3]`.
+    children: BTreeMap<String, Self>,
 }
 
 impl Position {
-    /// Locates every value of valid JSON that begins at `offset`, and reports duplicate keys.
+    /// Locates every value of valid JSON that starts at `offset`, and reports duplicate keys.
     /// serde_json does neither.
     pub(super) fn scan(text: &str, offset: usize) -> (Self, Errors) {
         let mut scanner = Scanner { text, offset, duplicates: Errors::default() };
-        (scanner.value(&Place::Root), scanner.duplicates)
+        (scanner.value(&Path::Root), scanner.duplicates)
     }
 
-    /// Returns the range of the value at a place. If there is no such value, because a key is missing,
-    /// returns the range of the nearest value around it.
-    pub(in crate::scenario) fn find(&self, place: &str) -> Range<usize> {
-        let (part, rest) = split_first_part(place);
-        self.inner.get(part).map_or_else(|| self.range.clone(), |inner| inner.find(rest))
+    /// Returns the byte range of the value at `path`, or of its nearest existing ancestor.
+    pub(in crate::scenario) fn find(&self, path: &str) -> Range<usize> {
+        let (segment, rest) = split_first_segment(path);
+        self.children.get(segment).map_or_else(|| self.range.clone(), |child| child.find(rest))
     }
 }
 
@@ -54,35 +53,35 @@ impl Scanner<'_> {
         value
     }
 
-    fn value(&mut self, place: &Place<'_>) -> Position {
+    fn value(&mut self, path: &Path<'_>) -> Position {
         let first = self.peek();
-        let (start, mut inner) = (self.offset, BTreeMap::new());
+        let (start, mut children) = (self.offset, BTreeMap::new());
         if let Some(b'[' | b'{') = first {
             self.offset += 1;
             while !matches!(self.peek(), Some(b']' | b'}')) {
                 let key = if first == Some(b'{') { self.scalar() } else { Value::Null };
-                let child = key.as_str().map_or(place.item(inner.len()), |key| place.key(key));
-                if inner.insert(child.last_part(), self.value(&child)).is_some() {
-                    self.duplicates.add(child, "is given twice; keys must be unique");
+                let child = key.as_str().map_or(path.item(children.len()), |key| path.key(key));
+                if children.insert(child.last_segment(), self.value(&child)).is_some() {
+                    self.duplicates.add(child, "duplicate key");
                 }
             }
             self.offset += 1;
         } else {
             self.scalar();
         }
-        Position { range: start..self.offset, inner }
+        Position { range: start..self.offset, children }
     }
 }
 
-/// Splits a place such as `clients[0].name` after its first part.
-fn split_first_part(place: &str) -> (&str, &str) {
-    let place = place.strip_prefix('.').unwrap_or(place);
-    let end = if place.starts_with("[\"") {
-        place.find("\"]").map(|end| end + 2)
-    } else if place.starts_with('[') {
-        place.find(']').map(|end| end + 1)
+/// Splits a path such as `clients[0].name` after its first segment.
+fn split_first_segment(path: &str) -> (&str, &str) {
+    let path = path.strip_prefix('.').unwrap_or(path);
+    let end = if path.starts_with("[\"") {
+        path.find("\"]").map(|end| end + 2)
+    } else if path.starts_with('[') {
+        path.find(']').map(|end| end + 1)
     } else {
-        place.find(['.', '[', ','])
+        path.find(['.', '[', ','])
     };
-    place.split_at(end.unwrap_or(place.len()))
+    path.split_at(end.unwrap_or(path.len()))
 }

@@ -1,16 +1,16 @@
-//! Writes JSON as people do: what fits on a line stands on one line.
+//! A JSON pretty-printer that keeps short values on one line.
 
 use serde_json::{Value, json};
 
-/// The most letters of a line.
+/// The maximum line width, in characters.
 const WIDTH: usize = 100;
 
-/// Writes a value on as few lines as are easy to read. Lines after the first begin with `indent`
-/// spaces, and `before` letters stand before the value on its first line.
-pub fn print_readable(value: &Value, indent: usize, before: usize) -> String {
+/// Formats `value`, wrapping only the lists and objects that do not fit on a line. The first line
+/// starts at `column`; later lines are indented by at least `indent` spaces.
+pub fn pretty_print(value: &Value, indent: usize, column: usize) -> String {
     let one_line = on_one_line(value);
-    // A comma may follow.
-    if before + one_line.chars().count() < WIDTH {
+    // Leave room for a trailing comma.
+    if column + one_line.chars().count() < WIDTH {
         return one_line;
     }
     let inner = " ".repeat(indent + 2);
@@ -19,13 +19,13 @@ pub fn print_readable(value: &Value, indent: usize, before: usize) -> String {
         Value::Object(map) if !map.is_empty() => {
             let entry = |(key, value): (&String, &Value)| {
                 let head = format!("{inner}{}: ", json!(key));
-                format!("{head}{}", print_readable(value, indent + 2, head.chars().count()))
+                format!("{head}{}", pretty_print(value, indent + 2, head.chars().count()))
             };
             let entries: Vec<String> = map.iter().map(entry).collect();
             format!("{{\n{}\n{close}}}", entries.join(",\n"))
         }
         Value::Array(items) if !items.is_empty() => {
-            let item = |item| format!("{inner}{}", print_readable(item, indent + 2, indent + 2));
+            let item = |item| format!("{inner}{}", pretty_print(item, indent + 2, indent + 2));
             let items: Vec<String> = items.iter().map(item).collect();
             format!("[\n{}\n{close}]", items.join(",\n"))
         }
@@ -51,10 +51,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_long_is_broken_into_lines() {
+    fn wraps_long_values() {
         let word = "x".repeat(60);
         let value = json!({ "a": [1, {}], "b": { "c": &word, "d": [&word, []] }, "e": {} });
-        let text = print_readable(&value, 0, 0);
+        let text = pretty_print(&value, 0, 0);
         let expected = [
             "{",
             "  \"a\": [1, {}],",

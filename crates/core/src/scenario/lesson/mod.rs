@@ -34,18 +34,18 @@ pub struct Lesson<Text = Vec<Paragraph>, Line: Default = Paragraph> {
     pub steps: Vec<LessonStep<Text, Line>>,
 }
 
-/// One step of a lesson: a text, and optionally a question or a task.
+/// One step of a lesson: some text and an optional question or task.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct LessonStep<Text = Vec<Paragraph>, Line: Default = Paragraph> {
-    /// Paragraphs separated by blank lines. `[words](A.write#1)` points at the drawing, and `*word*`
+    /// Paragraphs separated by blank lines. `[label](A.write#1)` links to the drawing, and `*term*`
     /// introduces a term.
     #[schemars(extend("x-kind" = "prose"))]
     pub say: Text,
     /// Hides the events after this instant (default: shows the whole run).
     pub until: Option<Instant>,
-    /// The variant to show. In a file, it defaults to that of the previous step, and an empty string
-    /// selects the base scenario.
+    /// The variant to show. In a file, it defaults to that of the previous step, and an empty
+    /// string selects the base scenario.
     pub variant: Option<String>,
     /// The possible answers to the question in the last paragraph.
     #[serde(default)]

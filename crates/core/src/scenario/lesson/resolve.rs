@@ -1,7 +1,7 @@
 //! Validates a lesson and resolves its references to variants, processes and messages.
 
 use crate::codec::quoted;
-use crate::scenario::error::Place;
+use crate::scenario::error::Path;
 use crate::scenario::lesson::text::{paragraphs, spans};
 use crate::scenario::lesson::{Answer, Lesson, LessonStep, Task};
 use crate::scenario::names::{Names, SERVICE};
@@ -16,12 +16,12 @@ pub(in crate::scenario) fn resolve(
     variants: &[Variant],
     errors: &mut Errors,
 ) -> Lesson {
-    let place = Place::Root.key("lesson");
+    let path = Path::Root.key("lesson");
     if base.group.is_some() {
-        errors.add(place, "must be omitted: a lesson cannot show a group of replicas yet");
+        errors.add(path, "lessons are not supported for Raft groups");
         return Lesson::default();
     }
-    let names = Names::of(base);
+    let names = Names::new(base);
     for (name, _) in &lesson.rows {
         if !names
             .clients()
@@ -30,19 +30,19 @@ pub(in crate::scenario) fn resolve(
             .any(|row| row == name)
         {
             let message = "must be the name of a process, \"service\" or \"tokens\"";
-            errors.add(place.key("rows").key(name), message);
+            errors.add(path.key("rows").key(name), message);
         }
     }
-    let place = place.key("steps");
+    let path = path.key("steps");
     if lesson.steps.is_empty() {
-        errors.add(place, "must have at least one step (found none)");
+        errors.add(path, "must have at least one step (found none)");
     } else if lesson.steps.len() > MAX_STEPS {
         let found = lesson.steps.len();
-        errors.add(place, format!("may have at most {MAX_STEPS} steps (found {found})"));
+        errors.add(path, format!("must have at most {MAX_STEPS} steps (found {found})"));
     }
     let mut resolver = Resolver { base, variants, current: None, errors };
     let steps = lesson.steps.into_iter().enumerate();
-    let steps = steps.map(|(i, step)| resolver.step(step, &place.item(i))).collect();
+    let steps = steps.map(|(i, step)| resolver.step(step, &path.item(i))).collect();
     Lesson { rows: lesson.rows, steps }
 }
 
@@ -59,71 +59,71 @@ impl<'a> Resolver<'a> {
         self.current.map_or(self.base, |variant| &variant.scenario)
     }
 
-    fn report<T: Default>(&mut self, place: Place<'_>, result: Result<T, String>) -> T {
-        result.map_err(|message| self.errors.add(place, message)).unwrap_or_default()
+    fn report<T: Default>(&mut self, path: Path<'_>, result: Result<T, String>) -> T {
+        result.map_err(|message| self.errors.add(path, message)).unwrap_or_default()
     }
 
-    fn step(&mut self, step: LessonStep<String, String>, place: &Place<'_>) -> LessonStep {
+    fn step(&mut self, step: LessonStep<String, String>, path: &Path<'_>) -> LessonStep {
         if let Some(name) = &step.variant {
-            self.current = self.variant(name, place);
+            self.current = self.variant(name, path);
         }
-        validate::text(&place.key("say"), &step.say, self.errors);
-        let list = place.key("ask");
+        validate::text(&path.key("say"), &step.say, self.errors);
+        let list = path.key("ask");
         if !step.ask.is_empty() && !step.ask.iter().any(|answer| answer.right) {
-            self.errors.add(list, "must have an answer that is \"right\"");
+            self.errors.add(list, "must have an answer marked \"right\"");
         }
         let answers = step.ask.into_iter().enumerate();
         LessonStep {
-            say: self.report(place.key("say"), paragraphs(&step.say, self.scenario())),
+            say: self.report(path.key("say"), paragraphs(&step.say, self.scenario())),
             until: step.until,
             variant: self.current.map(|variant| variant.name.clone()),
             ask: answers.map(|(i, answer)| self.answer(answer, &list.item(i))).collect(),
-            task: step.task.map(|task| self.task(task, &place.key("task"))),
+            task: step.task.map(|task| self.task(task, &path.key("task"))),
         }
     }
 
     /// Looks up a variant. The empty name selects the base scenario.
-    fn variant(&mut self, name: &str, place: &Place<'_>) -> Option<&'a Variant> {
+    fn variant(&mut self, name: &str, path: &Path<'_>) -> Option<&'a Variant> {
         if name.is_empty() {
             return None;
         }
         let variant = self.variants.iter().find(|variant| variant.name == name);
         if variant.is_none() {
             let names: Vec<_> = self.variants.iter().map(|variant| quoted(&variant.name)).collect();
-            let known = if names.is_empty() { "none".to_owned() } else { names.join(", ") };
+            let known = if names.is_empty() { "none defined".to_owned() } else { names.join(", ") };
             let message = format!("must name a variant: {known} (found {})", quoted(name));
-            self.errors.add(place.key("variant"), message);
+            self.errors.add(path.key("variant"), message);
         }
         variant
     }
 
-    fn answer(&mut self, answer: Answer<String>, place: &Place<'_>) -> Answer {
+    fn answer(&mut self, answer: Answer<String>, path: &Path<'_>) -> Answer {
         let Answer { answer, reply, right, variant } = answer;
         if answer.is_empty() {
-            self.errors.add(place.key("answer"), "must not be empty");
+            self.errors.add(path.key("answer"), "must not be empty");
         }
         if let Some(name) = &variant {
-            self.variant(name, place);
+            self.variant(name, path);
         }
-        let answer = self.report(place.key("answer"), spans(&answer, self.scenario()));
-        let reply = self.report(place.key("reply"), spans(&reply, self.scenario()));
+        let answer = self.report(path.key("answer"), spans(&answer, self.scenario()));
+        let reply = self.report(path.key("reply"), spans(&reply, self.scenario()));
         Answer { answer, reply, right, variant }
     }
 
-    fn task(&mut self, mut task: Task, place: &Place<'_>) -> Task {
-        validate::expectation(&task.expect, &place.key("expect"), self.scenario(), self.errors);
+    fn task(&mut self, mut task: Task, path: &Path<'_>) -> Task {
+        validate::expectation(&task.expect, &path.key("expect"), self.scenario(), self.errors);
         if task.expect.protected.is_some() {
-            let message = "cannot be expected of a task, which is judged by one run at every move";
-            self.errors.add(place.key("expect").key("protected"), message);
+            let message = "is not allowed in a task, which is checked against a single run";
+            self.errors.add(path.key("expect").key("protected"), message);
         }
         let answer = task.answer.as_deref().unwrap_or_default();
-        self.errors.collect(patch::compile(answer, &place.key("answer")));
+        self.errors.collect(patch::compile(answer, &path.key("answer")));
         if task.change.is_empty() {
             task.change = answer.iter().map(|operation| operation.path.clone()).collect();
         }
         if task.change.is_empty() {
-            let message = "must have an \"answer\", or say in \"change\" what may be changed";
-            self.errors.add(place, message);
+            let message = "must have an \"answer\" or list the editable values in \"change\"";
+            self.errors.add(path, message);
         }
         task
     }

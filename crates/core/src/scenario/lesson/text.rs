@@ -1,5 +1,4 @@
-//! The text of a lesson: paragraphs in which `[words](mark)` points at the drawing and `*word*`
-//! introduces a word.
+//! Lesson markup: `[label](mark)` links to the drawing, and `*term*` introduces a term.
 
 use crate::codec::quoted;
 use crate::protocol::MessageName;
@@ -13,39 +12,39 @@ pub type Paragraph = Vec<Span>;
 /// A piece of text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Span {
-    /// Plain words.
+    /// Plain text.
     Text(String),
-    /// A word that is introduced here.
+    /// A newly introduced term.
     Term(String),
-    /// Words that point at the drawing.
+    /// A label that links to the drawing.
     Mark(String, Mark),
 }
 
-/// What words of a lesson point at.
+/// The target of a link in a lesson.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Mark {
     /// A process: `A`, `service`.
     Process(String),
-    /// A message and what came of it: `A.write#1`.
+    /// A message and its outcome: `A.write#1`.
     Message(MessageName),
-    /// A client's pause, from 1 in the order of the scenario: `A.pause#1`.
+    /// A client's pause, numbered from 1 in file order: `A.pause#1`.
     Pause(String, usize),
-    /// A grant of the lease, from 1 in the order of granting: `grant#2`.
+    /// A grant, numbered from 1 in chronological order: `grant#2`.
     Grant(usize),
     /// An instant: `15s`.
     Instant(Instant),
-    /// What the clients believe.
+    /// The clients' beliefs.
     Beliefs,
     /// The fencing tokens.
     Tokens,
 }
 
-/// The paragraphs of a text, or what is wrong with it.
+/// Parses paragraphs separated by blank lines.
 pub(super) fn paragraphs(text: &str, scenario: &Scenario) -> Result<Vec<Paragraph>, String> {
     text.split("\n\n").map(|paragraph| spans(paragraph, scenario)).collect()
 }
 
-/// The pieces of one paragraph.
+/// Parses one paragraph.
 pub(super) fn spans(text: &str, scenario: &Scenario) -> Result<Paragraph, String> {
     let mut spans = Vec::new();
     let mut rest = text;
@@ -55,17 +54,17 @@ pub(super) fn spans(text: &str, scenario: &Scenario) -> Result<Paragraph, String
         }
         let inside = &rest[at + 1..];
         if rest[at..].starts_with('*') {
-            let (term, after) = inside.split_once('*').ok_or("has a * without its second one")?;
+            let (term, after) = inside.split_once('*').ok_or("has an unclosed \"*\"")?;
             spans.push(Span::Term(term.to_owned()));
             rest = after;
             continue;
         }
-        let (words, after) = inside.split_once(']').ok_or("has a [ without its ]")?;
-        let place = after.strip_prefix('(').and_then(|after| after.split_once(')'));
-        let (place, after) = place.ok_or_else(|| {
-            format!("must say in round brackets what [{words}] points at, as in [A](A.write#1)")
+        let (label, after) = inside.split_once(']').ok_or("has an unclosed \"[\"")?;
+        let target = after.strip_prefix('(').and_then(|after| after.split_once(')'));
+        let (target, after) = target.ok_or_else(|| {
+            format!("[{label}] must be followed by a target in parentheses, as in [A](A.write#1)")
         })?;
-        spans.push(Span::Mark(words.to_owned(), parse_mark(place, scenario)?));
+        spans.push(Span::Mark(label.to_owned(), parse_mark(target, scenario)?));
         rest = after;
     }
     if !rest.is_empty() {
@@ -74,9 +73,13 @@ pub(super) fn spans(text: &str, scenario: &Scenario) -> Result<Paragraph, String
     Ok(spans)
 }
 
-/// The mark of that name in a scenario, or what is wrong with it.
+/// Parses a link target such as `A.write#1`.
+///
+/// # Errors
+///
+/// Fails if `text` is malformed, or names a process or pause that `scenario` does not have.
 pub fn parse_mark(text: &str, scenario: &Scenario) -> Result<Mark, String> {
-    let names = Names::of(scenario);
+    let names = Names::new(scenario);
     match text {
         "belief" => return Ok(Mark::Beliefs),
         "tokens" => return Ok(Mark::Tokens),
@@ -91,11 +94,11 @@ pub fn parse_mark(text: &str, scenario: &Scenario) -> Result<Mark, String> {
     if let Some((client, n)) = text.split_once(".pause#")
         && let Some(n) = ordinal(n).map(usize::from)
     {
-        let of = scenario.clients.iter().find(|it| it.name == client);
-        let n_pauses = of.map_or(0, |client| client.pauses.len());
-        return match n <= n_pauses {
+        let owner = scenario.clients.iter().find(|candidate| candidate.name == client);
+        let pause_count = owner.map_or(0, |client| client.pauses.len());
+        return match n <= pause_count {
             true => Ok(Mark::Pause(client.to_owned(), n)),
-            false => Err(format!("points at {}, and there is no such pause", quoted(text))),
+            false => Err(format!("unknown pause {}", quoted(text))),
         };
     }
     if let Ok(at) = parse_duration(text) {
@@ -103,7 +106,7 @@ pub fn parse_mark(text: &str, scenario: &Scenario) -> Result<Mark, String> {
     }
     names.message(text).map(Mark::Message).map_err(|_| {
         format!(
-            "points at {}; it can point at a process, a message (A.write#1), a pause (A.pause#1), \
+            "unknown target {}; expected a process, a message (A.write#1), a pause (A.pause#1), \
              a grant (grant#2), an instant (15s), belief or tokens",
             quoted(text)
         )

@@ -6,11 +6,11 @@ use serde::{Deserialize, Serialize};
 use crate::client::{Else, TokenChoice, WriteElse};
 use crate::codec::is_default;
 use crate::kernel::Thread;
-use crate::protocol::LeaseChoices;
+use crate::protocol::LeaseOverrides;
 use crate::scenario::format::{EmptyObject, Integer, RunsOrStops, Shorthand};
 use crate::scenario::validate::MAX_STEPS;
 use crate::scenario::{Clock, ProcessName};
-use crate::setting::{Word, word_enums};
+use crate::setting::{Keyword, keyword_enums};
 use crate::time::{Duration, Instant};
 
 /// A process that runs a program.
@@ -32,9 +32,9 @@ pub struct Client {
     /// The client's clocks.
     #[serde(default, skip_serializing_if = "is_default")]
     pub clock: Clock,
-    /// Lease settings (default: those of the system's usual client library).
+    /// Lease settings (default: those of the system's standard client library).
     #[serde(default, skip_serializing_if = "is_default")]
-    pub lease: LeaseChoices,
+    pub lease: LeaseOverrides,
     /// The client's program.
     #[serde(default, skip_serializing_if = "is_default")]
     pub steps: Vec<Step>,
@@ -130,7 +130,7 @@ pub enum Action {
 #[serde(deny_unknown_fields)]
 pub struct CheckStep {
     /// Whether to check the local deadline or ask the lock service.
-    pub how: CheckHow,
+    pub how: CheckMethod,
     /// The reaction to a lost lease (default `exit`).
     #[serde(rename = "else", skip_serializing_if = "Option::is_none")]
     pub or: Option<Else>,
@@ -169,7 +169,7 @@ pub struct Pause {
     pub start: PauseStart,
     /// The duration of the pause.
     #[serde(rename = "for")]
-    pub length: Duration,
+    pub duration: Duration,
     /// The cause (default `gc`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<PauseCause>,
@@ -192,11 +192,11 @@ pub struct Pause {
     pub stall: Option<Duration>,
 }
 
-/// The kernel has no words of its own.
-impl Word for Thread {
+// Implemented here to keep the kernel independent of the file format.
+impl Keyword for Thread {
     const VALUES: &'static [Self] = &[Self::Any, Self::Worker, Self::Renewer];
 
-    fn format_word(self) -> &'static str {
+    fn as_keyword(self) -> &'static str {
         match self {
             Self::Any => "process",
             Self::Worker => "worker",
@@ -233,9 +233,9 @@ impl Default for PauseStart {
     }
 }
 
-word_enums! {
+keyword_enums! {
     /// The way a client checks its lease.
-    pub enum CheckHow {
+    pub enum CheckMethod {
         /// Compares its own clock with its deadline.
         Local = "local",
         /// Asks the lock service.

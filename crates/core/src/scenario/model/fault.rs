@@ -40,7 +40,7 @@ pub enum Fault {
         /// The start time.
         at: Instant,
         /// The duration, or `None` for the rest of the run.
-        length: Option<Duration>,
+        duration: Option<Duration>,
     },
     /// Slows a link down.
     Slow {
@@ -51,7 +51,7 @@ pub enum Fault {
         /// The start time.
         at: Instant,
         /// The duration, or `None` for the rest of the run.
-        length: Option<Duration>,
+        duration: Option<Duration>,
     },
     /// Crashes a process.
     Crash {
@@ -71,7 +71,7 @@ pub enum Fault {
         /// The start time.
         at: Instant,
         /// The duration of a stall or restart.
-        length: Option<Duration>,
+        duration: Option<Duration>,
         /// The size of a clock step.
         by: Option<Offset>,
     },
@@ -90,7 +90,7 @@ struct FaultKeys {
     at: Option<Instant>,
     /// The duration of a partition, slow link, stall or restart.
     #[serde(rename = "for", skip_serializing_if = "Option::is_none")]
-    length: Option<Duration>,
+    duration: Option<Duration>,
     #[serde(rename = "$flatten")]
     kind: Kind,
     /// The size of a `clock-step`.
@@ -145,7 +145,7 @@ enum Kind {
 }
 
 fn service_faults() -> std::collections::BTreeSet<&'static str> {
-    System::ALL.iter().flat_map(|system| system.faults()).map(|fault| fault.word).collect()
+    System::ALL.iter().flat_map(|system| system.faults()).map(|fault| fault.keyword).collect()
 }
 
 impl Kind {
@@ -158,7 +158,7 @@ impl Kind {
             Self::Service(name) => match effect(name) {
                 Some(FaultEffect::Stall | FaultEffect::Restart) => &["at", "for", "node"],
                 Some(FaultEffect::StepClock) => &["at", "by", "node"],
-                Some(FaultEffect::Tell) => &["at", "node"],
+                Some(FaultEffect::Notify) => &["at", "node"],
                 // Validation reports the name, and lists the faults of the scenario's system.
                 None => &["at", "for", "by", "node"],
             },
@@ -172,10 +172,10 @@ fn effect(name: &str) -> Option<FaultEffect> {
 
 impl<'de> Deserialize<'de> for Fault {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let FaultKeys { at, length, kind, by, node } = FaultKeys::deserialize(deserializer)?;
+        let FaultKeys { at, duration, kind, by, node } = FaultKeys::deserialize(deserializer)?;
         let shared = [
             at.and(Some("at")),
-            length.and(Some("for")),
+            duration.and(Some("for")),
             by.and(Some("by")),
             node.as_ref().and(Some("node")),
         ];
@@ -188,9 +188,9 @@ impl<'de> Deserialize<'de> for Fault {
             Kind::Delay { message, by } => Self::Delay { message, by },
             Kind::Drop { message } => Self::Drop { message },
             Kind::Duplicate { message, after } => Self::Duplicate { message, after },
-            Kind::Partition(cut) => Self::Partition { cut, at: at?, length },
+            Kind::Partition(cut) => Self::Partition { cut, at: at?, duration },
             Kind::Slow(Link { between, one_way }) => {
-                Self::Slow { between, one_way, at: at?, length }
+                Self::Slow { between, one_way, at: at?, duration }
             }
             Kind::Crash { process, restart_after } => {
                 Self::Crash { process, restart_after, at: at? }
@@ -200,28 +200,28 @@ impl<'de> Deserialize<'de> for Fault {
             {
                 return Err(D::Error::missing_field("by"));
             }
-            Kind::Service(fault) => Self::Service { fault, node, at: at?, length, by },
+            Kind::Service(fault) => Self::Service { fault, node, at: at?, duration, by },
         })
     }
 }
 
 impl From<Fault> for FaultKeys {
     fn from(fault: Fault) -> Self {
-        let untimed = |kind| Self { at: None, length: None, kind, by: None, node: None };
-        let timed = |at, length, kind| Self { at: Some(at), length, ..untimed(kind) };
+        let untimed = |kind| Self { at: None, duration: None, kind, by: None, node: None };
+        let timed = |at, duration, kind| Self { at: Some(at), duration, ..untimed(kind) };
         match fault {
             Fault::Delay { message, by } => untimed(Kind::Delay { message, by }),
             Fault::Drop { message } => untimed(Kind::Drop { message }),
             Fault::Duplicate { message, after } => untimed(Kind::Duplicate { message, after }),
-            Fault::Partition { cut, at, length } => timed(at, length, Kind::Partition(cut)),
-            Fault::Slow { between, one_way, at, length } => {
-                timed(at, length, Kind::Slow(Link { between, one_way }))
+            Fault::Partition { cut, at, duration } => timed(at, duration, Kind::Partition(cut)),
+            Fault::Slow { between, one_way, at, duration } => {
+                timed(at, duration, Kind::Slow(Link { between, one_way }))
             }
             Fault::Crash { process, restart_after, at } => {
                 timed(at, None, Kind::Crash { process, restart_after })
             }
-            Fault::Service { fault, node, at, length, by } => {
-                Self { by, node, ..timed(at, length, Kind::Service(fault)) }
+            Fault::Service { fault, node, at, duration, by } => {
+                Self { by, node, ..timed(at, duration, Kind::Service(fault)) }
             }
         }
     }

@@ -12,7 +12,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 pub use client::{
-    Action, CheckHow, CheckStep, Client, Pause, PauseCause, PauseStart, ServedBy, Step, Write,
+    Action, CheckMethod, CheckStep, Client, Pause, PauseCause, PauseStart, ServedBy, Step, Write,
 };
 pub use fault::{Cut, Fault};
 pub use group::{FollowerStart, Group, GroupStart, Transfer};
@@ -23,8 +23,8 @@ use crate::protocol::{ReadMode, Ttl};
 use crate::resource::{Checks, Kind};
 use crate::scenario::format::{Integer, Shorthand, SystemSettings};
 use crate::scenario::validate::{MAX_CLIENTS, MAX_FAULTS, MAX_RATE_PPM, MAX_RESOURCES, MAX_TOKEN};
-use crate::scenario::{Began, ProcessName};
-use crate::setting::{self, word_enums};
+use crate::scenario::{ProcessName, StartTime};
+use crate::setting::{self, keyword_enums};
 use crate::time::{Duration, Instant, Offset};
 
 type Token = Integer<0, MAX_TOKEN>;
@@ -67,7 +67,7 @@ scenario! {
     pub source: Option<Source>,
     /// The date and time at which the run starts. With it, instants may be times of day.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub began: Option<Began>,
+    pub began: Option<StartTime>,
     /// The end of the run (default: two TTLs after the last scheduled event).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub until: Option<Instant>,
@@ -97,9 +97,9 @@ scenario! {
 }
 
 impl Scenario {
-    /// The same schedule with each way to read the register of a group. Empty without a group, and where
-    /// writes go elsewhere, so that nobody reads it.
-    pub fn in_every_way_to_read(&self) -> Vec<(ReadMode, Self)> {
+    /// Returns a copy of the scenario for each Raft read mode. The result is empty if there is no
+    /// group, or if its writes go to a resource instead of the register.
+    pub fn with_each_read_mode(&self) -> Vec<(ReadMode, Self)> {
         let group = self.group.as_ref().filter(|group| group.writes_to.is_none());
         let with = |group: &Group, reads: ReadMode| {
             let group = Group { reads: Some(reads), ..group.clone() };
@@ -109,16 +109,16 @@ impl Scenario {
         group.map(all).unwrap_or_default()
     }
 
-    /// The pauses of a process, by its number in a run: clients come first, then nodes.
+    /// Returns the pauses of the process at an index. Clients come first, then nodes.
     pub fn pauses(&self, process: usize) -> &[Pause] {
-        let n_clients = self.clients.len();
+        let client_count = self.clients.len();
         match self.clients.get(process) {
             Some(client) => &client.pauses,
-            None => self.nodes().get(process - n_clients).map_or(&[], |node| &node.pauses),
+            None => self.nodes().get(process - client_count).map_or(&[], |node| &node.pauses),
         }
     }
 
-    /// Gives every lease this length.
+    /// Sets the TTL of all leases, clearing per-client overrides.
     pub fn set_ttl(&mut self, ttl: Ttl) {
         self.service.ttl = Some(ttl);
         for client in &mut self.clients {
@@ -128,18 +128,18 @@ impl Scenario {
 
     /// Returns a process's pauses mutably.
     pub fn pauses_mut(&mut self, process: usize) -> Option<&mut Vec<Pause>> {
-        let n_clients = self.clients.len();
-        if process < n_clients {
+        let client_count = self.clients.len();
+        if process < client_count {
             return Some(&mut self.clients[process].pauses);
         }
         let nodes = match &mut self.group {
             Some(group) => &mut group.replicas,
             None => &mut self.service.nodes,
         };
-        nodes.get_mut(process - n_clients).map(|node| &mut node.pauses)
+        nodes.get_mut(process - client_count).map(|node| &mut node.pauses)
     }
 
-    /// The nodes that it lists: the replicas of its group, or those of its lock service.
+    /// Returns the Raft replicas, or the explicitly declared nodes of the lock service.
     pub fn nodes(&self) -> &[Node] {
         self.group.as_ref().map_or(&self.service.nodes, |group| &group.replicas)
     }
@@ -249,7 +249,7 @@ pub struct Resource {
     pub clock: Clock,
 }
 
-word_enums! {
+keyword_enums! {
     /// The operations that raise a resource's fence.
     pub enum FenceOn {
         /// Only writes.

@@ -1,191 +1,200 @@
 //! Rules for clients, their programs and their pauses.
 
-use crate::client::ROUND_SLOTS;
-use crate::protocol::LeaseChoices;
+use crate::client::MAX_REPEAT_DEPTH;
+use crate::protocol::LeaseOverrides;
 use crate::scenario::compile::defaults::{lease, slices};
-use crate::scenario::error::Place;
-use crate::scenario::program::{Flat, FlatKind, find, flatten};
-use crate::scenario::validate::Rules;
+use crate::scenario::error::Path;
+use crate::scenario::program::{FlatKind, FlatOp, find, flatten};
+use crate::scenario::validate::Validator;
 use crate::scenario::{Action, Client, Pause, PauseStart, Scenario, ServedBy, Step, Write, quoted};
 
-impl<'a> Rules<'a> {
-    pub(super) fn client(&mut self, place: &Place<'_>, client: &'a Client) {
-        self.filled(&place.key("identity"), client.identity.as_deref());
-        self.instant(&place.key("starts"), client.starts);
-        self.clock(&place.key("clock"), &client.clock);
-        self.node(&place.key("connects_to"), client.connects_to.as_deref());
-        for setting in LeaseChoices::SETTINGS {
-            self.setting(&place.key("lease"), setting, client.lease.get(setting.key));
+impl<'a> Validator<'a> {
+    pub(super) fn client(&mut self, path: &Path<'_>, client: &'a Client) {
+        self.non_empty(&path.key("identity"), client.identity.as_deref());
+        self.instant(&path.key("starts"), client.starts);
+        self.clock(&path.key("clock"), &client.clock);
+        self.node(&path.key("connects_to"), client.connects_to.as_deref());
+        for setting in LeaseOverrides::SETTINGS {
+            self.setting(&path.key("lease"), setting, client.lease.get(setting.key));
         }
-        self.steps(&place.key("steps"), &client.steps);
+        self.steps(&path.key("steps"), &client.steps);
         let program = flatten(client);
-        let too_deep = |op: &Flat<'_>| matches!(op.what, FlatKind::RoundsBegin { slot } if usize::from(slot) >= ROUND_SLOTS);
+        let too_deep = |op: &FlatOp<'_>| matches!(op.kind, FlatKind::RepeatStart { slot } if usize::from(slot) >= MAX_REPEAT_DEPTH);
         if program.iter().any(too_deep) {
-            let message = format!("may nest a repeat with \"every\" at most {ROUND_SLOTS} deep");
-            self.errors.add(place.key("steps"), message);
+            let message =
+                format!("must not nest repeats with \"every\" more than {MAX_REPEAT_DEPTH} deep");
+            self.errors.add(path.key("steps"), message);
         }
         for (i, pause) in client.pauses.iter().enumerate() {
-            self.pause(&place.key("pauses").item(i), pause, client, &program);
+            self.pause(&path.key("pauses").item(i), pause, client, &program);
         }
-        self.throttling(&place.key("pauses"), &client.pauses);
+        self.throttling(&path.key("pauses"), &client.pauses);
     }
 
-    /// What the lock service or its client library refuses.
-    pub(super) fn objection(&mut self, root: &Place<'_>, client: usize, scenario: &Scenario) {
-        let Some((key, message)) = objection(scenario, client) else { return };
+    /// Reports settings that the real lock service or its client library would reject.
+    pub(super) fn system_constraints(
+        &mut self,
+        root: &Path<'_>,
+        client: usize,
+        scenario: &Scenario,
+    ) {
+        let Some((key, message)) = settings_error(scenario, client) else { return };
         match key {
             Some(key) => {
                 let clients = root.key("clients");
                 self.errors.add(clients.item(client).key("lease").key(key), message);
             }
-            // Every client without settings of its own has the same error.
-            None if scenario.clients[..client].iter().all(|it| it.lease.ttl.is_some()) => {
+            // Report the error only for the first client that inherits the TTL.
+            None if scenario.clients[..client].iter().all(|other| other.lease.ttl.is_some()) => {
                 self.errors.add(root.key("service").key("ttl"), message);
             }
             None => {}
         }
     }
 
-    fn steps(&mut self, place: &Place<'_>, steps: &[Step]) {
+    fn steps(&mut self, path: &Path<'_>, steps: &[Step]) {
         for (i, step) in steps.iter().enumerate() {
-            let place = place.item(i);
-            self.filled(&place.key("label"), step.label.as_deref());
-            self.action(&place.key(step.action.word()), &step.action);
+            let path = path.item(i);
+            self.non_empty(&path.key("label"), step.label.as_deref());
+            self.action(&path.key(step.action.keyword()), &step.action);
         }
     }
 
-    fn action(&mut self, place: &Place<'_>, action: &Action) {
+    fn action(&mut self, path: &Path<'_>, action: &Action) {
         if action.needs_lock_service() {
-            self.require_lock_service(place);
+            self.require_lock_service(path);
         }
         match action {
             Action::Acquire { retry_every, give_up_after } => {
-                self.positive(&place.key("retry_every"), *retry_every);
-                self.positive(&place.key("give_up_after"), *give_up_after);
+                self.positive(&path.key("retry_every"), *retry_every);
+                self.positive(&path.key("give_up_after"), *give_up_after);
             }
-            Action::Work(length) | Action::Wait(length) => self.length(place, Some(*length)),
-            Action::WaitUntil(at) => self.instant(place, Some(*at)),
+            Action::Work(duration) | Action::Wait(duration) => self.duration(path, Some(*duration)),
+            Action::WaitUntil(at) => self.instant(path, Some(*at)),
             Action::Read { from, served_by } => {
                 if *served_by == Some(ServedBy::OwnCopy) && from.is_none() {
-                    self.require_lock_service(&place.key("served_by"));
+                    self.require_lock_service(&path.key("served_by"));
                 }
-                self.resource(place, "from", from.as_deref());
+                self.resource(path, "from", from.as_deref());
             }
-            Action::Write(write) => self.write(place, write),
+            Action::Write(write) => self.write(path, write),
             Action::FenceOut { client, from } => {
                 if self.names.client(client).is_none() {
                     let known: Vec<&str> = self.names.clients().collect();
-                    self.unknown(&place.key("client"), client, "client", &known);
+                    self.unknown(&path.key("client"), client, "client", &known);
                 }
-                self.resource(place, "from", from.as_deref());
+                self.resource(path, "from", from.as_deref());
             }
             Action::Repeat { times, every, steps } => {
                 if *times == 0 {
-                    self.errors.add(place.key("times"), "must be at least 1 (found 0)");
+                    self.errors.add(path.key("times"), "must be at least 1 (found 0)");
                 }
-                self.positive(&place.key("every"), *every);
+                self.positive(&path.key("every"), *every);
                 if steps.is_empty() {
                     let message = "must have at least one step (found none)";
-                    self.errors.add(place.key("steps"), message);
+                    self.errors.add(path.key("steps"), message);
                 }
-                self.steps(&place.key("steps"), steps);
+                self.steps(&path.key("steps"), steps);
             }
             Action::TryAcquire { .. } | Action::Check(_) | Action::Release | Action::Exit => {}
         }
     }
 
-    fn write(&mut self, place: &Place<'_>, write: &Write) {
-        // The short form has the text in the place of the object.
+    fn write(&mut self, path: &Path<'_>, write: &Write) {
+        // The short form has no `value` key.
         let is_short = *write == Write { value: write.value.clone(), ..Write::default() };
-        self.text(&if is_short { *place } else { place.key("value") }, &write.value);
+        self.text(&if is_short { *path } else { path.key("value") }, &write.value);
         if let Some(key) = &write.idempotency_key {
-            self.text(&place.key("idempotency_key"), key);
+            self.text(&path.key("idempotency_key"), key);
         }
-        self.resource(place, "to", write.to.as_deref());
+        self.resource(path, "to", write.to.as_deref());
     }
 
-    /// A resource that a step names, or the first one where it names none.
-    fn resource(&mut self, place: &Place<'_>, key: &str, name: Option<&str>) {
+    /// Checks that the named resource exists, or that there is a default one.
+    fn resource(&mut self, path: &Path<'_>, key: &str, name: Option<&str>) {
         let known: Vec<&str> = self.names.resources().collect();
         match name {
             Some(name) if self.names.resource(name).is_none() => {
-                self.unknown(&place.key(key), name, "resource", &known);
+                self.unknown(&path.key(key), name, "resource", &known);
             }
             None if known.is_empty() && !self.has_group => {
-                self.errors.add(place, "needs a resource, and the scenario has none");
+                self.errors.add(path, "requires a resource, but the scenario has none");
             }
             _ => {}
         }
     }
 
-    pub(super) fn pause_lengths(&mut self, place: &Place<'_>, pause: &Pause) {
-        self.positive(&place.key("for"), Some(pause.length));
-        self.positive(&place.key("run"), pause.run);
-        self.positive(&place.key("stall"), pause.stall);
+    pub(super) fn pause_durations(&mut self, path: &Path<'_>, pause: &Pause) {
+        self.positive(&path.key("for"), Some(pause.duration));
+        self.positive(&path.key("run"), pause.run);
+        self.positive(&path.key("stall"), pause.stall);
     }
 
-    fn pause(&mut self, place: &Place<'_>, pause: &Pause, client: &Client, program: &[Flat<'_>]) {
-        self.pause_lengths(place, pause);
+    fn pause(&mut self, path: &Path<'_>, pause: &Pause, client: &Client, program: &[FlatOp<'_>]) {
+        self.pause_durations(path, pause);
         match &pause.start {
-            PauseStart::At(at) => self.instant(&place.key("at"), Some(*at)),
+            PauseStart::At(at) => self.instant(&path.key("at"), Some(*at)),
             PauseStart::After(step) if find(program, step).is_none() => {
-                let place = place.key("after");
+                let path = path.key("after");
                 let steps = step_names(program);
                 let message = format!(
                     "must name a step of {} by its label or by kind and number: {steps} (found {})",
                     quoted(&client.name),
                     quoted(step)
                 );
-                self.errors.add(place, message);
+                self.errors.add(path, message);
             }
             PauseStart::After(_) => {}
         }
     }
 
-    /// Where throttling overlaps, the kernel walks the slices of all of it.
-    pub(super) fn throttling(&mut self, place: &Place<'_>, pauses: &[Pause]) {
-        const MOST: u64 = 1_000_000;
-        let lengths = pauses.iter().filter_map(|pause| Some((pause.length, slices(pause)?)));
-        let counts = lengths.map(|(length, (run, stall))| {
+    /// Limits throttling slices, because the kernel steps through each one when pauses overlap.
+    pub(super) fn throttling(&mut self, path: &Path<'_>, pauses: &[Pause]) {
+        const MAX_SLICES: u64 = 1_000_000;
+        let throttled = pauses.iter().filter_map(|pause| Some((pause.duration, slices(pause)?)));
+        let counts = throttled.map(|(duration, (run, stall))| {
             let period = run.micros().saturating_add(stall.micros()).max(1);
-            (1, length.micros() / period + 1)
+            (1, duration.micros() / period + 1)
         });
         let (n, found) =
             counts.fold((0, 0_u64), |sum, one| (sum.0 + one.0, sum.1.saturating_add(one.1)));
-        if n > 1 && found > MOST / n {
-            let most = MOST / n;
+        if n > 1 && found > MAX_SLICES / n {
+            let max = MAX_SLICES / n;
             let message = format!(
-                "the {n} that are cpu-throttle may have at most {most} slices in all (found {found}); \
-                 one alone may have any number"
+                "{n} cpu-throttle pauses must have at most {max} slices in total (found {found}); \
+                 a single pause has no limit"
             );
-            self.errors.add(place, message);
+            self.errors.add(path, message);
         }
     }
 }
 
-/// What the lock service or its client library refuses in a client's settings: the key to blame (none:
-/// the TTL of the lock service), and its message.
-pub fn objection(scenario: &Scenario, client: usize) -> Option<(Option<&'static str>, String)> {
-    let chosen = &scenario.clients.get(client)?.lease;
-    let objection = (scenario.service.system.objection)(&lease(scenario, chosen))?;
-    let own = objection.settings.iter().find(|key| chosen.get(key).is_some());
-    Some((own.copied(), objection.message))
+/// Checks a client's settings against the constraints of the real system. Returns the offending key
+/// (`None` for the service's TTL) and an error message if the system would reject them.
+pub fn settings_error(
+    scenario: &Scenario,
+    client: usize,
+) -> Option<(Option<&'static str>, String)> {
+    let overrides = &scenario.clients.get(client)?.lease;
+    let error = (scenario.service.system.validate)(&lease(scenario, overrides))?;
+    let explicit = error.settings.iter().find(|key| overrides.get(key).is_some());
+    Some((explicit.copied(), error.message))
 }
 
-/// The names of a program's steps, as many as a reader wants to see.
-fn step_names(program: &[Flat<'_>]) -> String {
-    const SHOWN: usize = 12;
+/// Lists the first few step names for an error message.
+fn step_names(program: &[FlatOp<'_>]) -> String {
+    const MAX_NAMES: usize = 12;
     let mut names: Vec<String> = Vec::new();
     let mut kinds: Vec<&str> = Vec::new();
     for op in program {
-        if let FlatKind::Step(step) = op.what {
-            let kind = step.action.word();
+        if let FlatKind::Step(step) = op.kind {
+            let kind = step.action.keyword();
             kinds.push(kind);
             let n = kinds.iter().filter(|other| **other == kind).count();
             names.push(step.label.as_deref().map_or_else(|| format!("{kind}#{n}"), quoted));
         }
-        if names.len() > SHOWN {
-            names[SHOWN] = "…".into();
+        if names.len() > MAX_NAMES {
+            names[MAX_NAMES] = "…".into();
             break;
         }
     }

@@ -1,89 +1,90 @@
 //! Rules for faults.
 
 use crate::codec::one_of;
-use crate::scenario::error::Place;
-use crate::scenario::validate::Rules;
+use crate::scenario::error::Path;
+use crate::scenario::validate::Validator;
 use crate::scenario::{Cut, Fault, quoted};
 use crate::time::{Duration, Instant};
 
-impl Rules<'_> {
-    pub(super) fn fault(&mut self, place: &Place<'_>, fault: &Fault) {
+impl Validator<'_> {
+    pub(super) fn fault(&mut self, path: &Path<'_>, fault: &Fault) {
         match fault {
             Fault::Delay { message, by } => {
-                let place = place.key("delay");
-                self.message(&place, message);
-                self.length(&place.key("by"), Some(*by));
+                let path = path.key("delay");
+                self.message(&path, message);
+                self.duration(&path.key("by"), Some(*by));
             }
-            Fault::Drop { message } => self.message(&place.key("drop"), message),
+            Fault::Drop { message } => self.message(&path.key("drop"), message),
             Fault::Duplicate { message, after } => {
-                let place = place.key("duplicate");
-                self.message(&place, message);
-                self.length(&place.key("after"), Some(*after));
+                let path = path.key("duplicate");
+                self.message(&path, message);
+                self.duration(&path.key("after"), Some(*after));
             }
-            Fault::Partition { cut, at, length } => {
-                self.span(place, *at, *length);
-                self.cut(&place.key("partition"), cut);
+            Fault::Partition { cut, at, duration } => {
+                self.span(path, *at, *duration);
+                self.cut(&path.key("partition"), cut);
             }
-            Fault::Slow { between, one_way, at, length } => {
-                self.span(place, *at, *length);
-                let place = place.key("slow");
-                self.pair(&place.key("between"), between);
-                self.length(&place.key("one_way"), Some(*one_way));
+            Fault::Slow { between, one_way, at, duration } => {
+                self.span(path, *at, *duration);
+                let path = path.key("slow");
+                self.pair(&path.key("between"), between);
+                self.duration(&path.key("one_way"), Some(*one_way));
             }
             Fault::Crash { process, restart_after, at } => {
-                self.span(place, *at, None);
-                let place = place.key("crash");
-                self.process(&place.key("process"), process);
-                self.positive(&place.key("restart_after"), *restart_after);
+                self.span(path, *at, None);
+                let path = path.key("crash");
+                self.process(&path.key("process"), process);
+                self.positive(&path.key("restart_after"), *restart_after);
                 if self.has_group && restart_after.is_some() && self.names.client(process).is_some()
                 {
-                    // Replicas know a repeated write by its number, and it would begin to count anew.
-                    let message = "must be omitted: a client of a group does not come back";
-                    self.errors.add(place.key("restart_after"), message);
+                    // Replicas deduplicate writes by sequence number, which a restart would reset.
+                    let message = "must be omitted: clients of a Raft group cannot restart";
+                    self.errors.add(path.key("restart_after"), message);
                 }
             }
             Fault::Service { .. } if self.has_group => {
-                let message = "needs a lock service, and the scenario has a group of replicas: a replica \
-                               can be paused or crash";
-                self.errors.add(place.key("service"), message);
+                let message = "requires a lock service; in a Raft group, pause or crash a replica";
+                self.errors.add(path.key("service"), message);
             }
-            Fault::Service { fault, node, at, length, .. } => {
+            Fault::Service { fault, node, at, duration, .. } => {
                 if self.system.fault(fault).is_none() {
-                    let known: Vec<&str> = self.system.faults().map(|fault| fault.word).collect();
+                    let known: Vec<&str> =
+                        self.system.faults().map(|fault| fault.keyword).collect();
                     let message = one_of(&known, &fault.as_str().into());
-                    self.errors.add(place.key("service"), message);
+                    self.errors.add(path.key("service"), message);
                 }
-                self.span(place, *at, *length);
-                self.node(&place.key("node"), node.as_deref());
+                self.span(path, *at, *duration);
+                self.node(&path.key("node"), node.as_deref());
             }
         }
     }
 
-    fn span(&mut self, place: &Place<'_>, at: Instant, length: Option<Duration>) {
-        self.instant(&place.key("at"), Some(at));
-        self.positive(&place.key("for"), length);
+    fn span(&mut self, path: &Path<'_>, at: Instant, duration: Option<Duration>) {
+        self.instant(&path.key("at"), Some(at));
+        self.positive(&path.key("for"), duration);
     }
 
-    fn message(&mut self, place: &Place<'_>, text: &str) {
-        if let Err(wrong) = self.names.message(text) {
-            let message = format!("{wrong} (found {})", quoted(text));
-            self.errors.add(place.key("message"), message);
+    fn message(&mut self, path: &Path<'_>, text: &str) {
+        if let Err(error) = self.names.message(text) {
+            let message = format!("{error} (found {})", quoted(text));
+            self.errors.add(path.key("message"), message);
         }
     }
 
-    fn cut(&mut self, place: &Place<'_>, cut: &Cut) {
+    fn cut(&mut self, path: &Path<'_>, cut: &Cut) {
         match cut {
-            Cut::Between(pair) => self.pair(&place.key("between"), pair),
+            Cut::Between(pair) => self.pair(&path.key("between"), pair),
             Cut::OneWay { from, to } => {
-                self.process(&place.key("from"), from);
-                self.process(&place.key("to"), to);
+                self.process(&path.key("from"), from);
+                self.process(&path.key("to"), to);
                 if from == to && self.names.process(from).is_some() {
                     let found = quoted(from);
-                    let message = format!("must name two processes (found {found} twice)");
-                    self.errors.add(place, message);
+                    let message =
+                        format!("must name two different processes (found {found} twice)");
+                    self.errors.add(path, message);
                 }
             }
-            Cut::All(name) => self.process(place, name),
+            Cut::All(name) => self.process(path, name),
         }
     }
 }

@@ -1,54 +1,52 @@
-//! Rules for resources, above all which checks can stand together.
+//! Rules for resources and for combining their checks.
 
 use crate::resource::{Check, Checks};
-use crate::scenario::error::Place;
-use crate::scenario::{Resource, Word as _, quoted};
+use crate::scenario::error::Path;
+use crate::scenario::{Keyword as _, Resource, quoted};
 
-use super::Rules;
+use super::Validator;
 
-impl Rules<'_> {
-    pub(super) fn settings_of(&mut self, place: &Place<'_>, resource: &Resource) {
+impl Validator<'_> {
+    pub(super) fn resource_settings(&mut self, path: &Path<'_>, resource: &Resource) {
         if let Some(checks) = &resource.check {
-            self.checks(&place.key("check"), checks);
+            self.checks(&path.key("check"), checks);
         }
-        self.token(&place.key("highest_token"), resource.highest_token);
-        self.positive(&place.key("retention"), resource.retention);
-        self.clock(&place.key("clock"), &resource.clock);
+        self.token(&path.key("highest_token"), resource.highest_token);
+        self.positive(&path.key("retention"), resource.retention);
+        self.clock(&path.key("clock"), &resource.clock);
     }
 
-    fn checks(&mut self, place: &Place<'_>, checks: &Checks) {
+    fn checks(&mut self, path: &Path<'_>, checks: &Checks) {
         let checks = checks.as_slice();
         if checks.is_empty() {
-            self.errors.add(place, "must have at least one check (found an empty list)");
+            self.errors.add(path, "must have at least one check (found an empty list)");
         }
-        if checks.contains(&Check::LockKey) && !self.system.guards_own_store {
+        if checks.contains(&Check::LockKey) && !self.system.supports_lock_key {
             let message = format!(
-                "cannot be \"lock-key\" with {}: no transaction there covers both the lock and other \
-                 data",
+                "\"lock-key\" is not supported by {}, which cannot check the lock and write data \
+                 in one transaction",
                 self.system.name
             );
-            self.errors.add(place, message);
+            self.errors.add(path, message);
         }
         for (i, check) in checks.iter().enumerate() {
-            let word = quoted(check.format_word());
+            let keyword = quoted(check.as_keyword());
             let earlier = checks[..i].iter().find_map(|earlier| {
-                let other = quoted(earlier.format_word());
+                let other = quoted(earlier.as_keyword());
                 if earlier == check {
-                    Some(format!("must be a check of its own (found {word} a second time)"))
-                } else if check.is_nothing() || earlier.is_nothing() {
+                    Some(format!("duplicate check {keyword}"))
+                } else if check.is_noop() || earlier.is_noop() {
                     Some(format!(
-                        "cannot stand beside {other} (found {word}): one of them means no check"
+                        "cannot combine {keyword} with {other}: one of them disables checking"
                     ))
                 } else if check.compares_tokens() && earlier.compares_tokens() {
-                    Some(format!(
-                        "cannot stand beside {other} (found {word}): both compare the token"
-                    ))
+                    Some(format!("cannot combine {keyword} with {other}: both compare the token"))
                 } else {
                     None
                 }
             });
             if let Some(message) = earlier {
-                self.errors.add(place.item(i), message);
+                self.errors.add(path.item(i), message);
             }
         }
     }

@@ -1,4 +1,4 @@
-//! The lanes of a group of replicas: who leads, who may answer alone, and who has promised what.
+//! The lanes of a Raft group: roles, leases, promises and client requests.
 
 use crate::id::ProcessId;
 use crate::protocol::{Outcome, ReplicaRole};
@@ -7,12 +7,12 @@ use crate::trace::ascii::{Row, Scale};
 use crate::trace::history::{GroupHistory, History};
 
 pub(super) const LEGEND: &str = "
-  [7==) leads in term 7   ? wants to lead   # frozen   x crashed   (nothing: it follows)
-  - its lease runs   : votes for nobody but the leader
-  r read   w write   . waits for the answer   + answered, or accepted   - refused
+  [7==) leads in term 7   ? candidate   # paused   x crashed   (blank: follower)
+  - lease is valid   : will not vote for a new leader
+  r read   w write   . awaits the response   + answered or accepted   - rejected
 ";
 
-/// What a client has asked of the register, or of a resource behind it, and for how long it waited.
+/// Draws a client's requests and the time spent waiting for each response.
 pub(super) fn client_row(
     scale: &Scale,
     history: &History,
@@ -20,45 +20,46 @@ pub(super) fn client_row(
     client: ProcessId,
 ) -> Row {
     let mut row = Row::new(scale);
-    let mut ask = |is_write: bool, sent: Instant, answered: Option<(Instant, char)>| {
+    let mut draw_request = |is_write: bool, sent: Instant, answered: Option<(Instant, char)>| {
         let until = answered.map_or(scale.end, |(at, _)| at);
         row.fill(scale, TimeRange::new(sent, until), '.');
         let column = scale.column(sent);
         row.0[column] = if is_write { 'w' } else { 'r' };
-        // An answer in the same column stands beside its request.
+        // Shift the response right if it would overwrite its request.
         if let Some((at, mark)) = answered {
-            let place = scale.column(at).max(column + 1).min(scale.width - 1);
-            row.0[place] = mark;
+            let index = scale.column(at).max(column + 1).min(scale.width - 1);
+            row.0[index] = mark;
         }
     };
-    for it in group.operations.iter().filter(|it| it.client == client) {
-        ask(it.is_write, it.sent, it.answered.map(|at| (at, '+')));
+    for op in group.operations.iter().filter(|op| op.client == client) {
+        draw_request(op.is_write, op.sent, op.completed_at.map(|at| (at, '+')));
     }
-    for it in history.writes.iter().filter(|it| it.client == client) {
-        let mark = if it.outcome == Outcome::Rejected { '-' } else { '+' };
-        // What the leader passes on, the client has asked for before.
-        let own = history.messages.iter().filter(|own| own.from == client && own.sent <= it.sent);
-        let asked = own.map(|own| own.sent).max().unwrap_or(it.sent);
-        ask(true, asked, Some((it.decided, mark)));
+    for op in history.writes.iter().filter(|op| op.client == client) {
+        let mark = if op.outcome == Outcome::Rejected { '-' } else { '+' };
+        // A forwarded write starts when the client sent it to the leader.
+        let own = history.messages.iter().filter(|own| own.from == client && own.sent <= op.sent);
+        let sent = own.map(|own| own.sent).max().unwrap_or(op.sent);
+        draw_request(true, sent, Some((op.decided, mark)));
     }
     row
 }
 
-/// What a replica is, and below it its lease, or its promise to the leader.
+/// Draws a replica's role and, below it, its leases and promises.
 pub(super) fn replica_rows(scale: &Scale, group: &GroupHistory, replica: ProcessId) -> [Row; 2] {
-    let (mut role, mut bound) = (Row::new(scale), Row::new(scale));
-    for promise in group.promises.iter().filter(|it| it.replica == replica) {
-        bound.fill(scale, promise.range, ':');
+    let (mut role, mut lease_row) = (Row::new(scale), Row::new(scale));
+    for promise in group.promises.iter().filter(|promise| promise.replica == replica) {
+        lease_row.fill(scale, promise.range, ':');
     }
-    for lease in group.leases.iter().filter(|it| it.leader == replica) {
-        // Who hands over, or no longer leads, has no lease.
-        let given_up = group.given_up(replica);
-        let led = group.leaders().filter(|it| (it.replica, it.term) == (replica, lease.term));
-        let ends = given_up.chain(led.map(|it| it.range.to)).filter(|at| *at >= lease.range.from);
+    for lease in group.leases.iter().filter(|lease| lease.leader == replica) {
+        // A leader transfer or step-down ends the lease early.
+        let given_up = group.lease_releases(replica);
+        let led = group.leaders().filter(|span| (span.replica, span.term) == (replica, lease.term));
+        let ends =
+            given_up.chain(led.map(|span| span.range.to)).filter(|at| *at >= lease.range.from);
         let until = ends.min().map_or(lease.range.to, |at| at.min(lease.range.to));
-        bound.fill(scale, TimeRange::new(lease.range.from, until), '-');
+        lease_row.fill(scale, TimeRange::new(lease.range.from, until), '-');
     }
-    for span in group.roles.iter().filter(|it| it.replica == replica) {
+    for span in group.roles.iter().filter(|span| span.replica == replica) {
         match span.role {
             ReplicaRole::Follower => {}
             ReplicaRole::Candidate => role.fill(scale, span.range, '?'),
@@ -70,5 +71,5 @@ pub(super) fn replica_rows(scale: &Scale, group: &GroupHistory, replica: Process
             ),
         }
     }
-    [role, bound]
+    [role, lease_row]
 }

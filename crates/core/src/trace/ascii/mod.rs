@@ -1,28 +1,27 @@
-//! A run as plain text: one lane a process, a time axis, and below it what happened, instant by
-//! instant. It is what a code review reads, and what golden tests compare.
+//! Renders a run as plain text, for terminals and golden tests.
 
 mod group;
 
 use std::fmt::Write as _;
 
-use crate::id::{ProcessId, RecordNo};
+use crate::id::{ProcessId, RecordId};
 use crate::protocol::{Note, Outcome, RequestKind};
 use crate::time::{Duration, Instant, TimeRange};
 use crate::trace::describe::TimeFormat;
-use crate::trace::history::{History, PlaceInLine};
+use crate::trace::history::{History, QueueSlot};
 use crate::trace::listing::{COLUMNS, LONGEST_NAME, events};
 use crate::trace::{Role, RunInfo, Trace};
 
 const LEGEND: &str = "
-  = believes and holds   ! believes, but its lease is over   . waits for the lease
-  # frozen   ~ throttled   x crashed or exited   (nothing: it runs, or has ended)
+  = believes and holds   ! believes, but its lease ended   . waits for the lease
+  # paused   ~ throttled   x crashed or exited   (blank: running or finished)
   a acquire   n renew   c check   r read   w write   l release   t newest token?   f fence out
-  [ ) who really holds the lease   + accepted   - refused   o recognized as a repetition
+  [ ) actual holder   + accepted   - rejected   o deduplicated
 ";
-const OVERTIME: &str = "  : its TTL is over, and it is still held\n";
-const LOCK_DELAY: &str = "  % nobody gets it yet (lock-delay)\n";
+const OVERTIME: &str = "  : still held after its TTL\n";
+const LOCK_DELAY: &str = "  % not available yet (lock-delay)\n";
 
-/// Paints a run.
+/// Renders a time axis, one lane per process, a legend and the list of events.
 pub fn ascii(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
     let names = run_info.names.iter().map(|name| name.chars().count());
     let label = names.max().unwrap_or(0).clamp(4, LONGEST_NAME) + 2;
@@ -73,7 +72,7 @@ pub fn ascii(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
     text
 }
 
-/// Which column an instant falls into.
+/// A mapping from instants to columns.
 struct Scale {
     end: Instant,
     width: usize,
@@ -85,13 +84,13 @@ impl Scale {
         (at.micros() * last / self.end.micros().max(1)).min(last) as usize
     }
 
-    /// A round distance between ticks, so that their numbers have room.
+    /// Returns a round tick interval that leaves room for the labels.
     fn tick(&self) -> Duration {
-        let least = self.end.micros() * 8 / self.width as u64;
+        let min_step = self.end.micros() * 8 / self.width as u64;
         let steps = [1, 2, 5].into_iter().cycle();
         let decades = (0..).flat_map(|power| [10_u64.pow(power); 3]);
-        let rounds = steps.zip(decades).map(|(step, decade)| step * decade);
-        Duration::from_micros(rounds.take(36).find(|round| *round > least).unwrap_or(u64::MAX))
+        let candidates = steps.zip(decades).map(|(step, decade)| step * decade);
+        Duration::from_micros(candidates.take(36).find(|step| *step > min_step).unwrap_or(u64::MAX))
     }
 }
 
@@ -113,52 +112,52 @@ impl Row {
         self.0[scale.column(at)] = mark;
     }
 
-    /// Writes into the row from a column on, as far as there is room.
+    /// Writes `text` starting at `column`, truncating it at the end of the row.
     fn write(&mut self, column: usize, text: &str) {
-        for (place, letter) in self.0.iter_mut().skip(column).zip(text.chars()) {
-            *place = letter;
+        for (cell, character) in self.0.iter_mut().skip(column).zip(text.chars()) {
+            *cell = character;
         }
     }
 
-    /// A stretch, perhaps with one after its TTL, and a text at its beginning: the first that fits. A part of a number would be another
-    /// one, so each is written whole or not at all.
+    /// Draws a band with the first label that fits. `after` is the part past the TTL. Labels are
+    /// never truncated, because a partial token would read as a different number.
     fn band(
         &mut self,
         scale: &Scale,
         (range, after): (TimeRange, Option<TimeRange>),
-        is_over: bool,
-        texts: &[String],
+        has_ended: bool,
+        labels: &[String],
     ) {
         let (from, to) = (scale.column(range.from), scale.column(range.to));
         self.fill(scale, range, '=');
         if let Some(after) = after {
             self.fill(scale, after, ':');
         }
-        let room = to.saturating_sub(from + usize::from(is_over)).max(1);
-        let fits = texts.iter().find(|text| text.chars().count() <= room);
+        let room = to.saturating_sub(from + usize::from(has_ended)).max(1);
+        let fits = labels.iter().find(|text| text.chars().count() <= room);
         self.write(from, fits.map_or("[", String::as_str));
-        if is_over && to > from {
+        if has_ended && to > from {
             self.0[to - 1] = ')';
         }
     }
 
-    /// Whether the columns from there on are empty and can take so many characters.
+    /// Returns whether the `length` cells starting at `column` are blank.
     fn has_room(&self, column: usize, length: usize) -> bool {
         self.0.get(column..column + length).is_some_and(|cells| cells.iter().all(|c| *c == ' '))
     }
 
-    /// This row, where the other is empty.
+    /// Overlays this row on `under`, which shows through blank cells.
     fn over(mut self, under: Self) -> Self {
-        for (place, letter) in self.0.iter_mut().zip(under.0) {
-            if *place == ' ' {
-                *place = letter;
+        for (cell, character) in self.0.iter_mut().zip(under.0) {
+            if *cell == ' ' {
+                *cell = character;
             }
         }
         self
     }
 }
 
-/// The numbers and the ticks.
+/// Draws the axis labels and ticks.
 fn axis(scale: &Scale, time: TimeFormat) -> [Row; 2] {
     let (mut numbers, mut ticks) = (Row::new(scale), Row::new(scale));
     ticks.0.fill('-');
@@ -167,7 +166,7 @@ fn axis(scale: &Scale, time: TimeFormat) -> [Row; 2] {
     while at <= scale.end {
         let number = time.exact(at).replace('\u{a0}', "");
         let column = scale.column(at);
-        // A column before it stays empty, or two numbers would read as one.
+        // Keep a blank column between labels.
         let before = column.saturating_sub(1);
         if numbers.has_room(before, column - before + number.chars().count()) {
             numbers.write(column, &number);
@@ -178,39 +177,42 @@ fn axis(scale: &Scale, time: TimeFormat) -> [Row; 2] {
     [numbers, ticks]
 }
 
-/// What a client believes, and what it does.
-fn client_rows(scale: &Scale, history: &History, client: ProcessId, mut acts: Row) -> [Row; 2] {
+/// Draws a client's beliefs and, below them, its actions.
+fn client_rows(scale: &Scale, history: &History, client: ProcessId, mut actions: Row) -> [Row; 2] {
     let mut beliefs = Row::new(scale);
     let own = &history.clients[client.index()];
     for wait in own.waits.iter().filter(|wait| !wait.range.is_empty()) {
         beliefs.fill(scale, wait.range, '.');
     }
-    let parts: Vec<_> = own.beliefs.iter().flat_map(|it| history.belief_parts(it)).collect();
+    let parts: Vec<_> =
+        own.beliefs.iter().flat_map(|belief| history.belief_parts(belief)).collect();
     for (mark, shown) in [('=', true), ('!', false)] {
-        for (range, _) in parts.iter().filter(|(_, is_right)| *is_right == shown) {
+        for (range, _) in parts.iter().filter(|(_, is_correct)| *is_correct == shown) {
             beliefs.fill(scale, *range, mark);
         }
     }
     let requests = history.messages.iter().filter(|message| message.from == client);
-    let mut marks: Vec<(RecordNo, _, char)> =
-        requests.filter_map(|it| Some((it.record, it.sent, letter(it.name.kind)?))).collect();
-    marks.extend(own.notes.iter().filter_map(|noted| {
-        let mark = match noted.note {
-            Note::Checked { at_service: false, .. } | Note::OwnCopyRead { .. } => 'c',
+    let mut marks: Vec<(RecordId, _, char)> = requests
+        .filter_map(|request| {
+            Some((request.record, request.sent, request_mark(request.name.kind)?))
+        })
+        .collect();
+    marks.extend(own.notes.iter().filter_map(|entry| {
+        let mark = match entry.note {
+            Note::Checked { at_service: false, .. } | Note::CacheRead { .. } => 'c',
             Note::Exited { .. } => 'x',
             _ => return None,
         };
-        Some((noted.record, noted.at, mark))
+        Some((entry.record, entry.at, mark))
     }));
     marks.sort_by_key(|(record, ..)| *record);
     for (_, at, mark) in marks {
-        acts.put(scale, at, mark);
+        actions.put(scale, at, mark);
     }
-    [beliefs, acts]
+    [beliefs, actions]
 }
 
-/// The letter for a request.
-const fn letter(kind: RequestKind) -> Option<char> {
+const fn request_mark(kind: RequestKind) -> Option<char> {
     Some(match kind {
         RequestKind::Acquire => 'a',
         RequestKind::Renew => 'n',
@@ -224,14 +226,15 @@ const fn letter(kind: RequestKind) -> Option<char> {
     })
 }
 
-/// When a process could not run.
+/// Draws a process's pauses and outages.
 fn pauses(run_info: &RunInfo, scale: &Scale, history: &History, process: ProcessId) -> Row {
     let mut row = Row::new(scale);
     let is_throttled = |pause: u16| {
         run_info.pauses.get(usize::from(pause)).is_some_and(|info| info.slices.is_some())
     };
     for (mark, throttled) in [('~', true), ('#', false)] {
-        for pause in history.pauses_of(process).filter(|it| is_throttled(it.pause) == throttled) {
+        for pause in history.pauses_of(process).filter(|span| is_throttled(span.pause) == throttled)
+        {
             row.fill(scale, pause.range, mark);
         }
     }
@@ -241,51 +244,51 @@ fn pauses(run_info: &RunInfo, scale: &Scale, history: &History, process: Process
     row
 }
 
-/// Who really holds the lease, and with which token.
+/// Draws the actual holders and their tokens.
 fn lease_row(run_info: &RunInfo, scale: &Scale, history: &History) -> Row {
     let mut row = Row::new(scale);
     let held = history.grants.iter().flat_map(|grant| {
         let last = grant.held.len() - 1;
-        let is_over = move |place| place < last || grant.ended.is_some();
-        grant.held.iter().enumerate().map(move |(place, range)| (grant, *range, is_over(place)))
+        let has_ended = move |index| index < last || grant.ended.is_some();
+        grant.held.iter().enumerate().map(move |(index, range)| (grant, *range, has_ended(index)))
     });
     for delay in &history.lock_delays {
         row.fill(scale, TimeRange::new(delay.from, delay.to.min(history.end)), '%');
     }
-    for (grant, range, is_over) in held {
+    for (grant, range, has_ended) in held {
         let token = grant.token.map_or(String::new(), |token| token.to_string());
-        let texts = [format!("[{token} {}", run_info.name(grant.client)), format!("[{token}")];
+        let labels = [format!("[{token} {}", run_info.name(grant.client)), format!("[{token}")];
         let over = grant.overtime().filter(|over| over.to == range.to);
-        row.band(scale, (range, over), is_over, &texts);
+        row.band(scale, (range, over), has_ended, &labels);
     }
     row
 }
 
-/// Who waits in line: the next one, and those after it.
+/// Draws the lock's queue, one row per position.
 fn queue_rows(run_info: &RunInfo, scale: &Scale, history: &History) -> Vec<Row> {
-    let n_rows = history.longest_line().min(3);
-    let mut rows = vec![Row::new(scale); n_rows];
-    for PlaceInLine { place, who, range } in history.places_in_line(n_rows) {
-        let row = &mut rows[place];
+    let row_count = history.max_queue_len().min(3);
+    let mut rows = vec![Row::new(scale); row_count];
+    for QueueSlot { position: index, waiters: who, range } in history.queue_slots(row_count) {
+        let row = &mut rows[index];
         row.fill(scale, range, '.');
-        let names: Vec<&str> = who.iter().map(|it| run_info.name(it.client)).collect();
+        let names: Vec<&str> = who.iter().map(|waiter| run_info.name(waiter.client)).collect();
         let (from, to) = (scale.column(range.from), scale.column(range.to));
-        let texts = [names.join(", "), format!("+{}", names.len())];
+        let labels = [names.join(", "), format!("+{}", names.len())];
         let room = to.saturating_sub(from).max(1);
-        if let Some(text) = texts.iter().find(|text| text.chars().count() <= room) {
+        if let Some(text) = labels.iter().find(|text| text.chars().count() <= room) {
             row.write(from, text);
         }
     }
     rows
 }
 
-/// What a resource decided, with the tokens that it was shown where they change.
+/// Draws a resource's decisions, labeled with the token whenever it changes.
 fn resource_row(run_info: &RunInfo, scale: &Scale, history: &History, resource: ProcessId) -> Row {
     let mut row = Row::new(scale);
     let reads = history.reads.iter().filter(|read| read.sent_record.is_some());
-    let operations = history.writes.iter().chain(reads).filter(|it| it.resource == resource);
+    let operations = history.writes.iter().chain(reads).filter(|op| op.resource == resource);
     let mut operations: Vec<_> = operations.collect();
-    operations.sort_by_key(|it| it.record);
+    operations.sort_by_key(|op| op.record);
     for operation in &operations {
         let mark = match (operation.outcome, operation.is_write) {
             (Outcome::Accepted, true) => '+',

@@ -1,29 +1,29 @@
-//! How texts name times, processes, causes and events: each is worded once, here.
+//! Shared wording for times, processes, causes and events.
 //!
-//! The report, the panels, the drawing and the command line all take their words from here, so
-//! that one thing has one name. Apostrophes are plain; the page makes them typographic.
+//! The report, panels, drawing and CLI all use this module, which keeps their terms consistent.
+//! Apostrophes are ASCII; the page converts them with [`typeset`].
 
 mod event;
 mod group;
 mod time;
 
-pub use event::{EventWords, belief_end, request, token_of};
+pub use event::{EventFormatter, belief_end, request, token_of};
 pub use time::{TimeFormat, duration, percent, time_of_day};
 
 use crate::id::ProcessId;
 use crate::kernel::LossCause;
 use crate::kernel::Thread;
-use crate::protocol::{ErrorNames, ExitCause, GrantEnd, LossSign, Refusal, SessionNames};
+use crate::protocol::{DenialReason, ErrorNames, ExitCause, GrantEnd, LossSignal, SessionNames};
 use crate::resource::Check;
 use crate::time::{Duration, Offset};
-use crate::trace::history::{Activity, Doing, SessionState};
+use crate::trace::history::{Activity, ClientStatus, SessionState};
 use crate::trace::{PauseInfo, Role, RunInfo};
 
-/// Names as a sentence lists them: "A", "A and B", "A, B and C".
+/// Joins names into an English list: "A", "A and B", "A, B and C".
 pub fn list<S: AsRef<str>>(names: &[S]) -> String {
     let mut text = String::new();
-    for (place, name) in names.iter().enumerate() {
-        text.push_str(match place {
+    for (index, name) in names.iter().enumerate() {
+        text.push_str(match index {
             0 => "",
             last if last + 1 == names.len() => " and ",
             _ => ", ",
@@ -33,21 +33,21 @@ pub fn list<S: AsRef<str>>(names: &[S]) -> String {
     text
 }
 
-/// A written text, short enough for a sentence.
+/// Quotes the first line of a string, truncated to 48 characters.
 pub fn quoted(text: &str) -> String {
-    const LONGEST: usize = 48;
+    const MAX_CHARS: usize = 48;
     let line = text.lines().next().unwrap_or_default();
-    let cut: String = line.chars().take(LONGEST).collect();
+    let cut: String = line.chars().take(MAX_CHARS).collect();
     let more = if cut.len() < text.len() { "…" } else { "" };
     format!("“{cut}{more}”")
 }
 
-/// A text with plain spaces, so that a search for "15.3 s" finds it.
+/// Replaces non-breaking spaces, so that a search for "15.3 s" matches.
 pub fn plain(text: &str) -> String {
     text.replace('\u{a0}', " ")
 }
 
-/// The text with a capital letter in front.
+/// Converts the first character to uppercase if it is ASCII.
 pub fn capitalized(text: &str) -> String {
     let mut text = text.to_owned();
     if let Some(first) = text.get_mut(..1) {
@@ -56,7 +56,7 @@ pub fn capitalized(text: &str) -> String {
     text
 }
 
-/// The text with a small letter in front, to follow other words.
+/// Converts the first character to lowercase if it is ASCII.
 pub fn lower_first(text: &str) -> String {
     let mut text = text.to_owned();
     if let Some(first) = text.get_mut(..1) {
@@ -65,44 +65,46 @@ pub fn lower_first(text: &str) -> String {
     text
 }
 
-/// The lock service in the middle of a sentence.
+/// Returns the lock service's name for use within a sentence.
 pub fn service(run_info: &RunInfo) -> &'static str {
     run_info.service.unwrap_or("the lock service")
 }
 
-/// The lock service as a heading. A name keeps its own spelling.
+/// Returns the lock service's name as a heading. Product names keep their spelling.
 pub fn service_heading(run_info: &RunInfo) -> String {
     let name = service(run_info);
     name.strip_prefix("the ").map_or_else(|| name.to_owned(), capitalized)
 }
 
-/// A process in the middle of a sentence.
+/// Returns a process's name for use within a sentence.
 pub fn process(run_info: &RunInfo, process: ProcessId) -> &str {
     match run_info.role(process) {
-        Role::Service if run_info.n_nodes <= 1 => service(run_info),
+        Role::Service if run_info.node_count <= 1 => service(run_info),
         _ => run_info.name(process),
     }
 }
 
-/// A process as a heading: clients with one- or two-letter names say what they are.
+/// Returns a process's name as a heading. Adds "Client" if all client names are very short.
 pub fn heading(run_info: &RunInfo, process: ProcessId) -> String {
     let name = run_info.name(process);
     match run_info.role(process) {
-        Role::Client if run_info.clients().all(|it| run_info.name(it).chars().count() <= 2) => {
+        Role::Client
+            if run_info.clients().all(|client| run_info.name(client).chars().count() <= 2) =>
+        {
             format!("Client\u{a0}{name}")
         }
         Role::Client => name.to_owned(),
-        Role::Service if run_info.n_nodes <= 1 => service_heading(run_info),
+        Role::Service if run_info.node_count <= 1 => service_heading(run_info),
         _ => capitalized(name),
     }
 }
 
-/// What a resource checks, as the heading of its lane says it.
+/// Summarizes a resource's checks for its lane heading.
 pub fn resource_checks(checks: &[Check]) -> String {
     let text = |check: &Check| match *check {
         Check::Token => "fenced by token",
         Check::TokenEqual => "accepts only the first token it saw",
-        Check::TokenOneWriter => "fenced by token, one writer for each",
+        Check::TokenOneWriter => "fenced by token, one writer per token",
         Check::Version => "compare-and-set",
         Check::IdempotencyKey => "idempotency key",
         Check::LockKey => "guarded by the lock",
@@ -112,34 +114,36 @@ pub fn resource_checks(checks: &[Check]) -> String {
     checks.iter().map(text).collect::<Vec<_>>().join(", ")
 }
 
-/// What a client does, as a phrase: "working", "frozen: GC pause".
+/// Describes a client's activity: "working", "paused: GC pause".
 pub fn activity(run_info: &RunInfo, client: ProcessId, activity: Activity) -> String {
     let step = |step: usize| run_info.steps.get(client.index()).and_then(|steps| steps.get(step));
-    let doing = match activity.doing {
-        Doing::Down => return "down".to_owned(),
-        Doing::NotStarted => "not started".to_owned(),
-        Doing::WaitsForLock => "waiting for the lock".to_owned(),
-        Doing::AwaitsAnswer(kind) => format!("waiting for the answer to its {}", request(kind)),
-        Doing::Exited(why) => format!("stopped: {}", exit_cause(why)),
-        Doing::Finished => "has taken its last step, and lives on".to_owned(),
-        Doing::Step(place) => match step(place.index()).map_or("", |step| step.kind) {
+    let status = match activity.status {
+        ClientStatus::Down => return "down".to_owned(),
+        ClientStatus::NotStarted => "not started".to_owned(),
+        ClientStatus::WaitingForLock => "waiting for the lock".to_owned(),
+        ClientStatus::AwaitingResponse(kind) => {
+            format!("waiting for the response to its {}", request(kind))
+        }
+        ClientStatus::Exited(why) => format!("stopped: {}", exit_cause(why)),
+        ClientStatus::Finished => "finished, idle".to_owned(),
+        ClientStatus::Step(index) => match step(index.index()).map_or("", |step| step.kind) {
             "work" => "working".to_owned(),
             "wait" | "wait_until" => "waiting".to_owned(),
             kind => kind.replace('_', " "),
         },
     };
     let pause = activity.pause.and_then(|pause| run_info.pauses.get(usize::from(pause)));
-    let Some(pause) = pause else { return doing };
+    let Some(pause) = pause else { return status };
     let cause = pause_cause(pause.cause);
     match (pause.slices, pause.scope) {
-        (_, Thread::Renewer) => format!("{doing}; renewal thread frozen: {cause}"),
-        (Some(_), _) => format!("{doing}, slowed down: {cause}"),
-        (None, Thread::Worker) => format!("worker frozen: {cause}"),
-        (None, _) => format!("frozen: {cause}"),
+        (_, Thread::Renewer) => format!("{status}; renewal thread paused: {cause}"),
+        (Some(_), _) => format!("{status}, throttled: {cause}"),
+        (None, Thread::Worker) => format!("worker paused: {cause}"),
+        (None, _) => format!("paused: {cause}"),
     }
 }
 
-/// A pause's cause as people say it, from the format's word.
+/// Returns the display name for a pause's `cause` keyword.
 pub fn pause_cause(cause: &str) -> &str {
     match cause {
         "gc" => "GC pause",
@@ -154,7 +158,7 @@ pub fn pause_cause(cause: &str) -> &str {
     }
 }
 
-/// What a pause stops, as the subject of a sentence: "A", "A's worker".
+/// Names the paused process or thread: "A", "A's worker".
 pub fn pause_subject(pause: &PauseInfo, name: &str) -> String {
     match (pause.scope, name) {
         (Thread::Worker, "") => "its worker".to_owned(),
@@ -165,20 +169,20 @@ pub fn pause_subject(pause: &PauseInfo, name: &str) -> String {
     }
 }
 
-/// What a pause does to it, after "is" or "was": "frozen for 11.0 s (GC pause)".
+/// Describes a pause, as a phrase that follows "is" or "was": "paused for 11.0 s (GC pause)".
 pub fn pause_effect(pause: &PauseInfo, length: Duration) -> String {
-    let effect = if pause.slices.is_some() { "slowed down" } else { "frozen" };
-    let clock = if pause.stops_clock { ", which stops its monotonic clock, too" } else { "" };
+    let effect = if pause.slices.is_some() { "throttled" } else { "paused" };
+    let clock = if pause.stops_clock { ", which also stops its monotonic clock" } else { "" };
     format!("{effect} for {} ({}{clock})", duration(length), pause_cause(pause.cause))
 }
 
-/// How a wall clock was set: "back by 20.0 s".
+/// Describes a wall clock step: "back by 20.0 s".
 pub fn clock_step(by: Offset) -> String {
-    let way = if by.micros() < 0 { "back" } else { "forward" };
-    format!("{way} by {}", duration(Duration::from_micros(by.micros().unsigned_abs())))
+    let direction = if by.micros() < 0 { "back" } else { "forward" };
+    format!("{direction} by {}", duration(Duration::from_micros(by.micros().unsigned_abs())))
 }
 
-/// Why a message was lost, to stand behind "lost".
+/// Describes why a message was lost, starting with "because".
 pub const fn loss_cause(why: LossCause) -> &'static str {
     match why {
         LossCause::Partition => "because of a partition",
@@ -187,19 +191,19 @@ pub const fn loss_cause(why: LossCause) -> &'static str {
     }
 }
 
-/// Why a program ended early, as a clause.
+/// Describes why a program exited early.
 pub const fn exit_cause(why: ExitCause) -> &'static str {
     match why {
-        ExitCause::Step => "its program said so",
-        ExitCause::CheckFailed => "its check said no",
+        ExitCause::Step => "it reached an exit step",
+        ExitCause::CheckFailed => "its check failed",
         ExitCause::NotGranted => "it was not granted the lock",
-        ExitCause::GaveUp => "it had waited long enough",
-        ExitCause::WriteRefused => "its write was refused",
+        ExitCause::GaveUp => "it timed out waiting",
+        ExitCause::WriteRejected => "its write was rejected",
         ExitCause::Loss => "it had learned that its lease was gone",
     }
 }
 
-/// How a program ended, as a verb: "exited because its check said no".
+/// Describes an exit as a verb phrase: "exited because its check failed".
 pub fn exited(why: ExitCause) -> String {
     match why {
         ExitCause::Step => "exited".to_owned(),
@@ -207,21 +211,21 @@ pub fn exited(why: ExitCause) -> String {
     }
 }
 
-/// How a client learned that its lease was gone, as a clause.
-pub const fn loss_sign(how: LossSign) -> &'static str {
+/// Describes how a client learned that it had lost its lease.
+pub const fn loss_sign(how: LossSignal) -> &'static str {
     match how {
-        LossSign::RenewalRefused => "its renewal was refused",
-        LossSign::CheckFailed => "its check said no",
-        LossSign::ReleaseRefused => "its release was refused",
-        LossSign::WriteRefused => "its write was refused",
-        LossSign::Deadline => "its own deadline had passed",
-        LossSign::Silence => "it had heard nothing for too long",
-        LossSign::Event => "the lock service told it",
-        LossSign::WatchFailed => "the request with which it watched its lock had failed",
+        LossSignal::RenewalDenied => "its renewal was denied",
+        LossSignal::CheckFailed => "its check failed",
+        LossSignal::ReleaseDenied => "its release was denied",
+        LossSignal::WriteRejected => "its write was rejected",
+        LossSignal::Deadline => "its own deadline had passed",
+        LossSignal::Silence => "it had heard nothing for too long",
+        LossSignal::Event => "the lock service notified it",
+        LossSignal::WatchFailed => "its watch on the lock had failed",
     }
 }
 
-/// What a client's library calls the state of its session, where that is worth telling.
+/// Returns the client library's name for a session state; empty while connected.
 pub const fn session(names: &SessionNames, state: SessionState) -> &'static str {
     match state {
         SessionState::Connected => "",
@@ -230,29 +234,29 @@ pub const fn session(names: &SessionNames, state: SessionState) -> &'static str 
     }
 }
 
-/// Why the lock service refused something, as a clause; `holder` is who holds the lease then.
-pub fn refusal(errors: &ErrorNames, why: Refusal, holder: Option<&str>) -> String {
+/// Describes why the lock service denied a request. `holder` is the lease holder at the time.
+pub fn refusal(errors: &ErrorNames, why: DenialReason, holder: Option<&str>) -> String {
     let clause = match why {
-        Refusal::Held => format!("{} holds it", holder.unwrap_or("somebody else")),
-        Refusal::Expired => "its lease has expired".to_owned(),
-        Refusal::NotHolder => "it is not the holder".to_owned(),
-        Refusal::LockDelay => "nobody gets the lock yet (lock-delay)".to_owned(),
-        Refusal::Disconnected => "the connection was closed".to_owned(),
+        DenialReason::Held => format!("{} holds it", holder.unwrap_or("somebody else")),
+        DenialReason::Expired => "its lease has expired".to_owned(),
+        DenialReason::NotHolder => "it is not the holder".to_owned(),
+        DenialReason::LockDelay => "the lock is not available yet (lock-delay)".to_owned(),
+        DenialReason::Disconnected => "the connection was closed".to_owned(),
     };
-    clause + &in_brackets(errors.of(why))
+    clause + &parenthesized(errors.for_denial(why))
 }
 
-/// An error's name behind a clause.
-pub fn in_brackets(error: &str) -> String {
+/// Returns " ({error})", or an empty string if `error` is empty.
+pub fn parenthesized(error: &str) -> String {
     if error.is_empty() { String::new() } else { format!(" ({error})") }
 }
 
-/// How a lease ended, as a clause about it.
+/// Describes how a lease ended.
 pub const fn grant_end(by: GrantEnd) -> &'static str {
     match by {
         GrantEnd::Expiry => "it expired",
         GrantEnd::Release => "it was released",
-        GrantEnd::Reacquired => "the same identity was granted it anew",
+        GrantEnd::Reacquired => "the same identity acquired it again",
         GrantEnd::Takeover => "another client took it over",
         GrantEnd::Disconnected => "its connection was closed",
         GrantEnd::AdminRelease => "an administrator released it",
@@ -262,7 +266,7 @@ pub const fn grant_end(by: GrantEnd) -> &'static str {
     }
 }
 
-/// A sentence with typographic apostrophes.
+/// Replaces ASCII apostrophes with typographic ones.
 pub fn typeset(text: &str) -> String {
     text.replace('\'', "’")
 }
@@ -272,14 +276,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_listed_as_a_sentence_lists_them() {
+    fn list_joins_with_commas_and_a_conjunction() {
         assert_eq!(list(&["A"]), "A");
         assert_eq!(list(&["A", "B"]), "A and B");
         assert_eq!(list(&["A", "B", "C"]), "A, B and C");
     }
 
     #[test]
-    fn long_texts_are_cut() {
+    fn quoted_truncates_long_strings() {
         assert_eq!(quoted("short"), "“short”");
         assert_eq!(quoted(&"x".repeat(60)).chars().count(), 51);
         assert_eq!(quoted("two\nlines"), "“two…”");

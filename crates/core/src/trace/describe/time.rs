@@ -8,8 +8,8 @@ const DAY: u64 = 86_400 * SECOND;
 /// The format of a run's instants: times of day if the start is known, or else elapsed time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct TimeFormat {
-    /// The time of day at which the run began, measured from midnight.
-    pub began: Option<Duration>,
+    /// The time of day at which the run started, measured from midnight.
+    pub start: Option<Duration>,
 }
 
 impl TimeFormat {
@@ -35,12 +35,12 @@ impl TimeFormat {
 
     /// Returns the time of day, rounded to a multiple of `step` microseconds.
     fn clock_time(self, at: Instant, step: u64) -> Option<String> {
-        let micros = self.began?.micros() + at.micros() % DAY;
+        let micros = self.start?.micros() + at.micros() % DAY;
         Some(time_of_day(Duration::from_micros((micros + step / 2) / step * step)))
     }
 }
 
-/// A time of day as logs write it, with as many decimals as it has: "03:00:07.25".
+/// Formats a time of day without trailing zeros in the fraction: "03:00:07.25".
 pub fn time_of_day(since_midnight: Duration) -> String {
     let micros = since_midnight.micros() % DAY;
     let seconds = micros / SECOND;
@@ -51,7 +51,7 @@ pub fn time_of_day(since_midnight: Duration) -> String {
     }
 }
 
-/// A length of time, rounded as an instant is: "4.1 s", "0.25 s", "12 ms".
+/// Formats a duration, rounded for display: "4.1 s", "0.25 s", "12 ms".
 pub fn duration(length: Duration) -> String {
     time(length.micros())
 }
@@ -72,14 +72,14 @@ fn time(micros: u64) -> String {
     }
 }
 
-/// `value / unit`, rounded to so many decimals.
+/// Formats `value / unit`, rounded to `decimals` places.
 fn decimal(value: u64, unit: u64, decimals: u32) -> String {
     let scale = 10_u64.pow(decimals);
     let count = (value * scale + unit / 2) / unit;
     format!("{}.{:0width$}", count / scale, count % scale, width = decimals as usize)
 }
 
-/// Seconds in days, hours, minutes and seconds, without those that are zero.
+/// Formats seconds as days, hours, minutes and seconds, omitting zero components.
 fn in_units(mut seconds: u64) -> String {
     let mut parts = Vec::new();
     for (size, unit) in [(86_400, "d"), (3600, "h"), (60, "min"), (1, "s")] {
@@ -91,7 +91,7 @@ fn in_units(mut seconds: u64) -> String {
     parts.join("\u{a0}")
 }
 
-/// Parts per million as a percentage: "5", "0.05".
+/// Formats parts per million as a percentage, without the sign: "5", "0.05".
 pub fn percent(ppm: u32) -> String {
     let (whole, rest) = (ppm / 10_000, ppm % 10_000);
     let text = format!("{whole}.{rest:04}");
@@ -133,7 +133,7 @@ mod tests {
     #[test]
     fn times_of_day_wrap_at_midnight() {
         let at = Instant::from_micros(15_316_000);
-        let time = TimeFormat { began: Some(Duration::from_seconds(86_400 - 10)) };
+        let time = TimeFormat { start: Some(Duration::from_seconds(86_400 - 10)) };
         assert_eq!(time.instant(at), "00:00:05.3");
         assert_eq!(time.hundredths(at), "00:00:05.32");
         assert_eq!(time.exact(at), "00:00:05.316");

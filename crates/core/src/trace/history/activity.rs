@@ -1,37 +1,43 @@
-//! What a client does at an instant.
+//! Tracks each client's activity over time.
 
-use crate::id::StepNo;
+use crate::id::StepId;
 use crate::protocol::{ExitCause, MessageName, Note, RequestKind};
-use crate::trace::{Record, What};
+use crate::trace::{Record, RecordKind};
 
-/// What a client does, and what holds it up.
+/// A client's activity at one instant.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Activity {
-    pub doing: Doing,
-    /// The last pause that began and has not ended, by its number.
+    /// The state of its program.
+    pub status: ClientStatus,
+    /// The index of the most recent pause that is still in effect.
     pub pause: Option<u16>,
 }
 
-/// Where a client's program is.
+/// The state of a client's program.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Doing {
+pub enum ClientStatus {
+    /// The first step has not started.
     #[default]
     NotStarted,
-    Step(StepNo),
-    WaitsForLock,
-    /// It has asked and has no answer yet.
-    AwaitsAnswer(RequestKind),
+    /// Executing a step.
+    Step(StepId),
+    /// Waiting to be granted the lock.
+    WaitingForLock,
+    /// Waiting for the response to a request.
+    AwaitingResponse(RequestKind),
+    /// The program exited early.
     Exited(ExitCause),
-    /// Its last step is over; the process goes on running.
+    /// The last step has completed, but the process is still running.
     Finished,
+    /// The process has crashed and not restarted.
     Down,
 }
 
-/// Follows one client's records.
+/// The state needed to derive one client's [`Activity`] from its records.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Progress {
-    step: Option<StepNo>,
-    awaits: Option<MessageName>,
+    step: Option<StepId>,
+    pending: Option<MessageName>,
     waits_for_lock: bool,
     pauses: Vec<u16>,
     is_down: bool,
@@ -40,44 +46,46 @@ pub(super) struct Progress {
 }
 
 impl Progress {
-    pub(super) fn follow(&mut self, record: &Record) {
-        match record.what {
-            What::Sent { label, .. } => {
+    pub(super) fn observe(&mut self, record: &Record) {
+        match record.kind {
+            RecordKind::Sent { label, .. } => {
                 let name = MessageName::from_label(label);
-                // A keep-alive is not what the program waits for.
+                // Renewals do not block the program.
                 if name.kind != RequestKind::Renew {
-                    self.awaits = Some(name);
+                    self.pending = Some(name);
                 }
             }
-            What::Delivered { label, .. } => {
+            RecordKind::Delivered { label, .. } => {
                 let name = MessageName::from_label(label);
-                // A frozen client has the answer only when it wakes.
-                if self.awaits.is_some_and(|it| it.answer() == name) && self.pauses.is_empty() {
-                    self.awaits = None;
+                // A paused client does not see the response until it resumes.
+                if self.pending.is_some_and(|request| request.response() == name)
+                    && self.pauses.is_empty()
+                {
+                    self.pending = None;
                 }
             }
-            What::PauseBegan { pause, .. } => self.pauses.push(pause),
-            What::PauseEnded { pause } => self.pauses.retain(|it| *it != pause),
-            What::Crashed => self.is_down = true,
-            What::Restarted => {
+            RecordKind::PauseStarted { pause, .. } => self.pauses.push(pause),
+            RecordKind::PauseEnded { pause } => self.pauses.retain(|other| *other != pause),
+            RecordKind::Crashed => self.is_down = true,
+            RecordKind::Restarted => {
                 *self = Self { pauses: std::mem::take(&mut self.pauses), ..Self::default() };
             }
-            What::Note { note, .. } => self.note(note),
+            RecordKind::Note { note, .. } => self.note(note),
             _ => {}
         }
     }
 
     fn note(&mut self, note: Note) {
         match note {
-            Note::StepBegan { step, .. } => {
+            Note::StepStarted { step, .. } => {
                 self.step = Some(step);
-                self.awaits = None;
+                self.pending = None;
                 self.is_finished = false;
             }
-            Note::WaitBegan => self.waits_for_lock = true,
+            Note::WaitStarted => self.waits_for_lock = true,
             Note::WaitEnded => self.waits_for_lock = false,
-            Note::TimedOut { request, .. } if self.awaits == Some(request) => self.awaits = None,
-            Note::Exited { why } => self.exited = Some(why),
+            Note::TimedOut { request, .. } if self.pending == Some(request) => self.pending = None,
+            Note::Exited { reason: why } => self.exited = Some(why),
             Note::ProgramEnded => self.is_finished = true,
             Note::ProgramRestarted => (self.exited, self.is_finished) = (None, false),
             _ => {}
@@ -85,15 +93,15 @@ impl Progress {
     }
 
     pub(super) fn activity(&self) -> Activity {
-        let doing = match (self.exited, self.awaits, self.step) {
-            _ if self.is_down => Doing::Down,
-            (Some(why), ..) => Doing::Exited(why),
-            _ if self.is_finished => Doing::Finished,
-            _ if self.waits_for_lock => Doing::WaitsForLock,
-            (_, Some(name), _) => Doing::AwaitsAnswer(name.kind),
-            (.., Some(step)) => Doing::Step(step),
-            _ => Doing::NotStarted,
+        let status = match (self.exited, self.pending, self.step) {
+            _ if self.is_down => ClientStatus::Down,
+            (Some(why), ..) => ClientStatus::Exited(why),
+            _ if self.is_finished => ClientStatus::Finished,
+            _ if self.waits_for_lock => ClientStatus::WaitingForLock,
+            (_, Some(name), _) => ClientStatus::AwaitingResponse(name.kind),
+            (.., Some(step)) => ClientStatus::Step(step),
+            _ => ClientStatus::NotStarted,
         };
-        Activity { doing, pause: self.pauses.last().copied() }
+        Activity { status, pause: self.pauses.last().copied() }
     }
 }

@@ -1,23 +1,23 @@
-//! The one pass over the records that makes a [`History`].
+//! Builds a [`History`] from the records.
 
-use crate::id::{FencingToken, GrantNo, ProcessId, RecordNo};
+use crate::id::{FencingToken, GrantId, ProcessId, RecordId};
 use crate::kernel::LossCause;
 use crate::protocol::{Decision, GrantEnd, MessageName, Note, Outcome, RequestKind};
 use crate::resource::Kind;
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::activity::Progress;
 use crate::trace::history::{
-    Arrival, Belief, ClientHistory, ClientNote, ClockStep, FaultSpan, Fence, Grant, GroupHistory,
-    History, Message, Operation, Outage, PauseSpan, RefusedRequest, ResourceHistory, ServiceState,
-    StepBegun, Wait, Waiter,
+    Arrival, Belief, ClientHistory, ClientNote, ClockStep, DeniedRequest, FaultSpan, Fence, Grant,
+    GroupHistory, History, Message, Operation, Outage, PauseSpan, ResourceHistory, ServiceState,
+    StepStart, Wait, Waiter,
 };
-use crate::trace::{MonitorConfig, Record, Role, RunInfo, Trace, What};
+use crate::trace::{MonitorConfig, Record, RecordKind, Role, RunInfo, Trace};
 
 impl History {
-    /// Puts the records of a run in order.
+    /// Builds the history of a stored run.
     pub fn new(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
         let (end, is_cut_short) = match trace.records.last() {
-            Some(Record { at, what: What::CutShort, .. }) => (*at, true),
+            Some(Record { at, kind: RecordKind::Truncated, .. }) => (*at, true),
             _ => (config.until, false),
         };
         let resources = run_info.resources().zip(&run_info.kinds).map(|(process, kind)| {
@@ -26,7 +26,7 @@ impl History {
         let history = Self {
             end,
             is_cut_short,
-            clients: vec![ClientHistory::default(); run_info.n_clients],
+            clients: vec![ClientHistory::default(); run_info.client_count],
             resources: resources.collect(),
             messages: Vec::with_capacity(trace.records.len() / 3),
             group: GroupHistory::new(run_info, trace, end),
@@ -36,13 +36,13 @@ impl History {
             run_info,
             trace,
             history,
-            message_places: vec![0; trace.records.len()],
+            message_indices: vec![0; trace.records.len()],
             holding: Vec::new(),
             newest_token: None,
-            progress: vec![Progress::default(); run_info.n_clients],
+            progress: vec![Progress::default(); run_info.client_count],
         };
         for record in &trace.records {
-            builder.read(record);
+            builder.observe(record);
         }
         builder.history
     }
@@ -52,30 +52,30 @@ struct Builder<'a> {
     run_info: &'a RunInfo,
     trace: &'a Trace,
     history: History,
-    /// Where in the list of messages the message is that a record sent.
-    message_places: Vec<u32>,
-    /// The grants that hold now.
-    holding: Vec<GrantNo>,
+    /// The index into `history.messages` for each `Sent` record.
+    message_indices: Vec<u32>,
+    /// The active grants.
+    holding: Vec<GrantId>,
     newest_token: Option<FencingToken>,
-    /// Where each client is.
     progress: Vec<Progress>,
 }
 
 impl Builder<'_> {
-    fn read(&mut self, record: &Record) {
+    fn observe(&mut self, record: &Record) {
         let (process, at, number) = (record.process, record.at, record.number);
         let end = self.history.end;
-        match record.what {
-            What::Sent { to, label, payload, arrives } => {
+        match record.kind {
+            RecordKind::Sent { to, label, payload, arrives_at: arrives } => {
                 let name = MessageName::from_label(label);
-                // By its name: what made a queued client's answer possible was another's release.
-                let asked = MessageName { reply: false, ..name };
+                // Match by name, not cause: another client's release can trigger a response.
+                let request_name = MessageName { reply: false, ..name };
                 let mut earlier = self.history.messages.iter().rev();
-                // A request looks for nothing: it would go through all messages in vain.
-                let is_request = |it: &&Message| it.name == asked && it.to == process;
+                // Search only for responses. For a request, the scan would never match.
+                let is_request =
+                    |message: &&Message| message.name == request_name && message.to == process;
                 let request = if name.reply { earlier.find(is_request) } else { None };
-                let answers = request.map(|it| it.record);
-                self.message_places[number.index()] = self.history.messages.len() as u32;
+                let in_reply_to = request.map(|message| message.record);
+                self.message_indices[number.index()] = self.history.messages.len() as u32;
                 self.history.messages.push(Message {
                     record: number,
                     name,
@@ -84,47 +84,60 @@ impl Builder<'_> {
                     payload,
                     sent: at,
                     arrives,
-                    answers,
+                    in_reply_to,
                     arrival: None,
-                    repeated: Vec::new(),
+                    duplicates: Vec::new(),
                 });
             }
-            What::Delivered { message, .. } => self.arrived(message, record, None),
-            What::Lost { message, why, .. } => self.arrived(message, record, Some(why)),
-            What::PauseBegan { pause, until } => {
-                let range = TimeRange::new(at, until.min(end));
-                let began = number;
-                self.history.pauses.push(PauseSpan { process, pause, range, ends: until, began });
+            RecordKind::Delivered { message, .. } => self.arrived(message, record, None),
+            RecordKind::Lost { message, reason: why, .. } => {
+                self.arrived(message, record, Some(why))
             }
-            What::FaultBegan { fault } => {
-                self.history.faults.push(FaultSpan { process, fault, at, began: number });
+            RecordKind::PauseStarted { pause, until } => {
+                let range = TimeRange::new(at, until.min(end));
+                let start_record = number;
+                self.history.pauses.push(PauseSpan {
+                    process,
+                    pause,
+                    range,
+                    ends: until,
+                    start_record,
+                });
+            }
+            RecordKind::FaultStarted { fault } => {
+                self.history.faults.push(FaultSpan { process, fault, at, start_record: number });
                 let info = self.run_info.faults.get(usize::from(fault));
                 if info.is_some_and(|info| info.forgets_tokens) {
                     self.newest_token = None;
                     self.service_changed(at);
                 }
             }
-            What::Crashed => {
+            RecordKind::Crashed => {
                 let range = TimeRange::new(at, end);
-                self.history.outages.push(Outage { process, range, began: number, is_over: false });
+                self.history.outages.push(Outage {
+                    process,
+                    range,
+                    start_record: number,
+                    has_ended: false,
+                });
                 self.stop_believing(record);
                 self.stop_waiting(record);
             }
-            What::Restarted => {
+            RecordKind::Restarted => {
                 let mut outages = self.history.outages.iter_mut().rev();
                 if let Some(outage) = outages.find(|outage| outage.process == process) {
-                    (outage.range.to, outage.is_over) = (at, true);
+                    (outage.range.to, outage.has_ended) = (at, true);
                 }
                 if let Some(client) = self.history.clients.get_mut(process.index()) {
-                    client.program_over = None;
+                    client.program_end = None;
                 }
             }
-            What::ClockStepped { by } => {
+            RecordKind::ClockStepped { by } => {
                 self.history.clock_steps.push(ClockStep { process, at, by, record: number });
             }
-            What::Note { ref note, refers_to } => match self.run_info.role(process) {
-                Role::Client => self.client_noted(record, note),
-                Role::Service => self.service_noted(record, note, refers_to),
+            RecordKind::Note { ref note, refers_to } => match self.run_info.role(process) {
+                Role::Client => self.on_client_note(record, note),
+                Role::Service => self.on_service_note(record, note, refers_to),
                 Role::Resource(_) => {
                     if let Note::Decided(decision) = note {
                         self.decided(record, decision);
@@ -134,7 +147,7 @@ impl Builder<'_> {
             _ => {}
         }
         if let Some(progress) = self.progress.get_mut(process.index()) {
-            progress.follow(record);
+            progress.observe(record);
             let activity = progress.activity();
             let activities = &mut self.history.clients[process.index()].activities;
             match activities.last_mut() {
@@ -145,19 +158,19 @@ impl Builder<'_> {
         }
     }
 
-    fn arrived(&mut self, message: RecordNo, record: &Record, lost: Option<LossCause>) {
+    fn arrived(&mut self, message: RecordId, record: &Record, lost: Option<LossCause>) {
         let arrival = Arrival { at: record.at, lost, record: record.number };
-        let place = self.message_places[message.index()] as usize;
-        let Some(message) = self.history.messages.get_mut(place) else { return };
+        let index = self.message_indices[message.index()] as usize;
+        let Some(message) = self.history.messages.get_mut(index) else { return };
         match &mut message.arrival {
             first @ None => *first = Some(arrival),
-            Some(_) => message.repeated.push(arrival),
+            Some(_) => message.duplicates.push(arrival),
         }
     }
 
-    fn service_noted(&mut self, record: &Record, note: &Note, refers_to: Option<Instant>) {
+    fn on_service_note(&mut self, record: &Record, note: &Note, refers_to: Option<Instant>) {
         let (at, number) = (record.at, record.number);
-        // What begins lasts to the end of the run, as long as no record ends it.
+        // Intervals extend to the end of the run until a record closes them.
         let end = self.history.end;
         let grants = &mut self.history.grants;
         match *note {
@@ -177,14 +190,14 @@ impl Builder<'_> {
                 });
                 self.holding.push(ordinal);
                 self.newest_token = token;
-                self.no_longer_waits(client, at);
+                self.dequeue(client, at);
             }
             Note::Renewed { grant } => {
                 let Some(grant) = grants.get_mut(grant.index()) else { return };
                 grant.expires = refers_to;
                 grant.renewals.push((at, number));
             }
-            Note::Rearmed { grant } => {
+            Note::TtlReset { grant } => {
                 let Some(grant) = grants.get_mut(grant.index()) else { return };
                 grant.expires = refers_to;
             }
@@ -207,49 +220,57 @@ impl Builder<'_> {
                 grant.held.push(TimeRange::new(at, end));
                 self.holding.push(ordinal);
             }
-            _ => return self.others_noted(record, note, refers_to),
+            _ => return self.on_queue_note(record, note, refers_to),
         }
         self.service_changed(at);
     }
 
-    /// What the lock service noted that changes no grant: who waits, and who was refused.
-    fn others_noted(&mut self, record: &Record, note: &Note, refers_to: Option<Instant>) {
+    /// Handles the service notes that change no grant: queueing, lock-delays and denials.
+    fn on_queue_note(&mut self, record: &Record, note: &Note, refers_to: Option<Instant>) {
         let (at, record, end) = (record.at, record.number, self.history.end);
         match *note {
-            // Who asks again while it waits for word goes on waiting. In a line, each place counts: a
-            // client that was restarted can have two.
-            Note::Queued { client, token, in_line }
-                if in_line || self.history.waiters_at(at).all(|it| it.client != client) =>
+            // A client that retries while awaiting a notification keeps its entry. In a queue,
+            // every entry counts, because a restarted client can have two.
+            Note::Queued { client, token, is_fifo: in_line }
+                if in_line || self.history.waiters_at(at).all(|waiter| waiter.client != client) =>
             {
                 let range = TimeRange::new(at, end);
-                let waiter = Waiter { client, in_line, token, range, record, is_over: false };
+                let waiter =
+                    Waiter { client, in_queue: in_line, token, range, record, has_ended: false };
                 self.history.waiters.push(waiter);
             }
-            Note::Unqueued { client } => self.no_longer_waits(client, at),
+            Note::Dequeued { client } => self.dequeue(client, at),
             Note::LockDelayed => {
                 let delay = TimeRange::new(at, refers_to.unwrap_or(end));
                 self.history.lock_delays.push(delay);
             }
-            Note::Refused { client, request, why } => {
+            Note::Denied { client, request, reason: why } => {
                 if request == RequestKind::Acquire {
-                    self.no_longer_waits(client, at);
+                    self.dequeue(client, at);
                 }
-                self.history.refusals.push(RefusedRequest { at, client, request, why, record });
+                self.history.denials.push(DeniedRequest {
+                    at,
+                    client,
+                    request,
+                    reason: why,
+                    record,
+                });
             }
             _ => {}
         }
     }
 
-    fn no_longer_waits(&mut self, client: ProcessId, at: Instant) {
+    fn dequeue(&mut self, client: ProcessId, at: Instant) {
         let mut waiters = self.history.waiters.iter_mut();
-        if let Some(waiter) = waiters.find(|it| it.client == client && !it.is_over) {
-            (waiter.range.to, waiter.is_over) = (at, true);
+        if let Some(waiter) = waiters.find(|waiter| waiter.client == client && !waiter.has_ended) {
+            (waiter.range.to, waiter.has_ended) = (at, true);
         }
     }
 
     fn service_changed(&mut self, since: Instant) {
         let grant = self.holding.iter().copied().max();
-        let expires = grant.and_then(|grant| self.history.grant(grant)).and_then(|it| it.expires);
+        let expires =
+            grant.and_then(|grant| self.history.grant(grant)).and_then(|grant| grant.expires);
         let state = ServiceState { since, grant, expires, newest_token: self.newest_token };
         match self.history.service.last_mut().filter(|last| last.since == since) {
             Some(last) => *last = state,
@@ -257,43 +278,44 @@ impl Builder<'_> {
         }
     }
 
-    fn client_noted(&mut self, record: &Record, note: &Note) {
+    fn on_client_note(&mut self, record: &Record, note: &Note) {
         let (process, at, number) = (record.process, record.at, record.number);
         let range = TimeRange::new(at, self.history.end);
         let client = &mut self.history.clients[process.index()];
         match *note {
-            Note::StepBegan { step, due } => {
-                client.steps.push(StepBegun { step, at, due, record: number });
+            Note::StepStarted { step, due } => {
+                client.steps.push(StepStart { step, at, due, record: number });
                 return;
             }
-            Note::WaitBegan => {
-                client.waits.push(Wait { range, began: number, is_over: false });
+            Note::WaitStarted => {
+                client.waits.push(Wait { range, start_record: number, has_ended: false });
                 return;
             }
             Note::WaitEnded => {
                 self.stop_waiting(record);
                 return;
             }
-            Note::Believed { grant, .. } => {
+            Note::BeliefStarted { grant, .. } => {
                 client.notes.push(ClientNote { at, note: *note, record: number });
                 self.stop_believing(record);
-                let belief = Belief { client: process, grant, range, began: number, ended: None };
+                let belief =
+                    Belief { client: process, grant, range, start_record: number, ended: None };
                 self.history.clients[process.index()].beliefs.push(belief);
                 return;
             }
-            Note::OwnCopyRead { resource, .. } => {
+            Note::CacheRead { resource, .. } => {
                 let read = own_copy_read(record, self.run_info.resource(resource));
                 self.history.reads.push(read);
             }
-            Note::ProgramEnded => client.program_over = Some(at),
-            Note::ProgramRestarted => client.program_over = None,
+            Note::ProgramEnded => client.program_end = Some(at),
+            Note::ProgramRestarted => client.program_end = None,
             _ => {}
         }
         client.notes.push(ClientNote { at, note: *note, record: number });
         match note {
             Note::BeliefEnded { .. } => self.stop_believing(record),
             Note::Exited { .. } => {
-                client.program_over = Some(at);
+                client.program_end = Some(at);
                 self.stop_waiting(record);
             }
             _ => {}
@@ -311,13 +333,13 @@ impl Builder<'_> {
     fn stop_waiting(&mut self, record: &Record) {
         let client = self.history.clients.get_mut(record.process.index());
         let last = client.and_then(|client| client.waits.last_mut());
-        if let Some(wait) = last.filter(|wait| !wait.is_over) {
-            (wait.range.to, wait.is_over) = (record.at, true);
+        if let Some(wait) = last.filter(|wait| !wait.has_ended) {
+            (wait.range.to, wait.has_ended) = (record.at, true);
         }
     }
 
     fn decided(&mut self, record: &Record, decision: &Decision) {
-        let sent = self.trace.request_behind(record);
+        let sent = self.trace.originating_request(record);
         let (at, resource) = (record.at, record.process);
         let operation = Operation {
             is_write: decision.is_write,
@@ -347,7 +369,7 @@ impl Builder<'_> {
         };
         operations.push(operation);
         let mut resources = self.history.resources.iter_mut();
-        let Some(seen) = resources.find(|it| it.process == resource) else { return };
+        let Some(seen) = resources.find(|history| history.process == resource) else { return };
         let fences = &mut seen.fences;
         if fences.is_empty() {
             fences.push(Fence { since: Instant::ZERO, highest: decision.highest_before });

@@ -1,170 +1,201 @@
-//! What happened in a group of replicas: who led when, how long leases and promises lasted, and what
-//! clients were told of the register.
+//! The history of a Raft group: roles, leases, promises and register operations.
 
-use crate::id::{ProcessId, RecordNo};
+use crate::id::{ProcessId, RecordId};
 use crate::kernel::Label;
 use crate::protocol::{
     Command, MessageName, Note, Payload, RaftMessage, RaftNote, ReplicaRole, RequestKind,
 };
 use crate::time::{Instant, Offset, TimeRange};
-use crate::trace::{GroupInfo, Record, Role, RunInfo, Trace, What};
+use crate::trace::{GroupInfo, Record, RecordKind, Role, RunInfo, Trace};
 
-/// Everything that happened in a group.
+/// The indexed events of a Raft group.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct GroupHistory {
-    /// What each replica was, in the order of beginning.
+    /// The roles of all replicas, ordered by start time.
     pub roles: Vec<RoleSpan>,
+    /// The followers' promises, ordered by start time.
     pub promises: Vec<Promise>,
+    /// The leader leases, one per acknowledged heartbeat round.
     pub leases: Vec<LeaseSpan>,
-    /// When leaders told others to take over.
-    pub hand_overs: Vec<HandOver>,
-    /// When replicas looked whether their lease runs, and whether it did.
+    /// The leader transfers, in chronological order.
+    pub transfers: Vec<LeaderTransfer>,
+    /// Each lease check: the replica, the time, and whether the lease was valid.
     pub checks: Vec<(ProcessId, Instant, bool)>,
-    /// What clients asked of the register, in the order of asking.
+    /// The clients' reads and writes, in the order they were first sent.
     pub operations: Vec<RegisterOperation>,
-    /// The writes in the order of the log, each when the first replica applied it.
+    /// The committed writes, in log order.
     pub writes: Vec<CommittedWrite>,
 }
 
-/// A replica was this for so long.
+/// A period in which a replica had one role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RoleSpan {
+    /// The replica.
     pub replica: ProcessId,
+    /// Its role.
     pub role: ReplicaRole,
+    /// Its term.
     pub term: u32,
+    /// The period, which ends at the next role change, a crash or the end of the run.
     pub range: TimeRange,
-    pub record: RecordNo,
+    /// The record of the role change.
+    pub record: RecordId,
 }
 
-/// A follower has heard from its leader, and votes for nobody else for so long.
+/// A follower's promise not to vote for a new leader soon after hearing from the current one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Promise {
+    /// The follower.
     pub replica: ProcessId,
+    /// The leader that it heard from.
     pub leader: ProcessId,
+    /// The period in which the promise is binding.
     pub range: TimeRange,
-    /// It ended early: its leader handed over, or the replica forgot it in a crash.
+    /// Whether a leader transfer or a restart canceled the promise.
     pub is_released: bool,
 }
 
-/// A majority has answered a round.
+/// A leader lease obtained from one heartbeat round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LeaseSpan {
+    /// The leader that holds the lease.
     pub leader: ProcessId,
+    /// Its term.
     pub term: u32,
-    /// From the sending of the round to the end of the lease.
+    /// The period from the start of the round to the lease's expiry.
     pub range: TimeRange,
-    pub answered: Instant,
-    pub record: RecordNo,
+    /// The time at which the round reached a quorum.
+    pub acked_at: Instant,
+    /// The record of that quorum.
+    pub record: RecordId,
 }
 
-/// A leader told another replica to take over.
+/// The start of a leader transfer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct HandOver {
+pub struct LeaderTransfer {
+    /// The outgoing leader.
     pub leader: ProcessId,
+    /// The intended successor.
     pub to: ProcessId,
+    /// The start time.
     pub at: Instant,
+    /// Whether the outgoing leader continues to use its lease.
     pub keeps_lease: bool,
-    pub record: RecordNo,
+    /// The record that started the transfer.
+    pub record: RecordId,
 }
 
 /// A client's read or write of the register.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RegisterOperation {
+    /// The requesting client.
     pub client: ProcessId,
+    /// The request's sequence number, as in `A.write#2`.
     pub n: u16,
+    /// Whether this is a write rather than a read.
     pub is_write: bool,
+    /// The time of the first attempt.
     pub sent: Instant,
-    pub sent_record: RecordNo,
-    /// When the answer reached the client; none: it never did.
-    pub answered: Option<Instant>,
-    pub answer_record: Option<RecordNo>,
-    /// Who answered.
+    /// The record of the first attempt.
+    pub sent_record: RecordId,
+    /// The time at which the response reached the client, if it did.
+    pub completed_at: Option<Instant>,
+    /// The record of the response's delivery.
+    pub response_record: Option<RecordId>,
+    /// The replica that responded.
     pub by: Option<ProcessId>,
-    /// Which write it made or saw: the place in the log; 0 is what the register held at first.
+    /// The log index of the value written or read; 0 is the initial value.
     pub version: Option<u32>,
-    /// What it wrote or read.
+    /// The value written or read.
     pub value: String,
-    /// Of an answered read: whether a majority was asked first.
+    /// Whether the replica contacted a quorum before serving this read.
     pub asked_majority: bool,
 }
 
-/// A write that is committed.
+/// A committed write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CommittedWrite {
-    /// Its place in the log.
+    /// The log index.
     pub index: u32,
+    /// The requesting client.
     pub client: ProcessId,
+    /// The request's sequence number, as in `A.write#2`.
     pub n: u16,
+    /// The time at which it was first applied.
     pub at: Instant,
+    /// The first replica to apply it.
     pub by: ProcessId,
-    pub record: RecordNo,
+    /// That replica's record of applying it.
+    pub record: RecordId,
 }
 
 impl GroupHistory {
-    /// Reads a run that ended at `end`; none if it has no group.
+    /// Builds the history of a run that ended at `end`, or returns `None` if it has no group.
     pub(super) fn new(run_info: &RunInfo, trace: &Trace, end: Instant) -> Option<Self> {
         let info = run_info.group.as_ref()?;
-        let mut reader = Reader {
+        let mut builder = Builder {
             run_info,
             info,
             trace,
             end,
             rounds: vec![Vec::new(); run_info.names.len()],
-            texts: Vec::new(),
-            awaited: vec![None; run_info.n_clients],
+            values: Vec::new(),
+            pending: vec![None; run_info.client_count],
             group: Self::default(),
         };
         for record in &trace.records {
-            reader.read(record);
+            builder.observe(record);
         }
-        Some(reader.group)
+        Some(builder.group)
     }
 
-    /// The times of leadership, in order.
+    /// Returns the periods of leadership, in order.
     pub fn leaders(&self) -> impl DoubleEndedIterator<Item = &RoleSpan> {
         self.roles.iter().filter(|span| span.role == ReplicaRole::Leader)
     }
 
-    /// When a leader gave up its lease to hand over.
-    pub fn given_up(&self, leader: ProcessId) -> impl Iterator<Item = Instant> {
-        let own = move |it: &&HandOver| it.leader == leader && !it.keeps_lease;
-        self.hand_overs.iter().filter(own).map(|it| it.at)
+    /// Returns the times at which a leader gave up its lease for a transfer.
+    pub fn lease_releases(&self, leader: ProcessId) -> impl Iterator<Item = Instant> {
+        let own =
+            move |transfer: &&LeaderTransfer| transfer.leader == leader && !transfer.keeps_lease;
+        self.transfers.iter().filter(own).map(|transfer| transfer.at)
     }
 
-    /// The reads of the register, in the order of asking.
+    /// Returns the reads, in the order they were first sent.
     pub fn reads(&self) -> impl DoubleEndedIterator<Item = &RegisterOperation> {
         self.operations.iter().filter(|operation| !operation.is_write)
     }
 }
 
-struct Reader<'a> {
+struct Builder<'a> {
     run_info: &'a RunInfo,
     info: &'a GroupInfo,
     trace: &'a Trace,
     end: Instant,
-    /// By process: when it sent each round.
+    /// The start time of each heartbeat round, indexed by process.
     rounds: Vec<Vec<(u32, Instant)>>,
-    /// What each write in the log writes.
-    texts: Vec<(u32, String)>,
-    /// By client: the attempt whose answer it waits for. Any other answer it ignores.
-    awaited: Vec<Option<MessageName>>,
+    /// The log index and value of each committed write.
+    values: Vec<(u32, String)>,
+    /// Each client's attempt in flight. The client ignores responses to any other.
+    pending: Vec<Option<MessageName>>,
     group: GroupHistory,
 }
 
-impl Reader<'_> {
-    fn read(&mut self, record: &Record) {
+impl Builder<'_> {
+    fn observe(&mut self, record: &Record) {
         let at = record.at;
-        match record.what {
-            What::Sent {
-                payload: Payload::Raft(RaftMessage::AppendEntries { round, .. }), ..
+        match record.kind {
+            RecordKind::Sent {
+                payload: Payload::Raft(RaftMessage::AppendEntries { round, .. }),
+                ..
             } => {
                 let rounds = &mut self.rounds[record.process.index()];
                 if rounds.last().is_none_or(|(last, _)| *last != round) {
                     rounds.push((round, at));
                 }
             }
-            // It votes before its promise ends only for whom its leader has named.
-            What::Sent {
+            // A follower votes despite its promise only during a leader transfer.
+            RecordKind::Sent {
                 payload:
                     Payload::Raft(RaftMessage::RequestVoteResponse {
                         pre_vote: false,
@@ -173,19 +204,23 @@ impl Reader<'_> {
                     }),
                 ..
             } => self.end_promises(record.process, at),
-            What::Sent { to, label, payload, .. } => self.asked(record, to, label, payload),
-            What::Delivered { message, .. } => self.answered(record, message),
-            What::Crashed => self.end_role(record.process, at),
-            What::Restarted if self.info.forgets_promises => self.end_promises(record.process, at),
-            What::ClockStepped { by } if self.info.leases_by_wall_clock => {
+            RecordKind::Sent { to, label, payload, .. } => {
+                self.on_request(record, to, label, payload)
+            }
+            RecordKind::Delivered { message, .. } => self.on_response(record, message),
+            RecordKind::Crashed => self.end_role(record.process, at),
+            RecordKind::Restarted if self.info.forgets_promises => {
+                self.end_promises(record.process, at)
+            }
+            RecordKind::ClockStepped { by } if self.info.leases_by_wall_clock => {
                 self.move_lease(record.process, at, by)
             }
-            What::Note { note: Note::Raft(ref note), refers_to } => {
-                self.noted(record, note, refers_to);
+            RecordKind::Note { note: Note::Raft(ref note), refers_to } => {
+                self.on_note(record, note, refers_to);
             }
-            What::Note { note: Note::TimedOut { .. }, .. } => {
-                if let Some(awaited) = self.awaited.get_mut(record.process.index()) {
-                    *awaited = None;
+            RecordKind::Note { note: Note::TimedOut { .. }, .. } => {
+                if let Some(pending) = self.pending.get_mut(record.process.index()) {
+                    *pending = None;
                 }
             }
             _ => {}
@@ -199,30 +234,30 @@ impl Reader<'_> {
         }
     }
 
-    /// A wall clock that is set back shows the end of the lease so much later.
+    /// Shifts unexpired leases after a wall clock step. A backward step extends them.
     fn move_lease(&mut self, leader: ProcessId, at: Instant, by: Offset) {
-        let leases = self.group.leases.iter_mut().filter(|it| it.leader == leader);
-        for lease in leases.filter(|it| it.range.to > at) {
+        let leases = self.group.leases.iter_mut().filter(|lease| lease.leader == leader);
+        for lease in leases.filter(|lease| lease.range.to > at) {
             let end = lease.range.to.micros().saturating_add_signed(-by.micros());
             lease.range.to = Instant::from_micros(end).max(at);
         }
     }
 
     fn end_promises(&mut self, replica: ProcessId, at: Instant) {
-        let promises = self.group.promises.iter_mut().filter(|it| it.replica == replica);
-        for promise in promises.filter(|it| it.range.to > at) {
+        let promises = self.group.promises.iter_mut().filter(|promise| promise.replica == replica);
+        for promise in promises.filter(|promise| promise.range.to > at) {
             promise.range.to = at;
             promise.is_released = true;
         }
     }
 
-    fn noted(&mut self, record: &Record, note: &RaftNote, refers_to: Option<Instant>) {
+    fn on_note(&mut self, record: &Record, note: &RaftNote, refers_to: Option<Instant>) {
         let (replica, at) = (record.process, record.at);
         let until = refers_to.unwrap_or(at);
         match *note {
             RaftNote::RoleChanged { role, term } => {
                 self.end_role(replica, at);
-                // Who was told to take over stands before its promise ends.
+                // The target of a leader transfer campaigns before its promise expires.
                 if role == ReplicaRole::Candidate {
                     self.end_promises(replica, at);
                 }
@@ -241,30 +276,30 @@ impl Reader<'_> {
                 let sent = rounds.find(|(sent, _)| *sent == round).map_or(at, |(_, at)| *at);
                 let range = TimeRange::new(sent, until);
                 let (leader, record) = (replica, record.number);
-                self.group.leases.push(LeaseSpan { leader, term, range, answered: at, record });
+                self.group.leases.push(LeaseSpan { leader, term, range, acked_at: at, record });
             }
             RaftNote::LeaseChecked { valid } => self.group.checks.push((replica, at, valid)),
             RaftNote::Applied { index, entry } => {
                 let Command::Write { client, n, value } = entry.command else { return };
-                // The others apply it later, and a repetition changes nothing.
-                if self.group.writes.iter().any(|it| (it.client, it.n) == (client, n)) {
+                // Ignore duplicates and later applications by other replicas.
+                if self.group.writes.iter().any(|write| (write.client, write.n) == (client, n)) {
                     return;
                 }
                 let (by, record) = (replica, record.number);
                 self.group.writes.push(CommittedWrite { index, client, n, at, by, record });
-                self.texts.push((index, self.run_info.value(value).to_owned()));
+                self.values.push((index, self.run_info.value(value).to_owned()));
                 if let Some(operation) = self.operation(client, n, true) {
                     operation.version = Some(index);
                 }
             }
-            RaftNote::ReadServed { client, n, asked_majority } => {
+            RaftNote::ReadServed { client, n, quorum_confirmed: asked_majority } => {
                 if let Some(operation) = self.operation(client, n, false) {
                     operation.asked_majority = asked_majority;
                 }
             }
             RaftNote::TransferStarted { to, keeps_lease } => {
                 let (leader, record) = (replica, record.number);
-                self.group.hand_overs.push(HandOver { leader, to, at, keeps_lease, record });
+                self.group.transfers.push(LeaderTransfer { leader, to, at, keeps_lease, record });
             }
         }
     }
@@ -277,15 +312,15 @@ impl Reader<'_> {
     ) -> Option<&mut RegisterOperation> {
         let key = (client, n, is_write);
         let mut operations = self.group.operations.iter_mut().rev();
-        operations.find(|it| (it.client, it.n, it.is_write) == key)
+        operations.find(|op| (op.client, op.n, op.is_write) == key)
     }
 
-    /// A client asks for the first time.
-    fn asked(&mut self, record: &Record, to: ProcessId, label: Label, what: Payload) {
+    /// Tracks a client's request, and adds an operation on the first attempt.
+    fn on_request(&mut self, record: &Record, to: ProcessId, label: Label, payload: Payload) {
         let name = MessageName::from_label(label);
         let is_client = self.run_info.role(record.process) == Role::Client;
-        let outside = self.info.writes_outside;
-        let value = match what {
+        let outside = self.info.writes_externally;
+        let value = match payload {
             Payload::Read { .. } => self.info.value.clone(),
             Payload::Write(write) if !outside => self.run_info.value(write.value).to_owned(),
             _ => return,
@@ -295,7 +330,7 @@ impl Reader<'_> {
         if !is_client || self.run_info.role(to) != Role::Service {
             return;
         }
-        self.awaited[record.process.index()] = Some(name);
+        self.pending[record.process.index()] = Some(name);
         if is_first {
             self.group.operations.push(RegisterOperation {
                 client: name.client,
@@ -303,8 +338,8 @@ impl Reader<'_> {
                 is_write,
                 sent: record.at,
                 sent_record: record.number,
-                answered: None,
-                answer_record: None,
+                completed_at: None,
+                response_record: None,
                 by: None,
                 version: None,
                 value,
@@ -313,24 +348,25 @@ impl Reader<'_> {
         }
     }
 
-    fn answered(&mut self, record: &Record, message: RecordNo) {
-        let What::Sent { label, payload, .. } = self.trace.get(message).what else { return };
+    fn on_response(&mut self, record: &Record, message: RecordId) {
+        let RecordKind::Sent { label, payload, .. } = self.trace.get(message).kind else { return };
         let by = self.trace.get(message).process;
-        let (Payload::ReadAnswer { version, .. } | Payload::WriteAnswer { version, .. }) = payload
+        let (Payload::ReadResponse { version, .. } | Payload::WriteResponse { version, .. }) =
+            payload
         else {
             return;
         };
         let name = MessageName::from_label(label);
-        let Some(awaited) = self.awaited.get_mut(record.process.index()) else { return };
-        if awaited.take_if(|it| it.answer() == name).is_none() {
+        let Some(pending) = self.pending.get_mut(record.process.index()) else { return };
+        if pending.take_if(|request| request.response() == name).is_none() {
             return;
         }
-        let written = self.texts.iter().find(|(index, _)| *index == version).cloned();
+        let written = self.values.iter().find(|(index, _)| *index == version).cloned();
         if let Some(operation) =
             self.operation(name.client, name.n, name.kind == RequestKind::Write)
         {
-            operation.answered = Some(record.at);
-            operation.answer_record = Some(record.number);
+            operation.completed_at = Some(record.at);
+            operation.response_record = Some(record.number);
             operation.by = Some(by);
             operation.version = Some(version);
             if let Some((_, value)) = written.filter(|_| !operation.is_write) {

@@ -1,125 +1,131 @@
-//! What happened in a run, put in order once: who held the lease and who believed so, who waited,
-//! what the resources decided, and what each client did.
+//! An index over a run's records: grants, beliefs, waits, operations and client activity.
 //!
-//! Whoever wants to know such a thing of a stored run asks its [`History`] and does not walk the
-//! records. What holds comes from the lock service's own notes; it is never computed from a TTL.
-//! Sweeps store no records: there the monitors of `property` watch each run as it happens.
+//! Query the [`History`] of a stored run instead of scanning its records. Lease state comes from
+//! the lock service's notes and is never derived from a TTL. Sweeps store no records, so they use
+//! only the monitors in `property`.
 
 mod activity;
 mod build;
 mod group;
-mod parts;
-mod series;
+mod queue;
 #[cfg(test)]
 mod tests;
+mod types;
 
-pub use activity::{Activity, Doing};
+pub use activity::{Activity, ClientStatus};
 pub use group::{
-    CommittedWrite, GroupHistory, HandOver, LeaseSpan, Promise, RegisterOperation, RoleSpan,
+    CommittedWrite, GroupHistory, LeaderTransfer, LeaseSpan, Promise, RegisterOperation, RoleSpan,
 };
-use parts::ResourceHistory;
-pub use parts::{
-    Arrival, Belief, ClientHistory, ClientNote, ClockStep, FaultSpan, Fence, Grant, Message,
-    NotFree, Operation, Outage, PauseSpan, RefusedRequest, ServiceState, SessionChange,
-    SessionState, StepBegun, Wait, Waiter,
+pub use queue::QueueSlot;
+use types::ResourceHistory;
+pub use types::{
+    Arrival, Belief, ClientHistory, ClientNote, ClockStep, DeniedRequest, FaultSpan, Fence, Grant,
+    LockBlocker, Message, Operation, Outage, PauseSpan, ServiceState, SessionChange, SessionState,
+    StepStart, Wait, Waiter,
 };
-pub use series::PlaceInLine;
 
-use crate::id::{GrantNo, ProcessId, RecordNo};
-use crate::protocol::{LossSign, Note, Outcome, Payload};
+use crate::id::{GrantId, ProcessId, RecordId};
+use crate::protocol::{LossSignal, Note, Outcome, Payload};
 use crate::time::{Duration, Instant, TimeRange};
 
-/// Everything that happened in one run.
+/// The indexed events of one run. Queries for an instant include all events at that instant.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct History {
+    /// The time at which the run ended.
     pub end: Instant,
-    /// Whether it ended early, at the limit of records.
+    /// Whether the run ended early because it reached the record limit.
     pub is_cut_short: bool,
-    /// Every grant, at the place of its number.
+    /// All grants. Grant `n` is at index `n - 1`.
     pub grants: Vec<Grant>,
-    /// The writes that resources decided about, in the order of the decisions.
+    /// All writes, in the order the resources handled them.
     pub writes: Vec<Operation>,
-    /// The reads, likewise; also those of a client's own copy.
+    /// All reads, including those of a local copy, in the order they were handled.
     pub reads: Vec<Operation>,
+    /// Each client's history, indexed by [`ProcessId`].
     pub clients: Vec<ClientHistory>,
-    /// Every message, in the order of sending.
+    /// All messages, in the order they were sent.
     pub messages: Vec<Message>,
-    pub refusals: Vec<RefusedRequest>,
-    /// The pauses of all processes, in the order in which they began.
+    /// The requests that the lock service denied.
+    pub denials: Vec<DeniedRequest>,
+    /// All pauses, ordered by start time.
     pub pauses: Vec<PauseSpan>,
-    /// The faults that have an instant.
+    /// The timed faults, ordered by start time.
     pub faults: Vec<FaultSpan>,
-    /// The times at which processes were down.
+    /// The periods in which processes were down.
     pub outages: Vec<Outage>,
+    /// All wall clock steps, in chronological order.
     pub clock_steps: Vec<ClockStep>,
-    /// What its replicas did, where the run has a group of them.
+    /// The history of the Raft group, if the run has one.
     pub group: Option<GroupHistory>,
-    /// Who waited at the lock service, in the order of asking.
+    /// The clients that waited at the lock service, in arrival order.
     pub waiters: Vec<Waiter>,
-    /// When the lock service gave the lock to nobody because of a lock-delay.
+    /// The periods in which a lock-delay blocked new grants.
     pub lock_delays: Vec<TimeRange>,
-    /// What the lock service had decided, from each change on.
+    /// The lock service's state after each change.
     service: Vec<ServiceState>,
     resources: Vec<ResourceHistory>,
 }
 
-/// The last of a list in the order of time that is not after `at`.
+/// Returns the last item at or before `at`. The list must be sorted by time.
 fn last_at<T>(list: &[T], at: Instant, when: impl Fn(&T) -> Instant) -> Option<&T> {
     list[..list.partition_point(|item| when(item) <= at)].last()
 }
 
-// "At an instant" means: after everything that happened then.
 impl History {
-    /// What the lock service had decided.
+    /// Returns the lock service's state.
     pub fn service_at(&self, at: Instant) -> ServiceState {
         last_at(&self.service, at, |state| state.since).copied().unwrap_or_default()
     }
 
-    /// The grant that holds at an instant; the latest, if there are several.
+    /// Returns the active grant, or the latest one if several are active.
     pub fn holder_at(&self, at: Instant) -> Option<&Grant> {
         self.grant(self.service_at(at).grant?)
     }
 
-    /// Why the lock cannot be had by anybody else; none: it is free.
-    pub fn not_free_at(&self, at: Instant) -> Option<NotFree> {
+    /// Returns the reason the lock is unavailable, or `None` if it is free.
+    pub fn blocker_at(&self, at: Instant) -> Option<LockBlocker> {
         let Some(holder) = self.holder_at(at) else {
             let delay = self.lock_delays.iter().rev().find(|delay| delay.contains(at));
-            return delay.map(|delay| NotFree::LockDelay { until: delay.to });
+            return delay.map(|delay| LockBlocker::LockDelay { until: delay.to });
         };
         let grant = holder.ordinal;
         Some(match self.service_at(at).expires {
             Some(since) if since <= at => {
-                NotFree::Overdue { grant, since, until: holder.ended.map(|(ended, _)| ended) }
+                LockBlocker::Overdue { grant, since, until: holder.ended.map(|(ended, _)| ended) }
             }
-            until => NotFree::Held { grant, until },
+            until => LockBlocker::Held { grant, until },
         })
     }
 
-    /// Who waits at the lock service, in the order of asking.
+    /// Returns the clients waiting at the lock service, in arrival order.
     pub fn waiters_at(&self, at: Instant) -> impl Iterator<Item = &Waiter> {
-        let waits = move |it: &&Waiter| it.range.contains(at) || !it.is_over && it.range.from <= at;
+        let waits = move |waiter: &&Waiter| {
+            waiter.range.contains(at) || !waiter.has_ended && waiter.range.from <= at
+        };
         self.waiters.iter().filter(waits)
     }
 
-    /// The TTL that the lock service gave, where it was not the one asked for.
-    pub fn ttl_given(&self) -> Option<Duration> {
+    /// Returns the TTL that the lock service granted, if it differs from the requested one.
+    pub fn granted_ttl(&self) -> Option<Duration> {
         self.messages.iter().find_map(|message| match message.payload {
-            Payload::TtlGiven { ttl } => ttl.length(),
+            Payload::TtlAdjusted { ttl } => ttl.duration(),
             _ => None,
         })
     }
 
-    /// How a client's session stood, from each change on.
+    /// Returns the state changes of a client's session, in order.
     pub fn session_changes(&self, client: ProcessId) -> Vec<SessionChange> {
         let notes = self.clients.get(client.index()).map_or(&[][..], |client| &client.notes);
         let mut changes: Vec<SessionChange> = Vec::new();
         for &ClientNote { at, note, record } in notes {
             let state = match note {
-                Note::Believed { .. } | Note::RenewalHeard { .. } => SessionState::Connected,
-                Note::Doubted { .. } => SessionState::InDoubt,
-                // It takes the lease for lost, and knows no more than before.
-                Note::LossLearned { how: LossSign::Silence, .. } => continue,
-                Note::LossLearned { .. } => SessionState::Lost,
+                Note::BeliefStarted { .. } | Note::RenewalConfirmed { .. } => {
+                    SessionState::Connected
+                }
+                Note::InDoubt { .. } => SessionState::InDoubt,
+                // The client only assumes the loss, so the session state does not change.
+                Note::LossDetected { signal: LossSignal::Silence, .. } => continue,
+                Note::LossDetected { .. } => SessionState::Lost,
                 _ => continue,
             };
             if changes.last().is_none_or(|last| last.state != state) {
@@ -129,7 +135,7 @@ impl History {
         changes
     }
 
-    /// How a client's session stands; none: it holds no lease, as far as it knows, and lost none.
+    /// Returns a client's session state, or `None` if it neither believes in nor has lost a lease.
     pub fn session_at(&self, client: ProcessId, at: Instant) -> Option<SessionState> {
         let changes = self.session_changes(client);
         let last = last_at(&changes, at, |change| change.at)?.state;
@@ -137,40 +143,40 @@ impl History {
         is_open.then_some(last)
     }
 
-    /// A grant by its number.
-    pub fn grant(&self, grant: GrantNo) -> Option<&Grant> {
+    /// Returns the grant with the given id.
+    pub fn grant(&self, grant: GrantId) -> Option<&Grant> {
         self.grants.get(grant.index())
     }
 
-    /// The grant given by that record.
-    pub fn grant_of(&self, record: RecordNo) -> Option<&Grant> {
-        let place = self.grants.binary_search_by_key(&record, |grant| grant.record).ok()?;
-        self.grants.get(place)
+    /// Returns the grant that `record` created.
+    pub fn grant_of(&self, record: RecordId) -> Option<&Grant> {
+        let index = self.grants.binary_search_by_key(&record, |grant| grant.record).ok()?;
+        self.grants.get(index)
     }
 
-    /// What a client believes: by which grant it holds the lease.
+    /// Returns the client's belief that it holds the lease, if it has one.
     pub fn belief_at(&self, client: ProcessId, at: Instant) -> Option<&Belief> {
         let beliefs = &self.clients.get(client.index())?.beliefs;
         let last = last_at(beliefs, at, |belief| belief.range.from)?;
         (last.ended.is_none() || at < last.range.to).then_some(last)
     }
 
-    /// Since when a belief has been wrong, if it is at that instant.
+    /// Returns the time at which a belief became wrong, or `None` if it is correct at `at`.
     pub fn wrong_since(&self, belief: &Belief, at: Instant) -> Option<Instant> {
         let grant = self.grant(belief.grant).filter(|grant| !grant.holds_at(at))?;
-        let over = grant.held.iter().rev().map(|held| held.to).find(|over| *over <= at);
-        over.map(|over| over.max(belief.range.from))
+        let end = grant.held.iter().rev().map(|held| held.to).find(|end| *end <= at);
+        end.map(|end| end.max(belief.range.from))
     }
 
-    /// A belief cut where its grant began or ceased to hold: each part, and whether it is right.
+    /// Splits a belief into ranges, each with a flag for whether its grant was active.
     pub fn belief_parts(&self, belief: &Belief) -> Vec<(TimeRange, bool)> {
         let TimeRange { mut from, to: end } = belief.range;
         let mut parts = Vec::new();
         let held = self.grant(belief.grant).map_or(&[][..], |grant| &grant.held);
         for held in held.iter().filter(|held| held.from < end) {
-            for (to, is_right) in [(held.from, false), (held.to.min(end), true)] {
+            for (to, is_correct) in [(held.from, false), (held.to.min(end), true)] {
                 if from < to {
-                    parts.push((TimeRange::new(from, to), is_right));
+                    parts.push((TimeRange::new(from, to), is_correct));
                     from = to;
                 }
             }
@@ -181,42 +187,42 @@ impl History {
         parts
     }
 
-    /// Whether a client waits for the lock.
-    pub fn waits_at(&self, client: ProcessId, at: Instant) -> bool {
+    /// Returns whether a client is waiting for the lock.
+    pub fn is_waiting_at(&self, client: ProcessId, at: Instant) -> bool {
         let waits = self.clients.get(client.index()).map_or(&[][..], |client| &client.waits);
         last_at(waits, at, |wait| wait.range.from)
-            .is_some_and(|wait| !wait.is_over || at < wait.range.to)
+            .is_some_and(|wait| !wait.has_ended || at < wait.range.to)
     }
 
-    /// What a client does.
+    /// Returns a client's activity.
     pub fn activity_at(&self, client: ProcessId, at: Instant) -> Activity {
         let client = self.clients.get(client.index());
         let last = client.and_then(|client| last_at(&client.activities, at, |(since, _)| *since));
         last.map_or_else(Activity::default, |(_, activity)| *activity)
     }
 
-    /// The highest token that a resource has seen; none if it never decided about anything.
+    /// Returns a resource's fence, or `None` if it handles no operation in the whole run.
     pub fn fence_at(&self, resource: ProcessId, at: Instant) -> Option<Fence> {
         let fences = &self.resource(resource)?.fences;
         last_at(fences, at, |fence| fence.since).copied()
     }
 
-    /// The last operation that a resource decided about.
+    /// Returns the last operation that a resource handled.
     pub fn last_operation_at(&self, resource: ProcessId, at: Instant) -> Option<&Operation> {
         let last = |list: &'_ [Operation]| {
             let before = list.partition_point(|operation| operation.decided <= at);
             list[..before]
                 .iter()
-                .rposition(|it| it.resource == resource && it.sent_record.is_some())
+                .rposition(|op| op.resource == resource && op.sent_record.is_some())
         };
-        let write = last(&self.writes).map(|place| &self.writes[place]);
-        let read = last(&self.reads).map(|place| &self.reads[place]);
+        let write = last(&self.writes).map(|index| &self.writes[index]);
+        let read = last(&self.reads).map(|index| &self.reads[index]);
         write.into_iter().chain(read).max_by_key(|operation| operation.record)
     }
 
-    /// What a resource holds: all accepted values, or the last one.
+    /// Returns a resource's contents: all accepted values, or only the last for a register.
     pub fn data_at(&self, resource: ProcessId, at: Instant) -> Vec<String> {
-        let keeps_all = self.resource(resource).is_some_and(|it| it.keeps_all);
+        let keeps_all = self.resource(resource).is_some_and(|history| history.keeps_all);
         let accepted = self
             .writes
             .iter()
@@ -233,40 +239,40 @@ impl History {
         self.resources.iter().find(|resource| resource.process == process)
     }
 
-    /// The operation decided (or read of the own copy made) by that record.
-    pub fn operation(&self, record: RecordNo) -> Option<&Operation> {
+    /// Returns the operation for the record of a decision or local read.
+    pub fn operation(&self, record: RecordId) -> Option<&Operation> {
         [&self.writes, &self.reads].into_iter().find_map(|operations| {
-            let place = operations.binary_search_by_key(&record, |operation| operation.record);
-            place.ok().map(|place| &operations[place])
+            let index = operations.binary_search_by_key(&record, |operation| operation.record);
+            index.ok().map(|index| &operations[index])
         })
     }
 
-    /// Notes what monitors found out about an operation.
-    pub(crate) fn judge(&mut self, record: RecordNo, stale: bool, late: bool) {
+    /// Stores the monitors' classification of an operation.
+    pub(crate) fn classify(&mut self, record: RecordId, stale: bool, late: bool) {
         for operations in [&mut self.writes, &mut self.reads] {
-            if let Ok(place) = operations.binary_search_by_key(&record, |it| it.record) {
-                (operations[place].stale, operations[place].late) = (stale, late);
+            if let Ok(index) = operations.binary_search_by_key(&record, |op| op.record) {
+                (operations[index].stale, operations[index].late) = (stale, late);
             }
         }
     }
 
-    /// The message that a record sent.
-    pub fn message(&self, record: RecordNo) -> Option<&Message> {
-        let place = self.messages.binary_search_by_key(&record, |message| message.record).ok()?;
-        self.messages.get(place)
+    /// Returns the message for a `Sent` record.
+    pub fn message(&self, record: RecordId) -> Option<&Message> {
+        let index = self.messages.binary_search_by_key(&record, |message| message.record).ok()?;
+        self.messages.get(index)
     }
 
-    /// Every belief, client by client.
+    /// Returns all beliefs, grouped by client.
     pub fn beliefs(&self) -> impl Iterator<Item = &Belief> {
         self.clients.iter().flat_map(|client| &client.beliefs)
     }
 
-    /// The pauses of one process, in order.
+    /// Returns a process's pauses, in order.
     pub fn pauses_of(&self, process: ProcessId) -> impl Iterator<Item = &PauseSpan> {
         self.pauses.iter().filter(move |pause| pause.process == process)
     }
 
-    /// The times at which one process was down, in order.
+    /// Returns a process's outages, in order.
     pub fn outages_of(&self, process: ProcessId) -> impl Iterator<Item = &Outage> {
         self.outages.iter().filter(move |outage| outage.process == process)
     }

@@ -1,11 +1,11 @@
-//! Lookups at instants, on a run written down by hand.
+//! Tests history queries against handwritten traces.
 
 use crate::id::FencingToken;
-use crate::property::trace_builder::{A, B, SERVICE, STORAGE, TraceBuilder, refused, write};
+use crate::property::trace_builder::{A, B, SERVICE, STORAGE, TraceBuilder, rejected, write};
 use crate::protocol::{GrantEnd, Note, Outcome, Reason};
 use crate::time::{Duration, Instant, TimeRange};
-use crate::trace::history::{Doing, History};
-use crate::trace::{FaultInfo, What};
+use crate::trace::history::{ClientStatus, History};
+use crate::trace::{FaultInfo, RecordKind};
 
 fn tenths(tenths: u64) -> Instant {
     Instant::from_micros(tenths * 100_000)
@@ -16,11 +16,11 @@ fn history(builder: &TraceBuilder) -> History {
 }
 
 fn flagship() -> History {
-    history(&TraceBuilder::flagship(refused(write(A, 1), Reason::StaleToken)))
+    history(&TraceBuilder::flagship(rejected(write(A, 1), Reason::StaleToken)))
 }
 
 #[test]
-fn at_the_late_write_two_believe_and_one_is_right() {
+fn only_one_belief_is_correct_at_the_late_write() {
     let history = flagship();
     let at = tenths(153);
     let holder = history.holder_at(at).expect("B holds");
@@ -36,7 +36,7 @@ fn at_the_late_write_two_believe_and_one_is_right() {
 }
 
 #[test]
-fn between_two_leases_nobody_holds_and_the_frozen_client_still_believes() {
+fn paused_client_keeps_its_belief_between_leases() {
     let history = flagship();
     assert_eq!(history.holder_at(tenths(106)), None);
     let belief = history.belief_at(A, tenths(106)).expect("it cannot know");
@@ -51,12 +51,12 @@ fn between_two_leases_nobody_holds_and_the_frozen_client_still_believes() {
 #[test]
 fn a_client_waits_until_it_is_granted_the_lease() {
     let history = flagship();
-    assert!(!history.waits_at(B, tenths(16)) && history.waits_at(B, tenths(17)));
-    assert_eq!(history.activity_at(B, tenths(60)).doing, Doing::WaitsForLock);
-    assert!(history.waits_at(B, tenths(112)) && !history.waits_at(B, tenths(113)));
+    assert!(!history.is_waiting_at(B, tenths(16)) && history.is_waiting_at(B, tenths(17)));
+    assert_eq!(history.activity_at(B, tenths(60)).status, ClientStatus::WaitingForLock);
+    assert!(history.is_waiting_at(B, tenths(112)) && !history.is_waiting_at(B, tenths(113)));
 }
 
-/// The lease may outlive the time for which it was granted: only the lock service knows.
+/// A lease can outlive its TTL, so only the lock service's notes determine its end.
 #[test]
 fn a_lease_holds_until_the_lock_service_says_that_it_ended() {
     let mut builder = TraceBuilder::new(300);
@@ -69,7 +69,7 @@ fn a_lease_holds_until_the_lock_service_says_that_it_ended() {
 }
 
 #[test]
-fn an_overwrite_lets_an_old_grant_hold_again() {
+fn overwrite_revives_an_old_grant() {
     let mut builder = TraceBuilder::new(300);
     builder.grants(5, A);
     builder.believes(6, A, 1);
@@ -85,15 +85,15 @@ fn an_overwrite_lets_an_old_grant_hold_again() {
 }
 
 #[test]
-fn a_lock_service_without_its_record_knows_no_newest_token() {
+fn losing_the_record_clears_the_newest_token() {
     let mut builder = TraceBuilder::new(300);
     let info = FaultInfo {
         cuts: Vec::new(),
-        phrase: String::new(),
-        place: 0,
+        description: String::new(),
+        index: 0,
         at: tenths(150),
-        length: Some(Duration::ZERO),
-        instant: true,
+        duration: Some(Duration::ZERO),
+        is_instantaneous: true,
         crashes_client: false,
         forgets_tokens: true,
     };
@@ -102,7 +102,7 @@ fn a_lock_service_without_its_record_knows_no_newest_token() {
     builder.ends(50, 1, GrantEnd::Release);
     builder.grants_token(60, B, Some(FencingToken(34)));
     builder.ends(100, 2, GrantEnd::Release);
-    builder.what(150, SERVICE, What::FaultBegan { fault: 0 });
+    builder.event(150, SERVICE, RecordKind::FaultStarted { fault: 0 });
     builder.grants_token(200, A, Some(FencingToken(33)));
     let history = history(&builder);
     let newest = |at| history.service_at(tenths(at)).newest_token.map(|token| token.0);

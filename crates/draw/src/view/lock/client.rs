@@ -8,8 +8,8 @@ use leaseline::trace::history::{Belief, History, SessionState};
 
 use super::{ClientTrack, events};
 use crate::view::{
-    Area, Canvas, Depth, Figure, Hatch, Heading, Look, Priority, Repeated, Room, Shape, Site, Span,
-    Subject, Tone, fault, fold, pause, px, resource,
+    Appearance, Area, Canvas, Depth, Figure, FoldKind, Hatch, Heading, Priority, Room, Shape, Site,
+    Span, Subject, Tone, fault, fold, pause, px, resource,
 };
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ClientTrack, lease_bar: Span) {
@@ -17,16 +17,16 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ClientTrack, lease_bar: Span
     let ClientTrack { process: client, lane, line, .. } = *track;
     let note = latency(history, client).map(|time| format!("{} one way", describe::duration(time)));
     let heading = canvas.heading(client, lane, line, Vec::from_iter(note));
-    let heading = Heading { look: Some(Look::of(client)), ..heading };
+    let heading = Heading { look: Some(Appearance::for_client(client)), ..heading };
     canvas.begin_lane(client, info.name(client), line, heading, describe::heading(info, client));
     canvas.separator();
     fault::draw(canvas, client);
     pause::draw(canvas, client, track.pause);
     fold::draw(canvas, info.name(client), |_, row| {
         let offset = match row.bracket.result {
-            Repeated::Refused => metrics.fold_offsets[0],
-            Repeated::Renewed | Repeated::RenewalLost => metrics.fold_offsets[1],
-            Repeated::Written => return None,
+            FoldKind::Denied => metrics.fold_offsets[0],
+            FoldKind::Renewed | FoldKind::RenewalLost => metrics.fold_offsets[1],
+            FoldKind::Written => return None,
         };
         (row.bracket.client == client).then(|| (line + px(offset)).min(lane.1))
     });
@@ -70,7 +70,7 @@ fn activity(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     let client = track.process;
     let steps = &history.clients[client.index()].steps;
     let start = steps.first().map_or(frame.until, |step| step.at);
-    let end = history.clients[client.index()].program_over.unwrap_or(frame.until);
+    let end = history.clients[client.index()].program_end.unwrap_or(frame.until);
     let mut work = Vec::new();
     for (index, step) in steps.iter().enumerate() {
         let range = TimeRange::new(step.at, steps.get(index + 1).map_or(end, |next| next.at));
@@ -113,17 +113,16 @@ fn activity(canvas: &mut Canvas<'_>, track: &ClientTrack) {
 /// Draws a belief, hatching the part that outlasts the lease.
 fn belief_band(canvas: &mut Canvas<'_>, track: &ClientTrack, belief: &Belief, lease_bar: Span) {
     let (frame, name, look) =
-        (canvas.frame, canvas.info.name(belief.client), Look::of(belief.client));
+        (canvas.frame, canvas.info.name(belief.client), Appearance::for_client(belief.client));
     for (range, is_correct) in canvas.history.belief_parts(belief) {
         let Some(area) = canvas.reserve(range, track.belief) else { continue };
-        let time = describe::duration(range.length());
+        let time = describe::duration(range.duration());
         let (band, title, priority, tone, texts) = if is_correct {
-            let title = format!("{name} believes that it holds the lease, and it does: {time}");
+            let title = format!("{name} correctly believes it holds the lease for {time}");
             let texts = texts!["believes it is the holder", "believes"];
             (Shape::rect(area, look.tint()), title, Priority::State, Tone::Holder(look.hue), texts)
         } else {
-            let title =
-                format!("{name} still believes that it holds the lease, {time} after its end");
+            let title = format!("{name} still believes it holds the lease, {time} after it ended");
             let texts = texts![
                 "still believes, {time} after expiry",
                 "still believes, {time}",
@@ -137,7 +136,7 @@ fn belief_band(canvas: &mut Canvas<'_>, track: &ClientTrack, belief: &Belief, le
             canvas.add(Depth::Shading, Shape::lines([guide], "guide"));
         }
         let figure = Figure::new(vec![band]).subject(Subject::Belief(area));
-        canvas.add(Depth::Activity, figure.title(title).record(belief.began));
+        canvas.add(Depth::Activity, figure.title(title).record(belief.start_record));
         if canvas.metrics.room > Room::Tight {
             canvas.label(priority, Site::Belief(area), tone, texts);
         }
@@ -151,7 +150,7 @@ fn session(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     for (n, change) in changes.iter().enumerate() {
         let state = match change.state {
             SessionState::Connected if n == 0 || changes[n - 1].state == SessionState::Lost => "",
-            SessionState::Connected => info.errors.session.back,
+            SessionState::Connected => info.errors.session.reconnected,
             SessionState::InDoubt => info.errors.session.in_doubt,
             SessionState::Lost => info.errors.session.lost,
         };
@@ -171,8 +170,8 @@ fn session(canvas: &mut Canvas<'_>, track: &ClientTrack) {
         for (part, is_correct) in history.belief_parts(belief) {
             let range = TimeRange::new(part.from.max(change.at), part.to.min(end));
             if let Some(area) = frame.area(range, track.belief).filter(|_| is_correct) {
-                let (name, time) = (info.name(track.process), describe::duration(range.length()));
-                let title = format!("{name} is not sure of its session for {time}");
+                let (name, time) = (info.name(track.process), describe::duration(range.duration()));
+                let title = format!("{name}'s session is in doubt for {time}");
                 canvas.add(
                     Depth::Activity,
                     Figure::new(vec![Shape::rect(area, "doubt")]).title(title),

@@ -16,7 +16,7 @@ pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
             delayed_write(canvas, track, step.at);
         }
     }
-    for waiter in history.waiters.iter().filter(|waiter| waiter.in_line && waiter.client == client)
+    for waiter in history.waiters.iter().filter(|waiter| waiter.in_queue && waiter.client == client)
     {
         let mut replies = history.messages.iter().filter(|reply| {
             reply.record > waiter.record && reply.to == client && reply.payload == Payload::Queued
@@ -28,7 +28,7 @@ pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     denials(canvas, track);
     for outage in history.outages_of(client) {
         label(canvas, track, Priority::Fault, outage.range.from, texts!["crashes"]);
-        if outage.is_over {
+        if outage.has_ended {
             label(canvas, track, Priority::Event, outage.range.to, texts!["restarts"]);
         }
     }
@@ -37,7 +37,8 @@ pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
         let priority = match entry.note {
             // A waiting client has no lease to renew; its renewals are only keep-alives.
             Note::TimedOut { request, .. }
-                if request.kind == RequestKind::Renew && history.waits_at(client, entry.at) =>
+                if request.kind == RequestKind::Renew
+                    && history.is_waiting_at(client, entry.at) =>
             {
                 continue;
             }
@@ -70,7 +71,7 @@ fn label(
     let mut wakeups = history.pauses_of(track.process).map(|pause| pause.range.to);
     let after = wakeups.any(|woke| woke <= at && frame.along(at) - frame.along(woke) < px(40))
         || history.waiters.iter().any(|waiter| {
-            waiter.in_line && waiter.client == track.process && waiter.range.contains(at)
+            waiter.in_queue && waiter.client == track.process && waiter.range.contains(at)
         });
     let at = frame.point(at, track.line);
     canvas.label(priority, Site::Event { at, rows, gap, after }, tone, texts);
@@ -88,20 +89,20 @@ fn denials(canvas: &mut Canvas<'_>, track: &ClientTrack) {
         .messages
         .iter()
         .filter(|reply| reply.to == track.process && reply.name.kind == RequestKind::Acquire)
-        .filter(|reply| matches!(reply.payload, Payload::Refused { .. }))
+        .filter(|reply| matches!(reply.payload, Payload::Denied { .. }))
         .filter_map(|reply| Some((holder(reply.sent), received(reply)?)))
         .collect();
     for series in denials.chunk_by(|a, b| a.0 == b.0) {
         let ((holder, first), is_long) = (series[0], series.len() > 4);
-        if is_long && canvas.folds.refuses(track.process) {
+        if is_long && canvas.folds.has_denials(track.process) {
             continue;
         }
         let short =
-            if is_long { format!("refused {} times", series.len()) } else { "refused".into() };
+            if is_long { format!("denied {} times", series.len()) } else { "denied".into() };
         let long = holder.map(|holder| format!("{short}: {} holds it", canvas.info.name(holder)));
         label(canvas, track, Priority::Event, first, long.into_iter().chain([short]).collect());
         for (_, at) in series.iter().skip(1).filter(|_| !is_long) {
-            label(canvas, track, Priority::Repetition, *at, texts!["refused again", "refused"]);
+            label(canvas, track, Priority::Repetition, *at, texts!["denied again", "denied"]);
         }
     }
 }
@@ -132,29 +133,29 @@ fn delayed_write(canvas: &mut Canvas<'_>, track: &ClientTrack, at: Instant) {
 fn note_texts(canvas: &Canvas<'_>, note: &Note) -> Vec<String> {
     let layers = canvas.layout.layers;
     match *note {
-        Note::Believed { .. } if !layers.tokens => texts!["gets the lock", "gets it"],
-        Note::Believed { token: Some(token), .. } => match canvas.options.token_name {
+        Note::BeliefStarted { .. } if !layers.tokens => texts!["gets the lock", "gets it"],
+        Note::BeliefStarted { token: Some(token), .. } => match canvas.options.token_name {
             Some(noun) => texts!["{noun} {token}"],
             None => texts!["granted token {token}", "granted {token}"],
         },
-        Note::Believed { grant, .. } => texts!["granted (grant {grant})", "granted"],
+        Note::BeliefStarted { grant, .. } => texts!["granted (grant {grant})", "granted"],
         Note::Checked { holds, at_service } => match (holds, at_service) {
             (true, true) => texts!["check: still the holder", "check: yes"],
-            (true, false) => texts!["own clock: still in time", "in time"],
+            (true, false) => texts!["own clock: still valid", "valid"],
             (false, true) => texts!["check: no longer the holder", "check: no"],
-            (false, false) => texts!["own clock: too late", "too late"],
+            (false, false) => texts!["own clock: expired", "expired"],
         },
         Note::Exited { .. } if !layers.remarks => Vec::new(),
-        Note::Exited { why: ExitCause::Step } => texts!["exits"],
-        Note::Exited { why } => {
+        Note::Exited { reason: ExitCause::Step } => texts!["exits"],
+        Note::Exited { reason: why } => {
             vec![format!("exits: {}", describe::exit_cause(why)), "exits".into()]
         }
-        Note::BeliefEnded { why: BeliefEnd::Released, .. } => {
+        Note::BeliefEnded { reason: BeliefEnd::Released, .. } => {
             texts!["releases the lease", "releases"]
         }
         Note::TimedOut { request, .. } => {
             let request = describe::request(request.kind);
-            texts!["no answer yet to its {request}", "no answer yet"]
+            texts!["no response to its {request}", "no response"]
         }
         _ => Vec::new(),
     }

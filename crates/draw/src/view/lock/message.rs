@@ -4,15 +4,15 @@ use leaseline::id::ProcessId;
 use leaseline::protocol::{Outcome, Payload};
 use leaseline::time::Instant;
 use leaseline::trace::Role;
-use leaseline::trace::describe::{self, EventWords};
+use leaseline::trace::describe::{self, EventFormatter};
 use leaseline::trace::history::Message;
 
 use super::Tracks;
 use crate::view::gesture::TimelineItem;
 use crate::view::resource::ResourceTrack;
 use crate::view::{
-    Area, Arrow, Canvas, Depth, Fate, Figure, Font, Handle, Label, Look, Point, Px, Room, Shape,
-    Span, Subject, Tone, px,
+    Appearance, Area, Arrow, Canvas, Delivery, Depth, Figure, Font, Handle, Label, Point, Px, Room,
+    Shape, Span, Subject, Tone, px,
 };
 
 /// The length of an arrowhead in pixels.
@@ -29,7 +29,7 @@ pub(super) fn draw<'a>(
     let mut arrows = Vec::new();
     let mut batches = [Depth::Lines, Depth::BackLines].map(|depth| (depth, Vec::new(), Vec::new()));
     for message in history.messages.iter().filter(|message| message.name.client == client) {
-        let (request, shown) = (message.answers.unwrap_or(message.record), frame.scale.range());
+        let (request, shown) = (message.in_reply_to.unwrap_or(message.record), frame.scale.range());
         if canvas.folds.hides(request) || message.sent > shown.to {
             continue;
         }
@@ -43,9 +43,9 @@ pub(super) fn draw<'a>(
         };
         let across = (endpoint(message.from), endpoint(message.to));
         let arrivals = message.arrivals().map(|arrival| {
-            (arrival.at, if arrival.lost.is_some() { Fate::Lost } else { Fate::Arrived })
+            (arrival.at, if arrival.lost.is_some() { Delivery::Lost } else { Delivery::Arrived })
         });
-        let in_flight = (message.arrives.unwrap_or(shown.to), Fate::InFlight);
+        let in_flight = (message.arrives.unwrap_or(shown.to), Delivery::InFlight);
         let ends = arrivals.chain(message.arrival.is_none().then_some(in_flight));
         for (index, (end, fate)) in ends.enumerate().filter(|(_, (end, _))| *end >= shown.from) {
             let Some(arrow) = route(canvas, message, across, end, fate) else { continue };
@@ -71,33 +71,37 @@ fn route(
     message: &Message,
     across: Span,
     end: Instant,
-    fate: Fate,
+    fate: Delivery,
 ) -> Option<Arrow> {
     let frame = canvas.frame;
     let is_resource = |process| matches!(canvas.info.role(process), Role::Resource(_));
     let (from, to) = (frame.point(message.sent, across.0), frame.point(end, across.1));
     let to = match fate {
         // A short stub shows that the message was sent at all.
-        Fate::Lost if end == message.sent => {
-            frame.orientation.shift(from.towards(to, 0.4), px(6), Px::ZERO)
+        Delivery::Lost if end == message.sent => {
+            frame.orientation.shift(from.lerp(to, 0.4), px(6), Px::ZERO)
         }
-        Fate::Lost => from.towards(to, 0.85),
-        Fate::Arrived if is_resource(message.to) => shorten(from, to, 9.0),
+        Delivery::Lost => from.lerp(to, 0.85),
+        Delivery::Arrived if is_resource(message.to) => shorten(from, to, 9.0),
         _ => to,
     };
-    let (enters, leaves) = frame.plot().grown(Px(5)).part_inside(from, to)?;
+    let (enters, leaves) = frame.plot().grown(Px(5)).clip_line(from, to)?;
     (enters < leaves).then(|| Arrow {
         name: message.name,
-        from: from.towards(to, enters),
-        to: from.towards(to, leaves),
-        fate: if fate == Fate::Arrived && !frame.shows(end) { Fate::InFlight } else { fate },
+        from: from.lerp(to, enters),
+        to: from.lerp(to, leaves),
+        fate: if fate == Delivery::Arrived && !frame.shows(end) {
+            Delivery::InFlight
+        } else {
+            fate
+        },
         involves_resource: is_resource(message.from) || is_resource(message.to),
     })
 }
 
 /// Returns the point `pixels` before the end of a line.
 fn shorten(from: Point, to: Point, pixels: f64) -> Point {
-    to.towards(from, pixels / from.distance(to).max(pixels))
+    to.lerp(from, pixels / from.distance(to).max(pixels))
 }
 
 /// Builds the figure of an arrow, and adds a handle if the message can be delayed.
@@ -108,11 +112,12 @@ fn figure(
     end: Instant,
     is_duplicate: bool,
 ) -> Figure {
-    let (Arrow { name, from, to, fate, .. }, look) = (arrow, Look::of(arrow.name.client));
+    let (Arrow { name, from, to, fate, .. }, look) =
+        (arrow, Appearance::for_client(arrow.name.client));
     let is_rejection = matches!(
         message.payload,
-        Payload::WriteAnswer { outcome: Outcome::Rejected, .. }
-            | Payload::ReadAnswer { refused: Some(_), .. }
+        Payload::WriteResponse { outcome: Outcome::Rejected, .. }
+            | Payload::ReadResponse { rejection: Some(_), .. }
     );
     let (stroke, head) = match (is_rejection, name.reply, arrow.involves_resource) {
         (true, ..) => ("m reply bad".into(), "tip bad".into()),
@@ -122,19 +127,20 @@ fn figure(
     };
     let shaft = |to| Shape::lines([(from, to)], stroke);
     let shapes = match fate {
-        Fate::Arrived => {
+        Delivery::Arrived => {
             let base = shorten(from, to, HEAD_LENGTH);
             let (dx, dy) = ((base.y - to.y).half(), (to.x - base.x).half());
             let corners = vec![to, base.shifted(dx, dy), base.shifted(-dx, -dy)];
             vec![shaft(base), Shape::polyline(corners, head)]
         }
-        Fate::Lost => vec![shaft(to), Shape::cross(to, px(4), "lost")],
-        Fate::InFlight => vec![shaft(to)],
+        Delivery::Lost => vec![shaft(to), Shape::cross(to, px(4), "lost")],
+        Delivery::InFlight => vec![shaft(to)],
     };
-    let (id, title) = (name.text(canvas.info.name(name.client)), title(canvas, message, end, fate));
-    if name.can_be_named() && fate == Fate::Arrived && !is_duplicate {
+    let (id, title) =
+        (name.format(canvas.info.name(name.client)), title(canvas, message, end, fate));
+    if name.is_addressable() && fate == Delivery::Arrived && !is_duplicate {
         let (item, time) = (TimelineItem::Message(name), message.arrives.unwrap_or(end));
-        let hint = format!("{title}. Drag its head to delay it");
+        let hint = format!("{title}. Drag the arrowhead to delay it");
         canvas.handle(Handle::point(item, format!("head-{id}"), hint, message.record, time, to));
     }
     let is_faded = canvas.options.fade_before.is_some_and(|at| message.sent < at)
@@ -146,7 +152,7 @@ fn figure(
         .record(message.record)
 }
 
-fn title(canvas: &Canvas<'_>, message: &Message, end: Instant, fate: Fate) -> String {
+fn title(canvas: &Canvas<'_>, message: &Message, end: Instant, fate: Delivery) -> String {
     let Canvas { frame, info, history, .. } = *canvas;
     let mut message = message.clone();
     match &mut message.payload {
@@ -155,12 +161,12 @@ fn title(canvas: &Canvas<'_>, message: &Message, end: Instant, fate: Fate) -> St
         Payload::Write(write) => write.token = None,
         _ => {}
     }
-    let words = EventWords { run_info: info, history, time: describe::TimeFormat::instant };
+    let words = EventFormatter { run_info: info, history, time: describe::TimeFormat::instant };
     let event = words.sent(&message, describe::process(info, message.from));
     let end = match fate {
-        Fate::Arrived => format!("arrives {}", frame.time(end)),
-        Fate::Lost => format!("lost {}", frame.time(end)),
-        Fate::InFlight => "still in flight".to_owned(),
+        Delivery::Arrived => format!("arrives {}", frame.time(end)),
+        Delivery::Lost => format!("lost {}", frame.time(end)),
+        Delivery::InFlight => "still in flight".to_owned(),
     };
     format!("{} (sent {}, {end})", describe::capitalized(&event), frame.time(message.sent))
 }
@@ -170,19 +176,19 @@ pub(super) fn token_tag(canvas: &mut Canvas<'_>, message: &Message, arrow: Arrow
     let is_shown = canvas.metrics.extras
         && canvas.metrics.room > Room::Tight
         && canvas.shows_tokens(message.to)
-        && !matches!(message.payload, Payload::NewestToken { .. });
+        && !matches!(message.payload, Payload::LatestToken { .. });
     let Some(token) = describe::token_of(&message.payload).filter(|_| is_shown) else { return };
-    let (text, look) = (token.to_string(), Look::of(arrow.name.client));
+    let (text, look) = (token.to_string(), Appearance::for_client(arrow.name.client));
     let width = Font::SMALL_BOLD.width(&text) + px(8);
     // Tags are easiest to compare when they line up next to the lease bars.
     let [from, to] = [arrow.from, arrow.to].map(|end| canvas.frame.orientation.across(end));
-    let (share, step) = match (to - from).get() {
+    let (fraction, step) = match (to - from).get() {
         0.0 => (0.5, 0.12),
         length => (((lease_bar.0 - px(18) - from).get() / length).clamp(0.1, 0.9), 19.0 / length),
     };
-    let shares = (0..4).map(|n| (share - f64::from(n) * step).clamp(0.1, 0.9));
-    let boxes =
-        shares.map(|share| Area::centered(arrow.from.towards(arrow.to, share), width, px(16)));
+    let fractions = (0..4).map(|n| (fraction - f64::from(n) * step).clamp(0.1, 0.9));
+    let boxes = fractions
+        .map(|fraction| Area::centered(arrow.from.lerp(arrow.to, fraction), width, px(16)));
     let Some(area) = canvas.placer.place_area(boxes) else { return };
     let label = Label::centered(&text, area.middle(), Tone::Holder(look.hue));
     let figure = Figure::new(vec![Shape::rounded(area, px(3), look.stroke()), label.into()]);

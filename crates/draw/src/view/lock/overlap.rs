@@ -4,7 +4,7 @@ use leaseline::trace::describe;
 
 use super::ClientTrack;
 use crate::view::{
-    Anchor, Area, Canvas, Depth, Figure, LabelRequest, Place, Point, Priority, Shape, Subject,
+    Anchor, Area, Canvas, Depth, Figure, LabelRequest, Placement, Point, Priority, Shape, Subject,
     Tone, center, px,
 };
 
@@ -18,7 +18,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &[ClientTrack]) {
         let ends = [overlap.range.from, overlap.range.to];
         let names: Vec<_> = overlap.clients.iter().map(|client| info.name(*client)).collect();
         let ([from, to], time) =
-            (ends.map(|at| frame.time(at)), describe::duration(overlap.range.length()));
+            (ends.map(|at| frame.time(at)), describe::duration(overlap.range.duration()));
         let clients = names.join(" and ");
         let title = format!("{clients} believe they hold the lease, from {from} to {to}: {time}");
         let edges = Shape::lines(ends.map(|at| frame.line_at(at, across)), "wash-edge");
@@ -30,19 +30,20 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &[ClientTrack]) {
 }
 
 /// Labels an overlap on the inside if possible, or else beside it.
-fn label(canvas: &mut Canvas<'_>, area: Area, who: &str, time: &str) {
+fn label(canvas: &mut Canvas<'_>, area: Area, subject: &str, time: &str) {
     let texts = texts![
-        "{who} believe: {time}",
-        "{who} believe\n{time}",
-        "{who}\nbelieve\n{time}",
-        "{who}: {time}",
+        "{subject} believe: {time}",
+        "{subject} believe\n{time}",
+        "{subject}\nbelieve\n{time}",
+        "{subject}: {time}",
         "{time}"
     ];
-    let top = |share| Point::new(area.x.towards(area.right(), share), area.y);
+    let top = |share| Point::new(area.x.lerp(area.right(), share), area.y);
     // The best rows lie between the labels of the first two clients.
     let rows = [3, 4, 2, 5, 1].into_iter().chain(6..(area.h.0 - 300) / 80).chain([0, -1]);
-    let row =
-        |n| [0.5, 0.33, 0.67, 0.2, 0.8].map(|x| Place::near(top(x), 0, 20 + 8 * n, Anchor::Middle));
+    let row = |n| {
+        [0.5, 0.33, 0.67, 0.2, 0.8].map(|x| Placement::near(top(x), 0, 20 + 8 * n, Anchor::Middle))
+    };
     let inside: Vec<_> = rows.flat_map(row).collect();
     for crossings in canvas.strategy.max_crossings(Priority::State)..=2 {
         for text in &texts {
@@ -53,7 +54,10 @@ fn label(canvas: &mut Canvas<'_>, area: Area, who: &str, time: &str) {
         }
     }
     let row = |dy| {
-        [Place::near(top(1.0), 8, dy, Anchor::Start), Place::near(top(0.0), -8, dy, Anchor::End)]
+        [
+            Placement::near(top(1.0), 8, dy, Anchor::Start),
+            Placement::near(top(0.0), -8, dy, Anchor::End),
+        ]
     };
     let beside = (0..(area.h.0 / 100).max(1)).flat_map(|n| row(30 + 10 * n)).collect();
     canvas.place(LabelRequest::new(texts, Tone::Strong, beside, canvas.frame.plot()));

@@ -3,18 +3,18 @@
 use leaseline::protocol::GrantEnd;
 use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::describe;
-use leaseline::trace::history::{Grant, RefusedRequest};
+use leaseline::trace::history::{DeniedRequest, Grant};
 
 use super::Tracks;
 use crate::view::{
-    Anchor, Area, Canvas, Density, Depth, Figure, Font, Frame, Hatch, Heading, Label, Look,
+    Anchor, Appearance, Area, Canvas, Density, Depth, Figure, Font, Frame, Hatch, Heading, Label,
     Priority, Px, Room, Shape, Site, Span, Subject, Tone, center, fault, px,
 };
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     let Canvas { history, layout, .. } = *canvas;
     let (service, bar) = (canvas.info.service(), tracks.lease_bar);
-    let (requested, granted) = (canvas.run.plan.ttl, history.ttl_given());
+    let (requested, granted) = (canvas.run.plan.ttl, history.granted_ttl());
     let ttl = |ttl| format!("TTL {}", describe::duration(ttl));
     let mut notes = vec![granted.or(requested).map_or("leases never expire".to_owned(), ttl)];
     notes.extend(granted.and(requested).map(|ttl| format!("asked: {}", describe::duration(ttl))));
@@ -28,7 +28,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     for grant in &history.grants {
         grant.held.iter().for_each(|held| lease(canvas, grant, *held, bar));
     }
-    history.refusals.iter().for_each(|denied| denial(canvas, denied, bar.0));
+    history.denials.iter().for_each(|denied| denial(canvas, denied, bar.0));
     queue(canvas, &tracks.queue);
     if layout.density == Density::Full && layout.layers.remarks && canvas.metrics.room > Room::Tight
     {
@@ -39,7 +39,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
 /// Draws one uninterrupted interval of a grant.
 fn lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span) {
     let (frame, look, name) =
-        (canvas.frame, Look::of(grant.client), canvas.info.name(grant.client));
+        (canvas.frame, Appearance::for_client(grant.client), canvas.info.name(grant.client));
     let mut range = TimeRange::new(held.from, held.to.min(frame.until));
     let Some(area) = canvas.reserve(range, bar) else { return };
     let mut shapes = vec![Shape::rounded(area, px(2), look.solid())];
@@ -54,18 +54,18 @@ fn lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span) {
         grant.overtime().filter(|over| over.to == held.to && over.from < frame.until)
     {
         range.to = overtime.from;
-        let (expiry, length) = (frame.time(overtime.from), describe::duration(overtime.length()));
-        title += &format!(". Its TTL was over at {expiry}, {length} before");
+        let (expiry, length) = (frame.time(overtime.from), describe::duration(overtime.duration()));
+        title += &format!(". Its TTL ran out {length} earlier, at {expiry}");
         if let Some(area) = frame.area(overtime, bar) {
             shapes.push(Shape::rect(area, look.tint().with("overtime")));
             shapes.push(Shape::hatched(area, Hatch::Overtime, ""));
         }
         if frame.along(overtime.to) - frame.along(overtime.from) > px(60) {
-            ending = Some(format!("TTL over {expiry}"));
+            ending = Some(format!("TTL ends {expiry}"));
         }
         let ended = grant.ended.filter(|(at, _)| *at <= frame.until);
         let until = ended.map_or(String::new(), |(at, _)| format!(" until {}", frame.time(at)));
-        let texts = texts!["TTL over, still held{until}", "still held{until}", "still held"];
+        let texts = texts!["past TTL, still held{until}", "still held{until}", "still held"];
         write_centered(canvas, &texts, overtime, bar, Tone::Holder(look.hue));
     }
     if let Some(area) = frame.area(range, bar) {
@@ -84,12 +84,12 @@ fn ending(frame: &Frame, grant: &Grant, end: Instant) -> Option<String> {
     let cause = match cause {
         GrantEnd::Expiry => "expires",
         GrantEnd::Release => "released",
-        GrantEnd::Reacquired => "granted anew",
+        GrantEnd::Reacquired => "reacquired",
         GrantEnd::Takeover => "taken over",
         GrantEnd::AdminRelease => "ended by an administrator",
         GrantEnd::Evicted => "evicted",
         GrantEnd::RecordDeleted => "record deleted",
-        GrantEnd::StateLost => "forgotten",
+        GrantEnd::StateLost => "state lost",
         GrantEnd::Disconnected => "disconnected",
     };
     Some(format!("{cause} {}", frame.time(at)))
@@ -97,7 +97,7 @@ fn ending(frame: &Frame, grant: &Grant, end: Instant) -> Option<String> {
 
 /// Returns as much as fits on a bar. In order of importance: token, badge, holder, ending.
 fn lease_text(canvas: &Canvas<'_>, grant: &Grant, bar: Area, ending: Option<String>) -> Vec<Shape> {
-    let (frame, look) = (canvas.frame, Look::of(grant.client));
+    let (frame, look) = (canvas.frame, Appearance::for_client(grant.client));
     let (along, across) = frame.orientation.spans(bar);
     let (mut start, mut end, class) = (along.0 + px(25), along.1 - px(8), look.on_solid());
     let on_bar = |label: Label| Shape::Text(label.with_class(class));
@@ -134,7 +134,7 @@ fn lease_text(canvas: &Canvas<'_>, grant: &Grant, bar: Area, ending: Option<Stri
         end = end - Font::LABEL.width(&ending) - px(10);
     }
     if holder_end <= end {
-        let holder = Font::LABEL.shortened(&holder, end - start);
+        let holder = Font::LABEL.truncate(&holder, end - start);
         shapes.extend(fit(holder, (start, end), Anchor::Start, Tone::Plain));
     }
     shapes
@@ -152,17 +152,17 @@ fn write_centered(
     canvas.extend(Depth::Text, canvas.frame.fit(texts, along, center(bar), Anchor::Middle, tone));
 }
 
-fn denial(canvas: &mut Canvas<'_>, denied: &RefusedRequest, across: Px) {
+fn denial(canvas: &mut Canvas<'_>, denied: &DeniedRequest, across: Px) {
     let Canvas { frame, info, run, .. } = *canvas;
-    let request = run.trace.request_behind(run.trace.get(denied.record));
+    let request = run.trace.originating_request(run.trace.get(denied.record));
     if !frame.shows(denied.at) || request.is_some_and(|request| canvas.folds.hides(request.number))
     {
         return;
     }
     let holder = canvas.history.holder_at(denied.at).map(|grant| info.name(grant.client));
     let (client, request) = (info.name(denied.client), describe::request(denied.request));
-    let reason = describe::refusal(&info.errors, denied.why, holder);
-    let title = format!("{}: {client}'s {request} is refused: {reason}", frame.time(denied.at));
+    let reason = describe::refusal(&info.errors, denied.reason, holder);
+    let title = format!("{}: {client}'s {request} is denied: {reason}", frame.time(denied.at));
     let at = frame.point(denied.at, across);
     let slash = Shape::lines([(at.shifted(px(-3), px(3)), at.shifted(px(3), px(-3)))], "");
     let figure = Figure::new(vec![Shape::circle(at, Px(45), ""), slash]).class("refusal");
@@ -191,22 +191,23 @@ fn lock_delays(canvas: &mut Canvas<'_>, bar: Span) {
 /// Draws the waiting clients. Those without a row of their own share the last one.
 fn queue(canvas: &mut Canvas<'_>, rows: &[Span]) {
     let Canvas { frame, info, history, .. } = *canvas;
-    for entry in history.places_in_line(rows.len()) {
+    for entry in history.queue_slots(rows.len()) {
         let range = TimeRange::new(entry.range.from, entry.range.to.min(frame.until));
-        let (row, (start, end)) = (rows[entry.place], frame.span(range));
+        let (row, (start, end)) = (rows[entry.position], frame.span(range));
         let Some(area) = canvas.reserve(range, row) else { continue };
-        let names: Vec<_> = entry.who.iter().map(|waiter| info.name(waiter.client)).collect();
-        let look = (names.len() == 1).then(|| Look::of(entry.who[0].client));
-        let (turn, position) = match entry.place {
+        let names: Vec<_> = entry.waiters.iter().map(|waiter| info.name(waiter.client)).collect();
+        let look = (names.len() == 1).then(|| Appearance::for_client(entry.waiters[0].client));
+        let (turn, position) = match entry.position {
             0 => ("next", "next to get the lock".to_owned()),
             1 => ("then", "behind 1 other".to_owned()),
             n => ("then", format!("behind {n} others")),
         };
-        let mut shapes = vec![Shape::rounded(area, px(2), look.map_or("delay".into(), Look::tint))];
+        let mut shapes =
+            vec![Shape::rounded(area, px(2), look.map_or("delay".into(), Appearance::tint))];
         if row.1 - row.0 >= Font::LABEL.size {
             let all = names.join(", then ");
             let mut texts = texts!["{turn}: {all}", "{all}"];
-            texts.extend(look.is_none().then(|| format!("{} wait", names.len())));
+            texts.extend(look.is_none().then(|| format!("{} waiting", names.len())));
             let tone = look.map_or(Tone::Plain, |look| Tone::Holder(look.hue));
             let along = (start + px(6), end - px(4));
             canvas.extend(Depth::Text, frame.fit(&texts, along, center(row), Anchor::Start, tone));

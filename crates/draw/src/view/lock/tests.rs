@@ -6,11 +6,11 @@ use leaseline::lease::System;
 use leaseline::time::TimeRange;
 
 use crate::view::tests::{
-    flagship, gallery_run, has_text, label_defects, points, rects, run_text, tenths,
+    gallery_run, has_text, label_defects, paused_holder, points, rects, run_json, tenths,
 };
 use crate::view::{
-    Area, Bracket, Folding, Lane, Layers, Layout, Look, Point, Px, Repeated, Scene, SceneOptions,
-    Shape, Sign, Subject, px,
+    Appearance, Area, Bracket, FoldKind, Folding, Lane, Layers, Layout, Point, Px, Scene,
+    SceneOptions, Shape, Sign, Subject, px,
 };
 
 fn wide(run: &Run) -> Scene {
@@ -31,7 +31,7 @@ fn count(lane: &Lane, text: &str) -> usize {
 
 #[test]
 fn pause_is_positioned_by_its_times() {
-    let scene = wide(&flagship(true));
+    let scene = wide(&paused_holder(true));
     let pause = scene.lanes[0].pauses().next().unwrap();
     assert_eq!(pause.range, TimeRange::new(tenths(42), tenths(152)));
     // The axis starts at 132 px and maps 22 s to 878 px.
@@ -42,7 +42,7 @@ fn pause_is_positioned_by_its_times() {
 
 #[test]
 fn belief_is_split_at_the_true_expiry() {
-    let (scene, look) = (wide(&flagship(true)), Look::nth(0));
+    let (scene, look) = (wide(&paused_holder(true)), Appearance::nth(0));
     let [start, expiry, end] = [6, 105, 154].map(|at| scene.frame.along(tenths(at)));
     let [right, late] = [look.tint(), "late".into()].map(|class| rects(&scene.lanes[0], class)[0]);
     assert_eq!([right.x, right.right(), late.x, late.right()], [start, expiry, expiry, end]);
@@ -52,9 +52,9 @@ fn belief_is_split_at_the_true_expiry() {
 
 #[test]
 fn overlap_spans_both_beliefs() {
-    let scene = wide(&flagship(true));
+    let scene = wide(&paused_holder(true));
     let (a, b) =
-        (rects(&scene.lanes[0], "late")[0], rects(&scene.lanes[1], Look::nth(1).tint())[0]);
+        (rects(&scene.lanes[0], "late")[0], rects(&scene.lanes[1], Appearance::nth(1).tint())[0]);
     let area = Area::between(Point::new(b.x, a.y), Point::new(a.right(), b.bottom()));
     assert!(scene.figures().any(|figure| figure.subject == Subject::Overlap(area)));
     assert!(!points(&scene, "dim").is_empty());
@@ -62,7 +62,7 @@ fn overlap_spans_both_beliefs() {
 
 #[test]
 fn late_write_lands_below_the_raised_fence() {
-    let scene = wide(&flagship(true));
+    let scene = wide(&paused_holder(true));
     let [_, low, high, _] = points(&scene, "step")[..] else { panic!("expected one rise") };
     let [(b, Sign::Accepted), (a, Sign::Rejected)] = signs(&scene)[..] else { panic!() };
     assert_eq!([low.x, high.x, a.x], [120, 120, 153].map(|at| scene.frame.along(tenths(at))));
@@ -73,21 +73,21 @@ fn late_write_lands_below_the_raised_fence() {
 
 #[test]
 fn any_token_check_makes_a_fence() {
-    let mut run = flagship(true);
+    let mut run = paused_holder(true);
     run.plan.run_info.checks[0].insert(0, leaseline::resource::Check::IdempotencyKey);
     assert!(!points(&wide(&run), "step").is_empty());
 }
 
 #[test]
 fn unfenced_stale_write_is_marked() {
-    let scene = wide(&flagship(false));
+    let scene = wide(&paused_holder(false));
     assert!(points(&scene, "step").is_empty() && has_text(&scene, "no fence"));
     assert_eq!(signs(&scene)[1].1, Sign::Stale);
 }
 
 #[test]
 fn vertical_layout_swaps_the_coordinates() {
-    let scene = Scene::new(&flagship(true), &Layout::full(390));
+    let scene = Scene::new(&paused_holder(true), &Layout::full(390));
     let pause = scene.lanes[0].pauses().next().unwrap().area;
     assert_eq!((scene.frame.size.x, pause.y), (px(390), scene.frame.along(tenths(42))));
     assert!(has_text(&scene, "GC pause"));
@@ -97,7 +97,7 @@ fn vertical_layout_swaps_the_coordinates() {
 #[test]
 fn key_labels_appear_at_every_width() {
     for layout in [Layout::full(1034), Layout::full(980), Layout::min(760), Layout::full(390)] {
-        let scene = Scene::new(&flagship(true), &layout);
+        let scene = Scene::new(&paused_holder(true), &layout);
         for text in ["33 < 34: rejected", "both", "4.1\u{a0}s", "#33", "#34"] {
             assert!(has_text(&scene, text), "{text} at {}", layout.width);
         }
@@ -108,7 +108,7 @@ fn key_labels_appear_at_every_width() {
 fn options_rename_lanes_and_tokens() {
     let headings = &[("service".to_owned(), "voters".to_owned())];
     let options = SceneOptions { headings, token_name: Some("term"), ..SceneOptions::default() };
-    let scene = Scene::with_options(&flagship(true), &Layout::full(1034), options);
+    let scene = Scene::with_options(&paused_holder(true), &Layout::full(1034), options);
     assert!(
         has_text(&scene, "Voters") && has_text(&scene, "term 34") && !has_text(&scene, "token")
     );
@@ -117,9 +117,9 @@ fn options_rename_lanes_and_tokens() {
 #[test]
 fn zooming_clips_to_the_visible_range() {
     let range = Some(TimeRange::new(tenths(100), tenths(130)));
-    let scene = Scene::new(&flagship(true), &Layout { range, ..Layout::full(1034) });
+    let scene = Scene::new(&paused_holder(true), &Layout { range, ..Layout::full(1034) });
     let plot = scene.frame.plot();
-    assert_eq!(rects(&scene.lanes[2], Look::nth(1).solid())[0].right(), plot.right());
+    assert_eq!(rects(&scene.lanes[2], Appearance::nth(1).solid())[0].right(), plot.right());
     assert_eq!(signs(&scene).len(), 1);
     for figure in scene.figures() {
         if let Subject::Message(arrow) = figure.subject {
@@ -134,10 +134,10 @@ fn external_api_has_no_token_chart() {
     assert!(["step", "no-fence", "level"].iter().all(|class| points(&scene, *class).is_empty()));
 }
 
-/// A is frozen with the lock, and B and C want it; B's answers take longer than a busy client waits
-/// before it asks again.
+/// A pauses while holding the lock, and B and C wait for it. B's round trip is longer than the
+/// retry interval of a polling client.
 fn three_clients(system: System) -> Run {
-    run_text(&format!(
+    run_json(&format!(
         r#"{{"leaseline":1,"title":"","until":"100s","service":{{"system":"{}"}},
         "resources":[{{"name":"storage","check":"none"}}],
         "network":{{"one_way":"100ms","links":[{{"between":["B","service"],"one_way":"300ms"}}]}},
@@ -145,7 +145,7 @@ fn three_clients(system: System) -> Run {
                 "pauses":[{{"at":"5s","for":"60s"}}]}},
             {{"name":"B","starts":"1s","steps":[{{"acquire":{{}}}},{{"work":"1s"}}]}},
             {{"name":"C","starts":"2s","steps":[{{"acquire":{{}}}},{{"work":"1s"}}]}}]}}"#,
-        system.word,
+        system.keyword,
     ))
 }
 
@@ -155,15 +155,15 @@ fn waiters_are_drawn_in_the_queue_without_timeout_labels() {
     for system in System::ALL {
         let run = three_clients(*system);
         let (scene, waiters) = (wide(&run), &run.report.history.waiters);
-        let has_queue = waiters.iter().any(|waiter| waiter.in_line);
+        let has_queue = waiters.iter().any(|waiter| waiter.in_queue);
         for text in ["next: B", "then: C"] {
-            assert_eq!(has_text(&scene, text), has_queue, "{}", system.word);
+            assert_eq!(has_text(&scene, text), has_queue, "{}", system.keyword);
         }
         queues += usize::from(has_queue);
         if let Some(waiter) = waiters.iter().find(|waiter| waiter.client == ProcessId(1)) {
             let until = scene.frame.along(waiter.range.to);
             let mut earlier = scene.lanes[1].labels().filter(|label| label.at.x < until);
-            assert!(!earlier.any(|label| label.text.contains("no answer")), "{}", system.word);
+            assert!(!earlier.any(|label| label.text.contains("no response")), "{}", system.keyword);
         }
     }
     assert!(queues > 1);
@@ -175,9 +175,14 @@ fn overtime_and_lock_delay_are_distinct() {
     for system in System::ALL {
         let run = three_clients(*system);
         let (scene, history) = (wide(&run), &run.report.history);
-        let drawn = rects(&scene.lanes[3], Look::nth(0).tint().with("overtime"));
+        let drawn = rects(&scene.lanes[3], Appearance::nth(0).tint().with("overtime"));
         let expected = history.grants[0].overtime().map(|range| scene.frame.span(range));
-        assert_eq!(drawn.first().map(|area| (area.x, area.right())), expected, "{}", system.word);
+        assert_eq!(
+            drawn.first().map(|area| (area.x, area.right())),
+            expected,
+            "{}",
+            system.keyword
+        );
         assert_eq!(rects(&scene.lanes[3], "delay").len(), history.lock_delays.len());
         overtimes += drawn.len();
         delays += history.lock_delays.len();
@@ -190,7 +195,7 @@ fn labels_do_not_overlap_with_any_lock_service() {
     for system in System::ALL {
         let run = three_clients(*system);
         for layout in [Layout::full(1034), Layout::full(390), Layout::min(760)] {
-            assert_eq!(label_defects(system.word, &run, &layout), [""; 0]);
+            assert_eq!(label_defects(system.keyword, &run, &layout), [""; 0]);
         }
     }
 }
@@ -198,14 +203,14 @@ fn labels_do_not_overlap_with_any_lock_service() {
 #[test]
 fn adjacent_writes_share_a_label() {
     let scene = wide(&gallery_run("billing-twice"));
-    for text in ["“charge customer 1” to “charge customer 3”", "the same again"] {
+    for text in ["“charge customer 1” to “charge customer 3”", "same values"] {
         assert_eq!(count(scene.lanes.last().unwrap(), text), 1, "{text}");
     }
 }
 
 #[test]
 fn truncated_names_stay_distinct() {
-    let mut run = flagship(true);
+    let mut run = paused_holder(true);
     run.plan.run_info.service = Some("Some service");
     run.plan.run_info.names.splice(..2, texts!["controller-1", "controller-2"]);
     let headings = |width| -> Vec<_> {
@@ -218,25 +223,25 @@ fn truncated_names_stay_distinct() {
     assert_eq!(narrow[2], "Lock");
 }
 
-/// Of the writes, the first is named by the reasons.
+/// The first write stays visible because the verdict's explanation refers to it.
 #[test]
-fn what_repeats_itself_is_one_bracket_unless_something_is_the_matter_with_it() {
+fn only_uneventful_repeats_are_folded() {
     let entry =
         leaseline::scenario::gallery_entry("stop-before-expiry").expect("the gallery has it");
     let folded = |text: &str, folds: Folding| {
         let layout = Layout::full(1034);
         let layout = Layout { layers: Layers { folds, ..layout.layers }, ..layout };
-        let scene = Scene::new(&run_text(text), &layout);
+        let scene = Scene::new(&run_json(text), &layout);
         let folds = scene.labels().filter(|label| label.text.contains(" more "));
         folds.map(|label| label.text.clone()).collect::<Vec<_>>()
     };
-    let all = ["4 more renewals lost", "37 more requests refused", "8 more writes accepted"];
+    let all = ["4 more renewals lost", "37 more requests denied", "8 more writes accepted"];
     assert_eq!(folded(entry.json, Folding::Repeats), all);
-    assert_eq!(folded(entry.json, Folding::Refusals), all[1..2]);
+    assert_eq!(folded(entry.json, Folding::Denials), all[1..2]);
     assert_eq!(folded(entry.json, Folding::Nothing), [""; 0]);
-    let lock = Bracket { client: ProcessId(1), to: ProcessId(2), result: Repeated::Refused };
-    assert_eq!(Bracket::parse(&lock.text()), Some(lock));
-    assert_eq!(folded(entry.json, Folding::But(lock)), [all[0], all[2]]);
+    let lock = Bracket { client: ProcessId(1), to: ProcessId(2), result: FoldKind::Denied };
+    assert_eq!(Bracket::parse(&lock.encode()), Some(lock));
+    assert_eq!(folded(entry.json, Folding::Except(lock)), [all[0], all[2]]);
     let late = r#""faults": [ { "delay": { "message": "A.write#6", "by": "1s" } },"#;
     let late = folded(&entry.json.replacen("\"faults\": [", late, 1), Folding::Repeats);
     assert!(!late.iter().any(|text| text == all[2]), "{late:?}");

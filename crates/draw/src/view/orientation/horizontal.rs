@@ -3,7 +3,7 @@
 use super::{Content, Heading, Metrics, RaftMetrics, Room, Site, Strategy};
 use crate::view::Anchor::{End, Middle, Start};
 use crate::view::{
-    Area, Density, Font, Frame, Hatch, Label, Layout, Place, Point, Priority, Px, Shape, Span,
+    Area, Density, Font, Frame, Hatch, Label, Layout, Placement, Point, Priority, Px, Shape, Span,
     TimeScale, Tone, px,
 };
 
@@ -20,7 +20,7 @@ const RAFT: RaftMetrics = RaftMetrics {
     gaps: [9, 4],
 };
 
-const RAFT_LOW: RaftMetrics = RaftMetrics {
+const RAFT_COMPACT: RaftMetrics = RaftMetrics {
     strip: [5, 19, 3],
     client: [11, 22],
     padding: [6, 22, 14],
@@ -35,17 +35,17 @@ pub(super) struct Horizontal;
 impl Strategy for Horizontal {
     fn metrics(&self, layout: &Layout, content: &Content) -> Metrics {
         let (full, room) = (layout.density == Density::Full, content.room());
-        let (client, paused_client) = match (room, full, layout.low) {
+        let (client, paused_client) = match (room, full, layout.compact) {
             (Room::Ample, true, false) => ([46, 17, 22, 9, 24], [56, 17, 28, 9, 28]),
             (Room::Ample, true, true) => ([38, 15, 19, 8, 20], [46, 15, 24, 8, 22]),
             (Room::Ample, false, _) => ([26, 12, 16, 8, 17], [32, 12, 21, 8, 21]),
             (Room::Limited, ..) => ([24, 11, 13, 6, 16], [28, 11, 17, 6, 17]),
             (Room::Tight, ..) => ([11, 7, 9, 4, 6], [11, 7, 9, 4, 6]),
         };
-        let (service, chart, raft, raft_chart) = match (full, layout.low) {
+        let (service, chart, raft, raft_chart) = match (full, layout.compact) {
             (true, false) => ([26, 32, 22], [40, 26, 130, 34], RAFT, [28, 36, 36, 32]),
-            (true, true) => ([22, 26, 18], [30, 22, 110, 24], RAFT_LOW, [14, 22, 22, 18]),
-            (false, _) => ([20, 24, 14], [28, 22, 110, 22], RAFT_LOW, [14, 22, 22, 18]),
+            (true, true) => ([22, 26, 18], [30, 22, 110, 24], RAFT_COMPACT, [14, 22, 22, 18]),
+            (false, _) => ([20, 24, 14], [28, 22, 110, 22], RAFT_COMPACT, [14, 22, 22, 18]),
         };
         let width = layout.width as i32;
         let (width, gutter, chart) = if content.replicas > 0 {
@@ -59,7 +59,7 @@ impl Strategy for Horizontal {
         Metrics {
             scale: TimeScale::new(content.range, gutter, length).with_gaps(content.gaps),
             origin: Px::ZERO,
-            tick_spacing: if content.time_format.began.is_some() { 80.0 } else { 56.0 },
+            tick_spacing: if content.time_format.start.is_some() { 80.0 } else { 56.0 },
             tick_lengths: [4, 7],
             room,
             client,
@@ -87,7 +87,7 @@ impl Strategy for Horizontal {
         let mut at = Point::new(px(if heading.look.is_some() { 38 } else { 20 }), heading.baseline);
         let width = frame.scale.start() - at.x - heading.reserved - px(6);
         let mut shapes = heading.name_and_badge(at, width);
-        for line in heading.notes.iter().flat_map(|note| Font::LABEL.wrapped(note, width)) {
+        for line in heading.notes.iter().flat_map(|note| Font::LABEL.wrap(note, width)) {
             at.y += px(15);
             if at.y + px(2) < heading.lane.1 {
                 shapes.push(heading.note(&line, at, width));
@@ -119,30 +119,30 @@ impl Strategy for Horizontal {
         text.to_owned()
     }
 
-    fn places(&self, frame: &Frame, site: Site) -> Vec<Place> {
-        let near = Place::near;
+    fn placements(&self, frame: &Frame, site: Site) -> Vec<Placement> {
+        let near = Placement::near;
         let below =
             |area: Area, x, dx, dy, anchor| near(Point::new(x, area.bottom()), dx, dy, anchor);
         match site {
             Site::Event { at, rows, gap, after } => {
-                let mut places = above(at, rows, gap);
-                places.retain(|place| !after || place.anchor == Start);
-                places
+                let mut placements = above(at, rows, gap);
+                placements.retain(|placement| !after || placement.anchor == Start);
+                placements
             }
             Site::Detail(at) => vec![near(at, 8, 16, Start), near(at, -8, 16, End)],
             Site::Belief(area) => {
                 let columns = 0..(area.w.0 / 200).clamp(1, 16);
-                let mut places: Vec<_> =
+                let mut placements: Vec<_> =
                     columns.map(|n| below(area, area.x, 5 + 20 * n, 14, Start)).collect();
-                places.insert(1, below(area, area.right(), -5, 14, End));
-                places
+                placements.insert(1, below(area, area.right(), -5, 14, End));
+                placements
             }
             Site::Pause(_) => Vec::new(),
             Site::Limit(area) => {
                 let at = Point::new(area.x.max(area.right() - px(12)), area.y);
-                let place =
+                let placement =
                     |dy| near(at, 12, dy + 4, Start).with_leader(at, at.shifted(px(8), px(dy)));
-                [-8, -14, -20, -26].map(place).into()
+                [-8, -14, -20, -26].map(placement).into()
             }
             Site::Fault(area) => {
                 vec![below(area, area.x, 0, 11, Start), below(area, area.right(), 0, 11, End)]
@@ -150,7 +150,7 @@ impl Strategy for Horizontal {
             Site::Vacancy(area) => vec![below(area, area.middle().x, 0, 14, Middle)],
             Site::Outcome(at) => beside(at, at, -3).collect(),
             Site::Values(first, last) => {
-                let under = (first != last).then(|| near(first.towards(last, 0.5), 0, 26, Middle));
+                let under = (first != last).then(|| near(first.lerp(last, 0.5), 0, 26, Middle));
                 under.into_iter().chain(beside(first, last, 14)).collect()
             }
             Site::FenceStart(at) => vec![near(at, 8, -8, Start), near(at, 8, 15, Start)],
@@ -175,20 +175,23 @@ impl Strategy for Horizontal {
 }
 
 /// Returns positions above a point. Higher rows get a leader line unless something is in its way.
-fn above(at: Point, rows: i32, gap: i32) -> Vec<Place> {
-    let sides = |gap: i32, dy| [Place::near(at, gap, dy, Start), Place::near(at, -gap, dy, End)];
-    let mut places = [sides(gap, -9), sides(gap + 7, -9)].concat();
-    places.push(Place::near(at, 0, -9, Middle));
+fn above(at: Point, rows: i32, gap: i32) -> Vec<Placement> {
+    let sides =
+        |gap: i32, dy| [Placement::near(at, gap, dy, Start), Placement::near(at, -gap, dy, End)];
+    let mut placements = [sides(gap, -9), sides(gap + 7, -9)].concat();
+    placements.push(Placement::near(at, 0, -9, Middle));
     let higher = (1..rows).flat_map(|row| sides(gap, -9 - 16 * row));
-    places.extend(higher.clone().map(|place| {
-        place.with_leader(Point::new(at.x, at.y - px(4)), Point::new(at.x, place.at.y - px(8)))
+    placements.extend(higher.clone().map(|placement| {
+        placement
+            .with_leader(Point::new(at.x, at.y - px(4)), Point::new(at.x, placement.at.y - px(8)))
     }));
-    places.extend(higher);
-    places
+    placements.extend(higher);
+    placements
 }
 
 /// Returns positions to the right of `last` and to the left of `first`.
-fn beside(first: Point, last: Point, dy: i32) -> impl Iterator<Item = Place> {
-    let sides = move |dy| [Place::near(last, 14, dy, Start), Place::near(first, -14, dy, End)];
+fn beside(first: Point, last: Point, dy: i32) -> impl Iterator<Item = Placement> {
+    let sides =
+        move |dy| [Placement::near(last, 14, dy, Start), Placement::near(first, -14, dy, End)];
     [dy, dy - 16, dy + 16, dy - 31].into_iter().flat_map(sides)
 }

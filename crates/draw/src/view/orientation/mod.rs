@@ -8,8 +8,8 @@ use leaseline::time::TimeRange;
 use leaseline::trace::describe::TimeFormat;
 
 use super::{
-    Area, Frame, Gaps, Hatch, Label, Layout, Look, Place, Point, Priority, Px, Shape, Span,
-    TimeScale, Tone,
+    Appearance, Area, Frame, Gaps, Hatch, Label, Layout, Placement, Point, Priority, Px, Shape,
+    Span, TimeScale, Tone,
 };
 
 /// The direction of the time axis.
@@ -54,24 +54,29 @@ impl Orientation {
         }
     }
 
+    /// Converts positions along and across the time axis to a screen point.
     pub const fn point(self, along: Px, across: Px) -> Point {
         let (x, y) = self.transform(along, across);
         Point::new(x, y)
     }
 
+    /// Returns a point's position along the time axis.
     pub const fn along(self, point: Point) -> Px {
         self.transform(point.x, point.y).0
     }
 
+    /// Returns a point's position across the time axis.
     pub const fn across(self, point: Point) -> Px {
         self.transform(point.x, point.y).1
     }
 
+    /// Moves a point along and across the time axis.
     pub fn shift(self, point: Point, along: Px, across: Px) -> Point {
         let (dx, dy) = self.transform(along, across);
         point.shifted(dx, dy)
     }
 
+    /// Converts extents along and across the time axis to a screen rectangle.
     pub fn area(self, along: Span, across: Span) -> Area {
         Area::between(self.point(along.0, across.0), self.point(along.1, across.1))
     }
@@ -107,14 +112,14 @@ pub(super) trait Strategy {
     /// Returns the box on the axis that shows the playhead's time, and the text in it.
     fn playhead_chip<'a>(&self, frame: &Frame, along: Px, time: &'a str) -> (Area, &'a str);
 
-    /// Makes a label parallel to the time axis, with its letters centered on its position.
+    /// Makes a label parallel to the time axis, with its glyphs centered on its position.
     fn align_with_axis(&self, label: Label) -> Label;
 
-    /// Inserts the line breaks that a text needs to stay inside a lane.
+    /// Wraps `text` to fit inside a lane.
     fn wrap(&self, text: &str, tone: Tone, lane: Span) -> String;
 
     /// Returns the candidate positions of a label, best first. An empty list omits the label.
-    fn places(&self, frame: &Frame, site: Site) -> Vec<Place>;
+    fn placements(&self, frame: &Frame, site: Site) -> Vec<Placement>;
 
     /// Returns the area available to the labels of a lane.
     fn label_bounds(&self, frame: &Frame, lane: Span) -> Area;
@@ -170,7 +175,7 @@ pub(super) struct Heading {
     pub indent: Px,
     /// Alternative names, from longest to shortest.
     pub names: Vec<String>,
-    pub look: Option<Look>,
+    pub look: Option<Appearance>,
     pub notes: Vec<String>,
     /// Replaces the notes in a column.
     pub short_note: Option<String>,
@@ -184,14 +189,14 @@ impl Heading {
     fn name_and_badge(&self, at: Point, width: Px) -> Vec<Shape> {
         let fitting = self.names.iter().find(|name| Tone::Name.font().width(name) <= width);
         let name = fitting.or(self.names.last());
-        let name = name.map(|name| Label::shortened(name, at, Tone::Name, width).into());
+        let name = name.map(|name| Label::truncated(name, at, Tone::Name, width).into());
         let at = at.shifted(Px(-115), Px(-45));
         let badge = self.look.map(|look| Shape::Badge { at, look, class: look.solid() });
         badge.into_iter().chain(name).collect()
     }
 
     fn note(&self, text: &str, at: Point, width: Px) -> Shape {
-        Label::shortened(text, at, if self.warns { Tone::Bad } else { Tone::Faint }, width).into()
+        Label::truncated(text, at, if self.warns { Tone::Bad } else { Tone::Faint }, width).into()
     }
 }
 

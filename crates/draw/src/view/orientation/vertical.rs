@@ -6,8 +6,8 @@ use super::{Content, Heading, Metrics, RaftMetrics, Room, Site, Strategy};
 use crate::view::Anchor::{End, Middle, Start};
 use crate::view::ticks::{ticks, without_unit};
 use crate::view::{
-    Area, Font, Frame, Hatch, Label, Layout, Place, Point, Priority, Px, Shape, Span, TimeScale,
-    Tone, px,
+    Area, Font, Frame, Hatch, Label, Layout, Placement, Point, Priority, Px, Shape, Span,
+    TimeScale, Tone, px,
 };
 
 const HEADER: Px = px(36);
@@ -26,9 +26,10 @@ impl Strategy for Vertical {
             (replicas, 0) => (0, 40 + 50 * replicas, 540.0),
             (replicas, _) => (64, 22 + 50 * replicas, 540.0),
         };
-        let seconds = |at: Instant| content.gaps.squeezed(at.micros() as f64) / 1e6;
+        let seconds = |at: Instant| content.gaps.compress(at.micros() as f64) / 1e6;
         let length = (seconds(content.range.to) - seconds(content.range.from)) * 25.0;
-        let length = px(layout.length.unwrap_or(length.clamp(min_length, 900.0) as u32) as i32);
+        let length =
+            px(layout.axis_length.unwrap_or(length.clamp(min_length, 900.0) as u32) as i32);
         let scale = TimeScale::new(content.range, HEADER, length).with_gaps(content.gaps);
         let numbers = ticks(&scale, content.time_format, TICK_SPACING)
             .into_iter()
@@ -112,11 +113,11 @@ impl Strategy for Vertical {
     }
 
     fn wrap(&self, text: &str, tone: Tone, lane: Span) -> String {
-        tone.font().wrapped(text, (lane.1 - lane.0 - px(24)).max(px(54))).join("\n")
+        tone.font().wrap(text, (lane.1 - lane.0 - px(24)).max(px(54))).join("\n")
     }
 
-    fn places(&self, frame: &Frame, site: Site) -> Vec<Place> {
-        let near = Place::near;
+    fn placements(&self, frame: &Frame, site: Site) -> Vec<Placement> {
+        let near = Placement::near;
         let right_of = |area: Area, dx| {
             let rows = 0..(area.h.0 / 140).clamp(1, 12);
             rows.map(|n| near(Point::new(area.right(), area.y), dx, 12 + 14 * n, Start)).collect()

@@ -24,7 +24,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Option<Group<'_>>, lanes: Spa
     };
 
     let leader = canvas.info.name(change.old.replica);
-    for (index, range) in change.alone.iter().enumerate() {
+    for (index, range) in change.exclusive_ranges.iter().enumerate() {
         let Some(area) = frame.area(*range, across) else { continue };
         canvas.add(Depth::Backdrop, Shape::rect(area, "alone"));
         let (ends, end) = (range.to < canvas.history.end, frame.precise_time(range.to));
@@ -40,23 +40,20 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Option<Group<'_>>, lanes: Spa
             (.., 0) => {
                 texts!["nobody but {leader} can lead before {end}", "only {leader} before {end}"]
             }
-            _ => texts![
-                "again nobody but {leader} can lead, until {end}",
-                "only {leader} until {end}"
-            ],
+            _ => texts!["again, only {leader} can lead until {end}", "only {leader} until {end}"],
         };
         canvas.extend(
             Depth::BarText,
             caption(&texts, frame.span(*range), Anchor::End, "t-ok on-alone"),
         );
     }
-    if let Some(both @ TimeRange { from, to }) = change.both
+    if let Some(both @ TimeRange { from, to }) = change.overlap
         && let Some(area) = frame.area(both, across)
     {
         canvas.add(Depth::Backdrop, Shape::rect(area, "wash"));
         let edges = [from, to].map(|at| frame.line_at(at, across));
         canvas.add(Depth::Shading, Shape::lines(edges, "wash-edge"));
-        let time = describe::duration(both.length());
+        let time = describe::duration(both.duration());
         let texts = texts!["both would answer: {time}", "both: {time}"];
         let inside = caption(&texts, frame.span(both), Anchor::Middle, "on-wash");
         let after = || caption(&texts, (frame.along(to), frame.scale.end()), Anchor::Start, "halo");

@@ -9,8 +9,8 @@ use leaseline::trace::history::{History, Operation, RegisterOperation};
 use super::{Group, Replica, Row, Tracks};
 use crate::view::resource::{ResourceTrack, highest_accepted};
 use crate::view::{
-    Anchor, Area, Canvas, Depth, Figure, Heading, Label, LabelRequest, Look, Point, Shape, Sign,
-    Site, Tone, center, pause, px,
+    Anchor, Appearance, Area, Canvas, Depth, Figure, Heading, Label, LabelRequest, Point, Shape,
+    Sign, Site, Tone, center, pause, px,
 };
 
 /// A read or write, from request to response.
@@ -51,19 +51,19 @@ pub(super) fn requests(
         let (value, by) = (quoted(&op.value), op.by.map_or("", |by| info.name(by)));
         let mut request = Request::to_register(group, op);
         request.texts = match request.response {
-            None => texts!["no answer"],
+            None => texts!["no response"],
             _ if op.is_write => texts!["{value} is written", "written"],
             Some((_, Sign::Stale)) => {
                 texts!["{by} answers {value}: stale", "{value}: stale", "stale"]
             }
             Some((_, Sign::Concurrent)) => {
-                texts!["{by} answers {value}: allowed, asked before", "allowed"]
+                texts!["{by} answers {value}: allowed, sent earlier", "allowed"]
             }
             _ => texts!["{by} answers {value}", "{value}"],
         };
         requests.push(request);
         if let Some(replica) = op.by.and_then(|by| tracks.replica(by))
-            && let Some(at) = op.answered.filter(|at| frame.shows(*at))
+            && let Some(at) = op.completed_at.filter(|at| frame.shows(*at))
         {
             let line = frame.line_at(at, (row.line, tracks.group.0));
             canvas.placer.line(line.0, line.1);
@@ -90,7 +90,7 @@ pub(super) fn requests(
 
 /// Draws the result of the run's decisive read in a run with another read mode.
 pub(super) fn read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other: &Run, row: Row) {
-    let Some(other) = Group::of(other) else { return };
+    let Some(other) = Group::from_run(other) else { return };
     let (frame, is_current) = (canvas.frame, other.info.reads == group.info.reads);
     if is_current {
         let area = frame.orientation.area((px(6), frame.scale.end() + px(22)), row.lane);
@@ -100,9 +100,9 @@ pub(super) fn read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other: &Run, 
     let tone = if is_current { Tone::Strong } else { Tone::Plain };
     let at = frame.orientation.point(px(20), row.line + px(4));
     let width = frame.scale.start() - px(24);
-    canvas.add(Depth::Text, Label::shortened(other.info.reads.word(), at, tone, width));
+    canvas.add(Depth::Text, Label::truncated(other.info.reads.keyword(), at, tone, width));
     let across = (row.line - px(9), row.line + px(9));
-    if let Some(area) = other.change.both.and_then(|both| frame.area(both, across)) {
+    if let Some(area) = other.change.overlap.and_then(|both| frame.area(both, across)) {
         canvas.add(Depth::Backdrop, Shape::rect(area, "wash"));
         canvas.shade(area, "on-wash");
     }
@@ -113,11 +113,12 @@ pub(super) fn read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other: &Run, 
     let Some(read) = other.history.reads().find(|read| Some((read.client, read.n)) == key) else {
         return;
     };
-    let texts = read.answered.map_or(texts!["no majority, no answer", "no answer"], |answered| {
-        let (value, time) = (quoted(&read.value), duration(answered.since(read.sent)));
-        let asked = if read.asked_majority { "a majority" } else { "nobody" };
-        texts!["{value} after {time}, asks {asked}", "{value}, {time}", "{value}"]
-    });
+    let texts =
+        read.completed_at.map_or(texts!["no majority, no response", "no response"], |answered| {
+            let (value, time) = (quoted(&read.value), duration(answered.since(read.sent)));
+            let asked = if read.asked_majority { "a majority" } else { "nobody" };
+            texts!["{value} after {time}, asks {asked}", "{value}, {time}", "{value}"]
+        });
     let request = Request { texts, stale_since: None, ..Request::to_register(other, read) };
     draw_row(canvas, row, vec![request]);
 }
@@ -132,13 +133,14 @@ pub(super) fn confirmed_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks
     let first = group.history.leaders().rfind(|span| span.range.from == Instant::ZERO);
     let mut values = vec![(Instant::ZERO, 0, first.map(|span| span.replica), &group.info.value)];
     let writes = group.history.operations.iter().filter(|op| op.is_write);
-    values.extend(writes.filter_map(|op| Some((op.answered?, op.version?, op.by, &op.value))));
+    values.extend(writes.filter_map(|op| Some((op.completed_at?, op.version?, op.by, &op.value))));
     values.sort_by_key(|(at, ..)| *at);
     // A late confirmation may be for a version that has already been replaced.
     values.dedup_by(|(_, later, ..), (_, earlier, ..)| later <= earlier);
     for (index, &(from, _, leader, value)) in values.iter().enumerate() {
         let range = TimeRange::new(from, values.get(index + 1).map_or(frame.until, |next| next.0));
-        let look = leader.and_then(|id| tracks.replica(id)).map_or(Look::default(), Replica::look);
+        let look =
+            leader.and_then(|id| tracks.replica(id)).map_or(Appearance::default(), Replica::look);
         let (value, at) = (quoted(value), frame.precise_time(from));
         let texts =
             if index == 0 { vec![value] } else { texts!["{value}, confirmed at {at}", "{value}"] };
@@ -175,16 +177,19 @@ fn draw_row(canvas: &mut Canvas<'_>, row: Row, mut requests: Vec<Request>) {
 impl Request {
     /// Describes an operation on the group's register, without texts.
     fn to_register(group: Group<'_>, op: &RegisterOperation) -> Self {
-        let stale = group.change.stale.iter().find(|(read, _)| *read == op.sent_record);
-        let mut answered = group.history.operations.iter().filter(|other| other.answered.is_some());
-        let supersedes =
-            |other: &RegisterOperation| other.version > op.version && other.answered < op.answered;
+        let stale = group.change.stale_reads.iter().find(|(read, _)| *read == op.sent_record);
+        let mut answered =
+            group.history.operations.iter().filter(|other| other.completed_at.is_some());
+        let supersedes = |other: &RegisterOperation| {
+            other.version > op.version && other.completed_at < op.completed_at
+        };
         let sign = match stale {
             Some(_) => Sign::Stale,
             None if !op.is_write && answered.any(supersedes) => Sign::Concurrent,
             None => Sign::Accepted,
         };
-        let (response, stale_since) = (op.answered.map(|at| (at, sign)), stale.map(|(_, at)| *at));
+        let (response, stale_since) =
+            (op.completed_at.map(|at| (at, sign)), stale.map(|(_, at)| *at));
         Self { sent: op.sent, response, stale_since, texts: Vec::new() }
     }
 
@@ -197,14 +202,14 @@ impl Request {
             sent.find(|message| (message.name.kind, message.name.n) == (name.kind, name.n))
         });
         let (term, fence) = (write.token.unwrap_or_default(), write.highest_before);
-        let sign = Sign::of(write.outcome, write.stale);
+        let sign = Sign::from_outcome(write.outcome, write.stale);
         let texts = match (sign, highest_accepted(history, write)) {
             (Sign::Rejected, _) if term < fence => {
                 texts!["rejected: term {term} < {fence}", "rejected"]
             }
             (Sign::Stale, Some(newer)) => texts!["accepted: term {term} after {newer}", "accepted"],
             _ => {
-                let outcome = write.outcome.word();
+                let outcome = write.outcome.keyword();
                 texts!["{outcome}, term {term}", "{outcome}"]
             }
         };
@@ -229,11 +234,16 @@ impl Request {
         let within = frame.orientation.area(along, (row.lane.0 - px(4), row.lane.1));
         let mut place = |site, texts: &[String]| {
             let texts = texts.iter().map(|text| strategy.wrap(text, tone, row.lane)).collect();
-            let places = strategy.places(frame, site);
-            let area =
-                canvas.place(LabelRequest { texts, tone, places, within, crossings: usize::MAX });
+            let placements = strategy.placements(frame, site);
+            let area = canvas.place(LabelRequest {
+                texts,
+                tone,
+                placements,
+                within,
+                crossings: usize::MAX,
+            });
             // Hide the lines of other clients' responses behind the text.
-            let crossed = area.filter(|area| canvas.placer.crossed(*area) > 0);
+            let crossed = area.filter(|area| canvas.placer.crossings(*area) > 0);
             canvas.extend(Depth::Bars, crossed.map(|area| Shape::rect(area, "paper")));
             area.is_some()
         };
@@ -247,7 +257,7 @@ impl Request {
         if !place(Site::Response(sign), long) {
             // A label before the request takes the place of the line that shows staleness.
             let by = staleness
-                .map_or(String::new(), |range| format!(" by {}", duration(range.length())));
+                .map_or(String::new(), |range| format!(" by {}", duration(range.duration())));
             let long: Vec<_> = long.iter().map(|text| format!("{text}{by}")).collect();
             if place(Site::Request(start), &long)
                 || (!place(Site::Response(sign), short) && place(Site::Request(start), short))
@@ -257,7 +267,7 @@ impl Request {
         }
         if let Some(range) = staleness {
             canvas.add(Depth::Activity, Shape::lines([frame.line(range, row.line)], "late-dim"));
-            let (texts, across) = ([duration(range.length())], row.line - px(10));
+            let (texts, across) = ([duration(range.duration())], row.line - px(10));
             let label = frame.fit(&texts, frame.span(range), across, Anchor::Middle, Tone::Bad);
             label.iter().for_each(|label| canvas.placer.block(label.area()));
             canvas.extend(Depth::Text, label.map(|label| label.with_class("halo t-em")));

@@ -5,7 +5,7 @@ use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline::trace::describe::duration;
 
 use super::{Group, MILLION, Replica};
-use crate::view::gesture::{ScaleEnd, Speed, TimelineItem};
+use crate::view::gesture::{LeaseEnd, RateSetting, TimelineItem};
 use crate::view::{Anchor, Canvas, Class, Depth, Font, Handle, Hatch, Px, Shape, Tone, center, px};
 
 /// More ticks would merge into a gray band.
@@ -27,39 +27,39 @@ pub(super) fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica)
     canvas.bar(range, bar, look.tint());
     ruler(canvas, group, leader, range, bar.1, look.stroke());
 
-    let is_given_up = group.history.given_up(leader.process).any(|at| at == range.to);
+    let is_given_up = group.history.lease_releases(leader.process).any(|at| at == range.to);
     let end = frame.precise_time(range.to);
     let mut ending = if is_given_up { texts!["given up {end}"] } else { texts!["ends {end}"] };
     let mut clear = range;
     if let Some(misuse) = misuse(group, range) {
         let hatch = frame.area(misuse, bar).map(|area| Shape::hatched(area, Hatch::Late, "bare"));
         canvas.extend(Depth::Bars, hatch);
-        let texts = if range.to > change.alone_until() {
+        let texts = if range.to > change.exclusive_until() {
             ending.clear();
-            let excess = duration(range.to.since(change.alone_until()));
+            let excess = duration(range.to.since(change.exclusive_until()));
             texts!["ends {end}: {excess} too late", "{excess}"]
         } else {
             let excess = duration(misuse.to.since(range.to));
-            texts!["used {excess} after its end", "{excess}"]
+            texts!["used {excess} after expiry", "{excess}"]
         };
         let rest = TimeRange::new(misuse.to.max(range.to), frame.scale.range().to);
         canvas.bar_text(&texts, rest, bar, Tone::Bad, "halo t-em");
         let before = TimeRange::new(range.from, misuse.from);
         let after = TimeRange::new(misuse.to, range.to.min(frame.until));
-        clear = if after.length() > before.length() { after } else { before };
+        clear = if after.duration() > before.duration() { after } else { before };
     }
-    let length = duration(range.length());
+    let length = duration(range.duration());
     let texts = texts![
-        "{name}'s lease: {length} from the sending of the last round that a majority answered",
+        "{name}'s lease: {length} from the start of the last round a majority acknowledged",
         "{name}'s lease: {length} from the last answered round",
         "{name}'s lease",
     ];
     caption(canvas, clear, center(bar) - px(1), &texts, &ending, Tone::Holder(look.hue));
 
-    if !is_given_up && lasts(leader, range, group.info.lease) {
+    if !is_given_up && has_full_duration(leader, range, group.info.lease) {
         let title = "The end of the lease. Drag it to change how much drift the lease allows for";
-        let whole = true_duration(leader, group.info.election_timeout);
-        end_handle(canvas, leader, range, Speed::Allowance, whole, title.to_owned());
+        let nominal = true_duration(leader, group.info.election_timeout);
+        end_handle(canvas, leader, range, RateSetting::Allowance, nominal, title.to_owned());
     }
 }
 
@@ -70,7 +70,7 @@ fn misuse(group: Group<'_>, lease: TimeRange) -> Option<TimeRange> {
     if let (None, Some(response)) = (group.change.next, group.change.until) {
         end = end.min(response);
     }
-    Some(TimeRange::new(group.change.alone_until().min(lease.to), end))
+    Some(TimeRange::new(group.change.exclusive_until().min(lease.to), end))
         .filter(|range| !range.is_empty())
 }
 
@@ -91,15 +91,15 @@ pub(super) fn promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Repl
 
     let name = canvas.info.name(follower.process);
     let short = format!("{name} votes for nobody else");
-    let (long, actual) = (format!("{short} for {}", duration(timeout)), duration(range.length()));
+    let (long, actual) = (format!("{short} for {}", duration(timeout)), duration(range.duration()));
     let texts = if range.from == Instant::ZERO {
         // It began before the run, so its length is not visible.
         vec![short]
-    } else if range.length() == timeout {
+    } else if range.duration() == timeout {
         texts!["{long} after a heartbeat", "{long}", "{short}"]
     } else {
         texts![
-            "{long} after a heartbeat. Really that is {actual}",
+            "{long} after a heartbeat. In true time: {actual}",
             "{long}, really {actual}",
             "{short}"
         ]
@@ -107,9 +107,9 @@ pub(super) fn promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Repl
     let ending = [format!("until {}", canvas.frame.precise_time(range.to))];
     caption(canvas, range, bar.1 - px(8), &texts, &ending, Tone::Plain);
 
-    if range == promise.range && lasts(follower, range, timeout) {
+    if range == promise.range && has_full_duration(follower, range, timeout) {
         let title = format!("The end of {name}'s promise. Drag it to change {name}'s clock");
-        end_handle(canvas, follower, range, Speed::Clock(follower.index), timeout, title);
+        end_handle(canvas, follower, range, RateSetting::Clock(follower.index), timeout, title);
     }
 }
 
@@ -118,25 +118,25 @@ fn true_duration(replica: &Replica, local: Duration) -> Duration {
 }
 
 /// Returns whether `range` has its full length. Only then does its end depend on a clock rate.
-fn lasts(replica: &Replica, range: TimeRange, local: Duration) -> bool {
-    range.length().micros().abs_diff(true_duration(replica, local).micros()) < 1000
+fn has_full_duration(replica: &Replica, range: TimeRange, local: Duration) -> bool {
+    range.duration().micros().abs_diff(true_duration(replica, local).micros()) < 1000
 }
 
 fn end_handle(
     canvas: &mut Canvas<'_>,
     replica: &Replica,
     range: TimeRange,
-    speed: Speed,
-    whole: Duration,
+    rate: RateSetting,
+    nominal: Duration,
     title: String,
 ) {
     let (frame, end) = (canvas.frame, canvas.frame.along(range.to));
     if frame.scale.range().contains(range.to) {
         canvas.handle(Handle {
-            item: TimelineItem::ScaleEnd(ScaleEnd { process: replica.process, speed, whole }),
+            item: TimelineItem::LeaseEnd(LeaseEnd { process: replica.process, rate, nominal }),
             area: frame.orientation.area((end - px(10), end + px(10)), replica.lease_bar),
             range,
-            length: None,
+            duration: None,
             record: None,
             test_id: format!("scale-end-{}", canvas.info.name(replica.process)),
             name: None,
@@ -157,9 +157,9 @@ fn ruler(
 ) {
     let (frame, bar) = (canvas.frame, replica.lease_bar);
     let interval = true_duration(replica, group.info.heartbeat).micros().max(1);
-    let count = range.length().micros() / interval;
+    let count = range.duration().micros() / interval;
     // Long ticks would touch the text on a thin bar.
-    let across = (edge, edge.towards(center(bar), if bar.1 - bar.0 < px(20) { 0.25 } else { 0.5 }));
+    let across = (edge, edge.lerp(center(bar), if bar.1 - bar.0 < px(20) { 0.25 } else { 0.5 }));
     if count <= MAX_TICKS {
         let times = (1..=count).map(|n| range.from + Duration::from_micros(interval * n));
         let ticks: Vec<_> = times.map(|at| frame.line_at(at, across)).collect();

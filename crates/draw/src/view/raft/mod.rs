@@ -20,7 +20,7 @@ use leaseline::trace::history::GroupHistory;
 
 use super::resource::ResourceTrack;
 use super::scene::CoordinatorLanes;
-use super::{Canvas, Look, Metrics, Px, Span, center, px};
+use super::{Appearance, Canvas, Metrics, Px, Span, center, px};
 
 const MILLION: u64 = 1_000_000;
 
@@ -79,15 +79,15 @@ impl<'a> Tracks<'a> {
         };
         let [before, size, after] = sizes.strip.map(px);
         let start = metrics.origin + before;
-        let strip = (!group.writes_outside).then_some((start, start + size));
+        let strip = (!group.writes_externally).then_some((start, start + size));
         let start = strip.map_or(start, |strip| strip.1) + after;
-        let clients = (0..info.n_clients).map(|index| row(start, index)).collect();
+        let clients = (0..info.client_count).map(|index| row(start, index)).collect();
 
         let [margin, head, foot] = sizes.padding.map(px);
         let [lease_gap, promise_gap] = sizes.gaps.map(px);
         let bar = |start: Px, size| (start, start + px(size));
-        let start = row(start, info.n_clients).lane.0 + margin;
-        let leader = Group::of(run).map(|group| group.change.old.replica);
+        let start = row(start, info.client_count).lane.0 + margin;
+        let leader = Group::from_run(run).map(|group| group.change.old.replica);
         let mut order: Vec<_> = info.nodes().enumerate().collect();
         order.sort_by_key(|(_, process)| Some(*process) != leader);
         let (mut replicas, mut end) = (Vec::<Replica>::new(), start);
@@ -123,7 +123,7 @@ impl CoordinatorLanes for Tracks<'_> {
     }
 
     fn draw(&self, canvas: &mut Canvas<'_>, resources: &[ResourceTrack]) {
-        let group = Group::of(canvas.run);
+        let group = Group::from_run(canvas.run);
         for (client, row) in canvas.info.clients().zip(&self.clients) {
             client::lane(canvas, client, *row);
             if let Some(group) = group {
@@ -155,7 +155,7 @@ impl CoordinatorLanes for Tracks<'_> {
 }
 
 impl<'a> Group<'a> {
-    fn of(run: &'a Run) -> Option<Self> {
+    fn from_run(run: &'a Run) -> Option<Self> {
         Some(Self {
             info: run.plan.run_info.group.as_ref()?,
             history: run.report.history.group.as_ref()?,
@@ -165,8 +165,8 @@ impl<'a> Group<'a> {
 }
 
 impl Replica {
-    const fn look(&self) -> Look {
-        Look::nth(self.index as u8)
+    const fn look(&self) -> Appearance {
+        Appearance::nth(self.index as u8)
     }
 
     /// Returns the microseconds that the replica's clock counts per true second.

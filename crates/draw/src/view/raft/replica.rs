@@ -82,14 +82,14 @@ pub(super) fn roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica
     }
 
     let (frame, name) = (canvas.frame, canvas.info.name(replica.process));
-    let transfers = group.history.hand_overs.iter().filter(|transfer| frame.shows(transfer.at));
+    let transfers = group.history.transfers.iter().filter(|transfer| frame.shows(transfer.at));
     for transfer in transfers.filter(|transfer| transfer.leader == replica.process) {
         let (at, target) = (transfer.at, canvas.info.name(transfer.to));
         let line = frame.line_at(at, bar);
         canvas.add(Depth::Lines, Shape::lines([line], "hands-over"));
         let end =
             roles.clone().find(|span| span.range.contains(at)).map_or(at, |span| span.range.to);
-        let texts = texts!["hands over to {target}", "to {target}"];
+        let texts = texts!["transfers to {target}", "to {target}"];
         let range = TimeRange::new(at, end);
         canvas.bar_text(
             &texts,
@@ -100,12 +100,12 @@ pub(super) fn roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica
         );
         // A scenario has at most one transfer per replica.
         if let Some(index) = group.info.transfers.iter().position(|from| *from == replica.process) {
-            let name = format!("{name} hands over to {target}");
+            let name = format!("{name} transfers leadership to {target}");
             canvas.handle(Handle {
                 item: TimelineItem::Transfer(index),
                 area: Area::between(line.0, line.1),
                 range: TimeRange::new(at, at),
-                length: None,
+                duration: None,
                 record: Some(transfer.record),
                 test_id: format!("transfer-{}", index + 1),
                 title: format!("{name} at {}. Drag it to another time", frame.time(at)),

@@ -4,9 +4,9 @@ use leaseline::Run;
 use leaseline::scenario::gallery_entry;
 use serde_json::{Value, json};
 
-use crate::view::gesture::{Speed, TimelineItem};
-use crate::view::tests::{gallery_run, gallery_runs, has_text, points, rects, run_text};
-use crate::view::{Area, Depth, Lane, Layout, Look, Point, Scene, Shape, Sign, Tone, px};
+use crate::view::gesture::{RateSetting, TimelineItem};
+use crate::view::tests::{gallery_run, gallery_runs, has_text, points, rects, run_json};
+use crate::view::{Appearance, Area, Depth, Lane, Layout, Point, Scene, Shape, Sign, Tone, px};
 
 fn wide(run: &Run) -> Scene {
     Scene::new(run, &Layout::full(1300))
@@ -19,7 +19,7 @@ fn gallery(name: &str) -> Scene {
 fn edited(name: &str, edit: impl FnOnce(&mut Value)) -> Run {
     let mut value = serde_json::from_str(gallery_entry(name).unwrap().json).unwrap();
     edit(&mut value);
-    run_text(&value.to_string())
+    run_json(&value.to_string())
 }
 
 fn groups() -> impl Iterator<Item = (String, Run)> {
@@ -65,7 +65,7 @@ fn leader_transfer_has_a_label_and_a_handle() {
     let scene = gallery("leader-transfer");
     let handle = scene.handle(TimelineItem::Transfer(0)).unwrap();
     assert_eq!(handle.range.from.micros(), 510_000);
-    assert_eq!(handle.name.as_deref(), Some("A hands over to B"));
+    assert_eq!(handle.name.as_deref(), Some("A transfers leadership to B"));
     assert!(has_text(&scene, "to B"));
 }
 
@@ -99,15 +99,15 @@ fn lease_ends_have_handles_if_they_depend_on_a_rate() {
     let ends = |name| -> Vec<_> {
         let lanes = gallery(name).lanes;
         let ends = lanes.iter().flat_map(|lane| lane.handles.iter()).filter_map(|handle| {
-            let TimelineItem::ScaleEnd(end) = handle.item else { return None };
-            Some((end.speed, end.percent(handle.range.length())))
+            let TimelineItem::LeaseEnd(end) = handle.item else { return None };
+            Some((end.rate, end.percent(handle.range.duration())))
         });
         ends.collect()
     };
-    let allowance = (Speed::Allowance, 10);
+    let allowance = (RateSetting::Allowance, 10);
     // C's promise began before the run.
-    assert_eq!(ends("fast-follower-clock"), [allowance, (Speed::Clock(1), 30)]);
-    let exact = [1, 2].map(|index| (Speed::Clock(index), 0));
+    assert_eq!(ends("fast-follower-clock"), [allowance, (RateSetting::Clock(1), 30)]);
+    let exact = [1, 2].map(|index| (RateSetting::Clock(index), 0));
     assert_eq!(ends("leader-paused"), [allowance, exact[0], exact[1]]);
     assert_eq!(ends("leader-paused, read-index"), exact);
 }
@@ -139,7 +139,7 @@ fn text_avoids_grips_and_hatches_and_ends_with_the_axis() {
 /// An embed is 420 px high, of which the title takes 34 and the verdict 47.
 #[test]
 fn three_replicas_fit_in_an_embed_and_on_a_phone() {
-    for (name, run) in groups().filter(|(_, run)| run.plan.run_info.n_nodes == 3) {
+    for (name, run) in groups().filter(|(_, run)| run.plan.run_info.node_count == 3) {
         assert!(Scene::new(&run, &Layout::min(760)).frame.size.y <= px(339), "{name}");
         assert_eq!(Scene::new(&run, &Layout::full(390)).frame.size.x, px(390), "{name}");
     }
@@ -151,7 +151,7 @@ fn expired_lease_is_drawn_even_if_a_new_one_follows() {
     let clock = json!({ "rate_ppm": 300_000 });
     let scene =
         wide(&edited("leader-paused", |file| file["group"]["replicas"][1]["clock"] = clock));
-    assert!(has_text(&scene, "ends 1.11") && has_text(&scene, "used 0.54\u{a0}s after its end"));
+    assert!(has_text(&scene, "ends 1.11") && has_text(&scene, "used 0.54\u{a0}s after expiry"));
 }
 
 #[test]
@@ -168,7 +168,7 @@ fn failed_election_is_labeled_and_only_one_promise_ends() {
     }));
     assert!(has_text(&scene, "gets no majority"));
     assert_eq!(points(&scene, "post").len(), 2);
-    assert_eq!(points(&scene, Look::nth(0).stroke().with("post")), []);
+    assert_eq!(points(&scene, Appearance::nth(0).stroke().with("post")), []);
 }
 
 /// Only early-reader gets a response.
@@ -177,5 +177,5 @@ fn explanation_and_headline_refer_to_the_same_read() {
     let pauses = json!([{ "at": "950ms", "for": "1.3s" }]);
     let run = edited("leader-paused", |file| file["group"]["replicas"][0]["pauses"] = pauses);
     assert!(run.report.sentence.contains("answered"), "{}", run.report.sentence);
-    assert!(!run.report.chain.iter().any(|link| link.sentence.contains("got no answer")));
+    assert!(!run.report.chain.iter().any(|link| link.sentence.contains("got no response")));
 }

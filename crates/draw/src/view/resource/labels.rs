@@ -14,7 +14,7 @@ pub(super) fn outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
     if op.stale && !canvas.layout.layers.tokens {
         return;
     }
-    let (tone, texts) = match Sign::of(op.outcome, op.stale) {
+    let (tone, texts) = match Sign::from_outcome(op.outcome, op.stale) {
         Sign::Stale if !op.is_write => (Tone::Outcome, texts!["a stale read", "stale"]),
         Sign::Stale => {
             let token = op.token.filter(|_| canvas.shows_tokens(op.resource));
@@ -29,12 +29,12 @@ pub(super) fn outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
                 Some(Reason::StaleToken) => {
                     op.token.map(|token| format!("{token} < {}: rejected", op.highest_before))
                 }
-                reason => reason.map(|reason| format!("rejected: {}", reason.word())),
+                reason => reason.map(|reason| format!("rejected: {}", reason.keyword())),
             };
             (Tone::Outcome, long.into_iter().chain(texts!["rejected"]).collect())
         }
         Sign::Deduplicated => {
-            (Tone::Strong, texts!["seen before: not applied again", "deduplicated"])
+            (Tone::Strong, texts!["duplicate: not applied again", "deduplicated"])
         }
         _ => return,
     };
@@ -50,7 +50,7 @@ pub(super) fn values(canvas: &mut Canvas<'_>, mut ops: Vec<(Point, &Operation)>)
     ops.dedup_by(|(_, a), (_, b)| a.client == b.client && a.value == b.value);
     ops.retain(|(_, op)| op.is_write && !op.value.is_empty());
     let quoted =
-        |op: &Operation, width| format!("“{}”", Font::LABEL.shortened(&op.value, px(width)));
+        |op: &Operation, width| format!("“{}”", Font::LABEL.truncate(&op.value, px(width)));
     let are_adjacent = |(a, first): &(Point, &Operation), (b, second): &(Point, &Operation)| {
         let width = Font::LABEL.width(&quoted(first, 120)) + px(40);
         first.client == second.client && a.y == b.y && b.x - a.x < width
@@ -61,7 +61,7 @@ pub(super) fn values(canvas: &mut Canvas<'_>, mut ops: Vec<(Point, &Operation)>)
         let values: Vec<_> = series.iter().map(|(_, write)| &write.value).collect();
         let mut texts = match series.len() {
             1 => [220, 120, 70].map(|width| quoted(first, width)).into(),
-            _ if labeled.contains(&values) => texts!["the same again", "again"],
+            _ if labeled.contains(&values) => texts!["same values", "again"],
             n => {
                 let word = if n == 2 { "and" } else { "to" };
                 let both =
@@ -75,11 +75,11 @@ pub(super) fn values(canvas: &mut Canvas<'_>, mut ops: Vec<(Point, &Operation)>)
     }
 }
 
-/// Wraps or truncates a text to fit into an area.
+/// Wraps or truncates `text` to fit into an area.
 pub(super) fn wrapped(text: &str, area: Area, tone: Tone) -> Option<Label> {
     let (at, width) = (Point::new(area.x + px(5), area.y + px(13)), area.w - px(8));
-    let short = Some(Font::LABEL.shortened(text, width)).filter(|text| text.chars().count() > 3);
-    let texts = [Font::LABEL.wrapped(text, width).join("\n")].into_iter().chain(short);
+    let short = Some(Font::LABEL.truncate(text, width)).filter(|text| text.chars().count() > 3);
+    let texts = [Font::LABEL.wrap(text, width).join("\n")].into_iter().chain(short);
     texts
         .map(|text| Label::new(&text, at, Anchor::Start, tone))
         .find(|label| area.covers(label.area()))

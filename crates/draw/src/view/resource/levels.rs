@@ -27,7 +27,7 @@ pub(in crate::view) struct Levels {
 
 impl Levels {
     /// Collects the tokens of a resource's chart. The result is empty if tokens are hidden.
-    pub(in crate::view) fn of(run: &Run, resource: ProcessId, layout: &Layout) -> Self {
+    pub(in crate::view) fn from_run(run: &Run, resource: ProcessId, layout: &Layout) -> Self {
         let (info, history) = (&run.plan.run_info, &run.report.history);
         if !layout.layers.tokens || !info.sees_tokens(resource) {
             return Self::default();
@@ -78,8 +78,8 @@ impl Levels {
     }
 
     fn position(&self, rank: usize) -> Px {
-        let share = if self.len() > 1 { rank as f64 / (self.len() - 1) as f64 } else { 0.5 };
-        self.low.towards(self.high, share)
+        let fraction = if self.len() > 1 { rank as f64 / (self.len() - 1) as f64 } else { 0.5 };
+        self.low.lerp(self.high, fraction)
     }
 
     /// Formats a token. Long tokens keep their last digits, which are the ones that differ.
@@ -114,16 +114,16 @@ mod tests {
     use crate::view::px;
 
     #[test]
-    fn tokens_stand_in_their_order_however_far_apart_their_numbers_are() {
+    fn tokens_are_evenly_spaced_by_rank() {
         let mut levels = Levels::new(vec![4821, 33, 4821, 32], false);
         levels.arrange(px(100), px(48), px(14));
-        let places = [32, 33, 4821].map(|token| levels.across(FencingToken(token)));
-        assert_eq!(places, [100, 74, 48].map(px));
-        assert_eq!(levels.across(FencingToken(40)), px(74), "between two: the lower");
+        let positions = [32, 33, 4821].map(|token| levels.across(FencingToken(token)));
+        assert_eq!(positions, [100, 74, 48].map(px));
+        assert_eq!(levels.across(FencingToken(40)), px(74), "unknown tokens round down");
     }
 
     #[test]
-    fn an_axis_of_many_tokens_shows_few_numbers_and_always_the_highest() {
+    fn ticks_are_limited_and_include_the_highest_token() {
         let mut levels = Levels::new((1..=50).collect(), false);
         levels.arrange(px(100), Px::ZERO, px(14));
         let numbers: Vec<_> = levels.ticks().map(|(token, _)| token).collect();

@@ -11,8 +11,8 @@ use leaseline::trace::history::{History, Operation};
 use leaseline::trace::{RunInfo, describe};
 
 use super::{
-    Area, Canvas, Depth, Figure, Heading, Look, Metrics, Orientation, Point, Priority, Px,
-    Repeated, Shape, Sign, Site, Span, Subject, Tone, center, fault, fold, px,
+    Appearance, Area, Canvas, Depth, Figure, FoldKind, Heading, Metrics, Orientation, Point,
+    Priority, Px, Shape, Sign, Site, Span, Subject, Tone, center, fault, fold, px,
 };
 
 pub(super) use levels::Levels;
@@ -77,7 +77,7 @@ impl ResourceTrack {
         canvas.separator();
         fault::draw(canvas, resource);
         fold::draw(canvas, info.name(resource), |canvas, row| {
-            let is_here = row.bracket.to == resource && row.bracket.result == Repeated::Written;
+            let is_here = row.bracket.to == resource && row.bracket.result == FoldKind::Written;
             canvas.operation(row.first).filter(|_| is_here).map(|op| self.level(history, op))
         });
 
@@ -158,7 +158,7 @@ impl ResourceTrack {
                 && frame.shows(at)
             {
                 let texts = texts![
-                    "the fence rises to {token}: lower {noun}s are refused from here",
+                    "the fence rises to {token}: lower {noun}s are now rejected",
                     "the fence rises to {token}",
                     "fence: {token}",
                 ];
@@ -182,7 +182,7 @@ impl ResourceTrack {
         let ends = accepted.clone().skip(1).map(|next| next.decided).chain([frame.until]);
         for (write, end) in accepted.zip(ends) {
             let Some(area) = frame.area(TimeRange::new(write.decided, end), band) else { continue };
-            let look = Look::of(write.client);
+            let look = Appearance::for_client(write.client);
             let mut shapes = vec![Shape::rect(area, look.tint())];
             let label = labels::wrapped(&write.value, area, Tone::Holder(look.hue));
             shapes.extend(label.iter().flat_map(|label| label.lines()).map(Shape::Text));
@@ -197,7 +197,7 @@ fn writes(history: &History, resource: ProcessId) -> impl Iterator<Item = &Opera
     history.writes.iter().filter(move |write| write.resource == resource)
 }
 
-/// Returns the highest token of any write accepted before `op`, even if the resource ignores tokens.
+/// Returns the highest token accepted before `op`, even if the resource ignores tokens.
 pub(super) fn highest_accepted(history: &History, op: &Operation) -> Option<FencingToken> {
     let earlier = writes(history, op.resource).take_while(|write| write.record < op.record);
     earlier.filter(|write| write.outcome == Outcome::Accepted).filter_map(|write| write.token).max()
@@ -206,7 +206,7 @@ pub(super) fn highest_accepted(history: &History, op: &Operation) -> Option<Fenc
 /// Draws the sign of a read or write.
 pub(super) fn operation(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
     let Operation { decided, outcome, stale, late, .. } = *op;
-    let (kind, radius, sign) = match Sign::of(outcome, stale) {
+    let (kind, radius, sign) = match Sign::from_outcome(outcome, stale) {
         sign if op.is_write => ("write", px(8), sign),
         Sign::Accepted => ("read", px(6), Sign::Read),
         sign => ("read", px(6), sign),
@@ -217,12 +217,12 @@ pub(super) fn operation(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
     let mut title = format!("{}: {client}'s {kind}", canvas.frame.time(decided));
     let token = op.token.filter(|_| canvas.shows_tokens(op.resource));
     title.extend(token.map(|token| format!(" with {} {token}", canvas.token_name())));
-    title += &format!(": {}", outcome.word());
-    title.extend(op.reason.map(|reason| format!(", {}", reason.word())));
+    title += &format!(": {}", outcome.keyword());
+    title.extend(op.reason.map(|reason| format!(", {}", reason.keyword())));
     if stale {
-        title += " (stale: a later holder's operation was accepted before)";
+        title += " (stale: a later holder's operation was already accepted)";
     } else if late {
-        title += " (late: its grant was over)";
+        title += " (late: its grant had ended)";
     }
     title.extend(op.is_write.then(|| format!(": “{}”", op.value)));
 

@@ -1,32 +1,32 @@
-//! How clients ask, renew, learn of a loss and end.
+//! Client behavior: requests, retries, renewals and lease loss.
 
-use super::holds;
+use super::assert_scenario;
 use serde_json::json;
 
 #[test]
-fn retries_are_counted_from_sending_to_sending() {
-    holds(json!({
+fn the_retry_interval_is_measured_between_sends() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"work": "3s"}, {"release": {}} ] },
             { "name": "B", "starts": "1s", "steps": [ {"acquire": {"retry_every": "700ms"}} ] } ],
-        // B asks at 1.0, 1.7, 2.4, 3.1 and 3.8; the lease is free from 3.3 s on.
+        // B sends requests at 1.0, 1.7, 2.4, 3.1 and 3.8 s. The lock is released at 3.3 s.
         "expect": { "grants": [ {"client": "A", "at": "100ms"}, {"client": "B", "at": "3900ms"} ] }
     }));
 }
 
 #[test]
-fn a_retry_never_leaves_before_the_last_answer() {
-    holds(json!({
+fn a_retry_waits_for_the_previous_response() {
+    assert_scenario(json!({
         "network": { "one_way": "1s" },
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"work": "2500ms"}, {"release": {}} ] },
             { "name": "B", "starts": "600ms", "lease": { "retry_every": "100ms" }, "steps": [ {"acquire": {}} ] } ],
-        // B asks at 0.6, 2.6 and 4.6, each time when it hears the refusal; free from 5.5 s on.
+        // B sends at 0.6 s and retries on denial at 2.6 and 4.6 s. The lock is released at 5.5 s.
         "expect": { "grants": [ {"client": "A", "at": "1s"}, {"client": "B", "at": "5600ms"} ] }
     }));
 }
 
 #[test]
 fn a_late_grant_is_ignored_by_a_client_that_gave_up_waiting() {
-    holds(json!({
+    assert_scenario(json!({
         "resources": [ { "name": "storage", "check": "token" } ],
         "clients": [ { "name": "A", "lease": { "request_timeout": "1s" },
             "steps": [ {"acquire": {}}, {"wait": "5s"}, {"write": "a"} ] } ],
@@ -37,16 +37,16 @@ fn a_late_grant_is_ignored_by_a_client_that_gave_up_waiting() {
 }
 
 #[test]
-fn the_holders_own_acquire_is_granted_again_with_a_new_token() {
-    holds(json!({
+fn reacquiring_a_held_lock_issues_a_new_token() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"acquire": {}} ] } ],
         "expect": { "grants": [ {"token": 1}, {"token": 2} ], "overlap": "0s" }
     }));
 }
 
 #[test]
-fn a_renewal_is_refused_once_the_lease_has_expired() {
-    holds(json!({
+fn a_renewal_is_denied_after_expiry() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "lease": { "renew_every": "12s" },
             "steps": [ {"acquire": {}}, {"work": "20s"}, {"write": "a"} ] } ],
         "expect": { "writes": [], "holder_at": { "10s": "A", "11s": null } }
@@ -54,9 +54,9 @@ fn a_renewal_is_refused_once_the_lease_has_expired() {
 }
 
 #[test]
-fn renewals_keep_the_lease_and_count_from_the_last_answer() {
-    // Renewals leave at 4.2 and 8.4 s, and so on; a client at the end of its steps goes on.
-    holds(json!({
+fn renewals_keep_the_lease_and_are_timed_from_the_last_response() {
+    // Renewals are sent at 4.2 s, 8.4 s and so on. They continue after the client's last step.
+    assert_scenario(json!({
         "clients": [ { "name": "A", "lease": { "renew_every": "4s" }, "steps": [ {"acquire": {}} ] },
             { "name": "B", "starts": "1s", "steps": [ {"acquire": {}} ] } ],
         "faults": [ { "drop": { "message": "A.renew#9" } } ],
@@ -65,9 +65,9 @@ fn renewals_keep_the_lease_and_count_from_the_last_answer() {
 }
 
 #[test]
-fn an_unanswered_renewal_is_sent_again_after_its_timeout_and_retry_every() {
+fn a_lost_renewal_is_retried_after_the_timeout_and_retry_interval() {
     let run = |retry_every: &str, holder: serde_json::Value| {
-        holds(json!({
+        assert_scenario(json!({
             "service": { "ttl": "5s" }, "until": "6s",
             "clients": [ { "name": "A", "steps": [ {"acquire": {}} ],
                 "lease": { "renew_every": "3s", "request_timeout": "1s", "retry_every": retry_every } } ],
@@ -75,14 +75,14 @@ fn an_unanswered_renewal_is_sent_again_after_its_timeout_and_retry_every() {
             "expect": { "holder_at": { "5500ms": holder } }
         }));
     };
-    // Lost at 3.2 s; the next leaves at 4.2 s and arrives in time, or at 5.2 s and does not.
+    // The renewal at 3.2 s is lost. A retry at 4.2 s arrives in time, but one at 5.2 s does not.
     run("500ms", json!("A"));
     run("2s", json!(null));
 }
 
 #[test]
-fn a_client_that_never_learns_works_on() {
-    holds(json!({
+fn a_client_that_never_detects_the_loss_keeps_working() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "lease": { "renew_every": "12s", "learns_of_loss": "never" },
             "steps": [ {"acquire": {}}, {"work": "20s"}, {"write": "a"} ] } ],
         "expect": { "writes": [ { "outcome": "accepted" } ], "late_writes_accepted": 1 }
@@ -90,17 +90,17 @@ fn a_client_that_never_learns_works_on() {
 }
 
 #[test]
-fn a_check_at_the_service_that_says_no_ends_the_program() {
-    holds(json!({
+fn a_failed_service_check_ends_the_program() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"wait": "11s"}, {"check": "service"}, {"write": "a"} ] } ],
         "expect": { "writes": [] }
     }));
 }
 
 #[test]
-fn a_check_without_an_answer_counts_as_no_and_a_read_goes_on() {
+fn a_check_timeout_ends_the_program_but_a_read_timeout_does_not() {
     let run = |step: serde_json::Value, message: &str, writes: serde_json::Value| {
-        holds(json!({
+        assert_scenario(json!({
             "clients": [ { "name": "A", "lease": { "request_timeout": "1s" },
                 "steps": [ {"acquire": {}}, step, {"write": "a"} ] } ],
             "faults": [ { "drop": { "message": message } } ],
@@ -112,8 +112,8 @@ fn a_check_without_an_answer_counts_as_no_and_a_read_goes_on() {
 }
 
 #[test]
-fn retries_ask_again_and_are_named_as_attempts() {
-    holds(json!({
+fn retries_are_named_by_attempt_number() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "lease": { "request_timeout": "1s", "retries": 2 },
             "steps": [ {"acquire": {}}, {"write": "a"} ] } ],
         "faults": [ { "drop": { "message": "A.write#1" } }, { "drop": { "message": "A.write#1.try2" } } ],
@@ -123,7 +123,7 @@ fn retries_ask_again_and_are_named_as_attempts() {
 
 #[test]
 fn a_timed_out_write_may_have_been_applied() {
-    holds(json!({
+    assert_scenario(json!({
         "clients": [ { "name": "A", "lease": { "request_timeout": "1s", "retries": 1 },
             "steps": [ {"acquire": {}}, {"write": { "value": "a", "idempotency_key": "k" }} ] } ],
         "faults": [ { "drop": { "message": "A.write#1.reply" } } ],
@@ -133,7 +133,7 @@ fn a_timed_out_write_may_have_been_applied() {
 
 #[test]
 fn giving_up_ends_the_program() {
-    holds(json!({
+    assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}} ] },
             { "name": "B", "starts": "1s", "steps": [ {"acquire": {"give_up_after": "3s"}}, {"write": "b"} ] } ],
         "expect": { "grants": [ {"client": "A"} ], "writes": [] }
@@ -141,9 +141,9 @@ fn giving_up_ends_the_program() {
 }
 
 #[test]
-fn try_acquire_takes_its_else() {
+fn a_denied_try_acquire_runs_its_else_action() {
     let run = |step: serde_json::Value, writes: serde_json::Value| {
-        holds(json!({
+        assert_scenario(json!({
             "clients": [ { "name": "A", "steps": [ {"acquire": {}} ] },
                 { "name": "B", "starts": "1s", "steps": [ step, {"write": "b"} ] } ],
             "expect": { "writes": writes }
@@ -154,9 +154,9 @@ fn try_acquire_takes_its_else() {
 }
 
 #[test]
-fn in_flight_requests_are_tried_on_or_given_up() {
+fn in_flight_requests_are_finished_or_canceled() {
     let run = |in_flight: &str, writes: serde_json::Value| {
-        holds(json!({
+        assert_scenario(json!({
             "service": { "ttl": "3s" },
             "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"wait": "2s"}, {"write": "a"}, {"write": "more"} ],
                 "lease": { "learns_of_loss": "deadline", "in_flight": in_flight, "request_timeout": "2s", "retries": 1 } } ],
@@ -164,15 +164,15 @@ fn in_flight_requests_are_tried_on_or_given_up() {
             "expect": { "writes": writes }
         }));
     };
-    // The write of 2.2 s is lost; the deadline passes at 3.2 s; the retry would leave at 4.2 s.
+    // The write at 2.2 s is lost. The deadline passes at 3.2 s, and the retry is due at 4.2 s.
     run("finish", json!([ { "value": "a", "at": "4300ms" } ]));
     run("cancel", json!([]));
 }
 
 #[test]
-fn a_client_works_on_for_a_while_after_learning() {
+fn stop_after_delays_the_reaction_to_a_lost_lease() {
     let run = |stop_after: &str, writes: serde_json::Value, overlap: &str| {
-        holds(json!({
+        assert_scenario(json!({
             "service": { "ttl": "3s" },
             "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"wait": "4s"}, {"write": "a"} ],
                 "lease": { "learns_of_loss": "deadline", "stop_after": stop_after } },
@@ -180,14 +180,14 @@ fn a_client_works_on_for_a_while_after_learning() {
             "expect": { "writes": writes, "overlap": overlap }
         }));
     };
-    // Deadline at 3.2 s, write due at 4.2 s; B believes from 3.2 s on.
+    // A's deadline is at 3.2 s and its write is due at 4.2 s. B's belief starts at 3.2 s.
     run("2s", json!([ { "client": "A", "at": "4300ms" } ]), "2s");
     run("500ms", json!([]), "500ms");
 }
 
 #[test]
 fn a_program_restarts_on_loss() {
-    holds(json!({
+    assert_scenario(json!({
         "service": { "ttl": "3s" }, "until": "6s",
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"wait": "8s"}, {"write": "a"} ],
             "lease": { "learns_of_loss": "deadline", "on_loss": "restart", "in_flight": "cancel" } } ],
@@ -198,7 +198,7 @@ fn a_program_restarts_on_loss() {
 #[test]
 fn a_live_renewal_thread_keeps_a_stuck_workers_lease() {
     let run = |scope: &str, holder: &str| {
-        holds(json!({
+        assert_scenario(json!({
             "clients": [ { "name": "A", "lease": { "renew_every": "3s" }, "steps": [ {"acquire": {}}, {"work": "1s"}, {"release": {}} ],
                 "pauses": [ { "at": "500ms", "for": "30s", "scope": scope } ] },
                 { "name": "B", "starts": "1s", "steps": [ {"acquire": {}} ] } ],
@@ -210,8 +210,8 @@ fn a_live_renewal_thread_keeps_a_stuck_workers_lease() {
 }
 
 #[test]
-fn a_frozen_renewer_loses_the_lease_of_a_running_worker() {
-    holds(json!({
+fn a_paused_renewer_loses_the_lease_while_the_worker_runs() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "lease": { "renew_every": "3s" }, "steps": [ {"acquire": {}}, {"work": "20s"}, {"write": "a"} ],
             "pauses": [ { "at": "500ms", "for": "30s", "scope": "renewer" } ] } ],
         "expect": { "late_writes_accepted": 1, "holder_at": { "12s": null } }
@@ -219,9 +219,9 @@ fn a_frozen_renewer_loses_the_lease_of_a_running_worker() {
 }
 
 #[test]
-fn a_worker_that_renews_does_so_between_its_steps() {
+fn a_worker_renews_only_between_steps() {
     let run = |steps: serde_json::Value, holder: serde_json::Value| {
-        holds(json!({
+        assert_scenario(json!({
             "clients": [ { "name": "A", "lease": { "renew_every": "3s", "renewed_by": "worker" }, "steps": steps } ],
             "expect": { "holder_at": { "14s": holder } }
         }));
@@ -233,7 +233,7 @@ fn a_worker_that_renews_does_so_between_its_steps() {
 #[test]
 fn a_late_release_can_end_the_lease_of_the_next_holder() {
     let run = |checks: &str, holder: serde_json::Value| {
-        holds(json!({
+        assert_scenario(json!({
             "clients": [
                 { "name": "A", "lease": { "release_checks": checks, "learns_of_loss": "never" },
                   "steps": [ {"acquire": {}}, {"wait": "12s"}, {"release": {}} ] },
@@ -247,8 +247,8 @@ fn a_late_release_can_end_the_lease_of_the_next_holder() {
 }
 
 #[test]
-fn two_processes_of_one_identity_take_the_lease_from_each_other() {
-    holds(json!({
+fn processes_that_share_an_identity_take_the_lease_from_each_other() {
+    assert_scenario(json!({
         "clients": [ { "name": "A1", "identity": "A", "steps": [ {"acquire": {}}, {"wait": "3s"}, {"write": "one"} ] },
             { "name": "A2", "identity": "A", "starts": "1s", "steps": [ {"acquire": {}}, {"write": "two"} ] } ],
         "expect": { "grants": [ {"client": "A1", "token": 1}, {"client": "A2", "token": 2} ], "stale_writes_accepted": 1 }
@@ -256,8 +256,8 @@ fn two_processes_of_one_identity_take_the_lease_from_each_other() {
 }
 
 #[test]
-fn overwriting_makes_the_old_grant_hold_again() {
-    holds(json!({
+fn an_overwriting_renewal_revives_the_old_grant() {
+    assert_scenario(json!({
         "clients": [
             { "name": "A", "lease": { "renew_every": "12s", "renew_as": "overwrite" }, "steps": [ {"acquire": {}} ] },
             { "name": "B", "starts": "10s", "steps": [ {"acquire": {}} ] } ],
@@ -266,8 +266,8 @@ fn overwriting_makes_the_old_grant_hold_again() {
 }
 
 #[test]
-fn a_repeat_begins_each_round_when_it_is_due() {
-    holds(json!({
+fn repeat_starts_each_iteration_on_schedule() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}},
             {"repeat": { "times": 3, "every": "1s", "steps": [ {"write": "a"} ] }} ] } ],
         "expect": { "writes": [ {"at": "300ms"}, {"at": "1300ms"}, {"at": "2300ms"} ] }
@@ -275,8 +275,8 @@ fn a_repeat_begins_each_round_when_it_is_due() {
 }
 
 #[test]
-fn an_event_tells_the_holder_that_somebody_else_was_granted() {
-    holds(json!({
+fn an_event_notifies_the_old_holder_of_a_new_grant() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "lease": { "learns_of_loss": "event", "safety_margin": "0s", "ttl": "never" },
               "steps": [ {"acquire": {}}, {"work": "20s"}, {"write": "a"} ] },
             { "name": "B", "starts": "4s", "steps": [ {"acquire": {}}, {"write": "b"} ] } ],

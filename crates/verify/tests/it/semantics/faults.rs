@@ -1,11 +1,11 @@
-//! Faults of the network, of processes and of the lock service.
+//! Network, process and lock service faults.
 
-use super::holds;
+use super::assert_scenario;
 use serde_json::json;
 
 #[test]
-fn a_partition_loses_what_arrives_during_it() {
-    holds(json!({
+fn a_partition_drops_messages_that_arrive_during_it() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "lease": { "request_timeout": "1s" }, "steps": [ {"acquire": {}} ] } ],
         "faults": [ { "partition": { "between": ["A", "service"] }, "at": "50ms", "for": "100ms" } ],
         "expect": { "grants": [ { "at": "1100ms" } ] }
@@ -13,9 +13,9 @@ fn a_partition_loses_what_arrives_during_it() {
 }
 
 #[test]
-fn a_partition_of_one_direction_lets_the_other_pass() {
-    // Granted three times; the replies of the first two are lost.
-    holds(json!({
+fn a_one_way_partition_blocks_only_one_direction() {
+    // The lock is granted three times, because the first two responses are lost.
+    assert_scenario(json!({
         "clients": [ { "name": "A", "lease": { "request_timeout": "1s" }, "steps": [ {"acquire": {}}, {"write": "a"} ] } ],
         "faults": [ { "partition": { "from": "service", "to": "A" }, "at": "0s", "for": "1500ms" } ],
         "expect": { "grants": [ {"at": "100ms"}, {"at": "1100ms"}, {"at": "2100ms"} ], "writes": [ { "at": "2300ms" } ] }
@@ -23,8 +23,8 @@ fn a_partition_of_one_direction_lets_the_other_pass() {
 }
 
 #[test]
-fn a_partition_of_one_name_cuts_all_its_links() {
-    holds(json!({
+fn partitioning_a_process_cuts_all_its_links() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "lease": { "request_timeout": "1s" }, "steps": [ {"acquire": {}}, {"write": "a"}, {"write": "b"} ] } ],
         "faults": [ { "partition": "A", "at": "250ms", "for": "500ms" } ],
         "expect": { "writes": [ { "value": "b", "at": "1300ms" } ] }
@@ -32,8 +32,8 @@ fn a_partition_of_one_name_cuts_all_its_links() {
 }
 
 #[test]
-fn a_slow_period_counts_for_what_is_sent_during_it() {
-    holds(json!({
+fn a_slow_period_delays_messages_sent_during_it() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"write": "a"}, {"write": "b"} ] } ],
         "faults": [ { "slow": { "between": ["A", "storage"], "one_way": "2s" }, "at": "150ms", "for": "1s" } ],
         "expect": { "writes": [ { "value": "a", "at": "2200ms" }, { "value": "b", "at": "2400ms" } ] }
@@ -41,8 +41,8 @@ fn a_slow_period_counts_for_what_is_sent_during_it() {
 }
 
 #[test]
-fn a_duplicate_arrives_once_more_and_its_answer_is_ignored() {
-    holds(json!({
+fn a_duplicate_is_delivered_and_its_response_is_ignored() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"write": "a"}, {"write": "b"} ] } ],
         "faults": [ { "duplicate": { "message": "A.write#1", "after": "1s" } } ],
         "expect": { "data": { "storage": ["a", "b", "a"] } }
@@ -51,7 +51,7 @@ fn a_duplicate_arrives_once_more_and_its_answer_is_ignored() {
 
 #[test]
 fn a_message_duplicated_twice_arrives_three_times() {
-    holds(json!({
+    assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"write": "a"} ] } ],
         "faults": [ { "duplicate": { "message": "A.write#1", "after": "1s" } },
             { "duplicate": { "message": "A.write#1", "after": "3s" } } ],
@@ -60,9 +60,9 @@ fn a_message_duplicated_twice_arrives_three_times() {
 }
 
 #[test]
-fn a_crashed_client_stops_and_a_restarted_one_begins_again() {
+fn a_crashed_client_stops_and_a_restarted_one_starts_over() {
     let run = |crash: serde_json::Value, expect: serde_json::Value| {
-        holds(json!({
+        assert_scenario(json!({
             "service": { "ttl": "5s" }, "until": "9s",
             "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"work": "2s"}, {"write": "a"} ] } ],
             "faults": [ crash ],
@@ -80,8 +80,8 @@ fn a_crashed_client_stops_and_a_restarted_one_begins_again() {
 }
 
 #[test]
-fn a_write_in_the_network_outlives_its_sender() {
-    holds(json!({
+fn an_in_flight_write_outlives_its_sender() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"write": "a"} ] } ],
         "faults": [ { "delay": { "message": "A.write#1", "by": "3s" } }, { "crash": { "process": "A" }, "at": "1s" } ],
         "expect": { "writes": [ { "outcome": "accepted", "at": "3300ms" } ] }
@@ -89,8 +89,8 @@ fn a_write_in_the_network_outlives_its_sender() {
 }
 
 #[test]
-fn a_resource_that_is_down_loses_what_arrives() {
-    holds(json!({
+fn a_crashed_resource_drops_requests() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"write": "a"} ], "lease": { "request_timeout": "1s", "retries": 1 } } ],
         "faults": [ { "crash": { "process": "storage", "restart_after": "500ms" }, "at": "0s" } ],
         "expect": { "writes": [ { "at": "1300ms" } ] }
@@ -98,8 +98,8 @@ fn a_resource_that_is_down_loses_what_arrives() {
 }
 
 #[test]
-fn a_stalled_service_answers_late() {
-    holds(json!({
+fn a_stalled_service_responds_late() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}} ] } ],
         "faults": [ { "service": "stall", "at": "50ms", "for": "2s" } ],
         "expect": { "grants": [ { "at": "2050ms" } ] }
@@ -107,9 +107,9 @@ fn a_stalled_service_answers_late() {
 }
 
 #[test]
-fn a_service_that_loses_its_state_hands_out_tokens_again() {
+fn a_service_that_loses_its_state_reuses_tokens() {
     let run = |fault: &str, tokens: [u64; 2], lacks_or_has: &str| {
-        holds(json!({
+        assert_scenario(json!({
             "clients": [ { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"acquire": {}}, {"work": "30s"} ] },
                 { "name": "B", "starts": "3s", "steps": [ {"acquire": {}} ] } ],
             "faults": [ { "service": fault, "at": "2s" } ],
@@ -125,7 +125,7 @@ fn a_service_that_loses_its_state_hands_out_tokens_again() {
 
 #[test]
 fn a_restart_with_state_remembers_the_holder() {
-    holds(json!({
+    assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}} ] },
             { "name": "B", "starts": "3s", "steps": [ {"try_acquire": {}} ] } ],
         "faults": [ { "service": "restart", "at": "2s" } ],
@@ -134,8 +134,8 @@ fn a_restart_with_state_remembers_the_holder() {
 }
 
 #[test]
-fn a_step_of_the_services_wall_clock_does_not_move_its_leases() {
-    holds(json!({
+fn a_service_clock_step_does_not_affect_expiry() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}} ] } ],
         "faults": [ { "service": "clock-step", "at": "2s", "by": "1h" } ],
         "expect": { "holder_at": { "9s": "A", "11s": null } }
@@ -143,8 +143,8 @@ fn a_step_of_the_services_wall_clock_does_not_move_its_leases() {
 }
 
 #[test]
-fn a_lock_that_never_expires_is_lost_with_its_holder() {
-    holds(json!({
+fn a_lock_without_a_ttl_stays_held_after_a_crash() {
+    assert_scenario(json!({
         "service": { "ttl": "never" },
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"work": "20s"} ] },
             { "name": "B", "starts": "1s", "steps": [ {"acquire": {}} ] } ],

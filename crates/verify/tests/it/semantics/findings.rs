@@ -1,12 +1,12 @@
 //! Findings and verdicts.
 
-use super::holds;
+use super::assert_scenario;
 use leaseline::time::Instant;
 use serde_json::{Value, json};
 
 #[test]
-fn a_late_write_before_the_new_holders_first_is_in_order() {
-    holds(json!({
+fn a_late_write_is_safe_before_the_new_holder_writes() {
+    assert_scenario(json!({
         "clients": [
             { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"acquire": {}}, {"wait_until": "11s"}, {"write": "a"} ] },
             { "name": "B", "starts": "10s", "steps": [ {"acquire": {}}, {"wait_until": "12s"}, {"write": "b"} ] } ],
@@ -15,9 +15,9 @@ fn a_late_write_before_the_new_holders_first_is_in_order() {
 }
 
 #[test]
-fn a_stale_read_is_served_from_an_own_copy() {
+fn a_read_from_a_local_copy_can_be_stale() {
     let run = |served_by: &str, stale: u32, verdict: &str| {
-        holds(json!({
+        assert_scenario(json!({
             "clients": [ { "name": "A", "steps": [ {"read": {}}, {"wait_until": "2s"}, {"read": {"served_by": served_by}} ] },
                 { "name": "B", "starts": "1s", "steps": [ {"write": "b"} ] } ],
             "expect": { "stale_reads": stale, "verdict": verdict }
@@ -28,8 +28,8 @@ fn a_stale_read_is_served_from_an_own_copy() {
 }
 
 #[test]
-fn a_lost_update_is_a_write_that_depends_on_what_has_changed() {
-    holds(json!({
+fn a_write_based_on_an_outdated_read_loses_an_update() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"read": {}}, {"wait_until": "2s"}, {"write": {"value": "a", "depends_on_read": true}} ] },
             { "name": "B", "starts": "1s", "steps": [ {"write": "b"} ] } ],
         "expect": { "lost_updates": 1, "verdict": "violated" }
@@ -37,10 +37,10 @@ fn a_lost_update_is_a_write_that_depends_on_what_has_changed() {
 }
 
 #[test]
-fn a_read_without_an_answer_proves_nothing() {
-    // B writes at 1 s, and A reads again at 2 s, but its answer may be lost.
+fn a_read_with_a_lost_response_does_not_prevent_a_lost_update() {
+    // B writes at 1 s. A reads again at 2 s, but the response may be lost.
     let run = |faults: Value, lost: u32| {
-        holds(json!({
+        assert_scenario(json!({
             "clients": [
                 { "name": "A", "lease": { "request_timeout": "1s" }, "steps": [ {"read": {}}, {"wait_until": "2s"}, {"read": {}},
                     {"wait_until": "4s"}, {"write": {"value": "a", "depends_on_read": true}} ] },
@@ -53,16 +53,16 @@ fn a_read_without_an_answer_proves_nothing() {
     let sentence = report.sentence.replace('\u{a0}', " ");
     assert_eq!(
         sentence,
-        "A's write to storage wiped out B's update, because A had read before B wrote."
+        "A's write to storage overwrote B's update, because A had read before B wrote."
     );
     let read = report.chain.iter().find(|link| link.sentence.contains("A read storage"));
     assert_eq!(read.map(|link| link.at), Some(Instant::from_micros(100_000)), "the first read");
 }
 
 #[test]
-fn a_write_under_way_depends_on_what_was_read_before_it_was_sent() {
+fn an_in_flight_write_depends_only_on_earlier_reads() {
     // A's write is sent at 0.2 s and arrives at 10.3 s; A has read again by then.
-    holds(json!({
+    assert_scenario(json!({
         "clients": [
             { "name": "A", "lease": { "request_timeout": "1s" }, "steps": [ {"read": {}}, {"write": {"value": "a", "depends_on_read": true}},
                 {"wait_until": "5s"}, {"read": {}} ] },
@@ -73,10 +73,10 @@ fn a_write_under_way_depends_on_what_was_read_before_it_was_sent() {
 }
 
 #[test]
-fn a_late_write_that_builds_on_the_later_holders_is_harmless() {
-    // A's lease ends at 10.1 s; B writes at 11 s. A reads before that or after, and writes at 14 s.
+fn a_late_write_based_on_the_latest_value_is_safe() {
+    // A's lease expires at 10.1 s and B writes at 11 s. A reads at `read_at` and writes at 14 s.
     let run = |read_at: &str, verdict: &str, stale: u32| {
-        holds(json!({
+        assert_scenario(json!({
             "clients": [
                 { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"acquire": {}}, {"wait_until": read_at}, {"read": {}},
                     {"wait_until": "14s"}, {"write": {"value": "a", "depends_on_read": true}} ] },
@@ -90,29 +90,29 @@ fn a_late_write_that_builds_on_the_later_holders_is_harmless() {
 }
 
 #[test]
-fn who_was_refused_the_lock_and_writes_anyway_does_harm() {
+fn writing_after_a_denied_lock_request_is_a_violation() {
     let run = |first: Value, verdict: &str, without_lock: u32| {
-        holds(json!({
+        assert_scenario(json!({
             "clients": [ { "name": "A", "steps": [ {"acquire": {}} ] }, { "name": "B", "starts": "1s", "steps": [ first, {"write": "b"} ] } ],
             "expect": { "verdict": verdict, "writes_without_lock": without_lock }
         }))
     };
     run(json!({"work": "1s"}), "safe", 0);
     let report = run(json!({"try_acquire": {"else": "continue"}}), "violated", 1);
-    let told: Vec<_> =
+    let sentences: Vec<_> =
         report.chain.iter().map(|link| link.sentence.replace('\u{a0}', " ")).collect();
     assert_eq!(
         report.sentence,
-        "storage accepted B's write although B had been refused the lock, which A held."
+        "storage accepted B's write although B had been denied the lock, which A held."
     );
-    assert_eq!(told[1], "At 1.1 s the lock service refused B the lock, and B went on.");
+    assert_eq!(sentences[1], "At 1.1 s the lock service denied B the lock, but B continued.");
 }
 
 #[test]
-fn an_outside_api_does_again_what_it_is_told_again() {
-    // The answer to A's charge is lost, and A tries again.
+fn retrying_an_external_call_duplicates_its_effect() {
+    // The response to A's charge is lost, so A retries.
     let run = |check: &str, verdict: &str, duplicates: u32| {
-        holds(json!({
+        assert_scenario(json!({
             "resources": [ { "name": "payments", "check": check } ],
             "clients": [ { "name": "A", "lease": { "request_timeout": "1s", "retries": 1 }, "steps": [ {"write": "charge"} ] } ],
             "faults": [ { "drop": { "message": "A.write#1.reply" } } ],
@@ -127,8 +127,8 @@ fn an_outside_api_does_again_what_it_is_told_again() {
 }
 
 #[test]
-fn one_key_for_two_values_drops_the_second() {
-    let report = holds(json!({
+fn reusing_an_idempotency_key_drops_the_second_value() {
+    let report = assert_scenario(json!({
         "resources": [ { "name": "storage", "check": "idempotency-key" } ],
         "clients": [ { "name": "A", "steps": [ {"write": {"value": "a", "idempotency_key": "k"}} ] },
             { "name": "B", "starts": "1s", "steps": [ {"write": {"value": "b", "idempotency_key": "k"}} ] } ],
@@ -136,14 +136,14 @@ fn one_key_for_two_values_drops_the_second() {
     }));
     assert_eq!(
         report.sentence,
-        "storage did not apply B's write “b”: it took it for a repetition of “a”, because both had the key “k”."
+        "storage did not apply B's write “b”: it looked like a duplicate of “a”, because both had the key “k”."
     );
 }
 
 #[test]
-fn overlap_is_the_union_of_what_two_believe() {
-    // A believes from 0.2 s to the end, B from 10.2 s on; each believes past its own expiry.
-    holds(json!({
+fn overlap_is_the_total_time_with_concurrent_beliefs() {
+    // A's belief starts at 0.2 s and B's at 10.2 s. Both last until the end of the run.
+    assert_scenario(json!({
         "until": "25s",
         "clients": [ { "name": "A", "steps": [ {"acquire": {}} ] }, { "name": "B", "starts": "10s", "steps": [ {"acquire": {}} ] } ],
         "expect": { "overlap": "14800ms", "believed_after_expiry": "19800ms", "findings": { "has": ["overlap", "never-stepped-down"] }, "verdict": "safe" }
@@ -151,9 +151,9 @@ fn overlap_is_the_union_of_what_two_believe() {
 }
 
 #[test]
-fn somebody_who_waits_for_a_frozen_holder_cannot_work() {
-    // A's worker is frozen from 1 s on and its renewals go on; B asks from 2 s on, in vain.
-    holds(json!({
+fn a_paused_holder_blocks_waiting_clients() {
+    // A's worker pauses at 1 s, but its renewals continue. B starts waiting at 2 s.
+    assert_scenario(json!({
         "until": "22s",
         "clients": [ { "name": "A", "lease": { "renew_every": "3s" }, "steps": [ {"acquire": {}} ], "pauses": [ { "at": "1s", "for": "30s", "scope": "worker" } ] },
             { "name": "B", "starts": "2s", "steps": [ {"acquire": {}} ] } ],
@@ -162,9 +162,9 @@ fn somebody_who_waits_for_a_frozen_holder_cannot_work() {
 }
 
 #[test]
-fn a_renewal_thread_that_outlives_its_program_holds_for_the_dead() {
+fn a_renewal_thread_that_outlives_its_program_keeps_the_lock() {
     let run = |until: &str, verdict: &str| {
-        holds(json!({
+        assert_scenario(json!({
             "until": "30s",
             "clients": [ { "name": "A", "lease": { "renew_every": "3s", "renews_until": until }, "steps": [ {"acquire": {}}, {"work": "1s"}, {"exit": {}} ] },
                 { "name": "B", "starts": "5s", "steps": [ {"acquire": {}} ] } ],
@@ -176,9 +176,9 @@ fn a_renewal_thread_that_outlives_its_program_holds_for_the_dead() {
 }
 
 #[test]
-fn a_grant_whose_answer_is_lost_keeps_the_others_out_for_a_ttl() {
-    // A asks once and gives up. B, which asked before, waits until the lease that nobody knows of ends.
-    holds(json!({
+fn a_lost_grant_response_blocks_other_clients_for_a_ttl() {
+    // A tries once and gives up, unaware of its grant. B waits until that lease expires.
+    assert_scenario(json!({
         "clients": [ { "name": "C", "steps": [ {"acquire": {}}, {"work": "2s"}, {"release": {}} ] },
             { "name": "A", "starts": "2600ms", "steps": [ {"try_acquire": {"else": "continue"}} ] },
             { "name": "B", "starts": "1s", "lease": { "retry_every": "4s" }, "steps": [ {"acquire": {}} ] } ],
@@ -188,8 +188,8 @@ fn a_grant_whose_answer_is_lost_keeps_the_others_out_for_a_ttl() {
 }
 
 #[test]
-fn waiting_less_than_one_ttl_is_no_degradation() {
-    holds(json!({
+fn waiting_less_than_one_ttl_does_not_degrade_the_verdict() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"work": "20s"} ] }, { "name": "B", "starts": "2s", "steps": [ {"acquire": {}} ] } ],
         "faults": [ { "crash": { "process": "A" }, "at": "1s" } ],
         "expect": { "verdict": "safe", "longest_unavailable": { "min": "8s", "max": "8600ms" }, "findings": { "lacks": ["unavailable", "held-by-the-dead"] } }
@@ -197,8 +197,8 @@ fn waiting_less_than_one_ttl_is_no_degradation() {
 }
 
 #[test]
-fn a_run_stops_at_its_limit_of_records() {
-    holds(json!({
+fn a_run_stops_at_the_record_limit() {
+    assert_scenario(json!({
         "until": "10h", "network": { "one_way": "0s" },
         "clients": [ { "name": "A", "lease": { "renew_every": "1ms" }, "steps": [ {"acquire": {}} ] } ],
         "expect": { "findings": { "has": ["run-cut-short"] } }
@@ -206,12 +206,12 @@ fn a_run_stops_at_its_limit_of_records() {
 }
 
 #[test]
-fn who_holds_is_compared_to_within_a_millisecond() {
-    // A holds from 0.1 s to 10.1 s, and then nobody does.
+fn holder_at_has_a_tolerance_of_one_millisecond() {
+    // A holds the lock from 0.1 s to 10.1 s.
     let run = |at: &str, holder: Value| {
         let mut scenario = json!({ "clients": [ { "name": "A", "steps": [ {"acquire": {}} ] } ] });
         scenario["expect"] = json!({ "holder_at": { at: holder } });
-        holds(scenario);
+        assert_scenario(scenario);
     };
     run("99ms", json!("A"));
     run("99ms", json!(null));
@@ -220,14 +220,14 @@ fn who_holds_is_compared_to_within_a_millisecond() {
     run("10.099s", json!(null));
 }
 
-/// It begins before the run's end, and explains both why A waited and what held everybody up.
+/// The pause outlasts the run and explains both A's wait and the unavailability.
 #[test]
-fn a_pause_is_told_once_and_with_its_whole_length() {
-    let report = holds(json!({
+fn a_pause_is_reported_once_with_its_full_duration() {
+    let report = assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}} ], "pauses": [ { "at": "0s", "for": "50s" } ] } ],
         "expect": { "verdict": "degraded" }
     }));
-    let frozen = report.chain.iter().filter(|link| link.sentence.contains("was frozen"));
-    let sentences: Vec<&str> = frozen.map(|link| link.sentence.as_str()).collect();
-    assert_eq!(sentences, ["At 0.0\u{a0}s A was frozen for 50.0\u{a0}s (GC pause)."]);
+    let pauses = report.chain.iter().filter(|link| link.sentence.contains("was paused"));
+    let sentences: Vec<&str> = pauses.map(|link| link.sentence.as_str()).collect();
+    assert_eq!(sentences, ["At 0.0\u{a0}s A was paused for 50.0\u{a0}s (GC pause)."]);
 }

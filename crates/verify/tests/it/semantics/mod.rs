@@ -1,13 +1,13 @@
-//! The rules of the scenario format, each as a scenario whose `expect` was worked out by hand.
+//! Tests the semantics of the scenario format against hand-computed expectations.
 //!
-//! Every scenario here has links of 100 ms, a generic lock service with a TTL of 10 s and a
-//! storage without checks, unless stated otherwise.
+//! The defaults are 100 ms of one-way latency, a generic lock service with a 10 s TTL, and one
+//! resource without checks.
 
 mod clients;
 mod clocks;
 mod faults;
 mod findings;
-mod instants;
+mod ordering;
 mod resources;
 mod sessions;
 
@@ -15,9 +15,9 @@ use leaseline::property::{Report, compare};
 use leaseline::scenario::{Document, compile, simulate};
 use serde_json::{Value, json};
 
-/// Runs a scenario and compares it with its `expect`; gives what is said of it.
+/// Runs a scenario, asserts that it meets its `expect` block, and returns the report.
 #[track_caller]
-fn holds(mut scenario: Value) -> Report {
+fn assert_scenario(mut scenario: Value) -> Report {
     let defaults = json!({
         "leaseline": 1, "title": "ruling", "service": { "ttl": "10s" },
         "resources": [ { "name": "storage" } ], "network": { "one_way": "100ms" }, "until": "40s"
@@ -33,12 +33,12 @@ fn holds(mut scenario: Value) -> Report {
     };
     let compiled = match compile(&document.scenario) {
         Ok(compiled) => compiled,
-        Err(errors) => panic!("the scenario cannot be made ready:\n{errors}"),
+        Err(errors) => panic!("the scenario does not compile:\n{errors}"),
     };
     let plan = compiled.plan;
     let trace = simulate(&plan);
     let report = Report::new(&plan.run_info, &plan.config(), &trace);
-    let expectation = document.expect.expect("every ruling says what it expects");
+    let expectation = document.expect.expect("an `expect` block");
     let mismatches = compare(&expectation, &report, &plan.run_info);
     if !mismatches.is_empty() {
         for record in &trace.records {
@@ -47,7 +47,7 @@ fn holds(mut scenario: Value) -> Report {
         for mismatch in &mismatches {
             println!("{mismatch}");
         }
-        panic!("{} expectations do not hold", mismatches.len());
+        panic!("{} expectations failed", mismatches.len());
     }
     report
 }

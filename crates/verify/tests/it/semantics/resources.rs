@@ -1,11 +1,11 @@
-//! What each kind of resource accepts.
+//! Resource kinds and write checks.
 
-use super::holds;
+use super::assert_scenario;
 use serde_json::json;
 
-/// A holds until 10.1 s and writes at 13 s; B is granted at 10.1 s and writes at once.
+/// Runs a scenario in which B takes over the lock at 10.1 s and writes, and then A writes at 13 s.
 fn late_writer(resource: serde_json::Value, expect: serde_json::Value) {
-    holds(json!({
+    assert_scenario(json!({
         "resources": [ resource ],
         "clients": [
             { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"acquire": {}}, {"write": "a1"}, {"wait_until": "13s"}, {"write": "a2"} ] },
@@ -15,7 +15,7 @@ fn late_writer(resource: serde_json::Value, expect: serde_json::Value) {
 }
 
 #[test]
-fn a_fence_refuses_what_is_older_than_the_newest_it_has_seen() {
+fn a_fence_rejects_a_stale_token() {
     late_writer(
         json!({ "name": "storage", "check": "token" }),
         json!({ "writes": [ {"value": "a1", "outcome": "accepted"}, {"value": "b", "outcome": "accepted"},
@@ -24,7 +24,7 @@ fn a_fence_refuses_what_is_older_than_the_newest_it_has_seen() {
 }
 
 #[test]
-fn an_unchecked_resource_takes_the_stale_write() {
+fn an_unchecked_resource_accepts_a_stale_write() {
     for check in ["none", "external"] {
         late_writer(
             json!({ "name": "storage", "check": check }),
@@ -34,7 +34,7 @@ fn an_unchecked_resource_takes_the_stale_write() {
 }
 
 #[test]
-fn token_equality_refuses_even_the_rightful_successor() {
+fn token_equality_rejects_the_new_holder() {
     late_writer(
         json!({ "name": "storage", "check": "token-equal" }),
         json!({ "writes": [ {"outcome": "accepted"}, {"client": "B", "outcome": "rejected", "reason": "token differs"},
@@ -43,7 +43,7 @@ fn token_equality_refuses_even_the_rightful_successor() {
 }
 
 #[test]
-fn a_version_column_refuses_the_writer_that_did_not_read() {
+fn a_version_check_rejects_a_blind_write() {
     late_writer(
         json!({ "name": "storage", "check": "version" }),
         json!({ "writes": [ {"outcome": "accepted"}, {"client": "B", "outcome": "rejected", "reason": "version changed"},
@@ -53,7 +53,7 @@ fn a_version_column_refuses_the_writer_that_did_not_read() {
 
 #[test]
 fn a_version_learned_from_a_read_passes() {
-    holds(json!({
+    assert_scenario(json!({
         "resources": [ { "name": "storage", "check": "version" } ],
         "clients": [ { "name": "A", "steps": [ {"write": "a"} ] },
             { "name": "B", "starts": "1s", "steps": [ {"read": {}}, {"write": "b"}, {"write": "b2"} ] } ],
@@ -62,21 +62,21 @@ fn a_version_learned_from_a_read_passes() {
 }
 
 #[test]
-fn a_refused_version_can_be_tried_again_from_its_read() {
-    holds(json!({
+fn a_version_conflict_can_be_retried_from_the_read() {
+    assert_scenario(json!({
         "resources": [ { "name": "storage", "check": "version" } ],
         "clients": [ { "name": "A", "starts": "50ms", "steps": [ {"write": "a"} ] },
             { "name": "B", "steps": [ {"read": {}}, {"write": {"value": "b", "depends_on_read": true, "else": "again"}} ] } ],
-        // B reads at 100 ms, A writes at 150 ms, B is refused at 300 ms, reads and writes again.
+        // B reads at 100 ms and A writes at 150 ms. B's write is rejected at 300 ms, so B retries.
         "expect": { "writes": [ {"client": "A"}, {"client": "B", "outcome": "rejected"}, {"client": "B", "outcome": "accepted", "at": "700ms"} ],
             "lost_updates": 0 }
     }));
 }
 
 #[test]
-fn an_idempotency_key_gives_the_first_result_back_while_it_is_kept() {
+fn an_idempotency_key_deduplicates_during_its_retention_period() {
     let run = |retention: serde_json::Value, second: &str, duplicates: u32| {
-        holds(json!({
+        assert_scenario(json!({
             "resources": [ { "name": "storage", "check": "idempotency-key", "retention": retention } ],
             "clients": [ { "name": "A", "steps": [ {"write": {"value": "a", "idempotency_key": "k"}}, {"wait": "5s"},
                 {"write": {"value": "a", "idempotency_key": "k"}} ] } ],
@@ -88,11 +88,11 @@ fn an_idempotency_key_gives_the_first_result_back_while_it_is_kept() {
 }
 
 #[test]
-fn the_first_check_that_objects_decides_and_nothing_is_remembered_then() {
+fn the_first_failing_check_decides_the_outcome() {
     // B charges at 10.4 s with token 2. A repeats that at 13 s, with token 1, and charges again.
     let run = |check: serde_json::Value, outcomes: [&str; 3], findings: serde_json::Value| {
         let charge = |value: &str| json!({"write": {"value": value, "idempotency_key": value}});
-        holds(json!({
+        assert_scenario(json!({
             "resources": [ { "name": "payments", "check": check } ],
             "clients": [
                 { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"acquire": {}}, {"wait_until": "13s"}, charge("one"), charge("two") ] },
@@ -100,18 +100,22 @@ fn the_first_check_that_objects_decides_and_nothing_is_remembered_then() {
             "expect": { "writes": outcomes.map(|outcome| json!({ "outcome": outcome })), "findings": findings, "verdict": "safe" }
         }))
     };
-    let refused = json!({ "has": ["stale-write-rejected"] });
-    run(json!(["token", "idempotency-key"]), ["accepted", "rejected", "rejected"], refused.clone());
-    run(json!(["idempotency-key", "token"]), ["accepted", "deduplicated", "rejected"], refused);
+    let rejected = json!({ "has": ["stale-write-rejected"] });
+    run(
+        json!(["token", "idempotency-key"]),
+        ["accepted", "rejected", "rejected"],
+        rejected.clone(),
+    );
+    run(json!(["idempotency-key", "token"]), ["accepted", "deduplicated", "rejected"], rejected);
     let late = json!({ "has": ["late-write-accepted"], "lacks": ["stale-write-accepted"] });
     run(json!("idempotency-key"), ["accepted", "deduplicated", "accepted"], late);
 }
 
 #[test]
-fn a_write_that_one_check_refuses_raises_no_fence() {
-    // B has a newer token than A, and not the version: so A's token stays good.
+fn a_rejected_write_does_not_raise_the_fence() {
+    // B has a newer token but the wrong version, so A's token stays valid.
     let run = |check: serde_json::Value, last: &str| {
-        holds(json!({
+        assert_scenario(json!({
             "resources": [ { "name": "storage", "check": check } ],
             "clients": [
                 { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"acquire": {}}, {"write": "a"}, {"wait_until": "13s"}, {"write": "a2"} ] },
@@ -124,8 +128,8 @@ fn a_write_that_one_check_refuses_raises_no_fence() {
 }
 
 #[test]
-fn a_write_without_a_token_is_refused_by_a_fence() {
-    holds(json!({
+fn a_fence_rejects_a_write_without_a_token() {
+    assert_scenario(json!({
         "resources": [ { "name": "storage", "check": "token" } ],
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"write": {"value": "a", "token": "none"}} ] } ],
         "expect": { "writes": [ {"outcome": "rejected", "reason": "no token"} ] }
@@ -133,8 +137,8 @@ fn a_write_without_a_token_is_refused_by_a_fence() {
 }
 
 #[test]
-fn rereading_the_newest_token_undoes_fencing() {
-    holds(json!({
+fn rereading_the_latest_token_defeats_fencing() {
+    assert_scenario(json!({
         "resources": [ { "name": "storage", "check": "token" } ],
         "clients": [
             { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"acquire": {}}, {"wait_until": "13s"}, {"write": {"value": "a", "token": "reread"}} ] },
@@ -144,9 +148,9 @@ fn rereading_the_newest_token_undoes_fencing() {
 }
 
 #[test]
-fn one_writer_a_token_refuses_the_second_process() {
+fn one_writer_per_token_rejects_a_second_process() {
     let run = |check: &str, outcome: &str| {
-        holds(json!({
+        assert_scenario(json!({
             "resources": [ { "name": "storage", "check": check } ],
             "clients": [
                 { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"acquire": {}}, {"wait_until": "3s"}, {"write": "a"} ] },
@@ -160,9 +164,9 @@ fn one_writer_a_token_refuses_the_second_process() {
 }
 
 #[test]
-fn a_lock_key_refuses_a_lapsed_lease_that_nobody_took() {
+fn a_lock_key_check_rejects_an_expired_lease_with_no_successor() {
     let run = |wait: &str, expect: serde_json::Value| {
-        holds(json!({
+        assert_scenario(json!({
             "resources": [ { "name": "storage", "check": "lock-key" } ],
             "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"wait": wait}, {"write": "a"} ] } ],
             "expect": { "writes": [ expect ] }
@@ -173,9 +177,9 @@ fn a_lock_key_refuses_a_lapsed_lease_that_nobody_took() {
 }
 
 #[test]
-fn reads_raise_the_fence_if_the_resource_says_so() {
+fn reads_raise_the_fence_when_configured() {
     let run = |fence_on: &str, outcome: &str, lost: u32| {
-        holds(json!({
+        assert_scenario(json!({
             "resources": [ { "name": "storage", "check": "token", "kind": "register", "fence_on": fence_on } ],
             "clients": [
                 { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"acquire": {}}, {"wait_until": "11s"}, {"write": "a"} ] },
@@ -188,8 +192,8 @@ fn reads_raise_the_fence_if_the_resource_says_so() {
 }
 
 #[test]
-fn a_client_that_is_fenced_out_is_refused_from_then_on() {
-    holds(json!({
+fn writes_from_a_fenced_out_client_are_rejected() {
+    assert_scenario(json!({
         "resources": [ { "name": "storage" }, { "name": "other" } ],
         "clients": [
             { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"wait_until": "2s"}, {"write": "a"}, {"write": {"value": "a", "to": "other"}} ] },
@@ -199,9 +203,9 @@ fn a_client_that_is_fenced_out_is_refused_from_then_on() {
 }
 
 #[test]
-fn a_register_keeps_the_last_value_and_a_log_all() {
+fn a_register_keeps_the_last_value_and_a_log_keeps_all() {
     let run = |kind: &str, data: serde_json::Value| {
-        holds(json!({
+        assert_scenario(json!({
             "resources": [ { "name": "storage", "kind": kind } ],
             "clients": [ { "name": "A", "steps": [ {"write": "1"}, {"write": "2"} ] } ],
             "expect": { "data": { "storage": data } }

@@ -1,21 +1,21 @@
 //! Links about a lease: how it was granted, how it ended, and why its holder did not notice.
 
-use crate::id::{ProcessId, RecordNo};
-use crate::property::Found;
-use crate::property::explain::chain::Weight::{self, Aside, Helpful, Needed};
+use crate::id::{ProcessId, RecordId};
+use crate::property::RawFinding;
+use crate::property::explain::chain::Priority::{self, Essential, Helpful, Optional};
 use crate::property::explain::chain::{Chain, Facts, MAX_LINKS, Pause};
 use crate::property::explain::findings::both_believed;
-use crate::protocol::{GrantEnd, LossSign, Note, Outcome, Payload, ReleaseChecks, RequestKind};
+use crate::protocol::{GrantEnd, LossSignal, Note, Outcome, Payload, ReleaseChecks, RequestKind};
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::{Belief, Grant, Operation};
-use crate::trace::{Record, What, describe};
+use crate::trace::{Record, RecordKind, describe};
 
 impl Chain<'_> {
     /// Summarizes an uneventful run: each grant, its first write and its end.
     pub(super) fn all_grants(&mut self) {
         let facts = self.facts;
         for grant in facts.history.grants.iter().take(MAX_LINKS) {
-            self.granted(Needed, grant);
+            self.granted(Essential, grant);
             let accepted = facts.history.writes.iter().filter(|op| op.outcome == Outcome::Accepted);
             let mut writes = accepted.filter(|write| write.grant == Some(grant.ordinal));
             if let Some(first) = writes.next() {
@@ -26,36 +26,38 @@ impl Chain<'_> {
                 self.add(Helpful, first.record, format!("{accepted}; {name} held the lease"));
             }
             let beliefs = facts.history.beliefs().filter(|belief| belief.grant == grant.ordinal);
-            for belief in beliefs.filter(|belief| facts.is_caution(belief)) {
+            for belief in beliefs.filter(|belief| facts.ended_by_loss_or_exit(belief)) {
                 self.stopped_believing(Helpful, belief);
             }
             if !matches!(grant.ended, Some((_, GrantEnd::Reacquired))) {
-                self.ended(Aside, grant, "");
+                self.ended(Optional, grant, "");
             }
         }
     }
 
     /// Explains why several clients believed at the same time that they held the lease.
-    pub(super) fn overlap(&mut self, found: &Found) {
+    pub(super) fn overlap(&mut self, found: &RawFinding) {
         let (facts, range) = (self.facts, found.range());
         let beliefs = facts.history.beliefs().filter(|belief| belief.range.overlaps(range));
         for belief in beliefs.filter(|belief| found.clients.contains(belief.client)) {
             let Some(grant) = facts.history.grant(belief.grant) else { continue };
-            self.granted(Needed, grant);
+            self.granted(Essential, grant);
             let (name, until) = (facts.name(belief.client), belief.range.to);
-            if let Some((over, _)) = grant.ended.filter(|(over, _)| *over < range.to.min(until)) {
+            if let Some((ended_at, _)) =
+                grant.ended.filter(|(ended_at, _)| *ended_at < range.to.min(until))
+            {
                 let learned = grant.end_record.and_then(|end| facts.loss_learned(grant, end));
-                let unnoticed = match self.decisive_pause(grant, over, until) {
-                    Some(true) => format!("; {name} was frozen and could not notice"),
+                let unnoticed = match self.decisive_pause(grant, ended_at, until) {
+                    Some(true) => format!("; {name} was paused and could not notice"),
                     _ if learned.is_some() => String::new(),
                     _ => format!("; {name} did not know"),
                 };
-                self.ended(Needed, grant, &unnoticed);
+                self.ended(Essential, grant, &unnoticed);
             }
             if belief.range.from == range.from {
                 let both = both_believed(&facts, found);
-                let clause = format!("{name} heard of its grant: from then on, {both}");
-                self.add(Helpful, belief.began, clause);
+                let clause = format!("{name} learned of its grant; from then on, {both}");
+                self.add(Helpful, belief.start_record, clause);
             }
             if until == range.to {
                 self.stopped_believing(Helpful, belief);
@@ -63,21 +65,21 @@ impl Chain<'_> {
         }
     }
 
-    pub(super) fn stopped_believing(&mut self, weight: Weight, belief: &Belief) {
+    pub(super) fn stopped_believing(&mut self, priority: Priority, belief: &Belief) {
         let Some(record) = belief.ended else { return };
         let (name, why) =
             (self.facts.name(belief.client), self.facts.why_stopped_believing(record));
-        self.add(weight, record, format!("{name} stopped believing: {why}"));
+        self.add(priority, record, format!("{name} stopped believing it held the lease: {why}"));
     }
 
-    pub(super) fn granted(&mut self, weight: Weight, grant: &Grant) {
+    pub(super) fn granted(&mut self, priority: Priority, grant: &Grant) {
         let time = |at| self.facts.time(at);
         let with = grant.token.map_or(String::new(), |token| format!(" with token {token}"));
         let until = match (grant.first_expiry, grant.expires) {
             (Some(first), Some(last)) if last > first => {
                 // Some services keep a lease past its stated expiry.
                 let renewed = match grant.renewals.first().filter(|(at, _)| *at > first) {
-                    Some((at, _)) => &format!("but let it go on, and renewed it at {}", time(*at)),
+                    Some((at, _)) => &format!("but kept it alive and renewed it at {}", time(*at)),
                     None => "later renewed",
                 };
                 format!("until {}, {renewed} until {}", time(first), time(last))
@@ -88,22 +90,23 @@ impl Chain<'_> {
         let (service, name) =
             (describe::service(self.facts.run_info), self.facts.name(grant.client));
         let clause = format!("{service} granted {name} the lease{with}, {until}");
-        self.add(weight, grant.record, clause);
+        self.add(priority, grant.record, clause);
     }
 
     /// Adds "A's lease expired{suffix}", if the grant ended.
-    pub(super) fn ended(&mut self, weight: Weight, grant: &Grant, suffix: &str) {
+    pub(super) fn ended(&mut self, priority: Priority, grant: &Grant, suffix: &str) {
         let (Some((at, by)), Some(record)) = (grant.ended, grant.end_record) else { return };
         let (facts, name) = (self.facts, self.facts.name(grant.client));
         let next = facts.history.grants.get(grant.ordinal.index() + 1).filter(|next| next.at == at);
         let taker = next.map_or("another client", |next| facts.name(next.client));
         let clause = match (by, facts.foreign_release(grant)) {
             (_, Some(sent))
-                if let What::Sent { payload: Payload::Release { checks, .. }, .. } = sent.what =>
+                if let RecordKind::Sent { payload: Payload::Release { checks, .. }, .. } =
+                    sent.kind =>
             {
                 let service = describe::service(facts.run_info);
                 let why = match checks {
-                    ReleaseChecks::Nothing => &format!("{service} did not ask whose it was"),
+                    ReleaseChecks::Nothing => &format!("{service} did not check the owner"),
                     _ => "both have the same identity",
                 };
                 format!(
@@ -114,36 +117,37 @@ impl Chain<'_> {
             (GrantEnd::Expiry, _) => format!("{name}'s lease expired"),
             (GrantEnd::Release, _) => format!("{name} released the lease"),
             (GrantEnd::Reacquired, _) if taker == name => {
-                format!("{name} was granted the lease anew")
+                format!("{name} was granted the lease again")
             }
             (GrantEnd::Reacquired, _) => {
                 format!("{taker} was granted {name}'s lease, because both have the same identity")
             }
-            (GrantEnd::Takeover, _) => format!("{taker} took {name}'s lease over"),
+            (GrantEnd::Takeover, _) => format!("{taker} took over {name}'s lease"),
             _ => format!("{name}'s lease ended: {}", describe::grant_end(by)),
         };
-        self.add(weight, record, clause + suffix);
+        self.add(priority, record, clause + suffix);
     }
 
     /// Adds the grant behind an operation and, if the operation was late, how the lease was lost.
-    pub(super) fn lease_of(&mut self, weight: Weight, operation: &Operation) {
+    pub(super) fn lease_of(&mut self, priority: Priority, operation: &Operation) {
         let facts = self.facts;
         let Some(grant) = facts.grant(operation.grant) else { return };
-        self.granted(weight, grant);
-        let Some((over, by)) = grant.ended.filter(|_| operation.late) else { return };
+        self.granted(priority, grant);
+        let Some((ended_at, by)) = grant.ended.filter(|_| operation.late) else { return };
         let (name, sent) = (facts.name(grant.client), operation.sent);
         let learned = facts.loss_learned(grant, operation.sent_record.unwrap_or(operation.record));
-        let frozen = if sent < over { None } else { self.decisive_pause(grant, over, sent) };
-        let unnoticed = match frozen {
-            _ if sent < over => self.in_flight(operation, over),
-            Some(true) => format!("; {name} was frozen and could not notice"),
+        let paused =
+            if sent < ended_at { None } else { self.decisive_pause(grant, ended_at, sent) };
+        let unnoticed = match paused {
+            _ if sent < ended_at => self.in_flight(operation, ended_at),
+            Some(true) => format!("; {name} was paused and could not notice"),
             _ if learned.is_some() => String::new(),
-            _ => facts.step_at(grant, over),
+            _ => facts.step_at(grant, ended_at),
         };
-        let mut is_explained = sent < over || frozen.is_some() || learned.is_some();
+        let mut is_explained = sent < ended_at || paused.is_some() || learned.is_some();
         if let Some((how, record)) = learned {
             let how = describe::loss_sign(how);
-            let clause = format!("{name} learned that its lease was gone ({how}), and went on");
+            let clause = format!("{name} learned that its lease was gone ({how}), but continued");
             self.add(Helpful, record, clause);
         }
         let steps = facts.history.clock_steps.iter().filter(|step| step.process == grant.client);
@@ -152,17 +156,17 @@ impl Chain<'_> {
             let by = describe::clock_step(step.by);
             self.add(Helpful, step.record, format!("{name}'s wall clock was set {by}"));
         }
-        self.lost_renewal(if is_explained { Aside } else { Helpful }, grant, over);
+        self.lost_renewal(if is_explained { Optional } else { Helpful }, grant, ended_at);
         let release = facts.foreign_release(grant);
         if let Some(release) = release {
             self.late_release(release.process, release.at, release.number);
         }
-        let released_itself = by == GrantEnd::Release && release.is_none();
-        self.ended(Needed, grant, if released_itself { "" } else { &unnoticed });
+        let released_by_holder = by == GrantEnd::Release && release.is_none();
+        self.ended(Essential, grant, if released_by_holder { "" } else { &unnoticed });
     }
 
-    /// Says where an operation was when the lease ended. Adds the resource's pause, if it mattered.
-    fn in_flight(&mut self, operation: &Operation, over: Instant) -> String {
+    /// Describes where an operation was when the lease ended. Adds any pause that delayed it.
+    fn in_flight(&mut self, operation: &Operation, ended_at: Instant) -> String {
         let (facts, noun) = (self.facts, self.facts.noun(operation));
         let arrived = facts.trace.get(operation.record).cause.map(|cause| facts.trace.get(cause));
         let stalled = facts.pauses(operation.resource).find(|pause| {
@@ -170,52 +174,53 @@ impl Chain<'_> {
             arrived.is_some_and(|record| range.contains(record.at)) && range.to <= operation.decided
         });
         if let Some(pause) = stalled {
-            self.pause(Needed, pause, "");
-            format!("; {} was frozen, and the {noun} waited there", facts.name(operation.resource))
-        } else if operation.decided == over {
-            format!("; at the same instant the {noun} arrived")
+            self.pause(Essential, pause, "");
+            format!("; {} was paused, and the {noun} waited there", facts.name(operation.resource))
+        } else if operation.decided == ended_at {
+            format!("; the {noun} arrived at the same instant")
         } else {
             let took = describe::duration(operation.decided.since(operation.sent));
-            format!("; the {noun} was under way, and the network took {took} to deliver it")
+            format!("; the {noun} was in flight, and the network took {took} to deliver it")
         }
     }
 
     /// Adds the pause in which the lease ended, or else the longest one before `until`. Returns
-    /// whether the worker was frozen at `over`, or `None` if there was no pause.
-    fn decisive_pause(&mut self, grant: &Grant, over: Instant, until: Instant) -> Option<bool> {
+    /// whether the worker was paused at `ended_at`, or `None` if there was no pause.
+    fn decisive_pause(&mut self, grant: &Grant, ended_at: Instant, until: Instant) -> Option<bool> {
         let facts = self.facts;
         let held = TimeRange::new(grant.at, until);
         let pauses = || facts.pauses(grant.client).filter(|pause| pause.span.range.overlaps(held));
-        let at_end = |pause: &Pause<'_>| pause.span.range.contains(over) && pause.holds_up_worker();
-        let length = |pause: &Pause<'_>| pause.span.range.length();
+        let at_end =
+            |pause: &Pause<'_>| pause.span.range.contains(ended_at) && pause.affects_worker();
+        let length = |pause: &Pause<'_>| pause.span.range.duration();
         let pause = pauses().find(at_end).or_else(|| pauses().max_by_key(length))?;
-        let (at, began) = (pause.span.range.from, pause.span.began);
+        let (at, began) = (pause.span.range.from, pause.span.start_record);
         let checked = facts.notes_between(grant.client, at, at).any(|noted| {
             noted.record < began && matches!(noted.note, Note::Checked { holds: true, .. })
         });
-        let suffix = ", just after its check had said that it held the lease";
-        self.pause(Needed, pause, if checked { suffix } else { "" });
-        Some(pause.stops_worker_at(over))
+        let suffix = ", just after a check confirmed that it held the lease";
+        self.pause(Essential, pause, if checked { suffix } else { "" });
+        Some(pause.stops_worker_at(ended_at))
     }
 
     /// Adds the first renewal message that was lost after the last successful renewal.
-    fn lost_renewal(&mut self, weight: Weight, grant: &Grant, over: Instant) {
+    fn lost_renewal(&mut self, priority: Priority, grant: &Grant, ended_at: Instant) {
         let last = grant.renewals.last().map_or(grant.record, |(_, record)| *record);
         let lost = (self.facts.history.messages.iter())
             .filter(|sent| (sent.name.kind, sent.name.client) == (RequestKind::Renew, grant.client))
             .flat_map(|message| message.arrivals())
-            .filter(|arrival| arrival.record > last && arrival.at <= over)
+            .filter(|arrival| arrival.record > last && arrival.at <= ended_at)
             .filter_map(|arrival| Some((arrival.record, describe::loss_cause(arrival.lost?))));
         if let Some((record, why)) = lost.min() {
             let name = self.facts.name(grant.client);
-            self.add(weight, record, format!("a message of {name}'s renewal was lost {why}"));
+            self.add(priority, record, format!("one of {name}'s renewal messages was lost {why}"));
         }
     }
 
-    fn late_release(&mut self, client: ProcessId, at: Instant, record: RecordNo) {
+    fn late_release(&mut self, client: ProcessId, at: Instant, record: RecordId) {
         let facts = self.facts;
         let own = facts.history.grants.iter().rfind(|own| own.client == client && own.at < at);
-        let although = match own.and_then(|own| own.ended).filter(|(over, _)| *over < at) {
+        let although = match own.and_then(|own| own.ended).filter(|(ended_at, _)| *ended_at < at) {
             Some((end, _)) => format!(", although its own lease had ended at {}", facts.time(end)),
             None => String::new(),
         };
@@ -226,27 +231,29 @@ impl Chain<'_> {
 impl<'a> Facts<'a> {
     /// Returns the request with which another client released a grant.
     fn foreign_release(&self, grant: &Grant) -> Option<&'a Record> {
-        let sent = self.trace.request_behind(self.trace.get(grant.end_record?))?;
+        let sent = self.trace.originating_request(self.trace.get(grant.end_record?))?;
         (grant.ended?.1 == GrantEnd::Release && sent.process != grant.client).then_some(sent)
     }
 
     /// Returns how the holder learned that its lease was gone, if it did before the given record.
-    fn loss_learned(&self, lost: &Grant, before: RecordNo) -> Option<(LossSign, RecordNo)> {
+    fn loss_learned(&self, lost: &Grant, before: RecordId) -> Option<(LossSignal, RecordId)> {
         let notes = self.history.clients[lost.client.index()].notes.iter();
         notes.take_while(|noted| noted.record < before).find_map(|noted| match noted.note {
-            Note::LossLearned { grant, how } if grant == lost.ordinal => Some((how, noted.record)),
+            Note::LossDetected { grant, signal: how } if grant == lost.ordinal => {
+                Some((how, noted.record))
+            }
             _ => None,
         })
     }
 
-    /// Says what the holder was doing when its lease ended unnoticed.
-    fn step_at(&self, grant: &Grant, over: Instant) -> String {
+    /// Describes what the holder was doing when its lease ended unnoticed.
+    fn step_at(&self, grant: &Grant, ended_at: Instant) -> String {
         let (name, client) = (self.name(grant.client), grant.client.index());
         let mut steps = self.history.clients[client].steps.iter();
-        let Some(begun) = steps.rfind(|step| (grant.at..=over).contains(&step.at)) else {
-            return format!("; nothing told {name}");
+        let Some(current) = steps.rfind(|step| (grant.at..=ended_at).contains(&step.at)) else {
+            return format!("; {name} was not notified");
         };
-        let kind = self.run_info.steps[client][begun.step.index()].kind;
-        format!("; {name} was at its step {} ({kind}), and nothing told it", begun.step.index() + 1)
+        let kind = self.run_info.steps[client][current.step.index()].kind;
+        format!("; {name} was at step {} ({kind}) and was not notified", current.step.index() + 1)
     }
 }

@@ -5,7 +5,7 @@ mod operation;
 mod raft;
 mod waiting;
 
-use crate::id::RecordNo;
+use crate::id::RecordId;
 use crate::property::explain::facts::{Facts, Pause};
 use crate::property::explain::headline::Subject;
 use crate::property::{ChainLink, FindingId};
@@ -17,15 +17,15 @@ const MAX_LINKS: usize = 7;
 /// Collects candidate links, in any order.
 struct Chain<'a> {
     facts: Facts<'a>,
-    links: Vec<(Weight, ChainLink)>,
+    links: Vec<(Priority, ChainLink)>,
 }
 
 /// The importance of a link, highest first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Weight {
-    Needed,
+enum Priority {
+    Essential,
     Helpful,
-    Aside,
+    Optional,
 }
 
 /// Returns the most important links, in chronological order.
@@ -47,7 +47,7 @@ pub(super) fn explain(facts: Facts<'_>, subject: Subject<'_>) -> Vec<ChainLink> 
         (None, None) => chain.all_grants(),
     }
     let mut kept: Vec<_> = chain.links.into_iter().enumerate().collect();
-    kept.sort_by_key(|(_, (weight, _))| *weight);
+    kept.sort_by_key(|(_, (priority, _))| *priority);
     kept.truncate(MAX_LINKS);
     kept.sort_by_key(|(index, (_, link))| (link.at, link.record, *index));
     kept.into_iter().map(|(_, (_, link))| link).collect()
@@ -55,27 +55,27 @@ pub(super) fn explain(facts: Facts<'_>, subject: Subject<'_>) -> Vec<ChainLink> 
 
 impl Chain<'_> {
     /// Adds "At 4.2 s {clause}.", with the time of `record`.
-    fn add(&mut self, weight: Weight, record: RecordNo, clause: String) {
-        self.add_at(weight, self.facts.trace.get(record).at, record, clause);
+    fn add(&mut self, priority: Priority, record: RecordId, clause: String) {
+        self.add_at(priority, self.facts.trace.get(record).at, record, clause);
     }
 
-    fn add_at(&mut self, weight: Weight, at: Instant, record: RecordNo, clause: String) {
-        self.push(weight, at, record, format!("At {} {clause}.", self.facts.time(at)));
+    fn add_at(&mut self, priority: Priority, at: Instant, record: RecordId, clause: String) {
+        self.push(priority, at, record, format!("At {} {clause}.", self.facts.time(at)));
     }
 
-    /// Adds a full sentence. A duplicate keeps the higher of its weights.
-    fn push(&mut self, weight: Weight, at: Instant, record: RecordNo, sentence: String) {
+    /// Adds a full sentence. A duplicate keeps the higher priority.
+    fn push(&mut self, priority: Priority, at: Instant, record: RecordId, sentence: String) {
         let link = ChainLink { at, sentence, record };
         match self.links.iter_mut().find(|(_, other)| *other == link) {
-            Some((existing, _)) => *existing = weight.min(*existing),
-            None => self.links.push((weight, link)),
+            Some((existing, _)) => *existing = priority.min(*existing),
+            None => self.links.push((priority, link)),
         }
     }
 
-    /// Adds "A was frozen for 11.0 s (GC pause){suffix}".
-    fn pause(&mut self, weight: Weight, Pause { info, span }: Pause<'_>, suffix: &str) {
+    /// Adds "A was paused for 11.0 s (GC pause){suffix}".
+    fn pause(&mut self, priority: Priority, Pause { info, span }: Pause<'_>, suffix: &str) {
         let subject = describe::pause_subject(info, self.facts.name(span.process));
         let effect = describe::pause_effect(info, span.ends.since(span.range.from));
-        self.add(weight, span.began, format!("{subject} was {effect}{suffix}"));
+        self.add(priority, span.start_record, format!("{subject} was {effect}{suffix}"));
     }
 }

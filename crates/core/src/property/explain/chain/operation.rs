@@ -1,9 +1,9 @@
 //! Links about one read or write at a resource, under a lock or through a Raft leader.
 
 use crate::property::FindingId::{self, DuplicateEffect, LostUpdate, StaleRead, WriteSwallowed};
-use crate::property::Found;
+use crate::property::RawFinding;
 use crate::property::explain::chain::Chain;
-use crate::property::explain::chain::Weight::{self, Helpful, Needed};
+use crate::property::explain::chain::Priority::{self, Essential, Helpful};
 use crate::protocol::{Note, Outcome, RequestKind};
 use crate::resource::Check;
 use crate::time::Instant;
@@ -11,54 +11,54 @@ use crate::trace::describe;
 use crate::trace::history::Operation;
 
 impl Chain<'_> {
-    pub(super) fn operation(&mut self, found: Option<&Found>, operation: &Operation) {
+    pub(super) fn operation(&mut self, found: Option<&RawFinding>, operation: &Operation) {
         let (facts, id) = (self.facts, found.map(|found| found.id));
         let evidence = found.and_then(|found| found.records[0]);
         let (name, resource) = (facts.name(operation.client), facts.name(operation.resource));
-        self.lease_of(Needed, operation);
+        self.lease_of(Essential, operation);
         let (source, role) = match id {
-            Some(StaleRead) => (facts.copied(operation), "its copy dates from then"),
+            Some(StaleRead) => (facts.copy_source(operation), "its copy dates from then"),
             Some(LostUpdate) => {
-                (facts.last_read(operation), "its later write is computed from that")
+                (facts.last_read(operation), "its later write is based on this read")
             }
             _ => (None, ""),
         };
         if let Some(source) = source {
             let verb = if source.is_write { "wrote to" } else { "read" };
-            self.add(Needed, source.record, format!("{name} {verb} {resource}; {role}"));
+            self.add(Essential, source.record, format!("{name} {verb} {resource}; {role}"));
         }
         if id == Some(FindingId::WrittenWithoutLock) {
             if let Some(holder) = evidence.and_then(|record| facts.history.grant_of(record)) {
-                self.granted(Needed, holder);
+                self.granted(Essential, holder);
             }
-            let denial = facts.history.refusals.iter().rfind(|denial| {
+            let denial = facts.history.denials.iter().rfind(|denial| {
                 (denial.client, denial.request) == (operation.client, RequestKind::Acquire)
                     && Some(denial.record) < operation.sent_record
             });
             if let Some(denial) = denial {
                 let service = describe::service(facts.run_info);
-                let clause = format!("{service} refused {name} the lock, and {name} went on");
-                self.add(Needed, denial.record, clause);
+                let clause = format!("{service} denied {name} the lock, but {name} continued");
+                self.add(Essential, denial.record, clause);
             }
         }
         let earlier = match id {
             Some(LostUpdate | DuplicateEffect | StaleRead | WriteSwallowed) => {
                 facts.operation(evidence)
             }
-            _ => facts.overtaker(operation),
+            _ => facts.superseding_operation(operation),
         };
         if let Some(earlier) = earlier {
             if earlier.grant != operation.grant {
                 self.lease_of(Helpful, earlier);
             }
-            self.accepted(Needed, earlier);
+            self.accepted(Essential, earlier);
         }
         self.sent(operation);
         self.decided(id, operation);
     }
 
     /// Adds an accepted operation and its effect on the fence.
-    pub(super) fn accepted(&mut self, weight: Weight, operation: &Operation) {
+    pub(super) fn accepted(&mut self, priority: Priority, operation: &Operation) {
         let (facts, resource, noun) = (self.facts, operation.resource, self.facts.token_noun());
         let raised = operation.highest_after > operation.highest_before;
         let fence = match operation.token.filter(|_| raised) {
@@ -66,13 +66,13 @@ impl Chain<'_> {
                 format!("; from then on it accepts only {noun} {token}")
             }
             Some(token) if facts.run_info.compares_tokens(resource) => {
-                format!("; from then on it refuses every {noun} below {token}")
+                format!("; from then on it rejects every {noun} below {token}")
             }
             _ => String::new(),
         };
         let (request, token) = (facts.request(operation), facts.with_token(operation));
         let clause = format!("{} accepted {request}{token}{fence}", facts.name(resource));
-        self.add(weight, operation.record, clause);
+        self.add(priority, operation.record, clause);
     }
 
     /// Adds the request, and what its sender believed at the time.
@@ -80,26 +80,26 @@ impl Chain<'_> {
         let Operation { client, sender, sent, .. } = *operation;
         let (facts, Some(record)) = (self.facts, operation.sent_record) else { return };
         let woke =
-            facts.pauses(sender).any(|pause| pause.holds_up_worker() && pause.span.ends == sent);
+            facts.pauses(sender).any(|pause| pause.affects_worker() && pause.span.ends == sent);
         let believed = facts.history.clients[client.index()].beliefs.iter().any(|belief| {
             Some(belief.grant) == operation.grant
-                && belief.began < record
+                && belief.start_record < record
                 && belief.ended.is_none_or(|ended| record < ended)
         });
         let ended = facts.grant(operation.grant).and_then(|grant| grant.ended);
-        let over = ended.map_or(Instant::MAX, |(over, _)| over);
-        let misled = facts.notes_between(client, over, sent).any(|noted| {
+        let ended_at = ended.map_or(Instant::MAX, |(ended_at, _)| ended_at);
+        let misled = facts.notes_between(client, ended_at, sent).any(|noted| {
             noted.record < record && noted.note == Note::Checked { at_service: false, holds: true }
         });
-        let verb = match (operation.late && sent >= over, woke, believed) {
-            (true, ..) if misled => "saw on its own clock that its lease still held, and sent",
-            (true, true, true) => "woke, still believed that it held the lease, and sent",
+        let verb = match (operation.late && sent >= ended_at, woke, believed) {
+            (true, ..) if misled => "found its lease still valid by its own clock and sent",
+            (true, true, true) => "resumed, still believing it held the lease, and sent",
             (true, true, false) => {
-                "woke, no longer believed that it held the lease, and still sent"
+                "resumed and no longer believed it held the lease, but still sent"
             }
             (true, false, true) => "still believed that it held the lease and sent",
-            (true, false, false) => "no longer believed that it held the lease and still sent",
-            (false, true, _) => "woke and sent",
+            (true, false, false) => "no longer believed it held the lease, but still sent",
+            (false, true, _) => "resumed and sent",
             (false, ..) => "sent",
         };
         let owner = if sender == client { "its" } else { &format!("{}'s", facts.name(client)) };
@@ -111,28 +111,28 @@ impl Chain<'_> {
         let (facts, name) = (self.facts, self.facts.name(operation.client));
         let (resource, request) = (facts.name(operation.resource), facts.request(operation));
         let (accepted, why) =
-            (format!("{resource} accepted {request}"), facts.why_passed(operation));
+            (format!("{resource} accepted {request}"), facts.why_accepted(operation));
         let clause = match (operation.outcome, id) {
             (_, Some(StaleRead)) => {
-                format!("{name} read its own copy of {resource}, without that write")
+                format!("{name} read its own copy of {resource}, which missed that write")
             }
             (_, Some(LostUpdate)) => {
-                format!("{accepted}, because {why}; what was written between is lost")
+                format!("{accepted}, because {why}; the update in between was lost")
             }
             (_, Some(DuplicateEffect)) => {
                 // A token check would not have stopped the current holder.
-                let is_stale = facts.overtaker(operation).is_some();
-                let why = if is_stale { &why } else { "it does not recognize a repetition" };
-                format!("{accepted} too, because {why}: the same effect took place again")
+                let is_stale = facts.superseding_operation(operation).is_some();
+                let why = if is_stale { &why } else { "it does not detect duplicates" };
+                format!("{accepted} too, because {why}: the same effect happened again")
             }
             (Outcome::Accepted, _) => format!("{accepted}, because {why}"),
             (Outcome::Rejected, _) => {
-                format!("{resource} refused {request}: {}", facts.why_refused(operation))
+                format!("{resource} rejected {request}: {}", facts.why_rejected(operation))
             }
             (Outcome::Deduplicated, _) => format!(
-                "{resource} knew the key of {request} already and only gave the first result back"
+                "{resource} recognized the key of {request} and returned the original result"
             ),
         };
-        self.add(Needed, operation.record, clause);
+        self.add(Essential, operation.record, clause);
     }
 }

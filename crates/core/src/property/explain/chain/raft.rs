@@ -1,11 +1,11 @@
 //! Links about a Raft group: the change of leader, and the read that decides the verdict.
 
-use crate::property::explain::chain::Weight::{Aside, Helpful, Needed};
+use crate::property::explain::chain::Priority::{Essential, Helpful, Optional};
 use crate::property::explain::chain::{Chain, MAX_LINKS};
 use crate::property::explain::raft::Raft;
 use crate::protocol::{Note, Outcome, Payload, RaftMessage, RaftNote, ReadMode};
 use crate::time::{Duration, Instant};
-use crate::trace::What;
+use crate::trace::RecordKind;
 use crate::trace::describe::{duration, list, quoted};
 use crate::trace::history::{Operation, RegisterOperation, RoleSpan};
 
@@ -14,35 +14,39 @@ impl Chain<'_> {
     pub(super) fn raft(&mut self, raft: Raft<'_>, subject: Option<&Operation>) {
         let (facts, read) = (self.facts, raft.key_read());
         let Some((old, next)) = raft.change_of_leader() else { return };
-        let served = subject.map(|op| op.sent).or_else(|| raft.answer_sent(read?));
+        let served = subject.map(|op| op.sent).or_else(|| raft.response_sent_at(read?));
         let until = next.map(|next| next.range.from).or(served).unwrap_or(facts.history.end);
-        self.disturbances(raft, until);
+        self.faults(raft, until);
         if let Some(next) = next {
             self.election(raft, old, next);
         }
         if let Some(lease) = raft.last_lease(old, until) {
             let which = if next.is_some() { "the last" } else { "a" };
             let (name, end) = (facts.name(old.replica), facts.time(lease.range.to));
-            let mut clause = format!("{name} sent {which} round that a majority answered");
+            let mut clause = format!("{name} sent {which} heartbeat that a majority acknowledged");
             if raft.info.reads == ReadMode::Lease {
-                let ran = if raft.until_over(old, *lease) == *lease { "ran" } else { "was to run" };
+                let ran = if raft.truncated_lease(old, *lease) == *lease {
+                    "ran"
+                } else {
+                    "was due to run"
+                };
                 clause += &format!("; its lease {ran} until {end}");
             }
-            self.add_at(Aside, lease.range.from, lease.record, clause);
+            self.add_at(Optional, lease.range.from, lease.record, clause);
         }
         if subject.is_some() {
             return;
         }
         let accepted = facts.history.writes.iter().filter(|op| op.outcome == Outcome::Accepted);
-        accepted.rev().take(MAX_LINKS).for_each(|write| self.accepted(Aside, write));
-        let until = read.and_then(|read| read.answered).unwrap_or(facts.history.end);
+        accepted.rev().take(MAX_LINKS).for_each(|write| self.accepted(Optional, write));
+        let until = read.and_then(|read| read.completed_at).unwrap_or(facts.history.end);
         let mut writes = raft.group.operations.iter().filter(|op| op.is_write);
-        if let Some(write) = writes.rfind(|write| write.answered.is_some_and(|at| at <= until))
-            && let Some((by, record)) = write.by.zip(write.answer_record)
+        if let Some(write) = writes.rfind(|write| write.completed_at.is_some_and(|at| at <= until))
+            && let Some((by, record)) = write.by.zip(write.response_record)
         {
             let (by, client) = (facts.name(by), facts.name(write.client));
             let committed = format!("{by} had committed {}", quoted(&write.value));
-            self.add(Needed, record, format!("{committed} and confirmed it to {client}"));
+            self.add(Essential, record, format!("{committed} and confirmed it to {client}"));
         }
         if let Some(read) = read {
             self.register_read(raft, read);
@@ -50,7 +54,7 @@ impl Chain<'_> {
     }
 
     /// Adds the pauses, leader transfers and faults up to `until`.
-    fn disturbances(&mut self, raft: Raft<'_>, until: Instant) {
+    fn faults(&mut self, raft: Raft<'_>, until: Instant) {
         let facts = self.facts;
         let pauses = facts.run_info.nodes().flat_map(|replica| facts.pauses(replica));
         for pause in pauses.filter(|pause| pause.span.range.from <= until) {
@@ -62,22 +66,22 @@ impl Chain<'_> {
             let suffix = if checked { ", just after it had found its lease valid" } else { "" };
             self.pause(Helpful, pause, suffix);
         }
-        for transfer in raft.group.hand_overs.iter().filter(|transfer| transfer.at <= until) {
-            let told = match (raft.info.reads, transfer.keeps_lease) {
+        for transfer in raft.group.transfers.iter().filter(|transfer| transfer.at <= until) {
+            let verb = match (raft.info.reads, transfer.keeps_lease) {
                 (ReadMode::Lease, true) => "kept its lease and told",
                 (ReadMode::Lease, false) => "gave up its lease and told",
                 _ => "told",
             };
             let (from, to) = (facts.name(transfer.leader), facts.name(transfer.to));
-            self.add(Helpful, transfer.record, format!("{from} {told} {to} to take over"));
+            self.add(Helpful, transfer.record, format!("{from} {verb} {to} to take over"));
         }
         for fault in facts.history.faults.iter().rev().filter(|fault| fault.at <= until) {
             let Some(info) = facts.run_info.faults.get(usize::from(fault.fault)) else { continue };
-            let clause = match info.phrase.strip_prefix("crash of ") {
+            let clause = match info.description.strip_prefix("crash of ") {
                 Some(crashed) => format!("{crashed} crashed"),
-                None => format!("a {} began", info.phrase),
+                None => format!("a {} started", info.description),
             };
-            self.add(Helpful, fault.began, clause);
+            self.add(Helpful, fault.start_record, clause);
         }
     }
 
@@ -89,7 +93,7 @@ impl Chain<'_> {
         });
         if let Some(promise) = promise.filter(|last| !last.is_released && last.range.to <= elected)
         {
-            let (timeout, actual) = (raft.info.election_timeout, promise.range.length());
+            let (timeout, actual) = (raft.info.election_timeout, promise.range.duration());
             // A promise made before the run started is only partly in the history.
             let drifted = timeout != actual && promise.range.from > Instant::ZERO;
             let actual =
@@ -113,35 +117,42 @@ impl Chain<'_> {
             [voter] => format!(" with {voter}'s vote"),
             _ => format!(" with the votes of {}", list(&voters)),
         };
-        self.add(Needed, next.record, format!("{name} was elected{votes}: term {}", next.term));
+        self.add(
+            Essential,
+            next.record,
+            format!("{name} was elected{votes} for term {}", next.term),
+        );
     }
 
     fn register_read(&mut self, raft: Raft<'_>, read: &RegisterOperation) {
         let facts = self.facts;
-        let What::Sent { to, .. } = facts.trace.get(read.sent_record).what else { return };
+        let RecordKind::Sent { to, .. } = facts.trace.get(read.sent_record).kind else { return };
         let (client, to, sent) = (facts.name(read.client), facts.name(to), facts.time(read.sent));
         let asked = format!("{client} asked {to} for the value");
-        let Some(response) = read.answer_record else {
-            return self.add(Needed, read.sent_record, format!("{asked}, and got no answer"));
+        let Some(response) = read.response_record else {
+            return self.add(Essential, read.sent_record, format!("{asked} but got no response"));
         };
         let served = facts.trace.records[..response.index()].iter().rfind(|record| {
-            let What::Note { note: Note::Raft(note), .. } = record.what else { return false };
+            let RecordKind::Note { note: Note::Raft(note), .. } = record.kind else { return false };
             let RaftNote::ReadServed { client, n, .. } = note else { return false };
             (Some(record.process), client, n) == (read.by, read.client, read.n)
         });
         let Some(served) = served else { return };
-        let how =
-            if read.asked_majority { "after asking a majority" } else { "without asking anybody" };
+        let how = if read.asked_majority {
+            "after asking a majority"
+        } else {
+            "without asking a majority"
+        };
         let answered = format!("{} {how}", raft.answer(read));
         // A prompt response shares a sentence with its request.
         let clause = if served.at.since(read.sent) >= raft.info.heartbeat {
-            self.add(Needed, read.sent_record, asked);
+            self.add(Essential, read.sent_record, asked);
             answered
         } else if sent == facts.time(served.at) {
             format!("{client} asked {to}; {answered}")
         } else {
             format!("{answered}; {client} had asked {to} at {sent}")
         };
-        self.add(Needed, served.number, clause);
+        self.add(Essential, served.number, clause);
     }
 }

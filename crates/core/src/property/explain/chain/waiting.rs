@@ -1,15 +1,15 @@
 //! Links that explain why clients waited too long for the lock.
 
 use crate::property::explain::chain::Chain;
-use crate::property::explain::chain::Weight::{Aside, Helpful, Needed};
+use crate::property::explain::chain::Priority::{Essential, Helpful, Optional};
 use crate::property::explain::facts::WaitCause;
-use crate::property::{FindingId, Found};
+use crate::property::{FindingId, RawFinding};
 use crate::protocol::{Note, RequestKind};
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::Grant;
 
 impl Chain<'_> {
-    pub(super) fn waiting(&mut self, found: &Found) {
+    pub(super) fn waiting(&mut self, found: &RawFinding) {
         let (facts, history, range) = (self.facts, self.facts.history, found.range());
         let held = |grant: &&Grant| grant.held.iter().any(|held| held.overlaps(range));
         for grant in history.grants.iter().filter(held).take(2) {
@@ -17,13 +17,13 @@ impl Chain<'_> {
             if found.id == FindingId::HeldWithoutKnowing && found.clients.contains(grant.client) {
                 self.unaware_holder(grant, range);
             }
-            self.ended(Aside, grant, "");
+            self.ended(Optional, grant, "");
         }
         if found.id == FindingId::Unavailability
-            && let WaitCause::FrozenItself(client) = facts.wait_cause(found)
+            && let WaitCause::WaiterPaused(client) = facts.wait_cause(found)
             && let Some(pause) = facts.pause_within(client, range)
         {
-            self.pause(Needed, pause, "");
+            self.pause(Essential, pause, "");
         }
         for fault in history.faults.iter().take_while(|fault| fault.at < range.to) {
             // A crash has its own link.
@@ -31,15 +31,20 @@ impl Chain<'_> {
                 let Some(info) = facts.run_info.faults.get(usize::from(fault.fault)) else {
                     continue;
                 };
-                self.add(Helpful, fault.began, format!("a fault began: {}", info.phrase));
+                self.add(
+                    Helpful,
+                    fault.start_record,
+                    format!("a fault started: {}", info.description),
+                );
             }
         }
         let waits = history.clients.iter().flat_map(|client| &client.waits);
-        let first = waits.filter(|wait| wait.range.overlaps(range)).map(|wait| wait.began).min();
+        let first =
+            waits.filter(|wait| wait.range.overlaps(range)).map(|wait| wait.start_record).min();
         if let Some(began) = first.map(|record| facts.trace.get(record)) {
             let (at, name) = (facts.time(began.at), facts.name(began.process));
             let sentence = format!("From {at} on, {name} waited for the lock.");
-            self.push(Needed, began.at, began.number, sentence);
+            self.push(Essential, began.at, began.number, sentence);
         }
         if let Some(next) = history.grants.iter().find(|grant| grant.at >= range.to) {
             self.granted(Helpful, next);
@@ -54,12 +59,12 @@ impl Chain<'_> {
     /// Adds why a holder could not work, and what kept its lease alive.
     fn idle_holder(&mut self, grant: &Grant, range: TimeRange) {
         let (facts, name) = (self.facts, self.facts.name(grant.client));
-        self.granted(Needed, grant);
+        self.granted(Essential, grant);
         if let Some(pause) = facts.pause_within(grant.client, range) {
-            self.pause(Needed, pause, "");
+            self.pause(Essential, pause, "");
         }
-        if let Some((record, _, how)) = facts.deaths(grant.client, grant.at, range.to).min() {
-            self.add(Needed, record, format!("{name} {how}, and did not release the lease"));
+        if let Some((record, _, how)) = facts.terminations(grant.client, grant.at, range.to).min() {
+            self.add(Essential, record, format!("{name} {how} and did not release the lease"));
         }
         let mut renewals = grant.renewals.iter().filter(|(at, _)| range.contains(*at));
         if let Some(&(first, record)) = renewals.next() {
@@ -76,13 +81,14 @@ impl Chain<'_> {
         let (facts, name) = (self.facts, self.facts.name(grant.client));
         let beliefs = facts.history.beliefs().filter(|belief| belief.grant == grant.ordinal);
         let timeouts = facts.notes_between(grant.client, Instant::ZERO, range.to).filter(|noted| {
-            matches!(noted.note, Note::TimedOut { request, .. } if request.kind == RequestKind::Acquire)
+            matches!(noted.note, Note::TimedOut { request, .. }
+                if request.kind == RequestKind::Acquire)
         });
-        if let Some(belief) = beliefs.max_by_key(|belief| belief.began) {
-            self.stopped_believing(Needed, belief);
+        if let Some(belief) = beliefs.max_by_key(|belief| belief.start_record) {
+            self.stopped_believing(Essential, belief);
         } else if let Some(timeout) = timeouts.last() {
-            let clause = format!("{name} stopped waiting for the answer to its request");
-            self.add(Needed, timeout.record, clause);
+            let clause = format!("{name} stopped waiting for the response to its request");
+            self.add(Essential, timeout.record, clause);
         }
     }
 }

@@ -2,12 +2,12 @@
 //!
 //! Nothing expires on the server. Clients decide from their own observations when to take over.
 
-use crate::id::{FencingToken, GrantNo, IdentityId, ProcessId};
+use crate::id::{FencingToken, GrantId, IdentityId, ProcessId};
 use crate::kernel::{Effect, Label, Wake, When};
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD};
 use crate::lease::{Effects, Machine, Node, Requester, Settings, note_until};
 use crate::protocol::{
-    GrantEnd, LockRecord, MessageName, Note, Payload, RecordWrite, Refusal, ReleaseChecks,
+    DenialReason, GrantEnd, LockRecord, MessageName, Note, Payload, RecordWrite, ReleaseChecks,
     RequestKind, Ttl,
 };
 use crate::time::Duration;
@@ -32,7 +32,7 @@ pub(super) struct Counts {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Holder {
-    grant: GrantNo,
+    grant: GrantId,
     identity: IdentityId,
     client: ProcessId,
     token: Option<FencingToken>,
@@ -54,7 +54,7 @@ impl Row {
 
 /// The state machine of a node that stores one record.
 #[derive(Clone, Debug)]
-pub(super) struct Stored {
+pub(super) struct CasStore {
     rules: Rules,
     row: Option<Row>,
     /// The record as it was before a deletion. Its holder may recreate it.
@@ -62,8 +62,8 @@ pub(super) struct Stored {
     writes: u64,
 }
 
-impl Machine for Stored {
-    fn begin(&mut self, _: &Node<'_>, _: &mut Effects) {
+impl Machine for CasStore {
+    fn reset(&mut self, _: &Node<'_>, _: &mut Effects) {
         (self.row, self.deleted, self.writes) = (None, None, 0);
     }
 
@@ -72,18 +72,18 @@ impl Machine for Stored {
             Wake::Message { from, thread, label, payload } => {
                 self.handle_request(node, Requester { client: from, thread, label }, payload, out);
             }
-            Wake::Told { fault } => self.apply_fault(node.settings.fault(fault), out),
+            Wake::Fault { fault } => self.apply_fault(node.settings.fault(fault), out),
             // The record is durable and does not depend on the server's clocks.
             _ => {}
         }
     }
 
-    fn holds(&self, _: &Node<'_>, grant: GrantNo) -> bool {
+    fn holds(&self, _: &Node<'_>, grant: GrantId) -> bool {
         self.holder().is_some_and(|holder| holder.grant == grant)
     }
 }
 
-impl Stored {
+impl CasStore {
     pub(super) fn machine(rules: Rules) -> Box<dyn Machine> {
         Box::new(Self { rules, row: None, deleted: None, writes: 0 })
     }
@@ -116,19 +116,19 @@ impl Stored {
                 if self.holder().is_some_and(is_match) {
                     self.free(requester.label, GrantEnd::Release, out);
                 } else if checks != ReleaseChecks::Nothing {
-                    requester.deny(RequestKind::Release, Refusal::NotHolder, out);
+                    requester.deny(RequestKind::Release, DenialReason::NotHolder, out);
                     return;
                 }
                 requester.respond(Payload::Released { grant }, out);
             }
             Payload::Check { identity, .. } => {
                 let holds = self.holder().is_some_and(|holder| holder.identity == identity);
-                out.push(Effect::Note(Note::CheckAnswered { client: requester.client, holds }));
-                requester.respond(Payload::CheckAnswer { holds }, out);
+                out.push(Effect::Note(Note::CheckServed { client: requester.client, holds }));
+                requester.respond(Payload::CheckResponse { holds }, out);
             }
-            Payload::AskNewestToken => {
+            Payload::GetLatestToken => {
                 let token = self.holder().and_then(|holder| holder.token);
-                requester.respond(Payload::NewestToken { token }, out);
+                requester.respond(Payload::LatestToken { token }, out);
             }
             _ => {}
         }
@@ -144,8 +144,9 @@ impl Stored {
     ) {
         let kind = MessageName::from_label(requester.label).kind;
         if write.replaces != self.row.map(|row| row.version) {
-            let why = if write.renews.is_some() { Refusal::NotHolder } else { Refusal::Held };
-            requester.deny(kind, why, out);
+            let reason =
+                if write.renews.is_some() { DenialReason::NotHolder } else { DenialReason::Held };
+            requester.deny(kind, reason, out);
             return;
         }
         // A holder that finds its record deleted recreates it.
@@ -161,7 +162,7 @@ impl Stored {
         node: &Node<'_>,
         requester: Requester,
         write: RecordWrite,
-        grant: GrantNo,
+        grant: GrantId,
         before: Row,
         out: &mut Effects,
     ) {
@@ -200,8 +201,8 @@ impl Stored {
 
     fn store(&mut self, node: &Node<'_>, row: Row, note: Note, out: &mut Effects) {
         let unit = self.rules.unit.micros();
-        let truncate = |length: Duration| Duration::from_micros(length.micros() / unit * unit);
-        let ttl = row.ttl.length().map(truncate);
+        let truncate = |duration: Duration| Duration::from_micros(duration.micros() / unit * unit);
+        let ttl = row.ttl.duration().map(truncate);
         self.row = Some(Row { ttl: ttl.map_or(Ttl::Never, Ttl::After), ..row });
         self.deleted = None;
         self.writes += 1;
@@ -225,10 +226,10 @@ impl Stored {
     }
 
     fn apply_fault(&mut self, fault: &str, out: &mut Effects) {
-        if fault == ADMIN_RELEASE.word {
+        if fault == ADMIN_RELEASE.keyword {
             // This version cannot collide with a message label.
             self.free(Label(self.writes), GrantEnd::AdminRelease, out);
-        } else if fault == DELETE_RECORD.word {
+        } else if fault == DELETE_RECORD.keyword {
             self.end(GrantEnd::RecordDeleted, out);
             self.deleted = self.row.take();
         }

@@ -1,7 +1,7 @@
-//! Server truth: which grants there were, and which of them hold now.
+//! The ground truth: the state of every grant according to the lock service.
 
 use crate::copy::clone_in_place;
-use crate::id::{FencingToken, GrantNo, ProcessId, RecordNo};
+use crate::id::{FencingToken, GrantId, ProcessId, RecordId};
 use crate::property::ClientSet;
 
 /// One grant as the lock service sees it now.
@@ -9,64 +9,61 @@ use crate::property::ClientSet;
 pub(crate) struct GrantState {
     pub(crate) client: ProcessId,
     pub(crate) holds: bool,
-    /// The record of the granting.
-    pub(crate) record: RecordNo,
-    /// The record of its end.
-    pub(crate) end: Option<RecordNo>,
+    pub(crate) record: RecordId,
+    pub(crate) end: Option<RecordId>,
 }
 
-/// All grants so far. Grant number n stands at place n - 1.
+/// All grants so far. Grant `n` is at index `n - 1`.
 #[derive(Debug, Default)]
-pub(crate) struct Truth {
+pub(crate) struct GrantTable {
     grants: Vec<GrantState>,
-    /// How many grants each client holds: more than one if a lock service fails to exclude.
-    n_held: Vec<u16>,
-    /// Who holds now.
+    /// The number of active grants per client. It exceeds one if mutual exclusion fails.
+    held_counts: Vec<u16>,
     pub(crate) holding: ClientSet,
-    /// The highest token handed out, and the record of its grant.
-    highest: Option<(FencingToken, RecordNo)>,
+    /// The highest token issued, and the record of its grant.
+    highest: Option<(FencingToken, RecordId)>,
 }
 
-clone_in_place!(Truth { grants, n_held, holding, highest });
+clone_in_place!(GrantTable { grants, held_counts, holding, highest });
 
-impl Truth {
-    pub(crate) fn reset(&mut self, n_clients: usize) {
+impl GrantTable {
+    pub(crate) fn reset(&mut self, client_count: usize) {
         self.grants.clear();
-        self.n_held.clear();
-        self.n_held.resize(n_clients, 0);
+        self.held_counts.clear();
+        self.held_counts.resize(client_count, 0);
         self.holding = ClientSet::EMPTY;
         self.highest = None;
     }
 
-    pub(crate) fn get(&self, grant: GrantNo) -> Option<&GrantState> {
+    pub(crate) fn get(&self, grant: GrantId) -> Option<&GrantState> {
         self.grants.get(grant.index())
     }
 
-    pub(crate) fn holds(&self, grant: GrantNo) -> bool {
+    pub(crate) fn holds(&self, grant: GrantId) -> bool {
         self.get(grant).is_some_and(|state| state.holds)
     }
 
-    /// The latest grant that holds and is not this client's.
+    /// Returns the latest active grant of any other client.
     pub(crate) fn held_by_another(&self, client: ProcessId) -> Option<&GrantState> {
-        if self.holding.without(ClientSet::only(client)).is_empty() {
+        if self.holding.difference(ClientSet::only(client)).is_empty() {
             return None;
         }
         self.grants.iter().rev().find(|grant| grant.holds && grant.client != client)
     }
 
-    /// The first grant after that one that went to somebody else.
-    pub(crate) fn successor(&self, grant: GrantNo) -> Option<&GrantState> {
+    /// Returns the first later grant to a different client.
+    pub(crate) fn successor(&self, grant: GrantId) -> Option<&GrantState> {
         let client = self.get(grant)?.client;
         self.grants.iter().skip(grant.index() + 1).find(|state| state.client != client)
     }
 
-    /// A new grant. Where its token is not greater than an earlier one: the earlier grant's record.
+    /// Adds a grant. If its token does not exceed the highest so far, returns that token's record.
     pub(crate) fn granted(
         &mut self,
         client: ProcessId,
         token: Option<FencingToken>,
-        record: RecordNo,
-    ) -> Option<RecordNo> {
+        record: RecordId,
+    ) -> Option<RecordId> {
         self.grants.push(GrantState { client, holds: true, record, end: None });
         self.hold(client);
         let token = token?;
@@ -79,21 +76,21 @@ impl Truth {
         }
     }
 
-    pub(crate) fn ended(&mut self, grant: GrantNo, record: RecordNo) {
+    pub(crate) fn ended(&mut self, grant: GrantId, record: RecordId) {
         let Some(state) = self.grants.get_mut(grant.index()).filter(|state| state.holds) else {
             return;
         };
         state.holds = false;
         state.end = Some(record);
         let client = state.client;
-        self.n_held[client.index()] -= 1;
-        if self.n_held[client.index()] == 0 {
+        self.held_counts[client.index()] -= 1;
+        if self.held_counts[client.index()] == 0 {
             self.holding.remove(client);
         }
     }
 
-    /// A grant that was over holds again: whose it is, and the record of its end.
-    pub(crate) fn revived(&mut self, grant: GrantNo) -> Option<(ProcessId, Option<RecordNo>)> {
+    /// Reactivates an ended grant. Returns its client and the record that had ended it.
+    pub(crate) fn revived(&mut self, grant: GrantId) -> Option<(ProcessId, Option<RecordId>)> {
         let state = self.grants.get_mut(grant.index()).filter(|state| !state.holds)?;
         state.holds = true;
         let (client, end) = (state.client, state.end.take());
@@ -102,7 +99,7 @@ impl Truth {
     }
 
     fn hold(&mut self, client: ProcessId) {
-        self.n_held[client.index()] += 1;
+        self.held_counts[client.index()] += 1;
         self.holding.insert(client);
     }
 }

@@ -1,11 +1,11 @@
-//! The order of events at the same instant, and when a process wakes.
+//! The order of simultaneous events, and of overdue events after a pause.
 
-use super::holds;
+use super::assert_scenario;
 use serde_json::json;
 
 #[test]
-fn a_reply_that_arrives_as_a_pause_begins_is_still_handled() {
-    holds(json!({
+fn a_response_that_arrives_as_a_pause_starts_is_still_handled() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"write": "a"} ],
             "pauses": [ { "at": "200ms", "for": "5s" } ] } ],
         "expect": { "writes": [ { "client": "A", "at": "300ms" } ] }
@@ -13,8 +13,8 @@ fn a_reply_that_arrives_as_a_pause_begins_is_still_handled() {
 }
 
 #[test]
-fn a_pause_pinned_after_a_step_begins_before_the_next_step() {
-    holds(json!({
+fn a_pause_pinned_after_a_step_starts_before_the_next_step() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"write": "a"} ],
             "pauses": [ { "after": "acquire", "for": "5s" } ] } ],
         "expect": { "writes": [ { "client": "A", "at": "5300ms" } ] }
@@ -22,9 +22,9 @@ fn a_pause_pinned_after_a_step_begins_before_the_next_step() {
 }
 
 #[test]
-fn a_pinned_pause_after_the_last_step_begins_too() {
-    // The renewer is frozen with the rest, so the lease runs out at 10.1 s and B gets it.
-    holds(json!({
+fn a_pause_pinned_after_the_last_step_still_starts() {
+    // The renewer is paused too, so the lease expires at 10.1 s and B gets the lock.
+    assert_scenario(json!({
         "clients": [
             { "name": "A", "lease": { "renew_every": "3s" }, "steps": [ {"acquire": {}} ],
               "pauses": [ { "after": "acquire", "for": "30s" } ] },
@@ -34,8 +34,8 @@ fn a_pinned_pause_after_the_last_step_begins_too() {
 }
 
 #[test]
-fn a_write_behind_a_pinned_pause_leaves_before_the_deadline_is_noticed() {
-    holds(json!({
+fn a_write_after_a_pinned_pause_is_sent_before_the_deadline_fires() {
+    assert_scenario(json!({
         "service": { "ttl": "3s" },
         "clients": [ { "name": "A", "lease": { "learns_of_loss": "deadline" },
             "steps": [ {"acquire": {}}, {"check": "local"}, {"write": "a"} ],
@@ -47,7 +47,7 @@ fn a_write_behind_a_pinned_pause_leaves_before_the_deadline_is_noticed() {
 #[test]
 fn a_wait_due_before_the_deadline_is_handled_first_on_waking() {
     // The wait is due at 2.2 s, the deadline at 3.2 s, the process wakes at 6 s.
-    holds(json!({
+    assert_scenario(json!({
         "service": { "ttl": "3s" },
         "clients": [ { "name": "A", "lease": { "learns_of_loss": "deadline" },
             "steps": [ {"acquire": {}}, {"wait": "2s"}, {"write": "a"} ],
@@ -58,7 +58,7 @@ fn a_wait_due_before_the_deadline_is_handled_first_on_waking() {
 
 #[test]
 fn a_deadline_due_before_the_wait_is_handled_first_on_waking() {
-    holds(json!({
+    assert_scenario(json!({
         "service": { "ttl": "3s" },
         "clients": [ { "name": "A", "lease": { "learns_of_loss": "deadline" },
             "steps": [ {"acquire": {}}, {"wait": "4s"}, {"write": "a"} ],
@@ -70,7 +70,7 @@ fn a_deadline_due_before_the_wait_is_handled_first_on_waking() {
 #[test]
 fn a_deadline_comes_before_a_step_due_at_the_same_instant() {
     // Both at 10.2 s: timers fire before steps.
-    holds(json!({
+    assert_scenario(json!({
         "clients": [ { "name": "A", "lease": { "learns_of_loss": "deadline" },
             "steps": [ {"acquire": {}}, {"wait": "10s"}, {"write": "a"} ] } ],
         "expect": { "writes": [] }
@@ -78,10 +78,10 @@ fn a_deadline_comes_before_a_step_due_at_the_same_instant() {
 }
 
 #[test]
-fn timers_due_at_once_fire_in_the_order_set_also_when_a_clock_stood_still() {
-    // A's giving up and its next try are both due at 3 s of its clock, which stood still for
-    // 300 ms. Giving up was set first: there is no try that could meet the lease free at 3.3 s.
-    holds(json!({
+fn simultaneous_timers_fire_in_creation_order_after_a_suspend() {
+    // A's give-up and retry timers are both due at 3 s on its clock, which stopped for 300 ms. The
+    // give-up timer was set first, so A never sends the retry that would succeed at 3.3 s.
+    assert_scenario(json!({
         "clients": [
             { "name": "B", "steps": [ {"acquire": {}}, {"work": "3s"}, {"release": {}} ] },
             { "name": "A", "starts": "1s",
@@ -92,10 +92,10 @@ fn timers_due_at_once_fire_in_the_order_set_also_when_a_clock_stood_still() {
 }
 
 #[test]
-fn what_waited_keeps_the_time_at_which_it_was_due_when_the_clock_is_stepped_meanwhile() {
-    // The deadline is due at 3.2 s, the wait at 4.2 s; both find A paused. A step of its wall
-    // clock at 5 s changes neither, so the deadline comes first on waking and ends the program.
-    holds(json!({
+fn a_clock_step_does_not_reorder_overdue_timers() {
+    // The deadline (3.2 s) and the wait (4.2 s) fall due while A is paused. The clock step at 5 s
+    // moves neither, so the deadline fires first when A resumes and ends the program.
+    assert_scenario(json!({
         "service": { "ttl": "3s" },
         "clients": [ { "name": "A", "clock": { "steps": [ { "at": "5s", "by": "1s" } ] },
             "lease": { "learns_of_loss": "deadline", "deadline_clock": "wall" },
@@ -111,15 +111,15 @@ fn an_acquire_that_arrives_exactly_at_the_expiry_is_granted() {
         json!([ { "name": "A", "steps": [ {"acquire": {}} ] },
             { "name": "B", "starts": starts, "steps": [ {"try_acquire": {}} ] } ])
     };
-    holds(json!({ "clients": with_start("10s"),
+    assert_scenario(json!({ "clients": with_start("10s"),
         "expect": { "grants": [ {"client": "A"}, {"client": "B", "at": "10100ms"} ] } }));
-    holds(json!({ "clients": with_start("9s999ms999us"),
+    assert_scenario(json!({ "clients": with_start("9s999ms999us"),
         "expect": { "grants": [ {"client": "A"} ] } }));
 }
 
 #[test]
-fn pauses_are_a_union() {
-    holds(json!({
+fn overlapping_pauses_merge() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"work": "2s"}, {"write": "a"} ],
             "pauses": [ { "at": "1s", "for": "4s" }, { "at": "3s", "for": "1s" }, { "at": "4s", "for": "3s" } ] } ],
         "expect": { "writes": [ { "at": "8300ms" } ] }
@@ -127,8 +127,8 @@ fn pauses_are_a_union() {
 }
 
 #[test]
-fn links_do_not_order_messages() {
-    holds(json!({
+fn messages_can_arrive_out_of_order() {
+    assert_scenario(json!({
         "clients": [ { "name": "A", "lease": { "request_timeout": "1s" },
             "steps": [ {"acquire": {}}, {"write": "first"}, {"write": "second"} ] } ],
         "faults": [ { "delay": { "message": "A.write#1", "by": "5s" } } ],

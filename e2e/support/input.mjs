@@ -1,16 +1,16 @@
-// Three ways to use the page: a mouse, the keyboard alone, and a finger. Each can press a button, drag
-// a handle by a number of seconds, and fill in a field.
+// Mouse, keyboard and touch input behind one interface: press a button, drag a handle by a number
+// of seconds, fill in a field, choose an option.
 import assert from "node:assert/strict";
 import { idle } from "./browser.mjs";
-import { drag, middle } from "./leaseline.mjs";
+import { drag, center } from "./leaseline.mjs";
 
 export const mouse = {
   async press(page, locator) {
     await locator.click();
     await idle(page);
   },
-  async drag(page, handle, seconds, second) {
-    await drag(page, handle, { x: seconds * second.x, y: seconds * second.y });
+  async drag(page, handle, seconds, scale) {
+    await drag(page, handle, { x: seconds * scale.x, y: seconds * scale.y });
   },
   async fill(page, field, value) {
     await field.fill(value);
@@ -22,12 +22,12 @@ export const mouse = {
   },
 };
 
-/** Moves the focus as a person without a mouse does, and fails if that leads nowhere. */
+/** Presses Tab until the element has focus. Fails if it is unreachable. */
 async function tabTo(page, locator) {
   const element = await locator.elementHandle();
-  const isThere = () => element.evaluate((it) => it === document.activeElement);
-  for (let n = 0; n < 60 && !(await isThere()); n++) await page.keyboard.press("Tab");
-  assert.ok(await isThere(), `the Tab key does not lead to ${locator}`);
+  const hasFocus = () => element.evaluate((element) => element === document.activeElement);
+  for (let n = 0; n < 60 && !(await hasFocus()); n++) await page.keyboard.press("Tab");
+  assert.ok(await hasFocus(), `the Tab key does not reach ${locator}`);
 }
 
 export const keyboard = {
@@ -39,9 +39,9 @@ export const keyboard = {
   async drag(page, handle, seconds) {
     await tabTo(page, handle);
     const [steps, rest] = [Math.trunc(seconds), Math.round((seconds % 1) * 10)];
-    const way = seconds > 0 ? "ArrowRight" : "ArrowLeft";
-    for (let n = 0; n < Math.abs(steps); n++) await page.keyboard.press(`Shift+${way}`);
-    for (let n = 0; n < Math.abs(rest); n++) await page.keyboard.press(way);
+    const key = seconds > 0 ? "ArrowRight" : "ArrowLeft";
+    for (let n = 0; n < Math.abs(steps); n++) await page.keyboard.press(`Shift+${key}`);
+    for (let n = 0; n < Math.abs(rest); n++) await page.keyboard.press(key);
     await idle(page);
   },
   async fill(page, field, value) {
@@ -60,25 +60,25 @@ export const keyboard = {
 
 /** Drags on the screen with a finger. */
 export async function swipe(page, from, by) {
-  const touch = await page.context().newCDPSession(page);
-  const send = (type, at) => touch.send("Input.dispatchTouchEvent", { type, touchPoints: at ? [at] : [] });
+  const session = await page.context().newCDPSession(page);
+  const send = (type, at) => session.send("Input.dispatchTouchEvent", { type, touchPoints: at ? [at] : [] });
   await send("touchStart", from);
   const steps = 8;
   for (let step = 1; step <= steps; step++) {
     await send("touchMove", { x: from.x + (by.x * step) / steps, y: from.y + (by.y * step) / steps });
   }
   await send("touchEnd");
-  await touch.detach();
+  await session.detach();
   await idle(page);
 }
 
-export const finger = {
+export const touch = {
   async press(page, locator) {
     await locator.tap();
     await idle(page);
   },
-  async drag(page, handle, seconds, second) {
-    await swipe(page, await middle(handle), { x: seconds * second.x, y: seconds * second.y });
+  async drag(page, handle, seconds, scale) {
+    await swipe(page, await center(handle), { x: seconds * scale.x, y: seconds * scale.y });
   },
   fill: mouse.fill,
   choose: mouse.choose,

@@ -1,4 +1,4 @@
-//! A run without a stored trace reuses the memory of the run before.
+//! Checks that a run without a stored trace reuses the previous run's allocations.
 
 use leaseline::property::Monitors;
 use leaseline::scenario::{Document, Plan, Simulator, compile, gallery};
@@ -6,7 +6,7 @@ use serde_json::json;
 
 fn plan(text: &str) -> Plan {
     let document = Document::parse(text).expect("the scenario is valid");
-    compile(&document.scenario).expect("the scenario can be made ready").plan
+    compile(&document.scenario).expect("the scenario compiles").plan
 }
 
 /// Runs a plan twice and counts the allocations of the second run.
@@ -27,10 +27,10 @@ fn allocations_when_warm(plan: &Plan) -> u64 {
 fn a_warm_run_of_a_gallery_scenario_allocates_nothing() {
     for entry in gallery() {
         let plan = plan(entry.json);
-        // A replica hands lists of requests over when it wins or loses the lead. That is rare.
-        let most = if plan.run_info.group.is_some() { 10 } else { 0 };
-        let n = allocations_when_warm(&plan);
-        assert!(n <= most, "{}: {n}", entry.name);
+        // A replica reallocates its request lists on a leader change, which is rare.
+        let max = if plan.run_info.group.is_some() { 10 } else { 0 };
+        let count = allocations_when_warm(&plan);
+        assert!(count <= max, "{}: {count}", entry.name);
     }
 }
 
@@ -49,7 +49,7 @@ fn a_warm_run_of_many_clients_allocates_nothing() {
 }
 
 #[test]
-fn the_counter_counts() {
+fn the_allocation_counter_detects_allocations() {
     let info = allocation_counter::measure(|| drop(std::hint::black_box(vec![1, 2, 3])));
     assert_eq!(info.count_total, 1);
 }

@@ -1,10 +1,10 @@
 //! Remedies for lock services. Each edits a scenario the way its author would.
 
 use crate::explore::remedy::safeguard::{depends_on_read, phrase};
-use crate::protocol::{CountedFrom, InFlight, LearnsOfLoss, ReleaseChecks, Ttl};
+use crate::protocol::{CountedFrom, InFlight, LossDetection, ReleaseChecks, Ttl};
 use crate::resource::Check;
 use crate::scenario::{
-    Action, CheckHow, CheckStep, Client, Resource, Scenario, Step, lease_settings,
+    Action, CheckMethod, CheckStep, Client, Resource, Scenario, Step, lease_settings,
 };
 use crate::time::Duration;
 use crate::trace::describe;
@@ -42,7 +42,7 @@ pub(super) const REMEDIES: &[Candidate] = &[
     remedy("longer-ttl", longer_ttl),
     remedy("renew", renew),
     remedy("check-first", check_first),
-    remedy("stop-in-time", stop_in_time),
+    remedy("stop-in-time", stop_before_expiry),
     remedy("cancel", cancel_on_loss),
     remedy("release-own", release_own),
 ];
@@ -60,11 +60,11 @@ impl Site<'_> {
     pub(super) fn check(&mut self, check: Check) -> Option<String> {
         let resource = self.resource();
         let old = resource.check.clone().unwrap_or_default();
-        if old.has(check) {
+        if old.contains(check) {
             return None;
         }
         let can_stay = |existing: &Check| {
-            !(existing.is_nothing() || existing.compares_tokens() && check.compares_tokens())
+            !(existing.is_noop() || existing.compares_tokens() && check.compares_tokens())
         };
         let kept = old.as_slice().iter().copied().filter(can_stay);
         resource.check = Some(kept.chain([check]).collect::<Vec<_>>().into());
@@ -72,11 +72,11 @@ impl Site<'_> {
     }
 
     fn is_external(&mut self) -> bool {
-        self.resource().check.as_ref().is_some_and(|checks| checks.has(Check::External))
+        self.resource().check.as_ref().is_some_and(|checks| checks.contains(Check::External))
     }
 
     /// Returns a predicate for steps that write to the resource.
-    fn writes_there(&self) -> impl Fn(&Step) -> bool + use<> {
+    fn writes_to_resource(&self) -> impl Fn(&Step) -> bool + use<> {
         let name = self.scenario.resources[self.resource].name.clone();
         let is_first = self.resource == 0;
         move |step| match &step.action {
@@ -100,7 +100,7 @@ fn add_ttl(site: &mut Site<'_>) -> Option<String> {
     }
     let ttl = Duration::from_seconds(10);
     site.scenario.set_ttl(Ttl::After(ttl));
-    Some(format!("Leases end after {}", describe::duration(ttl)))
+    Some(format!("Leases expire after {}", describe::duration(ttl)))
 }
 
 fn newer_tokens(site: &mut Site<'_>) -> Option<String> {
@@ -110,7 +110,7 @@ fn newer_tokens(site: &mut Site<'_>) -> Option<String> {
     let changed: Vec<_> = checks.as_slice().iter().copied().map(newer).collect();
     resource.check = Some(changed.into());
     let name = describe::capitalized(&resource.name);
-    checks.has(Check::TokenEqual).then(|| format!("{name} accepts every newer token, too"))
+    checks.contains(Check::TokenEqual).then(|| format!("{name} also accepts newer tokens"))
 }
 
 fn compare_and_set(site: &mut Site<'_>) -> Option<String> {
@@ -129,7 +129,7 @@ fn compare_and_set(site: &mut Site<'_>) -> Option<String> {
 
 /// Adds a read to each client that writes without reading. Returns whether any changed.
 pub(super) fn read_first(site: &mut Site<'_>) -> bool {
-    let writes = site.writes_there();
+    let writes = site.writes_to_resource();
     let name = site.resource().name.clone();
     let read = Action::Read { from: (site.resource > 0).then_some(name), served_by: None };
     let mut changed = false;
@@ -146,7 +146,7 @@ pub(super) fn read_first(site: &mut Site<'_>) -> bool {
 }
 
 fn idempotency_key(site: &mut Site<'_>) -> Option<String> {
-    let writes = site.writes_there();
+    let writes = site.writes_to_resource();
     let has_key = |step: &Step| match &step.action {
         Action::Write(write) => writes(step) && write.idempotency_key.is_some(),
         _ => false,
@@ -158,7 +158,7 @@ fn idempotency_key(site: &mut Site<'_>) -> Option<String> {
 }
 
 fn keep_in_lock_store(site: &mut Site<'_>) -> Option<String> {
-    if site.is_external() || !site.scenario.service.system.guards_own_store {
+    if site.is_external() || !site.scenario.service.system.supports_lock_key {
         return None;
     }
     site.check(Check::LockKey)?;
@@ -197,8 +197,8 @@ fn renew(site: &mut Site<'_>) -> Option<String> {
 }
 
 fn check_first(site: &mut Site<'_>) -> Option<String> {
-    let writes = site.writes_there();
-    let check = Action::Check(CheckStep { how: CheckHow::Service, or: None });
+    let writes = site.writes_to_resource();
+    let check = Action::Check(CheckStep { how: CheckMethod::Service, or: None });
     let mut changed = false;
     for client in holders(site.scenario) {
         changed |= insert_before(&mut client.steps, &writes, &check);
@@ -206,17 +206,17 @@ fn check_first(site: &mut Site<'_>) -> Option<String> {
     changed.then(|| "Check the lease right before writing".to_owned())
 }
 
-fn stop_in_time(site: &mut Site<'_>) -> Option<String> {
+fn stop_before_expiry(site: &mut Site<'_>) -> Option<String> {
     let ttl = site.ttl?;
     let margin = Duration::from_micros(ttl.micros() / 5);
-    let writes = site.writes_there();
-    let check = Action::Check(CheckStep { how: CheckHow::Local, or: None });
+    let writes = site.writes_to_resource();
+    let check = Action::Check(CheckStep { how: CheckMethod::Local, or: None });
     let mut changed = false;
     for client in holders(site.scenario) {
         let old = client.lease;
         client.lease.safety_margin = old.safety_margin.max(Some(margin));
         client.lease.counted_from = Some(CountedFrom::Request);
-        client.lease.learns_of_loss = old.learns_of_loss.max(Some(LearnsOfLoss::Deadline));
+        client.lease.learns_of_loss = old.learns_of_loss.max(Some(LossDetection::Deadline));
         client.lease.in_flight = Some(InFlight::Cancel);
         // Without renewals it would stop before its work is done.
         client.lease.renew_every = Some(old.renew_every.flatten().or(Some(renewal_interval(ttl))));
@@ -230,11 +230,11 @@ fn cancel_on_loss(site: &mut Site<'_>) -> Option<String> {
     let mut changed = false;
     for client in holders(site.scenario) {
         let old = client.lease;
-        client.lease.learns_of_loss = Some(LearnsOfLoss::Event);
+        client.lease.learns_of_loss = Some(LossDetection::Event);
         client.lease.in_flight = Some(InFlight::Cancel);
         changed |= client.lease != old;
     }
-    changed.then(|| "Cancel the work as soon as the loss of the lease is known".to_owned())
+    changed.then(|| "Cancel the work on learning that the lease is lost".to_owned())
 }
 
 fn release_own(site: &mut Site<'_>) -> Option<String> {
@@ -243,7 +243,7 @@ fn release_own(site: &mut Site<'_>) -> Option<String> {
         changed |= client.lease.release_checks == Some(ReleaseChecks::Nothing);
         client.lease.release_checks = Some(ReleaseChecks::Grant);
     }
-    changed.then(|| "Release the lease only if it is still one's own".to_owned())
+    changed.then(|| "Release the lease only if the client still holds it".to_owned())
 }
 
 /// Returns a third of the TTL, which tolerates lost renewals, rounded down to seconds if possible.
@@ -300,7 +300,7 @@ mod tests {
             scenario.resources.push(Resource::default());
             let mut site = Site { scenario: &mut scenario, resource: 0, ttl: None };
             let is_offered = keep_in_lock_store(&mut site).is_some();
-            assert_eq!(is_offered, system.guards_own_store, "{}", system.word);
+            assert_eq!(is_offered, system.supports_lock_key, "{}", system.keyword);
         }
     }
 }

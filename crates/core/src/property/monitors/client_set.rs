@@ -1,16 +1,16 @@
-//! A set of clients, of which a run has at most 64.
+//! A bit set of clients.
 
 use crate::id::ProcessId;
 
-/// Some of a run's clients.
+/// A set of clients. A run has at most 64.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ClientSet(u64);
 
 impl ClientSet {
-    /// Nobody.
+    /// The empty set.
     pub const EMPTY: Self = Self(0);
 
-    /// One client.
+    /// Returns a set that contains only `client`.
     pub const fn only(client: ProcessId) -> Self {
         Self(1 << (client.0 & 63))
     }
@@ -20,47 +20,47 @@ impl ClientSet {
         self.0 |= Self::only(client).0;
     }
 
-    /// Takes a client out.
+    /// Removes a client.
     pub const fn remove(&mut self, client: ProcessId) {
         self.0 &= !Self::only(client).0;
     }
 
-    /// Whether the client is in it.
+    /// Returns whether the set contains `client`.
     pub const fn contains(self, client: ProcessId) -> bool {
         self.0 & Self::only(client).0 != 0
     }
 
-    /// How many clients it has.
+    /// Returns the number of clients.
     pub const fn len(self) -> u32 {
         self.0.count_ones()
     }
 
-    /// Whether it has none.
+    /// Returns whether the set is empty.
     pub const fn is_empty(self) -> bool {
         self.0 == 0
     }
 
-    /// Those in either.
+    /// Returns the clients in either set.
     pub const fn union(self, other: Self) -> Self {
         Self(self.0 | other.0)
     }
 
-    /// Those in both.
-    pub const fn and(self, other: Self) -> Self {
+    /// Returns the clients in both sets.
+    pub const fn intersection(self, other: Self) -> Self {
         Self(self.0 & other.0)
     }
 
-    /// Those that are not in the other.
-    pub const fn without(self, other: Self) -> Self {
+    /// Returns the clients in `self` but not in `other`.
+    pub const fn difference(self, other: Self) -> Self {
         Self(self.0 & !other.0)
     }
 
-    /// Its clients, in the order of the scenario.
+    /// Iterates over the clients in scenario order.
     pub fn iter(self) -> impl Iterator<Item = ProcessId> {
-        let mut left = self.0;
+        let mut remaining = self.0;
         std::iter::from_fn(move || {
-            let first = (left != 0).then(|| ProcessId(left.trailing_zeros() as u8));
-            left &= left.wrapping_sub(1);
+            let first = (remaining != 0).then(|| ProcessId(remaining.trailing_zeros() as u8));
+            remaining &= remaining.wrapping_sub(1);
             first
         })
     }

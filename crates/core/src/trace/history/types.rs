@@ -1,0 +1,383 @@
+//! The data types that make up a history.
+
+use crate::id::{FencingToken, GrantId, ProcessId, RecordId, StepId};
+use crate::kernel::LossCause;
+use crate::protocol::{
+    DenialReason, GrantEnd, MessageName, Note, Outcome, Payload, Reason, RequestKind,
+};
+use crate::time::{Instant, Offset, TimeRange};
+use crate::trace::history::Activity;
+
+/// One grant of the lease, as the lock service saw it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Grant {
+    /// The grant's sequence number, starting at 1.
+    pub ordinal: GrantId,
+    /// The holder.
+    pub client: ProcessId,
+    /// The fencing token, if the lock service issues one.
+    pub token: Option<FencingToken>,
+    /// The time of the grant.
+    pub at: Instant,
+    /// The original expiry; `None` if the lease never expires.
+    pub first_expiry: Option<Instant>,
+    /// The expiry after the last renewal; `None` if the lease never expires.
+    pub expires: Option<Instant>,
+    /// The time and cause of its end; `None` if it is active when the run ends.
+    pub ended: Option<(Instant, GrantEnd)>,
+    /// The record that ended it.
+    pub end_record: Option<RecordId>,
+    /// The intervals in which it was active. There are several only if it was revived.
+    pub held: Vec<TimeRange>,
+    /// Each renewal, with its record.
+    pub renewals: Vec<(Instant, RecordId)>,
+    /// The record that created it.
+    pub record: RecordId,
+}
+
+/// The lock service's state between two changes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ServiceState {
+    /// The time of the change.
+    pub since: Instant,
+    /// The active grant, or the latest one if mutual exclusion has failed.
+    pub grant: Option<GrantId>,
+    /// That grant's current expiry, if it has one.
+    pub expires: Option<Instant>,
+    /// The newest token issued, unless the lock service has lost it.
+    pub newest_token: Option<FencingToken>,
+}
+
+/// The reason the lock is unavailable.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LockBlocker {
+    /// A grant is active and has not reached its expiry.
+    Held {
+        /// The active grant.
+        grant: GrantId,
+        /// Its expiry, if it has one.
+        until: Option<Instant>,
+    },
+    /// A grant is still active after its expiry.
+    Overdue {
+        /// The active grant.
+        grant: GrantId,
+        /// Its expiry.
+        since: Instant,
+        /// The time at which the lock service ended it, if that happened during the run.
+        until: Option<Instant>,
+    },
+    /// The lock service is withholding the lock because the last holder did not release it.
+    LockDelay {
+        /// The end of the lock-delay.
+        until: Instant,
+    },
+}
+
+/// A client waiting at the lock service, either in a queue or for a notification.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Waiter {
+    /// The waiting client.
+    pub client: ProcessId,
+    /// Whether it is served in arrival order.
+    pub in_queue: bool,
+    /// The token reserved for it, if any.
+    pub token: Option<FencingToken>,
+    /// The period of waiting.
+    pub range: TimeRange,
+    /// The record that started the wait.
+    pub record: RecordId,
+    /// Whether the wait ended before the run did.
+    pub has_ended: bool,
+}
+
+/// The state of a session, from the client's point of view.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SessionState {
+    /// The client has heard from the lock service recently.
+    Connected,
+    /// The lock service has been silent for so long that the lease may have expired.
+    InDoubt,
+    /// The client knows that it has lost its lease.
+    Lost,
+}
+
+/// A state change of a client's session.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SessionChange {
+    /// The time of the change.
+    pub at: Instant,
+    /// The new state.
+    pub state: SessionState,
+    /// The corresponding record.
+    pub record: RecordId,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct ResourceHistory {
+    pub(super) process: ProcessId,
+    /// Whether it keeps all values rather than only the last.
+    pub(super) keeps_all: bool,
+    /// The fence after each change.
+    pub(super) fences: Vec<Fence>,
+}
+
+/// A resource's fence between two changes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Fence {
+    /// The time of the change.
+    pub since: Instant,
+    /// The highest token that the resource has seen.
+    pub highest: FencingToken,
+}
+
+/// A read or write, with the resource's decision.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Operation {
+    /// Whether this is a write rather than a read.
+    pub is_write: bool,
+    /// The requesting client.
+    pub client: ProcessId,
+    /// The client itself, or the Raft leader that forwarded the request.
+    pub sender: ProcessId,
+    /// The target resource.
+    pub resource: ProcessId,
+    /// The value written; empty for a read.
+    pub value: String,
+    /// The grant under which the client sent the request.
+    pub grant: Option<GrantId>,
+    /// The fencing token in the request.
+    pub token: Option<FencingToken>,
+    /// The time at which the request was sent.
+    pub sent: Instant,
+    /// The time at which the resource handled it.
+    pub decided: Instant,
+    /// The resource's decision.
+    pub outcome: Outcome,
+    /// The reason for a rejection.
+    pub reason: Option<Reason>,
+    /// The resource's highest token before the operation.
+    pub highest_before: FencingToken,
+    /// The resource's highest token after the operation.
+    pub highest_after: FencingToken,
+    /// Whether a later epoch superseded it or, for a local read, whether it missed a write. Set by
+    /// the monitors.
+    pub stale: bool,
+    /// Whether it was handled after its epoch ended. Set by the monitors.
+    pub late: bool,
+    /// The record of the decision or local read.
+    pub record: RecordId,
+    /// The request's `Sent` record; `None` for a local read.
+    pub sent_record: Option<RecordId>,
+}
+
+/// The history of one client. All lists are in chronological order.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ClientHistory {
+    /// The steps that it started.
+    pub steps: Vec<StepStart>,
+    /// The periods in which it believed it held the lease.
+    pub beliefs: Vec<Belief>,
+    /// The periods in which it waited for the lock.
+    pub waits: Vec<Wait>,
+    /// Its notes, except those about steps and waits.
+    pub notes: Vec<ClientNote>,
+    /// The time at which its program finished or exited, unless it restarted afterward.
+    pub program_end: Option<Instant>,
+    /// Its activity after each change.
+    pub(super) activities: Vec<(Instant, Activity)>,
+}
+
+/// The start of a step in a client's program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct StepStart {
+    /// The step.
+    pub step: StepId,
+    /// The actual start time.
+    pub at: Instant,
+    /// The scheduled start time, which is earlier than `at` if a pause delayed the step.
+    pub due: Instant,
+    /// The corresponding record.
+    pub record: RecordId,
+}
+
+/// An interval in which one client believed that it held the lease.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Belief {
+    /// The client.
+    pub client: ProcessId,
+    /// The grant that it believed it held.
+    pub grant: GrantId,
+    /// The interval.
+    pub range: TimeRange,
+    /// The record that started the belief.
+    pub start_record: RecordId,
+    /// The record that ended the belief; `None` if it lasted until the end of the run.
+    pub ended: Option<RecordId>,
+}
+
+/// An interval in which one client waited for the lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Wait {
+    /// The period of waiting.
+    pub range: TimeRange,
+    /// The record that started the wait.
+    pub start_record: RecordId,
+    /// Whether the wait ended before the run did.
+    pub has_ended: bool,
+}
+
+/// A note recorded by a client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ClientNote {
+    /// The time of the note.
+    pub at: Instant,
+    /// The note.
+    pub note: Note,
+    /// The corresponding record.
+    pub record: RecordId,
+}
+
+/// A message and its delivery or loss.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Message {
+    /// The `Sent` record, which identifies the message.
+    pub record: RecordId,
+    /// The name that faults use to refer to it, such as `A.write#2`.
+    pub name: MessageName,
+    /// The sender.
+    pub from: ProcessId,
+    /// The receiver.
+    pub to: ProcessId,
+    /// The contents.
+    pub payload: Payload,
+    /// The time at which it was sent.
+    pub sent: Instant,
+    /// The scheduled arrival time; `None` if it was lost when sent.
+    pub arrives: Option<Instant>,
+    /// The request's `Sent` record, if this is a response.
+    pub in_reply_to: Option<RecordId>,
+    /// The first delivery or loss; `None` if it was still in flight when the run ended.
+    pub arrival: Option<Arrival>,
+    /// The deliveries or losses of its duplicates.
+    pub duplicates: Vec<Arrival>,
+}
+
+/// The delivery or loss of a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Arrival {
+    /// The time of the delivery or loss.
+    pub at: Instant,
+    /// The cause of the loss; `None` if the message was delivered.
+    pub lost: Option<LossCause>,
+    /// The corresponding record.
+    pub record: RecordId,
+}
+
+/// A request that the lock service denied.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct DeniedRequest {
+    /// The time of the denial.
+    pub at: Instant,
+    /// The requesting client.
+    pub client: ProcessId,
+    /// The kind of request.
+    pub request: RequestKind,
+    /// The reason for the denial.
+    pub reason: DenialReason,
+    /// The corresponding record.
+    pub record: RecordId,
+}
+
+/// An occurrence of a pause.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PauseSpan {
+    /// The paused process.
+    pub process: ProcessId,
+    /// The index into [`RunInfo::pauses`](crate::trace::RunInfo::pauses).
+    pub pause: u16,
+    /// The period of the pause, clipped to the run.
+    pub range: TimeRange,
+    /// The scheduled end, which may be after the end of the run.
+    pub ends: Instant,
+    /// The record that started the pause.
+    pub start_record: RecordId,
+}
+
+/// An occurrence of a timed fault.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct FaultSpan {
+    /// The process in whose lane the fault is recorded.
+    pub process: ProcessId,
+    /// The index into [`RunInfo::faults`](crate::trace::RunInfo::faults).
+    pub fault: u16,
+    /// The start time.
+    pub at: Instant,
+    /// The record that started the fault.
+    pub start_record: RecordId,
+}
+
+/// A period in which a process was down.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Outage {
+    /// The crashed process.
+    pub process: ProcessId,
+    /// From the crash to the restart, or to the end of the run.
+    pub range: TimeRange,
+    /// The record of the crash.
+    pub start_record: RecordId,
+    /// Whether the process restarted.
+    pub has_ended: bool,
+}
+
+/// A step of a process's wall clock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ClockStep {
+    /// The affected process.
+    pub process: ProcessId,
+    /// The true time of the step.
+    pub at: Instant,
+    /// The size of the step; negative if the clock was set back.
+    pub by: Offset,
+    /// The corresponding record.
+    pub record: RecordId,
+}
+
+impl Operation {
+    /// Returns the ordinal of the sender's grant or, for a forwarded write, the leader's term.
+    pub fn epoch(&self) -> Option<u64> {
+        let term = self.token.filter(|_| self.sender != self.client).map(|token| token.0);
+        self.grant.map(|grant| grant.0.get().into()).or(term)
+    }
+}
+
+impl Grant {
+    /// Returns the period in which the grant remained active after its expiry, if any.
+    pub fn overtime(&self) -> Option<TimeRange> {
+        let last = self.held.last()?;
+        let since = self.expires?.max(last.from);
+        (since < last.to).then(|| TimeRange::new(since, last.to))
+    }
+
+    /// Returns whether the grant is active at `at`.
+    pub fn holds_at(&self, at: Instant) -> bool {
+        // Ranges are half-open, but a grant that never ended also covers the run's last instant.
+        let is_open = self.ended.is_none() && self.held.last().is_some_and(|last| last.from <= at);
+        is_open || self.held.iter().any(|range| range.contains(at))
+    }
+}
+
+impl ClientHistory {
+    /// Returns the client's notes in `from..=to`.
+    pub fn notes_between(&self, from: Instant, to: Instant) -> impl Iterator<Item = &ClientNote> {
+        let first = self.notes.partition_point(|note| note.at < from);
+        self.notes[first..].iter().take_while(move |note| note.at <= to)
+    }
+}
+
+impl Message {
+    /// Returns every delivery or loss, including those of duplicates.
+    pub fn arrivals(&self) -> impl Iterator<Item = &Arrival> {
+        self.arrival.iter().chain(&self.duplicates)
+    }
+}

@@ -1,0 +1,77 @@
+//! The comparison run, shown as outlines in the timeline and as a second timeline below it.
+
+use crate::app::{ComparedRun, Run, ShownScenario, differing_writes};
+use crate::ui::page::stage::StageProps;
+use crate::ui::panel::verdict;
+use leaseline::id::RecordId;
+use leaseline_draw::Shared;
+use leaseline_draw::part::part;
+use leaseline_draw::render::{TimelineProps, timeline};
+use leaseline_draw::view::{Layout, OriginalOverlay, Scene};
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// Returns outlines of the other run where it differs from the current one.
+#[hook]
+pub(super) fn use_outlines(
+    props: &StageProps,
+    scene: &Rc<Scene>,
+    layout: Layout,
+) -> Rc<OriginalOverlay> {
+    // During a drag neither this run nor the layout changes, so it is laid out once.
+    let other = use_memo((props.outlined.clone(), layout), |(outlined, layout)| {
+        outlined.as_ref().map(|run| Scene::new(run, layout))
+    });
+    let marks_decisions = props.lesson.is_none();
+    let inputs = (props.shown.clone(), props.outlined.clone(), layout);
+    let scene = scene.clone();
+    use_memo(inputs, move |inputs: &(Shared<ShownScenario>, Option<Shared<Run>>, Layout)| {
+        let (Some(run), Some(other)) = (&inputs.1, other.as_ref()) else {
+            return OriginalOverlay::default();
+        };
+        let (_, theirs) = differing_writes(&inputs.0.run().report, &run.report);
+        let theirs = if marks_decisions { theirs } else { Vec::new() };
+        OriginalOverlay::new(&scene, other, &records(run, theirs))
+    })
+}
+
+/// Returns the record ids of the writes at `indices`.
+fn records(run: &Run, indices: Vec<usize>) -> Vec<RecordId> {
+    indices.into_iter().map(|index| run.report.history.writes[index].record).collect()
+}
+
+/// The other run's scene, then the differing decisions in the current run and in the other run.
+pub(super) type Comparison = (Rc<Scene>, Rc<Vec<RecordId>>, Rc<Vec<RecordId>>);
+
+/// Lays out the other run and finds the decisions that differ.
+pub(super) fn lay_out_comparison(
+    run: &Run,
+    other: &ComparedRun,
+    layout: &Layout,
+) -> Option<Comparison> {
+    let (ours, theirs) = differing_writes(&run.report, &other.run.report);
+    let scene = Rc::new(Scene::new(&other.run, layout));
+    Some((scene, Rc::new(records(run, ours)), Rc::new(records(&other.run, theirs))))
+}
+
+/// Renders the other run and its verdict on the same time axis.
+pub(super) fn comparison_view(
+    compared: &ComparedRun,
+    comparison: &Comparison,
+    props: &StageProps,
+) -> Html {
+    let (scene, _, differing) = comparison;
+    let picture = TimelineProps {
+        playhead: Some(props.playhead),
+        hides_future: props.playing,
+        differing: differing.clone(),
+        ..TimelineProps::picture(scene.clone(), "beside")
+    };
+    html! {
+        <section class="beside" aria-label={compared.title.clone()} data-testid="beside">
+            <h3>{ &compared.title }</h3>
+            { part(compared.run.clone(), verdict) }
+            { part(picture, timeline) }
+        </section>
+    }
+}
