@@ -256,8 +256,8 @@ test("the event table matches the drawing", async (t) => {
   const grants = rows.filter((row) => row.includes("granted"));
   assert.deepEqual(grants.map((row) => row.match(/\b3[34]\b/)[0]), ["33", "34"]);
   assert.ok(rows.some((row) => /15\.3.*33 < 34.*rejected/s.test(row)), rows.join("\n"));
-  const refusals = await page.locator("[data-testid=timeline] .refusal").count();
-  assert.equal(rows.filter((row) => /\trefused$/.test(row.trimEnd())).length, refusals);
+  const denials = await page.locator("[data-testid=timeline] .refusal").count();
+  assert.equal(rows.filter((row) => /\tdenied$/.test(row.trimEnd())).length, denials);
 });
 
 test("clicking a lane's name shows its settings below the timeline", async (t) => {

@@ -22,7 +22,7 @@ fn main() {
     };
     let snippets: Map<String, Value> = Tool::ALL
         .iter()
-        .map(|tool| (tool.keyword().to_owned(), Value::from(snippet.text(*tool))))
+        .map(|tool| (tool.keyword().to_owned(), Value::from(snippet.render(*tool))))
         .collect();
     println!("{}", Value::Object(snippets));
 }

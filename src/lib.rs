@@ -19,6 +19,6 @@ pub use ui::lesson::first_step;
 /// Panics if the document has no `#app` element.
 pub fn start() {
     web::install_panic_hook();
-    web::install_idle(|| ui::is_idle() && web::session::is_flushed());
-    yew::Renderer::<ui::Page>::with_root(web::mount().expect("index.html has #app")).render();
+    web::install_idle_hook(|| ui::is_idle() && web::session::is_flushed());
+    yew::Renderer::<ui::Page>::with_root(web::mount_point().expect("index.html has #app")).render();
 }

@@ -4,13 +4,13 @@
 (() => {
   const NAME = "lease-timeline";
   const script = document.currentScript ?? document.querySelector('script[src*="embed.js"]');
-  const HOME = new URL(".", script?.src ?? location.href);
+  const BASE_URL = new URL(".", script?.src ?? location.href);
   const [MIN_HEIGHT, MAX_HEIGHT] = [120, 2000];
   const PING_INTERVAL_MS = 250;
   const MAX_PINGS = 40;
   const DARK = /^(dark|slate|coal|navy|ayu|quarto-dark)$/;
   const LIGHT = /^(light|default|rust|quarto-light)$/;
-  const system = matchMedia("(prefers-color-scheme: dark)");
+  const prefersDark = matchMedia("(prefers-color-scheme: dark)");
   const instances = new Set();
 
   /** Returns the host page's theme, falling back to the system preference. */
@@ -23,7 +23,7 @@
         if (LIGHT.test(name)) return "light";
       }
     }
-    return system.matches ? "dark" : "light";
+    return prefersDark.matches ? "dark" : "light";
   };
 
   const style = new CSSStyleSheet();
@@ -72,19 +72,19 @@
 
     attributeChangedCallback(name, before, after) {
       if (before === after || !this.#frame) return;
-      if (name === "theme") return this.follow();
+      if (name === "theme") return this.syncTheme();
       this.#unload();
       this.load();
     }
 
     get theme() {
-      const data = this.getAttribute("theme");
-      return data === "light" || data === "dark" ? data : hostTheme();
+      const theme = this.getAttribute("theme");
+      return theme === "light" || theme === "dark" ? theme : hostTheme();
     }
 
     /** The frame's URL. */
-    get address() {
-      const url = new URL(this.getAttribute("src") ?? "", HOME);
+    get url() {
+      const url = new URL(this.getAttribute("src") ?? "", BASE_URL);
       for (const name of ["scenario", "variant", "lesson", "step", "ui", "edit", "t"]) {
         if (this.hasAttribute(name)) url.searchParams.set(name, this.getAttribute(name));
       }
@@ -98,16 +98,16 @@
       if (this.#frame || !this.isConnected) return;
       this.#observer.disconnect();
       const frame = document.createElement("iframe");
-      frame.src = this.address;
+      frame.src = this.url;
       frame.title = this.getAttribute("label") ?? `Lease timeline ${this.getAttribute("scenario") ?? ""}`.trim();
       frame.allow = "clipboard-write";
       frame.classList.toggle("still", this.childElementCount > 0);
       // Messages are lost until the frame starts listening, so ping until it responds.
       frame.addEventListener("load", () => {
-        let left = MAX_PINGS;
+        let pingsLeft = MAX_PINGS;
         clearInterval(this.#timer);
         this.#timer = setInterval(() => {
-          if (left-- > 0) return this.#post({ type: "ping" });
+          if (pingsLeft-- > 0) return this.#post({ type: "ping" });
           clearInterval(this.#timer);
           this.toggleAttribute("live", true); // timed out: show the frame anyway
         }, PING_INTERVAL_MS);
@@ -125,12 +125,12 @@
     }
 
     #post(message) {
-      // To any origin: nothing here is private, and local files have no origin.
+      // Target any origin: messages contain nothing private, and local files have no origin.
       this.#frame?.contentWindow?.postMessage({ leaseline: { v: 1, ...message } }, "*");
     }
 
     /** Sends the theme to the frame. */
-    follow() {
+    syncTheme() {
       this.#post({ type: "set", theme: this.theme });
     }
 
@@ -142,7 +142,7 @@
       if (data.type === "ready" || data.type === "pong") {
         clearInterval(this.#timer);
         this.toggleAttribute("live", true);
-        this.follow();
+        this.syncTheme();
       } else if (data.type === "resize" && Number.isFinite(data.height)) {
         this.#frame.style.height = `${Math.min(MAX_HEIGHT, Math.max(MIN_HEIGHT, Math.ceil(data.height)))}px`;
       } else if (data.type === "change" && typeof data.verdict === "string" && Array.isArray(data.findings)) {
@@ -155,11 +155,11 @@
     }
   }
 
-  const follow = () => instances.forEach((element) => element.follow());
+  const syncTheme = () => instances.forEach((element) => element.syncTheme());
   const start = () => {
-    const changes = new MutationObserver(follow);
+    const changes = new MutationObserver(syncTheme);
     for (const element of [document.documentElement, document.body]) changes.observe(element, { attributes: true });
-    system.addEventListener("change", follow);
+    prefersDark.addEventListener("change", syncTheme);
     addEventListener("message", (event) => [...instances].some((element) => element.handle(event)));
     customElements.define(NAME, LeaseTimeline);
   };

@@ -1,9 +1,8 @@
 // Lets the page open offline after the first visit. The build inserts the list of its files and a
 // version made from their content (scripts/hosting.mjs).
 //
-// With a network, the page is never out of date: the HTML always comes from the network, and only
-// files with a hash in their name come from the cache. HTML and files in the cache are from the same
-// build.
+// When online, the page is never stale: HTML comes from the network, and only files with hashed
+// names come from the cache. All cached files belong to the same build.
 const FILES = [/* files */];
 const VERSION = "/* version */";
 const CACHE_PREFIX = `leaseline ${registration.scope} `;

@@ -28,7 +28,7 @@ function facts(card) {
   return make("dl", {}, rows.map(([name, text]) => [make("dt", {}, name), make("dd", {}, typeset(text))]));
 }
 
-function checked(card) {
+function conformance(card) {
   if (!card.checked) {
     const text = "Not run: the simulation is based on the sources and was not tested against a real server.";
     return make("section", {}, make("h3", {}, "Checked"), make("ul", { class: "results" }, result(false, text)));
@@ -39,24 +39,24 @@ function checked(card) {
   return make("section", {}, make("h3", {}, `Checked against ${against}`), list(results.slice(0, VISIBLE_RESULTS)), more);
 }
 
-/** Renders a snippet and its test result. `chosen` is the selected language. */
-const snippet = ({ code, client, language: written, result: ran }, chosen) => [
-  written !== chosen && make("p", { class: "other-language" }, `Not written in ${chosen} yet. In ${written}:`),
+/** Renders a snippet and its test result. `selected` is the language of the active tab. */
+const snippet = ({ code, client, language, result: outcome }, selected) => [
+  language !== selected && make("p", { class: "other-language" }, `Not written in ${selected} yet. In ${language}:`),
   make("pre", { tabindex: "0" }, make("code", {}, code)),
-  make("ul", { class: "results" }, result(Boolean(ran), ran ? `${ran} Run with ${client}.` : "Not run.")),
+  make("ul", { class: "results" }, result(Boolean(outcome), outcome ? `${outcome} Run with ${client}.` : "Not run.")),
 ];
 
-/** Renders tabs with arrow-key navigation. `draw` returns the content for a tab index. */
-function tabs(label, id, names, first, draw) {
+/** Renders tabs with arrow-key navigation. `render` returns the content for a tab index. */
+function tabs(label, id, names, first, render) {
   const panel = make("div", { role: "tabpanel", id });
   const buttons = names.map((name) => make("button", { type: "button", role: "tab", class: "plain", "aria-controls": id }, name));
-  const show = (chosen) => {
+  const show = (selected) => {
     buttons.forEach((button, n) => {
-      button.setAttribute("aria-selected", String(n === chosen));
-      button.tabIndex = n === chosen ? 0 : -1;
+      button.setAttribute("aria-selected", String(n === selected));
+      button.tabIndex = n === selected ? 0 : -1;
     });
-    panel.setAttribute("aria-label", names[chosen]);
-    panel.replaceChildren(...draw(chosen));
+    panel.setAttribute("aria-label", names[selected]);
+    panel.replaceChildren(...render(selected));
   };
   buttons.forEach((button, n) => {
     button.addEventListener("click", () => show(n));
@@ -83,24 +83,24 @@ function tabLabel(title) {
 let language = "Go";
 
 function code({ snippets }) {
-  const inLanguage = (chosen) => {
+  const inLanguage = (selected) => {
     // Fall back to another language if the snippet is missing in this one.
-    const findSnippet = (title) => snippets.find((sample) => sample.title === title && sample.language === chosen) ?? snippets.find((sample) => sample.title === title);
+    const findSnippet = (title) => snippets.find((sample) => sample.title === title && sample.language === selected) ?? snippets.find((sample) => sample.title === title);
     const all = [...new Set(snippets.map((sample) => sample.title))].map(findSnippet);
-    const [get, check] = [true, false].map((wanted) => all.filter((sample) => (sample.title === "Get the token") === wanted));
+    const [get, check] = [true, false].map((getsToken) => all.filter((sample) => (sample.title === "Get the token") === getsToken));
     return [
-      get.length > 0 && [make("h3", {}, "Get the token"), snippet(get[0], chosen)],
+      get.length > 0 && [make("h3", {}, "Get the token"), snippet(get[0], selected)],
       check.length > 0 && [
         make("h3", {}, "Check it where you write"),
-        tabs("Where you write", "card-check", check.map((sample) => tabLabel(sample.title)), 0, (n) => snippet(check[n], chosen).filter(Boolean)),
+        tabs("Where you write", "card-check", check.map((sample) => tabLabel(sample.title)), 0, (n) => snippet(check[n], selected).filter(Boolean)),
       ],
     ].flat(Infinity).filter(Boolean);
   };
   const languages = [...new Set(snippets.map((sample) => sample.language))].sort();
   if (languages.length < 2) return languages.map((only) => make("section", {}, inLanguage(only)));
-  const draw = (n) => inLanguage((language = languages[n]));
+  const render = (n) => inLanguage((language = languages[n]));
   const first = Math.max(languages.indexOf(language), 0);
-  return [make("section", {}, tabs("Language", "card-code", languages, first, draw))];
+  return [make("section", {}, tabs("Language", "card-code", languages, first, render))];
 }
 
 function sources(card) {
@@ -121,7 +121,7 @@ customElements.define(
         const card = await response.json();
         // The selection may have changed during the fetch.
         if (this.getAttribute("system") !== system) return;
-        this.replaceChildren(...[facts(card), checked(card), ...code(card), sources(card)].filter(Boolean));
+        this.replaceChildren(...[facts(card), conformance(card), ...code(card), sources(card)].filter(Boolean));
       } catch {
         if (this.getAttribute("system") === system) this.replaceChildren(make("p", {}, "This card could not be loaded. Check your connection."));
       }

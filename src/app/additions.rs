@@ -114,7 +114,7 @@ fn replica_faults(app: &App, at: Instant, selected: ProcessId) -> Vec<Addition> 
     let others = followers.iter().filter(|node| !is_follower || **node == selected);
     let others = others.map(|node| run_info.name(*node));
     let pairs = others.flat_map(|other| {
-        let cut = json!({ "partition": { "between": [leader, other] }, "for": "1s" });
+        let partition = json!({ "partition": { "between": [leader, other] }, "for": "1s" });
         let label = format!("Partition between {leader} and {other}");
         // A leader can have only one transfer, so a new one replaces it.
         let index = group.transfers.iter().position(|transfer| transfer.from == leader);
@@ -135,7 +135,7 @@ fn replica_faults(app: &App, at: Instant, selected: ProcessId) -> Vec<Addition> 
             selection,
             is_timed: true,
         };
-        [fault(app, at, &format!("link {other}"), label, cut), transfer]
+        [fault(app, at, &format!("link {other}"), label, partition), transfer]
     });
     pairs.collect()
 }
@@ -167,7 +167,7 @@ mod tests {
             options
                 .into_iter()
                 .map(|addition| addition.test_id)
-                .filter(|addition| addition.contains(['B', 'C']))
+                .filter(|id| id.contains(['B', 'C']))
                 .collect()
         };
         let mut app = page("leader-paused");

@@ -47,7 +47,7 @@ impl ShownScenario {
             let mut longer = Scenario::clone(&self.scenario);
             edit.apply(&mut longer).ok()?;
             let run = Run::from_scenario(&longer).ok()?;
-            let writes = run.report.history.writes.iter().filter(|write| write.decided >= end);
+            let writes = run.report.history.writes.iter().filter(|write| write.decided_at >= end);
             let mut clients: Vec<_> = writes.map(|write| write.client).collect();
             clients.sort_by_key(|client| *client);
             clients.dedup();

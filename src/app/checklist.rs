@@ -27,11 +27,11 @@ impl ShownScenario {
     /// Evaluates the five best practices, most effective first.
     pub(crate) fn checklist(&self) -> Vec<Advice> {
         vec![
-            self.fenced(),
-            self.long_ttl(),
-            self.stops_in_time(),
-            self.cancels(),
-            self.relies_on_fence(),
+            self.check_fencing(),
+            self.check_ttl(),
+            self.check_stops_in_time(),
+            self.check_cancels_work(),
+            self.check_relies_on_fence(),
         ]
     }
 
@@ -45,19 +45,20 @@ impl ShownScenario {
         writes.find(|write| write.late && write.outcome == Outcome::Accepted)
     }
 
-    fn write(&self, write: &Operation) -> String {
+    fn describe_write(&self, describe_write: &Operation) -> String {
         let run_info = &self.plan().run_info;
-        let (resource, client) = (run_info.name(write.resource), run_info.name(write.client));
-        let verb = match write.outcome {
+        let (resource, client) =
+            (run_info.name(describe_write.resource), run_info.name(describe_write.client));
+        let verb = match describe_write.outcome {
             Outcome::Accepted => "accepted",
             Outcome::Rejected => "rejected",
             Outcome::Deduplicated => "deduplicated",
         };
-        let at = self.plan().run_info.time.instant(write.decided);
+        let at = self.plan().run_info.time.instant(describe_write.decided_at);
         describe::capitalized(&format!("{resource} {verb} {client}'s write at {at}"))
     }
 
-    fn fenced(&self) -> Advice {
+    fn check_fencing(&self) -> Advice {
         let (run_info, history) = (&self.plan().run_info, &self.run().report.history);
         // A version check also rejects stale writes.
         let rejects_stale = |resource| {
@@ -78,13 +79,14 @@ impl ShownScenario {
             }
             None => "Resources that cannot check tokens deduplicate writes by key".to_owned(),
         };
-        let evidence =
-            example.map_or(evidence.clone(), |write| format!("{evidence}. {}", self.write(write)));
+        let evidence = example.map_or(evidence.clone(), |write| {
+            format!("{evidence}. {}", self.describe_write(write))
+        });
         Advice {
             advice: "Fence every write",
             followed: unprotected.is_none(),
             evidence,
-            event: example.map(|write| (write.decided, write.record)),
+            event: example.map(|write| (write.decided_at, write.record)),
         }
     }
 
@@ -100,9 +102,9 @@ impl ShownScenario {
             && writes.all(|write| write.key.is_some())
     }
 
-    fn long_ttl(&self) -> Advice {
+    fn check_ttl(&self) -> Advice {
         let history = &self.run().report.history;
-        let pause_duration = |pause: &PauseSpan| pause.ends.since(pause.range.from);
+        let pause_duration = |pause: &PauseSpan| pause.ends_at.since(pause.range.from);
         let longest = history.pauses.iter().max_by_key(|pause| pause_duration(pause));
         let renew_interval = self.leases().filter_map(|lease| lease.renew_every).max();
         let ttl = self.ttl().duration();
@@ -140,7 +142,7 @@ impl ShownScenario {
         }
     }
 
-    fn stops_in_time(&self) -> Advice {
+    fn check_stops_in_time(&self) -> Advice {
         let stops = |lease: &LeaseSettings| {
             lease.loss.detection >= LossDetection::Deadline
                 && lease.deadline.safety_margin > Duration::ZERO
@@ -149,16 +151,16 @@ impl ShownScenario {
         let followed = self.leases().all(stops);
         let evidence = match (followed, self.first_late_write()) {
             (_, Some(write)) => {
-                format!("{}, after its sender's lease had ended", self.write(write))
+                format!("{}, after its sender's lease had ended", self.describe_write(write))
             }
             (true, None) => "Every client uses a monotonic clock and a safety margin".to_owned(),
             (false, None) => "A client may keep writing up to or past expiry".to_owned(),
         };
-        let event = self.first_late_write().map(|write| (write.decided, write.record));
+        let event = self.first_late_write().map(|write| (write.decided_at, write.record));
         Advice { advice: "Stop work before the lease expires", followed, evidence, event }
     }
 
-    fn cancels(&self) -> Advice {
+    fn check_cancels_work(&self) -> Advice {
         let cancels = |lease: &LeaseSettings| {
             lease.loss.action != OnLoss::Ignore && lease.loss.in_flight == InFlight::Cancel
         };
@@ -176,11 +178,11 @@ impl ShownScenario {
         }
     }
 
-    fn relies_on_fence(&self) -> Advice {
+    fn check_relies_on_fence(&self) -> Advice {
         let report = &self.run().report;
         let overlap = report.overlaps.first().map(|overlap| overlap.range);
-        let fenced = self.fenced().followed;
-        let evidence = match (fenced, overlap) {
+        let is_fenced = self.check_fencing().followed;
+        let evidence = match (is_fenced, overlap) {
             (true, Some(overlap)) => format!(
                 "For {}, two clients believed they held the lock, but no harm was done",
                 describe::duration(overlap.duration())
@@ -190,7 +192,7 @@ impl ShownScenario {
         };
         Advice {
             advice: "Use the lease for efficiency, and the fence for correctness",
-            followed: fenced,
+            followed: is_fenced,
             evidence,
             event: None,
         }

@@ -38,18 +38,18 @@ pub(crate) fn code(run: &Run, at: Instant) -> Vec<Code> {
     let run_info = &run.plan.run_info;
     let events = run.events();
     let now = events.steps_until(at).checked_sub(1).map(|index| &events.steps[index]);
-    let last = events.rows[..now.map_or(0, |step| step.rows.end)].iter().rev();
-    let mut acting = last.map(|row| row.process);
-    let acting =
-        acting.find(|process| run_info.role(*process) == Role::Client).unwrap_or(ProcessId(0));
-    let mut list = vec![service(run, at), client(run, acting, at)];
-    list.extend(
+    let recent_rows = events.rows[..now.map_or(0, |step| step.rows.end)].iter().rev();
+    let mut processes = recent_rows.map(|row| row.process);
+    let active_client =
+        processes.find(|process| run_info.role(*process) == Role::Client).unwrap_or(ProcessId(0));
+    let mut listings = vec![service(run, at), client(run, active_client, at)];
+    listings.extend(
         run_info.resources().map(|process| resource(run, process, at, now.map(|step| step.at))),
     );
-    list
+    listings
 }
 
-fn lines(texts: &[&str]) -> Vec<Line> {
+fn plain_lines(texts: &[&str]) -> Vec<Line> {
     texts.iter().map(|text| Line { text: (*text).to_owned(), values: None }).collect()
 }
 
@@ -57,7 +57,7 @@ fn service(run: &Run, at: Instant) -> Code {
     let run_info = &run.plan.run_info;
     let system = run.plan.coordinator.lock().map(|service| service.system).unwrap_or_default();
     let mut values: Vec<(CodeValue, String)> = Vec::new();
-    let mut renews = false;
+    let mut is_renewal = false;
     let records =
         current_records(run, at).filter(|record| run_info.role(record.process) == Role::Service);
     for record in records {
@@ -73,11 +73,11 @@ fn service(run: &Run, at: Instant) -> Code {
                 values.extend(expires);
             }
             Note::Renewed { .. } => {
-                renews = true;
+                is_renewal = true;
                 values.extend(expires);
             }
             Note::Denied { client, request: RequestKind::Renew, .. } => {
-                renews = true;
+                is_renewal = true;
                 let requester = format!("requested by {}", run_info.name(client));
                 values.push((CodeValue::RenewalDenied, requester));
             }
@@ -94,20 +94,20 @@ fn service(run: &Run, at: Instant) -> Code {
         };
         code.iter().map(line).collect()
     };
-    let mut lines = annotate(system.acquire_code, !renews);
+    let mut lines = annotate(system.acquire_code, !is_renewal);
     if run.plan.clients.iter().any(|client| client.lease.renew_every.is_some()) {
-        lines.extend(annotate(system.renew_code, renews));
+        lines.extend(annotate(system.renew_code, is_renewal));
     }
     Code { title: describe::service_heading(&run.plan.run_info), lines }
 }
 
 fn held_by(run: &Run, at: Instant) -> Option<String> {
-    let holding = run.report.history.holder_at(at)?;
-    let until = run.report.history.service_at(at).expires.map_or_else(
+    let grant = run.report.history.holder_at(at)?;
+    let until = run.report.history.service_at(at).expires_at.map_or_else(
         || "forever".to_owned(),
         |expires| format!("until {}", run.plan.run_info.time.instant(expires)),
     );
-    Some(format!("held by {} {until}", run.plan.run_info.name(holding.client)))
+    Some(format!("held by {} {until}", run.plan.run_info.name(grant.client)))
 }
 
 /// Returns the records of the latest event at or before `at`.
@@ -126,15 +126,16 @@ fn client(run: &Run, client: ProcessId, at: Instant) -> Code {
         return Code { title, lines: Vec::new() };
     };
     let history = &run.report.history;
-    let started = history.clients[client.index()].steps.iter().take_while(|step| step.at <= at);
-    let step = started.last().map(|started| started.step.index());
+    let started_steps =
+        history.clients[client.index()].steps.iter().take_while(|step| step.at <= at);
+    let step = started_steps.last().map(|start| start.step.index());
     let activity = history.activity_at(client, at);
     let status = describe::activity(&run.plan.run_info, client, activity);
     let first = step.unwrap_or(0).saturating_sub(MAX_PROGRAM_LINES / 2);
-    let all = settings.program.iter().enumerate().skip(first).take(MAX_PROGRAM_LINES);
-    let lines = all.map(|(n, op)| Line {
+    let ops = settings.program.iter().enumerate().skip(first).take(MAX_PROGRAM_LINES);
+    let lines = ops.map(|(index, op)| Line {
         text: statement(run, op),
-        values: (step == Some(n)).then(|| status.clone()),
+        values: (step == Some(index)).then(|| status.clone()),
     });
     let mut lines: Vec<Line> = lines.collect();
     lines.extend(keep_alive(run, client, at));
@@ -184,10 +185,10 @@ fn statement(run: &Run, op: &Op) -> String {
             };
             let key =
                 write.key.map_or(String::new(), |key| format!(", key: {:?}", run_info.key(key)));
-            let compares = run.plan.resources.get(write.to.index());
-            let compares =
-                compares.is_some_and(|settings| settings.checks.contains(Check::Version));
-            let version = if compares { ", data.version" } else { "" };
+            let resource_settings = run.plan.resources.get(write.to.index());
+            let checks_version =
+                resource_settings.is_some_and(|settings| settings.checks.contains(Check::Version));
+            let version = if checks_version { ", data.version" } else { "" };
             let (to, value) = (resource(write.to), run_info.value(write.value));
             format!("{to}.write({value:?}{token}{version}{key});")
         }
@@ -209,23 +210,24 @@ fn resource(run: &Run, process: ProcessId, at: Instant, now: Option<Instant>) ->
     let mut texts = vec!["fn write(request) {"];
     texts.extend(guards.into_iter().chain(updates).filter(|text| !text.is_empty()));
     texts.extend(["    data.push(request.value); return Accepted", "}"]);
-    let mut lines = lines(&texts);
+    let mut lines = plain_lines(&texts);
     let history = &run.report.history;
-    let decided =
-        history.last_operation_at(process, at).filter(|operation| Some(operation.decided) == now);
-    if let Some(decision) = decided {
+    let current_operation = history
+        .last_operation_at(process, at)
+        .filter(|operation| Some(operation.decided_at) == now);
+    if let Some(decision) = current_operation {
         let highest = history.fence_at(process, at).map(|fence| fence.highest);
-        let rejected = decision.outcome != Outcome::Accepted;
+        let is_rejected = decision.outcome != Outcome::Accepted;
         let accept_line = lines.len() - 2;
-        let decisive = checks.iter().filter(|check| !check.is_noop());
-        let failed_check = decisive.clone().position(|check| is_rejected_by(*check, decision));
-        let line = failed_check.filter(|_| rejected).map_or(accept_line, |index| index + 1);
-        let fenced = checks.iter().any(|check| check.is_fence());
-        let values = match (fenced, decision.token, highest) {
-            (true, Some(token), Some(highest)) if rejected && token < highest => {
+        let active_checks = checks.iter().filter(|check| !check.is_noop());
+        let failed_check = active_checks.clone().position(|check| is_rejected_by(*check, decision));
+        let line = failed_check.filter(|_| is_rejected).map_or(accept_line, |index| index + 1);
+        let is_fenced = checks.iter().any(|check| check.is_fence());
+        let values = match (is_fenced, decision.token, highest) {
+            (true, Some(token), Some(highest)) if is_rejected && token < highest => {
                 format!("{token} < {highest}")
             }
-            (true, Some(token), _) if !rejected => format!("token {token} passes"),
+            (true, Some(token), _) if !is_rejected => format!("token {token} passes"),
             (_, Some(token), _) => format!("token {token}"),
             _ => decision.outcome.keyword().to_owned(),
         };
@@ -311,8 +313,8 @@ mod tests {
         assert!(
             without_renewal
                 .iter()
-                .flat_map(|item| &item.lines)
-                .all(|item| !item.text.contains("renew"))
+                .flat_map(|card| &card.lines)
+                .all(|line| !line.text.contains("renew"))
         );
     }
 

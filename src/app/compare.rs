@@ -47,7 +47,7 @@ impl OpenDocument {
     }
 
     /// Returns the run to compare with, if that comparison is available.
-    pub(crate) fn compared(&self, compare: &Compare) -> Option<ComparedRun> {
+    pub(crate) fn compared_run(&self, compare: &Compare) -> Option<ComparedRun> {
         let (_, title) = self.comparisons().into_iter().find(|(option, _)| option == compare)?;
         let scenario = match compare {
             Compare::Nothing => return None,
@@ -75,18 +75,18 @@ pub(crate) fn differing_writes(one: &Report, other: &Report) -> (Vec<usize>, Vec
 
 fn only_in(one: &[Operation], other: &[Operation]) -> Vec<usize> {
     // Writes are paired by client and by position among that client's writes.
-    let nth = |list: &[Operation], index: usize| {
+    let ordinal = |list: &[Operation], index: usize| {
         let client = list[index].client;
         list[..index].iter().filter(|write| write.client == client).count()
     };
-    let same = |index: &usize| {
+    let has_match = |index: &usize| {
         let mut others = other.iter().filter(|write| write.client == one[*index].client);
-        let other = others.nth(nth(one, *index));
+        let other = others.nth(ordinal(one, *index));
         let signature =
             |write: &Operation| (write.outcome, write.stale, write.token, write.value.clone());
         other.is_some_and(|write| signature(write) == signature(&one[*index]))
     };
-    (0..one.len()).filter(|index| !same(index)).collect()
+    (0..one.len()).filter(|index| !has_match(index)).collect()
 }
 
 #[cfg(test)]
@@ -103,7 +103,8 @@ mod tests {
     #[test]
     fn finds_the_writes_that_differ_in_a_variant() {
         let app = comparing(Compare::Variant(Some("fencing off".to_owned())));
-        let other = app.document.compared(&app.panels.layout.compare).expect("the variant exists");
+        let other =
+            app.document.compared_run(&app.panels.layout.compare).expect("the variant exists");
         let (ours, theirs) = differing_writes(&app.shown().run().report, &other.run.report);
         let client = |report: &Report, index: usize| report.history.writes[index].client.0;
         assert_eq!((ours.len(), theirs.len()), (1, 1));
@@ -114,11 +115,11 @@ mod tests {
     #[test]
     fn an_edited_run_is_compared_with_its_original() {
         let mut app = comparing(Compare::Variant(None));
-        assert_eq!(app.document.compared(&app.panels.layout.compare), None, "not edited yet");
+        assert_eq!(app.document.compared_run(&app.panels.layout.compare), None, "not edited yet");
         app.apply(Command::Edit(Edit::Fencing(false)));
         assert!(
             app.document
-                .compared(&app.panels.layout.compare)
+                .compared_run(&app.panels.layout.compare)
                 .is_some_and(|compared| compared.title == "The original")
         );
     }
@@ -126,14 +127,14 @@ mod tests {
     #[test]
     fn previous_run_can_belong_to_another_document() {
         let mut app = comparing(Compare::Previous);
-        assert_eq!(app.document.compared(&app.panels.layout.compare), None, "no previous run");
+        assert_eq!(app.document.compared_run(&app.panels.layout.compare), None, "no previous run");
         app.apply(Command::Edit(Edit::Fencing(false)));
         let (ours, _) = differing_writes(
             &app.shown().run().report,
-            &app.document.compared(&app.panels.layout.compare).expect("before").run.report,
+            &app.document.compared_run(&app.panels.layout.compare).expect("before").run.report,
         );
         assert_eq!(ours.len(), 1);
         app.apply(Command::SelectScenario("tokens-33-34".to_owned()));
-        assert!(app.document.compared(&app.panels.layout.compare).is_some());
+        assert!(app.document.compared_run(&app.panels.layout.compare).is_some());
     }
 }

@@ -26,15 +26,15 @@ pub(crate) fn clock_reading(local: LocalTime, at: Instant) -> (String, Option<St
 }
 
 /// Formats a duration for screen readers: `2.5 seconds`.
-pub(crate) fn spoken_duration(length: Duration) -> String {
-    let text = format_seconds(length);
+pub(crate) fn spoken_duration(duration: Duration) -> String {
+    let text = format_seconds(duration);
     let unit = if text == "1" { "second" } else { "seconds" };
     format!("{text} {unit}")
 }
 
 /// Formats a duration in seconds without a unit, for input fields.
-pub(crate) fn format_seconds(length: Duration) -> String {
-    let micros = length.micros();
+pub(crate) fn format_seconds(duration: Duration) -> String {
+    let micros = duration.micros();
     let fraction = format!("{:06}", micros % 1_000_000);
     match fraction.trim_end_matches('0') {
         "" => (micros / 1_000_000).to_string(),
@@ -60,8 +60,8 @@ pub(crate) fn parse_seconds(text: &str) -> Option<Duration> {
     if whole.is_empty() && fraction.is_empty() {
         return None;
     }
-    let digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
-    if !digits(whole) || !digits(fraction) || whole.len() > 9 {
+    let is_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
+    if !is_digits(whole) || !is_digits(fraction) || whole.len() > 9 {
         return None;
     }
     let seconds: u64 = if whole.is_empty() { 0 } else { whole.parse().ok()? };
@@ -90,8 +90,8 @@ pub(crate) fn message_edit(name: &str, edit: MessageEdit) -> String {
 }
 
 /// Describes the duration of the work or wait before a step in one sentence.
-pub(crate) fn work_before(client: &str, step: u16, length: Duration) -> String {
-    format!("Step {step} of {client} starts {} after the previous step.", duration(length))
+pub(crate) fn work_before(client: &str, step: u16, work: Duration) -> String {
+    format!("Step {step} of {client} starts {} after the previous step.", duration(work))
 }
 
 /// Returns the label for a pause's scope.
@@ -145,7 +145,7 @@ pub(crate) fn string_list(strings: &[String]) -> String {
 pub(crate) fn pause_edit(edit: &PauseEdit, time: TimeFormat) -> String {
     match edit {
         PauseEdit::Move(at) => format!("starts at {}", time.instant(*at)),
-        PauseEdit::Duration(length) => format!("lasts {}", duration(*length)),
+        PauseEdit::Duration(new_duration) => format!("lasts {}", duration(*new_duration)),
         PauseEdit::Range(range) => {
             format!(
                 "starts at {} and lasts {}",
@@ -195,10 +195,10 @@ mod tests {
     #[test]
     fn clock_reading_includes_the_offset() {
         let at = Instant::from_micros(2_000_000);
-        let read = |micros| clock_reading(LocalTime::from_micros(micros), at);
-        assert_eq!(read(2_000_000), ("2.0\u{a0}s".to_owned(), None));
-        assert_eq!(read(2_250_000).1.as_deref(), Some("0.25\u{a0}s ahead"));
+        let reading = |micros| clock_reading(LocalTime::from_micros(micros), at);
+        assert_eq!(reading(2_000_000), ("2.0\u{a0}s".to_owned(), None));
+        assert_eq!(reading(2_250_000).1.as_deref(), Some("0.25\u{a0}s ahead"));
         let behind = ("−1.0\u{a0}s".to_owned(), Some("3.0\u{a0}s behind".to_owned()));
-        assert_eq!(read(-1_000_000), behind);
+        assert_eq!(reading(-1_000_000), behind);
     }
 }

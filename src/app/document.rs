@@ -32,7 +32,7 @@ impl OpenDocument {
     /// Opens a version with an empty undo history.
     pub(super) fn new(version: Version) -> Result<Self, Errors> {
         let shown = Shared::new(ShownScenario::new(version.scenario.clone())?);
-        let last_change = version.name();
+        let last_change = version.description();
         Ok(Self { version, history: Rc::default(), preview: None, shown, last_change })
     }
 

@@ -113,7 +113,11 @@ impl App {
     /// 2. The target of the URL.
     /// 3. `latest`, the most recent draft from any tab.
     /// 4. The first lesson.
-    pub(crate) fn visit(route: &Route, entry: Option<&Draft>, latest: Option<&Draft>) -> Self {
+    pub(crate) fn from_page_load(
+        route: &Route,
+        entry: Option<&Draft>,
+        latest: Option<&Draft>,
+    ) -> Self {
         let mut app = Self::new(route);
         let draft = match (entry, latest) {
             _ if route.settings.is_embedded() => None,
@@ -130,7 +134,7 @@ impl App {
         };
         if let Some(draft) = draft {
             draft.open(&mut app);
-            app.resume_lesson();
+            app.mark_lesson_resumed();
             app.document.clear_history();
         }
         app
@@ -166,8 +170,8 @@ mod tests {
     use leaseline::time::Duration;
 
     fn pause_for(seconds: u64) -> Edit {
-        let length = PauseEdit::Duration(Duration::from_seconds(seconds));
-        Edit::Pause(PauseRef { process: 0, index: 0 }, length)
+        let edit = PauseEdit::Duration(Duration::from_seconds(seconds));
+        Edit::Pause(PauseRef { process: 0, index: 0 }, edit)
     }
 
     fn after(command: Command) -> App {
@@ -178,7 +182,7 @@ mod tests {
 
     fn load(json: &str) -> App {
         let draft = serde_json::from_str(json).expect("valid draft");
-        App::visit(&Route::default(), None, Some(&draft))
+        App::from_page_load(&Route::default(), None, Some(&draft))
     }
 
     fn round_trip(draft: &Draft) -> App {
@@ -204,7 +208,7 @@ mod tests {
 
     #[test]
     fn restores_an_attempt_at_a_task() {
-        let mut app = App::visit(&Route::default(), None, None);
+        let mut app = App::from_page_load(&Route::default(), None, None);
         let steps = app.lesson().expect("first lesson").steps();
         let task = steps.iter().position(|step| step.task.is_some()).expect("has a task");
         app.apply(Command::Lesson(LessonCommand::GoTo(task)));
@@ -223,7 +227,8 @@ mod tests {
             Route { scenario: Some("paused-holder".to_owned()), ..Route::default() },
             Route { link: older.document.version().link().ok(), ..Route::default() },
         ] {
-            let app = App::visit(&route, Some(&Draft::new(&newer)), Some(&Draft::new(&older)));
+            let app =
+                App::from_page_load(&route, Some(&Draft::new(&newer)), Some(&Draft::new(&older)));
             assert_eq!(app.scenario(), newer.scenario(), "{route:?}");
         }
     }
@@ -233,7 +238,7 @@ mod tests {
         let [linked, other] = [3, 4].map(|seconds| after(Command::Edit(pause_for(seconds))));
         let route = Route { link: linked.document.version().link().ok(), ..Route::default() };
         for (latest, original) in [(&linked, Some("paused-holder")), (&other, None)] {
-            let app = App::visit(&route, None, Some(&Draft::new(latest)));
+            let app = App::from_page_load(&route, None, Some(&Draft::new(latest)));
             assert_eq!(app.scenario(), linked.scenario());
             assert_eq!(app.document.version().source.name.as_deref(), original);
         }

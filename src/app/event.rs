@@ -50,7 +50,7 @@ keyword_enums! {
         /// The lease was granted.
         Granted = "granted",
         /// The lock request was denied.
-        Refused = "refused",
+        Denied = "denied",
         /// The write or read was accepted.
         Accepted = "accepted",
         /// The write or read was rejected.
@@ -83,7 +83,7 @@ pub(crate) struct Events {
 impl Events {
     /// Builds the event table.
     pub(crate) fn new(run_info: &RunInfo, trace: &Trace, report: &Report) -> Self {
-        let describer = EventFormatter {
+        let formatter = EventFormatter {
             run_info,
             history: &report.history,
             time: describe::TimeFormat::instant,
@@ -91,7 +91,7 @@ impl Events {
         let groups = trace.records.chunk_by(|a, b| a.at == b.at && a.process == b.process);
         let skips_heartbeats = run_info.group.is_some();
         let groups = groups.filter(|group| !skips_heartbeats || !group.iter().all(is_heartbeat));
-        let rows: Vec<Row> = groups.flat_map(|group| rows(&describer, group)).collect();
+        let rows: Vec<Row> = groups.flat_map(|group| rows(&formatter, group)).collect();
         Self::from_rows(rows)
     }
 
@@ -159,7 +159,7 @@ impl Events {
     }
 
     /// Describes the latest step at or before `at`.
-    pub(crate) fn sentence(&self, at: Instant) -> String {
+    pub(crate) fn describe_step(&self, at: Instant) -> String {
         let Some(step) = self.steps_until(at).checked_sub(1).map(|index| &self.steps[index]) else {
             return "Nothing has happened yet".to_owned();
         };
@@ -170,18 +170,18 @@ impl Events {
 }
 
 /// Returns the description and outcome of a series of folded requests.
-fn describe_repeats(run_info: &RunInfo, row: &Fold) -> (String, Option<EventOutcome>) {
-    let (name, n) = (describe::process(run_info, row.bracket.client), row.hidden);
-    match row.bracket.result {
+fn describe_repeats(run_info: &RunInfo, fold: &Fold) -> (String, Option<EventOutcome>) {
+    let (name, count) = (describe::process(run_info, fold.bracket.client), fold.hidden_count);
+    match fold.bracket.result {
         FoldKind::Denied => (
-            format!("{name} requests the lock {n} more times and is denied"),
-            Some(EventOutcome::Refused),
+            format!("{name} requests the lock {count} more times and is denied"),
+            Some(EventOutcome::Denied),
         ),
-        FoldKind::Renewed => (format!("{name} renews its lease {n} more times"), None),
-        FoldKind::RenewalLost => (format!("{n} more renewals from {name} are lost"), None),
+        FoldKind::Renewed => (format!("{name} renews its lease {count} more times"), None),
+        FoldKind::RenewalLost => (format!("{count} more renewals from {name} are lost"), None),
         FoldKind::Written => {
-            let to = describe::process(run_info, row.bracket.to);
-            (format!("{to} accepts {n} more writes from {name}"), Some(EventOutcome::Accepted))
+            let to = describe::process(run_info, fold.bracket.to);
+            (format!("{to} accepts {count} more writes from {name}"), Some(EventOutcome::Accepted))
         }
     }
 }
@@ -245,45 +245,45 @@ fn importance(record: &Record) -> Importance {
 
 /// Builds the rows for one process at one instant, with at most one decision per row.
 fn rows<'a>(
-    describer: &'a EventFormatter<'a>,
+    formatter: &'a EventFormatter<'a>,
     group: &'a [Record],
 ) -> impl Iterator<Item = Row> + 'a {
     let max =
         group.iter().map(importance).max().filter(|importance| *importance > Importance::Redundant);
-    let shown = move |record: &Record| Some(importance(record)) == max;
-    let decides = move |record: &Record| shown(record) && decision(record).is_some();
-    let mut is_decided = decides(&group[0]);
+    let is_visible = move |record: &Record| Some(importance(record)) == max;
+    let is_decision = move |record: &Record| is_visible(record) && decision(record).is_some();
+    let mut has_decision = is_decision(&group[0]);
     // Each decision after the first starts a new row.
     let parts = group.chunk_by(move |_, next| {
-        let splits = is_decided && decides(next);
-        is_decided |= decides(next);
+        let splits = has_decision && is_decision(next);
+        has_decision |= is_decision(next);
         !splits
     });
-    parts.filter_map(move |part| row(describer, part, shown))
+    parts.filter_map(move |part| row(formatter, part, is_visible))
 }
 
 fn row(
-    describer: &EventFormatter<'_>,
+    formatter: &EventFormatter<'_>,
     part: &[Record],
-    shown: impl Fn(&Record) -> bool,
+    is_visible: impl Fn(&Record) -> bool,
 ) -> Option<Row> {
     let process = part[0].process;
-    let name = describe::process(describer.run_info, process);
+    let name = describe::process(formatter.run_info, process);
     let mut texts: Vec<String> = Vec::new();
-    for record in part.iter().filter(|record| shown(record)) {
-        let text = describe::typeset(&describer.clause(record, name));
+    for record in part.iter().filter(|record| is_visible(record)) {
+        let text = describe::typeset(&formatter.clause(record, name));
         if !texts.contains(&text) {
             texts.push(text);
         }
     }
-    let decided = part.iter().find_map(|record| Some((record, decision(record)?)));
-    let first = decided.into_iter().map(|(record, _)| record).chain(part);
+    let first_decision = part.iter().find_map(|record| Some((record, decision(record)?)));
+    let token_sources = first_decision.into_iter().map(|(record, _)| record).chain(part);
     (!texts.is_empty()).then(|| Row {
         at: part[0].at,
         process,
         text: texts.join("; "),
-        token: first.filter_map(|record| token(describer, record)).next(),
-        decision: decided.map(|(_, decision)| decision),
+        token: token_sources.filter_map(|record| token(formatter, record)).next(),
+        decision: first_decision.map(|(_, decision)| decision),
         kinds: kinds(part),
         records: (part[0].number, part[part.len() - 1].number),
     })
@@ -293,7 +293,7 @@ const fn decision(record: &Record) -> Option<EventOutcome> {
     Some(match &record.kind {
         RecordKind::Lost { .. } => EventOutcome::Lost,
         RecordKind::Note { note: Note::Granted { .. }, .. } => EventOutcome::Granted,
-        RecordKind::Note { note: Note::Denied { .. }, .. } => EventOutcome::Refused,
+        RecordKind::Note { note: Note::Denied { .. }, .. } => EventOutcome::Denied,
         RecordKind::Note { note: Note::Decided(decision), .. } => match decision.outcome {
             Outcome::Accepted => EventOutcome::Accepted,
             Outcome::Rejected => EventOutcome::Rejected,
@@ -304,8 +304,8 @@ const fn decision(record: &Record) -> Option<EventOutcome> {
 }
 
 /// Returns the token in a record, unless the receiver cannot see tokens.
-fn token(describer: &EventFormatter<'_>, record: &Record) -> Option<FencingToken> {
-    let (run_info, history) = (describer.run_info, describer.history);
+fn token(formatter: &EventFormatter<'_>, record: &Record) -> Option<FencingToken> {
+    let (run_info, history) = (formatter.run_info, formatter.history);
     let sees_tokens = |process| run_info.sees_tokens(process);
     match &record.kind {
         RecordKind::Sent { to, payload, .. } => {
@@ -368,7 +368,7 @@ mod tests {
     use crate::app::{App, Command, Direction, Filter, Route, Run, page};
     use leaseline::scenario::Document;
 
-    fn shown(app: &App, filter: &Filter) -> Vec<String> {
+    fn matching_rows(app: &App, filter: &Filter) -> Vec<String> {
         let rows = app.shown().run().events().rows.iter();
         rows.filter(|row| filter.matches(row)).map(|row| row.text.clone()).collect()
     }
@@ -376,8 +376,8 @@ mod tests {
     #[test]
     fn filters_by_kind() {
         let app = App::new(&Route::default());
-        let rows_of = |kind| shown(&app, &Filter { kind: Some(kind), ..Filter::default() });
-        let all = shown(&app, &Filter::default());
+        let rows_of = |kind| matching_rows(&app, &Filter { kind: Some(kind), ..Filter::default() });
+        let all = matching_rows(&app, &Filter::default());
         assert_eq!(rows_of(EventKind::Pauses).len(), 2, "A pauses and resumes");
         assert!(rows_of(EventKind::Lease).iter().any(|text| text.contains("lease expires")));
         assert_eq!(rows_of(EventKind::Storage).len(), 2, "two writes are decided");
@@ -390,11 +390,13 @@ mod tests {
     fn filters_by_process_and_text() {
         let app = App::new(&Route::default());
         let by_text = Filter { text: "LEASE".to_owned(), ..Filter::default() };
-        assert!(shown(&app, &by_text).iter().all(|text| text.to_lowercase().contains("lease")));
+        assert!(
+            matching_rows(&app, &by_text).iter().all(|text| text.to_lowercase().contains("lease"))
+        );
         let by_process = Filter { process: Some(ProcessId(1)), ..Filter::default() };
         let rows = app.shown().run().events().rows.iter();
         let expected = rows.filter(|row| row.process == ProcessId(1)).count();
-        assert_eq!(shown(&app, &by_process).len(), expected);
+        assert_eq!(matching_rows(&app, &by_process).len(), expected);
     }
 
     fn texts(scenario: &str) -> Vec<String> {
@@ -419,7 +421,7 @@ mod tests {
     fn consecutive_denials_fold_into_one_row_and_step() {
         let mut app = page("stop-before-expiry");
         let run = app.shown().run().clone();
-        let (all, folded) = (run.events(), run.steps(false));
+        let (all, folded) = (run.events(), run.visible_events(false));
         let is_fold = |row: &&Row| row.text.contains(" more times and is denied");
         let rows: Vec<_> = folded.rows.iter().filter(is_fold).collect();
         assert!(

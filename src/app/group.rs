@@ -12,8 +12,10 @@ use serde_json::Value;
 
 /// Runs the scenario once per read mode. The result is empty if it has no group.
 pub(crate) fn read_mode_runs(shown: &ShownScenario) -> Vec<(ReadMode, Run)> {
-    let all = shown.scenario.with_each_read_mode().into_iter();
-    all.filter_map(|(mode, scenario)| Some((mode, Run::from_scenario(&scenario).ok()?))).collect()
+    let scenarios = shown.scenario.with_each_read_mode().into_iter();
+    scenarios
+        .filter_map(|(mode, scenario)| Some((mode, Run::from_scenario(&scenario).ok()?)))
+        .collect()
 }
 
 /// Describes the latency of the last read and whether it needed a quorum round.
@@ -25,12 +27,12 @@ pub(crate) fn describe_read_cost(run: &Run) -> Option<String> {
         true => "The last read".to_owned(),
         false => describe::capitalized(&format!("{}'s read", run.plan.run_info.name(read.client))),
     };
-    let Some(answered) = read.completed_at else {
+    let Some(completed_at) = read.completed_at else {
         return Some(format!("{subject} got no response."));
     };
-    let rounds = if read.asked_majority { "1 quorum round" } else { "no quorum round" };
-    let took = describe::duration(answered.since(read.sent));
-    Some(format!("{subject} took {took} and {rounds}."))
+    let rounds = if read.quorum_confirmed { "1 quorum round" } else { "no quorum round" };
+    let latency = describe::duration(completed_at.since(read.sent_at));
+    Some(format!("{subject} took {latency} and {rounds}."))
 }
 
 /// Returns the scenario with a new election timeout. The followers' first timeouts are scaled to
@@ -40,12 +42,12 @@ pub(crate) fn with_election_timeout(shown: &ShownScenario, new: Duration) -> Sce
     let old = shown.plan().coordinator.raft().map_or(new, |group| group.election_timeout);
     if let Some(group) = &mut scenario.group {
         group.election_timeout = Some(new);
-        for first in
+        for timeout in
             group.start.followers.iter_mut().filter_map(|follower| follower.first_timeout.as_mut())
         {
-            let product = u128::from(first.micros()) * u128::from(new.micros());
+            let product = u128::from(timeout.micros()) * u128::from(new.micros());
             let scaled = product.div_ceil(u128::from(old.micros().max(1)));
-            *first = Duration::from_micros(u64::try_from(scaled).unwrap_or(u64::MAX));
+            *timeout = Duration::from_micros(u64::try_from(scaled).unwrap_or(u64::MAX));
         }
     }
     scenario
@@ -55,8 +57,8 @@ pub(crate) fn with_election_timeout(shown: &ShownScenario, new: Duration) -> Sce
 pub(crate) const PPM_PER_PERCENT: i32 = 10_000;
 
 /// Returns the edit that sets a clock's drift or the drift allowance.
-pub(crate) fn set_speed(speed: RateSetting, percent: i32) -> Edit {
-    Edit::Value(speed_path(speed), ValueEdit::Put((percent * PPM_PER_PERCENT).into()))
+pub(crate) fn set_rate(setting: RateSetting, percent: i32) -> Edit {
+    Edit::Value(rate_path(setting), ValueEdit::Put((percent * PPM_PER_PERCENT).into()))
 }
 
 fn transfer_path(index: usize) -> Path {
@@ -74,9 +76,9 @@ pub(crate) fn remove_transfer(index: usize) -> Edit {
     Edit::Value(transfer_path(index), ValueEdit::Remove)
 }
 
-fn speed_path(speed: RateSetting) -> Path {
+fn rate_path(setting: RateSetting) -> Path {
     let group = Path::default().key("group");
-    match speed {
+    match setting {
         RateSetting::Allowance => group.key("drift_allowance_ppm"),
         RateSetting::Clock(index) => group.key("replicas").item(index).key("clock").key("rate_ppm"),
     }
@@ -90,21 +92,22 @@ pub(super) fn describe_group_edit(
 ) -> Option<String> {
     let group = scenario.group.as_ref()?;
     let mut transfers = group.transfers.iter().enumerate();
-    let moved = transfers.find(|(index, _)| {
+    let edited_transfer = transfers.find(|(index, _)| {
         let candidate = transfer_path(*index);
         *path == candidate || *path == candidate.key("at")
     });
-    if let Some((_, transfer)) = moved {
+    if let Some((_, transfer)) = edited_transfer {
         let at = scenario.time_format().instant(transfer.at);
         return Some(format!("{} transfers leadership to {} at {at}.", transfer.from, transfer.to));
     }
     let replicas = &group.replicas;
     let percent = value.as_i64()? / i64::from(PPM_PER_PERCENT);
-    if *path == speed_path(RateSetting::Allowance) {
+    if *path == rate_path(RateSetting::Allowance) {
         return Some(format!("The lease allows for clocks that differ by {percent} %."));
     }
-    let mut all = replicas.iter().enumerate();
-    let (_, replica) = all.find(|(index, _)| *path == speed_path(RateSetting::Clock(*index)))?;
+    let mut candidates = replicas.iter().enumerate();
+    let (_, replica) =
+        candidates.find(|(index, _)| *path == rate_path(RateSetting::Clock(*index)))?;
     let drift = match percent {
         0 => "exact".to_owned(),
         1.. => format!("{percent} % fast"),
@@ -121,8 +124,8 @@ pub(crate) fn lease_check_instants(shown: &ShownScenario, replica: ProcessId) ->
     let reads = messages.filter(|message| {
         message.to == replica && message.name.kind == RequestKind::Read && !message.name.reply
     });
-    let arrived = reads.filter_map(|message| message.arrives);
-    arrived.map(|at| at + group.read_time.divided_by(2)).collect()
+    let arrivals = reads.filter_map(|message| message.arrives_at);
+    arrivals.map(|at| at + group.read_time.divided_by(2)).collect()
 }
 
 /// Explains a read mode in one sentence.
@@ -181,8 +184,8 @@ mod tests {
         let text = include_str!("../../scenarios/read-index-waits.json");
         let mut app = page(text);
         let faults = Path::default().key("faults");
-        let cut_off = serde_json::json!([{ "at": "300ms", "partition": "A" }]);
-        app.apply(Command::Edit(Edit::Value(faults, ValueEdit::Put(cut_off))));
+        let partition = serde_json::json!([{ "at": "300ms", "partition": "A" }]);
+        app.apply(Command::Edit(Edit::Value(faults, ValueEdit::Put(partition))));
         let sentence = &app.shown().run().report.sentence;
         assert_eq!(sentence, "no read was answered: reader could not reach A.");
     }
@@ -190,20 +193,20 @@ mod tests {
     #[test]
     fn describes_clock_rate_edits() {
         let mut app = page(PAUSED);
-        for (speed, percent, sentence) in [
+        for (setting, percent, sentence) in [
             (RateSetting::Clock(1), 30, "B's clock is 30 % fast."),
             (RateSetting::Clock(1), -5, "B's clock is 5 % slow."),
             (RateSetting::Allowance, 20, "The lease allows for clocks that differ by 20 %."),
         ] {
-            app.apply(Command::Edit(set_speed(speed, percent)));
+            app.apply(Command::Edit(set_rate(setting, percent)));
             assert_eq!(app.document.last_change(), sentence);
         }
     }
 
     #[test]
-    fn with_a_longer_election_timeout_nobody_is_elected_during_the_pause() {
-        let product = with_election_timeout(page(PAUSED).shown(), Duration::from_seconds(3));
-        let run = Run::from_scenario(&product).expect("first timeouts are scaled");
+    fn longer_election_timeout_prevents_an_election_during_the_pause() {
+        let scenario = with_election_timeout(page(PAUSED).shown(), Duration::from_seconds(3));
+        let run = Run::from_scenario(&scenario).expect("first timeouts are scaled");
         assert_eq!(run.report.verdict, Verdict::Safe, "{}", run.report.sentence);
     }
 

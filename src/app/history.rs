@@ -76,7 +76,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_thousand_newest_steps_can_be_undone() {
+    fn keeps_the_last_thousand_steps() {
         let (mut history, mut current) = (History::default(), 0);
         for next in 1..=1050 {
             history.record(current);

@@ -126,7 +126,7 @@ impl OpenLesson {
         self.index
     }
 
-    /// Returns `true` past the step at which the lesson was opened. Embeds hide earlier steps.
+    /// Returns `true` if the lesson is past the step it was opened at. Embeds hide earlier steps.
     pub(crate) fn can_go_back_when_embedded(&self) -> bool {
         self.index > self.first_index
     }
@@ -137,7 +137,7 @@ impl OpenLesson {
     }
 
     /// Returns the lesson's index in [`LESSONS`].
-    pub(crate) fn number(&self) -> Option<usize> {
+    pub(crate) fn gallery_index(&self) -> Option<usize> {
         LESSONS.iter().position(|name| self.source.name.as_deref() == Some(name))
     }
 
@@ -147,7 +147,7 @@ impl OpenLesson {
     }
 
     /// Returns pairs of process name and lane label.
-    pub(crate) fn rows(&self) -> &[(String, String)] {
+    pub(crate) fn lane_labels(&self) -> &[(String, String)] {
         self.source.document.lesson.as_ref().map_or(&[], |lesson| &lesson.rows)
     }
 
@@ -207,13 +207,14 @@ impl OpenLesson {
         if has_multiple_correct_answers(step) {
             return None;
         }
-        let right = step.ask.iter().find(|answer| answer.right)?;
-        let given = self.progress[before].answers.last().and_then(|index| step.ask.get(*index));
-        Some((given.filter(|answer| !answer.right && answer.variant.is_none()), right))
+        let correct = step.ask.iter().find(|answer| answer.right)?;
+        let user_answer =
+            self.progress[before].answers.last().and_then(|index| step.ask.get(*index));
+        Some((user_answer.filter(|answer| !answer.right && answer.variant.is_none()), correct))
     }
 
     /// Returns `true` if the previous step's question was answered correctly.
-    pub(crate) fn was_right(&self) -> bool {
+    pub(crate) fn answered_correctly(&self) -> bool {
         let before = self.index.checked_sub(1);
         before.is_some_and(|before| {
             let latest = self.progress[before].answers.last();
@@ -280,32 +281,32 @@ impl OpenLesson {
 
     /// Returns the step's end time, if it hides the rest of the run.
     pub(crate) fn until(&self, end: Instant) -> Option<Instant> {
-        let hides = self.step().task.is_none() && self.tried_answer().is_none();
-        self.step().until.filter(|until| hides && *until < end)
+        let hides_rest = self.step().task.is_none() && self.tried_answer().is_none();
+        self.step().until.filter(|until| hides_rest && *until < end)
     }
 }
 
 impl TaskState {
     /// Checks a run against the step's task, if it has one.
     pub(crate) fn new(step: &LessonStep, run: &Run) -> Option<Self> {
-        let holds = |part: &Expectation| compare(part, &run.report, &run.plan.run_info).is_empty();
+        let is_met = |part: &Expectation| compare(part, &run.report, &run.plan.run_info).is_empty();
         let checks = lesson_checks::checks(&step.task.as_ref()?.expect, run.plan.run_info.time);
         let marks = step.say.iter().flatten().filter_map(span_mark);
-        let past_fence =
+        let fence_explanation =
             marks.filter_map(|mark| lesson_checks::explain_accepted_write(mark, run)).next();
         // Explain only the first unmet requirement.
-        let missing = checks.iter().find(|(_, part)| !holds(part));
-        let actual = || lesson_checks::describe_actual(&missing?.1, run);
-        let summary = past_fence.or_else(actual);
+        let first_unmet = checks.iter().find(|(_, part)| !is_met(part));
+        let actual = || lesson_checks::describe_actual(&first_unmet?.1, run);
+        let summary = fence_explanation.or_else(actual);
         Some(Self {
-            checks: checks.into_iter().map(|(text, part)| (text, holds(&part))).collect(),
+            checks: checks.into_iter().map(|(text, part)| (text, is_met(&part))).collect(),
             summary: summary.unwrap_or_else(|| describe::capitalized(&run.report.sentence)),
         })
     }
 
     /// Returns `true` if every requirement is met.
     pub(crate) fn is_solved(&self) -> bool {
-        self.checks.iter().all(|(_, holds)| *holds)
+        self.checks.iter().all(|(_, is_met)| *is_met)
     }
 }
 
@@ -317,8 +318,8 @@ pub(crate) fn span_mark(span: &Span) -> Option<&Mark> {
     }
 }
 
-fn has_mark(step: &LessonStep, layer: &Mark) -> bool {
-    step.say.iter().flatten().filter_map(span_mark).any(|mark| mark == layer)
+fn has_mark(step: &LessonStep, target: &Mark) -> bool {
+    step.say.iter().flatten().filter_map(span_mark).any(|mark| mark == target)
 }
 
 fn has_multiple_correct_answers(step: &LessonStep) -> bool {

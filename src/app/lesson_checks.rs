@@ -65,7 +65,7 @@ pub(super) fn explain_accepted_write(mark: &Mark, run: &Run) -> Option<String> {
     let passed = run_info.compares_tokens(write.resource) && write.outcome == Outcome::Accepted;
     passed.then(|| {
         let (resource, client) = (run_info.name(write.resource), run_info.name(write.client));
-        let (at, highest) = (run.plan.run_info.time.instant(write.decided), write.highest_after);
+        let (at, highest) = (run.plan.run_info.time.instant(write.decided_at), write.highest_after);
         let accepted = format!("{resource} accepted {client}'s write at {at}");
         capitalized(&format!("{accepted}: it had seen no token above {highest}."))
     })
@@ -75,7 +75,7 @@ pub(super) fn explain_accepted_write(mark: &Mark, run: &Run) -> Option<String> {
 pub(super) fn describe_actual(expected: &Expectation, run: &Run) -> Option<String> {
     const MAX_CLAUSES: usize = 3;
     let (history, run_info) = (&run.report.history, &run.plan.run_info);
-    let late = |write: &&Operation| write.late && write.outcome == Outcome::Accepted;
+    let is_late = |write: &&Operation| write.late && write.outcome == Outcome::Accepted;
     let metric = expected.metrics.first();
     let at = |process, action: &str, at| {
         format!("{}{action} at {}", run_info.name(process), run.plan.run_info.time.instant(at))
@@ -86,48 +86,49 @@ pub(super) fn describe_actual(expected: &Expectation, run: &Run) -> Option<Strin
             grants.map(|grant| at(grant.client, " got the lock", grant.at)).collect()
         }
         Some((Metric::LateWritesAccepted, _)) => {
-            let write = history.writes.iter().find(late)?;
-            let ended = history.grant(write.grant?)?.held.last()?.to;
-            let ended = format!("its lease had ended at {}", run.plan.run_info.time.instant(ended));
-            vec![at(write.client, "'s write was accepted", write.decided), ended]
+            let write = history.writes.iter().find(is_late)?;
+            let lease_end = history.grant(write.grant?)?.held.last()?.to;
+            let lease_end =
+                format!("its lease had ended at {}", run.plan.run_info.time.instant(lease_end));
+            vec![at(write.client, "'s write was accepted", write.decided_at), lease_end]
         }
         Some((Metric::StaleReads, _)) => {
             let read = history.reads.iter().find(|read| read.stale)?;
-            vec![at(read.client, "'s answer was out of date", read.decided)]
+            vec![at(read.client, "'s answer was out of date", read.decided_at)]
         }
-        None if expected.writes.is_some() => writes(run),
-        Some((Metric::StaleWritesAccepted, bounds)) if bounds.min > Some(0) => writes(run),
+        None if expected.writes.is_some() => describe_writes(run),
+        Some((Metric::StaleWritesAccepted, bounds)) if bounds.min > Some(0) => describe_writes(run),
         _ => return None,
     };
     if clauses.is_empty() {
         clauses.push("Nobody wrote".to_owned());
     }
-    let rest = clauses.len().saturating_sub(MAX_CLAUSES);
+    let omitted_count = clauses.len().saturating_sub(MAX_CLAUSES);
     clauses.truncate(MAX_CLAUSES);
-    let more = if rest > 0 { ", and so on" } else { "" };
+    let suffix = if omitted_count > 0 { ", and so on" } else { "" };
     Some(format!(
-        "{}{more}.",
+        "{}{suffix}.",
         capitalized(&clauses.join(", then ")).replace(", then its", ", but its")
     ))
 }
 
 /// Describes the outcome of each write.
-fn writes(run: &Run) -> Vec<String> {
+fn describe_writes(run: &Run) -> Vec<String> {
     let write = |write: &Operation| {
         let name = run.plan.run_info.name(write.client);
         format!(
             "{name}'s write was {} at {}",
             write.outcome.keyword(),
-            run.plan.run_info.time.instant(write.decided)
+            run.plan.run_info.time.instant(write.decided_at)
         )
     };
     run.report.history.writes.iter().map(write).collect()
 }
 
 fn grants_text(grants: &[ExpectedGrant], time: TimeFormat) -> String {
-    let clauses = grants.iter().enumerate().map(|(n, grant)| {
+    let clauses = grants.iter().enumerate().map(|(index, grant)| {
         let name = grant.client.as_deref().unwrap_or("somebody");
-        let object = if n == 0 { "the lock" } else { "it" };
+        let object = if index == 0 { "the lock" } else { "it" };
         format!("{name} gets {object}{}", time_phrase(grant.at, time))
     });
     sequence(clauses.collect(), "Nobody gets the lock")
@@ -139,12 +140,12 @@ fn writes_text(writes: &[ExpectedWrite], time: TimeFormat) -> String {
     }
     let clauses = writes.iter().map(|write| {
         let name = write.client.as_deref().unwrap_or("somebody");
-        let end = time_phrase(write.at, time);
+        let time_suffix = time_phrase(write.at, time);
         match write.outcome {
-            None => format!("{name} writes{end}"),
-            Some(Outcome::Accepted) => format!("{name}'s write is accepted{end}"),
-            Some(Outcome::Rejected) => format!("{name}'s write is rejected{end}"),
-            Some(Outcome::Deduplicated) => format!("{name}'s write is deduplicated{end}"),
+            None => format!("{name} writes{time_suffix}"),
+            Some(Outcome::Accepted) => format!("{name}'s write is accepted{time_suffix}"),
+            Some(Outcome::Rejected) => format!("{name}'s write is rejected{time_suffix}"),
+            Some(Outcome::Deduplicated) => format!("{name}'s write is deduplicated{time_suffix}"),
         }
     });
     sequence(clauses.collect(), "Nobody writes")
@@ -185,15 +186,15 @@ fn metric_text(metric: Metric, bounds: Bounds) -> String {
             return duration_text("A client believes it holds an expired lease", bounds);
         }
     };
-    let counted = |n: u64| match n {
+    let quantity = |n: u64| match n {
         0 | 1 => format!("{} {singular} is", count(n as usize)),
         _ => format!("{} {plural} are", count(n as usize)),
     };
     let subject = match (bounds.min, bounds.max) {
-        (Some(min), Some(max)) if min == max => counted(min),
-        (_, Some(0)) => counted(0),
-        (Some(min), None) => format!("at least {}", counted(min)),
-        (None, Some(max)) => format!("at most {}", counted(max)),
+        (Some(min), Some(max)) if min == max => quantity(min),
+        (_, Some(0)) => quantity(0),
+        (Some(min), None) => format!("at least {}", quantity(min)),
+        (None, Some(max)) => format!("at most {}", quantity(max)),
         (Some(min), Some(max)) => format!("{min} to {max} {plural} are"),
         (None, None) => format!("any {singular} is"),
     };

@@ -66,14 +66,14 @@ fn label(key: &str) -> String {
 }
 
 fn choice(keyword: &str) -> (String, String) {
-    let shown = match keyword {
+    let label = match keyword {
         "finish" => "Finish it",
         "cancel" => "Cancel it",
         "restart" => "Restarts and remembers everything",
         "restart-without-state" => "Restarts and forgets everything",
         keyword => return (keyword.to_owned(), capitalized(&keyword.replace('-', " "))),
     };
-    (keyword.to_owned(), shown.to_owned())
+    (keyword.to_owned(), label.to_owned())
 }
 
 #[cfg(test)]

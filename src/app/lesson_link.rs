@@ -67,12 +67,12 @@ mod tests {
         for name in LESSONS {
             let source = built_in(name).source;
             let steps = &source.document.lesson.as_ref().unwrap().steps;
-            for (n, step) in steps.iter().enumerate().filter(|(_, step)| step.task.is_some()) {
-                let LinkTarget::Link(link) = source.lesson_target(n, false).unwrap() else {
+            for (index, step) in steps.iter().enumerate().filter(|(_, step)| step.task.is_some()) {
+                let LinkTarget::Link(link) = source.lesson_target(index, false).unwrap() else {
                     panic!("a gallery link would reveal the answer");
                 };
                 let lesson = link::decode(&link).unwrap().lesson.unwrap();
-                assert_eq!(lesson.steps.len(), steps.len() - n);
+                assert_eq!(lesson.steps.len(), steps.len() - index);
                 let (linked, task) = (&lesson.steps[0], step.task.as_ref().unwrap());
                 let linked_task = linked.task.as_ref().unwrap();
                 assert_eq!((&linked.variant, &linked_task.change), (&step.variant, &task.change));

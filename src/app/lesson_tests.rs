@@ -25,7 +25,7 @@ fn task(app: &App) -> TaskState {
     TaskState::new(step, app.shown().run()).expect("a task")
 }
 
-const fn pause_length(seconds: u64) -> Edit {
+const fn pause_for(seconds: u64) -> Edit {
     let pause = PauseRef { process: 0, index: 0 };
     Edit::Pause(pause, PauseEdit::Duration(Duration::from_seconds(seconds)))
 }
@@ -58,11 +58,11 @@ fn answering_advances_and_reveals_the_correct_answer() {
     send(&mut app, LessonCommand::Answer(0));
     assert_eq!(step_number(&app), 4);
     let (wrong, right) = app.lesson().unwrap().previous_answers().expect("a question was asked");
-    assert!(wrong.is_some() && !app.lesson().unwrap().was_right() && right.right);
+    assert!(wrong.is_some() && !app.lesson().unwrap().answered_correctly() && right.right);
     send(&mut app, LessonCommand::Back);
     send(&mut app, LessonCommand::Answer(2));
     let lesson = app.lesson().unwrap();
-    assert!(lesson.was_right() && lesson.previous_answers().unwrap().0.is_none());
+    assert!(lesson.answered_correctly() && lesson.previous_answers().unwrap().0.is_none());
     send(&mut app, LessonCommand::Next);
     assert!(app.lesson().unwrap().previous_answers().is_none(), "no question before this step");
 }
@@ -89,27 +89,27 @@ fn task_restricts_edits_and_is_checked_on_every_preview() {
     app.apply(Command::Edit(Edit::Fencing(true)));
     app.apply(Command::Edit(Edit::RemovePause(PauseRef { process: 0, index: 0 })));
     assert!(!app.document.is_edited(), "the rest is locked");
-    app.apply(Command::Preview(pause_length(5)));
+    app.apply(Command::Preview(pause_for(5)));
     assert!(task(&app).is_solved());
-    app.apply(Command::Preview(pause_length(7)));
+    app.apply(Command::Preview(pause_for(7)));
     assert!(!task(&app).is_solved());
     app.apply(Command::Cancel);
-    let mut reading = at_step("two-holders", 4);
-    reading.apply(Command::Edit(pause_length(5)));
-    assert!(!reading.document.is_edited(), "steps without a task are read-only");
+    let mut read_only = at_step("two-holders", 4);
+    read_only.apply(Command::Edit(pause_for(5)));
+    assert!(!read_only.document.is_edited(), "steps without a task are read-only");
 }
 
 #[test]
 fn edits_survive_going_back_and_leaving() {
     let mut app = at_step("two-holders", 5);
-    app.apply(Command::Edit(pause_length(5)));
+    app.apply(Command::Edit(pause_for(5)));
     send(&mut app, LessonCommand::Back);
     assert!(!app.document.is_edited() && !app.document.can_undo());
     send(&mut app, LessonCommand::Next);
     assert!(task(&app).is_solved());
     send(&mut app, LessonCommand::Leave);
     assert!(app.lesson().is_none() && app.document.is_edited());
-    app.apply(Command::Edit(pause_length(9)));
+    app.apply(Command::Edit(pause_for(9)));
     let index = app.suspended_lesson().expect("a suspended lesson").index();
     send(&mut app, LessonCommand::Open(Some("two-holders".to_owned()), index));
     assert!(task(&app).is_solved(), "workbench edits do not affect the lesson");
@@ -133,13 +133,13 @@ fn last_step_advances_to_the_next_lesson() {
 fn every_task_has_a_handle_or_a_field() {
     for name in LESSONS {
         let source = built_in(name).source;
-        for (n, step) in source.document.lesson.as_ref().unwrap().steps.iter().enumerate() {
+        for (index, step) in source.document.lesson.as_ref().unwrap().steps.iter().enumerate() {
             let Some(task) = &step.task else { continue };
-            let app = at_step(name, n + 1);
+            let app = at_step(name, index + 1);
             let lesson = app.lesson().unwrap();
             let (handles, fields) = (lesson.handles(), lesson.fields(app.scenario()));
             let control_count = handles.len() + fields.len();
-            assert_eq!((control_count, task.change.len()), (1, 1), "{name}, step {}", n + 1);
+            assert_eq!((control_count, task.change.len()), (1, 1), "{name}, step {}", index + 1);
             for field in fields {
                 assert!(!matches!(field.value, FieldValue::Text(_)), "{name}: {}", field.path);
             }
@@ -188,8 +188,8 @@ fn a_lesson_is_edited_key_by_key() {
         !app.document.is_edited() && app.document.version().source.name.is_none(),
         "the lesson is now custom"
     );
-    let opened = link::decode(&app.document.version().link().unwrap()).unwrap();
-    assert_eq!(opened.lesson.as_ref(), Some(&lesson), "links include the lesson");
+    let document = link::decode(&app.document.version().link().unwrap()).unwrap();
+    assert_eq!(document.lesson.as_ref(), Some(&lesson), "links include the lesson");
     edit_lesson(&mut app, &step.key("say"), ValueEdit::Put("[B asks](B.pause#1).".into()));
     let error = app.panels.field_error.as_ref().expect("B has no pause");
     assert!(error.message.starts_with("lesson.steps[0].say: "), "{}", error.message);
@@ -205,7 +205,7 @@ fn a_lesson_is_edited_key_by_key() {
 fn adding_the_first_step_creates_a_lesson() {
     let steps = Path::default().key("lesson").key("steps");
     let mut app = page("paused-holder");
-    app.apply(Command::Edit(pause_length(5)));
+    app.apply(Command::Edit(pause_for(5)));
     edit_lesson(
         &mut app,
         &steps.item(0),
@@ -222,7 +222,7 @@ fn adding_the_first_step_creates_a_lesson() {
 #[test]
 fn edits_keep_a_custom_lesson_while_it_is_valid() {
     let mut app = custom_lesson();
-    app.apply(Command::Edit(pause_length(5)));
+    app.apply(Command::Edit(pause_for(5)));
     assert_eq!(app.panels.notice, None);
     let shared = |app: &App| link::decode(&app.shared_link().unwrap()).unwrap();
     assert!(shared(&app).lesson.is_some() && shared(&app).scenario == **app.scenario());
@@ -239,7 +239,7 @@ fn a_solution_is_shared_without_the_lesson() {
     send(&mut app, LessonCommand::Open(None, 0));
     send(&mut app, LessonCommand::Leave);
     assert_eq!(app.shares_lesson(), Some(true));
-    app.apply(Command::Edit(pause_length(5)));
+    app.apply(Command::Edit(pause_for(5)));
     assert_eq!(app.shares_lesson(), Some(false));
     assert!(link::decode(&app.shared_link().unwrap()).unwrap().lesson.is_none());
 }
@@ -248,13 +248,13 @@ fn a_solution_is_shared_without_the_lesson() {
 fn custom_lesson_url_includes_the_step() {
     let link = custom_lesson().document.version().link().unwrap();
     let route = Route { link: Some(link), step: Some(2), ..Route::default() };
-    let mut app = App::visit(&route, None, None);
+    let mut app = App::from_page_load(&route, None, None);
     assert_eq!(step_number(&app), 2);
     let draft = Draft::new(&app);
     send(&mut app, LessonCommand::Back);
-    assert_eq!(step_number(&App::visit(&Route::default(), None, Some(&draft))), 2);
+    assert_eq!(step_number(&App::from_page_load(&Route::default(), None, Some(&draft))), 2);
     assert_eq!(
-        step_number(&App::visit(&route, None, Some(&Draft::new(&app)))),
+        step_number(&App::from_page_load(&route, None, Some(&Draft::new(&app)))),
         2,
         "the URL takes precedence"
     );

@@ -23,8 +23,10 @@ impl Version {
                 return Self::new(source, None);
             }
             let mut variants = source.document.variants.iter();
-            if let Some(same) = variants.find(|variant| variant.scenario == document.scenario) {
-                let name = same.name.clone();
+            if let Some(matching_variant) =
+                variants.find(|variant| variant.scenario == document.scenario)
+            {
+                let name = matching_variant.name.clone();
                 return Self::new(source, Some(name));
             }
         }
@@ -118,7 +120,7 @@ mod tests {
     use super::*;
     use crate::app::{Command, Edit, Route};
 
-    fn opened(link: &str) -> App {
+    fn open(link: &str) -> App {
         App::new(&Route {
             link: Some(link.to_owned()),
             scenario: Some("tokens-33-34".to_owned()),
@@ -138,7 +140,7 @@ mod tests {
         let edited = edited();
         let link = edited.document.version().link().unwrap();
         assert_eq!(edited.document.version().link_target(), Ok(LinkTarget::Link(link.clone())));
-        let app = opened(&format!("#{link}"));
+        let app = open(&format!("#{link}"));
         assert_eq!(app.scenario(), edited.scenario());
         assert_eq!(app.panels.notice, None);
         assert!(!app.document.can_undo());
@@ -150,7 +152,7 @@ mod tests {
         let name = app.document.version().source.name.clone().unwrap();
         let variant = app.document.version().source.document.variants[0].name.clone();
         app.apply(Command::SelectVariant(Some(variant.clone())));
-        let app = opened(&app.document.version().link().unwrap());
+        let app = open(&app.document.version().link().unwrap());
         assert_eq!(
             app.document.version().link_target(),
             Ok(LinkTarget::Gallery { name, variant: Some(variant) })
@@ -162,7 +164,7 @@ mod tests {
         const EXERCISE: &str = r#"{ "leaseline": 1, "title": "Wake A in time", "clients": [ { "name": "A",
             "steps": [ { "acquire": {} } ] } ], "lesson": { "steps": [ { "say": "[A](A) asks." } ] } }"#;
         let document = Document::parse(EXERCISE).unwrap();
-        let app = opened(&link::encode_lesson(&document).unwrap());
+        let app = open(&link::encode_lesson(&document).unwrap());
         assert_eq!(app.panels.notice, None);
         let lesson = app.lesson().expect("the lesson is open");
         assert_eq!(lesson.title(), "Wake A in time");
@@ -172,7 +174,7 @@ mod tests {
     #[test]
     fn reset_restores_the_linked_scenario() {
         let link = edited().document.version().link().unwrap();
-        let mut app = opened(&link);
+        let mut app = open(&link);
         let original = app.scenario().clone();
         app.apply(Command::Edit(Edit::Fencing(true)));
         assert_ne!(app.scenario(), &original);
@@ -183,7 +185,7 @@ mod tests {
     #[test]
     fn invalid_link_only_shows_a_notice() {
         for link in ["#1.abc", "#2.abc", "#hello", "#1.", &format!("#1.{}", "A".repeat(9_000))] {
-            let app = opened(link);
+            let app = open(link);
             assert_eq!(
                 app.document.version().source.name.as_deref(),
                 Some("tokens-33-34"),

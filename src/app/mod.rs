@@ -57,7 +57,7 @@ pub(crate) use edit::{Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, V
 pub(crate) use event::EventKind;
 pub(crate) use group::{
     PPM_PER_PERCENT, describe_read_cost, describe_read_mode, lease_check_instants, move_transfer,
-    read_mode_runs, remove_transfer, set_speed, with_election_timeout,
+    read_mode_runs, remove_transfer, set_rate, with_election_timeout,
 };
 pub(crate) use lesson::{LESSONS, LessonCommand, OpenLesson, TaskState, span_mark};
 pub(crate) use lesson_field::{FieldValue, TaskField};
@@ -69,7 +69,7 @@ pub(crate) use run::{Run, ShownScenario};
 pub(crate) use selection::{
     Selection, editable_processes, fault_target, gesture_edit, item_span, process_name,
 };
-pub(crate) use source::{Problem, Source as SourceText};
+pub(crate) use source::{Problem, SourceText};
 pub(crate) use state::App;
 pub(crate) use status::announcement;
 pub(crate) use systems::Replay;

@@ -6,7 +6,7 @@ use crate::app::edit::{Edit, Path, ValueEdit};
 use crate::app::event::{EventKind, Row};
 use crate::app::route::{Settings, Ui};
 use crate::app::snippet::Tool;
-use crate::app::source::Source as SourceText;
+use crate::app::source::SourceText;
 use crate::app::version::Version;
 use leaseline::id::ProcessId;
 use leaseline::setting::keyword_enums;

@@ -37,7 +37,7 @@ impl Speed {
     }
 
     /// Converts wall-clock time to simulated time.
-    pub(crate) const fn simulated(self, elapsed: Duration) -> Duration {
+    pub(crate) const fn to_simulated(self, elapsed: Duration) -> Duration {
         Duration::from_micros(elapsed.micros() * self.0 as u64 / 4)
     }
 }
@@ -49,7 +49,7 @@ pub(crate) fn advance(
     elapsed: Duration,
     until: Instant,
 ) -> (Instant, bool) {
-    let next = at + speed.simulated(elapsed);
+    let next = at + speed.to_simulated(elapsed);
     (next.min(until), next < until)
 }
 

@@ -52,10 +52,10 @@ impl Run {
         self.events.get_or_init(|| Events::new(&self.plan.run_info, &self.trace, &self.report))
     }
 
-    /// Returns the event table with repeated requests folded, unless `unfolds` is set.
-    pub(crate) fn steps(&self, unfolds: bool) -> &Events {
+    /// Returns the event table with repeated requests folded, unless `unfold` is set.
+    pub(crate) fn visible_events(&self, unfold: bool) -> &Events {
         let fold = || self.events().folded(&self.plan.run_info, &self.trace, &self.report);
-        if unfolds { self.events() } else { self.folded.get_or_init(fold) }
+        if unfold { self.events() } else { self.folded.get_or_init(fold) }
     }
 
     /// Returns `true` if the run has long idle periods.

@@ -19,14 +19,14 @@ fn intervals(run: &Run, predicate: impl Fn(Instant) -> bool) -> Vec<TimeRange> {
     instants.extend(run.trace.records.iter().map(|record| record.at).filter(|at| *at < end));
     instants.dedup();
     let ends = instants.iter().skip(1).copied().chain([end]);
-    let mut found: Vec<TimeRange> = Vec::new();
+    let mut ranges: Vec<TimeRange> = Vec::new();
     for (from, to) in instants.iter().copied().zip(ends).filter(|(from, _)| predicate(*from)) {
-        match found.last_mut() {
+        match ranges.last_mut() {
             Some(last) if last.to == from => last.to = to,
-            _ => found.push(TimeRange::new(from, to)),
+            _ => ranges.push(TimeRange::new(from, to)),
         }
     }
-    found
+    ranges
 }
 
 /// Returns `true` if the client is up and its worker is not paused.
@@ -57,10 +57,10 @@ proptest! {
             !works && clients().any(|client| history.is_waiting_at(client, at))
         });
         prop_assert_eq!(&unavailable, &report.unavailable);
-        let wrong = history.beliefs().flat_map(|belief| history.belief_parts(belief));
-        let wrong = wrong.filter(|(_, is_right)| !is_right).map(|(range, _)| range.duration());
-        let wrong = wrong.fold(Duration::ZERO, |sum, length| sum + length);
-        prop_assert_eq!(wrong, report.metrics.believed_after_expiry);
+        let parts = history.beliefs().flat_map(|belief| history.belief_parts(belief));
+        let stale = parts.filter(|(_, is_valid)| !is_valid).map(|(range, _)| range.duration());
+        let total = stale.fold(Duration::ZERO, |sum, duration| sum + duration);
+        prop_assert_eq!(total, report.metrics.believed_after_expiry);
     }
 
     /// This holds even with `renew_as: overwrite`, which ends the holder's grant before taking the
@@ -110,17 +110,17 @@ proptest! {
             };
             let client = run_info.name(operation.client);
             let text = format!("{verb} {client}'s {}", if operation.is_write { "write" } else { "read" });
-            prop_assert!(has_row(operation.decided, operation.resource, text));
+            prop_assert!(has_row(operation.decided_at, operation.resource, text));
             // The state panel shows the resource's last operation at that instant.
-            let last = history.last_operation_at(operation.resource, operation.decided);
-            prop_assert_eq!(last.map(|last| last.decided), Some(operation.decided));
-            let fence = history.fence_at(operation.resource, operation.decided);
+            let last = history.last_operation_at(operation.resource, operation.decided_at);
+            prop_assert_eq!(last.map(|last| last.decided_at), Some(operation.decided_at));
+            let fence = history.fence_at(operation.resource, operation.decided_at);
             prop_assert_eq!(fence.map(|entry| entry.highest), last.map(|entry| entry.highest_after));
         }
         for step in &run.events().steps {
-            let holds = history.grants.iter().rev().find(|grant| grant.holds_at(step.at));
-            let shown = history.holder_at(step.at);
-            prop_assert_eq!(shown.map(|grant| grant.ordinal), holds.map(|grant| grant.ordinal));
+            let expected = history.grants.iter().rev().find(|grant| grant.holds_at(step.at));
+            let actual = history.holder_at(step.at);
+            prop_assert_eq!(actual.map(|grant| grant.id), expected.map(|grant| grant.id));
         }
     }
 }

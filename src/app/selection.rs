@@ -1,7 +1,7 @@
 //! The selected part of the scenario, which the fields below the timeline edit.
 
 use crate::app::edit::{self, Edit, FaultEdit, MessageEdit, PauseEdit, PauseRef};
-use crate::app::{ShownScenario, move_transfer, remove_transfer, set_speed};
+use crate::app::{ShownScenario, move_transfer, remove_transfer, set_rate};
 use leaseline::id::{ProcessId, StepId};
 use leaseline::protocol::MessageName;
 use leaseline::scenario::{Fault, Scenario, Transfer};
@@ -215,7 +215,7 @@ pub(crate) fn gesture_edit(part: Part, change: Change) -> Edit {
             },
         ),
         TimelineItem::Transfer(index) => move_transfer(index, start),
-        TimelineItem::LeaseEnd(end) => set_speed(end.rate, end.percent(duration)),
+        TimelineItem::LeaseEnd(end) => set_rate(end.rate, end.percent(duration)),
     }
 }
 
@@ -233,7 +233,7 @@ pub(crate) fn item_span(
             Some((at, pause.get(scenario)?.duration))
         }
         TimelineItem::Message(name) if name.is_addressable() => {
-            let delay = edit::faults(scenario, name).delay;
+            let delay = edit::message_faults(scenario, name).delay;
             Some((at - delay, delay))
         }
         // These spans depend on the layout.
@@ -265,7 +265,7 @@ mod tests {
             .iter()
             .find(|write| write.client == ProcessId(client))
             .expect("the client writes");
-        (write.decided, write.outcome)
+        (write.decided_at, write.outcome)
     }
 
     const WRITE: MessageName = MessageName {
@@ -279,20 +279,20 @@ mod tests {
     #[test]
     fn dragging_an_arrowhead_delays_the_message_until_undone() {
         let mut app = page("paused-holder");
-        let (arrives, _) = write_of(&app, 0);
-        let (start, duration) = item_span(app.scenario(), TimelineItem::Message(WRITE), arrives)
+        let (arrival, _) = write_of(&app, 0);
+        let (start, duration) = item_span(app.scenario(), TimelineItem::Message(WRITE), arrival)
             .expect("writes can be delayed");
-        assert_eq!((start, duration), (arrives, Duration::ZERO));
+        assert_eq!((start, duration), (arrival, Duration::ZERO));
         let by = Duration::from_seconds(2);
         let change = Change { item: TimelineItem::Message(WRITE), start, duration: by };
         app.apply(Command::Preview(gesture_edit(Part::End, change)));
         app.apply(Command::Commit);
-        assert_eq!(write_of(&app, 0).0, arrives + by);
+        assert_eq!(write_of(&app, 0).0, arrival + by);
         assert_eq!(app.document.last_change(), "A.write#1 is delayed by 2.0\u{a0}s.");
-        let span = item_span(app.scenario(), TimelineItem::Message(WRITE), arrives + by);
-        assert_eq!(span, Some((arrives, by)), "same start, new delay");
+        let span = item_span(app.scenario(), TimelineItem::Message(WRITE), arrival + by);
+        assert_eq!(span, Some((arrival, by)), "same start, new delay");
         app.apply(Command::Undo);
-        assert_eq!(write_of(&app, 0).0, arrives);
+        assert_eq!(write_of(&app, 0).0, arrival);
     }
 
     #[test]
@@ -311,16 +311,16 @@ mod tests {
     #[test]
     fn dragged_step_stays_selected_when_work_is_inserted() {
         let mut app = page("paused-holder");
-        let writes = StepId(2);
+        let write_step = StepId(2);
         let (before, _) = write_of(&app, 1);
         let delay_write =
-            Edit::WorkBefore { client: 1, step: writes, duration: Duration::from_seconds(3) };
+            Edit::WorkBefore { client: 1, step: write_step, duration: Duration::from_seconds(3) };
         app.apply(Command::Edit(delay_write));
         assert!(write_of(&app, 1).0 > before);
-        assert_eq!(app.selection(), Some(Selection::Step { client: 1, step: writes }));
-        let acquires =
+        assert_eq!(app.selection(), Some(Selection::Step { client: 1, step: write_step }));
+        let insert_work =
             Edit::WorkBefore { client: 1, step: StepId(1), duration: Duration::from_seconds(1) };
-        app.apply(Command::Edit(acquires));
+        app.apply(Command::Edit(insert_work));
         assert_eq!(app.selection(), Some(Selection::Step { client: 1, step: StepId(2) }));
     }
 }

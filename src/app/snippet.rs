@@ -61,7 +61,7 @@ pub struct Snippet {
     pub height: u32,
 }
 
-/// The frame height in pixels. It fits two clients, or an exercise with one; larger ones scroll.
+/// The frame height in pixels. It fits two clients, or one in an exercise. Taller content scrolls.
 pub const HEIGHT: u32 = 520;
 
 /// The frame height for a lesson, in pixels. It fits a question with four answers.
@@ -121,7 +121,7 @@ impl Snippet {
     }
 
     /// Renders the snippet for a tool.
-    pub fn text(&self, tool: Tool) -> String {
+    pub fn render(&self, tool: Tool) -> String {
         match tool {
             Tool::Frame | Tool::MkDocs => self.frame("style=\"border: 0\""),
             Tool::Element | Tool::MdBook => self.element(),
@@ -269,7 +269,7 @@ mod tests {
         let target = LinkTarget::Link("1.abc".to_owned());
         let snippet = Snippet { title, target, ..snippet() };
         for tool in Tool::ALL {
-            let text = snippet.text(tool);
+            let text = snippet.render(tool);
             if !matches!(tool, Tool::Hugo | Tool::Myst | Tool::Quarto) {
                 assert!(!text.contains("<script>alert"), "{text}");
             }
@@ -279,7 +279,7 @@ mod tests {
 
     #[test]
     fn each_tool_has_its_own_syntax() {
-        let texts: Vec<String> = Tool::ALL.iter().map(|tool| snippet().text(*tool)).collect();
+        let texts: Vec<String> = Tool::ALL.iter().map(|tool| snippet().render(*tool)).collect();
         for (tool, part) in [
             (Tool::Frame, "style=\"border: 0\"></iframe>"),
             (Tool::Element, "<lease-timeline scenario=\"paused-holder\" variant=\"fencing off\""),
@@ -291,7 +291,7 @@ mod tests {
             (Tool::Quarto, "unless-format=\"html\""),
             (Tool::Hugo, "{{< lease-timeline src=\"https://a.example/v1/?ui=min&scenario="),
         ] {
-            let text = snippet().text(tool);
+            let text = snippet().render(tool);
             assert!(text.contains(part), "{tool:?}: {text}");
         }
         assert!(texts.iter().all(|text| text.contains("paused-holder") && text.ends_with('\n')));

@@ -20,7 +20,7 @@ fn docs_match_the_generated_snippets() {
         .map(|line| format!("{}\n", line.strip_prefix("    ").unwrap_or(line)))
         .collect();
     for tool in Tool::ALL {
-        let text = snippet.text(tool);
+        let text = snippet.render(tool);
         assert!(docs.contains(&text), "{}: docs/embedding.md is missing\n{text}", tool.keyword());
     }
 }

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 /// A scenario's source text and its errors.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Source {
+pub(crate) struct SourceText {
     /// The text.
     pub text: String,
     /// The errors in source order. Empty if the scenario is valid.
@@ -23,7 +23,7 @@ pub(crate) struct Problem {
     pub message: String,
 }
 
-impl Source {
+impl SourceText {
     /// Parses `text` and collects its errors.
     pub(crate) fn new(text: &str) -> Self {
         let mut problems: Vec<Problem> = match Document::parse(text) {
@@ -37,10 +37,10 @@ impl Source {
 
 fn problem(text: &str, error: &Error) -> Problem {
     let range = error.range.clone().unwrap_or_default();
-    let units = |end: usize| text[..end].encode_utf16().count();
+    let utf16_offset = |end: usize| text[..end].encode_utf16().count();
     Problem {
         line: text[..range.start].matches('\n').count() + 1,
-        range: units(range.start)..units(range.end),
+        range: utf16_offset(range.start)..utf16_offset(range.end),
         message: error.without_line_number(),
     }
 }
@@ -56,7 +56,7 @@ mod tests {
   "variants": { "no pause": { "patch": [{ "op": "remove", "path": "x" }] } }
 }"#;
 
-    fn offending(text: &str) -> Vec<(usize, String)> {
+    fn error_locations(text: &str) -> Vec<(usize, String)> {
         let units: Vec<u16> = text.encode_utf16().collect();
         let locate = |problem: &Problem| {
             (
@@ -64,40 +64,41 @@ mod tests {
                 String::from_utf16(&units[problem.range.clone()]).expect("whole characters"),
             )
         };
-        Source::new(text).problems.iter().map(locate).collect()
+        SourceText::new(text).problems.iter().map(locate).collect()
     }
 
     #[test]
     fn every_error_has_a_source_range() {
-        let found = offending(TEXT);
-        assert!(found.is_sorted_by_key(|(line, _)| *line), "{found:?}");
+        let errors = error_locations(TEXT);
+        assert!(errors.is_sorted_by_key(|(line, _)| *line), "{errors:?}");
         for expected in [(3, "[]"), (4, "\"disk\""), (5, "\"x\"")] {
             let expected = (expected.0, expected.1.to_owned());
-            assert!(found.contains(&expected), "{expected:?} in {found:?}");
+            assert!(errors.contains(&expected), "{expected:?} in {errors:?}");
         }
     }
 
     #[test]
     fn missing_key_points_at_the_enclosing_object() {
-        let found = offending(r#"{ "leaseline": 1, "title": "t", "clients": [{ "steps": [] }] }"#);
-        assert_eq!(found, [(1, r#"{ "steps": [] }"#.to_owned())]);
+        let errors =
+            error_locations(r#"{ "leaseline": 1, "title": "t", "clients": [{ "steps": [] }] }"#);
+        assert_eq!(errors, [(1, r#"{ "steps": [] }"#.to_owned())]);
     }
 
     #[test]
     fn syntax_errors_have_line_numbers() {
-        let found = offending("{\n  \"leaseline\": 1,,\n}");
-        assert_eq!(found, [(2, ",".to_owned())]);
-        assert_eq!(Source::new("").problems.len(), 1);
-        let message = &Source::new("{,}").problems[0].message;
+        let errors = error_locations("{\n  \"leaseline\": 1,,\n}");
+        assert_eq!(errors, [(2, ",".to_owned())]);
+        assert_eq!(SourceText::new("").problems.len(), 1);
+        let message = &SourceText::new("{,}").problems[0].message;
         assert!(
             message.starts_with("invalid JSON"),
             "the page adds the line number itself: {message}"
         );
-        assert_eq!(Source::new("{\"ä").problems[0].line, 1);
+        assert_eq!(SourceText::new("{\"ä").problems[0].line, 1);
     }
 
     #[test]
     fn valid_scenario_has_no_problems() {
-        assert!(Source::new(leaseline::scenario::gallery()[0].json).problems.is_empty());
+        assert!(SourceText::new(leaseline::scenario::gallery()[0].json).problems.is_empty());
     }
 }

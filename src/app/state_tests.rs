@@ -34,7 +34,7 @@ fn verdict(app: &App) -> Verdict {
     app.shown().run().report.verdict
 }
 
-fn shorten(millis: u64) -> Edit {
+fn pause_for(millis: u64) -> Edit {
     Edit::Pause(PAUSE, PauseEdit::Duration(Duration::from_millis(millis)))
 }
 
@@ -69,7 +69,7 @@ fn route_sets_variant_and_playhead() {
 
 #[test]
 fn a_shorter_pause_changes_what_is_written() {
-    let app = after([Command::Edit(shorten(3000))]);
+    let app = after([Command::Edit(pause_for(3000))]);
     let writes = |app: &App| {
         let run = app.shown().run();
         let storage = run.plan.run_info.resource(ResourceId(0));
@@ -93,8 +93,8 @@ fn edits_apply_on_top_of_the_current_variant() {
 }
 
 #[test]
-fn a_gesture_is_one_undo_step_however_long() {
-    let previews = (1..=50).map(|n| Command::Preview(shorten(n * 100)));
+fn long_gesture_is_one_undo_step() {
+    let previews = (1..=50).map(|n| Command::Preview(pause_for(n * 100)));
     let mut app = after(previews.chain([Command::Commit]));
     assert_eq!(app.scenario().clients[0].pauses[0].duration, Duration::from_seconds(5));
     app.apply(Command::Undo);
@@ -104,23 +104,26 @@ fn a_gesture_is_one_undo_step_however_long() {
 }
 
 #[test]
-fn a_cancelled_gesture_leaves_no_trace() {
-    let app = after([Command::Preview(shorten(100)), Command::Cancel]);
+fn canceled_gesture_changes_nothing() {
+    let app = after([Command::Preview(pause_for(100)), Command::Cancel]);
     assert!(!app.document.is_edited() && !app.document.can_undo() && !app.document.is_previewing());
     assert_eq!(app.scenario(), page().scenario());
 }
 
 #[test]
 fn gesture_without_net_change_is_not_an_edit() {
-    let app =
-        after([Command::Preview(shorten(100)), Command::Preview(shorten(11_000)), Command::Commit]);
+    let app = after([
+        Command::Preview(pause_for(100)),
+        Command::Preview(pause_for(11_000)),
+        Command::Commit,
+    ]);
     assert!(!app.document.is_edited() && !app.document.can_undo());
 }
 
 #[test]
 fn new_gesture_commits_the_previous_one() {
     let ttl = Edit::Ttl(Ttl::After(Duration::from_seconds(5)));
-    let mut app = after([Command::Preview(shorten(100)), Command::Preview(ttl), Command::Commit]);
+    let mut app = after([Command::Preview(pause_for(100)), Command::Preview(ttl), Command::Commit]);
     app.apply(Command::Undo);
     assert_eq!(app.scenario().clients[0].pauses[0].duration, Duration::from_millis(100));
     assert!(app.document.can_undo());
@@ -147,9 +150,9 @@ fn invalid_edit_is_rejected_with_a_notice() {
 fn steps_go_through_all_events_and_back() {
     let mut app = after([Command::SetPlayhead(Instant::ZERO)]);
     let step_count = app.shown().run().events().steps.len();
-    for passed in 1..=step_count {
+    for step in 1..=step_count {
         app.apply(Command::StepEvent(Direction::Forward));
-        assert_eq!(app.shown().run().events().steps_until(app.viewport.playhead), passed);
+        assert_eq!(app.shown().run().events().steps_until(app.viewport.playhead), step);
     }
     for _ in 0..step_count {
         app.apply(Command::StepEvent(Direction::Back));
@@ -170,7 +173,7 @@ fn playback_starts_at_zero_unless_the_playhead_was_moved() {
 /// Events after the playhead are dimmed, so the outcome would otherwise be hard to see.
 #[test]
 fn playhead_tracks_the_verdict_until_moved() {
-    let longer = || Command::Edit(shorten(13_000));
+    let longer = || Command::Edit(pause_for(13_000));
     let app = after([longer()]);
     assert_eq!(app.viewport.playhead, app.shown().run().report.initial_instant());
     assert!(
@@ -211,36 +214,36 @@ fn reopening_the_editor_restores_unapplied_text() {
 
 #[test]
 fn undo_with_empty_history_shows_a_notice() {
-    let mut app = after([Command::Edit(shorten(3000)), Command::Undo]);
+    let mut app = after([Command::Edit(pause_for(3000)), Command::Undo]);
     assert_eq!(app.panels.notice, None);
     app.apply(Command::Undo);
     assert!(app.panels.notice.is_some());
 }
 
 #[test]
-fn visit_prefers_url_then_draft_then_first_lesson() {
+fn page_load_prefers_url_then_draft_then_first_lesson() {
     let step = |app: &App| app.lesson().map(OpenLesson::route);
     let bare = Route::default();
-    let mut first = App::visit(&bare, None, None);
+    let mut first = App::from_page_load(&bare, None, None);
     assert_eq!(step(&first), Some((Some("two-holders".to_owned()), 1)));
     first.apply(Command::Lesson(LessonCommand::Next));
-    let later = App::visit(&bare, None, Some(&Draft::new(&first)));
+    let later = App::from_page_load(&bare, None, Some(&Draft::new(&first)));
     assert_eq!(step(&later), Some((Some("two-holders".to_owned()), 2)));
     assert!(later.lesson().unwrap().is_resumed() && !first.lesson().unwrap().is_resumed());
     first.apply(Command::Lesson(LessonCommand::Leave));
-    let later = App::visit(&bare, None, Some(&Draft::new(&first)));
+    let later = App::from_page_load(&bare, None, Some(&Draft::new(&first)));
     assert_eq!((step(&later), later.scenario()), (None, first.scenario()));
 
     let named = Route { scenario: Some("any-ttl".to_owned()), ..Route::default() };
     for draft in [None, Some(&Draft::new(&first))] {
-        let app = App::visit(&named, None, draft);
+        let app = App::from_page_load(&named, None, draft);
         assert_eq!(
             (step(&app), app.document.version().source.name.as_deref()),
             (None, Some("any-ttl"))
         );
     }
     let frame = Settings { ui: Ui::Min, ..Settings::default() };
-    let frame = App::visit(&Route { settings: frame, ..Route::default() }, None, None);
+    let frame = App::from_page_load(&Route { settings: frame, ..Route::default() }, None, None);
     assert_eq!((step(&frame), frame.scenario()), (None, page().scenario()));
 }
 
@@ -248,7 +251,7 @@ fn visit_prefers_url_then_draft_then_first_lesson() {
 #[test]
 fn broken_link_is_reported_despite_a_draft() {
     let broken = Route { link: Some("#1.broken".to_owned()), ..Route::default() };
-    let app = App::visit(&broken, None, Some(&Draft::new(&page())));
+    let app = App::from_page_load(&broken, None, Some(&Draft::new(&page())));
     assert!(app.panels.notice.is_some());
 }
 

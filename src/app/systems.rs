@@ -48,8 +48,8 @@ impl OpenDocument {
         let Some(old) = past.find(|scenario| has_tokens(scenario)) else { return };
         let mut unfenced = Scenario::clone(old);
         let _ = Edit::Fencing(false).apply(&mut unfenced);
-        let all = scenario.resources.iter_mut().zip(&unfenced.resources).zip(&old.resources);
-        for ((current, unfenced), old) in all {
+        let resources = scenario.resources.iter_mut().zip(&unfenced.resources).zip(&old.resources);
+        for ((current, unfenced), old) in resources {
             if current == unfenced {
                 current.clone_from(old);
             }
@@ -76,8 +76,8 @@ fn describe_side_effects(before: &Scenario, after: &Scenario) -> String {
         return String::new();
     };
     let mut sentences = Vec::new();
-    let tokens = |run: &Run| issues_tokens(run).unwrap_or(true);
-    match (tokens(&old), tokens(&new)) {
+    let has_tokens = |run: &Run| issues_tokens(run).unwrap_or(true);
+    match (has_tokens(&old), has_tokens(&new)) {
         (true, false) => {
             let storage = after.resources.first().map_or("storage", |resource| &resource.name);
             sentences.push(format!("{name} issues no tokens, so {storage} has nothing to check."));
@@ -116,8 +116,9 @@ fn describe_side_effects(before: &Scenario, after: &Scenario) -> String {
         );
         sentences.push(format!("With {name}, a lease that is not renewed {ttl}."));
     }
-    let renewals = |run: &Run| run.plan.clients.first().and_then(|client| client.lease.renew_every);
-    match (renewals(&old), renewals(&new)) {
+    let renew_interval =
+        |run: &Run| run.plan.clients.first().and_then(|client| client.lease.renew_every);
+    match (renew_interval(&old), renew_interval(&new)) {
         (before, Some(interval)) if before != Some(interval) => {
             let interval = describe::duration(interval);
             sentences.push(format!("The default client for {name} renews every {interval}."));
@@ -167,13 +168,13 @@ mod tests {
     use leaseline::setting::Value;
     use leaseline_draw::view::{Layout, Scene};
 
-    fn system(predicate: impl Fn(&Run) -> bool) -> System {
+    fn find_system(predicate: impl Fn(&Run) -> bool) -> System {
         let scenario = page("paused-holder").scenario().clone();
-        let found = System::ALL
+        let first_match = System::ALL
             .iter()
             .skip(1)
             .find(|system| Replay::new(&scenario, **system).run.is_ok_and(|run| predicate(&run)));
-        *found.expect("a matching lock service")
+        *first_match.expect("a matching lock service")
     }
 
     #[test]
@@ -181,7 +182,7 @@ mod tests {
         let mut app = page("paused-holder");
         let before = app.scenario().clone();
         assert_eq!(app.document.system_change_summary(), None);
-        app.apply(Command::Edit(Edit::System(system(|run| issues_tokens(run) == Some(true)))));
+        app.apply(Command::Edit(Edit::System(find_system(|run| issues_tokens(run) == Some(true)))));
         let after = app.scenario();
         assert_eq!(after.clients, before.clients);
         assert_eq!(after.resources, before.resources);
@@ -193,7 +194,9 @@ mod tests {
     #[test]
     fn without_a_token_storage_has_nothing_to_check() {
         let mut app = page("paused-holder");
-        app.apply(Command::Edit(Edit::System(system(|run| issues_tokens(run) == Some(false)))));
+        app.apply(Command::Edit(Edit::System(find_system(|run| {
+            issues_tokens(run) == Some(false)
+        }))));
         let summary = app.document.system_change_summary().unwrap_or_default();
         assert!(
             summary.contains(" issues no tokens, so storage has nothing to check."),
@@ -211,8 +214,8 @@ mod tests {
             let first = app.scenario().service.system;
             app.apply(Command::Edit(Edit::Fencing(fenced)));
             let before = app.scenario().resources.clone();
-            let without = system(|run| issues_tokens(run) == Some(false));
-            app.apply(Command::Edit(Edit::System(without)));
+            let tokenless = find_system(|run| issues_tokens(run) == Some(false));
+            app.apply(Command::Edit(Edit::System(tokenless)));
             app.apply(Command::Edit(Edit::System(first)));
             assert_eq!(app.scenario().resources, before);
             let summary = app.document.system_change_summary().unwrap_or_default();
@@ -245,7 +248,7 @@ mod tests {
         };
         let (from, key, keyword) =
             System::ALL.iter().find_map(with_keyword_setting).expect("a match");
-        let to = system(|run| {
+        let to = find_system(|run| {
             issues_tokens(run) == Some(false)
                 && !has_leaders(&run.plan.coordinator.lock().unwrap().system)
         });

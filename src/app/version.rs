@@ -51,7 +51,7 @@ impl Version {
     }
 
     /// Returns the title and variant as a sentence.
-    pub(crate) fn name(&self) -> String {
+    pub(crate) fn description(&self) -> String {
         let title = match self.scenario.title.as_str() {
             "" => "Untitled scenario",
             title => title,
@@ -72,10 +72,10 @@ impl Version {
         let mut value = scenario::print(&self.scenario);
         let is_custom = self.source.name.is_none() && self.variant.is_none();
         for key in ["variants", "lesson"] {
-            if let Some(kept) =
+            if let Some(section) =
                 original.get(key).filter(|_| is_custom && original.get("lesson").is_some())
             {
-                value[key] = kept.clone();
+                value[key] = section.clone();
             }
         }
         value

@@ -53,7 +53,7 @@ impl Viewport {
     }
 
     /// Returns `true` if some repeated requests are drawn individually.
-    pub(crate) fn unfolds(&self) -> bool {
+    pub(crate) fn is_unfolded(&self) -> bool {
         self.folding != Folding::Repeats
     }
 
@@ -81,7 +81,7 @@ impl Viewport {
 
     /// Seeks to the adjacent event. With `unfold`, it also stops inside brackets.
     pub(super) fn step(&mut self, run: &Run, direction: Direction, unfold: bool) {
-        let events = run.steps(unfold || self.unfolds());
+        let events = run.visible_events(unfold || self.is_unfolded());
         self.seek(match direction {
             Direction::Back => events.previous(self.playhead).unwrap_or(Instant::ZERO),
             Direction::Forward => events.next(self.playhead).unwrap_or(self.end),
@@ -106,14 +106,15 @@ impl Viewport {
     }
 
     pub(super) fn set_window(&mut self, window: Option<TimeRange>) {
-        self.window = window.filter(|window| window.from < window.to && *window != self.whole());
+        self.window =
+            window.filter(|window| window.from < window.to && *window != self.full_range());
     }
 
     /// Zooms around the playhead. A factor above 1 zooms in.
     pub(super) fn zoom(&mut self, factor: f64) {
         let scale = self.scale();
         let center = scale.x_clamped(self.playhead).get();
-        self.set_window(Some(scale.zoomed(center, factor, self.whole())));
+        self.set_window(Some(scale.zoomed(center, factor, self.full_range())));
     }
 
     /// Shifts the window by a fraction of its length.
@@ -121,16 +122,16 @@ impl Viewport {
         if self.window.is_some() {
             let scale = self.scale();
             let pixels = fraction * (scale.end() - scale.start()).get();
-            self.set_window(Some(scale.panned(pixels, self.whole())));
+            self.set_window(Some(scale.panned(pixels, self.full_range())));
         }
     }
 
-    fn whole(&self) -> TimeRange {
+    fn full_range(&self) -> TimeRange {
         TimeRange::new(Instant::ZERO, self.end)
     }
 
     /// Maps the window onto an axis of arbitrary length.
     fn scale(&self) -> TimeScale {
-        TimeScale::new(self.window().unwrap_or(self.whole()), Px::ZERO, px(1000))
+        TimeScale::new(self.window().unwrap_or(self.full_range()), Px::ZERO, px(1000))
     }
 }

@@ -19,7 +19,7 @@ pub(crate) fn document() -> Option<Document> {
 }
 
 /// Returns the element that the page is mounted in.
-pub(crate) fn mount() -> Option<Element> {
+pub(crate) fn mount_point() -> Option<Element> {
     document()?.get_element_by_id("app")
 }
 
@@ -34,7 +34,7 @@ pub(crate) fn set_root_data(name: &str, value: Option<&str>) {
 }
 
 /// Removes the prerendered placeholder and signals to tests that the page is ready.
-pub(crate) fn show_ready() {
+pub(crate) fn mark_ready() {
     if let Some(placeholder) = document().and_then(|page| page.get_element_by_id("first-paint")) {
         placeholder.remove();
     }
@@ -42,15 +42,15 @@ pub(crate) fn show_ready() {
 }
 
 /// Installs `window.leaseline.idle()` for tests. Its promise resolves when nothing is pending.
-pub(crate) fn install_idle(is_idle: fn() -> bool) {
+pub(crate) fn install_idle_hook(is_idle: fn() -> bool) {
     let Some(window) = window() else { return };
     let idle = Closure::<dyn Fn() -> Promise>::new(move || {
         wasm_bindgen_futures::future_to_promise(async move {
             // One frame to draw the last change, and one until it is on the screen.
-            let mut quiet = 0;
-            while quiet < 2 {
+            let mut idle_frames = 0;
+            while idle_frames < 2 {
                 next_frame().await;
-                quiet = if is_idle() { quiet + 1 } else { 0 };
+                idle_frames = if is_idle() { idle_frames + 1 } else { 0 };
             }
             Ok(JsValue::UNDEFINED)
         })

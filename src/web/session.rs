@@ -17,7 +17,7 @@ use wasm_bindgen::JsValue;
 use web_sys::{Storage, window};
 
 /// The `localStorage` key of the latest draft. `index.html` also reads it.
-const LATEST: &str = "leaseline.draft.1";
+const LATEST_DRAFT_KEY: &str = "leaseline.draft.1";
 
 /// The minimum time between updates of a history entry. Safari allows 100 updates in 10 seconds.
 const THROTTLE_MS: u32 = 200;
@@ -42,8 +42,9 @@ thread_local! {
 
 /// Restores the state for this page load.
 pub(crate) fn open() -> Shared<App> {
-    let latest = read(local_storage(), LATEST);
-    let app = Shared::new(App::visit(&url::parse(), entry_draft().as_ref(), latest.as_ref()));
+    let latest = read(local_storage(), LATEST_DRAFT_KEY);
+    let app =
+        Shared::new(App::from_page_load(&url::parse(), entry_draft().as_ref(), latest.as_ref()));
     SAVED.set(Some(app.clone()));
     // Merely opening a page does not overwrite the latest draft or rewrite an accurate URL.
     if !app.settings.is_embedded() {
@@ -71,7 +72,7 @@ pub(crate) fn save(app: &Shared<App>, navigation: Navigation) {
         return;
     }
     let draft = Draft::new(app);
-    write(local_storage(), LATEST, &draft);
+    write(local_storage(), LATEST_DRAFT_KEY, &draft);
     // An entry without a draft was just created for a link that was pasted into the address bar.
     if navigation == Navigation::Push && entry_draft().is_some_and(|current| current != draft) {
         flush();
@@ -96,7 +97,7 @@ pub(super) fn close() -> Option<Shared<App>> {
     if app.document.is_previewing() && !app.settings.is_embedded() {
         PENDING.set(None);
         let draft = Draft::committed(&app);
-        write(local_storage(), LATEST, &draft);
+        write(local_storage(), LATEST_DRAFT_KEY, &draft);
         write(session_storage(), &entry_key(), &draft);
     }
     Some(app)

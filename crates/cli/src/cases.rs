@@ -25,7 +25,7 @@ struct Case {
     runs: Vec<CaseRun>,
 }
 
-/// Unlike in a scenario file, a missing URL is written as `null`.
+/// An incident's source. Unlike in a scenario file, a missing URL is serialized as `null`.
 #[derive(Serialize)]
 struct Source {
     label: String,

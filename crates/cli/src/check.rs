@@ -47,11 +47,11 @@ pub(crate) fn check(arguments: &Arguments) -> Result<Output> {
     if arguments.write {
         write_outcomes(names)?;
     }
-    let checked = try_map_all(names, |name| check_one(name, arguments.strict))?;
+    let results = try_map_all(names, |name| check_one(name, arguments.strict))?;
     let width = names.iter().map(|name| name.chars().count()).max().unwrap_or(0);
     let mut output = Output::default();
-    for (name, result) in names.iter().zip(&checked) {
-        let _ = writeln!(output.stdout, "{}", line(name, width, result));
+    for (name, result) in names.iter().zip(&results) {
+        let _ = writeln!(output.stdout, "{}", summary_line(name, width, result));
         for coverage in &result.coverage {
             let _ = writeln!(output.stdout, "      {coverage}");
         }
@@ -66,7 +66,7 @@ pub(crate) fn check(arguments: &Arguments) -> Result<Output> {
     Ok(output)
 }
 
-fn line(name: &str, width: usize, result: &CheckResult) -> String {
+fn summary_line(name: &str, width: usize, result: &CheckResult) -> String {
     if !result.failures.is_empty() {
         let runs: Vec<&str> = result.failures.iter().map(|(run, _)| run.as_str()).collect();
         return format!("FAIL  {name:<width$}  {}", runs.join(", "));
@@ -96,7 +96,7 @@ fn expect_protected(conclusion: &Conclusion) -> Result<String, Mismatch> {
         return Err(Mismatch {
             path: "protected".to_owned(),
             expected: Answer::Protected.keyword().to_owned(),
-            found: format!(
+            actual: format!(
                 "{}. {}",
                 conclusion.answer.keyword(),
                 describe::plain(&conclusion.sentence)
@@ -113,18 +113,18 @@ fn expect_protected(conclusion: &Conclusion) -> Result<String, Mismatch> {
 
 fn check_one(name: &str, strict: bool) -> Result<CheckResult> {
     let input = Input::load(name, None)?;
-    let mut checked = CheckResult::default();
+    let mut result = CheckResult::default();
     for (variant, scenario) in input.scenarios() {
         let label = variant.map_or("base", |variant| &variant.name);
         let run = input.run(scenario)?;
-        checked.run_count += 1;
-        checked.warnings.extend(run.warnings.iter().map(|warning| match variant {
+        result.run_count += 1;
+        result.warnings.extend(run.warnings.iter().map(|warning| match variant {
             Some(_) => format!("{label}: {warning}"),
             None => warning.clone(),
         }));
         let expect = variant.map_or(&input.document.expect, |variant| &variant.expect);
         let expect = expect.as_ref().filter(|expect| **expect != Expectation::default());
-        checked.checked_count += usize::from(expect.is_some());
+        result.checked_count += usize::from(expect.is_some());
         let mut differences: Vec<String> = match expect {
             Some(expect) => {
                 let differences = compare(expect, &run.report, &run.plan.run_info);
@@ -139,17 +139,17 @@ fn check_one(name: &str, strict: bool) -> Result<CheckResult> {
             let options =
                 Options { max_duration: protection.within, moves, remedies: false, ..defaults };
             match expect_protected(&explore_in_parallel(&input, scenario, options)?) {
-                Ok(coverage) => checked.coverage.push(format!("{label}: {coverage}")),
+                Ok(coverage) => result.coverage.push(format!("{label}: {coverage}")),
                 Err(difference) => differences.push(difference.to_string()),
             }
         }
         if !differences.is_empty() {
-            checked.failures.push((label.to_owned(), differences));
+            result.failures.push((label.to_owned(), differences));
         }
     }
     let lesson_errors = verify_lesson(&input.document);
     if !lesson_errors.is_empty() {
-        checked.failures.push(("lesson".to_owned(), lesson_errors));
+        result.failures.push(("lesson".to_owned(), lesson_errors));
     }
-    Ok(checked)
+    Ok(result)
 }

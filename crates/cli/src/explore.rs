@@ -22,7 +22,7 @@ pub(crate) struct Arguments {
     input: ScenarioArgs,
     /// The longest pause or delay to try, such as 60s. Defaults to three times the longest TTL, or
     /// more if the scenario has longer durations.
-    #[arg(long, value_name = "LENGTH", value_parser = parse_duration)]
+    #[arg(long, value_name = "DURATION", value_parser = parse_duration)]
     within: Option<Duration>,
     /// The number of pauses, delays, losses and crashes to combine.
     #[arg(long, value_name = "1|2", default_value_t = 2, value_parser = clap::value_parser!(u8).range(1..=2))]
@@ -40,7 +40,7 @@ pub(crate) struct Arguments {
 }
 
 /// The number of records simulated between progress updates: a fraction of a second's work.
-const SLICE: u64 = 1_000_000;
+const RECORDS_PER_UPDATE: u64 = 1_000_000;
 
 #[derive(Serialize)]
 struct ConclusionJson {
@@ -92,11 +92,11 @@ pub(crate) fn explore_in_parallel(
         let progress = Progress::new(label);
         while explorer.phase() < end {
             explorer.step_with(|tasks| {
-                // Tasks vary widely in length, so rayon must not batch them.
+                // Tasks vary widely in cost, so rayon must not batch them.
                 tasks.par_iter_mut().with_max_len(1).for_each(|task| {
                     while !task.is_done() {
                         let before = task.schedules();
-                        task.step(SLICE);
+                        task.step(RECORDS_PER_UPDATE);
                         progress.add(task.schedules() - before);
                     }
                 });

@@ -141,7 +141,6 @@ pub(crate) fn read_editable(name: &str) -> Result<String> {
     read_source(name)
 }
 
-/// Reads all of standard input.
 pub(crate) fn read_stdin() -> Result<String> {
     read("standard input", io::stdin().lock())
 }
@@ -173,5 +172,5 @@ fn read(name: &str, reader: impl Read) -> Result<String> {
 /// Returns a parser for an option that takes one of `T`'s keywords.
 pub(crate) fn keyword<T: Keyword + Send + Sync>() -> impl TypedValueParser<Value = T> {
     PossibleValuesParser::new(T::keywords())
-        .try_map(|word| T::from_keyword(&word).ok_or("unknown value"))
+        .try_map(|keyword| T::from_keyword(&keyword).ok_or("unknown value"))
 }

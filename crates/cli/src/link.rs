@@ -1,4 +1,4 @@
-//! `leaseline link` and `leaseline open`: make and open links.
+//! `leaseline link` and `leaseline open`: encode and decode links.
 
 use std::fmt::Write as _;
 

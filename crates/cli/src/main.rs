@@ -36,7 +36,7 @@ Examples:
   leaseline svg paused-holder -o paused-holder.svg
   leaseline link my-scenario.json --base https://example.org/v1/
 
-Exit codes: 0, 1 if `check` finds a failed expectation, 2 for bad input.";
+Exit codes: 0 on success, 1 if `check` finds a failed expectation, 2 for bad input.";
 
 /// Simulate leases, pauses and fencing tokens to see which writes are accepted, and why.
 #[derive(Debug, Parser)]
@@ -63,7 +63,7 @@ enum Command {
     /// Render the whole gallery into a directory, for the site build.
     #[command(hide = true)]
     Pictures(pictures::Arguments),
-    /// Run real incidents and print their outcomes, for the page's build.
+    /// Run real incidents and print their outcomes, for the site build.
     #[command(hide = true)]
     Cases(cases::Arguments),
     /// Print the link that opens a scenario on the page.
@@ -125,8 +125,8 @@ fn main() -> ExitCode {
 }
 
 /// Returns the exit code. A reader that closes the pipe early, such as `head`, is not an error.
-fn finish(printed: io::Result<()>, code: u8) -> ExitCode {
-    match printed {
+fn finish(print_result: io::Result<()>, code: u8) -> ExitCode {
+    match print_result {
         Err(error) if error.kind() != ErrorKind::BrokenPipe => {
             let _ = writeln!(io::stderr(), "leaseline: cannot write: {error}");
             ExitCode::from(2)

@@ -44,25 +44,25 @@ impl Output {
 
 /// Creates or replaces a file.
 pub(crate) fn write_file(file: &Path, text: &str) -> Result<()> {
-    let written = match std::fs::metadata(file) {
-        Ok(old) if old.is_file() => replace(file, &old, text),
+    let result = match std::fs::metadata(file) {
+        Ok(metadata) if metadata.is_file() => replace(file, &metadata, text),
         _ => std::fs::write(file, text),
     };
-    written.map_err(|error| Error(format!("{}: cannot be written: {error}", file.display())))
+    result.map_err(|error| Error(format!("{}: cannot be written: {error}", file.display())))
 }
 
 /// Replaces a file atomically, so that a full disk cannot destroy the old contents.
-fn replace(file: &Path, old: &Metadata, text: &str) -> io::Result<()> {
+fn replace(file: &Path, metadata: &Metadata, text: &str) -> io::Result<()> {
     // Replace the target of a symlink, not the symlink itself.
     let file = file.canonicalize()?;
     let mut name = file.file_name().unwrap_or_default().to_owned();
     name.push(format!(".{}.new", std::process::id()));
-    let new = file.with_file_name(name);
-    let written = std::fs::write(&new, text)
-        .and_then(|()| std::fs::set_permissions(&new, old.permissions()))
-        .and_then(|()| std::fs::rename(&new, &file));
-    if written.is_err() {
-        let _ = std::fs::remove_file(&new);
+    let temp_file = file.with_file_name(name);
+    let result = std::fs::write(&temp_file, text)
+        .and_then(|()| std::fs::set_permissions(&temp_file, metadata.permissions()))
+        .and_then(|()| std::fs::rename(&temp_file, &file));
+    if result.is_err() {
+        let _ = std::fs::remove_file(&temp_file);
     }
-    written
+    result
 }

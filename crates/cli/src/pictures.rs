@@ -37,11 +37,11 @@ impl<T: Serialize> Serialize for OrderedMap<T> {
 /// Draws every gallery scenario and variant, writes the style sheets for exported pictures, and
 /// prints a JSON index of the files.
 pub(crate) fn pictures(arguments: &Arguments) -> Result<Output> {
-    let folder = &arguments.folder;
-    fs::create_dir_all(folder)
-        .map_err(|error| Error(format!("{}: cannot be created: {error}", folder.display())))?;
+    let directory = &arguments.folder;
+    fs::create_dir_all(directory)
+        .map_err(|error| Error(format!("{}: cannot be created: {error}", directory.display())))?;
     for (name, theme) in [("light", Theme::Light), ("dark", Theme::Dark), ("print", Theme::Print)] {
-        write_file(&folder.join(format!("{name}.css")), &style(theme))?;
+        write_file(&directory.join(format!("{name}.css")), &style(theme))?;
     }
     let index = gallery().par_iter().map(|entry| {
         let input = Input::load(entry.name, None)?;
@@ -49,7 +49,7 @@ pub(crate) fn pictures(arguments: &Arguments) -> Result<Output> {
         for (variant, _) in input.scenarios() {
             let variant = variant.map(|variant| variant.name.as_str());
             let file = picture_name(entry.name, variant);
-            write_file(&folder.join(&file), &svg::preview(&Input::load(entry.name, variant)?)?)?;
+            write_file(&directory.join(&file), &svg::preview(&Input::load(entry.name, variant)?)?)?;
             pictures.0.push((variant.unwrap_or_default().to_owned(), file));
         }
         Ok((entry.name.to_owned(), IndexEntry { title: input.document.scenario.title, pictures }))

@@ -23,7 +23,7 @@ impl Progress {
         Self { is_terminal: io::stderr().is_terminal(), label, count: AtomicU64::new(0) }
     }
 
-    /// Adds `more` schedules to the count.
+    /// Adds `delta` schedules to the count.
     pub(crate) fn add(&self, delta: u64) {
         let count = self.count.fetch_add(delta, Ordering::Relaxed) + delta;
         if self.is_terminal {
@@ -46,9 +46,9 @@ impl Progress {
 }
 
 /// Returns the latest multiple of [`LOG_INTERVAL`] that the count has just passed, if any.
-fn milestone(before: u64, now: u64) -> Option<u64> {
-    let whole = now / LOG_INTERVAL;
-    (whole > before / LOG_INTERVAL).then_some(whole * LOG_INTERVAL)
+fn milestone(before: u64, after: u64) -> Option<u64> {
+    let intervals = after / LOG_INTERVAL;
+    (intervals > before / LOG_INTERVAL).then_some(intervals * LOG_INTERVAL)
 }
 
 impl Drop for Progress {

@@ -35,11 +35,10 @@ pub(crate) fn run(arguments: &Arguments) -> Result<Output> {
     let input = arguments.input.load()?;
     let Input { name, variant, ref document } = input;
     let run = input.run(&document.scenario)?;
-    let heading =
-        ReportHeader { title: &document.scenario.title, variant, warnings: &run.warnings };
+    let header = ReportHeader { title: &document.scenario.title, variant, warnings: &run.warnings };
     let format = &arguments.format;
     if format.json {
-        return Ok(Output::json(&run.report.to_json(&run.plan.run_info, &run.trace, &heading)));
+        return Ok(Output::json(&run.report.to_json(&run.plan.run_info, &run.trace, &header)));
     }
     let text = if format.trace {
         plain(&listing(&run.plan.run_info, &run.trace, &run.report.history))
@@ -47,8 +46,8 @@ pub(crate) fn run(arguments: &Arguments) -> Result<Output> {
         plain(&ascii(&run.plan.run_info, &run.trace, &run.report.history))
     } else {
         // A scenario without a title is shown by its name.
-        let title = if heading.title.is_empty() { name } else { heading.title };
-        plain(&report_text(&run, &ReportHeader { title, ..heading }))
+        let title = if header.title.is_empty() { name } else { header.title };
+        plain(&report_text(&run, &ReportHeader { title, ..header }))
     };
     let mut output = Output::text(text);
     output.warn(name, &run.warnings);

@@ -13,19 +13,18 @@ use leaseline_draw::pictures::{self, Picture, Theme};
 use leaseline_draw::view::{Layout, Scene, SceneOptions};
 
 /// The default width, which matches the page's timeline on a large screen.
-const WIDTH: u32 = 1034;
-/// The allowed widths.
-const WIDTHS: std::ops::RangeInclusive<u32> = 240..=8000;
+const DEFAULT_WIDTH: u32 = 1034;
+const WIDTH_RANGE: std::ops::RangeInclusive<u32> = 240..=8000;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
     #[command(flatten)]
     input: ScenarioArgs,
-    /// The colors. auto follows the viewer's system, print is black and white.
+    /// The color scheme: `auto` follows the viewer's system setting, `print` is black and white.
     #[arg(long, value_parser = crate::input::keyword::<Theme>(), default_value = "light")]
     theme: Theme,
     /// The width in pixels. Up to 640, time runs from top to bottom.
-    #[arg(long, value_name = "PIXELS", default_value_t = WIDTH, value_parser = parse_width)]
+    #[arg(long, value_name = "PIXELS", default_value_t = DEFAULT_WIDTH, value_parser = parse_width)]
     width: u32,
     /// Dim everything after this time: a duration such as 15.3s, a time of day such as 03:00:07 if
     /// the scenario sets `began`, or `verdict` for the deciding moment.
@@ -51,11 +50,12 @@ impl Moment {
             Self::Verdict => run.report.initial_instant(),
             Self::At(at) => at,
             Self::TimeOfDay(time) => {
-                let reason = "--at: a time of day requires the scenario to set `began`; \
+                let no_start_time = "--at: a time of day requires the scenario to set `began`; \
                            use an offset from the start, such as 15.3s";
-                let began = scenario.began.as_ref().ok_or_else(|| Error(reason.to_owned()))?;
-                let before = "--at: that time is before the start of the run";
-                began.instant(time).ok_or_else(|| Error(before.to_owned()))?
+                let start_time =
+                    scenario.began.as_ref().ok_or_else(|| Error(no_start_time.to_owned()))?;
+                let too_early = "--at: that time is before the start of the run";
+                start_time.instant(time).ok_or_else(|| Error(too_early.to_owned()))?
             }
         };
         Ok(at.min(run.plan.until()))
@@ -64,10 +64,10 @@ impl Moment {
 
 fn parse_width(text: &str) -> Result<u32, String> {
     let width: u32 = text.parse().map_err(|_| "must be a whole number".to_owned())?;
-    if WIDTHS.contains(&width) {
+    if WIDTH_RANGE.contains(&width) {
         Ok(width)
     } else {
-        Err(format!("must be from {} to {}", WIDTHS.start(), WIDTHS.end()))
+        Err(format!("must be from {} to {}", WIDTH_RANGE.start(), WIDTH_RANGE.end()))
     }
 }
 
@@ -93,7 +93,7 @@ pub(crate) fn svg(arguments: &Arguments) -> Result<Output> {
 
 /// Draws a scenario with the playhead at the moment that decides its verdict.
 pub(crate) fn preview(input: &Input<'_>) -> Result<String> {
-    Ok(draw(input, WIDTH, Theme::Auto, Some(Moment::Verdict))?.stdout)
+    Ok(draw(input, DEFAULT_WIDTH, Theme::Auto, Some(Moment::Verdict))?.stdout)
 }
 
 fn draw(input: &Input<'_>, width: u32, theme: Theme, at: Option<Moment>) -> Result<Output> {
@@ -126,9 +126,9 @@ mod tests {
         arguments: Arguments,
     }
 
-    fn run_svg(line: &[&str]) -> Result<Output> {
-        let words = ["svg"].iter().chain(line);
-        svg(&Cli::try_parse_from(words).map_err(|error| Error(error.to_string()))?.arguments)
+    fn run_svg(args: &[&str]) -> Result<Output> {
+        let argv = ["svg"].iter().chain(args);
+        svg(&Cli::try_parse_from(argv).map_err(|error| Error(error.to_string()))?.arguments)
     }
 
     #[test]
@@ -163,14 +163,14 @@ mod tests {
 
     #[test]
     fn invalid_arguments_are_explained() {
-        for (line, reason) in [
+        for (args, reason) in [
             (["paused-holder", "--width", "12"], "must be from 240 to 8000"),
             (["paused-holder", "--at", "15"], "needs a unit"),
             (["paused-holder", "--at", "03:00:07"], "to set `began`"),
             (["paused-holder", "--theme", "pink"], "light, dark, auto, print"),
             (["paused-holder", "--variant", "no such"], "fencing off"),
         ] {
-            let Error(message) = run_svg(&line).unwrap_err();
+            let Error(message) = run_svg(&args).unwrap_err();
             assert!(message.contains(reason), "{message}");
         }
     }

@@ -10,11 +10,11 @@ use leaseline::trace::describe;
 use leaseline::trace::history::{Grant, Operation, RegisterOperation, RoleSpan};
 
 /// Formats a run's report, omitting empty sections.
-pub(crate) fn report_text(run: &Run, heading: &ReportHeader<'_>) -> String {
+pub(crate) fn report_text(run: &Run, header: &ReportHeader<'_>) -> String {
     let report = &run.report;
     let mut text = String::new();
-    let variant = heading.variant.map_or(String::new(), |name| format!(" ({name})"));
-    let _ = writeln!(text, "{}{variant}", heading.title);
+    let variant = header.variant.map_or(String::new(), |name| format!(" ({name})"));
+    let _ = writeln!(text, "{}{variant}", header.title);
     let _ = writeln!(text, "{}: {}", report.verdict.title(), report.sentence);
     section(&mut text, "What happened", report.chain.iter().map(|link| link.sentence.clone()));
     if let Some(group) = &report.history.group {
@@ -36,8 +36,10 @@ pub(crate) fn report_text(run: &Run, heading: &ReportHeader<'_>) -> String {
         format!("{}: {values}", run.plan.run_info.name(resource))
     });
     section(&mut text, "Final data", data);
-    let findings =
-        report.findings.iter().map(|found| format!("{}: {}", found.id.keyword(), found.sentence));
+    let findings = report
+        .findings
+        .iter()
+        .map(|finding| format!("{}: {}", finding.id.keyword(), finding.sentence));
     section(&mut text, "Findings", findings);
     text
 }
@@ -65,25 +67,25 @@ fn register_line(run: &Run, operation: &RegisterOperation) -> String {
     let client = run.plan.run_info.name(operation.client);
     let verb = if operation.is_write { "writes" } else { "reads" };
     let (at, value) =
-        (run.plan.run_info.time.hundredths(operation.sent), describe::quoted(&operation.value));
-    let Some(answered) = operation.completed_at else {
+        (run.plan.run_info.time.hundredths(operation.sent_at), describe::quoted(&operation.value));
+    let Some(completed_at) = operation.completed_at else {
         let value = if operation.is_write { format!(" {value}") } else { String::new() };
         return format!("{at:>8}  {client} {verb}{value}: no response");
     };
-    let latency = describe::duration(answered.since(operation.sent));
-    let by = operation.by.map_or("", |by| run.plan.run_info.name(by));
-    let how = match (operation.is_write, operation.asked_majority) {
+    let latency = describe::duration(completed_at.since(operation.sent_at));
+    let replica = operation.responder.map_or("", |replica| run.plan.run_info.name(replica));
+    let method = match (operation.is_write, operation.quorum_confirmed) {
         (true, _) | (false, true) => "confirmed by a majority",
         (false, false) => "served locally",
     };
-    format!("{at:>8}  {client} {verb} {value}: {by} responds after {latency}; {how}")
+    format!("{at:>8}  {client} {verb} {value}: {replica} responds after {latency}; {method}")
 }
 
 fn grant_line(run: &Run, grant: &Grant) -> String {
     let token = grant.token.map_or("no token".to_owned(), |token| format!("token {token}"));
     let end = match grant.ended {
-        Some((at, by)) => {
-            format!("to {}: {}", run.plan.run_info.time.instant(at), describe::grant_end(by))
+        Some((at, cause)) => {
+            format!("to {}: {}", run.plan.run_info.time.instant(at), describe::grant_end(cause))
         }
         None => "to the end of the run".to_owned(),
     };
@@ -107,7 +109,7 @@ fn operation_line(run: &Run, operation: &Operation) -> String {
         (false, true) => " (late)",
         (false, false) => "",
     };
-    let at = run.plan.run_info.time.instant(operation.decided);
+    let at = run.plan.run_info.time.instant(operation.decided_at);
     let (client, resource) =
         (run.plan.run_info.name(operation.client), run.plan.run_info.name(operation.resource));
     if operation.sent_record.is_none() {

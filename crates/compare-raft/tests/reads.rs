@@ -119,10 +119,10 @@ fn both_agree_on_which_reads_can_be_stale() {
             (ReadOnlyOption::LeaseBased, "lease-without-clock"),
         ] {
             let library = read_at_each_tick(|ticks| read_from_raft_rs(option, leader_fault, ticks));
-            let scenario = read_at_each_tick(|ticks| read_from_model(keyword, leader_fault, ticks));
+            let model = read_at_each_tick(|ticks| read_from_model(keyword, leader_fault, ticks));
             let is_stale = |results: &[ReadResult]| results.contains(&ReadResult::Stale);
-            let context = format!("{keyword}, {leader_fault:?}:\n{library:?}\n{scenario:?}");
-            assert!(are_stale_at_the_same_ticks(&library, &scenario), "{context}");
+            let context = format!("{keyword}, {leader_fault:?}:\n{library:?}\n{model:?}");
+            assert!(are_stale_at_the_same_ticks(&library, &model), "{context}");
             let expects_stale =
                 option == ReadOnlyOption::LeaseBased && leader_fault != Fault::Healthy;
             assert_eq!(is_stale(&library), expects_stale, "{context}");
@@ -130,7 +130,7 @@ fn both_agree_on_which_reads_can_be_stale() {
             if leader_fault == Fault::Partition {
                 let step_down_tick = 2 * ELECTION_TICKS;
                 assert!(
-                    !is_stale(&library[step_down_tick..]) && !is_stale(&scenario[step_down_tick..]),
+                    !is_stale(&library[step_down_tick..]) && !is_stale(&model[step_down_tick..]),
                     "{context}"
                 );
             }

@@ -56,17 +56,17 @@ pub fn run(config: &Config) -> Result<()> {
         script,
         lock: (systems::find(&service.system)?.connect)(&config.addresses, &script.name, &service),
         storage: config.storage.as_deref().map(connect).transpose()?,
-        ttl: script.lease.ttl.unwrap_or(service.ttl).real(),
+        ttl: script.lease.ttl.unwrap_or(service.ttl).to_std(),
         start: handshake()?,
         next_renewal: None,
         request_counts: BTreeMap::new(),
         token: None,
     };
-    process.wait_until(process.start + script.starts.real());
+    process.wait_until(process.start + script.starts.to_std());
     for step in &script.steps {
         match step {
-            Step::Wait(duration) => process.wait_until(Instant::now() + duration.real()),
-            Step::WaitUntil(at) => process.wait_until(process.start + at.real()),
+            Step::Wait(duration) => process.wait_until(Instant::now() + duration.to_std()),
+            Step::WaitUntil(at) => process.wait_until(process.start + at.to_std()),
             Step::Acquire {} => _ = process.acquire(true),
             Step::TryAcquire { r#else } => {
                 if !process.acquire(false) && r#else.as_deref() != Some("continue") {
@@ -108,14 +108,15 @@ impl Process<'_> {
     }
 
     fn report(&mut self, kind: &'static str, answer: &str, token: Option<u64>) {
-        let at = Arrival::At(Time::measured(self.start.elapsed()));
-        let answer = Response { to: self.next_request(kind), answer: answer.to_owned(), at, token };
-        println!("{}", json!(Message::Response(answer)));
+        let at = Arrival::At(Time::from_elapsed(self.start.elapsed()));
+        let response =
+            Response { to: self.next_request(kind), answer: answer.to_owned(), at, token };
+        println!("{}", json!(Message::Response(response)));
     }
 
     fn schedule_renewal(&mut self) {
         if let Interval::Every(interval) = self.script.lease.renew_every {
-            self.next_renewal = Some(Instant::now() + interval.real());
+            self.next_renewal = Some(Instant::now() + interval.to_std());
         }
     }
 
@@ -157,7 +158,7 @@ impl Process<'_> {
                     self.report("acquire", "refused", None);
                     return false;
                 }
-                _ => sleep(self.script.lease.retry_every.map_or(POLL_INTERVAL, Time::real)),
+                _ => sleep(self.script.lease.retry_every.map_or(POLL_INTERVAL, Time::to_std)),
             }
         }
     }

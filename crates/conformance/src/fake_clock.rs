@@ -10,17 +10,17 @@ use std::os::unix::fs::FileExt as _;
 use anyhow::{Context as _, Result, anyhow, bail};
 
 /// Sets the wall clock offset of a process and its descendants.
-pub fn set(process: u32, seconds_ahead: i32) -> Result<()> {
+pub fn set_offset(pid: u32, seconds_ahead: i32) -> Result<()> {
     if !cfg!(target_arch = "x86_64") {
         bail!("a server's clock can only be set on x86-64");
     }
-    let (start, end) = vdso("self")?;
+    let (start, end) = vdso_range("self")?;
     let mut image = vec![0; (end - start) as usize];
     File::open("/proc/self/mem")?.read_exact_at(&mut image, start)?;
-    for process in process_tree(process)? {
+    for pid in process_tree(pid)? {
         // The process may have exited already.
-        let Ok((start, _)) = vdso(&process.to_string()) else { continue };
-        let memory = File::options().write(true).open(format!("/proc/{process}/mem"))?;
+        let Ok((start, _)) = vdso_range(&pid.to_string()) else { continue };
+        let memory = File::options().write(true).open(format!("/proc/{pid}/mem"))?;
         for (name, code) in replacement_functions(seconds_ahead) {
             let offset = symbol_offset(&image, name).ok_or_else(|| anyhow!("no {name}"))?;
             memory.write_all_at(&code, start + offset)?;
@@ -30,8 +30,8 @@ pub fn set(process: u32, seconds_ahead: i32) -> Result<()> {
 }
 
 /// Returns the address range of a process's vDSO.
-fn vdso(process: &str) -> Result<(u64, u64)> {
-    let maps = fs::read_to_string(format!("/proc/{process}/maps"))?;
+fn vdso_range(pid: &str) -> Result<(u64, u64)> {
+    let maps = fs::read_to_string(format!("/proc/{pid}/maps"))?;
     let line = maps.lines().find(|line| line.ends_with("[vdso]"));
     let range = line.and_then(|line| line.split(' ').next()?.split_once('-'));
     let (start, end) = range.context("the process has no vDSO")?;
@@ -43,20 +43,19 @@ fn vdso(process: &str) -> Result<(u64, u64)> {
 fn process_tree(root: u32) -> Result<Vec<u32>> {
     let mut parents = Vec::new();
     for entry in fs::read_dir("/proc")?.flatten() {
-        let Ok(process) = entry.file_name().to_string_lossy().parse::<u32>() else { continue };
+        let Ok(pid) = entry.file_name().to_string_lossy().parse::<u32>() else { continue };
         // The process may have exited already.
         let stat = fs::read_to_string(entry.path().join("stat")).unwrap_or_default();
         let parent = stat.rsplit(')').next().and_then(|rest| rest.split_whitespace().nth(1));
-        parents.push((process, parent.and_then(|parent| parent.parse().ok()).unwrap_or(0)));
+        parents.push((pid, parent.and_then(|parent| parent.parse().ok()).unwrap_or(0)));
     }
-    let mut process_tree = vec![root];
+    let mut pids = vec![root];
     let mut next = 0;
-    while let Some(parent) = process_tree.get(next).copied() {
-        process_tree
-            .extend(parents.iter().filter(|(_, ppid)| *ppid == parent).map(|(child, _)| *child));
+    while let Some(parent) = pids.get(next).copied() {
+        pids.extend(parents.iter().filter(|(_, ppid)| *ppid == parent).map(|(child, _)| *child));
         next += 1;
     }
-    Ok(process_tree)
+    Ok(pids)
 }
 
 /// Returns x86-64 code for each vDSO function that makes the system call and adds `seconds`.

@@ -6,7 +6,7 @@ use anyhow::{Result, anyhow};
 use serde_json::Value;
 use ureq::{Agent, http::Request};
 
-/// How long a client waits before it treats a server as unreachable.
+/// The timeout after which a client treats a server as unreachable.
 pub const TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Sends a request to each server until one responds, and moves that server to the front.

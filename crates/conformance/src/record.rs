@@ -17,12 +17,12 @@ use crate::{runner, snippets};
 /// The number of behaviors that run in parallel. They mostly wait for leases to expire.
 const CONCURRENCY: usize = 6;
 
-/// Records a system, such as `etcd`. A single behavior, such as `etcd/expiry`, is only printed.
+/// Records a system, such as `etcd`, or prints the result of one behavior, such as `etcd/expiry`.
 pub fn record(target: &str) -> Result<()> {
-    let (key, only) = target.split_once('/').unwrap_or((target, ""));
+    let (key, id_filter) = target.split_once('/').unwrap_or((target, ""));
     let system = systems::find(key)?;
     let mut behaviors = Behavior::load(key);
-    behaviors.retain(|behavior| only.is_empty() || behavior.id == only);
+    behaviors.retain(|behavior| id_filter.is_empty() || behavior.id == id_filter);
     let runs = behaviors.par_iter().with_max_len(1).map(|behavior| {
         observe(system, behavior).with_context(|| format!("{key}/{}", behavior.id))
     });
@@ -31,7 +31,7 @@ pub fn record(target: &str) -> Result<()> {
     if files::exists(&Recording::path(key)) {
         report_changes(key, &observations);
     }
-    if !only.is_empty() {
+    if !id_filter.is_empty() {
         println!("{}", pretty_print(&json!(observations), 0, 0));
         return Ok(());
     }
@@ -107,14 +107,14 @@ fn with_defaults(system: &System, partial: &Value) -> Value {
 }
 
 /// Fills in placeholders: `{B.acquire#1}`, `{B.acquire#1 token}` and `{B.acquire#1 after 3s}`.
-fn render_title(template: &str, answers: &[Response]) -> Result<String> {
+fn render_title(template: &str, responses: &[Response]) -> Result<String> {
     let mut title = String::new();
     let mut pieces = template.split(['{', '}']);
     while let Some(text) = pieces.next() {
         title += text;
         let Some(placeholder) = pieces.next() else { break };
         let words: Vec<_> = placeholder.split(' ').collect();
-        let response = answers.iter().find(|response| response.to == words[0]);
+        let response = responses.iter().find(|response| response.to == words[0]);
         let response = response.with_context(|| format!("no response to {}", words[0]))?;
         title += &match words[1..] {
             ["token"] => response.token.map_or("none".to_owned(), |token| token.to_string()),

@@ -17,7 +17,7 @@ use crate::script::{FaultKind, Script};
 use crate::server::{in_new_session, signal};
 use crate::systems::System;
 
-/// The time that clients get to read the start time.
+/// The delay before the run starts, so that every client can read the start time.
 const START_DELAY: Duration = Duration::from_millis(50);
 
 enum Event {
@@ -77,7 +77,7 @@ pub fn run(
             Event::EndFault(index) => {
                 let fault = &script.faults[index];
                 cluster.end_fault(fault)?;
-                let measured = json!(Time::measured((start + fault.at.real()).elapsed()));
+                let measured = json!(Time::from_elapsed((start + fault.at.to_std()).elapsed()));
                 let recorded = &mut scenario["faults"][index];
                 match fault.kind {
                     FaultKind::Crash { .. } => recorded["crash"]["restart_after"] = measured,
@@ -86,7 +86,7 @@ pub fn run(
             }
         }
     }
-    let responses = collect(&receiver, clients.len(), start + script.until.real())?;
+    let responses = collect(&receiver, clients.len(), start + script.until.to_std())?;
     for client in clients.iter_mut().filter(|client| !client.is_killed) {
         if let Some(status) = client.process.try_wait()? {
             bail!("a client exited unexpectedly: {status}");
@@ -99,8 +99,8 @@ pub fn run(
 fn schedule(script: &Script, behavior: &Behavior) -> Vec<(Duration, Event)> {
     let mut events = Vec::new();
     let mut add = |at: Time, duration: Option<Time>, start, end| {
-        events.push((at.real(), start));
-        events.extend(duration.map(|duration| (at.real() + duration.real(), end)));
+        events.push((at.to_std(), start));
+        events.extend(duration.map(|duration| (at.to_std() + duration.to_std(), end)));
     };
     for (client, settings) in script.clients.iter().enumerate() {
         let signal = |name| Event::Signal { client, name };

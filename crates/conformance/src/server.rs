@@ -89,7 +89,7 @@ impl Node {
     /// Sets the server's wall clock ahead of the machine's.
     pub fn set_clock(&self, seconds_ahead: i32) -> Result<()> {
         let process = self.process.as_ref();
-        process.map_or(Ok(()), |process| fake_clock::set(process.id(), seconds_ahead))
+        process.map_or(Ok(()), |process| fake_clock::set_offset(process.id(), seconds_ahead))
     }
 }
 

@@ -47,8 +47,8 @@ pub fn run(system: &'static System) -> Result<Vec<Snippet>> {
         snippets.push(extract(&take_lock, "Get the token", &result)?);
         if let Some(fence) = find("database", "fence") {
             let tokens = tokens.map(|token| token.to_string());
-            let changed = run_for_numbers(&fence, &[&storage, &tokens[1], &tokens[0]])?;
-            let [first, second] = [0, 1].map(|index| format_rows(changed[index]));
+            let counts = run_for_numbers(&fence, &[&storage, &tokens[1], &tokens[0]])?;
+            let [first, second] = [0, 1].map(|index| format_rows(counts[index]));
             let result = format!("Token {new} changed {first}, then token {old} changed {second}.");
             snippets.push(extract(&fence, "Check it in a database", &result)?);
         }
@@ -60,11 +60,11 @@ pub fn run(system: &'static System) -> Result<Vec<Snippet>> {
             let title = format!("Check it in {} itself", system.name);
             snippets.push(extract(&own_store, &title, &result)?);
         }
-        if let Some(key) = find("database", "idempotency_key") {
-            let counts = run_for_numbers(&key, &[&storage])?;
+        if let Some(program) = find("database", "idempotency_key") {
+            let counts = run_for_numbers(&program, &[&storage])?;
             let [first, second] = [0, 1].map(|index| format_rows(counts[index]));
             let result = format!("The charge added {first}, and the retry added {second}.");
-            snippets.push(extract(&key, "Without tokens: an idempotency key", &result)?);
+            snippets.push(extract(&program, "Without tokens: an idempotency key", &result)?);
         }
     }
     Ok(snippets)
@@ -159,8 +159,8 @@ fn extract(program: &Path, title: &str, result: &str) -> Result<Snippet> {
         text.lines().filter_map(|line| line.split('"').nth(1)).find(|path| path.contains('.'));
     let name = if is_go(program) { import.unwrap_or(package) } else { package };
     let version = version.rsplit(':').next().and_then(|version| version.split('-').next());
-    let indent = lines.iter().filter(|line| !line.trim().is_empty());
-    let indent = indent.map(|line| line.len() - line.trim_start().len()).min().unwrap_or(0);
+    let nonblank_lines = lines.iter().filter(|line| !line.trim().is_empty());
+    let indent = nonblank_lines.map(|line| line.len() - line.trim_start().len()).min().unwrap_or(0);
     let code: Vec<_> = lines.iter().map(|line| line.get(indent..).unwrap_or_default()).collect();
     Ok(Snippet {
         title: title.to_owned(),

@@ -15,10 +15,10 @@ fn main() -> Result<(), Errors> {
 /// Returns the output of the lesson.
 pub(crate) fn output() -> Result<String, Errors> {
     let document = Document::parse(include_str!("../../../scenarios/tokens-33-34.json"))?;
-    Ok(document.scenario.run()?.report.history.writes.iter().map(line).collect())
+    Ok(document.scenario.run()?.report.history.writes.iter().map(format_write).collect())
 }
 
-fn line(write: &Operation) -> String {
+fn format_write(write: &Operation) -> String {
     let (value, highest) = (&write.value, write.highest_before);
     let token = write.token.map_or("none".to_owned(), |token| token.to_string());
     match write.outcome {

@@ -17,25 +17,26 @@ const DURATION_COUNT: u64 = 1000;
 #[allow(clippy::disallowed_types)]
 fn main() -> Result<(), Errors> {
     let document = Document::parse(include_str!("../../../scenarios/paused-holder.json"))?;
-    let starts = std::env::args().nth(1).and_then(|arg| arg.parse().ok()).unwrap_or(1000);
+    let start_count = std::env::args().nth(1).and_then(|arg| arg.parse().ok()).unwrap_or(1000);
     for (name, scenario) in [
         ("with a fence", document.scenario.clone()),
         ("without a fence", document.variant("fencing off")?.scenario),
     ] {
         let plan = compile(&scenario)?.plan;
         let thread_count = thread::available_parallelism().map_or(1, NonZero::get) as u64;
-        let started = std::time::Instant::now();
+        let start_time = std::time::Instant::now();
         let harmful: u64 = thread::scope(|scope| {
-            let parts = (0..thread_count).map(|part| {
+            let workers = (0..thread_count).map(|worker| {
                 let plan = plan.clone();
                 scope.spawn(move || {
-                    count_harmful(plan, (part..starts).step_by(thread_count as usize))
+                    count_harmful(plan, (worker..start_count).step_by(thread_count as usize))
                 })
             });
-            let parts: Vec<_> = parts.collect();
-            parts.into_iter().map(|part| part.join().unwrap_or_default()).sum()
+            let workers: Vec<_> = workers.collect();
+            workers.into_iter().map(|worker| worker.join().unwrap_or_default()).sum()
         });
-        let (seconds, run_count) = (started.elapsed().as_secs_f64(), DURATION_COUNT * starts);
+        let (seconds, run_count) =
+            (start_time.elapsed().as_secs_f64(), DURATION_COUNT * start_count);
         println!(
             "{name}: {run_count} runs in {seconds:.2} s on {thread_count} threads, {harmful} harmful"
         );

@@ -103,13 +103,13 @@ impl Duration {
         Self(self.0.saturating_sub(other.0))
     }
 
-    /// Divides by `parts`, rounding down.
+    /// Divides by `divisor`, rounding down.
     ///
     /// # Panics
     ///
-    /// Panics if `parts` is zero.
-    pub const fn divided_by(self, parts: u64) -> Self {
-        Self(self.0 / parts)
+    /// Panics if `divisor` is zero.
+    pub const fn divided_by(self, divisor: u64) -> Self {
+        Self(self.0 / divisor)
     }
 
     /// Multiplies by `times`, saturating on overflow.
@@ -129,11 +129,11 @@ impl LocalTime {
         self.0
     }
 
-    /// Returns the first multiple of `every` strictly after `self`, or `self` if `every` is zero.
-    pub const fn next_multiple(self, every: Duration) -> Self {
-        match every.0 as i64 {
+    /// Returns the first multiple of `interval` after `self`, or `self` for a zero interval.
+    pub const fn next_multiple(self, interval: Duration) -> Self {
+        match interval.0 as i64 {
             0 => self,
-            every => Self((self.0.div_euclid(every) + 1).saturating_mul(every)),
+            interval => Self((self.0.div_euclid(interval) + 1).saturating_mul(interval)),
         }
     }
 
@@ -189,14 +189,14 @@ impl TimeRange {
 impl Add<Duration> for Instant {
     type Output = Self;
     /// Saturates at [`Instant::MAX`].
-    fn add(self, later: Duration) -> Self {
-        Self(self.0.saturating_add(later.0).min(Self::MAX.0))
+    fn add(self, duration: Duration) -> Self {
+        Self(self.0.saturating_add(duration.0).min(Self::MAX.0))
     }
 }
 
 impl AddAssign<Duration> for Instant {
-    fn add_assign(&mut self, later: Duration) {
-        *self = *self + later;
+    fn add_assign(&mut self, duration: Duration) {
+        *self = *self + duration;
     }
 }
 
@@ -215,15 +215,15 @@ impl AddAssign for Duration {
 
 impl Sub<Duration> for Instant {
     type Output = Self;
-    fn sub(self, earlier: Duration) -> Self {
-        Self(self.0.saturating_sub(earlier.0))
+    fn sub(self, duration: Duration) -> Self {
+        Self(self.0.saturating_sub(duration.0))
     }
 }
 
 impl Add<Duration> for LocalTime {
     type Output = Self;
-    fn add(self, later: Duration) -> Self {
-        Self(self.0.saturating_add_unsigned(later.0))
+    fn add(self, duration: Duration) -> Self {
+        Self(self.0.saturating_add_unsigned(duration.0))
     }
 }
 
@@ -284,8 +284,8 @@ mod tests {
 
     #[test]
     fn next_multiple_is_strictly_later() {
-        let next = |at, every| {
-            LocalTime::from_micros(at).next_multiple(Duration::from_micros(every)).micros()
+        let next = |at, interval| {
+            LocalTime::from_micros(at).next_multiple(Duration::from_micros(interval)).micros()
         };
         assert_eq!([next(0, 5), next(4, 5), next(5, 5), next(-1, 5), next(7, 0)], [5, 5, 10, 0, 7]);
     }

@@ -1,4 +1,4 @@
-//! Checks that the examples print exactly what their source texts print.
+//! Checks that the examples reproduce the output of the tutorials they are based on.
 
 // The tests do not call `main`.
 #[allow(dead_code)]
@@ -10,20 +10,20 @@ mod labs_lease;
 
 #[test]
 fn labs_lease_matches_its_source() {
-    let printed = "\
+    let expected = "\
 without fencing: [\"B: write under valid lease\" \"A: write from expired lease\"]
 A rejected: storage: stale fencing token
 with fencing: [\"B: write under valid lease\"]
 ";
-    assert_eq!(labs_lease::output().expect("a valid scenario"), printed);
+    assert_eq!(labs_lease::output().expect("a valid scenario"), expected);
 }
 
 #[test]
 fn fencing_tokens_matches_its_source() {
-    let printed = "\
+    let expected = "\
 stored 'from client 1' with token 33
 stored 'from client 2' with token 34
 rejected 'late write from client 1' (token 33 < 34)
 ";
-    assert_eq!(fencing_tokens::output().expect("a valid scenario"), printed);
+    assert_eq!(fencing_tokens::output().expect("a valid scenario"), expected);
 }

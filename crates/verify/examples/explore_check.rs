@@ -5,12 +5,12 @@
 //! Usage: `./dev explore-check [SCENARIO [SAMPLE_SIZE]]`. A full run takes hours. `SAMPLE_SIZE`
 //! limits it to a random sample of single changes and pairs.
 
-use leaseline_verify::slow_search;
+use leaseline_verify::brute_force;
 
+use brute_force::{BruteForce, ChangeSpace, Grid, MutablePlan, without_faults};
 use leaseline::explore::{Budget, Options};
 use leaseline::scenario::{Document, Errors, Scenario, gallery};
 use leaseline::time::Duration;
-use slow_search::{BruteForce, ChangeSpace, Grid, MutablePlan, without_faults};
 
 /// The number of random pairs to try, both with and without the scenario's own faults.
 const PAIRS: usize = 500_000;
@@ -21,18 +21,17 @@ const BUDGET: u64 = 50_000_000;
 
 fn main() -> Result<(), Errors> {
     let mut arguments = std::env::args().skip(1);
-    let only = arguments.next();
-    let sample = arguments.next().and_then(|n| n.parse().ok());
+    let name_filter = arguments.next();
+    let sample_size = arguments.next().and_then(|n| n.parse().ok());
     let mut failure_count = 0;
-    for entry in gallery()
-        .iter()
-        .filter(|entry| only.as_deref().is_none_or(|name| name == entry.name || name == "all"))
-    {
+    for entry in gallery().iter().filter(|entry| {
+        name_filter.as_deref().is_none_or(|name| name == entry.name || name == "all")
+    }) {
         let document = Document::parse(entry.json)?;
         let variants =
             document.variants.iter().map(|variant| (variant.name.as_str(), &variant.scenario));
         for (variant, scenario) in [("", &document.scenario)].into_iter().chain(variants) {
-            let result = compare(scenario, sample)?;
+            let result = compare(scenario, sample_size)?;
             failure_count += usize::from(result.starts_with("FAILED"));
             println!("{} {variant}: {result}", entry.name);
         }
@@ -41,7 +40,7 @@ fn main() -> Result<(), Errors> {
     std::process::exit(i32::from(failure_count > 0));
 }
 
-fn compare(scenario: &Scenario, sample: Option<usize>) -> Result<String, Errors> {
+fn compare(scenario: &Scenario, sample_size: Option<usize>) -> Result<String, Errors> {
     let budget = Budget { singles: BUDGET, pairs: BUDGET, shards: 1 };
     let conclusion = scenario.explore(Options { budget, remedies: false, ..Options::default() })?;
     let title = conclusion.answer.title();
@@ -63,14 +62,14 @@ fn compare(scenario: &Scenario, sample: Option<usize>) -> Result<String, Errors>
         }
         let changes = ChangeSpace::new(&base, &grid);
         let mut base = MutablePlan::new(&base, grid.max_duration);
-        for index in 0..sample.unwrap_or(changes.count()) {
-            let index = if sample.is_some() { rng.usize(..changes.count()) } else { index };
+        for index in 0..sample_size.unwrap_or(changes.count()) {
+            let index = if sample_size.is_some() { rng.usize(..changes.count()) } else { index };
             let change = [changes.get(index)];
             if search.violates_safety(&mut base, &change) {
                 return Ok(format!("FAILED, {title}, but found a violation: {change:?}"));
             }
         }
-        for _ in 0..sample.unwrap_or(PAIRS) {
+        for _ in 0..sample_size.unwrap_or(PAIRS) {
             let pair = [0, 1].map(|_| changes.get(rng.usize(..changes.count())));
             if search.violates_safety(&mut base, &pair) {
                 return Ok(format!("FAILED, {title}, but found a violation: {pair:?}"));

@@ -25,13 +25,13 @@ fn main() -> Result<ExitCode> {
     let (first, count, timeout) = (arg(0, 0), arg(1, 100_000), Duration::from_secs(arg(2, 10)));
     let mut seeds = first..first + count;
     if env::args().any(|arg| arg == WORKER) {
-        seeds.for_each(work);
+        seeds.for_each(check_seed);
         return Ok(ExitCode::SUCCESS);
     }
     let mut failures = 0;
-    while let Some(failed) = supervise(&seeds, timeout)? {
+    while let Some(failed_seed) = supervise(&seeds, timeout)? {
         failures += 1;
-        seeds.start = failed + 1;
+        seeds.start = failed_seed + 1;
         if seeds.is_empty() {
             break;
         }
@@ -41,7 +41,7 @@ fn main() -> Result<ExitCode> {
 }
 
 /// Checks one seed and reports progress to the parent. Inputs never contain a line break.
-fn work(seed: u64) {
+fn check_seed(seed: u64) {
     println!("seed {seed}");
     check(seed, &|progress| match progress {
         Progress::Input(text) => println!("input {text}\nstage parse"),

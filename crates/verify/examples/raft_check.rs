@@ -17,7 +17,7 @@ fn main() {
     let count: u64 = arguments.next().and_then(|count| count.parse().ok()).unwrap_or(100_000);
     if let Some(assumption) = arguments.next() {
         match counterexample(&assumption, count) {
-            Some(found) => println!("{}", json::pretty_print(&print(&found), 0, 0)),
+            Some(smallest) => println!("{}", json::pretty_print(&print(&smallest), 0, 0)),
             None => println!("no stale read in {count} schedules without {assumption}"),
         }
         return;
@@ -27,7 +27,7 @@ fn main() {
         let mut simulator = Simulator::default();
         let (mut responses, mut elections, mut stale) = (0, 0, 0);
         for seed in 0..count {
-            let outcome = run_and_check(
+            let stats = run_and_check(
                 &mut simulator,
                 &plan(
                     &mut fastrand::Rng::with_seed(seed),
@@ -35,9 +35,9 @@ fn main() {
                     &DroppedAssumptions::default(),
                 ),
             );
-            responses += outcome.response_count;
-            elections += outcome.election_count;
-            stale += u64::from(outcome.stale_reads > 0);
+            responses += stats.response_count;
+            elections += stats.election_count;
+            stale += u64::from(stats.stale_reads > 0);
         }
         let may_be_stale = matches!(read_mode, ReadMode::LeaseWithoutClock | ReadMode::Local);
         failed |= may_be_stale != (stale > 0);
@@ -53,7 +53,7 @@ fn main() {
 /// Parses the name of a safety rule or clock assumption to drop.
 fn parse_assumption(assumption: &str) -> DroppedAssumptions {
     DroppedAssumptions {
-        drift: assumption == "drift",
+        bounded_drift: assumption == "drift",
         running_clocks: assumption == "running-clocks",
         rules: SafetyRule::from_keyword(assumption).into_iter().collect(),
     }
@@ -64,8 +64,8 @@ fn counterexample(assumption: &str, count: u64) -> Option<Scenario> {
     let dropped = parse_assumption(assumption);
     let scenarios = (0..count)
         .map(|seed| scenario(&mut fastrand::Rng::with_seed(seed), ReadMode::Lease, &dropped));
-    let found = scenarios.filter(has_stale_read).take(40).map(shrink);
-    found.min_by_key(|candidate| print(candidate).to_string().len())
+    let candidates = scenarios.filter(has_stale_read).take(40).map(shrink);
+    candidates.min_by_key(|candidate| print(candidate).to_string().len())
 }
 
 fn has_stale_read(scenario: &Scenario) -> bool {
@@ -88,41 +88,43 @@ fn shrink(mut scenario: Scenario) -> Scenario {
 }
 
 fn shrink_candidates(scenario: &Scenario) -> impl Iterator<Item = Scenario> {
-    let with = |change: &dyn Fn(&mut Scenario)| {
-        let mut changed = scenario.clone();
-        change(&mut changed);
-        changed
+    let edit_scenario = |change: &dyn Fn(&mut Scenario)| {
+        let mut candidate = scenario.clone();
+        change(&mut candidate);
+        candidate
     };
     let mut candidates = Vec::new();
     for index in 0..scenario.faults.len() {
-        candidates.push(with(&|candidate| drop(candidate.faults.remove(index))));
+        candidates.push(edit_scenario(&|candidate| drop(candidate.faults.remove(index))));
     }
     for (index, client) in scenario.clients.iter().enumerate() {
         if scenario.clients.len() > 1 {
-            candidates.push(with(&|candidate| drop(candidate.clients.remove(index))));
+            candidates.push(edit_scenario(&|candidate| drop(candidate.clients.remove(index))));
         }
         for step in 0..client.steps.len() {
-            candidates.push(with(&|candidate| drop(candidate.clients[index].steps.remove(step))));
+            candidates.push(edit_scenario(&|candidate| {
+                drop(candidate.clients[index].steps.remove(step))
+            }));
         }
     }
     for (index, node) in scenario.nodes().iter().enumerate() {
-        let with_node = |change: &dyn Fn(&mut leaseline::scenario::Node)| {
-            with(&|candidate| {
+        let edit_node = |change: &dyn Fn(&mut leaseline::scenario::Node)| {
+            edit_scenario(&|candidate| {
                 if let Some(group) = &mut candidate.group {
                     change(&mut group.replicas[index]);
                 }
             })
         };
-        candidates.push(with_node(&|node| node.clock.rate_ppm = None));
+        candidates.push(edit_node(&|node| node.clock.rate_ppm = None));
         for pause in 0..node.pauses.len() {
-            candidates.push(with_node(&|node| drop(node.pauses.remove(pause))));
+            candidates.push(edit_node(&|node| drop(node.pauses.remove(pause))));
         }
     }
-    candidates.push(with(&|candidate| {
-        let last = candidate.until.unwrap_or_default().since(Instant::ZERO);
-        candidate.until = Some(Instant::ZERO + last.saturating_sub(Duration::from_millis(100)));
+    candidates.push(edit_scenario(&|candidate| {
+        let duration = candidate.until.unwrap_or_default().since(Instant::ZERO);
+        candidate.until = Some(Instant::ZERO + duration.saturating_sub(Duration::from_millis(100)));
     }));
-    candidates.push(with(&|candidate| {
+    candidates.push(edit_scenario(&|candidate| {
         if let Some(group) = &mut candidate.group {
             group.transfers.clear();
         }

@@ -1,5 +1,6 @@
 //! Test support shared by the workspace: input generators and reference implementations.
 
+pub mod brute_force;
 pub mod conformance;
 pub mod files;
 pub mod fingerprints;
@@ -8,6 +9,5 @@ pub mod fuzz;
 pub mod hostile_links;
 pub mod raft_schedules;
 pub mod random;
-pub mod slow_search;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod strategy;

@@ -23,9 +23,9 @@ const ALLOWANCE_PPM: usize = 100_000;
 /// The leader lease assumptions that a schedule may violate.
 #[derive(Clone, Debug, Default)]
 pub struct DroppedAssumptions {
-    /// Clocks differ by more than the allowance.
-    pub drift: bool,
-    /// A pause may stop the clock, as suspending a virtual machine does.
+    /// Lets clocks drift by more than the allowance.
+    pub bounded_drift: bool,
+    /// Lets a pause stop the clock, as suspending a virtual machine does.
     pub running_clocks: bool,
     /// The safety rules to disable.
     pub rules: Vec<SafetyRule>,
@@ -45,7 +45,7 @@ const END_MS: u64 = 5000;
 const NAMES: [&str; 5] = ["A", "B", "C", "D", "E"];
 
 /// Generates a scenario with pauses, crashes, partitions, slow links and clock drift.
-pub fn scenario(rng: &mut Rng, reads: ReadMode, dropped: &DroppedAssumptions) -> Scenario {
+pub fn scenario(rng: &mut Rng, read_mode: ReadMode, dropped: &DroppedAssumptions) -> Scenario {
     let names = if rng.usize(..3) == 0 { &NAMES[..] } else { &NAMES[..3] };
     let name = |rng: &mut Rng| names[rng.usize(..names.len())].into();
     let distinct_pair = |rng: &mut Rng| {
@@ -53,7 +53,7 @@ pub fn scenario(rng: &mut Rng, reads: ReadMode, dropped: &DroppedAssumptions) ->
         let right = (left + 1 + rng.usize(..names.len() - 1)) % names.len();
         [names[left].into(), names[right].into()]
     };
-    let max_rate_ppm = if dropped.drift { 4 * ALLOWANCE_PPM } else { ALLOWANCE_PPM };
+    let max_rate_ppm = if dropped.bounded_drift { 4 * ALLOWANCE_PPM } else { ALLOWANCE_PPM };
     let node = |rng: &mut Rng, name: &str| {
         let rate_ppm = Some(rng.usize(..=max_rate_ppm) as i32).filter(|_| rng.bool());
         let pause = |rng: &mut Rng| Pause {
@@ -75,7 +75,7 @@ pub fn scenario(rng: &mut Rng, reads: ReadMode, dropped: &DroppedAssumptions) ->
     let transfer = Transfer { at: instant(rng), from, to };
     let group = Group {
         replicas,
-        reads: Some(reads),
+        reads: Some(read_mode),
         without: dropped.rules.clone(),
         start: GroupStart { leader, ..GroupStart::default() },
         transfers: (0..rng.usize(..2)).map(|_| transfer.clone()).collect(),
@@ -83,23 +83,21 @@ pub fn scenario(rng: &mut Rng, reads: ReadMode, dropped: &DroppedAssumptions) ->
     };
     let mut faults = Vec::new();
     for _ in 0..rng.usize(..4) {
-        let (at, length) = (instant(rng), Some(millis(rng, 1..3000)));
+        let (at, duration) = (instant(rng), Some(millis(rng, 1..3000)));
         faults.push(match rng.usize(..6) {
             0 => Fault::Slow {
                 between: distinct_pair(rng),
                 one_way: millis(rng, 1..700),
                 at,
-                duration: length,
+                duration,
             },
             1 => {
                 let [from, to] = distinct_pair(rng);
-                Fault::Partition { cut: Cut::OneWay { from, to }, at, duration: length }
+                Fault::Partition { cut: Cut::OneWay { from, to }, at, duration }
             }
-            2 | 3 => {
-                Fault::Partition { cut: Cut::Between(distinct_pair(rng)), at, duration: length }
-            }
-            4 => Fault::Partition { cut: Cut::All(name(rng)), at, duration: length },
-            _ => Fault::Crash { process: name(rng), restart_after: length, at },
+            2 | 3 => Fault::Partition { cut: Cut::Between(distinct_pair(rng)), at, duration },
+            4 => Fault::Partition { cut: Cut::All(name(rng)), at, duration },
+            _ => Fault::Crash { process: name(rng), restart_after: duration, at },
         });
     }
     let clients = ["P", "Q", "R"].map(|client| Client {
@@ -141,8 +139,8 @@ fn steps(rng: &mut Rng, client: &str) -> Vec<Step> {
 
 /// Compiles a random [`scenario`] and drops, delays or duplicates some messages between replicas.
 /// The scenario format cannot refer to these messages.
-pub fn plan(rng: &mut Rng, reads: ReadMode, dropped: &DroppedAssumptions) -> Plan {
-    let mut plan = compile(&scenario(rng, reads, dropped)).expect("a valid scenario").plan;
+pub fn plan(rng: &mut Rng, read_mode: ReadMode, dropped: &DroppedAssumptions) -> Plan {
+    let mut plan = compile(&scenario(rng, read_mode, dropped)).expect("a valid scenario").plan;
     let first = plan.run_info.service().0;
     for _ in 0..rng.usize(..60) {
         let client = ProcessId(first + rng.usize(..plan.run_info.node_count) as u8);

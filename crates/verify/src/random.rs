@@ -116,7 +116,7 @@ impl<'a> Generator<'a> {
         if self.one_in(5) { 0 } else { self.micros() }
     }
 
-    fn positive(&mut self) -> String {
+    fn positive_duration(&mut self) -> String {
         format!("{}us", self.micros())
     }
 
@@ -187,7 +187,7 @@ impl<'a> Generator<'a> {
             "election_timeout": self.maybe_pick(&["400ms", "1500ms"]),
             "heartbeat": self.maybe_pick(&["150ms", "399ms"]),
             "drift_allowance_ppm": self.maybe(|g| g.below(500_001)),
-            "answers_in": self.maybe(Self::positive),
+            "answers_in": self.maybe(Self::positive_duration),
             "without": self.maybe_keyword::<SafetyRule>().map(|rule| [rule]),
             "writes_to": self.maybe_pick(self.resources),
             "start": {
@@ -234,7 +234,7 @@ impl<'a> Generator<'a> {
             "check": self.maybe(Self::checks),
             "kind": self.maybe_keyword::<resource::Kind>(),
             "highest_token": self.maybe(|g| g.below(50)),
-            "retention": self.maybe(Self::positive),
+            "retention": self.maybe(Self::positive_duration),
             "fence_on": self.maybe_pick(&["writes", "reads-and-writes"]),
             "clock": self.maybe(Self::clock),
         })
@@ -284,7 +284,7 @@ impl<'a> Generator<'a> {
         let mut step = match option {
             0 | 1 => json!({ "acquire": {
                 "retry_every": self.maybe(Self::period),
-                "give_up_after": self.maybe(Self::positive),
+                "give_up_after": self.maybe(Self::positive_duration),
             } }),
             2 => json!({ "try_acquire": { "else": self.maybe_keyword::<Else>() } }),
             3 | 4 => json!({ "check": {
@@ -306,7 +306,7 @@ impl<'a> Generator<'a> {
             13 if self.one_in(3) => json!({ "exit": {} }),
             14 if depth > 0 => json!({ "repeat": {
                 "times": 1 + self.below(3),
-                "every": self.maybe(Self::positive),
+                "every": self.maybe(Self::positive_duration),
                 "steps": (0..=self.below(3)).map(|_| self.step(depth - 1)).collect::<Value>(),
             } }),
             _ => json!({ "work": self.duration() }),
@@ -342,12 +342,12 @@ impl<'a> Generator<'a> {
         json!({
             "at": after.is_none().then(|| self.instant()),
             "after": after,
-            "for": self.positive(),
+            "for": self.positive_duration(),
             "cause": self.maybe_keyword::<PauseCause>(),
             "scope": self.maybe_pick(&["process", "worker", "renewer"]),
             "clock": self.maybe_pick(&["runs", "stops"]),
-            "run": self.maybe(Self::positive),
-            "stall": self.maybe(Self::positive),
+            "run": self.maybe(Self::positive_duration),
+            "stall": self.maybe(Self::positive_duration),
         })
     }
 
@@ -359,7 +359,7 @@ impl<'a> Generator<'a> {
     }
 
     fn fault(&mut self) -> Value {
-        let (at, duration) = (self.instant(), self.maybe(Self::positive));
+        let (at, duration) = (self.instant(), self.maybe(Self::positive_duration));
         let [from, to] = self.two_processes();
         match self.below(if self.is_group { 7 } else { 10 }) {
             0 => json!({ "delay": { "message": self.message(), "by": self.duration() } }),

@@ -7,15 +7,15 @@ use crate::random::{self, Coordinator};
 
 /// Generates scenarios with a lock service or a Raft group.
 pub fn scenarios() -> impl Strategy<Value = Scenario> {
-    prop_oneof![3 => lock_scenarios(), 1 => with(Coordinator::Raft)]
+    prop_oneof![3 => lock_scenarios(), 1 => scenarios_for(Coordinator::Raft)]
 }
 
 /// Generates scenarios with a lock service.
 pub fn lock_scenarios() -> impl Strategy<Value = Scenario> {
-    with(Coordinator::Lock)
+    scenarios_for(Coordinator::Lock)
 }
 
-fn with(coordinator: Coordinator) -> impl Strategy<Value = Scenario> {
+fn scenarios_for(coordinator: Coordinator) -> impl Strategy<Value = Scenario> {
     prop::collection::vec(any::<u32>(), 0..500)
         .prop_map(move |choices| random::document(coordinator, &choices).scenario)
 }

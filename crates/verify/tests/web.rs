@@ -14,7 +14,7 @@ const NATIVE: &str = include_str!("it/snapshots/it__fingerprints__gallery.snap")
 #[wasm_bindgen_test]
 fn wasm_traces_match_native_traces() {
     let (_, native) = NATIVE.rsplit_once("---\n").expect("a stored snapshot");
-    let wasm = fingerprints::of_gallery();
+    let wasm = fingerprints::for_gallery();
     assert!(wasm.lines().count() > 1, "the gallery is empty");
     assert_eq!(wasm.trim_end(), native.trim_end());
 }

@@ -41,7 +41,7 @@ pub struct MapRequest {
     /// The send time of each write. Only the page uses it, to label the columns.
     #[serde(skip)]
     pub send_times: Vec<Instant>,
-    /// The maximum of the horizontal and vertical axes.
+    /// The upper bounds of the horizontal and vertical axes.
     pub max: (Duration, Duration),
     /// The number of columns and rows.
     pub size: (usize, usize),

@@ -1,4 +1,4 @@
-use leaseline::explore::{Cell, MapTarget, READS};
+use leaseline::explore::{Cell, MapTarget, READ_FIRST_ID};
 use leaseline::scenario::gallery_entry;
 use leaseline::time::Duration;
 use leaseline::{Document, Scenario};
@@ -85,14 +85,18 @@ fn a_protected_design_lists_its_safeguards() {
     for (name, variant, id, prefix) in [
         ("external-api", Some("idempotent"), "idempotency-key", "Without it, "),
         ("fence-not-yet-raised", Some("compare and set"), "version", "Without it, "),
-        ("tokens-33-34", None, READS, "If they read first, "),
+        ("tokens-33-34", None, READ_FIRST_ID, "If they read first, "),
     ] {
         let state =
             Page::exploring(gallery(name, variant)).wait_for(|state| state.remedies_complete);
         assert_eq!(state.answer, Some(Answer::Protected), "{name}");
         let safeguard = state.remedies.iter().find(|remedy| remedy.id == id).expect(name);
         assert!(safeguard.sentence.starts_with(prefix), "{}", safeguard.sentence);
-        assert_eq!(state.sentence.ends_with("read before they write."), id == READS, "{name}");
+        assert_eq!(
+            state.sentence.ends_with("read before they write."),
+            id == READ_FIRST_ID,
+            "{name}"
+        );
     }
 }
 

@@ -1,6 +1,6 @@
 //! Locates a scenario on its safety map and converts map positions into edits.
 
-use crate::app::edit::{MessageEdit, faults};
+use crate::app::edit::{MessageEdit, message_faults};
 use crate::app::{App, Edit, PauseEdit, PauseRef, Run, Selection, describe};
 use leaseline::explore::MapTarget;
 use leaseline::id::ProcessId;
@@ -25,9 +25,9 @@ keyword_enums! {
 }
 
 /// The number of columns and rows. A map of writes has at most one column per write.
-const CELLS: (usize, usize) = (24, 16);
-/// Round cell sizes, in milliseconds.
-const STEPS: [u64; 14] = [
+const GRID_SIZE: (usize, usize) = (24, 16);
+/// The cell sizes that an axis can use.
+const CELL_SIZES_MS: [u64; 14] = [
     50, 100, 250, 500, 1000, 2000, 4000, 5000, 10_000, 20_000, 60_000, 300_000, 600_000, 3_600_000,
 ];
 /// The shortest duration that a drag can set.
@@ -63,11 +63,11 @@ impl MapPosition {
             choices.extend([MapAxes::Start, MapAxes::Ttl]);
         }
         choices.extend(writer.is_some().then_some(MapAxes::Sent));
-        let wanted = app.panels.layout.map_axes.filter(|axes| choices.contains(axes));
-        let axes = wanted.or(choices.first().copied())?;
+        let preferred_axes = app.panels.layout.map_axes.filter(|axes| choices.contains(axes));
+        let axes = preferred_axes.or(choices.first().copied())?;
         match axes {
             MapAxes::Start | MapAxes::Ttl => pause_position(app, pause?, axes, choices),
-            MapAxes::Sent => write_position(app, late_writes(app, writer?)?, choices),
+            MapAxes::Sent => write_position(app, client_writes(app, writer?)?, choices),
         }
     }
 
@@ -78,22 +78,23 @@ impl MapPosition {
             Duration::from_millis(tenths as u64 * 100)
         };
         let (max_x, max_y) = self.request.max;
-        let length = scale(y, max_y);
+        let duration = scale(y, max_y);
         match &self.request.target {
             MapTarget::Pause { pause: (client, index), over_ttl: false } => {
                 let start = Instant::ZERO + scale(x, max_x);
-                let range = TimeRange::new(start, start + length.max(MIN_DURATION));
+                let range = TimeRange::new(start, start + duration.max(MIN_DURATION));
                 Edit::Pause(PauseRef { process: *client, index: *index }, PauseEdit::Range(range))
             }
             MapTarget::Pause { pause: (client, index), over_ttl: true } => {
-                let (ttl, length) = (scale(x, max_x).max(MIN_DURATION), length.max(MIN_DURATION));
+                let (ttl, duration) =
+                    (scale(x, max_x).max(MIN_DURATION), duration.max(MIN_DURATION));
                 let mut new = Scenario::clone(&self.scenario);
                 new.set_ttl(Ttl::After(ttl));
-                new.clients[*client].pauses[*index].duration = length;
-                let (ttl, length) = (describe::duration(ttl), describe::duration(length));
+                new.clients[*client].pauses[*index].duration = duration;
+                let (ttl, duration) = (describe::duration(ttl), describe::duration(duration));
                 Edit::Replace(
                     Rc::new(new),
-                    format!("The TTL is {ttl}, and the pause lasts {length}"),
+                    format!("The TTL is {ttl}, and the pause lasts {duration}"),
                 )
             }
             MapTarget::Writes(writes) => {
@@ -101,11 +102,11 @@ impl MapPosition {
                 let column = column.min(writes.len() - 1);
                 let write = writes[column];
                 // The delay identifies the column, so switching columns needs a nonzero one.
-                let is_other = (self.fraction.0 * writes.len() as f64) as usize != column;
-                let length = if is_other { length.max(MIN_DURATION) } else { length };
+                let changes_column = (self.fraction.0 * writes.len() as f64) as usize != column;
+                let duration = if changes_column { duration.max(MIN_DURATION) } else { duration };
                 // The request's scenario has this client's write delays removed.
                 let mut new = Scenario::clone(&self.request.scenario);
-                let delay = MessageEdit::Delay(length);
+                let delay = MessageEdit::Delay(duration);
                 // At the fault limit, the write stays undelayed.
                 let _ = Edit::Message(write, delay).apply(&mut new);
                 let client =
@@ -145,7 +146,7 @@ fn pause_position(
     let pause = pause_ref.get(scenario)?;
     let (start, ttl) = (pause.start.at()?, app.shown().ttl().duration()?);
     let over_ttl = axes == MapAxes::Ttl;
-    let max = ranges(&app.document.version().scenario, pause_ref, over_ttl)?;
+    let max = axis_limits(&app.document.version().scenario, pause_ref, over_ttl)?;
     let x = if over_ttl { ttl } else { start.since(Instant::ZERO) };
     let mut base = Scenario::clone(scenario);
     let base_pause = &mut base.clients[pause_ref.process].pauses[pause_ref.index];
@@ -171,7 +172,7 @@ fn pause_position(
             target: MapTarget::Pause { pause: (pause_ref.process, pause_ref.index), over_ttl },
             send_times: Vec::new(),
             max,
-            size: CELLS,
+            size: GRID_SIZE,
         },
         label,
         scenario: scenario.clone(),
@@ -180,32 +181,39 @@ fn pause_position(
 
 /// Returns the maximum of each axis. `before` is the scenario at the start of the drag, so that
 /// the map does not rescale under the pointer.
-fn ranges(before: &Scenario, pause_ref: PauseRef, over_ttl: bool) -> Option<(Duration, Duration)> {
+fn axis_limits(
+    before: &Scenario,
+    pause_ref: PauseRef,
+    over_ttl: bool,
+) -> Option<(Duration, Duration)> {
     let plan = compile(before).ok()?.plan;
-    let length = pause_ref.get(before).map_or(Duration::ZERO, |pause| pause.duration);
+    let duration = pause_ref.get(before).map_or(Duration::ZERO, |pause| pause.duration);
     let ttl = plan.ttl.unwrap_or_default();
     let x = match over_ttl {
         false => plan.until().since(Instant::ZERO).micros() * 11 / 20,
-        true => ttl.max(length).micros() * 8 / 5,
+        true => ttl.max(duration).micros() * 8 / 5,
     };
-    Some((rounded(x, CELLS.0), max_duration(ttl, length)))
+    Some((round_to_cells(x, GRID_SIZE.0), max_duration(ttl, duration)))
 }
 
 /// Returns the longest pause or delay on the map.
 fn max_duration(ttl: Duration, current: Duration) -> Duration {
-    rounded((ttl.micros() * 8 / 5).max(current.micros() * 7 / 5), CELLS.1)
+    round_to_cells((ttl.micros() * 8 / 5).max(current.micros() * 7 / 5), GRID_SIZE.1)
 }
 
-/// Rounds `total` microseconds to `n` cells of a size from [`STEPS`].
-fn rounded(total: u64, n: usize) -> Duration {
-    let min_step = total / 1000 / n as u64 * 9 / 10;
-    let step = STEPS.into_iter().find(|step| *step >= min_step).unwrap_or(STEPS[STEPS.len() - 1]);
-    Duration::from_millis(step * n as u64)
+/// Rounds `total` microseconds to `cell_count` cells of a size from [`CELL_SIZES_MS`].
+fn round_to_cells(total: u64, cell_count: usize) -> Duration {
+    let min_step = total / 1000 / cell_count as u64 * 9 / 10;
+    let step = CELL_SIZES_MS
+        .into_iter()
+        .find(|step| *step >= min_step)
+        .unwrap_or(CELL_SIZES_MS[CELL_SIZES_MS.len() - 1]);
+    Duration::from_millis(step * cell_count as u64)
 }
 
 /// One client's writes and their send times in a copy of the scenario without their delays.
 #[derive(Debug)]
-struct LateWrites {
+struct ClientWrites {
     writes: Vec<(MessageName, Instant)>,
     undelayed: Scenario,
 }
@@ -226,36 +234,36 @@ fn writer(app: &App) -> Option<ProcessId> {
     clients.find(|client| run.report.history.messages.iter().any(is_write_of(*client)))
 }
 
-fn late_writes(app: &App, client: ProcessId) -> Option<LateWrites> {
+fn client_writes(app: &App, client: ProcessId) -> Option<ClientWrites> {
     let scenario = app.scenario();
-    let sent = |run: &Run| {
+    let writes_in = |run: &Run| {
         let is_write = is_write_of(client);
         let writes = run.report.history.messages.iter().filter(|message| is_write(message));
-        writes.map(|message| (message.name, message.sent)).collect::<Vec<_>>()
+        writes.map(|message| (message.name, message.sent_at)).collect::<Vec<_>>()
     };
-    let mut writes = sent(app.shown().run());
+    let mut writes = writes_in(app.shown().run());
     let mut undelayed = Scenario::clone(scenario);
     for (write, _) in &writes {
-        if faults(scenario, *write).delay > Duration::ZERO {
+        if message_faults(scenario, *write).delay > Duration::ZERO {
             Edit::Message(*write, MessageEdit::Delay(Duration::ZERO)).apply(&mut undelayed).ok()?;
         }
     }
     if undelayed != **scenario {
-        writes = sent(&Run::from_scenario(&undelayed).ok()?);
+        writes = writes_in(&Run::from_scenario(&undelayed).ok()?);
     }
     // If there are more writes than columns, sample them evenly and keep the last.
-    let stride = writes.len().div_ceil(CELLS.0).max(1);
+    let stride = writes.len().div_ceil(GRID_SIZE.0).max(1);
     let last = writes.len().checked_sub(1)?;
     let mut indices = 0..;
     writes.retain(|_| {
         indices.next().is_some_and(|index: usize| (last - index).is_multiple_of(stride))
     });
-    Some(LateWrites { writes, undelayed })
+    Some(ClientWrites { writes, undelayed })
 }
 
-fn write_position(app: &App, late: LateWrites, choices: Vec<MapAxes>) -> Option<MapPosition> {
-    let (scenario, LateWrites { writes, undelayed }) = (app.scenario(), late);
-    let delay = |scenario: &Scenario, write: MessageName| faults(scenario, write).delay;
+fn write_position(app: &App, source: ClientWrites, choices: Vec<MapAxes>) -> Option<MapPosition> {
+    let (scenario, ClientWrites { writes, undelayed }) = (app.scenario(), source);
+    let delay = |scenario: &Scenario, write: MessageName| message_faults(scenario, write).delay;
     let is_late = |(write, _): &(MessageName, Instant)| delay(scenario, *write) > Duration::ZERO;
     let is_selected =
         |(write, _): &(MessageName, Instant)| app.selection() == Some(Selection::Message(*write));
@@ -272,16 +280,16 @@ fn write_position(app: &App, late: LateWrites, choices: Vec<MapAxes>) -> Option<
         app.shown().plan().run_info.time.instant(sent),
         describe::duration(write_delay)
     );
-    let (names, sent): (Vec<_>, Vec<_>) = writes.into_iter().unzip();
+    let (names, send_times): (Vec<_>, Vec<_>) = writes.into_iter().unzip();
     Some(MapPosition {
         axes: MapAxes::Sent,
         choices,
         fraction: ((column as f64 + 0.5) / names.len() as f64, fraction(write_delay, max.1)),
         request: MapRequest {
             scenario: Rc::new(undelayed),
-            size: (names.len(), CELLS.1),
+            size: (names.len(), GRID_SIZE.1),
             target: MapTarget::Writes(names),
-            send_times: sent,
+            send_times,
             max,
         },
         label,

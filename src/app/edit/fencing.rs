@@ -20,8 +20,8 @@ impl ShownScenario {
     /// Returns whether every resource that the switch applies to checks tokens, or `None` if there
     /// is no such resource or no token to check.
     pub(crate) fn fencing(&self) -> Option<bool> {
-        let all = self.plan().resources.iter().map(|resource| &resource.checks);
-        let mut checks = all.filter(|checks| can_fence(checks)).peekable();
+        let all_checks = self.plan().resources.iter().map(|resource| &resource.checks);
+        let mut checks = all_checks.filter(|checks| can_fence(checks)).peekable();
         let on = checks.peek().is_some().then(|| checks.all(is_fenced));
         on.filter(|on| *on || issues_tokens(self.run()) != Some(false))
     }
@@ -77,8 +77,8 @@ mod tests {
     use std::rc::Rc;
 
     fn with_checks(checks: &[Check]) -> Scenario {
-        let resource = |(n, check): (usize, &Check)| Resource {
-            name: format!("storage{n}").into(),
+        let resource = |(index, check): (usize, &Check)| Resource {
+            name: format!("storage{index}").into(),
             check: Some((*check).into()),
             ..Default::default()
         };

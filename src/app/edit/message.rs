@@ -34,7 +34,7 @@ pub(super) fn name(scenario: &Scenario, message: MessageName) -> Option<String> 
 }
 
 /// Returns the faults of a message.
-pub(crate) fn faults(scenario: &Scenario, message: MessageName) -> MessageFaults {
+pub(crate) fn message_faults(scenario: &Scenario, message: MessageName) -> MessageFaults {
     let mut faults = MessageFaults::default();
     let Some(name) = name(scenario, message) else { return faults };
     for fault in &scenario.faults {
@@ -57,7 +57,7 @@ impl MessageEdit {
         let Some(message) = name(scenario, id) else {
             return Err(EditError("faults cannot target this message".to_owned()));
         };
-        let is_old = |fault: &Fault| match (self, fault) {
+        let is_replaced = |fault: &Fault| match (self, fault) {
             (Self::Delay(_), Fault::Delay { message: target, .. })
             | (Self::Lost(_), Fault::Drop { message: target })
             | (Self::Duplicate(_), Fault::Duplicate { message: target, .. }) => {
@@ -66,8 +66,8 @@ impl MessageEdit {
             _ => false,
         };
         // An updated fault keeps its position in the list.
-        let index = scenario.faults.iter().position(is_old).unwrap_or(scenario.faults.len());
-        scenario.faults.retain(|fault| !is_old(fault));
+        let index = scenario.faults.iter().position(is_replaced).unwrap_or(scenario.faults.len());
+        scenario.faults.retain(|fault| !is_replaced(fault));
         let new = match self {
             Self::Delay(by) if by > Duration::ZERO => {
                 Some(Fault::Delay { message, by: by.min(HORIZON) })
@@ -133,10 +133,10 @@ mod tests {
         let message = "A.write#1".to_owned();
         assert_eq!(scenario.faults[0], Fault::Delay { message, by: seconds(3) });
         assert_eq!(scenario.faults.len(), 2);
-        assert_eq!(faults(&scenario, WRITE).delay, seconds(3));
+        assert_eq!(message_faults(&scenario, WRITE).delay, seconds(3));
         delay(Duration::ZERO, &mut scenario);
-        assert_eq!(faults(&scenario, WRITE), MessageFaults::default());
-        assert!(faults(&scenario, WRITE.response()).lost, "the response is unaffected");
+        assert_eq!(message_faults(&scenario, WRITE), MessageFaults::default());
+        assert!(message_faults(&scenario, WRITE.response()).lost, "the response is unaffected");
     }
 
     #[test]
@@ -144,7 +144,7 @@ mod tests {
         let mut scenario = scenario();
         let message = "A.write#1.try1.reply".to_owned();
         scenario.faults.push(Fault::Duplicate { message, after: seconds(1) });
-        assert_eq!(faults(&scenario, WRITE.response()).duplicate_after, Some(seconds(1)));
+        assert_eq!(message_faults(&scenario, WRITE.response()).duplicate_after, Some(seconds(1)));
         MessageEdit::Duplicate(None).apply(&mut scenario, WRITE.response()).expect("applies");
         assert!(scenario.faults.is_empty());
     }

@@ -13,7 +13,7 @@ mod system;
 mod value;
 
 pub(crate) use fault::{FaultEdit, fault_time};
-pub(crate) use message::{MessageEdit, faults};
+pub(crate) use message::{MessageEdit, message_faults};
 pub(crate) use pause::{MIN_PAUSE, PauseEdit, PauseRef, new_pause};
 pub(crate) use step::{WorkBefore, work_before};
 pub(crate) use system::issues_tokens;
@@ -131,8 +131,8 @@ impl Edit {
                     describe::pause_edit(edit, scenario.time_format())
                 )
             }
-            Self::AddPause { process: target, .. } => {
-                format!("Added a pause to {}.", name_of(*target))
+            Self::AddPause { process, .. } => {
+                format!("Added a pause to {}.", name_of(*process))
             }
             Self::RemovePause(target) => {
                 format!("Removed a pause from {}.", name_of(target.process))
@@ -141,8 +141,8 @@ impl Edit {
                 let name = message::name(scenario, *target).unwrap_or_default();
                 describe::message_edit(&name, *edit)
             }
-            Self::WorkBefore { client: target, step, duration } => {
-                describe::work_before(name_of(*target), step.0 + 1, *duration)
+            Self::WorkBefore { client, step, duration } => {
+                describe::work_before(name_of(*client), step.0 + 1, *duration)
             }
             Self::Fault(index, _) => match scenario.faults.get(*index).and_then(fault_time) {
                 Some((at, Some(duration))) => format!(

@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn moving_keeps_the_length_and_resizing_keeps_the_start() {
+    fn moving_keeps_the_duration_and_resizing_keeps_the_start() {
         let mut pause = eleven_seconds();
         PauseEdit::Move(seconds(2)).apply(&mut pause);
         assert_eq!(pause, default_pause(seconds(2), Duration::from_seconds(11)));

@@ -96,7 +96,7 @@ mod tests {
         Document::from_value(value).expect("valid").scenario
     }
 
-    fn after(mut scenario: Scenario, step: u16, duration: u64) -> serde_json::Value {
+    fn edited_client(mut scenario: Scenario, step: u16, duration: u64) -> serde_json::Value {
         set_work_before(&mut scenario, 0, StepId(step), Duration::from_seconds(duration))
             .expect("applies");
         print(&scenario)["clients"][0].clone()
@@ -105,7 +105,7 @@ mod tests {
     #[test]
     fn the_work_before_a_step_grows() {
         let steps = json!([{ "acquire": {} }, { "work": "2s" }, { "write": "x" }]);
-        let client = after(program(steps.clone()), 2, 5);
+        let client = edited_client(program(steps.clone()), 2, 5);
         assert_eq!(client["steps"][1], json!({ "work": "5s" }));
         assert_eq!(
             work_before(&program(steps).clients[0], StepId(2)).map(WorkBefore::duration),
@@ -116,17 +116,17 @@ mod tests {
     #[test]
     fn inserts_missing_work_or_delays_the_start() {
         let steps = json!([{ "acquire": {} }, { "write": "x" }]);
-        let client = after(program(steps.clone()), 1, 3);
+        let client = edited_client(program(steps.clone()), 1, 3);
         assert_eq!(client["steps"][1], json!({ "work": "3s" }));
-        assert_eq!(after(program(steps), 0, 3)["starts"], json!("3s"));
+        assert_eq!(edited_client(program(steps), 0, 3)["starts"], json!("3s"));
     }
 
     #[test]
-    fn a_step_inside_a_repeat_is_found_in_any_round() {
+    fn finds_a_step_in_any_iteration_of_a_repeat() {
         let repeat = json!({ "times": 3, "steps": [{ "work": "1s" }, { "write": "x" }] });
         let scenario = program(json!([{ "acquire": {} }, { "repeat": repeat }]));
-        // acquire, work, write, work, write: the second round's write.
-        let client = after(scenario, 4, 4);
+        // acquire, work, write, work, write: step 4 is the write in the second iteration.
+        let client = edited_client(scenario, 4, 4);
         assert_eq!(client["steps"][1]["repeat"]["steps"][0], json!({ "work": "4s" }));
     }
 }

@@ -52,7 +52,7 @@ fn has_setting(system: System, key: &str, value: Value) -> bool {
         system.settings.iter().map(|(setting, _)| setting).find(|setting| setting.key == key);
     setting.is_some_and(|setting| match (setting.kind, value) {
         (Kind::Keyword(keywords), Value::Keyword(keyword)) => keywords().contains(&keyword),
-        (Kind::Duration { allow_never: never, .. }, Value::Never) => never,
+        (Kind::Duration { allow_never, .. }, Value::Never) => allow_never,
         (Kind::Duration { .. }, Value::Duration(_)) | (Kind::Number(_), Value::Number(_)) => true,
         _ => false,
     })

@@ -93,9 +93,9 @@ impl Path {
 
 impl fmt::Display for Path {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (n, key) in self.0.iter().enumerate() {
+        for (depth, key) in self.0.iter().enumerate() {
             match key {
-                Key::Name(name) if n == 0 => f.write_str(name)?,
+                Key::Name(name) if depth == 0 => f.write_str(name)?,
                 Key::Name(name) => write!(f, ".{name}")?,
                 Key::Item(index) => write!(f, "[{index}]")?,
             }
@@ -214,7 +214,7 @@ mod tests {
     }
 
     /// Applies the edit to the default scenario and returns its JSON.
-    fn after(path: &Path, edit: ValueEdit) -> Result<Value, String> {
+    fn edited_json(path: &Path, edit: ValueEdit) -> Result<Value, String> {
         let mut scenario = default_scenario();
         edit.apply(path, &mut scenario).map_err(|error| error.0)?;
         Ok(print(&scenario))
@@ -223,17 +223,18 @@ mod tests {
     #[test]
     fn put_creates_parents_and_remove_deletes_the_key() {
         let path = client(0).key("lease").key("renew_every");
-        let value = after(&path, ValueEdit::Put(json!("3s"))).expect("valid edit");
+        let value = edited_json(&path, ValueEdit::Put(json!("3s"))).expect("valid edit");
         assert_eq!(path.get(&value), Some(&json!("3s")));
         let path = client(1).key("lease").key("retry_every");
-        let value = after(&path, ValueEdit::Remove).expect("valid edit");
+        let value = edited_json(&path, ValueEdit::Remove).expect("valid edit");
         assert_eq!(path.get(&value), None);
     }
 
     #[test]
     fn expands_a_short_form_into_an_object() {
         let write = client(1).key("steps").item(2).key("write");
-        let value = after(&write.key("token"), ValueEdit::Put(json!("none"))).expect("valid edit");
+        let value =
+            edited_json(&write.key("token"), ValueEdit::Put(json!("none"))).expect("valid edit");
         let expected = json!({ "value": "B: write under valid lease", "token": "none" });
         assert_eq!(write.get(&value), Some(&expected));
     }
@@ -242,7 +243,7 @@ mod tests {
     fn inserts_swaps_and_removes_items() {
         let steps = client(1).key("steps");
         let kinds = |edit, index| {
-            let value = after(&steps.item(index), edit).expect("valid edit");
+            let value = edited_json(&steps.item(index), edit).expect("valid edit");
             let list = steps.get(&value).and_then(Value::as_array).expect("steps").clone();
             let key =
                 |step: &Value| step.as_object().and_then(|object| object.keys().next().cloned());
@@ -256,10 +257,10 @@ mod tests {
     #[test]
     fn errors_include_the_path() {
         let error =
-            after(&client(0).key("starts"), ValueEdit::Put(json!(5))).expect_err("a number");
+            edited_json(&client(0).key("starts"), ValueEdit::Put(json!(5))).expect_err("a number");
         assert!(error.starts_with("clients[0].starts: "), "{error}");
         let missing = client(7).key("starts");
-        assert!(after(&missing, ValueEdit::Put(json!("1s"))).is_err());
+        assert!(edited_json(&missing, ValueEdit::Put(json!("1s"))).is_err());
         assert_eq!(missing.to_string(), "clients[7].starts");
     }
 }

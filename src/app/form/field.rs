@@ -14,7 +14,7 @@ static SCHEMA: LazyLock<Value> = LazyLock::new(|| {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Field(&'static Value);
 
-/// The way a value is edited. It follows from the JSON type, unless the schema sets `x-kind`.
+/// The kind of input control for a value: its `x-kind` in the schema, or else its JSON type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum FieldKind {
@@ -109,7 +109,7 @@ impl Field {
         variants.filter_map(|variant| variant["required"][0].as_str()).collect()
     }
 
-    /// Returns the way the value is edited.
+    /// Returns the kind of input control for the value.
     pub(crate) fn kind(self) -> FieldKind {
         let parse = |value: &Value| value.as_str().and_then(|_| FieldKind::deserialize(value).ok());
         match parse(self.get("x-kind")) {

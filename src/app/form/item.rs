@@ -34,8 +34,8 @@ pub(crate) fn item_title(kind: &str, index: usize, value: &Value) -> String {
     let title = match entry {
         Some((key, Value::String(short))) => format!("{}: {short}", key.replace('_', " ")),
         Some((key, inner)) => {
-            let about = ["value", "message", "process", "how", "times"];
-            let about = about.iter().find_map(|key| inner.get(key));
+            let detail_keys = ["value", "message", "process", "how", "times"];
+            let about = detail_keys.iter().find_map(|key| inner.get(key));
             let about = about
                 .map(|detail| detail.as_str().map_or_else(|| detail.to_string(), str::to_owned));
             let about = about.map_or_else(String::new, |detail| format!(": {detail}"));
@@ -53,8 +53,8 @@ pub(crate) fn item_title(kind: &str, index: usize, value: &Value) -> String {
 /// Returns the first seven words of `text`.
 fn excerpt(text: &str) -> String {
     let words: Vec<_> = text.split_whitespace().take(7).collect();
-    let rest = if text.split_whitespace().nth(7).is_some() { " …" } else { "" };
-    format!("{}{rest}", words.join(" "))
+    let ellipsis = if text.split_whitespace().nth(7).is_some() { " …" } else { "" };
+    format!("{}{ellipsis}", words.join(" "))
 }
 
 /// Returns the initial value of an object that needs several keys to be valid.

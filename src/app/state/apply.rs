@@ -5,14 +5,14 @@ use crate::app::document::OpenDocument;
 use crate::app::edit::{Edit, Path, ValueEdit};
 use crate::app::history::MAX_UNDO;
 use crate::app::selection::Selection;
-use crate::app::source::Source as SourceText;
+use crate::app::source::SourceText;
 use crate::app::state::App;
 use crate::app::version::Version;
 use crate::app::viewport::Viewport;
 use leaseline::scenario::{Document, Scenario};
 
 /// The scenario that "New" opens.
-const EMPTY: &str = r#"{
+const NEW_SCENARIO: &str = r#"{
   "leaseline": 1,
   "title": "New scenario",
   "resources": [ { "name": "storage", "check": "token" } ],
@@ -31,7 +31,7 @@ impl App {
             Command::SelectVariant(variant) => self.open_variant(variant),
             Command::Reset => self.open_variant(self.document.version().variant.clone()),
             Command::Load(text) => self.load(&text),
-            Command::New => self.load(EMPTY),
+            Command::New => self.load(NEW_SCENARIO),
             Command::OpenLink(link) => self.open_link(&link),
             Command::OpenDraft(draft) => draft.open(self),
             Command::Lesson(command) => self.apply_lesson_command(command),
@@ -94,7 +94,7 @@ impl App {
     /// Opens a version in the workbench as one undo step.
     pub(in crate::app) fn open(&mut self, version: Version) {
         self.commit();
-        let description = version.name();
+        let description = version.description();
         match self.document.replace(version, description) {
             Ok(()) => {
                 self.leave_lesson();

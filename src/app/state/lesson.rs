@@ -30,7 +30,7 @@ impl App {
     }
 
     /// Marks the lesson as restored from an earlier visit.
-    pub(crate) fn resume_lesson(&mut self) {
+    pub(crate) fn mark_lesson_resumed(&mut self) {
         if let Some(lesson) = &mut self.lesson {
             lesson.is_resumed = lesson.index > 0;
         }
@@ -51,7 +51,7 @@ impl App {
         let last = lesson.steps().len() - 1;
         match command {
             LessonCommand::Next if lesson.index == last => {
-                let next = lesson.number().and_then(|number| LESSONS.get(number + 1));
+                let next = lesson.gallery_index().and_then(|index| LESSONS.get(index + 1));
                 return match next {
                     Some(name) => self.open_lesson(Some((*name).to_owned()), 0),
                     None => self.leave_lesson(),
@@ -116,12 +116,13 @@ impl App {
         let Some(lesson) = &mut self.lesson else { return };
         let end = self.document.shown().plan().until();
         let until = lesson.until(end);
-        let before =
-            lesson.visible_until().filter(|before| is_same && *before < until.unwrap_or(end));
-        lesson.animate_from = before;
-        let first = lesson.initial_version().filter(|_| lesson.step().task.is_some());
+        let previous_end = lesson
+            .visible_until()
+            .filter(|previous_end| is_same && *previous_end < until.unwrap_or(end));
+        lesson.animate_from = previous_end;
+        let initial = lesson.initial_version().filter(|_| lesson.step().task.is_some());
         lesson.original =
-            first.and_then(|first| ShownScenario::new(first.scenario).ok().map(Shared::new));
+            initial.and_then(|initial| ShownScenario::new(initial.scenario).ok().map(Shared::new));
         lesson.truncated = until.map(|until| Shared::new(self.document.shown().truncated(until)));
         self.viewport.selection = lesson.handles().first().map(|(item, _)| Selection::from(*item));
     }

@@ -20,8 +20,8 @@ pub(crate) fn compare_menu(app: &App, dispatch: &Callback<Command>) -> Html {
         .unwrap_or(0);
     let panels = app.panels.layout.clone();
     let onchoose = dispatch.reform(move |index: String| {
-        let chosen = index.parse().ok().and_then(|index: usize| comparisons.get(index));
-        let compare = chosen.map_or(Compare::Nothing, |(compare, _)| compare.clone());
+        let selected = index.parse().ok().and_then(|index: usize| comparisons.get(index));
+        let compare = selected.map_or(Compare::Nothing, |(compare, _)| compare.clone());
         panels.update(|panels| panels.compare = compare)
     });
     compact_menu("Compare with", "compare", &current.to_string(), choices, onchoose)

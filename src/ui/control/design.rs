@@ -2,7 +2,7 @@
 
 use crate::app::{Advice, App, Card, Command, Edit, ShownScenario, describe};
 use crate::ui::panel::click;
-use leaseline::explore::{Answer, READS, format_count};
+use leaseline::explore::{Answer, READ_FIRST_ID, format_count};
 use leaseline::property::Verdict;
 use leaseline::scenario::Scenario;
 use leaseline_draw::Shared;
@@ -12,13 +12,13 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 /// The id of the fencing remedy, whose row is shown even before any remedy is tested.
-const FENCE: &str = "token";
+const FENCE_REMEDY_ID: &str = "token";
 
 /// The message shown when the worker fails.
 const SEARCH_FAILED: &str = "Cannot try other schedules: the search failed to load or crashed.";
 
 /// Renders the answer and the remedies. `retry` is present only if the search failed.
-pub(crate) fn design(
+pub(crate) fn design_panel(
     app: &App,
     state: Option<&DesignState>,
     retry: Option<&Callback<MouseEvent>>,
@@ -42,15 +42,15 @@ pub(crate) fn design(
 
 /// Renders the answer before any results arrive. A violation in the current run already decides it.
 fn initial_answer(app: &App, retry: Option<&Callback<MouseEvent>>) -> Html {
-    let does_harm = app.shown().run().report.verdict == Verdict::Violated;
-    let answer = does_harm.then_some(Answer::Unsafe).or(retry.map(|_| Answer::NotKnown));
+    let causes_harm = app.shown().run().report.verdict == Verdict::Violated;
+    let answer = causes_harm.then_some(Answer::Unsafe).or(retry.map(|_| Answer::NotKnown));
     html! {
         <section class={classes!("design-answer", answer.map_or("searching", keyword))} data-testid="answer"
             data-answer={answer.map_or("", keyword)}>
             { answer_icon(answer, 32) }
             <div>
                 <h2>{ title(answer) }</h2>
-                if does_harm { <p>{ "This run causes harm." }</p> }
+                if causes_harm { <p>{ "This run causes harm." }</p> }
                 if let Some(retry) = retry {
                     <p>{ SEARCH_FAILED }</p>
                     <div class="row">{ retry_button(retry) }</div>
@@ -79,12 +79,12 @@ fn answer(
     // Offer the counterexample only if it differs from the current scenario. Compare with the
     // committed version, so that the layout does not shift during a drag.
     let committed = &app.document.version().scenario;
-    let differs = |nearest: &&Rc<Scenario>| {
-        Scenario { until: committed.until, ..Scenario::clone(nearest) } != **committed
+    let differs = |counterexample: &&Rc<Scenario>| {
+        Scenario { until: committed.until, ..Scenario::clone(counterexample) } != **committed
     };
-    let show_counterexample = state.counterexample.as_ref().filter(differs).map(|nearest| {
+    let show_counterexample = state.counterexample.as_ref().filter(differs).map(|counterexample| {
         let description = "The nearest harmful schedule".to_owned();
-        click(dispatch, Command::Edit(Edit::Replace(nearest.clone(), description)))
+        click(dispatch, Command::Edit(Edit::Replace(counterexample.clone(), description)))
     });
     let count = match (state.harmful, state.schedules) {
         (0, total) => format!("{} schedules tried", format_count(total)),
@@ -134,27 +134,27 @@ fn has_no_writes(app: &App) -> bool {
 }
 
 fn remedies(app: &App, state: Option<&DesignState>, dispatch: &Callback<Command>) -> Html {
-    let tested = state.map_or(&[][..], |state| &state.remedies);
+    let proposals = state.map_or(&[][..], |state| &state.remedies);
     let is_blocked = state.is_some_and(|state| state.answer == Some(Answer::Blocked));
     // Fencing does not help a blocked client.
     let fence = app.shown().fencing().filter(|_| !is_blocked);
-    let others = tested.iter().filter(|proposal| fence.is_none() || proposal.id != FENCE);
-    let (protecting, others): (Vec<_>, Vec<_>) = others
+    let others =
+        proposals.iter().filter(|proposal| fence.is_none() || proposal.id != FENCE_REMEDY_ID);
+    let (effective, others): (Vec<_>, Vec<_>) = others
         .partition(|proposal| matches!(proposal.answer, Answer::Protected | Answer::NotKnown));
     let is_protected = state.is_some_and(|state| state.answer == Some(Answer::Protected));
-    // In a protected design, each proposal removes a safeguard. List those that prove necessary.
-    let (protecting, others) =
-        if is_protected { (others, Vec::new()) } else { (protecting, others) };
+    // In a protected design, each proposal removes a safeguard. List the necessary safeguards.
+    let (effective, others) = if is_protected { (others, Vec::new()) } else { (effective, others) };
     let all_tested = state.is_some_and(|state| state.remedies_complete);
-    let does_harm =
+    let causes_harm =
         state.is_some_and(|state| matches!(state.answer, Some(Answer::Unsafe | Answer::Lucky)));
-    let fence_proposal = tested.iter().find(|proposal| proposal.id == FENCE);
-    if fence.is_none() && tested.is_empty() {
+    let fence_proposal = proposals.iter().find(|proposal| proposal.id == FENCE_REMEDY_ID);
+    if fence.is_none() && proposals.is_empty() {
         return Html::default();
     }
     // If no safeguard proved necessary, harm was never possible.
     let title = match is_protected {
-        true if all_tested && tested.is_empty() => "What could be checked?",
+        true if all_tested && proposals.is_empty() => "What could be checked?",
         true => "What protects it?",
         // There is no answer yet, but fencing is on.
         false if state.is_none_or(|state| state.answer.is_none()) && fence == Some(true) => {
@@ -167,8 +167,8 @@ fn remedies(app: &App, state: Option<&DesignState>, dispatch: &Callback<Command>
         <section class="remedies" aria-labelledby="remedies-title">
             <h2 id="remedies-title">{ title }</h2>
             <ul>
-                { for fence.map(|on| fence_row(app, on, (fence_proposal, all_tested, does_harm), dispatch)) }
-                { for protecting.iter().map(|proposal| remedy(proposal, all_tested, is_protected, dispatch)) }
+                { for fence.map(|enabled| fence_row(app, enabled, (fence_proposal, all_tested, causes_harm), dispatch)) }
+                { for effective.iter().map(|proposal| remedy(proposal, all_tested, is_protected, dispatch)) }
             </ul>
             if !others.is_empty() {
                 <details data-testid="no-remedy">
@@ -183,17 +183,17 @@ fn remedies(app: &App, state: Option<&DesignState>, dispatch: &Callback<Command>
 /// Renders the fencing row, which can be toggled at any time.
 fn fence_row(
     app: &App,
-    on: bool,
-    (tested, all_tested, does_harm): (Option<&Proposal>, bool, bool),
+    enabled: bool,
+    (tested, all_tested, causes_harm): (Option<&Proposal>, bool, bool),
     dispatch: &Callback<Command>,
 ) -> Html {
-    let onclick = click(dispatch, Command::Edit(Edit::Fencing(!on)));
-    let explanation = match on && does_harm {
+    let onclick = click(dispatch, Command::Edit(Edit::Fencing(!enabled)));
+    let explanation = match enabled && causes_harm {
         true => Some("This is already on, but it is not enough.".to_owned()),
         false => tested.map(|proposal| proposal.sentence.clone()),
     };
-    let answer = match on {
-        true => (!does_harm).then_some(Answer::Protected),
+    let answer = match enabled {
+        true => (!causes_harm).then_some(Answer::Protected),
         false => tested.map(|proposal| proposal.answer),
     };
     let name = app.shown().first_fenceable_resource().unwrap_or("storage");
@@ -204,12 +204,12 @@ fn fence_row(
                 <b>{ format!("Check the token at {name}") }</b>
                 { match explanation {
                     Some(explanation) => html! { <span>{ describe::typeset(&explanation) }</span> },
-                    None if on || all_tested => Html::default(),
+                    None if enabled || all_tested => Html::default(),
                     None => html! { <span>{ "Not tried yet." }</span> },
                 } }
             </div>
             <button type="button" class="button" role="switch" data-testid="fencing" {onclick}
-                aria-label={if on { "Turn off fencing" } else { "Apply fencing" }} aria-checked={if on { "true" } else { "false" }}>{ if on { "Turn off" } else { "Apply" } }</button>
+                aria-label={if enabled { "Turn off fencing" } else { "Apply fencing" }} aria-checked={if enabled { "true" } else { "false" }}>{ if enabled { "Turn off" } else { "Apply" } }</button>
         </li>
     }
 }
@@ -225,7 +225,7 @@ pub(crate) fn checklist(shown: &Shared<ShownScenario>, dispatch: &Callback<Comma
 
 fn checklist_items((shown, dispatch): &(Shared<ShownScenario>, Callback<Command>)) -> Html {
     let items = shown.checklist();
-    let followed = items.iter().filter(|entry| entry.followed).count();
+    let followed_count = items.iter().filter(|entry| entry.followed).count();
     let item = |entry: &Advice| {
         let show_event = entry.event.map(|(at, record)| {
             let dispatch = dispatch.clone();
@@ -244,7 +244,7 @@ fn checklist_items((shown, dispatch): &(Shared<ShownScenario>, Callback<Command>
     };
     html! {
         <>
-            <summary><h2>{ format!("Checklist: {followed} of {}", items.len()) }</h2></summary>
+            <summary><h2>{ format!("Checklist: {followed_count} of {}", items.len()) }</h2></summary>
             <ul>{ for items.iter().map(item) }</ul>
         </>
     }
@@ -259,7 +259,7 @@ fn remedy(
     dispatch: &Callback<Command>,
 ) -> Html {
     let description = match (is_protected, proposal.id.as_str()) {
-        (true, READS) => "Every client reads before writing".to_owned(),
+        (true, READ_FIRST_ID) => "Every client reads before writing".to_owned(),
         (true, _) => format!("Turned off: {}", proposal.title),
         _ => proposal.title.clone(),
     };
@@ -271,7 +271,7 @@ fn remedy(
             if all_tested || is_protected || proposal.answer == Answer::Protected {
                 <button type="button" class="button" onclick={click(dispatch, Command::Edit(edit))}>
                     { match (is_protected, proposal.id.as_str()) {
-                        (true, READS) => "Add reads",
+                        (true, READ_FIRST_ID) => "Add reads",
                         (true, _) => "Turn off",
                         _ => "Apply",
                     } }

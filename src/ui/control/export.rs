@@ -79,7 +79,7 @@ pub(crate) fn export_card(
                 </select>{ icon(Icon::DOWN) }</span>
             </label></p>
             <p role="status" />
-            <div class="preview picture">{ part(picture(run), timeline) }</div>
+            <div class="preview picture">{ part(timeline_props(run), timeline) }</div>
         </div>
     };
     dialog(
@@ -92,7 +92,7 @@ pub(crate) fn export_card(
 }
 
 /// Lays out the whole run without drag handles.
-fn picture(run: &Run) -> TimelineProps {
+fn timeline_props(run: &Run) -> TimelineProps {
     let scene = Scene::new(run, &Layout::full(WIDTH));
     TimelineProps::picture(Rc::new(scene), "picture")
 }

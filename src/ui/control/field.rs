@@ -68,7 +68,7 @@ pub(crate) fn time_field(
     dispatch: &Callback<Command>,
 ) -> Html {
     let TimeField { label, testid, value, placeholder, min, step, on_clear, start_time } = field;
-    let typed = focused_text(testid);
+    let input_text = focused_text(testid);
     let format_time = move |time: Duration| match start_time {
         Some(start_time) => describe::time_of_day(start_time + time),
         None => format_seconds(time),
@@ -82,7 +82,7 @@ pub(crate) fn time_field(
     // A field without a value may stay empty.
     let can_clear = on_clear.is_some() || value.is_none();
     let is_empty = move |input: &HtmlInputElement| can_clear && input.value().trim().is_empty();
-    let invalid = typed
+    let is_invalid = input_text
         .as_deref()
         .is_some_and(|text| parse_valid(text).is_none() && !(can_clear && text.trim().is_empty()));
     // Emulate `<input type="number">`, which supports neither decimal commas nor times of day.
@@ -137,8 +137,8 @@ pub(crate) fn time_field(
         <label class="field">
             <span class="label">{ label }</span>
             <span class={classes!("number-box", (placeholder.len() > 6).then_some("wide"))}>
-                <input type="text" inputmode="decimal" autocomplete="off" value={typed.unwrap_or(formatted)}
-                    {placeholder} data-testid={testid} aria-invalid={invalid.then_some("true")}
+                <input type="text" inputmode="decimal" autocomplete="off" value={input_text.unwrap_or(formatted)}
+                    {placeholder} data-testid={testid} aria-invalid={is_invalid.then_some("true")}
                     {oninput} {onchange} {onblur} {onkeydown} />
                 if start_time.is_none() { <span class="unit" aria-hidden="true">{ "s" }</span> }
                 <span class="allowed" role="alert">{ format!("{} s", range.join(" to ")) }</span>

@@ -2,11 +2,11 @@
 
 use crate::app::{
     App, Command, Edit, PPM_PER_PERCENT, Path, Run, ShownScenario, ValueEdit, describe,
-    describe_read_cost, describe_read_mode, read_mode_runs, set_speed, with_election_timeout,
+    describe_read_cost, describe_read_mode, read_mode_runs, set_rate, with_election_timeout,
 };
 use crate::ui::control::field::{TimeField, time_field};
 use crate::ui::control::keyword_menu;
-use crate::ui::panel::{click, other_run};
+use crate::ui::panel::{alternative_verdict, click};
 use leaseline::lease::systems_using;
 use leaseline::protocol::ReadMode;
 use leaseline::time::Duration;
@@ -64,14 +64,14 @@ fn set_read_mode(mode: ReadMode) -> Command {
 /// Renders a percentage slider that previews each value while it is dragged.
 fn slider(
     label: String,
-    speed: RateSetting,
+    setting: RateSetting,
     current_ppm: i32,
     dispatch: &Callback<Command>,
 ) -> Html {
-    let ((least, most), percent) = (speed.bounds(), current_ppm / PPM_PER_PERCENT);
+    let ((least, most), percent) = (setting.bounds(), current_ppm / PPM_PER_PERCENT);
     let oninput = dispatch.reform(move |event: InputEvent| {
-        let chosen = event.target_unchecked_into::<HtmlInputElement>().value();
-        Command::Preview(set_speed(speed, chosen.parse().unwrap_or_default()))
+        let value = event.target_unchecked_into::<HtmlInputElement>().value();
+        Command::Preview(set_rate(setting, value.parse().unwrap_or_default()))
     });
     let onchange = dispatch.reform(|_: Event| Command::Commit);
     let sign = if percent > 0 && least < 0 { "+" } else { "" };
@@ -119,7 +119,7 @@ fn read_mode_row(mode: ReadMode, run: &Run, dispatch: &Callback<Command>) -> Htm
     html! {
         <div key={keyword} class="way">
             <div>
-                { other_run(keyword, "way", run) }
+                { alternative_verdict(keyword, "way", run) }
                 <small>
                     { describe_read_mode(mode) }{ " " }{ describe_read_cost(run).map(|cost| describe::typeset(&cost)) }
                 </small>

@@ -61,7 +61,7 @@ fn more_menu(app: &App, dispatch: &Callback<Command>, onpick: Callback<Event>) -
     };
     let card =
         |card: Card| panels.update(|panels| (panels.card, panels.copied) = (Some(card), None));
-    let colors = format!("Theme: {}", theme.keyword());
+    let theme_label = format!("Theme: {}", theme.keyword());
     html! {
         <>
             <button type="button" class="plain" popovertarget="more-menu" data-testid="more" aria-label="More" title="More">
@@ -83,7 +83,7 @@ fn more_menu(app: &App, dispatch: &Callback<Command>, onpick: Callback<Event>) -
                 { item("embed", "Embed in course notes".into(), Icon::EMBED, card(Card::Embed)) }
                 { item("export", "Export: file, image, CI check".into(), Icon::EXPORT, card(Card::Export)) }
                 { item("present", "Present".into(), Icon::PRESENT, panels.update(|panels| panels.presenting = true)) }
-                { item("colors", colors, Icon::THEME, Command::SetTheme(theme.next())) }
+                { item("colors", theme_label, Icon::THEME, Command::SetTheme(theme.next())) }
                 { item("keys", "Keyboard shortcuts".into(), Icon::HELP, panels.update(|panels| panels.help = !panels.help)) }
             </div>
         </>
@@ -108,15 +108,15 @@ pub(crate) fn scenario_menus((version, dispatch): &(Version, Callback<Command>))
     }));
     insert_variants(&mut scenarios, &name, &variants);
     let variant_count = variants.len() - 1;
-    let mut chosen = version.variant.clone().unwrap_or_default();
+    let mut current_variant = version.variant.clone().unwrap_or_default();
     if version.edited {
         variants.insert(0, Choice::new(EDITED, "Edited"));
-        EDITED.clone_into(&mut chosen);
+        EDITED.clone_into(&mut current_variant);
     }
-    let choose = dispatch.reform(|value: String| {
+    let choose_variant = dispatch.reform(|value: String| {
         Command::SelectVariant((value != BASE && value != EDITED).then_some(value))
     });
-    let open = dispatch.clone();
+    let scenario_dispatch = dispatch.clone();
     let choose_scenario = Callback::from(move |name: String| match name.as_str() {
         ALL_LESSONS => show_lessons(),
         INCIDENTS => {
@@ -124,18 +124,19 @@ pub(crate) fn scenario_menus((version, dispatch): &(Version, Callback<Command>))
         }
         // Phones have no room for a separate variant menu.
         variant if let Some(variant) = variant.strip_prefix(VARIANT_PREFIX) => {
-            open.emit(Command::SelectVariant((variant != BASE).then(|| variant.to_owned())));
+            scenario_dispatch
+                .emit(Command::SelectVariant((variant != BASE).then(|| variant.to_owned())));
         }
         // This entry is listed under "Start here", so open it as a lesson.
         first if first == LESSONS[0] => {
-            open.emit(Command::Lesson(LessonCommand::Open(Some(name), 0)));
+            scenario_dispatch.emit(Command::Lesson(LessonCommand::Open(Some(name), 0)));
         }
-        _ => open.emit(Command::SelectScenario(name)),
+        _ => scenario_dispatch.emit(Command::SelectScenario(name)),
     });
     html! {
         <div class="pickers">
             { compact_menu("Scenario", "gallery", &name, scenarios, choose_scenario) }
-            if variant_count > 0 { { compact_menu("Variant", "variant", &chosen, variants, choose) } }
+            if variant_count > 0 { { compact_menu("Variant", "variant", &current_variant, variants, choose_variant) } }
             if version.edited {
                 <button type="button" class="button" data-testid="reset"
                     title="Discard all edits" onclick={click(dispatch, Command::Reset)}>
@@ -147,8 +148,10 @@ pub(crate) fn scenario_menus((version, dispatch): &(Version, Callback<Command>))
 }
 
 /// Lists the variants of the open scenario below it.
-fn insert_variants(scenarios: &mut Vec<Choice>, open: &str, variants: &[Choice]) {
-    let Some(index) = scenarios.iter().position(|choice| *choice.value == *open) else { return };
+fn insert_variants(scenarios: &mut Vec<Choice>, current_name: &str, variants: &[Choice]) {
+    let Some(index) = scenarios.iter().position(|choice| *choice.value == *current_name) else {
+        return;
+    };
     let group = scenarios[index].group.clone();
     let indented = variants.iter().filter(|_| variants.len() > 1).map(|variant| {
         let label = format!("\u{2003}{}", variant.label);
@@ -166,8 +169,8 @@ fn gallery_choices() -> Vec<Choice> {
             Choice::new(name, format!("{title}{suffix}")).in_group(entry.group)
         })
         .collect();
-    let all = format!("All {} lessons", describe::count(LESSONS.len()));
-    choices.insert(1, Choice::new(ALL_LESSONS, all).in_group(gallery()[0].group));
+    let lessons_label = format!("All {} lessons", describe::count(LESSONS.len()));
+    choices.insert(1, Choice::new(ALL_LESSONS, lessons_label).in_group(gallery()[0].group));
     choices.push(Choice::new(INCIDENTS, "Public reports, simulated").in_group("Real incidents"));
     choices
 }

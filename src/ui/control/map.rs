@@ -15,7 +15,7 @@ use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 /// The plot's width and height in pixels, excluding the axis labels.
-const PLOT: (f64, f64) = (296.0, 112.0);
+const PLOT_SIZE: (f64, f64) = (296.0, 112.0);
 const MARGIN: f64 = 30.0;
 
 /// Renders the map. `latest_map` may be stale until the worker responds to the current request.
@@ -25,16 +25,17 @@ pub(crate) fn safety_map(
     design: Option<&DesignState>,
     dispatch: &Callback<Command>,
 ) -> Html {
-    let Some(spot) = MapPosition::new(app).map(Rc::new) else { return Html::default() };
-    let (x, y) = (MARGIN + spot.fraction.0 * PLOT.0, (1.0 - spot.fraction.1) * PLOT.1);
+    let Some(position) = MapPosition::new(app).map(Rc::new) else { return Html::default() };
+    let (x, y) =
+        (MARGIN + position.fraction.0 * PLOT_SIZE.0, (1.0 - position.fraction.1) * PLOT_SIZE.1);
     // Near a boundary, the run's verdict can differ from that of the surrounding cell.
     let marker = match app.shown().run().report.verdict {
         Verdict::Violated => ("harmful", "this run is harmful"),
         _ => ("", "this run is harmless"),
     };
-    let (bottom, right) = (PLOT.1, MARGIN + PLOT.0);
-    let press = drag(spot.clone(), dispatch);
-    let choices = spot.choices.iter();
+    let (bottom, right) = (PLOT_SIZE.1, MARGIN + PLOT_SIZE.0);
+    let on_pointer = drag_handler(position.clone(), dispatch);
+    let choices = position.choices.iter();
     let choices =
         choices.map(|axes| Choice::new(axes.keyword(), describe::capitalized(axes.keyword())));
     let panels = app.panels.layout.clone();
@@ -42,7 +43,7 @@ pub(crate) fn safety_map(
         let axes = MapAxes::ALL.into_iter().find(|axes| axes.keyword() == keyword);
         panels.update(|panels| panels.map_axes = axes)
     });
-    let title = match spot.axes {
+    let title = match position.axes {
         MapAxes::Start | MapAxes::Ttl => "Which pauses are dangerous?",
         MapAxes::Sent => "Which late writes are dangerous?",
     };
@@ -50,10 +51,10 @@ pub(crate) fn safety_map(
         <section class="map" aria-labelledby="map-title" data-testid="map">
             <div class="row">
                 <h2 id="map-title" class="grow">{ title }</h2>
-                { compact_menu("Map axes", "map-axes", spot.axes.keyword(), choices.collect(), choose) }
+                { compact_menu("Map axes", "map-axes", position.axes.keyword(), choices.collect(), choose) }
             </div>
-            <div class="plot" role="group" tabindex="0" aria-label={spot.label.clone()} onkeydown={keys(spot.clone(), dispatch)}
-                onpointerdown={press.clone()} onpointermove={press}
+            <div class="plot" role="group" tabindex="0" aria-label={position.label.clone()} onkeydown={key_handler(position.clone(), dispatch)}
+                onpointerdown={on_pointer.clone()} onpointermove={on_pointer}
                 onpointerup={dispatch.reform(|_: PointerEvent| Command::Commit)}>
                 { part(latest_map.cloned(), cells) }
                 <svg class="cross-hair" viewBox={format!("0 0 {} {}", right + 4.0, bottom + 20.0)} aria-hidden="true">
@@ -73,9 +74,9 @@ pub(crate) fn safety_map(
 
 /// Returns whether the design can cause harm even though no cell shows any.
 fn harm_is_off_map(latest_map: Option<&Shared<SafetyMap>>, design: Option<&DesignState>) -> bool {
-    let does_harm =
+    let causes_harm =
         design.is_some_and(|state| matches!(state.answer, Some(Answer::Lucky | Answer::Unsafe)));
-    does_harm && latest_map.is_some_and(|map| !map.cells.contains(&Cell::Harmful))
+    causes_harm && latest_map.is_some_and(|map| !map.cells.contains(&Cell::Harmful))
 }
 
 /// Renders the cells, the axis labels and a legend with cell counts.
@@ -84,7 +85,7 @@ fn cells(latest_map: &Option<Shared<SafetyMap>>) -> Html {
         return html! { <svg class="cells" viewBox={view_box()} aria-hidden="true" /> };
     };
     let MapRequest { max, .. } = map.request;
-    let number = |at: Duration| describe::format_seconds(at);
+    let format_tick = |at: Duration| describe::format_seconds(at);
     let quarter = |total: Duration, n: u64| Duration::from_micros(total.micros() * n / 4);
     let kinds = [
         // Reuse the timeline's hatching, so that color is never the only cue.
@@ -116,15 +117,15 @@ fn cells(latest_map: &Option<Shared<SafetyMap>>) -> Html {
                     <><path class={*class} d={cell_path(map, *cell)} /><path fill={*hatch} d={cell_path(map, *cell)} /></>
                 }) }
                 { for columns.into_iter().map(|(fraction, at)| {
-                    let x = MARGIN + PLOT.0 * fraction;
+                    let x = MARGIN + PLOT_SIZE.0 * fraction;
                     let anchor = if fraction > 0.99 { "end" } else { "middle" };
-                    html! { <text x={x.to_string()} y={(PLOT.1 + 14.0).to_string()} text-anchor={anchor}>{ number(at) }</text> }
+                    html! { <text x={x.to_string()} y={(PLOT_SIZE.1 + 14.0).to_string()} text-anchor={anchor}>{ format_tick(at) }</text> }
                 }) }
                 { for (1..5u64).map(|n| {
-                    let y = PLOT.1 * (1.0 - n as f64 / 4.0) + 4.0;
+                    let y = PLOT_SIZE.1 * (1.0 - n as f64 / 4.0) + 4.0;
                     // Keep the top label from being clipped.
                     let y = y.max(9.0);
-                    html! { <text x={(MARGIN - 4.0).to_string()} y={y.to_string()} text-anchor="end">{ number(quarter(max.1, n)) }</text> }
+                    html! { <text x={(MARGIN - 4.0).to_string()} y={y.to_string()} text-anchor="end">{ format_tick(quarter(max.1, n)) }</text> }
                 }) }
             </svg>
             <p class="axes">{ axes }</p>
@@ -141,28 +142,28 @@ fn cells(latest_map: &Option<Shared<SafetyMap>>) -> Html {
 }
 
 fn view_box() -> String {
-    format!("0 0 {} {}", MARGIN + PLOT.0 + 4.0, PLOT.1 + 20.0)
+    format!("0 0 {} {}", MARGIN + PLOT_SIZE.0 + 4.0, PLOT_SIZE.1 + 20.0)
 }
 
 /// Returns the SVG path data for all cells of one kind.
 fn cell_path(map: &SafetyMap, kind: Cell) -> String {
     let (columns, rows) = map.request.size;
-    let (w, h) = (PLOT.0 / columns as f64, PLOT.1 / rows as f64);
+    let (w, h) = (PLOT_SIZE.0 / columns as f64, PLOT_SIZE.1 / rows as f64);
     let mut d = String::new();
     for (n, _) in map.cells.iter().enumerate().filter(|(_, cell)| **cell == kind) {
         let (column, row) = (n % columns, n / columns);
-        let (x, y) = (MARGIN + column as f64 * w, PLOT.1 - (row + 1) as f64 * h);
+        let (x, y) = (MARGIN + column as f64 * w, PLOT_SIZE.1 - (row + 1) as f64 * h);
         d.push_str(&format!("M{x:.1} {y:.1}h{w:.1}v{h:.1}h-{w:.1}z"));
     }
     d
 }
 
 /// Returns up to five axis ticks: a column's center as a fraction of the width, and its send time.
-fn write_ticks(sent: &[Instant]) -> Vec<(f64, Duration)> {
-    let stride = sent.len().div_ceil(5).max(1);
-    let middle = |n: usize| (n as f64 + 0.5) / sent.len() as f64;
-    let all = sent.iter().enumerate().step_by(stride);
-    all.map(|(n, at)| (middle(n), at.since(Instant::ZERO))).collect()
+fn write_ticks(send_times: &[Instant]) -> Vec<(f64, Duration)> {
+    let stride = send_times.len().div_ceil(5).max(1);
+    let middle = |n: usize| (n as f64 + 0.5) / send_times.len() as f64;
+    let ticks = send_times.iter().enumerate().step_by(stride);
+    ticks.map(|(n, at)| (middle(n), at.since(Instant::ZERO))).collect()
 }
 
 /// The distance in pixels that starts a drag. The map shifts as remedies load, and a stray click
@@ -175,7 +176,7 @@ thread_local! {
 }
 
 /// Returns the pointer handler that drags the crosshair.
-fn drag(spot: Rc<MapPosition>, dispatch: &Callback<Command>) -> Callback<PointerEvent> {
+fn drag_handler(position: Rc<MapPosition>, dispatch: &Callback<Command>) -> Callback<PointerEvent> {
     let dispatch = dispatch.clone();
     Callback::from(move |event: PointerEvent| {
         let plot = event.current_target().and_then(|target| target.dyn_into::<Element>().ok());
@@ -203,15 +204,15 @@ fn drag(spot: Rc<MapPosition>, dispatch: &Callback<Command>) -> Callback<Pointer
         }
         PRESSED.set(None);
         let area = svg.get_bounding_client_rect();
-        let zoom = (MARGIN + PLOT.0 + 4.0) / area.width().max(1.0);
-        let x = ((at.0 - area.left()) * zoom - MARGIN) / PLOT.0;
-        let y = 1.0 - (at.1 - area.top()) * zoom / PLOT.1;
-        dispatch.emit(Command::Drag(spot.moved_to((x, y))));
+        let zoom = (MARGIN + PLOT_SIZE.0 + 4.0) / area.width().max(1.0);
+        let x = ((at.0 - area.left()) * zoom - MARGIN) / PLOT_SIZE.0;
+        let y = 1.0 - (at.1 - area.top()) * zoom / PLOT_SIZE.1;
+        dispatch.emit(Command::Drag(position.moved_to((x, y))));
     })
 }
 
 /// Returns the key handler that moves the crosshair by one cell.
-fn keys(spot: Rc<MapPosition>, dispatch: &Callback<Command>) -> Callback<KeyboardEvent> {
+fn key_handler(position: Rc<MapPosition>, dispatch: &Callback<Command>) -> Callback<KeyboardEvent> {
     let dispatch = dispatch.clone();
     Callback::from(move |event: KeyboardEvent| {
         let direction = match event.key().as_str() {
@@ -222,6 +223,6 @@ fn keys(spot: Rc<MapPosition>, dispatch: &Callback<Command>) -> Callback<Keyboar
             _ => return,
         };
         event.prevent_default();
-        dispatch.emit(Command::Edit(spot.moved_by(direction)));
+        dispatch.emit(Command::Edit(position.moved_by(direction)));
     })
 }

@@ -33,7 +33,7 @@ pub(crate) fn menu(
     choices: Vec<Choice>,
     onchoose: Callback<String>,
 ) -> Html {
-    labeled(label.into(), "label", testid, value, &choices, onchoose)
+    labeled_select(label.into(), "label", testid, value, &choices, onchoose)
 }
 
 /// Renders a menu of all keywords of `T`, labeled by `name`.
@@ -73,7 +73,7 @@ pub(crate) fn compact_menu(
     choices: Vec<Choice>,
     onchoose: Callback<String>,
 ) -> Html {
-    labeled(label.into(), "hidden", testid, value, &choices, onchoose)
+    labeled_select(label.into(), "hidden", testid, value, &choices, onchoose)
 }
 
 /// Returns a `change` handler that reports the selection and resets the menu to `value`, because
@@ -82,13 +82,13 @@ pub(crate) fn on_select(value: &str, onchoose: impl Fn(String) + 'static) -> Cal
     let value = value.to_owned();
     Callback::from(move |event: Event| {
         let select = event.target_unchecked_into::<HtmlSelectElement>();
-        let chosen = select.value();
+        let selected = select.value();
         select.set_value(&value);
-        onchoose(chosen);
+        onchoose(selected);
     })
 }
 
-fn labeled(
+fn labeled_select(
     label: AttrValue,
     label_class: &'static str,
     testid: &'static str,
@@ -96,7 +96,7 @@ fn labeled(
     choices: &[Choice],
     onchoose: Callback<String>,
 ) -> Html {
-    let onchange = on_select(value, move |chosen| onchoose.emit(chosen));
+    let onchange = on_select(value, move |selected| onchoose.emit(selected));
     let option = |choice: &Choice| {
         html! {
             <option key={choice.value.to_string()} value={&choice.value}

@@ -16,14 +16,14 @@ use yew::prelude::*;
 /// The "Show" menu's value for a lesson.
 const LESSON: &str = "lesson";
 
-/// Renders the Share dialog. `home` is the page's URL, ending in `/`.
-pub(crate) fn share_card(app: &App, home: &str, dispatch: &Callback<Command>) -> Html {
+/// Renders the Share dialog. `base_url` is the page's URL, ending in `/`.
+pub(crate) fn share_card(app: &App, base_url: &str, dispatch: &Callback<Command>) -> Html {
     let children = match app.shared_link() {
         Err(error) => {
             html! { <p data-testid="copy-result">{ capitalized(&error.to_string()) }{ "." }</p> }
         }
         Ok(link) => {
-            let url = format!("{home}#{link}");
+            let url = format!("{base_url}#{link}");
             let char_count = url.chars().count();
             html! {
                 <>
@@ -56,7 +56,7 @@ fn lesson_checkbox(panels: &PanelState, included: bool, dispatch: &Callback<Comm
 }
 
 /// Renders the Embed dialog, which generates a snippet for the scenario or its lesson.
-pub(crate) fn embed_card(app: &App, home: &str, dispatch: &Callback<Command>) -> Html {
+pub(crate) fn embed_card(app: &App, base_url: &str, dispatch: &Callback<Command>) -> Html {
     let Embed { tool, settings, step, answers, .. } = app.panels.layout.embed;
     // Exclude edits made while solving a task.
     let source = match app.lesson() {
@@ -64,14 +64,15 @@ pub(crate) fn embed_card(app: &App, home: &str, dispatch: &Callback<Command>) ->
         None => app.document.version().lesson_source(),
     };
     let lesson = source.as_ref().and_then(|source| source.document.lesson.as_ref());
-    let open = app.lesson().map_or(0, OpenLesson::index);
-    let first = step.unwrap_or(open).min(lesson.map_or(0, |lesson| lesson.steps.len() - 1));
+    let current_step = app.lesson().map_or(0, OpenLesson::index);
+    let first_step =
+        step.unwrap_or(current_step).min(lesson.map_or(0, |lesson| lesson.steps.len() - 1));
     let shows_lesson = lesson.is_some() && app.panels.layout.embed.lesson;
     let target = match source.as_ref().filter(|_| shows_lesson) {
-        Some(source) => source.lesson_target(first, answers),
+        Some(source) => source.lesson_target(first_step, answers),
         None => app.document.version().link_target(),
     };
-    let fields = fields(&app.panels.layout, lesson, first, dispatch);
+    let fields = fields(&app.panels.layout, lesson, first_step, dispatch);
     let children = match target {
         Ok(target) => {
             let title = app.scenario().title.clone();
@@ -80,10 +81,11 @@ pub(crate) fn embed_card(app: &App, home: &str, dispatch: &Callback<Command>) ->
             let settings = if shows_lesson { lesson_settings } else { settings };
             // A single-step lesson is an exercise and needs only a timeline's height.
             let step_count =
-                lesson.filter(|_| shows_lesson).map_or(0, |lesson| lesson.steps.len() - first);
+                lesson.filter(|_| shows_lesson).map_or(0, |lesson| lesson.steps.len() - first_step);
             let height = if step_count > 1 { LESSON_HEIGHT } else { HEIGHT };
-            let snippet = Snippet { base_url: home.to_owned(), target, title, settings, height };
-            let text = snippet.text(tool);
+            let snippet =
+                Snippet { base_url: base_url.to_owned(), target, title, settings, height };
+            let text = snippet.render(tool);
             html! {
                 <>
                     { fields }
@@ -134,11 +136,11 @@ fn copy_button(
     }
 }
 
-/// Renders the embed options. `first` is the index of the first lesson step to include.
+/// Renders the embed options. `first_step` is the index of the first lesson step to include.
 fn fields(
     panels: &PanelState,
     lesson: Option<&Lesson>,
-    first: usize,
+    first_step: usize,
     dispatch: &Callback<Command>,
 ) -> Html {
     let Embed { tool, settings: current, answers, .. } = panels.embed;
@@ -151,28 +153,31 @@ fn fields(
     let contents = contents.into_iter().filter(|(value, _)| lesson.is_some() || *value != LESSON);
     let contents = contents.map(|(value, label)| Choice::new(value, label)).collect();
     let shows_lesson = lesson.is_some() && panels.embed.lesson;
-    let set_ui = change(panels, dispatch, |embed, value: String| {
+    let set_ui = embed_setter(panels, dispatch, |embed, value: String| {
         embed.lesson = value == LESSON;
         embed.settings.ui = if value == "none" { Ui::Bare } else { Ui::Min };
     });
-    let set_step = change(panels, dispatch, |embed, step: String| embed.step = step.parse().ok());
+    let set_step =
+        embed_setter(panels, dispatch, |embed, step: String| embed.step = step.parse().ok());
     let has_answers =
-        steps[first..].iter().flat_map(|step| &step.task).any(|task| task.answer.is_some());
-    let onanswers = change(panels, dispatch, |embed, _: Event| embed.answers = !embed.answers);
-    let step_choice = |n: usize| {
-        let task = if steps[n].task.is_some() { ": a task" } else { "" };
-        Choice::new(n.to_string(), format!("{}{task}", n + 1))
+        steps[first_step..].iter().flat_map(|step| &step.task).any(|task| task.answer.is_some());
+    let onanswers =
+        embed_setter(panels, dispatch, |embed, _: Event| embed.answers = !embed.answers);
+    let step_choice = |index: usize| {
+        let task = if steps[index].task.is_some() { ": a task" } else { "" };
+        Choice::new(index.to_string(), format!("{}{task}", index + 1))
     };
-    let set_tool = change(panels, dispatch, |embed, tool| embed.tool = tool);
-    let set_theme = change(panels, dispatch, |embed, theme| embed.settings.theme = theme);
-    let onedit =
-        change(panels, dispatch, |embed, _: Event| embed.settings.edit = !embed.settings.edit);
+    let set_tool = embed_setter(panels, dispatch, |embed, tool| embed.tool = tool);
+    let set_theme = embed_setter(panels, dispatch, |embed, theme| embed.settings.theme = theme);
+    let onedit = embed_setter(panels, dispatch, |embed, _: Event| {
+        embed.settings.edit = !embed.settings.edit
+    });
     html! {
         <div class="fields">
             { keyword_menu("Authoring tool", "embed-tool", tool, |tool| tool.keyword().into(), set_tool) }
             { menu("Show", "embed-ui", if shows_lesson { LESSON } else { current.ui.keyword() }, contents, set_ui) }
             if shows_lesson && steps.len() > 1 {
-                { menu("Start at step", "embed-step", &first.to_string(), (0..steps.len()).map(step_choice).collect(), set_step) }
+                { menu("Start at step", "embed-step", &first_step.to_string(), (0..steps.len()).map(step_choice).collect(), set_step) }
             }
             { keyword_menu("Theme", "embed-theme", current.theme, |theme| theme.keyword().into(), set_theme) }
             if !shows_lesson {
@@ -191,7 +196,7 @@ fn fields(
 }
 
 /// Returns a callback that updates an embed option.
-fn change<T: 'static>(
+fn embed_setter<T: 'static>(
     panels: &PanelState,
     dispatch: &Callback<Command>,
     change: fn(&mut Embed, T),
@@ -209,7 +214,7 @@ fn select_on_focus() -> Callback<FocusEvent> {
 
 /// Copies `text` to the clipboard and reports whether it succeeded. The clipboard is unavailable in
 /// insecure contexts and may be blocked in frames.
-fn copy(text: String, done: Callback<bool>) {
+fn copy(text: String, on_result: Callback<bool>) {
     let pending = Pending::start();
     spawn_local(async move {
         let navigator = web_sys::window().map(|window| window.navigator());
@@ -223,7 +228,7 @@ fn copy(text: String, done: Callback<bool>) {
             }
             None => false,
         };
-        done.emit(copied);
+        on_result.emit(copied);
         drop(pending);
     });
 }

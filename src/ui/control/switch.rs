@@ -6,16 +6,16 @@ use yew::prelude::*;
 
 /// Renders the fencing switch. If no resource can check tokens, it is disabled with a tooltip.
 pub(crate) fn fencing_switch(shown: &ShownScenario, dispatch: &Callback<Command>) -> Html {
-    let position = shown.fencing();
-    let on = position.unwrap_or_default();
-    let onclick = click(dispatch, Command::Edit(Edit::Fencing(!on)));
+    let fencing = shown.fencing();
+    let enabled = fencing.unwrap_or_default();
+    let onclick = click(dispatch, Command::Edit(Edit::Fencing(!enabled)));
     html! {
         <button type="button" class="switch" role="switch" data-testid="fencing"
-            aria-checked={if on { "true" } else { "false" }} disabled={position.is_none()}
+            aria-checked={if enabled { "true" } else { "false" }} disabled={fencing.is_none()}
             title={shown.no_fencing_reason()} {onclick}>
             <span>{ "Fencing" }</span>
             <span class="track" aria-hidden="true"><i /></span>
-            <span class="position" aria-hidden="true">{ if on { "On" } else { "Off" } }</span>
+            <span class="position" aria-hidden="true">{ if enabled { "On" } else { "Off" } }</span>
         </button>
     }
 }

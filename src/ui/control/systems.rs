@@ -43,19 +43,19 @@ pub(crate) fn system_comparison(
     let close = app.panels.layout.update(|panels| panels.card = None);
     let current = app.scenario().service.system;
     let remaining = System::ALL.len() - replays.len();
-    let pictures = replays.iter().map(|replay| {
+    let cards = replays.iter().map(|replay| {
         let props = ReplayProps {
             replay: replay.clone(),
             is_current: replay.system == current,
             dispatch: dispatch.clone(),
             close: close.clone(),
         };
-        keyed(replay.system.keyword, props, picture)
+        keyed(replay.system.keyword, props, replay_card)
     });
     let content = html! {
         <>
             <p>{ "The clients and pauses are the same. Systems differ in how they expire a lease, pick the next holder and notify clients." }</p>
-            <ul class="replays" data-testid="replays" data-left={remaining.to_string()}>{ for pictures }</ul>
+            <ul class="replays" data-testid="replays" data-left={remaining.to_string()}>{ for cards }</ul>
             if remaining > 0 { <p role="status">{ format!("{remaining} more to run…") }</p> }
         </>
     };
@@ -70,7 +70,7 @@ struct ReplayProps {
     close: Command,
 }
 
-fn picture(props: &ReplayProps) -> Html {
+fn replay_card(props: &ReplayProps) -> Html {
     let ReplayProps { replay, is_current, dispatch, close } = props;
     let Replay { system, scenario, run } = replay;
     let choose = (!is_current).then(|| {

@@ -47,7 +47,7 @@ pub(crate) fn current_event(props: &CurrentEventProps) -> Html {
         <p class="now">
             <b class="time">{ props.run.plan.run_info.time.instant(last.unwrap_or(at)) }</b>
             <span class="what" data-testid="current-event">
-                { highlighted.map_or_else(|| events.sentence(at), |row| describe::capitalized(&row.text)) }
+                { highlighted.map_or_else(|| events.describe_step(at), |row| describe::capitalized(&row.text)) }
             </span>
             <span class="count">{ format!("event {passed_count} of {}", events.steps.len()) }</span>
         </p>
@@ -89,7 +89,7 @@ pub(crate) fn view_menu(app: &App, dispatch: &Callback<Command>) -> Html {
                     { "Skip idle time" }
                 </button>
             }
-            if app.viewport.unfolds() {
+            if app.viewport.is_unfolded() {
                 { button("fold", "Fold repeated requests", "Fold requests", Command::Fold(Folding::Repeats)) }
             }
             { menu("Speed", "speed", speed.label(), speeds, choose_speed) }

@@ -6,8 +6,8 @@ use yew::prelude::*;
 
 /// Renders a notice about unfinished writes, with a button that extends the run.
 pub(crate) fn truncation_notice(shown: &ShownScenario, dispatch: &Callback<Command>) -> Html {
-    let Some(cut_off) = shown.cut_off() else { return Html::default() };
-    let (dispatch, edit) = (dispatch.clone(), cut_off.edit.clone());
+    let Some(truncation) = shown.cut_off() else { return Html::default() };
+    let (dispatch, edit) = (dispatch.clone(), truncation.edit.clone());
     let onclick = Callback::from(move |_: MouseEvent| {
         dispatch.emit(Command::Edit(edit.clone()));
         // Events after the playhead are faded, so move it to the new end.
@@ -15,7 +15,7 @@ pub(crate) fn truncation_notice(shown: &ShownScenario, dispatch: &Callback<Comma
     });
     html! {
         <p class="cut-off" data-testid="cut-off">
-            <span>{ &cut_off.sentence }</span>
+            <span>{ &truncation.sentence }</span>
             <button type="button" class="button" data-testid="run-on" {onclick}>{ "Run to the end" }</button>
         </p>
     }

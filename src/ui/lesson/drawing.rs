@@ -56,10 +56,10 @@ impl LessonDrawing {
             drag_hints,
             beliefs: lesson.shows_beliefs(),
             tokens: lesson.shows_tokens(),
-            headings: lesson.rows().to_vec(),
+            headings: lesson.lane_labels().to_vec(),
             fade_before: fade_before(lesson),
             question_message: question_message(lesson, complete.run()),
-            answers: answers(lesson),
+            answers: answer_indices(lesson),
         }
     }
 
@@ -72,19 +72,15 @@ impl LessonDrawing {
     pub(crate) fn lay_out(&self, run: &Run, layout: &Layout) -> Scene {
         let full_range = TimeRange::new(Instant::ZERO, self.complete.plan().until());
         // In the vertical layout, leave room for a question below the drawing.
-        let length = Some(300);
+        let axis_length = Some(300);
         let layers = Layers {
             tokens: self.tokens,
             beliefs: self.beliefs,
             remarks: false,
             folds: Folding::Denials,
         };
-        let layout = Layout {
-            range: layout.range.or(Some(full_range)),
-            axis_length: length,
-            layers,
-            ..*layout
-        };
+        let layout =
+            Layout { range: layout.range.or(Some(full_range)), axis_length, layers, ..*layout };
         let message = |mark: &Mark| if let Mark::Message(name) = mark { Some(*name) } else { None };
         let token_name = self.headings.iter().find(|(row, _)| row == "tokens");
         let options = SceneOptions {
@@ -110,28 +106,31 @@ fn fade_before(lesson: &OpenLesson) -> Option<Instant> {
 
 /// Returns the first message that the next step mentions and whose outcome is still hidden.
 /// Returns `None` if the answers have marks of their own.
-fn question_message(lesson: &OpenLesson, complete: &Run) -> Option<MessageName> {
+fn question_message(lesson: &OpenLesson, complete_run: &Run) -> Option<MessageName> {
     let (step, next) = (lesson.step(), lesson.steps().get(lesson.index() + 1)?);
     let is_unanswered = !step.ask.is_empty() && !lesson.shows_replies_inline();
-    if !is_unanswered || step.variant != next.variant || answers(lesson).iter().any(Option::is_some)
+    if !is_unanswered
+        || step.variant != next.variant
+        || answer_indices(lesson).iter().any(Option::is_some)
     {
         return None;
     }
     let now = lesson.visible_until()?;
     let arrives_later = |name: &MessageName| {
-        let mut messages = complete.report.history.messages.iter();
+        let mut messages = complete_run.report.history.messages.iter();
         let message = messages.find(|message| message.name == *name);
         message.is_some_and(|message| message.arrival.is_none_or(|arrival| arrival.at > now))
     };
-    let named = next.say.iter().flatten().filter_map(span_mark).filter_map(|mark| match mark {
-        Mark::Message(name) => Some(*name),
-        _ => None,
-    });
-    named.into_iter().find(arrives_later)
+    let mentioned_messages =
+        next.say.iter().flatten().filter_map(span_mark).filter_map(|mark| match mark {
+            Mark::Message(name) => Some(*name),
+            _ => None,
+        });
+    mentioned_messages.into_iter().find(arrives_later)
 }
 
 /// Returns the index of the answer that contains each mark, or `None` for marks in the text.
-fn answers(lesson: &OpenLesson) -> Vec<Option<usize>> {
+fn answer_indices(lesson: &OpenLesson) -> Vec<Option<usize>> {
     let step = lesson.step();
     let in_text = step.say.iter().flatten().filter_map(span_mark).map(|_| None);
     let in_answer = |(n, answer): (usize, &Answer)| {
@@ -142,14 +141,14 @@ fn answers(lesson: &OpenLesson) -> Vec<Option<usize>> {
 }
 
 /// Returns the step's marks. Grants and pauses in answers are marked at their start times.
-fn marks(lesson: &OpenLesson, complete: &Run) -> Vec<Mark> {
+fn marks(lesson: &OpenLesson, complete_run: &Run) -> Vec<Mark> {
     let mut marks = lesson.marks();
     let text_mark_count = lesson.step().say.iter().flatten().filter_map(span_mark).count();
-    let (history, run_info) = (&complete.report.history, &complete.plan.run_info);
+    let (history, run_info) = (&complete_run.report.history, &complete_run.plan.run_info);
     for mark in marks.iter_mut().skip(text_mark_count) {
         let at = match mark {
             Mark::Grant(n) => history.grants.get(*n - 1).map(|grant| grant.at),
-            Mark::Pause(client, n) => process_named(run_info, client)
+            Mark::Pause(client, n) => find_process(run_info, client)
                 .and_then(|process| history.pauses_of(process).nth(*n - 1))
                 .map(|pause| pause.range.from),
             _ => None,
@@ -160,7 +159,7 @@ fn marks(lesson: &OpenLesson, complete: &Run) -> Vec<Mark> {
 }
 
 /// Looks up a process by name. `service` refers to the lock service.
-pub(super) fn process_named(run_info: &RunInfo, name: &str) -> Option<ProcessId> {
+pub(super) fn find_process(run_info: &RunInfo, name: &str) -> Option<ProcessId> {
     if name == "service" {
         return Some(run_info.service());
     }

@@ -1,7 +1,7 @@
 //! Lessons: a question, the text of one step, and the drawing beside it.
 
+mod callouts;
 mod drawing;
-mod numbers;
 mod overlay;
 mod prerender;
 mod text;

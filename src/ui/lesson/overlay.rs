@@ -2,7 +2,7 @@
 
 use crate::app::{Command, LessonCommand, Run};
 use crate::ui::lesson::LessonDrawing;
-use crate::ui::lesson::numbers::positions;
+use crate::ui::lesson::callouts::positions;
 use leaseline::scenario::Mark;
 use leaseline::trace::describe;
 use leaseline_draw::render::plain;
@@ -21,8 +21,8 @@ impl LessonDrawing {
                 viewBox={format!("0 0 {w} {h}")} aria-hidden="true">
                 { for self.time_left(scene, run) }
                 { for self.reveal_mask(scene) }
-                { instants(self, scene) }
-                if self.drag_hints { { for self.handles.iter().filter_map(|handle| arrows(scene, *handle)) } }
+                { instant_lines(self, scene) }
+                if self.drag_hints { { for self.handles.iter().filter_map(|handle| drag_arrows(scene, *handle)) } }
                 { for self.question_mark(scene) }
                 { for numbers.into_iter().enumerate().filter_map(|(n, at)| {
                     Some(number(n, at?, self.answers.get(n).copied().flatten(), dispatch))
@@ -41,22 +41,22 @@ impl LessonDrawing {
         let now = scene.frame.along(now);
         // Start at the message's current position if it is in flight.
         let from = match scene.message(name) {
-            Some(drawn) => {
-                let (sent, ends) = (orientation.along(drawn.from), orientation.along(drawn.to));
-                let fraction = (now - sent).get() / (ends - sent).get().max(1.0);
-                orientation.across(drawn.from.lerp(drawn.to, fraction.min(1.0)))
+            Some(arrow) => {
+                let (tail, head) = (orientation.along(arrow.from), orientation.along(arrow.to));
+                let fraction = (now - tail).get() / (head - tail).get().max(1.0);
+                orientation.across(arrow.from.lerp(arrow.to, fraction.min(1.0)))
             }
             None => scene.lane(message.from)?.line,
         };
         let to = scene.lane(message.to)?.line;
         let along = (now + px(34)).min(scene.frame.scale.end() - px(14));
-        let [start, turn, end] = [(now, from), (along, from), (along, to)]
+        let [start, corner, end] = [(now, from), (along, from), (along, to)]
             .map(|(along, across)| orientation.point(along, across));
-        let tip = end.lerp(turn, 18.0 / end.distance(turn).max(18.0));
+        let tip = end.lerp(corner, 18.0 / end.distance(corner).max(18.0));
         let sender = describe::process(&self.complete.plan().run_info, message.from);
         let text = format!("{sender}’s {}", describe::request(name.kind));
-        let at = turn.shifted(px(8), px(-4));
-        let d = format!("M{} {}L{} {}L{} {}", start.x, start.y, turn.x, turn.y, tip.x, tip.y);
+        let at = corner.shifted(px(8), px(-4));
+        let d = format!("M{} {}L{} {}L{} {}", start.x, start.y, corner.x, corner.y, tip.x, tip.y);
         Some(html! {
             <g class="open-question" data-testid="open-question">
                 <path {d} />
@@ -81,9 +81,9 @@ impl LessonDrawing {
     fn time_left(&self, scene: &Scene, run: &Run) -> Option<Html> {
         let now = self.now?;
         let grant = run.report.history.holder_at(now)?;
-        let expires = grant.expires.filter(|expires| *expires > now)?;
-        let (look, bar) = scene.figures().find_map(|figure| match figure.subject {
-            Subject::Grant { number, look, area, .. } if number == grant.ordinal => {
+        let expires = grant.expires_at.filter(|expires| *expires > now)?;
+        let (appearance, bar) = scene.figures().find_map(|figure| match figure.subject {
+            Subject::Grant { number, appearance: look, area, .. } if number == grant.id => {
                 Some((look, area))
             }
             _ => None,
@@ -93,11 +93,11 @@ impl LessonDrawing {
         let Area { x, y, w, h } = orientation.area((from, to), orientation.spans(bar).1);
         let texts = [format!("until {}", frame.time(expires))];
         let (along, across) = ((from + px(4), to - px(8)), orientation.across(bar.middle()));
-        let label = frame.fit(&texts, along, across, Anchor::End, Tone::Holder(look.hue));
+        let label = frame.fit(&texts, along, across, Anchor::End, Tone::Holder(appearance.hue));
         let label = label.filter(|_| expires <= self.complete.plan().until()).map(Shape::Text);
         Some(html! {
             <>
-                <rect class={format!("time-left h{}-tint", look.hue)} {x} {y} width={w} height={h} rx="2" />
+                <rect class={format!("time-left h{}-tint", appearance.hue)} {x} {y} width={w} height={h} rx="2" />
                 { plain(label.as_slice()) }
             </>
         })
@@ -123,7 +123,7 @@ fn number(n: usize, at: Point, answer: Option<usize>, dispatch: &Callback<Comman
 }
 
 /// Renders a line across all lanes at each marked instant.
-fn instants(drawing: &LessonDrawing, scene: &Scene) -> Html {
+fn instant_lines(drawing: &LessonDrawing, scene: &Scene) -> Html {
     let line = |mark: &Mark| {
         let Mark::Instant(at) = mark else { return None };
         let line = Shape::lines([scene.frame.line_at(*at, scene.frame.lanes)], "instant");
@@ -133,7 +133,7 @@ fn instants(drawing: &LessonDrawing, scene: &Scene) -> Html {
 }
 
 /// Renders drag hints on both sides of a handle.
-fn arrows(scene: &Scene, (item, part): (TimelineItem, Part)) -> Option<Html> {
+fn drag_arrows(scene: &Scene, (item, part): (TimelineItem, Part)) -> Option<Html> {
     let (orientation, area) = (scene.frame.orientation, scene.handle(item)?.area);
     let (((start, end), _), across) = (orientation.spans(area), orientation.across(area.middle()));
     let arrow = |from: Px, direction: i32| {

@@ -22,7 +22,7 @@ pub(crate) fn lesson_page(
 ) -> Html {
     let step_count = lesson.steps().len();
     let index = lesson.index();
-    let menu_label = match lesson.number() {
+    let menu_label = match lesson.gallery_index() {
         Some(number) => format!("Lesson {} of {}", number + 1, LESSONS.len()),
         None => "Lesson".to_owned(),
     };
@@ -92,7 +92,7 @@ pub(super) fn buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Comman
         Some(task) => !task.is_solved(),
         None => !step.ask.is_empty() && !lesson.shows_replies_inline(),
     };
-    let next = match (is_pending, is_last, lesson.number()) {
+    let next = match (is_pending, is_last, lesson.gallery_index()) {
         (true, ..) if step.task.is_some() => "Skip this task",
         (true, ..) => "Just show me",
         (_, true, Some(number)) if number + 1 < LESSONS.len() => "Next lesson",
@@ -152,7 +152,7 @@ fn key_command(event: &KeyboardEvent) -> Option<LessonCommand> {
 /// Focuses the text of each new step so that screen readers announce it, except on page load.
 #[hook]
 pub fn use_lesson_focus(app: &App) {
-    let step = app.lesson().map(|lesson| (lesson.number(), lesson.index()));
+    let step = app.lesson().map(|lesson| (lesson.gallery_index(), lesson.index()));
     let previous = use_mut_ref(|| step);
     use_effect_with(step, move |step| {
         if previous.replace(*step) == *step || step.is_none() {

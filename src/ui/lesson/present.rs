@@ -34,36 +34,37 @@ pub fn use_clicker(app: &App, dispatch: &Callback<Command>) {
             let (on_exit, stop, page) =
                 (dispatch.clone(), stop_presenting(&panels), document.clone());
             let options = EventListenerOptions::enable_prevent_default();
-            let keys =
+            let key_listener =
                 EventListener::new_with_options(&document, "keydown", options, move |event| {
-                    let command = event.dyn_ref().and_then(|event| command(event, &panels));
+                    let command = event.dyn_ref().and_then(|event| key_command(event, &panels));
                     if let Some(command) = command {
                         event.prevent_default();
                         dispatch.emit(command);
                     }
                 });
             // Browsers do not report the Escape key press that exits full screen.
-            let screen = EventListener::new(&document, "fullscreenchange", move |_| {
-                if page.fullscreen_element().is_none() {
-                    on_exit.emit(stop.clone());
-                }
-            });
-            (keys, screen)
+            let fullscreen_listener =
+                EventListener::new(&document, "fullscreenchange", move |_| {
+                    if page.fullscreen_element().is_none() {
+                        on_exit.emit(stop.clone());
+                    }
+                });
+            (key_listener, fullscreen_listener)
         });
         move || drop(listeners)
     });
 }
 
-fn command(event: &KeyboardEvent, panels: &PanelState) -> Option<Command> {
+fn key_command(event: &KeyboardEvent, panels: &PanelState) -> Option<Command> {
     let has_modifier = event.ctrl_key() || event.meta_key() || event.alt_key();
     // The lesson or a drag handle may have handled the key already.
     if has_modifier || event.default_prevented() {
         return None;
     }
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    let is_on =
+    let target_matches =
         |selector: &str| target.as_ref().is_some_and(|target| target.matches(selector) == Ok(true));
-    if is_on("input,select,textarea,[role=slider]") {
+    if target_matches("input,select,textarea,[role=slider]") {
         return None;
     }
     match event.key().as_str() {
@@ -71,7 +72,7 @@ fn command(event: &KeyboardEvent, panels: &PanelState) -> Option<Command> {
         "ArrowRight" | "PageDown" => Some(Command::Lesson(LessonCommand::Next)),
         "ArrowLeft" | "PageUp" => Some(Command::Lesson(LessonCommand::Back)),
         // On a button, Space activates it and the arrows move between answers.
-        _ if is_on("button,a,[role=button]") => None,
+        _ if target_matches("button,a,[role=button]") => None,
         "ArrowDown" | " " => Some(Command::Lesson(LessonCommand::Next)),
         "ArrowUp" => Some(Command::Lesson(LessonCommand::Back)),
         _ => None,
@@ -83,9 +84,9 @@ fn stop_presenting(panels: &PanelState) -> Command {
 }
 
 /// Enters or exits full screen. If the browser denies the request, the lesson fills the window.
-fn set_fullscreen(on: bool) -> Option<()> {
+fn set_fullscreen(enabled: bool) -> Option<()> {
     let document = web::document()?;
-    let (receiver, name): (JsValue, &str) = if on {
+    let (receiver, name): (JsValue, &str) = if enabled {
         (document.document_element()?.into(), "requestFullscreen")
     } else {
         document.fullscreen_element()?;

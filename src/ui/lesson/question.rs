@@ -12,26 +12,26 @@ pub(super) fn answers(
     numbers: &mut MarkCounter,
     dispatch: &Callback<Command>,
 ) -> Html {
-    let (step, given) = (lesson.step(), lesson.answers());
+    let (step, selections) = (lesson.step(), lesson.answers());
     let reveal_all = lesson.shows_replies_inline() && lesson.tried_answer().is_none();
     let items = step.ask.iter().enumerate().map(|(n, answer)| {
-        let is_given = lesson.shows_replies_inline() && given.contains(&n);
-        let is_revealed = is_given || reveal_all;
+        let is_selected = lesson.shows_replies_inline() && selections.contains(&n);
+        let is_revealed = is_selected || reveal_all;
         let class = match (is_revealed, answer.right) {
             (true, true) => "answer is-right",
             (true, false) => "answer is-wrong",
             _ => "answer",
         };
         let onclick = dispatch.reform(move |_: MouseEvent| Command::Lesson(LessonCommand::Answer(n)));
-        let newest = given.last() == Some(&n) && lesson.tried_answer().is_some();
+        let is_latest = selections.last() == Some(&n) && lesson.tried_answer().is_some();
         html! {
             <li key={n}>
                 <button type="button" {class} data-testid={format!("answer-{}", n + 1)} {onclick}
-                    aria-pressed={if is_given { "true" } else { "false" }}>
+                    aria-pressed={if is_selected { "true" } else { "false" }}>
                     <span class="choice" aria-hidden="true" />
                     <span>{ numbers.spans(&answer.answer, true) }</span>
                 </button>
-                if is_revealed && (reveal_all || newest) && !answer.reply.is_empty() {
+                if is_revealed && (reveal_all || is_latest) && !answer.reply.is_empty() {
                     <p class="reply" data-testid="reply">{ verdict(answer) }{ plain_text(&answer.reply) }</p>
                 }
             </li>
@@ -48,15 +48,15 @@ fn verdict(answer: &Answer) -> Html {
 
 /// Renders the correct answer to the previous step's question.
 pub(super) fn correct_answer(lesson: &OpenLesson) -> Html {
-    let Some((wrong, right)) = lesson.previous_answers() else { return Html::default() };
+    let Some((wrong, correct)) = lesson.previous_answers() else { return Html::default() };
     html! {
         <div class="truth" data-testid="truth">
             if let Some(wrong) = wrong {
                 <p><span class="thought">{ "You answered: " }{ plain_text(&wrong.answer) }{ ". " }</span>{ plain_text(&wrong.reply) }</p>
             }
             <p>
-                <b>{ if lesson.was_right() { "Right: " } else { "" } }{ plain_text(&right.answer) }{ "." }</b>
-                if !right.reply.is_empty() { { " " }{ plain_text(&right.reply) } }
+                <b>{ if lesson.answered_correctly() { "Right: " } else { "" } }{ plain_text(&correct.answer) }{ "." }</b>
+                if !correct.reply.is_empty() { { " " }{ plain_text(&correct.reply) } }
             </p>
         </div>
     }

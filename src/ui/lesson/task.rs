@@ -50,14 +50,14 @@ pub(super) fn check_mark(passed: bool) -> Html {
 /// Renders the task's status and, if requested, its hint.
 pub(super) fn outcome(lesson: &OpenLesson, state: &TaskState) -> Html {
     let task = lesson.step().task.as_ref();
-    let done = task.and_then(|task| task.done.as_deref());
+    let success_message = task.and_then(|task| task.done.as_deref());
     let hint = task
         .and_then(|task| task.hint.as_ref())
         .filter(|_| lesson.shows_hint() && !state.is_solved());
     html! {
         <>
             if state.is_solved() {
-                <p class="outcome is-solved"><b>{ "Solved. " }</b>{ done.map(typeset).unwrap_or_default() }</p>
+                <p class="outcome is-solved"><b>{ "Solved. " }</b>{ success_message.map(typeset).unwrap_or_default() }</p>
             } else {
                 <p class="outcome"><b>{ "Not yet. " }</b>{ typeset(&state.summary) }</p>
             }
@@ -70,9 +70,9 @@ pub(super) fn outcome(lesson: &OpenLesson, state: &TaskState) -> Html {
 pub(crate) fn task_announcement(app: &App) -> Option<String> {
     let step = app.lesson()?.step();
     let state = TaskState::new(step, app.shown().run())?;
-    let rest =
+    let detail =
         if state.is_solved() { step.task.as_ref()?.done.as_deref()? } else { &state.summary };
-    Some(format!("{} {rest}", if state.is_solved() { "Solved." } else { "Not yet." }))
+    Some(format!("{} {detail}", if state.is_solved() { "Solved." } else { "Not yet." }))
 }
 
 /// Renders the Hint button if there is a hint left to reveal.

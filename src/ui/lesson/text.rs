@@ -22,16 +22,16 @@ impl MarkCounter {
     fn span(&mut self, span: &Span, in_button: bool) -> Html {
         match span {
             Span::Text(text) => html! { { typeset(text) } },
-            Span::Term(word) => html! { <b>{ typeset(word) }</b> },
-            Span::Mark(words, _) => {
+            Span::Term(term) => html! { <b>{ typeset(term) }</b> },
+            Span::Mark(phrase, _) => {
                 if self.hidden {
-                    return html! { { typeset(words) } };
+                    return html! { { typeset(phrase) } };
                 }
                 self.last += 1;
                 // Keep the number on the same line as the last word.
-                let words = typeset(words);
+                let phrase = typeset(phrase);
                 let (start, last) =
-                    words.rsplit_once(' ').map_or(("", words.as_str()), |parts| parts);
+                    phrase.rsplit_once(' ').map_or(("", phrase.as_str()), |parts| parts);
                 let content = html! {
                     <>
                         if !start.is_empty() { { start }{ " " } }
@@ -62,12 +62,12 @@ pub(super) fn heading(lesson: &OpenLesson) -> Html {
 /// Returns the subtitle for the first step.
 fn introduction(lesson: &OpenLesson) -> String {
     let steps = lesson.steps();
-    let changes = match (steps.last(), steps.iter().any(|step| step.task.is_some())) {
+    let task_note = match (steps.last(), steps.iter().any(|step| step.task.is_some())) {
         (Some(last), _) if last.task.is_some() => " In the last one, you change how it ends.",
         (_, true) => " In some of them, you change what happens.",
         _ => "",
     };
-    format!("A story in {} short steps.{changes}", count(steps.len()))
+    format!("A story in {} short steps.{task_note}", count(steps.len()))
 }
 
 /// Renders a step's text. If the step has a question, it is the last paragraph.

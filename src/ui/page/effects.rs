@@ -95,8 +95,8 @@ pub(super) type PanelSnapshots = [Shared<App>; 3];
 /// take turns refreshing, and all of them catch up when the pointer stops.
 #[hook]
 pub(super) fn use_throttled(app: &Shared<App>) -> PanelSnapshots {
-    let (last, rerender) = (use_mut_ref(|| Throttle::new(app)), use_force_update());
-    let mut throttle = last.borrow_mut();
+    let (state, rerender) = (use_mut_ref(|| Throttle::new(app)), use_force_update());
+    let mut throttle = state.borrow_mut();
     // A render without a new run means that the idle timer fired.
     if app.document.is_dragging() && throttle.newest != *app.shown() {
         throttle.newest = app.shown().clone();
@@ -193,10 +193,10 @@ pub(super) fn use_card_focus(panels: &PanelState, is_editing_text: bool) {
     // Return focus to the opener when the dialog closes.
     let opener = use_mut_ref(|| None::<HtmlElement>);
     use_effect_with((panels.help, panels.card), move |_| {
-        let Some(page) = web::document() else { return };
+        let Some(document) = web::document() else { return };
         let mut opener = opener.borrow_mut();
-        if let Some(button) = page.get_element_by_id(CLOSE_BUTTON_ID) {
-            let active = page.active_element().and_then(|element| element.dyn_into().ok());
+        if let Some(button) = document.get_element_by_id(CLOSE_BUTTON_ID) {
+            let active = document.active_element().and_then(|element| element.dyn_into().ok());
             *opener = opener.take().or(active);
             let _ = button.dyn_into::<HtmlElement>().map(|element| element.focus());
         } else if let Some(opener) = opener.take() {
@@ -208,15 +208,15 @@ pub(super) fn use_card_focus(panels: &PanelState, is_editing_text: bool) {
 /// Returns whether a media query matches, and rerenders when that changes.
 #[hook]
 pub(super) fn use_media(query: &'static str) -> bool {
-    let matches = use_state_eq(|| super::media(query));
+    let matches = use_state_eq(|| super::matches_media(query));
     let setter = matches.setter();
-    use_window_event("resize", move |_: &Event| setter.set(super::media(query)));
+    use_window_event("resize", move |_: &Event| setter.set(super::matches_media(query)));
     *matches
 }
 
 /// Returns the scenario's file name and download URL.
 #[hook]
-pub(super) fn use_file(app: &App) -> (AttrValue, AttrValue) {
+pub(super) fn use_download(app: &App) -> (AttrValue, AttrValue) {
     let version = app.document.version().clone();
     (*use_memo(version, |version| {
         let name = version.file_name();

@@ -81,9 +81,10 @@ pub(super) fn use_parent(app: &App, dispatch: &Callback<Command>) {
         None => {}
     });
     use_effect_with((), |()| {
-        let resizes = parent().and_then(|_| ResizeListener::new(&web::mount()?, post_height));
+        let resize_listener =
+            parent().and_then(|_| ResizeListener::new(&web::mount_point()?, post_height));
         post(&Outgoing::Ready);
-        move || drop(resizes)
+        move || drop(resize_listener)
     });
     use_effect_with(change, post);
 }
@@ -118,7 +119,7 @@ fn post(message: &Outgoing) {
 }
 
 fn post_height() {
-    if let Some(content) = web::mount() {
+    if let Some(content) = web::mount_point() {
         post(&Outgoing::Resize { height: content.get_bounding_client_rect().height() });
     }
 }

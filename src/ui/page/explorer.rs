@@ -50,10 +50,10 @@ pub(super) fn use_explorer(app: &App) -> ExplorerResults {
     let map = use_state(|| None::<Shared<SafetyMap>>);
     let failed = use_state(|| None::<Rc<Scenario>>);
     let scenario = app.document.version().scenario.clone();
-    let is_shown =
+    let is_visible =
         app.lesson().is_none() && !app.settings.is_embedded() && !app.panels.layout.presenting;
-    let query =
-        is_shown.then(|| (scenario.clone(), MapPosition::new(app).map(|spot| spot.request)));
+    let query = is_visible
+        .then(|| (scenario.clone(), MapPosition::new(app).map(|position| position.request)));
     let is_paused = app.document.is_previewing() || app.viewport.playback.playing;
     // Let the worker start while this thread renders.
     connection.borrow_mut().sync(query.as_ref(), is_paused);
@@ -103,7 +103,7 @@ fn connect(connection: Rc<RefCell<Connection>>, setters: Setters) -> Option<Func
         };
         match decode(&text) {
             Some(WorkerResponse::Design(id, state)) => {
-                let current = connection.design.as_ref().filter(|(newest, _)| *newest == id);
+                let current = connection.design.as_ref().filter(|(latest_id, _)| *latest_id == id);
                 let update = current.map(|(_, scenario)| (scenario.clone(), Rc::new(state)));
                 if connection.is_paused {
                     connection.deferred = update;
@@ -112,7 +112,7 @@ fn connect(connection: Rc<RefCell<Connection>>, setters: Setters) -> Option<Func
                 }
             }
             Some(WorkerResponse::Map(id, cells)) => {
-                let current = connection.map.as_ref().filter(|(newest, _)| *newest == id);
+                let current = connection.map.as_ref().filter(|(latest_id, _)| *latest_id == id);
                 if let Some((_, request)) = current {
                     setters
                         .map
@@ -140,13 +140,13 @@ impl Connection {
             send(WorkerRequest::SetPaused(is_paused));
         }
         let Some((scenario, map)) = query else { return };
-        if self.design.as_ref().is_none_or(|(_, sent)| sent != scenario) {
+        if self.design.as_ref().is_none_or(|(_, previous)| previous != scenario) {
             self.last_id += 1;
             self.design = Some((self.last_id, scenario.clone()));
             send(WorkerRequest::Design(self.last_id, scenario.clone()));
         }
         let Some(map) = map else { return };
-        if self.map.as_ref().is_none_or(|(_, sent)| sent != map) {
+        if self.map.as_ref().is_none_or(|(_, previous)| previous != map) {
             self.last_id += 1;
             self.map = Some((self.last_id, map.clone()));
             send(WorkerRequest::Map(self.last_id, map.clone()));

@@ -19,19 +19,21 @@ pub(super) fn use_drops(enabled: bool, dispatch: &Callback<Command>) {
     use_effect_with(enabled, move |enabled| {
         let listeners = web_sys::window().filter(|_| *enabled).map(|window| {
             // Otherwise the browser would leave the page to show the file.
-            let active = EventListenerOptions::enable_prevent_default;
-            let over = EventListener::new_with_options(&window, "dragover", active(), |event| {
-                event.prevent_default();
-            });
-            let dropped = {
+            let options = EventListenerOptions::enable_prevent_default;
+            let drag_listener =
+                EventListener::new_with_options(&window, "dragover", options(), |event| {
+                    event.prevent_default();
+                });
+            let drop_listener = {
                 let dispatch = dispatch.clone();
-                EventListener::new_with_options(&window, "drop", active(), move |event| {
+                EventListener::new_with_options(&window, "drop", options(), move |event| {
                     event.prevent_default();
                     open_data(event.dyn_ref().and_then(DragEvent::data_transfer), &dispatch);
                 })
             };
-            let pasted = EventListener::new(&window, "paste", move |event| paste(event, &dispatch));
-            [over, dropped, pasted]
+            let paste_listener =
+                EventListener::new(&window, "paste", move |event| paste(event, &dispatch));
+            [drag_listener, drop_listener, paste_listener]
         });
         move || drop(listeners)
     });
@@ -62,7 +64,7 @@ fn open_text(text: &str, dispatch: &Callback<Command>) {
         return;
     }
     match text.split_once('#') {
-        Some((before, link)) if !before.contains('{') => {
+        Some((prefix, link)) if !prefix.contains('{') => {
             dispatch.emit(Command::OpenLink(format!("#{link}")));
         }
         _ => dispatch.emit(Command::Load(text.to_owned())),
@@ -70,7 +72,7 @@ fn open_text(text: &str, dispatch: &Callback<Command>) {
 }
 
 /// Opens the file selected in the file picker.
-pub(super) fn open_picked(event: &Event, dispatch: &Callback<Command>) {
+pub(super) fn open_selected_file(event: &Event, dispatch: &Callback<Command>) {
     let Some(input) = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok())
     else {
         return;

@@ -15,7 +15,7 @@ pub(super) enum Hit {
 }
 
 /// Returns the draggable part that contains `element`.
-pub(super) fn hit(element: &Element) -> Option<Hit> {
+pub(super) fn hit_test(element: &Element) -> Option<Hit> {
     let grip = element.closest("[data-grip],.handle").ok().flatten()?;
     let part = match grip.get_attribute("data-grip").as_deref() {
         Some("start") => Part::Start,
@@ -43,10 +43,10 @@ fn item(element: &Element) -> Option<TimelineItem> {
         return Some(TimelineItem::Transfer(usize::try_from(index).ok()?));
     }
     let process = ProcessId(u8::try_from(number("data-process")?).ok()?);
-    if let (Some(speed), Some(whole)) = (owner.get_attribute("data-speed"), number("data-whole")) {
-        let speed = speed.parse().map_or(RateSetting::Allowance, RateSetting::Clock);
-        let whole = Duration::from_micros(whole);
-        return Some(TimelineItem::LeaseEnd(LeaseEnd { process, rate: speed, nominal: whole }));
+    if let (Some(rate), Some(nominal)) = (owner.get_attribute("data-speed"), number("data-whole")) {
+        let rate = rate.parse().map_or(RateSetting::Allowance, RateSetting::Clock);
+        let nominal = Duration::from_micros(nominal);
+        return Some(TimelineItem::LeaseEnd(LeaseEnd { process, rate, nominal }));
     }
     Some(match number("data-step") {
         Some(step) => TimelineItem::Step { process, step: StepId(u16::try_from(step).ok()?) },

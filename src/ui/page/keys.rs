@@ -69,11 +69,11 @@ pub(super) fn timeline_key(event: &Key, playing: bool) -> Option<Command> {
 /// Returns the change that moves `grip` as late as the run allows.
 fn move_to_end(grip: Grip, until: Instant) -> Change {
     let end = grip.start + grip.duration;
-    let room = match grip.part {
+    let max_offset = match grip.part {
         Part::Start => grip.duration,
         Part::Body | Part::End => until.since(end),
     };
-    grip.moved(room.micros() as f64, Precision::Fine)
+    grip.moved(max_offset.micros() as f64, Precision::Fine)
 }
 
 /// A pressed key.
@@ -110,9 +110,9 @@ mod tests {
 
     /// Returns a grip on an 11 s pause that starts at 4.2 s.
     fn grip(part: Part) -> Grip {
-        let length = Duration::from_seconds(11);
+        let duration = Duration::from_seconds(11);
         let item = TimelineItem::Pause { process: ProcessId(0), index: 0 };
-        Grip { item, part, start: at(4200), duration: length, tick: Duration::from_millis(100) }
+        Grip { item, part, start: at(4200), duration, tick: Duration::from_millis(100) }
     }
 
     #[track_caller]

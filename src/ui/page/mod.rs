@@ -9,7 +9,7 @@ mod hit;
 mod keys;
 mod lesson;
 mod panels;
-mod play;
+mod playback;
 mod regions;
 mod shell;
 mod size;
@@ -21,13 +21,13 @@ mod touch;
 use crate::ui::lesson::{use_clicker, use_lesson_focus};
 use crate::web;
 use effects::{
-    use_announcement, use_card_focus, use_committed_run, use_file, use_media, use_popstate,
+    use_announcement, use_card_focus, use_committed_run, use_download, use_media, use_popstate,
     use_theme, use_throttled, use_undo_keys,
 };
 use embed::use_parent;
 use explorer::use_explorer;
 use files::use_drops;
-use play::use_playback;
+use playback::use_playback;
 use regions::use_regions;
 use shell::{PageContext, frame, presentation, workbench};
 use store::use_store;
@@ -43,7 +43,7 @@ pub fn Page() -> Html {
     let (app, dispatch, render_guard) = use_store();
     let app = &app;
     use_theme(app.settings.theme);
-    use_effect_with((), |()| web::show_ready());
+    use_effect_with((), |()| web::mark_ready());
     use_undo_keys(&dispatch);
     use_regions();
     use_popstate(&dispatch);
@@ -53,12 +53,12 @@ pub fn Page() -> Html {
     use_playback(app.viewport.playback, app.viewport.playhead, app.viewport.end, &dispatch);
     let comparison = (app.document.version().clone(), app.panels.layout.compare.clone());
     let context = PageContext {
-        compared: use_memo(comparison, |(_, compare)| app.document.compared(compare)),
+        compared: use_memo(comparison, |(_, compare)| app.document.compared_run(compare)),
         announcement: use_announcement(app),
         committed: use_committed_run(app),
         throttled: use_throttled(app),
-        file: use_file(app),
-        home: (*use_memo((), |()| AttrValue::from(web::url::base_url()))).clone(),
+        file: use_download(app),
+        base_url: (*use_memo((), |()| AttrValue::from(web::url::base_url()))).clone(),
         phone: use_media(PHONE),
         explorer: use_explorer(app),
         replays: use_replays(app),
@@ -69,7 +69,7 @@ pub fn Page() -> Html {
     // This must be the last effect: after a slow render, Yew yields before running effects.
     use_effect(move || drop(render_guard));
     let body = match (app.settings.is_embedded(), app.panels.layout.presenting) {
-        _ if let Some(open) = app.lesson() => lesson::lesson(app, open, &context),
+        _ if let Some(open_lesson) = app.lesson() => lesson::lesson(app, open_lesson, &context),
         (true, _) => frame(app, &context),
         (_, true) => presentation(app, &context),
         _ => workbench(app, &context),
@@ -83,7 +83,7 @@ pub fn Page() -> Html {
 }
 
 /// Returns whether a media query matches.
-fn media(query: &str) -> bool {
+fn matches_media(query: &str) -> bool {
     web_sys::window()
         .and_then(|window| window.match_media(query).ok().flatten())
         .is_some_and(|list| list.matches())

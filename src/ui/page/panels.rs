@@ -62,7 +62,7 @@ pub(super) fn stage(app: &App, context: &PageContext) -> Html {
     let help = app.panels.layout.update(|panels| panels.help = true);
     let limit =
         context.explorer.design.as_ref().and_then(|design| pause_limit(design, app.scenario()));
-    let limit = limit.and_then(|(at, length)| Some((Selection::Pause(at).item()?, length)));
+    let limit = limit.and_then(|(at, duration)| Some((Selection::Pause(at).item()?, duration)));
     let outlined =
         compared.or_else(|| app.document.is_previewing().then(|| context.committed.clone()));
     html! {
@@ -85,8 +85,8 @@ pub(super) struct LowerPanelsProps {
 }
 
 /// Renders the causal chain and the detail tabs.
-pub(super) fn below(below: &LowerPanelsProps) -> Html {
-    html! { <>{ why_panel(below) }{ details(below) }</> }
+pub(super) fn lower_panels(lower_panels: &LowerPanelsProps) -> Html {
+    html! { <>{ why_panel(lower_panels) }{ details(lower_panels) }</> }
 }
 
 /// Renders the event at the playhead.
@@ -153,9 +153,9 @@ fn subtitle(app: &App) -> Option<String> {
 
 fn why_panel(LowerPanelsProps { app, dispatch, .. }: &LowerPanelsProps) -> Html {
     let (shown, at, dispatch) = (app.shown().clone(), app.viewport.playhead, dispatch.clone());
-    let passed = shown.run().report.chain.iter().filter(|link| link.at <= at).count();
+    let passed_count = shown.run().report.chain.iter().filter(|link| link.at <= at).count();
     let playing = app.viewport.playback.playing;
-    let props = CausalChainProps { shown, current: passed.checked_sub(1), playing, dispatch };
+    let props = CausalChainProps { shown, current: passed_count.checked_sub(1), playing, dispatch };
     html! {
         <section class="why" aria-labelledby="why-title">
             <h2 id="why-title">{ "Why" }</h2>
@@ -185,28 +185,31 @@ fn state(LowerPanelsProps { app, dispatch, .. }: &LowerPanelsProps) -> Html {
 fn events(LowerPanelsProps { app, committed, dispatch, .. }: &LowerPanelsProps) -> Html {
     let props = EventTableProps {
         run: committed.clone(),
-        unfolded: app.viewport.unfolds(),
-        passed_count: committed.steps(app.viewport.unfolds()).steps_until(app.viewport.playhead),
+        unfolded: app.viewport.is_unfolded(),
+        passed_count: committed
+            .visible_events(app.viewport.is_unfolded())
+            .steps_until(app.viewport.playhead),
         playing: app.viewport.playback.playing,
         panels: app.panels.layout.clone(),
         dispatch: dispatch.clone(),
     };
-    // The table and its filter are one part, so that a drag redraws neither.
+    // The table and its filter are memoized together, so that a drag rerenders neither.
     part(props, |props| {
         event_table(props, event_filter(&props.run.plan.run_info, &props.panels, &props.dispatch))
     })
 }
 
 /// Renders the detail tabs and the event at the playhead.
-fn details(below: &LowerPanelsProps) -> Html {
-    let LowerPanelsProps { app, committed, phone, dispatch } = below;
+fn details(props: &LowerPanelsProps) -> Html {
+    let LowerPanelsProps { app, committed, phone, dispatch } = props;
     // A group has no lock service, so it has no Code or State tab.
     let is_group = app.scenario().group.is_some();
     let is_available =
         |detail: &Detail| !is_group || matches!(detail, Detail::Events | Detail::Findings);
-    let open = Some(app.panels.layout.detail).filter(is_available).unwrap_or(Detail::Findings);
+    let active_tab =
+        Some(app.panels.layout.detail).filter(is_available).unwrap_or(Detail::Findings);
     let tabs = Detail::ALL.into_iter().filter(is_available).map(|detail| {
-        let (label, is_open) = (detail.keyword(), detail == open);
+        let (label, is_open) = (detail.keyword(), detail == active_tab);
         let onclick = click(dispatch, app.panels.layout.update(|panels| panels.detail = detail));
         html! {
             <button key={label} type="button" role="tab" class="plain" {onclick} aria-controls={format!("detail-{label}")}
@@ -217,14 +220,14 @@ fn details(below: &LowerPanelsProps) -> Html {
     // Events and Findings stay in the DOM while hidden, so that they can be looked up by id.
     let panels = Detail::ALL.into_iter().filter(is_available).map(|detail| {
         let content = match detail {
-            Detail::Code | Detail::State if detail != open => Html::default(),
+            Detail::Code | Detail::State if detail != active_tab => Html::default(),
             Detail::Code => part((app.shown().run().clone(), app.viewport.playhead), code_cards),
-            Detail::State => state(below),
-            Detail::Events => events(below),
-            Detail::Findings => all_findings(below),
+            Detail::State => state(props),
+            Detail::Events => events(props),
+            Detail::Findings => all_findings(props),
         };
         let id = format!("detail-{}", detail.keyword());
-        html! { <div key={detail.keyword()} {id} role="tabpanel" aria-label={detail.keyword()} hidden={detail != open}>{ content }</div> }
+        html! { <div key={detail.keyword()} {id} role="tabpanel" aria-label={detail.keyword()} hidden={detail != active_tab}>{ content }</div> }
     });
     html! {
         <section class="details" aria-label="Details">

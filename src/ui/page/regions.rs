@@ -32,15 +32,16 @@ pub(super) fn use_regions() {
 }
 
 /// Focuses the next or previous region. Returns `None` if the page has no regions.
-fn focus_next(back: bool) -> Option<()> {
-    let page = web::document()?;
-    let regions = REGIONS.iter().filter_map(|region| page.query_selector(region).ok().flatten());
+fn focus_next(backward: bool) -> Option<()> {
+    let document = web::document()?;
+    let regions =
+        REGIONS.iter().filter_map(|region| document.query_selector(region).ok().flatten());
     let stops: Vec<(Element, HtmlElement)> =
         regions.filter_map(|region| Some((region.clone(), first_focusable(&region)?))).collect();
-    let active = page.active_element();
+    let active = document.active_element();
     let current = stops.iter().position(|(region, _)| region.contains(active.as_deref()));
     let count = stops.len();
-    let next = match (current, back) {
+    let next = match (current, backward) {
         (None, false) => 0,
         (None, true) => count.checked_sub(1)?,
         (Some(current), false) => (current + 1) % count,
@@ -50,8 +51,8 @@ fn focus_next(back: bool) -> Option<()> {
 }
 
 fn first_focusable(region: &Element) -> Option<HtmlElement> {
-    let itself = region.matches(FOCUSABLE).ok()?.then(|| region.clone());
-    let first = itself.or_else(|| region.query_selector(FOCUSABLE).ok().flatten())?;
+    let root = region.matches(FOCUSABLE).ok()?.then(|| region.clone());
+    let first = root.or_else(|| region.query_selector(FOCUSABLE).ok().flatten())?;
     // SVG elements are not `HtmlElement`s, but they have the same `focus` method.
     Some(first.unchecked_into())
 }

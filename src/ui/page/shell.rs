@@ -1,16 +1,17 @@
-//! The page's layouts: for large screens, phones, frames and lectures.
+//! Page layouts: desktop, phone, embedded and presentation.
 
 use crate::app::{App, Card, Command, ComparedRun, Replay, Run, Ui};
 use crate::ui::control::{
-    checklist, design, dialog, embed_card, export_card, group_fields, header, help, play_button,
-    read_modes, safety_map, scenario_menus, share_card, system_card, system_comparison, transport,
+    checklist, design_panel, dialog, embed_card, export_card, group_fields, header, help,
+    play_button, read_modes, safety_map, scenario_menus, share_card, system_card,
+    system_comparison, transport,
 };
 use crate::ui::page::effects::PanelSnapshots;
 use crate::ui::page::explorer::ExplorerResults;
-use crate::ui::page::files::open_picked;
+use crate::ui::page::files::open_selected_file;
 use crate::ui::page::panels::{
-    LowerPanelsProps, below, event_line, inspector_panel, notices, run_header, setup_card, stage,
-    switch, text_editor, verdict_row,
+    LowerPanelsProps, event_line, inspector_panel, lower_panels, notices, run_header, setup_card,
+    stage, switch, text_editor, verdict_row,
 };
 use crate::ui::panel::{click, logo};
 use crate::web;
@@ -32,7 +33,7 @@ pub(super) struct PageContext {
     pub(super) file: (AttrValue, AttrValue),
     /// The run selected for comparison.
     pub(super) compared: Rc<Option<ComparedRun>>,
-    pub(super) home: AttrValue,
+    pub(super) base_url: AttrValue,
     /// The results of exploring other schedules.
     pub(super) explorer: ExplorerResults,
     /// The runs completed so far for the lock service comparison.
@@ -47,8 +48,9 @@ pub(super) struct PageContext {
 pub(super) fn workbench(app: &App, context: &PageContext) -> Html {
     let is_group = app.scenario().group.is_some();
     // These snapshots rarely change during a drag.
-    let [fields, lower_app, aside] = &context.throttled;
-    let (field_props, dispatch) = ((fields.clone(), context.dispatch.clone()), &context.dispatch);
+    let [inspector_app, lower_app, sidebar_app] = &context.throttled;
+    let (field_props, dispatch) =
+        ((inspector_app.clone(), context.dispatch.clone()), &context.dispatch);
     let (committed, phone) = (context.committed.clone(), context.phone);
     let lower_props =
         LowerPanelsProps { app: lower_app.clone(), committed, phone, dispatch: dispatch.clone() };
@@ -66,16 +68,16 @@ pub(super) fn workbench(app: &App, context: &PageContext) -> Html {
                     </div>
                     { part(field_props.clone(), group_panel) }
                     { part(field_props.clone(), inspector_panel) }
-                    <div class="below">{ part(lower_props, below) }</div>
+                    <div class="below">{ part(lower_props, lower_panels) }</div>
                 </section>
                 <aside class={classes!("design", app.panels.layout.system_info.then_some("has-card"))} aria-label="The design">
-                    { design(app, context.explorer.design.as_deref(), context.explorer.retry.as_ref(), &context.dispatch) }
+                    { design_panel(app, context.explorer.design.as_deref(), context.explorer.retry.as_ref(), &context.dispatch) }
                     if is_group {
-                        { read_modes(aside.shown(), dispatch) }
+                        { read_modes(sidebar_app.shown(), dispatch) }
                     } else {
                         { safety_map(app, context.explorer.map.as_ref(), context.explorer.design.as_deref(), &context.dispatch) }
-                        { system_card(aside, dispatch) }
-                        { checklist(aside.shown(), dispatch) }
+                        { system_card(sidebar_app, dispatch) }
+                        { checklist(sidebar_app.shown(), dispatch) }
                     }
                 </aside>
             </main>
@@ -95,15 +97,15 @@ fn phone_bar(app: &App, context: &PageContext) -> Html {
         Some(group) => group.writes_to.is_none().then_some(("Reads", "[data-testid=ways]")),
     };
     let first = [("Timeline", ".timeline-box"), ("Prevent", ".remedies"), ("Why", ".why")];
-    let parts = first.into_iter().chain(map).chain([("Setup", ".setup")]);
-    let [_, below, _] = &context.throttled;
-    let links = parts.map(|(name, selector)| {
+    let sections = first.into_iter().chain(map).chain([("Setup", ".setup")]);
+    let [_, lower_app, _] = &context.throttled;
+    let links = sections.map(|(name, selector)| {
         let onclick = Callback::from(move |_: MouseEvent| scroll_to(selector));
         html! { <button key={name} type="button" {onclick}>{ name }</button> }
     });
     html! {
         <footer>
-            <div class="playing">{ transport(app.viewport.playback.playing, &context.dispatch) }{ event_line(below, &context.committed) }</div>
+            <div class="playing">{ transport(app.viewport.playback.playing, &context.dispatch) }{ event_line(lower_app, &context.committed) }</div>
             <nav class="parts" aria-label="Page sections">{ for links }</nav>
         </footer>
     }
@@ -111,9 +113,9 @@ fn phone_bar(app: &App, context: &PageContext) -> Html {
 
 fn scroll_to(selector: &str) {
     let document = web::document();
-    let part = document.and_then(|document| document.query_selector(selector).ok().flatten());
-    if let Some(part) = part {
-        part.scroll_into_view();
+    let section = document.and_then(|document| document.query_selector(selector).ok().flatten());
+    if let Some(section) = section {
+        section.scroll_into_view();
     }
 }
 
@@ -165,11 +167,11 @@ pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
 
 /// Returns the URL that opens the current lesson or edited scenario in the full app.
 pub(super) fn full_page_url(app: &App, context: &PageContext) -> String {
-    let home = context.home.to_string();
+    let base_url = context.base_url.to_string();
     let edited = app.document.is_edited().then(|| app.document.version().link_target());
     match edited.unwrap_or_else(|| app.link_target()) {
-        Ok(target) => target.url(&home, &[]),
-        Err(_) => home,
+        Ok(target) => target.url(&base_url, &[]),
+        Err(_) => base_url,
     }
 }
 
@@ -177,8 +179,8 @@ pub(super) fn full_page_url(app: &App, context: &PageContext) -> String {
 pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
     let (panels, dispatch) = (&app.panels.layout, &context.dispatch);
     let card = match panels.card {
-        Some(Card::Share) => share_card(app, &context.home, dispatch),
-        Some(Card::Embed) => embed_card(app, &context.home, dispatch),
+        Some(Card::Share) => share_card(app, &context.base_url, dispatch),
+        Some(Card::Embed) => embed_card(app, &context.base_url, dispatch),
         Some(Card::Export) => {
             let answer = context.explorer.design.as_ref().and_then(|design| design.answer);
             export_card(app, answer, &context.file, dispatch)
@@ -195,8 +197,8 @@ pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
 }
 
 fn top_bar((app, dispatch): &(Shared<App>, Callback<Command>)) -> Html {
-    let pick = dispatch.clone();
-    let onpick = Callback::from(move |event: Event| open_picked(&event, &pick));
+    let file_dispatch = dispatch.clone();
+    let onpick = Callback::from(move |event: Event| open_selected_file(&event, &file_dispatch));
     let menus = part((app.document.version().clone(), dispatch.clone()), scenario_menus);
     header(app, dispatch, onpick, menus)
 }

@@ -17,21 +17,21 @@ pub(super) fn use_store() -> (Shared<App>, Callback<Command>, Option<Pending>) {
         (app.clone(), pending.take())
     };
     let dispatch = use_callback((), move |command: Command, ()| {
-        let before = state.borrow().0.clone();
-        state.replace((execute(&before, command), Some(Pending::start())));
+        let previous = state.borrow().0.clone();
+        state.replace((execute(&previous, command), Some(Pending::start())));
         render.force_update();
     });
     (app, dispatch, pending)
 }
 
 /// Applies a command and saves the result right away, because rendering can be delayed or panic.
-fn execute(before: &App, command: Command) -> Shared<App> {
+fn execute(previous: &App, command: Command) -> Shared<App> {
     // After Back or Forward, the browser is already on the right entry.
     let traversal = matches!(command, Command::OpenDraft(_)).then_some(Navigation::Replace);
-    let mut app = before.clone();
+    let mut app = previous.clone();
     app.apply(command);
     let app = Shared::new(app);
-    if let Some(navigation) = traversal.or_else(|| Navigation::between(before, &app)) {
+    if let Some(navigation) = traversal.or_else(|| Navigation::between(previous, &app)) {
         session::save(&app, navigation);
     }
     app

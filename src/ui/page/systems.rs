@@ -11,21 +11,23 @@ use yew::prelude::*;
 /// Returns the runs completed so far while the comparison dialog is open.
 #[hook]
 pub(super) fn use_replays(app: &App) -> Vec<Replay> {
-    let ready = use_state(|| (None::<Rc<Scenario>>, Vec::new()));
+    let cache = use_state(|| (None::<Rc<Scenario>>, Vec::new()));
     let is_open = app.panels.layout.card == Some(Card::Systems);
-    let wanted = is_open.then(|| app.document.version().scenario.clone());
-    let replays = if ready.0 == wanted { ready.1.clone() } else { Vec::new() };
-    let (done, setter) = (replays.clone(), ready.setter());
-    use_effect_with((wanted, replays.len()), move |(wanted, n)| {
-        let next = wanted.clone().zip(System::ALL.get(*n)).map(|(scenario, system)| {
-            let pending = Pending::start();
-            Timeout::new(0, move || {
-                let mut replays = done;
-                replays.push(Replay::new(&scenario, *system));
-                setter.set((Some(scenario), replays));
-                drop(pending);
-            })
-        });
+    let current_scenario = is_open.then(|| app.document.version().scenario.clone());
+    let replays = if cache.0 == current_scenario { cache.1.clone() } else { Vec::new() };
+    let (completed_replays, setter) = (replays.clone(), cache.setter());
+    use_effect_with((current_scenario, replays.len()), move |(current_scenario, replay_count)| {
+        let next = current_scenario.clone().zip(System::ALL.get(*replay_count)).map(
+            |(scenario, system)| {
+                let pending = Pending::start();
+                Timeout::new(0, move || {
+                    let mut replays = completed_replays;
+                    replays.push(Replay::new(&scenario, *system));
+                    setter.set((Some(scenario), replays));
+                    drop(pending);
+                })
+            },
+        );
         move || drop(next)
     });
     replays

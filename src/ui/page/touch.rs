@@ -11,7 +11,8 @@ pub(super) fn is_touch_draggable(target: &Element) -> bool {
     let is_in = |selector: &str| matches!(target.closest(selector), Ok(Some(_)));
     let was_tapped = || {
         let item = target.closest("[tabindex]").ok().flatten();
-        item.is_some() && item == target.owner_document().and_then(|page| page.active_element())
+        item.is_some()
+            && item == target.owner_document().and_then(|document| document.active_element())
     };
     is_in("[data-grip]") && (is_in(".lesson, .playhead, .is-selected > .grip-edge") || was_tapped())
 }

@@ -104,10 +104,12 @@ fn name(run: &Run, client: ProcessId) -> Html {
 
 fn service(run: &Run, at: Instant) -> Html {
     let history = &run.report.history;
-    let newest = history.service_at(at).newest_token;
+    let newest_token = history.service_at(at).newest_token;
     let mut rows = match history.holder_at(at) {
         Some(grant) => vec![("holder", name(run, grant.client)), ("token", token(grant.token))],
-        None => vec![("holder", html! { <i>{ "nobody" }</i> }), ("newest token", token(newest))],
+        None => {
+            vec![("holder", html! { <i>{ "nobody" }</i> }), ("newest token", token(newest_token))]
+        }
     };
     rows.extend(history.blocker_at(at).map(|reason| unavailable_row(run, reason, at)));
     let queue = history.waiters_at(at).filter(|waiter| waiter.in_queue);
@@ -204,8 +206,8 @@ fn resource(run: &Run, process: ProcessId, at: Instant) -> Html {
     let data = history.data_at(process, at);
     rows.push(("data", html! { <code>{ describe::string_list(&data) }</code> }));
     if let Some(operation) = history.last_operation_at(process, at) {
-        let decided_at = operation.decided;
-        let shown = operation.token.filter(|_| run_info.sees_tokens(process));
+        let decided_at = operation.decided_at;
+        let visible_token = operation.token.filter(|_| run_info.sees_tokens(process));
         let term = if decided_at == at { "arriving" } else { "last" };
         let (class, outcome) = match (operation.outcome, operation.reason) {
             (Outcome::Accepted, _) => ("right", "accepted".to_owned()),
@@ -218,7 +220,7 @@ fn resource(run: &Run, process: ProcessId, at: Instant) -> Html {
             term,
             html! {
                 <>
-                    if shown.is_some() { { token(shown) }{ " " } }
+                    if visible_token.is_some() { { token(visible_token) }{ " " } }
                     <span {class}>{ outcome }</span>
                     if decided_at != at { <i>{ format!(" at {}", run.plan.run_info.time.instant(decided_at)) }</i> }
                 </>
@@ -301,8 +303,9 @@ mod tests {
                 assert!(text.contains(expected), "{}: {text}", system.keyword);
                 1
             };
-            let late = history.grants.iter().filter_map(|grant| grant.overtime());
-            overdue += late.map(|over| assert_shows(over.from, "overdue since")).sum::<u32>();
+            let overtimes = history.grants.iter().filter_map(|grant| grant.overtime());
+            overdue +=
+                overtimes.map(|overtime| assert_shows(overtime.from, "overdue since")).sum::<u32>();
             let delays = history.lock_delays.iter();
             delayed += delays.map(|delay| assert_shows(delay.from, "(lock-delay)")).sum::<u32>();
             if let [_, c] = history.waiters[..]

@@ -15,7 +15,7 @@ pub(crate) fn verdict(run: &Shared<Run>) -> Html {
 
 /// Renders the verdict sentence and the longest period of unavailability.
 pub(crate) fn outcome(run: &Shared<Run>) -> Html {
-    let idle = run.report.metrics.longest_unavailable;
+    let downtime = run.report.metrics.longest_unavailable;
     // A leader without a majority may still answer reads from its lease.
     let subject = match run.report.history.group {
         Some(_) => "No leader heard from a majority",
@@ -24,8 +24,8 @@ pub(crate) fn outcome(run: &Shared<Run>) -> Html {
     html! {
         <>
             { sentence(run, None) }
-            if idle > Duration::ZERO {
-                <p class="idle">{ format!("{subject} for {}", describe::duration(idle)) }</p>
+            if downtime > Duration::ZERO {
+                <p class="idle">{ format!("{subject} for {}", describe::duration(downtime)) }</p>
             }
         </>
     }
@@ -47,12 +47,12 @@ fn sentence(run: &Shared<Run>, glyph: Option<Html>) -> Html {
 
 /// Returns the byte offset at which the first clause ends, ignoring commas inside quotes.
 fn first_clause_end(text: &str) -> usize {
-    let mut quoted = false;
+    let mut in_quotes = false;
     for (index, character) in text.char_indices() {
         match character {
-            '“' => quoted = true,
-            '”' => quoted = false,
-            ',' if !quoted && text[index..].starts_with(", ") => return index + 1,
+            '“' => in_quotes = true,
+            '”' => in_quotes = false,
+            ',' if !in_quotes && text[index..].starts_with(", ") => return index + 1,
             _ => {}
         }
     }
@@ -94,7 +94,7 @@ pub(crate) fn causal_chain(props: &CausalChainProps) -> Html {
     html! {
         <>
             <ol class="chain">{ for links }</ol>
-            <dl class="data">{ for data(run) }</dl>
+            <dl class="data">{ for resource_contents(run) }</dl>
             if let Some(reason) = shown.no_fencing_reason() {
                 <p class="other-run" data-testid="no-fencing"><span>{ reason }</span></p>
             }
@@ -103,7 +103,7 @@ pub(crate) fn causal_chain(props: &CausalChainProps) -> Html {
 }
 
 /// Renders each resource's final contents.
-fn data(run: &Run) -> impl Iterator<Item = Html> + '_ {
+fn resource_contents(run: &Run) -> impl Iterator<Item = Html> + '_ {
     let run_info = &run.plan.run_info;
     run_info.resources().map(|resource| {
         let name = run_info.name(resource);
@@ -118,7 +118,7 @@ fn data(run: &Run) -> impl Iterator<Item = Html> + '_ {
 }
 
 /// Renders a one-sentence verdict for an alternative run.
-pub(crate) fn other_run(condition: &str, testid: &'static str, other: &Run) -> Html {
+pub(crate) fn alternative_verdict(condition: &str, testid: &'static str, other: &Run) -> Html {
     // A run that serves no reads is safe but unavailable.
     let reads = other.report.history.group.iter().flat_map(|group| group.reads());
     let all_unanswered =

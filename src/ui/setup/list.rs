@@ -30,13 +30,13 @@ pub(super) fn form(context: &FormContext, path: &Path) -> Html {
     html! {
         <div class="form list">
             { for rows }
-            { add(context, kind, path.item(items.len()), ValueEdit::Insert(new)) }
+            { add_button(context, kind, path.item(items.len()), ValueEdit::Insert(new)) }
         </div>
     }
 }
 
 /// Renders a button that adds an item of type `kind`.
-pub(super) fn add(context: &FormContext, kind: &str, path: Path, edit: ValueEdit) -> Html {
+pub(super) fn add_button(context: &FormContext, kind: &str, path: Path, edit: ValueEdit) -> Html {
     let noun = form::noun(kind);
     let article = if noun.starts_with('a') { "an" } else { "a" };
     let path_text = path.to_string();

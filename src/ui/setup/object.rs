@@ -44,30 +44,34 @@ pub(super) fn entry(context: &FormContext, path: &Path, key: &str) -> Html {
         Value::String(_) if path.field().short_key() == Some(key) => Some(object),
         _ => object.get(key),
     });
-    let chosen = value.and_then(Value::as_str).unwrap_or_default();
+    let selected = value.and_then(Value::as_str).unwrap_or_default();
     let default = default_text(path.last_key(), key, &context.scenario.service);
-    let menu = |chosen: &str, choices: Vec<&str>| {
-        menu(context, &field_path, key, (chosen, default.clone()), &choices)
+    let menu = |selected: &str, choices: Vec<&str>| {
+        menu(context, &field_path, key, (selected, default.clone()), &choices)
     };
     match field.kind() {
         FieldKind::Hidden => Html::default(),
         FieldKind::Object => {
             match form::new_object(field.type_name()).filter(|_| value.is_none()) {
-                Some(new) => list::add(context, field.type_name(), field_path, ValueEdit::Put(new)),
+                Some(new) => {
+                    list::add_button(context, field.type_name(), field_path, ValueEdit::Put(new))
+                }
                 None => form(context, &field_path, false),
             }
         }
         FieldKind::Array => list::form(context, &field_path),
-        FieldKind::Choice => menu(chosen, field.choices()),
+        FieldKind::Choice => menu(selected, field.choices()),
         FieldKind::Choices => {
             keyword_menus(context, &field_path, key, value, &field.item().choices())
         }
         FieldKind::Boolean => {
             menu(&value.map(Value::to_string).unwrap_or_default(), vec!["true", "false"])
         }
-        FieldKind::Process => menu(chosen, context.processes.iter().map(String::as_str).collect()),
+        FieldKind::Process => {
+            menu(selected, context.processes.iter().map(String::as_str).collect())
+        }
         FieldKind::Resource => menu(
-            chosen,
+            selected,
             context.scenario.resources.iter().map(|resource| &*resource.name).collect(),
         ),
         FieldKind::Link => link(context, &field_path, value),
@@ -79,7 +83,7 @@ fn menu(
     context: &FormContext,
     field_path: &Path,
     key: &str,
-    (chosen, default): (&str, Option<String>),
+    (selected, default): (&str, Option<String>),
     keywords: &[&str],
 ) -> Html {
     let mut choices = vec![(String::new(), default.unwrap_or_else(|| DEFAULT.to_owned()))];
@@ -93,7 +97,7 @@ fn menu(
             _ => Some(Value::String(keyword)),
         });
     };
-    field::choice(field_path, &heading(key), chosen, &choices, set)
+    field::choice(field_path, &heading(key), selected, &choices, set)
 }
 
 /// Renders one menu per keyword in a list, plus one for appending a keyword.
@@ -102,21 +106,21 @@ fn keyword_menus(
     field_path: &Path,
     key: &str,
     value: Option<&Value>,
-    all: &[&'static str],
+    keywords: &[&'static str],
 ) -> Html {
-    let chosen = parse_keywords(value);
-    let menus = (0..=chosen.len()).map(|index| {
-        let current = chosen.get(index).map_or("", String::as_str);
+    let selected = parse_keywords(value);
+    let menus = (0..=selected.len()).map(|index| {
+        let current = selected.get(index).map_or("", String::as_str);
         let (label, empty_label) =
             if index == 0 { (heading(key), DEFAULT) } else { ("and".to_owned(), "nothing else") };
         let mut choices = vec![(String::new(), empty_label.to_owned())];
         let can_check = |check| form::can_check(context.scenario.service.system, check);
         let is_available =
             |keyword: &&&str| key != "check" || Check::from_keyword(keyword).is_none_or(can_check);
-        let all = all.iter().filter(is_available);
-        choices.extend(all.map(|keyword| ((*keyword).to_owned(), (*keyword).to_owned())));
-        let (set, chosen) = (context.setter(field_path), chosen.clone());
-        let set = move |keyword| set(with_keyword(chosen.clone(), index, keyword));
+        let keywords = keywords.iter().filter(is_available);
+        choices.extend(keywords.map(|keyword| ((*keyword).to_owned(), (*keyword).to_owned())));
+        let (set, selected) = (context.setter(field_path), selected.clone());
+        let set = move |keyword| set(with_keyword(selected.clone(), index, keyword));
         let path = if index == 0 { field_path.clone() } else { field_path.item(index) };
         field::choice(&path, &label, current, &choices, set)
     });
@@ -148,7 +152,7 @@ fn text(
     (value, default): (Option<&Value>, Option<String>),
     kind: FieldKind,
 ) -> Html {
-    let shown = match value {
+    let display_text = match value {
         Some(Value::String(text)) => text.clone(),
         Some(Value::Null) | None => String::new(),
         Some(other) => format!("{other:#}"),
@@ -158,9 +162,9 @@ fn text(
     let set = move |text: String| set(parse_input(&text, kind));
     match kind {
         FieldKind::Prose | FieldKind::Json => {
-            field::text_area(context, field_path, &heading(key), &shown, set)
+            field::text_area(context, field_path, &heading(key), &display_text, set)
         }
-        _ => field::text_input(context, field_path, &heading(key), (&shown, &default), set),
+        _ => field::text_input(context, field_path, &heading(key), (&display_text, &default), set),
     }
 }
 
@@ -190,13 +194,13 @@ fn link(context: &FormContext, field_path: &Path, value: Option<&Value>) -> Html
         context.processes.iter().map(|name| (name.clone(), name.clone())).collect();
     let end = |n: usize, label: &'static str| {
         let (set, ends) = (context.setter(field_path), ends.map(str::to_owned));
-        let chosen = ends[n].clone();
+        let selected = ends[n].clone();
         let set = move |name: String| {
             let mut ends = ends.clone();
             ends[n] = name;
             set(Some(ends.to_vec().into()));
         };
-        field::choice(&field_path.item(n), label, &chosen, &choices, set)
+        field::choice(&field_path.item(n), label, &selected, &choices, set)
     };
     html! { <>{ end(0, "Between") }{ end(1, "and") }</> }
 }

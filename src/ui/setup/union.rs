@@ -32,8 +32,8 @@ pub(super) fn fault(context: &FormContext, path: &Path) -> Html {
     let fault = variant_key(context, path);
     let payload = match fault {
         "service" => {
-            let known = context.scenario.service.system.faults();
-            let current = known
+            let supported_faults = context.scenario.service.system.faults();
+            let current = supported_faults
                 .into_iter()
                 .find(|fault| Some(fault.keyword) == context.text(&path.key("service")));
             let keywords: Vec<_> =
@@ -60,13 +60,13 @@ pub(super) fn fault(context: &FormContext, path: &Path) -> Html {
         }
         fault => object::form(context, &path.key(fault), false),
     };
-    let timed = !["delay", "drop", "duplicate"].contains(&fault);
+    let is_timed = !["delay", "drop", "duplicate"].contains(&fault);
     let client = context.processes.first().cloned().unwrap_or_default();
     html! {
         <div class="form">
             { menu(context, path, "Fault", fault, &path.field().variants(), move |keyword| form::new_fault(keyword, &client)) }
             { payload }
-            if timed {
+            if is_timed {
                 { text(context, &path.key("at"), "At") }
                 if fault != "crash" { { text(context, &path.key("for"), "For") } }
             }
@@ -76,8 +76,8 @@ pub(super) fn fault(context: &FormContext, path: &Path) -> Html {
 
 fn variant_key(context: &FormContext, path: &Path) -> &'static str {
     let value = path.get(&context.value);
-    let has = |key: &&&str| value.is_some_and(|object| object.get(**key).is_some());
-    path.field().variants().iter().find(has).copied().unwrap_or_default()
+    let has_key = |key: &&&str| value.is_some_and(|object| object.get(**key).is_some());
+    path.field().variants().iter().find(has_key).copied().unwrap_or_default()
 }
 
 /// Renders the menu of union variants. Selecting one replaces the value with the result of `make`.

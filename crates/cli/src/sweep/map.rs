@@ -9,7 +9,7 @@ use leaseline_draw::pictures::{Theme, apply_theme, escape};
 /// The plot's width and height, in pixels.
 const PLOT: [f64; 2] = [560.0, 320.0];
 /// The plot's height if there is only one axis.
-const ONE_ROW: f64 = 48.0;
+const SINGLE_ROW_HEIGHT: f64 = 48.0;
 const LEFT: f64 = 72.0;
 const TOP: f64 = 56.0;
 const RIGHT: f64 = 32.0;
@@ -61,22 +61,22 @@ struct Scale<'a> {
 }
 
 impl Scale<'_> {
-    fn cell(&self) -> f64 {
+    fn cell_size(&self) -> f64 {
         self.length / self.values.len() as f64
     }
 
     /// Returns the index and text of each label, preferring round values.
     fn labels(&self, gap: f64) -> Vec<(usize, String)> {
         let ends = self.values.first().zip(self.values.last());
-        let length = ends.map_or(0, |(first, last)| last.saturating_sub(*first).micros());
-        let round = round_step(length, (self.length / gap) as u64);
+        let span_micros = ends.map_or(0, |(first, last)| last.saturating_sub(*first).micros());
+        let step = round_step(span_micros, (self.length / gap) as u64);
         let all = || self.values.iter().enumerate().map(|(n, value)| (n, value.to_string()));
-        let is_round = |(n, _): &(usize, String)| self.values[*n].micros().is_multiple_of(round);
+        let is_round = |(n, _): &(usize, String)| self.values[*n].micros().is_multiple_of(step);
         let labels: Vec<_> = all().filter(is_round).collect();
         if labels.len() > 1 {
             return labels;
         }
-        all().step_by((gap / self.cell()).ceil().max(1.0) as usize).collect()
+        all().step_by((gap / self.cell_size()).ceil().max(1.0) as usize).collect()
     }
 
     /// Returns the position of the scenario's own value, if it is in range.
@@ -84,14 +84,14 @@ impl Scale<'_> {
         let (first, last, original) = (self.values.first()?, self.values.last()?, self.original?);
         let step = self.values.get(1).map_or(1.0, |second| second.seconds() - first.seconds());
         let offset = (original.seconds() - first.seconds()) / step + 0.5;
-        (*first <= original && original <= *last).then_some(offset * self.cell())
+        (*first <= original && original <= *last).then_some(offset * self.cell_size())
     }
 }
 
 /// Draws the map. Values increase rightward and upward.
 pub(super) fn map(grid: &Grid, theme: Theme) -> String {
     let has_rows = grid.names.len() > 1;
-    let height = if has_rows { PLOT[1] } else { ONE_ROW };
+    let height = if has_rows { PLOT[1] } else { SINGLE_ROW_HEIGHT };
     let scale = |n: usize, values, length| Scale {
         name: grid.names.get(n).map_or("", String::as_str),
         values,
@@ -100,11 +100,11 @@ pub(super) fn map(grid: &Grid, theme: Theme) -> String {
     };
     let (x, y) = (scale(0, &grid.columns, PLOT[0]), scale(1, &grid.rows, height));
     let bottom = TOP + height;
-    let (width, full) =
+    let (width, total_height) =
         (LEFT + PLOT[0] + RIGHT, bottom + 48.0 + 20.0 * grid.legend().count() as f64);
     let mut svg = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"sweep\" width=\"{width}\" \
-         height=\"{full}\" viewBox=\"0 0 {width} {full}\" role=\"img\"><title>"
+         height=\"{total_height}\" viewBox=\"0 0 {width} {total_height}\" role=\"img\"><title>"
     );
     escape(&grid.title, &mut svg);
     let _ = write!(
@@ -121,13 +121,13 @@ pub(super) fn map(grid: &Grid, theme: Theme) -> String {
     );
     crosshairs(&mut svg, &x, &y);
     for (n, label) in x.labels(LABEL_GAP[0]) {
-        let middle = LEFT + (n as f64 + 0.5) * x.cell();
+        let middle = LEFT + (n as f64 + 0.5) * x.cell_size();
         text(&mut svg, "text-anchor=\"middle\"", middle, bottom + 16.0, &label);
     }
     text(&mut svg, "text-anchor=\"end\"", LEFT + PLOT[0], bottom + 32.0, x.name);
     if has_rows {
         for (n, label) in y.labels(LABEL_GAP[1]) {
-            let middle = bottom - (n as f64 + 0.5) * y.cell() + 4.0;
+            let middle = bottom - (n as f64 + 0.5) * y.cell_size() + 4.0;
             text(&mut svg, "text-anchor=\"end\"", LEFT - 8.0, middle, &label);
         }
         text(&mut svg, "", LEFT, TOP - 10.0, y.name);
@@ -149,19 +149,20 @@ pub(super) fn map(grid: &Grid, theme: Theme) -> String {
 /// Draws the cells, merging equal neighbors within a row.
 fn cells(svg: &mut String, grid: &Grid, x: &Scale<'_>, y: &Scale<'_>) {
     for row in 0..grid.rows.len() {
-        let top = TOP + y.length - (row + 1) as f64 * y.cell();
+        let top = TOP + y.length - (row + 1) as f64 * y.cell_size();
         let mut from = 0;
         while from < grid.columns.len() {
             let cell = grid.cell(from, row);
             let same =
                 (from..grid.columns.len()).take_while(|column| grid.cell(*column, row) == cell);
             let to = from + same.count();
-            let (left, width) = (LEFT + from as f64 * x.cell(), (to - from) as f64 * x.cell());
+            let (left, width) =
+                (LEFT + from as f64 * x.cell_size(), (to - from) as f64 * x.cell_size());
             let _ = write!(
                 svg,
                 "<rect {} x=\"{left:.1}\" y=\"{top:.1}\" width=\"{width:.1}\" height=\"{:.1}\"/>",
                 cell.fill(),
-                y.cell() + 0.5
+                y.cell_size() + 0.5
             );
             from = to;
         }
@@ -170,19 +171,24 @@ fn cells(svg: &mut String, grid: &Grid, x: &Scale<'_>, y: &Scale<'_>) {
 
 /// Draws crosshairs at the scenario's own values.
 fn crosshairs(svg: &mut String, x: &Scale<'_>, y: &Scale<'_>) {
-    let (across, up) = (x.original_position(), y.original_position());
+    let (x_offset, y_offset) = (x.original_position(), y.original_position());
     let bottom = TOP + y.length;
-    if let Some(across) = across {
-        let _ = write!(svg, "<path class=\"own\" d=\"M{:.1} {TOP}V{bottom}\"/>", LEFT + across);
+    if let Some(x_offset) = x_offset {
+        let _ = write!(svg, "<path class=\"own\" d=\"M{:.1} {TOP}V{bottom}\"/>", LEFT + x_offset);
     }
-    if let Some(up) = up {
-        let _ = write!(svg, "<path class=\"own\" d=\"M{LEFT} {:.1}h{}\"/>", bottom - up, x.length);
-    }
-    if let (Some(across), Some(up)) = (across, up) {
-        let (across, up) = (LEFT + across, bottom - up);
+    if let Some(y_offset) = y_offset {
         let _ = write!(
             svg,
-            "<circle class=\"spot\" cx=\"{across:.1}\" cy=\"{up:.1}\" r=\"5\">\
+            "<path class=\"own\" d=\"M{LEFT} {:.1}h{}\"/>",
+            bottom - y_offset,
+            x.length
+        );
+    }
+    if let (Some(x_offset), Some(y_offset)) = (x_offset, y_offset) {
+        let (x_offset, y_offset) = (LEFT + x_offset, bottom - y_offset);
+        let _ = write!(
+            svg,
+            "<circle class=\"spot\" cx=\"{x_offset:.1}\" cy=\"{y_offset:.1}\" r=\"5\">\
              <title>the original scenario</title></circle>"
         );
     }

@@ -17,13 +17,13 @@ pub(crate) struct Arguments {
     #[command(flatten)]
     input: ScenarioArgs,
     /// The value to vary: ttl=5s..60s, or ttl=5s..60s/5s with a step. TIME is ttl, pause (its
-    /// length), pause-start, pause:A if there are several pauses, or a JSON Pointer to any time in
-    /// the scenario, such as /clients/0/lease/renew_every. May be given twice.
+    /// duration), pause-start, pause:A if there are several pauses, or a JSON Pointer to any time
+    /// in the scenario, such as /clients/0/lease/renew_every. May be given twice.
     #[arg(long, required = true, value_name = "TIME=FROM..TO", value_parser = parse_range)]
     over: Vec<Range>,
     #[command(flatten)]
     format: Format,
-    /// The colors of the map. auto follows the viewer's system, print is black and white.
+    /// The color scheme: `auto` follows the viewer's system setting, `print` is black and white.
     #[arg(long, value_parser = crate::input::keyword::<Theme>(), default_value = "light", requires = "svg")]
     theme: Theme,
 }
@@ -73,14 +73,14 @@ struct Grid {
     columns: Vec<Duration>,
     /// A single placeholder if there is no second parameter.
     rows: Vec<Duration>,
-    /// Row by row.
+    /// The outcomes in row-major order.
     outcomes: Vec<SweepOutcome>,
 }
 
 impl Cell {
     const ALL: [Self; 4] = [Self::Safe, Self::Rejected, Self::Degraded, Self::Unsafe];
 
-    fn from_run(outcome: &SweepOutcome) -> Self {
+    fn from_outcome(outcome: &SweepOutcome) -> Self {
         match outcome.verdict {
             Verdict::Violated => Self::Unsafe,
             Verdict::Degraded => Self::Degraded,
@@ -101,13 +101,14 @@ impl Cell {
 
 impl Grid {
     fn cell(&self, column: usize, row: usize) -> Cell {
-        Cell::from_run(&self.outcomes[row * self.columns.len() + column])
+        Cell::from_outcome(&self.outcomes[row * self.columns.len() + column])
     }
 
     /// Returns each outcome that occurs, with its description and count.
     fn legend(&self) -> impl Iterator<Item = (Cell, String)> {
-        let count =
-            |cell| self.outcomes.iter().filter(|outcome| Cell::from_run(outcome) == cell).count();
+        let count = |cell| {
+            self.outcomes.iter().filter(|outcome| Cell::from_outcome(outcome) == cell).count()
+        };
         let counts = Cell::ALL.into_iter().map(move |cell| (cell, count(cell)));
         counts.filter(|(_, n)| *n > 0).map(|(cell, n)| {
             let runs = if n == 1 { "run" } else { "runs" };
@@ -126,10 +127,10 @@ pub(crate) fn sweep(arguments: &Arguments) -> Result<Output> {
         )));
     }
     let names: Vec<&str> = ranges.iter().map(|range| range.name.as_str()).collect();
-    if let [one, other] = names[..]
-        && one == other
+    if let [first, second] = names[..]
+        && first == second
     {
-        return Err(Error(format!("--over: the parameters must differ (found {one} twice)")));
+        return Err(Error(format!("--over: the parameters must differ (found {first} twice)")));
     }
     let sweep = Sweep::new(&input.document, &names)
         .map_err(|error| input.error(format!("--over {error}")))?;
@@ -201,20 +202,22 @@ fn parse_range(text: &str) -> Result<Range, String> {
 impl Range {
     /// Returns the range's values. Without an explicit step, there are at most `max` of them.
     fn values(&self, max: u64) -> Vec<Duration> {
-        let length = self.to.saturating_sub(self.from).micros();
-        let step = self.step.map_or_else(|| round_step(length, max), Duration::micros);
-        let n = (length / step).min(MAX_RUNS as u64);
+        let span = self.to.saturating_sub(self.from).micros();
+        let step = self.step.map_or_else(|| round_step(span, max), Duration::micros);
+        let n = (span / step).min(MAX_RUNS as u64);
         (0..=n).map(|i| self.from + Duration::from_micros(i * step)).collect()
     }
 }
 
-/// Returns the smallest round step that divides `length` into fewer than `max` parts.
-fn round_step(length: u64, max: u64) -> u64 {
+/// Returns the smallest round step that divides `span` microseconds into fewer than `max` parts.
+fn round_step(span: u64, max: u64) -> u64 {
     const SECOND: u64 = 1_000_000;
-    let below = (0..6).flat_map(|decade| [1, 2, 5].map(|factor| factor * 10_u64.pow(decade)));
-    let above = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14_400, 43_200];
-    let mut steps = below.chain(above.map(|seconds| seconds * SECOND));
-    steps.find(|step| length / step < max).unwrap_or(86_400 * SECOND)
+    let subsecond_steps =
+        (0..6).flat_map(|decade| [1, 2, 5].map(|factor| factor * 10_u64.pow(decade)));
+    let second_steps =
+        [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14_400, 43_200];
+    let mut steps = subsecond_steps.chain(second_steps.map(|seconds| seconds * SECOND));
+    steps.find(|step| span / step < max).unwrap_or(86_400 * SECOND)
 }
 
 #[cfg(test)]

@@ -21,20 +21,20 @@ impl Cell {
 pub(super) fn table(grid: &Grid) -> String {
     let mut text = format!("{}\n", grid.title);
     match grid.names.as_slice() {
-        [name] => lines(grid, name, &mut text),
-        names => marks(grid, names, &mut text),
+        [name] => write_list(grid, name, &mut text),
+        names => write_grid(grid, names, &mut text),
     }
     text
 }
 
-fn lines(grid: &Grid, name: &str, text: &mut String) {
+fn write_list(grid: &Grid, name: &str, text: &mut String) {
     let _ = writeln!(text, "\n{name}");
-    let width = widest(&grid.columns);
+    let width = max_width(&grid.columns);
     for (value, outcome) in grid.columns.iter().zip(&grid.outcomes) {
         let counts = Metric::ALL.into_iter().filter(|metric| !metric.is_duration());
         let counts = counts.map(|metric| (metric.keyword(), outcome.metrics.get(metric)));
         let counts: Vec<String> =
-            counts.filter(|(_, n)| *n > 0).map(|(word, n)| format!("{word} {n}")).collect();
+            counts.filter(|(_, n)| *n > 0).map(|(keyword, n)| format!("{keyword} {n}")).collect();
         let line = format!(
             "{:>width$}  {:<8}  {}",
             value.to_string(),
@@ -45,15 +45,16 @@ fn lines(grid: &Grid, name: &str, text: &mut String) {
     }
 }
 
-fn marks(grid: &Grid, names: &[String], text: &mut String) {
+fn write_grid(grid: &Grid, names: &[String], text: &mut String) {
     let _ = writeln!(text, "{} from left to right, {} from top to bottom\n", names[0], names[1]);
-    let (head, width) = (widest(&grid.rows), widest(&grid.columns));
+    let (header_width, width) = (max_width(&grid.rows), max_width(&grid.columns));
     let labels = grid.columns.iter().map(|value| format!(" {:>width$}", value.to_string()));
-    let _ = writeln!(text, "{:head$} {}", "", labels.collect::<String>());
+    let _ = writeln!(text, "{:header_width$} {}", "", labels.collect::<String>());
     for (row, value) in grid.rows.iter().enumerate() {
         let columns = 0..grid.columns.len();
         let marks = columns.map(|column| format!(" {:>width$}", grid.cell(column, row).mark()));
-        let _ = writeln!(text, "{:>head$} {}", value.to_string(), marks.collect::<String>());
+        let _ =
+            writeln!(text, "{:>header_width$} {}", value.to_string(), marks.collect::<String>());
     }
     text.push('\n');
     for (cell, description) in grid.legend() {
@@ -61,14 +62,14 @@ fn marks(grid: &Grid, names: &[String], text: &mut String) {
     }
 }
 
-fn widest(values: &[Duration]) -> usize {
+fn max_width(values: &[Duration]) -> usize {
     values.iter().map(|value| value.to_string().len()).max().unwrap_or(0)
 }
 
 /// Formats one line per run. Times are in microseconds, as in `run --json`.
 pub(super) fn csv(grid: &Grid) -> String {
     let unit = |metric: Metric| if metric.is_duration() { "_us" } else { "" };
-    let names = grid.names.iter().map(|name| field(&format!("{name}_us")));
+    let names = grid.names.iter().map(|name| csv_field(&format!("{name}_us")));
     let metrics = Metric::ALL.map(|metric| format!("{}{}", metric.keyword(), unit(metric)));
     let names = names.chain(["verdict".to_owned()]).chain(metrics);
     let mut text = format!("{}\n", names.collect::<Vec<_>>().join(","));
@@ -85,7 +86,7 @@ pub(super) fn csv(grid: &Grid) -> String {
 }
 
 /// Quotes a CSV field if necessary.
-fn field(name: &str) -> String {
+fn csv_field(name: &str) -> String {
     if name.contains([',', '"']) {
         format!("\"{}\"", name.replace('"', "\"\""))
     } else {

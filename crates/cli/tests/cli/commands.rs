@@ -82,14 +82,14 @@ fn run_prints_json() {
         assert_eq!(grant["at_us"], at);
     }
     let writes = run["writes"].as_array().expect("writes");
-    let decided: Vec<_> = (writes.iter())
+    let decisions: Vec<_> = (writes.iter())
         .map(|write| (&write["client"], &write["outcome"], write["decided_at_us"].as_u64()))
         .collect();
     let expected = [
         (&"B".into(), &"accepted".into(), Some(12_000_000)),
         (&"A".into(), &"rejected".into(), Some(15_300_000)),
     ];
-    assert_eq!(decided, expected);
+    assert_eq!(decisions, expected);
     assert_eq!(writes[1]["reason"], "stale token");
     assert_eq!(run["variant"], Value::Null);
     assert_eq!(
@@ -138,8 +138,8 @@ fn json_has_exactly_the_documented_keys() {
 fn run_prints_report_timeline_and_trace() {
     let report = stdout(&leaseline(&["run", "paused-holder"]), 0);
     assert!(report.contains("No harm: storage rejected A's late write"), "{report}");
-    let off = stdout(&leaseline(&["run", "paused-holder", "--variant", "fencing off"]), 0);
-    assert!(off.contains("\nUnsafe: "), "{off}");
+    let unfenced = stdout(&leaseline(&["run", "paused-holder", "--variant", "fencing off"]), 0);
+    assert!(unfenced.contains("\nUnsafe: "), "{unfenced}");
     let timeline = stdout(&leaseline(&["run", "paused-holder", "--ascii"]), 0);
     assert!(timeline.contains("[33 A="), "{timeline}");
     let records = stdout(&leaseline(&["run", "paused-holder", "--trace"]), 0);
@@ -293,16 +293,19 @@ fn svg_writes_to_stdout_or_a_file() {
     assert_eq!(std::fs::read_to_string(&path).expect("written"), picture);
     let dark = stdout(&leaseline(&["svg", "paused-holder", "--theme", "dark"]), 0);
     assert_ne!(dark, picture);
-    let off = stdout(&leaseline(&["svg", "paused-holder", "--variant", "fencing off"]), 0);
-    assert_ne!(off, picture);
+    let unfenced = stdout(&leaseline(&["svg", "paused-holder", "--variant", "fencing off"]), 0);
+    assert_ne!(unfenced, picture);
 }
 
 #[test]
 fn svg_reports_input_and_output_errors() {
     assert_bad_input(&leaseline(&["svg", "no-such"]), &["no-such"]);
     assert_bad_input(&leaseline(&["svg", "paused-holder", "--theme", "pink"]), &["pink"]);
-    let folder = env!("CARGO_TARGET_TMPDIR");
-    assert_bad_input(&leaseline(&["svg", "paused-holder", "-o", folder]), &["cannot be written"]);
+    let directory = env!("CARGO_TARGET_TMPDIR");
+    assert_bad_input(
+        &leaseline(&["svg", "paused-holder", "-o", directory]),
+        &["cannot be written"],
+    );
 }
 
 #[test]
@@ -358,8 +361,8 @@ fn link_and_open_round_trip() {
     let opened = stdout(&leaseline(&["open", &link]), 0);
     let value: Value = serde_json::from_str(&opened).expect("JSON");
     assert_eq!(value["title"], "Tokens 33 and 34");
-    let again = with_input(&["link", "-"], opened.as_bytes());
-    assert_eq!(stdout(&again, 0).trim_end(), link);
+    let second_link = with_input(&["link", "-"], opened.as_bytes());
+    assert_eq!(stdout(&second_link, 0).trim_end(), link);
     for form in [link.as_str(), &link[1..], &format!("https://a.example/{link}")] {
         assert_eq!(stdout(&leaseline(&["open", form]), 0), opened);
     }
@@ -419,9 +422,9 @@ fn strict_requires_expectations() {
     assert!(text.contains("FAIL") && text.trim_end().ends_with("strict.json  base"), "{text}");
     let stderr = String::from_utf8_lossy(&output.stderr);
     assert!(stderr.contains("strict.json (base): no expectations; "), "{stderr}");
-    let silent = r#""expect": { "writes": [ { "reason": "no token" } ] }"#;
-    let silent = one_write("{}").replace(silent, r#""title": "it expects nothing""#);
-    let output = leaseline(&["check", "--strict", &file("strict-variant.json", &silent)]);
+    let expectation = r#""expect": { "writes": [ { "reason": "no token" } ] }"#;
+    let scenario = one_write("{}").replace(expectation, r#""title": "it expects nothing""#);
+    let output = leaseline(&["check", "--strict", &file("strict-variant.json", &scenario)]);
     assert!(stdout(&output, 1).contains("base, no lease"), "a variant counts, too");
 }
 
@@ -456,18 +459,18 @@ fn write_changes_nothing_if_any_input_is_invalid() {
 #[test]
 fn sweep_prints_table_csv_and_svg() {
     let sweep = ["sweep", "paused-holder", "--variant", "fencing off", "--over", "pause=6s..9s/1s"];
-    let one = stdout(&leaseline(&sweep), 0);
-    assert!(one.contains("\n7s  No harm "), "{one}");
-    assert!(one.contains("\n8s  Unsafe    stale_writes_accepted 1"), "{one}");
-    let two = [&sweep[..], &["--over", "ttl=10s..20s/10s"]].concat();
-    let table = stdout(&leaseline(&two), 0);
+    let list = stdout(&leaseline(&sweep), 0);
+    assert!(list.contains("\n7s  No harm "), "{list}");
+    assert!(list.contains("\n8s  Unsafe    stale_writes_accepted 1"), "{list}");
+    let two_axes = [&sweep[..], &["--over", "ttl=10s..20s/10s"]].concat();
+    let table = stdout(&leaseline(&two_axes), 0);
     assert!(table.contains("\n     6s 7s 8s 9s\n10s   .  .  X  X\n20s   .  .  .  .\n"), "{table}");
     assert!(table.contains("X  unsafe: harm was done (2 runs)"), "{table}");
-    let csv = stdout(&leaseline(&[&two[..], &["--csv"]].concat()), 0);
+    let csv = stdout(&leaseline(&[&two_axes[..], &["--csv"]].concat()), 0);
     assert!(csv.starts_with("pause_us,ttl_us,verdict,stale_writes_accepted,"), "{csv}");
     assert!(csv.contains("\n8000000,10000000,violated,1,"), "{csv}");
     assert_eq!(csv.lines().count(), 9);
-    let map = stdout(&leaseline(&[&two[..], &["--svg"]].concat()), 0);
+    let map = stdout(&leaseline(&[&two_axes[..], &["--svg"]].concat()), 0);
     assert!(map.starts_with("<svg ") && !map.contains("var("), "{map}");
     assert!(map.contains("unsafe: harm was done (2 runs)</text>"), "{map}");
 }
@@ -525,26 +528,26 @@ fn explore_reports_answer_and_remedies() {
 
 #[test]
 fn check_verifies_the_protected_expectation() {
-    let expecting = |variant: &str, protected: &str| {
+    let check_with = |variant: &str, protected: &str| {
         let output = leaseline(&["open", &link_to(&["paused-holder", "--variant", variant])]);
         let mut scenario: Value = serde_json::from_str(&stdout(&output, 0)).expect("JSON");
         let protected: Value = serde_json::from_str(protected).expect("JSON");
         scenario["expect"] = serde_json::json!({ "protected": protected });
         leaseline(&["check", &file(&format!("{variant}.json"), &scenario.to_string())])
     };
-    let fenced = stdout(&expecting("no pause", r#"{ "moves": 1, "within": "25s" }"#), 0);
+    let fenced = stdout(&check_with("no pause", r#"{ "moves": 1, "within": "25s" }"#), 0);
     assert!(fenced.contains("\n      base: none of "), "{fenced}");
     assert!(fenced.contains(" schedules does harm, with up to 1 fault of up to 25s"), "{fenced}");
-    let unfenced = expecting("fencing off", r#"{ "moves": 1 }"#);
+    let unfenced = check_with("fencing off", r#"{ "moves": 1 }"#);
     stdout(&unfenced, 1);
     let message = String::from_utf8_lossy(&unfenced.stderr);
     assert!(message.contains("protected: expected protected, found unsafe. "), "{message}");
     assert_bad_input(
-        &expecting("no pause", "false"),
+        &check_with("no pause", "false"),
         &["expect.protected: must be true, or an object"],
     );
     assert_bad_input(
-        &expecting("no pause", r#"{ "moves": 3 }"#),
+        &check_with("no pause", r#"{ "moves": 3 }"#),
         &["expect.protected.moves: must be 1 or 2"],
     );
 }

@@ -39,14 +39,14 @@ fn architecture_table_matches_the_source_tree() {
     }
     for file in files::walk("src") {
         let mut parts = file.split('/').skip(1);
-        let (Some(name), inside) = (parts.next(), parts.next()) else { continue };
-        let shown = match (name, inside) {
+        let (Some(name), child) = (parts.next(), parts.next()) else { continue };
+        let entry = match (name, child) {
             ("lib.rs", _) => continue,
             ("bin", Some(binary)) => format!("`src/bin/{binary}`"),
             (directory, Some(_)) => format!("`src/{directory}/`"),
             (file, None) => format!("`src/{file}`"),
         };
-        assert!(text.contains(&shown), "ARCHITECTURE.md does not show {shown}");
+        assert!(text.contains(&entry), "ARCHITECTURE.md does not show {entry}");
     }
 }
 
@@ -61,8 +61,8 @@ fn readme_picture_is_up_to_date() {
         .output()
         .expect("the binary runs");
     // `assert_eq` would print both pictures.
-    let same = output.status.success() && output.stdout == files::read(PICTURE).into_bytes();
-    assert!(same, "{PICTURE} is out of date: run ./dev images and review the result");
+    let is_current = output.status.success() && output.stdout == files::read(PICTURE).into_bytes();
+    assert!(is_current, "{PICTURE} is out of date: run ./dev images and review the result");
 }
 
 #[test]
@@ -82,20 +82,20 @@ fn readme_commands_succeed() {
                 arguments.push(piece.to_owned());
                 continue;
             }
-            for word in piece.split_whitespace() {
-                match word {
+            for argument in piece.split_whitespace() {
+                match argument {
                     "scenarios/*.json" => {
                         let all = files::walk("scenarios").into_iter();
                         arguments.extend(all.filter(|file| file.ends_with(".json")));
                     }
-                    word => arguments.push(word.to_owned()),
+                    argument => arguments.push(argument.to_owned()),
                 }
             }
         }
         // Redirect output files to the temporary directory.
-        if let Some(file) = arguments.iter().position(|word| word == "-o") {
-            arguments[file + 1] =
-                format!("{}/{}", env!("CARGO_TARGET_TMPDIR"), arguments[file + 1]);
+        if let Some(index) = arguments.iter().position(|argument| argument == "-o") {
+            arguments[index + 1] =
+                format!("{}/{}", env!("CARGO_TARGET_TMPDIR"), arguments[index + 1]);
         }
         let output = Command::new(env!("CARGO_BIN_EXE_leaseline"))
             .args(&arguments)

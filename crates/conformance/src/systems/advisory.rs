@@ -36,7 +36,7 @@ struct LockClient {
 }
 
 impl LockClient {
-    fn granted(&mut self) -> Result<Acquisition> {
+    fn finish_acquire(&mut self) -> Result<Acquisition> {
         let sql = "SELECT nextval('fence')";
         let token = if self.uses_sequence { self.session.query_token(sql, &[])? } else { None };
         Ok(Acquisition::Granted { token })
@@ -47,12 +47,12 @@ impl LockClient {
 impl Client for LockClient {
     fn acquire(&mut self, _: Duration) -> Result<Acquisition> {
         self.session.matches_row("SELECT pg_advisory_lock(1)", &[])?;
-        self.granted()
+        self.finish_acquire()
     }
 
     fn try_acquire(&mut self, _: Duration) -> Result<Acquisition> {
         let is_granted = self.session.matches_row("SELECT WHERE pg_try_advisory_lock(1)", &[])?;
-        if is_granted { self.granted() } else { Ok(Acquisition::Denied) }
+        if is_granted { self.finish_acquire() } else { Ok(Acquisition::Denied) }
     }
 
     fn renew(&mut self, _: Duration) -> Result<bool> {

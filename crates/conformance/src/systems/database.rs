@@ -20,7 +20,7 @@ const TABLES: &str = "
 pub const SYSTEM: System = System {
     key: "database",
     name: "PostgreSQL",
-    version: || super::version_of(&program("postgres")?, &["--version"], "(PostgreSQL) "),
+    version: || super::version_of(&binary_path("postgres")?, &["--version"], "(PostgreSQL) "),
     nodes,
     is_ready: |address| Ok(connect(address)?.batch_execute(TABLES)?),
     leader: |_| Ok(0),
@@ -35,7 +35,7 @@ pub const SYSTEM: System = System {
 };
 
 /// Returns the path of a server binary. Debian installs them in versioned directories, off `PATH`.
-fn program(name: &str) -> Result<String> {
+fn binary_path(name: &str) -> Result<String> {
     let mut versions: Vec<_> = std::fs::read_dir("/usr/lib/postgresql")?
         .filter_map(|entry| Some(entry.ok()?.path()))
         .collect();
@@ -49,12 +49,12 @@ fn nodes(dir: &Path, _: usize, _: &Service) -> Result<Vec<Node>> {
     let as_owner = ["--reuid", "postgres", "--regid", "postgres", "--clear-groups"];
     Command::new("chown").arg("postgres").arg(dir).status()?;
     let mut init = Command::new("setpriv");
-    init.args(as_owner).arg(program("initdb")?).args(["-A", "trust", "--no-sync", "-D"]);
+    init.args(as_owner).arg(binary_path("initdb")?).args(["-A", "trust", "--no-sync", "-D"]);
     init.arg(dir.join("db")).current_dir(dir).output()?;
     let port = free_port().to_string();
     let mut command = in_new_session("setpriv");
     command.args(as_owner).args(["--pdeathsig", "KILL"]);
-    command.arg(program("postgres")?).args(["-h", "127.0.0.1", "-p", &port, "-k", ".."]);
+    command.arg(binary_path("postgres")?).args(["-h", "127.0.0.1", "-p", &port, "-k", ".."]);
     command
         .args(["-c", "max_connections=20", "-c", "shared_buffers=16MB", "-D"])
         .arg(dir.join("db"));
@@ -82,7 +82,7 @@ impl Session {
         Self { address: address.to_owned(), connection: None }
     }
 
-    fn with<T>(
+    fn with_connection<T>(
         &mut self,
         run: impl FnOnce(&mut postgres::Client) -> Result<T, postgres::Error>,
     ) -> Result<T> {
@@ -94,12 +94,14 @@ impl Session {
 
     /// Executes a statement and returns whether it selected or changed a row.
     pub fn matches_row(&mut self, sql: &str, params: Params) -> Result<bool> {
-        Ok(self.with(|db| db.execute(sql, params))? == 1)
+        Ok(self.with_connection(|db| db.execute(sql, params))? == 1)
     }
 
     /// Executes a statement that returns at most one `bigint`.
     pub fn query_token(&mut self, sql: &str, params: Params) -> Result<Option<u64>> {
-        Ok(self.with(|db| db.query_opt(sql, params))?.map(|row| row.get::<_, i64>(0) as u64))
+        Ok(self
+            .with_connection(|db| db.query_opt(sql, params))?
+            .map(|row| row.get::<_, i64>(0) as u64))
     }
 }
 

@@ -32,8 +32,9 @@ pub(super) const SYSTEM: System = System {
     },
     inject: |addresses, _| {
         let mut addresses = addresses.to_vec();
-        let first =
-            with_failover(&mut addresses, |address| request(address, "kv/range", &oldest_key()))?;
+        let first = with_failover(&mut addresses, |address| {
+            request(address, "kv/range", &oldest_key_query())
+        })?;
         let key = json!({ "key": first["kvs"][0]["key"] });
         with_failover(&mut addresses, |address| request(address, "kv/deleterange", &key))
             .map(|_| ())
@@ -88,7 +89,7 @@ fn request(address: &str, endpoint: &str, body: &Value) -> Result<Value> {
 }
 
 /// Builds a query for the oldest key, whose owner holds the lock.
-fn oldest_key() -> Value {
+fn oldest_key_query() -> Value {
     json!({
         "key": encode(LOCK), "range_end": encode(LOCK_END),
         "sort_target": "CREATE", "sort_order": "ASCEND", "limit": "1",
@@ -128,9 +129,9 @@ impl LockClient {
             Some(lease) => lease,
             None => {
                 let ttl = ttl.as_secs().to_string();
-                let granted = self.request("lease/grant", &json!({ "TTL": ttl }))?;
+                let response = self.request("lease/grant", &json!({ "TTL": ttl }))?;
                 self.last_renewal = Instant::now();
-                granted["ID"].as_str().context("no lease")?.to_owned()
+                response["ID"].as_str().context("no lease")?.to_owned()
             }
         };
         self.lease = Some(lease.clone());
@@ -161,7 +162,7 @@ impl Client for LockClient {
             self.renew(ttl)?;
         }
         let (_, revision) = self.enqueue(ttl)?;
-        let first = self.request("kv/range", &oldest_key())?;
+        let first = self.request("kv/range", &oldest_key_query())?;
         let is_first = parse_u64(&first["kvs"][0]["create_revision"]) == Some(revision);
         Ok(if is_first {
             Acquisition::Granted { token: Some(revision) }

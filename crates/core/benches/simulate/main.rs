@@ -92,7 +92,7 @@ fn explore(c: &mut Criterion) {
     group.finish();
 }
 
-/// Five replicas that elect a leader and keep a register for ten seconds.
+/// Runs five replicas that elect a leader and replicate a register for ten seconds.
 fn replicas(c: &mut Criterion) {
     let plan = plan(
         r#"{

@@ -18,7 +18,7 @@ enum QueueEntry {
 /// The progress of the current or last attempt to acquire the lock.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Acquisition {
-    started: Readings,
+    started_at: Readings,
     is_waiting: bool,
     was_denied: bool,
     queue_entry: Option<QueueEntry>,
@@ -42,7 +42,7 @@ impl Acquisition {
 
     /// Starts a single attempt.
     pub(super) fn start(&mut self, cx: &Context<'_>) {
-        self.started = cx.now;
+        self.started_at = cx.now;
     }
 
     /// Starts a blocking acquire.
@@ -67,8 +67,8 @@ impl Acquisition {
     /// Returns the send time to count the lease from, given the `request` that was granted.
     pub(super) fn requested_at(&self, cx: &Context<'_>, request: &Request) -> Readings {
         match cx.lease().deadline.counted_from {
-            CountedFrom::FirstRequest => self.started,
-            _ => request.sent,
+            CountedFrom::FirstRequest => self.started_at,
+            _ => request.sent_at,
         }
     }
 

@@ -35,7 +35,7 @@ pub(crate) struct Wiring {
 }
 
 impl Wiring {
-    /// Returns the address of a resource. The number after the last one denotes the Raft register.
+    /// Returns the address of a resource. The id after the last one denotes the Raft register.
     pub(super) fn resource(&self, resource: ResourceId) -> ProcessId {
         if resource.0 == self.resource_count {
             return self.service;
@@ -82,8 +82,8 @@ impl<'a> Context<'a> {
         name: MessageName,
         payload: Payload,
     ) {
-        let n = if to == self.wiring.service { self.settings.fanout } else { 1 };
-        for to in (to.0..to.0 + n).map(ProcessId) {
+        let recipient_count = if to == self.wiring.service { self.settings.fanout } else { 1 };
+        for to in (to.0..to.0 + recipient_count).map(ProcessId) {
             self.out.push(Effect::Send { to, thread, label: name.label(), payload });
         }
     }

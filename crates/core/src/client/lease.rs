@@ -17,7 +17,7 @@ use crate::time::LocalTime;
 
 /// The latest grant. It outlives the client's belief in it, because late requests still carry it.
 #[derive(Clone, Copy, Debug)]
-struct Held {
+struct HeldGrant {
     grant: GrantId,
     token: Option<FencingToken>,
     /// On the deadline clock. `None` if the lease never expires.
@@ -39,7 +39,7 @@ struct ObservedRecord {
 /// Everything the client knows about the lease.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Lease {
-    held: Option<Held>,
+    held: Option<HeldGrant>,
     observed: Option<ObservedRecord>,
     /// The TTL that the service chose, if it differs from the requested one.
     negotiated_ttl: Option<Ttl>,
@@ -71,11 +71,11 @@ impl Lease {
         self.negotiated_ttl = Some(ttl);
     }
 
-    /// Adopts a grant that was requested at `sent`.
+    /// Adopts a grant that was requested at `sent_at`.
     pub(super) fn adopt(
         &mut self,
         cx: &mut Context<'_>,
-        sent: Readings,
+        sent_at: Readings,
         grant: GrantId,
         token: Option<FencingToken>,
     ) {
@@ -83,8 +83,8 @@ impl Lease {
         if self.loss().is_some() {
             cx.cancel_timer(slot::STOP);
         }
-        let deadline = deadline(cx, self.negotiated_ttl, sent);
-        self.held = Some(Held {
+        let deadline = deadline(cx, self.negotiated_ttl, sent_at);
+        self.held = Some(HeldGrant {
             grant,
             token,
             deadline,
@@ -96,10 +96,10 @@ impl Lease {
         self.reset_timers(cx, deadline);
     }
 
-    /// Extends the deadline after a renewal that was requested at `sent`.
-    pub(super) fn extend(&mut self, cx: &mut Context<'_>, sent: Readings) {
+    /// Extends the deadline after a renewal that was requested at `sent_at`.
+    pub(super) fn extend(&mut self, cx: &mut Context<'_>, sent_at: Readings) {
         let Some(held) = &mut self.held else { return };
-        let deadline = deadline(cx, self.negotiated_ttl, sent);
+        let deadline = deadline(cx, self.negotiated_ttl, sent_at);
         held.deadline = deadline;
         cx.note(Note::RenewalConfirmed { grant: held.grant });
         if held.is_believed {
@@ -128,18 +128,18 @@ impl Lease {
         }
     }
 
-    /// Records that the service has been silent too long. Returns whether a lease is at stake.
-    pub(super) fn doubt(&self, cx: &mut Context<'_>) -> bool {
-        let Some(Held { grant, is_believed: true, loss: None, .. }) = self.held else {
+    /// Records that the lease is in doubt. Returns `false` if the client has no active lease.
+    pub(super) fn note_doubt(&self, cx: &mut Context<'_>) -> bool {
+        let Some(HeldGrant { grant, is_believed: true, loss: None, .. }) = self.held else {
             return false;
         };
         cx.note(Note::InDoubt { grant });
         true
     }
 
-    /// Records a loss. Returns `false` if there was nothing left to lose.
+    /// Records a loss. Returns `false` if there is no grant or it was already released or lost.
     pub(super) fn mark_lost(&mut self, cx: &mut Context<'_>, signal: LossSignal) -> bool {
-        let Some(held @ Held { is_released: false, loss: None, .. }) = &mut self.held else {
+        let Some(held @ HeldGrant { is_released: false, loss: None, .. }) = &mut self.held else {
             return false;
         };
         held.loss = Some(signal);
@@ -216,7 +216,7 @@ impl Lease {
             TakeoverTtl::Own => cx.lease().ttl,
             TakeoverTtl::Record => record.ttl,
         };
-        let is_expired = ttl.duration().is_some_and(|ttl| since + ttl <= request.sent.monotonic);
+        let is_expired = ttl.duration().is_some_and(|ttl| since + ttl <= request.sent_at.monotonic);
         let is_own =
             record.identity == Some(cx.identity) && cx.lease().renewal.mode == RenewAs::Owner;
         record.identity.is_none() || is_expired || is_own
@@ -238,20 +238,20 @@ impl Lease {
     }
 }
 
-/// Returns a request for the lock record, if the client renews whatever the record says it owns.
+/// Returns a request to read the lock record, if the client renews with [`RenewAs::Owner`].
 pub(super) fn reread_record(cx: &Context<'_>) -> Option<Payload> {
     let (identity, ttl, wall) = (cx.identity, cx.lease().ttl, cx.now.wall);
     let read = Payload::Acquire { identity, ttl, watch: false, waits: false, wall };
     (cx.lease().renewal.mode == RenewAs::Owner).then_some(read)
 }
 
-/// Returns the deadline of a lease that was requested at `sent` and is confirmed now.
-pub(super) fn deadline(cx: &Context<'_>, ttl: Option<Ttl>, sent: Readings) -> Option<LocalTime> {
+/// Returns the deadline of a lease that was requested at `sent_at` and is confirmed now.
+pub(super) fn deadline(cx: &Context<'_>, ttl: Option<Ttl>, sent_at: Readings) -> Option<LocalTime> {
     let settings = &cx.lease().deadline;
     let ttl = ttl.unwrap_or(cx.lease().ttl).duration().zip(settings.grace_period);
     let ttl = ttl.map(|(ttl, grace)| ttl.saturating_sub(settings.safety_margin) + grace);
     let (start, limit) = match settings.counted_from {
-        CountedFrom::Request | CountedFrom::FirstRequest => (sent, settings.limit),
+        CountedFrom::Request | CountedFrom::FirstRequest => (sent_at, settings.limit),
         CountedFrom::Reply => (cx.now, settings.limit),
         // The limit applies from the next renewal on; see `Lease::start_renewal`.
         CountedFrom::Renewal => (cx.now, None),

@@ -120,7 +120,7 @@ impl Client {
                 }
             }
             slot::DOUBT => {
-                let is_in_doubt = self.lease.doubt(cx);
+                let is_in_doubt = self.lease.note_doubt(cx);
                 if is_in_doubt && cx.lease().deadline.on_doubt == OnDoubt::Loss {
                     self.handle_loss(cx, LossSignal::Silence);
                 }

@@ -256,15 +256,15 @@ impl Program {
         self.fetched_token = token;
     }
 
-    /// Returns the token to send with a write, given the token of the client's `own` grant.
+    /// Returns the token to send with a write, given the token of the client's own grant.
     pub(super) fn token(
         &self,
         choice: TokenChoice,
-        own: Option<FencingToken>,
+        own_token: Option<FencingToken>,
     ) -> Option<FencingToken> {
         match choice {
-            TokenChoice::Own => own,
-            TokenChoice::Reread => self.fetched_token.or(own),
+            TokenChoice::Own => own_token,
+            TokenChoice::Reread => self.fetched_token.or(own_token),
             TokenChoice::Absent => None,
         }
     }

@@ -66,7 +66,7 @@ impl Renewal {
         self.worker_due.is_some_and(|due| due <= cx.now.monotonic)
     }
 
-    /// Switches a worker that has run out of steps to a timer.
+    /// Sets a timer for the worker's next renewal once it has no steps left.
     pub(super) fn handle_idle(&self, cx: &mut Context<'_>) {
         if let Some(due) = self.worker_due {
             cx.set_timer(slot::RENEW, Thread::Worker, When::Monotonic(due.max(cx.now.monotonic)));
@@ -94,7 +94,7 @@ impl Renewal {
     /// Sends `payload` as the next attempt of `request`.
     pub(super) fn resend(&mut self, cx: &mut Context<'_>, mut request: Request, payload: Payload) {
         request.name.attempt += 1;
-        request.sent = cx.now;
+        request.sent_at = cx.now;
         self.send(cx, request, payload);
     }
 
@@ -144,7 +144,7 @@ impl Renewal {
             self.clear();
         } else {
             let interval = retry.renewal_timeout.unwrap_or(retry.interval).max(MIN_INTERVAL);
-            self.schedule(cx, program, (request.sent.monotonic + interval).max(now));
+            self.schedule(cx, program, (request.sent_at.monotonic + interval).max(now));
         }
     }
 }

@@ -11,7 +11,7 @@ use crate::protocol::{DenialReason, MessageName, Note, Payload, RequestKind};
 pub(super) struct Request {
     pub(super) name: MessageName,
     /// The time of the latest attempt.
-    pub(super) sent: Readings,
+    pub(super) sent_at: Readings,
     /// Greater than one only for a request to several resources.
     pub(super) responses_left: u8,
     retries_left: u16,
@@ -30,7 +30,7 @@ struct Votes {
 impl Request {
     pub(super) fn new(cx: &Context<'_>, name: MessageName) -> Self {
         let retries_left = cx.lease().retry.limit;
-        Self { name, sent: cx.now, responses_left: 1, retries_left, votes: Votes::default() }
+        Self { name, sent_at: cx.now, responses_left: 1, retries_left, votes: Votes::default() }
     }
 
     /// Records a timeout. If a retry remains, uses it up and returns `true`.
@@ -39,7 +39,7 @@ impl Request {
         cx.note(Note::TimedOut { request: self.name, last });
         if !last {
             self.retries_left -= 1;
-            self.sent = cx.now;
+            self.sent_at = cx.now;
             self.votes = Votes::default();
         }
         !last
@@ -58,7 +58,7 @@ impl Request {
                 votes.grant = votes.grant.or(grant);
                 let grant = votes.grant.filter(|_| votes.yes_count == quorum)?;
                 Some(match self.name.kind {
-                    RequestKind::Acquire if cx.is_before(deadline(cx, None, self.sent)) => {
+                    RequestKind::Acquire if cx.is_before(deadline(cx, None, self.sent_at)) => {
                         Payload::Granted { grant, token: None }
                     }
                     RequestKind::Acquire => Payload::Denied { reason: DenialReason::Expired },

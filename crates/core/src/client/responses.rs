@@ -177,7 +177,7 @@ impl Client {
             Some(OpKind::Acquire { retry_every, .. }) => {
                 self.program.forget_request();
                 // Clients that poll a lock record sleep for a full interval after each response.
-                let since = if self.lease.uses_record() { cx.now } else { request.sent };
+                let since = if self.lease.uses_record() { cx.now } else { request.sent_at };
                 self.acquisition.back_off(cx, &self.program, since, *retry_every);
             }
             _ => {}
@@ -221,13 +221,13 @@ impl Client {
         match response {
             Payload::Renewed { .. } => {
                 self.lease.observe_write(cx, &request);
-                self.lease.extend(cx, request.sent);
+                self.lease.extend(cx, request.sent_at);
             }
             // The renewal reacquired the lock.
             Payload::Granted { grant, token } => {
                 self.acquisition.succeed();
                 self.lease.observe_write(cx, &request);
-                self.lease.adopt(cx, request.sent, grant, token);
+                self.lease.adopt(cx, request.sent_at, grant, token);
             }
             _ if !self.lease.uses_record() => {
                 self.handle_reported_loss(cx, LossSignal::RenewalDenied)

@@ -34,7 +34,7 @@ pub(crate) struct Error {
 }
 
 impl Error {
-    fn under(mut self, key: &str) -> Self {
+    fn prepend_key(mut self, key: &str) -> Self {
         self.path.insert(0, Segment::Key(key.to_owned()));
         self
     }
@@ -56,11 +56,12 @@ impl de::Error for Error {
     }
 
     fn unknown_field(key: &str, allowed: Keys) -> Self {
-        Self { allowed: Some(allowed), ..Self::custom(unknown(key, "key", allowed)) }.under(key)
+        Self { allowed: Some(allowed), ..Self::custom(unknown(key, "key", allowed)) }
+            .prepend_key(key)
     }
 
     fn missing_field(key: &'static str) -> Self {
-        Self::custom("is missing").under(key)
+        Self::custom("is missing").prepend_key(key)
     }
 }
 
@@ -227,7 +228,8 @@ impl<'de> de::MapAccess<'de> for Entries<'de> {
 
     fn next_key_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<Option<S::Value>> {
         let Some((key, _)) = self.rest.as_slice().first() else { return Ok(None) };
-        let locate = |error: Error| if error.path.is_empty() { error.under(key) } else { error };
+        let locate =
+            |error: Error| if error.path.is_empty() { error.prepend_key(key) } else { error };
         seed.deserialize(StrDeserializer::new(key)).map(Some).map_err(locate)
     }
 
@@ -238,7 +240,7 @@ impl<'de> de::MapAccess<'de> for Entries<'de> {
             if std::ptr::eq(inner.value, self.parent) {
                 error.with_siblings(inner.siblings)
             } else {
-                error.under(key)
+                error.prepend_key(key)
             }
         })
     }

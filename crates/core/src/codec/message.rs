@@ -36,7 +36,7 @@ fn synonyms(name: &str, known: &[&str]) -> Option<String> {
         ("unsafe", &["violated"]),
     ];
     let (_, keywords) = SYNONYMS.iter().find(|(other, _)| *other == name)?;
-    keywords.iter().all(|word| known.contains(word)).then(|| quoted_list(keywords, "or"))
+    keywords.iter().all(|keyword| known.contains(keyword)).then(|| quoted_list(keywords, "or"))
 }
 
 /// Returns the closest known name, if `name` looks like a misspelling of it.
@@ -52,8 +52,8 @@ pub fn closest<'a>(name: &str, known: &[&'a str]) -> Option<&'a str> {
 }
 
 /// Formats a list such as `"a", "b" or "c"`.
-pub(crate) fn quoted_list(words: &[&str], conjunction: &str) -> String {
-    let quoted: Vec<String> = words.iter().map(|word| quoted(word)).collect();
+pub(crate) fn quoted_list(items: &[&str], conjunction: &str) -> String {
+    let quoted: Vec<String> = items.iter().map(|item| quoted(item)).collect();
     match quoted.split_last() {
         Some((last, rest)) if !rest.is_empty() => {
             format!("{} {conjunction} {last}", rest.join(", "))

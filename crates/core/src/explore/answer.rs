@@ -157,7 +157,7 @@ impl Search {
         self.baseline_run(Baseline::Original).harm.filter(|harm| harm.at <= self.original().end)
     }
 
-    /// Returns the most telling counterexample: the fault-free run if it does the same harm as the
+    /// Returns the clearest counterexample: the fault-free run if it does the same harm as the
     /// scenario, otherwise the nearest one.
     fn counterexample(&self) -> Option<Counterexample> {
         let baseline = Baseline::FaultFree;
@@ -184,9 +184,9 @@ impl Search {
         if self.baseline_run(Baseline::FaultFree).harm.is_some() {
             return Cause::OtherHarm(summary());
         }
-        let mut exact = self.original().scenario.clone();
+        let mut without_drift = self.original().scenario.clone();
         let mut drifting = Vec::new();
-        for replica in exact.group.iter_mut().flat_map(|group| &mut group.replicas) {
+        for replica in without_drift.group.iter_mut().flat_map(|group| &mut group.replicas) {
             if replica.clock.rate_ppm.take().is_some_and(|rate| rate != 0) {
                 drifting.push(replica.name.to_string());
             }
@@ -194,7 +194,7 @@ impl Search {
         let needs_drift = !drifting.is_empty()
             && self
                 .original()
-                .report(&exact)
+                .report(&without_drift)
                 .is_some_and(|report| report.verdict != Verdict::Violated);
         if needs_drift { Cause::FaultsAndDrift(drifting) } else { Cause::Faults }
     }

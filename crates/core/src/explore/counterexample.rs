@@ -68,11 +68,11 @@ impl Counterexample {
                     harmless = middle;
                 }
             }
-            let round = match harmless < harmful {
+            let rounded = match harmless < harmful {
                 true => harmful.div_ceil(MILLISECOND) * MILLISECOND,
                 false => harmful / MILLISECOND * MILLISECOND,
             };
-            self.try_duration(runner, harness, index, round);
+            self.try_duration(runner, harness, index, rounded);
         }
     }
 
@@ -100,7 +100,7 @@ impl Counterexample {
         if self.moves.is_empty() && self.harm.at <= harness.end {
             return harness.scenario.clone();
         }
-        let mut scenario = harness.edited(&self.moves);
+        let mut scenario = harness.to_scenario(&self.moves);
         let end = self.harm.at.micros() + self.harm.at.micros() / 10;
         let end = Instant::from_micros(end.div_ceil(SECOND) * SECOND);
         scenario.until = original_end.max(Some(end)).min(scenario.until);

@@ -73,14 +73,16 @@ impl Describer<'_> {
     }
 
     pub(super) fn cause(&self, cause: &Cause) -> String {
-        let (faults, verb, them) = self.own_faults().unwrap_or_default();
+        let (faults, verb, pronoun) = self.fault_phrase().unwrap_or_default();
         let faults = describe::capitalized(faults);
         match cause {
             Cause::Design(summary) if faults.is_empty() => {
                 format!("This happens without any pause or fault: {summary}")
             }
             Cause::Design(summary) => {
-                format!("{faults} {verb} not the cause. It happens without {them}, too: {summary}")
+                format!(
+                    "{faults} {verb} not the cause. It happens without {pronoun}, too: {summary}"
+                )
             }
             Cause::OtherHarm(summary) => format!("Even a fault-free run does harm: {summary}"),
             Cause::FaultsAndDrift(replicas) => {
@@ -93,13 +95,13 @@ impl Describer<'_> {
                 )
             }
             Cause::Faults => {
-                format!("{faults} {verb} the cause: without {them}, this run does no harm.")
+                format!("{faults} {verb} the cause: without {pronoun}, this run does no harm.")
             }
         }
     }
 
     /// Returns the noun, verb and pronoun for the scenario's own pauses and faults, if it has any.
-    fn own_faults(&self) -> Option<(&'static str, &'static str, &'static str)> {
+    fn fault_phrase(&self) -> Option<(&'static str, &'static str, &'static str)> {
         let scenario = self.scenario;
         let client_pauses = scenario.clients.iter().map(|client| client.pauses.len());
         let node_pauses = scenario.nodes().iter().map(|node| node.pauses.len());
@@ -119,8 +121,10 @@ impl Describer<'_> {
     /// Describes the changes that lead to harm.
     pub(super) fn counterexample(&self, nearest: &Counterexample) -> String {
         let mut changes = Vec::new();
-        if let (Baseline::FaultFree, Some((own, verb, _))) = (nearest.baseline, self.own_faults()) {
-            changes.push(format!("{own} {verb} removed"));
+        if let (Baseline::FaultFree, Some((faults, verb, _))) =
+            (nearest.baseline, self.fault_phrase())
+        {
+            changes.push(format!("{faults} {verb} removed"));
         }
         changes.extend(nearest.moves.iter().map(|mv| self.change(mv)));
         let harm = self.harm(&nearest.harm, nearest.moves.last());
@@ -130,7 +134,7 @@ impl Describer<'_> {
                 self.plan.run_info.time.instant(nearest.harm.at)
             ),
             [change] => format!("If {change}, {harm}."),
-            more => format!("If {}, {harm}.", more.join(" and ")),
+            changes => format!("If {}, {harm}.", changes.join(" and ")),
         }
     }
 
@@ -140,9 +144,9 @@ impl Describer<'_> {
         let at = |at| self.plan.run_info.time.instant(at);
         match *mv {
             Move::Resize { process, original, duration, .. } => {
-                let word = if duration > original { "longer" } else { "shorter" };
+                let direction = if duration > original { "longer" } else { "shorter" };
                 format!(
-                    "{}'s pause is {} {word}",
+                    "{}'s pause is {} {direction}",
                     self.name(process),
                     describe::duration(mv.magnitude())
                 )
@@ -151,13 +155,14 @@ impl Describer<'_> {
                 format!("{} pauses for {duration} at {}", self.name(process), at(start))
             }
             Move::Pause { process: client, start: Start::After(step), .. } => {
-                let info = &self.plan.run_info.steps[client.index()];
-                let kind = info.get(step.index()).map_or("step", |step| step.kind);
-                let n = info.iter().take(step.index() + 1).filter(|step| step.kind == kind).count();
-                let last = info.iter().filter(|step| step.kind == kind).count();
-                let nth = match (n, last) {
+                let steps = &self.plan.run_info.steps[client.index()];
+                let kind = steps.get(step.index()).map_or("step", |step| step.kind);
+                let n =
+                    steps.iter().take(step.index() + 1).filter(|step| step.kind == kind).count();
+                let count = steps.iter().filter(|step| step.kind == kind).count();
+                let nth = match (n, count) {
                     (_, 1) => String::new(),
-                    (n, last) if n == last => "last ".to_owned(),
+                    (n, count) if n == count => "last ".to_owned(),
                     (1, _) => "first ".to_owned(),
                     (n, _) => format!("{} ", ordinal(n)),
                 };
@@ -206,11 +211,11 @@ impl Describer<'_> {
                 let by = describe::duration(Duration::from_micros(by.micros().unsigned_abs()));
                 format!("{}'s clock jumps {direction} by {by} at {}", self.name(node), at(start))
             }
-            Move::Service { fault, at: start, duration: lasts, .. } => {
+            Move::Service { fault, at: start, duration: downtime, .. } => {
                 let system = self.scenario.service.system;
                 let title = system.fault(fault).map_or(fault, |fault| fault.title);
-                let lasts = lasts.map_or(String::new(), |_| format!(" for {duration}"));
-                format!("there is a {title} at {}{lasts}", at(start))
+                let suffix = downtime.map_or(String::new(), |_| format!(" for {duration}"));
+                format!("there is a {title} at {}{suffix}", at(start))
             }
         }
     }
@@ -235,11 +240,11 @@ impl Describer<'_> {
 
     /// Describes the harm, using a pronoun if the `last` move already named the client.
     fn harm(&self, harm: &RawFinding, last: Option<&Move>) -> String {
-        let by = harm.clients.iter().next().unwrap_or_default();
+        let client = harm.clients.iter().next().unwrap_or_default();
         let is_named = matches!(last, Some(
             Move::Pause { process, .. } | Move::Resize { process, .. } | Move::Crash { process, .. }
-        ) if *process == by);
-        let owner = if is_named { "its".to_owned() } else { format!("{}'s", self.name(by)) };
+        ) if *process == client);
+        let owner = if is_named { "its".to_owned() } else { format!("{}'s", self.name(client)) };
         match harm.id {
             FindingId::StaleWriteAccepted => format!("{owner} stale write is accepted"),
             FindingId::LostUpdate => format!("{owner} write causes a lost update"),
@@ -276,9 +281,9 @@ impl Describer<'_> {
             );
         }
         if coverage.moves >= coverage.bounds.moves {
-            let longest = describe::duration(coverage.bounds.max_duration);
+            let max_duration = describe::duration(coverage.bounds.max_duration);
             return format!(
-                "None of {n} schedules does harm, but pauses lasted at most {longest}, less than \
+                "None of {n} schedules does harm, but pauses lasted at most {max_duration}, less than \
                  twice the {}.",
                 if coverage.is_raft { "election timeout" } else { "TTL" }
             );
@@ -296,14 +301,18 @@ impl Describer<'_> {
 impl Coverage {
     /// Describes what the search did and did not cover, one item per line.
     pub fn lines(&self) -> Vec<String> {
-        let longest = describe::duration(self.bounds.max_duration);
+        let max_duration = describe::duration(self.bounds.max_duration);
         let harmful = match self.harmful {
             0 => "none does harm".to_owned(),
             1 => "1 does harm".to_owned(),
             n => format!("{} do harm", format_count(n)),
         };
         let mut lines = vec![format!("{} schedules: {harmful}", format_count(self.schedules))];
-        lines.extend(if self.is_raft { self.raft_lines(&longest) } else { lock_lines(&longest) });
+        lines.extend(if self.is_raft {
+            self.raft_lines(&max_duration)
+        } else {
+            lock_lines(&max_duration)
+        });
         lines.push(match self.moves {
             0 => "Not all of these were tried".to_owned(),
             1 => "One of these at a time".to_owned(),
@@ -318,13 +327,13 @@ impl Coverage {
         lines
     }
 
-    fn raft_lines(&self, longest: &str) -> Vec<String> {
+    fn raft_lines(&self, max_duration: &str) -> Vec<String> {
         let Clocks { drift_ppm, may_stop } = self.bounds.clocks;
         let mut lines = vec![
-            format!("Replica or client pauses at any event, for up to {longest}"),
-            format!("Partitions between two replicas or around one, for up to {longest}"),
-            format!("Replica crashes, permanent or for up to {longest}"),
-            format!("Each client message lost, duplicated, or delayed by up to {longest}"),
+            format!("Replica or client pauses at any event, for up to {max_duration}"),
+            format!("Partitions between two replicas or around one, for up to {max_duration}"),
+            format!("Replica crashes, permanent or for up to {max_duration}"),
+            format!("Each client message lost, duplicated, or delayed by up to {max_duration}"),
             "Leader transfers".to_owned(),
             format!("Clock drift of up to {} % between replicas", describe::percent(drift_ppm)),
         ];
@@ -335,11 +344,11 @@ impl Coverage {
     }
 }
 
-fn lock_lines(longest: &str) -> Vec<String> {
+fn lock_lines(max_duration: &str) -> Vec<String> {
     vec![
-        format!("Client pauses at any event or between steps, for up to {longest}"),
-        format!("Each message lost, duplicated, or delayed by up to {longest}"),
-        format!("Client crashes, permanent or for up to {longest}"),
+        format!("Client pauses at any event or between steps, for up to {max_duration}"),
+        format!("Each message lost, duplicated, or delayed by up to {max_duration}"),
+        format!("Client crashes, permanent or for up to {max_duration}"),
         "Lock service faults".to_owned(),
     ]
 }

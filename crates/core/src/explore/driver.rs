@@ -2,7 +2,7 @@
 
 use crate::explore::remedy::Trial;
 use crate::explore::search::Search;
-use crate::explore::{Answer, Bounds, Conclusion, Options, READS, Remedy};
+use crate::explore::{Answer, Bounds, Conclusion, Options, READ_FIRST_ID, Remedy};
 use crate::scenario::{Errors, Scenario};
 
 impl Scenario {
@@ -102,7 +102,7 @@ impl Explorer {
         let mut conclusion = self.search.conclusion();
         conclusion.remedies.extend(self.trials.iter().filter_map(|trial| trial.result.clone()));
         conclusion.remedies.sort_by_key(Remedy::rank);
-        if conclusion.remedies.iter().any(|remedy| remedy.id == READS) {
+        if conclusion.remedies.iter().any(|remedy| remedy.id == READ_FIRST_ID) {
             conclusion.sentence += " That does not hold if clients read before they write.";
         }
         conclusion

@@ -54,9 +54,9 @@ pub(super) fn families(
         }
     }
     for &(message, at, last) in &points.messages {
-        let others = collector.families.len();
+        let first_new = collector.families.len();
         collector.message(message, at);
-        collector.families[others..].iter_mut().for_each(|family| family.last = last);
+        collector.families[first_new..].iter_mut().for_each(|family| family.last = last);
     }
     match &harness.plan.coordinator {
         Coordinator::Raft(_) => collector.replicas(&harness.plan, &points, bounds.clocks),
@@ -81,11 +81,11 @@ struct Collector {
 }
 
 impl Collector {
-    fn once(&mut self, from: Instant, first: Move) {
+    fn add_single(&mut self, from: Instant, first: Move) {
         self.families.push(Family { from, last: from, first, max_duration: None });
     }
 
-    fn sweep(&mut self, from: Instant, first: Move) {
+    fn add_sweep(&mut self, from: Instant, first: Move) {
         let (first, max_duration) = (first.with_duration(1), Some(self.max_duration));
         self.families.push(Family { from, last: from, first, max_duration });
     }
@@ -95,9 +95,9 @@ impl Collector {
         let setup = &harness.plan.kernel.pauses[usize::from(pause)];
         let index = harness.plan.run_info.pauses[usize::from(pause)].index;
         let (process, original) = (setup.process, setup.duration);
-        let own = harness.scenario.pauses(process.index()).get(index);
-        if own.is_some_and(|own| own.duration == original) {
-            self.sweep(
+        let declared_pause = harness.scenario.pauses(process.index()).get(index);
+        if declared_pause.is_some_and(|declared_pause| declared_pause.duration == original) {
+            self.add_sweep(
                 at,
                 Move::Resize { process, index: index as u16, original, duration: original },
             );
@@ -105,7 +105,7 @@ impl Collector {
     }
 
     fn pause(&mut self, process: ProcessId, start: Start, at: Instant) {
-        self.sweep(at, Move::Pause { process, start, duration: Duration::ZERO });
+        self.add_sweep(at, Move::Pause { process, start, duration: Duration::ZERO });
     }
 
     fn replicas(&mut self, plan: &Plan, points: &InjectionPoints, clocks: Clocks) {
@@ -119,40 +119,40 @@ impl Collector {
         }
         for (at, mv) in raft::moves(plan, &replica_events, &points.leaders, clocks) {
             match mv.duration() {
-                Some(_) => self.sweep(at, mv),
-                None => self.once(at, mv),
+                Some(_) => self.add_sweep(at, mv),
+                None => self.add_single(at, mv),
             }
         }
     }
 
     fn crash(&mut self, process: ProcessId, at: Instant) {
         let crash = Move::Crash { process, at, restart_after: None };
-        self.once(at, crash);
-        self.sweep(at, crash);
+        self.add_single(at, crash);
+        self.add_sweep(at, crash);
     }
 
     fn message(&mut self, message: MessageName, at: Instant) {
-        self.once(at, Move::Drop { message });
-        self.sweep(at, Move::Delay { message, by: Duration::ZERO });
+        self.add_single(at, Move::Drop { message });
+        self.add_sweep(at, Move::Delay { message, by: Duration::ZERO });
         // Clients ignore duplicate responses.
         if !message.reply {
-            self.sweep(at, Move::Duplicate { message, after: Duration::ZERO });
+            self.add_sweep(at, Move::Duplicate { message, after: Duration::ZERO });
         }
     }
 
     fn service(&mut self, fault: &ServiceFault, node: ProcessId, at: Instant) {
-        let with = |by| Move::Service { fault: fault.keyword, node, at, duration: None, by };
+        let fault_move = |by| Move::Service { fault: fault.keyword, node, at, duration: None, by };
         match fault.effect {
-            FaultEffect::Stall => self.sweep(at, with(None)),
-            FaultEffect::Notify => self.once(at, with(None)),
+            FaultEffect::Stall => self.add_sweep(at, fault_move(None)),
+            FaultEffect::Notify => self.add_single(at, fault_move(None)),
             FaultEffect::Restart => {
-                self.once(at, with(None));
-                self.sweep(at, with(None));
+                self.add_single(at, fault_move(None));
+                self.add_sweep(at, fault_move(None));
             }
             FaultEffect::StepClock => {
                 let by = self.max_duration as i64;
-                self.once(at, with(Some(Offset::from_micros(by))));
-                self.once(at, with(Some(Offset::from_micros(-by))));
+                self.add_single(at, fault_move(Some(Offset::from_micros(by))));
+                self.add_single(at, fault_move(Some(Offset::from_micros(-by))));
             }
         }
     }
@@ -185,9 +185,9 @@ mod tests {
         let scenario = Document::parse(entry.json).unwrap().scenario;
         let mut harness = Harness::new(scenario.clone()).unwrap();
         let bounds = Options::default().bounds(&scenario).unwrap();
-        let lost = |harness: &mut Harness, from| {
+        let dropped_responses = |harness: &mut Harness, from| {
             let all = families(&mut Runner::default(), harness, &[], from, &bounds);
-            let lost = all.into_iter().filter_map(|family| match family.first {
+            let drops = all.into_iter().filter_map(|family| match family.first {
                 Move::Drop { message }
                     if message.reply
                         && is_acquire_request(&MessageName { reply: false, ..message }) =>
@@ -196,13 +196,13 @@ mod tests {
                 }
                 _ => None,
             });
-            lost.filter(|(client, _)| *client == ProcessId(1)).collect::<Vec<_>>()
+            drops.filter(|(client, _)| *client == ProcessId(1)).collect::<Vec<_>>()
         };
-        let whole = lost(&mut harness, Instant::ZERO);
-        let later = lost(&mut harness, Instant::from_micros(10_000_000));
+        let from_start = dropped_responses(&mut harness, Instant::ZERO);
+        let later = dropped_responses(&mut harness, Instant::from_micros(10_000_000));
         assert!(
-            !later.is_empty() && later.iter().all(|drop| whole.contains(drop)),
-            "{whole:?} {later:?}"
+            !later.is_empty() && later.iter().all(|drop| from_start.contains(drop)),
+            "{from_start:?} {later:?}"
         );
         assert!(later[0].1 < Instant::from_micros(10_000_000), "{later:?}");
     }

@@ -20,7 +20,7 @@ pub(super) struct Harness {
     /// The plan, including the most recently applied moves.
     pub(super) plan: Plan,
     /// The condition for ending a run early.
-    pub(super) rest: Quiescence,
+    pub(super) quiescence: Quiescence,
     /// The scenario's own end time. The search runs past it.
     pub(super) end: Instant,
     pub(super) strategy: Strategy,
@@ -37,7 +37,7 @@ struct Snapshot {
     pauses: Vec<PauseSetup>,
     pause_infos: Vec<PauseInfo>,
     message_faults: Vec<(Label, MessageFault)>,
-    pins: Vec<Vec<(u16, u16)>>,
+    pinned_pauses: Vec<Vec<(u16, u16)>>,
     fault_count: usize,
     service_fault_count: usize,
     rates_ppm: Vec<i32>,
@@ -62,14 +62,14 @@ impl Harness {
             pauses: plan.kernel.pauses.clone(),
             pause_infos: plan.run_info.pauses.clone(),
             message_faults: plan.kernel.message_faults.clone(),
-            pins: plan.clients.iter().map(|client| client.pinned_pauses.clone()).collect(),
+            pinned_pauses: plan.clients.iter().map(|client| client.pinned_pauses.clone()).collect(),
             fault_count: plan.kernel.faults.len(),
             service_fault_count: plan.coordinator.lock().map_or(0, |service| service.faults.len()),
             rates_ppm: plan.kernel.processes.iter().map(|process| process.rate_ppm).collect(),
             replicas: plan.coordinator.raft().map_or_else(Vec::new, |group| group.replicas.clone()),
         };
-        let rest = Quiescence { last_fault, timeout: idle_timeout(&plan) };
-        Ok(Self { scenario, plan, rest, end, strategy, goals, snapshot })
+        let quiescence = Quiescence { last_fault, timeout: idle_timeout(&plan) };
+        Ok(Self { scenario, plan, quiescence, end, strategy, goals, snapshot })
     }
 
     /// Resets the plan and applies `moves` to it.
@@ -80,8 +80,8 @@ impl Harness {
         plan.run_info.pauses.clone_from(&snapshot.pause_infos);
         plan.kernel.message_faults.clone_from(&snapshot.message_faults);
         plan.kernel.faults.truncate(snapshot.fault_count);
-        for (client, pins) in plan.clients.iter_mut().zip(&snapshot.pins) {
-            client.pinned_pauses.clone_from(pins);
+        for (client, pinned_pauses) in plan.clients.iter_mut().zip(&snapshot.pinned_pauses) {
+            client.pinned_pauses.clone_from(pinned_pauses);
         }
         for (process, rate) in plan.kernel.processes.iter_mut().zip(&snapshot.rates_ppm) {
             process.rate_ppm = *rate;
@@ -90,20 +90,20 @@ impl Harness {
             Coordinator::Lock(service) => service.faults.truncate(snapshot.service_fault_count),
             Coordinator::Raft(group) => group.replicas.clone_from(&snapshot.replicas),
         }
-        self.rest.last_fault = snapshot.last_fault;
+        self.quiescence.last_fault = snapshot.last_fault;
         for mv in moves {
             self.add(mv);
         }
     }
 
     /// Returns the scenario that is equivalent to the plan with `moves` applied.
-    pub(super) fn edited(&self, moves: &[Move]) -> Scenario {
+    pub(super) fn to_scenario(&self, moves: &[Move]) -> Scenario {
         let mut scenario = self.scenario.clone();
         for mv in moves {
-            mv.edit(&mut scenario, &self.plan.run_info);
+            mv.apply_to(&mut scenario, &self.plan.run_info);
         }
         scenario.until =
-            Some(moves.iter().fold(self.snapshot.until, |end, mv| end + self.extension(mv)));
+            Some(moves.iter().fold(self.snapshot.until, |end, mv| end + self.extra_time(mv)));
         scenario
     }
 
@@ -115,7 +115,7 @@ impl Harness {
     }
 
     /// Returns the extra time that clients may need to finish after a move.
-    fn extension(&self, mv: &Move) -> Duration {
+    fn extra_time(&self, mv: &Move) -> Duration {
         match *mv {
             // A restarted client runs its program again.
             Move::Crash { process, restart_after: Some(_), .. } => {
@@ -126,24 +126,26 @@ impl Harness {
     }
 
     fn add(&mut self, mv: &Move) {
-        self.plan.kernel.until += self.extension(mv);
+        self.plan.kernel.until += self.extra_time(mv);
         match *mv {
             Move::Resize { process, index, duration, .. } => {
                 let first =
                     self.plan.kernel.pauses.partition_point(|pause| pause.process < process);
                 self.plan.kernel.pauses[first + usize::from(index)].duration = duration;
             }
-            Move::Pause { process, start, duration } => self.pause(process, start, duration, false),
-            Move::Delay { message, by } => {
-                self.message_fault(message.label(), MessageFault::Delay(by));
+            Move::Pause { process, start, duration } => {
+                self.add_pause(process, start, duration, false)
             }
-            Move::Drop { message } => self.message_fault(message.label(), MessageFault::Drop),
+            Move::Delay { message, by } => {
+                self.add_message_fault(message.label(), MessageFault::Delay(by));
+            }
+            Move::Drop { message } => self.add_message_fault(message.label(), MessageFault::Drop),
             Move::Duplicate { message, after } => {
-                self.message_fault(message.label(), MessageFault::Duplicate(after));
+                self.add_message_fault(message.label(), MessageFault::Duplicate(after));
             }
             Move::Crash { process, at, restart_after } => {
                 let kind = FaultKind::Crash(process, restart_after);
-                self.fault(FaultSetup { at, duration: None, kind });
+                self.add_fault(FaultSetup { at, duration: None, kind });
             }
             Move::Service { fault, node, at, duration, by } => {
                 let Some(fault) = self.scenario.service.system.fault(fault) else { return };
@@ -151,20 +153,20 @@ impl Harness {
                     if let FaultKind::Custom(_) = setup.kind
                         && let Coordinator::Lock(service) = &mut self.plan.coordinator
                     {
-                        let number = self.plan.kernel.faults.len() as u16;
-                        service.faults.push((number, fault.keyword));
+                        let fault_id = self.plan.kernel.faults.len() as u16;
+                        service.faults.push((fault_id, fault.keyword));
                     }
-                    self.fault(setup);
+                    self.add_fault(setup);
                 }
             }
             Move::Cut { at, duration, .. } | Move::Isolate { at, duration, .. } => {
                 for [a, b] in cut_links(mv, &self.plan.run_info) {
                     let kind = FaultKind::Partition(vec![(a, b), (b, a)]);
-                    self.fault(FaultSetup { at, duration: Some(duration), kind });
+                    self.add_fault(FaultSetup { at, duration: Some(duration), kind });
                 }
             }
             Move::Suspend { replica, at, duration } => {
-                self.pause(replica, Start::At(at), duration, true)
+                self.add_pause(replica, Start::At(at), duration, true)
             }
             Move::Drift { replica, rate_ppm, .. } => {
                 self.plan.kernel.processes[replica.index()].rate_ppm = rate_ppm;
@@ -180,19 +182,25 @@ impl Harness {
 
     /// Inserts a pause where the compiler would: after the process's other pauses. This renumbers
     /// the pauses of later processes.
-    fn pause(&mut self, process: ProcessId, start: Start, duration: Duration, stops_clock: bool) {
+    fn add_pause(
+        &mut self,
+        process: ProcessId,
+        start: Start,
+        duration: Duration,
+        stops_clock: bool,
+    ) {
         let plan = &mut self.plan;
         let index = plan.kernel.pauses.partition_point(|pause| pause.process <= process);
-        let number = index as u16;
+        let pause_id = index as u16;
         for (_, pause) in plan.clients.iter_mut().flat_map(|client| &mut client.pinned_pauses) {
-            *pause += u16::from(*pause >= number);
+            *pause += u16::from(*pause >= pause_id);
         }
         let at = match start {
             Start::At(at) => Some(at),
             Start::After(step) => {
-                let pins = &mut plan.clients[process.index()].pinned_pauses;
-                let pin = (step.0, number);
-                pins.insert(pins.partition_point(|other| *other < pin), pin);
+                let pinned_pauses = &mut plan.clients[process.index()].pinned_pauses;
+                let pin = (step.0, pause_id);
+                pinned_pauses.insert(pinned_pauses.partition_point(|other| *other < pin), pin);
                 None
             }
         };
@@ -211,14 +219,14 @@ impl Harness {
         plan.run_info.pauses.insert(index, info);
     }
 
-    fn message_fault(&mut self, label: Label, fault: MessageFault) {
+    fn add_message_fault(&mut self, label: Label, fault: MessageFault) {
         let faults = &mut self.plan.kernel.message_faults;
-        faults.insert(faults.partition_point(|(named, _)| *named <= label), (label, fault));
+        faults.insert(faults.partition_point(|(other, _)| *other <= label), (label, fault));
     }
 
-    fn fault(&mut self, setup: FaultSetup) {
+    fn add_fault(&mut self, setup: FaultSetup) {
         if self.strategy.checks_progress {
-            self.rest.last_fault = self.rest.last_fault.max(fault_end(&setup));
+            self.quiescence.last_fault = self.quiescence.last_fault.max(fault_end(&setup));
         }
         self.plan.kernel.faults.push(setup);
     }
@@ -250,11 +258,11 @@ fn goals(plan: &Plan) -> Starved {
 /// Returns the time by which the clients can finish in turn, even if every lease has to expire.
 fn completion_time(plan: &Plan) -> Instant {
     let start = plan.clients.iter().map(|client| {
-        let named = client.program.iter().filter_map(|op| match op.kind {
+        let wake_times = client.program.iter().filter_map(|op| match op.kind {
             OpKind::WaitUntil(at) => Some(at),
             _ => None,
         });
-        named.max().unwrap_or_default().max(client.starts_at)
+        wake_times.max().unwrap_or_default().max(client.starts_at)
     });
     let start = start.max().unwrap_or_default();
     let pauses = plan.kernel.pauses.iter().map(|pause| pause.duration);
@@ -345,7 +353,7 @@ mod tests {
                     });
                     kinds
                         .extend(moves.iter().map(|mv| format!("{:?}", std::mem::discriminant(mv))));
-                    let edited = compile(&harness.edited(&moves)).unwrap().plan;
+                    let edited = compile(&harness.to_scenario(&moves)).unwrap().plan;
                     harness.apply(&moves);
                     assert!(
                         simulate(&harness.plan) == simulate(&edited),

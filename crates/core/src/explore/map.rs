@@ -42,7 +42,7 @@ impl Cell {
         let is_rejection = |id| matches!(id, FindingId::StaleWriteRejected);
         if monitors.harms().next().is_some() {
             Self::Harmful
-        } else if monitors.findings().iter().any(|found| is_rejection(found.id)) {
+        } else if monitors.findings().iter().any(|finding| is_rejection(finding.id)) {
             Self::Rejected
         } else {
             Self::Harmless
@@ -131,7 +131,7 @@ mod tests {
     #[test]
     fn only_long_pauses_do_harm_without_fencing() {
         let map = map(Some("fencing off"), false);
-        let at = |start: usize, length: usize| map[length / 2 * COLUMNS + start];
+        let at = |start: usize, duration: usize| map[duration / 2 * COLUMNS + start];
         assert_eq!((at(5, 14), at(5, 2)), (Cell::Harmful, Cell::Harmless));
     }
 

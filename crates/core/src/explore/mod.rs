@@ -29,4 +29,4 @@ pub use describe::format_count;
 pub use driver::{Explorer, Phase, Task};
 pub use map::{Cell, MapTarget, safety_map};
 pub use options::{Bounds, Budget, Clocks, Options};
-pub use remedy::{READS, Remedy};
+pub use remedy::{READ_FIRST_ID, Remedy};

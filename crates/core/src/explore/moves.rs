@@ -113,7 +113,7 @@ impl Move {
     }
 
     /// Writes the move into a scenario.
-    pub(super) fn edit(&self, scenario: &mut Scenario, run_info: &RunInfo) {
+    pub(super) fn apply_to(&self, scenario: &mut Scenario, run_info: &RunInfo) {
         let name = |process| run_info.name(process).into();
         let text = |message: MessageName| message.format(run_info.name(message.client));
         let faults = &mut scenario.faults;

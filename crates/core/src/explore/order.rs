@@ -52,17 +52,17 @@ const SLOTS: usize = TIMER_SLOTS + 1;
 struct Lane {
     events: Vec<Event>,
     /// A hash of all events up to the last state change.
-    changes: u64,
+    change_hash: u64,
     /// A hash of the events since then. They are ignored unless another change follows.
-    since: u64,
+    pending_hash: u64,
     /// A hash of the lock service's grants and the resources' decisions.
     outcome: u64,
-    outcome_since: u64,
+    pending_outcome: u64,
     /// The hash of the replica's latest role change.
     last_role: Option<u64>,
 }
 
-clone_in_place!(Lane { events, changes, since, outcome, outcome_since, last_role });
+clone_in_place!(Lane { events, change_hash, pending_hash, outcome, pending_outcome, last_role });
 
 #[derive(Clone, Copy, Debug)]
 struct Event {
@@ -102,7 +102,7 @@ impl EventOrder {
 
     /// Returns a hash of the event order.
     pub(super) fn signature(&self) -> u64 {
-        self.lanes.iter().fold(self.copies.changes, |sum, lane| mix(sum, lane.changes))
+        self.lanes.iter().fold(self.copies.change_hash, |sum, lane| mix(sum, lane.change_hash))
     }
 
     /// Returns a coarser hash that covers only the decisions of the lock service and the resources,
@@ -150,19 +150,20 @@ impl Lane {
         self.events.push(Event { at, hash, effect });
         match effect {
             Effect::Mutating => {
-                self.changes = mix(mix(self.changes, std::mem::take(&mut self.since)), hash);
+                self.change_hash =
+                    mix(mix(self.change_hash, std::mem::take(&mut self.pending_hash)), hash);
             }
-            Effect::Deferred => self.since = mix(self.since, hash),
+            Effect::Deferred => self.pending_hash = mix(self.pending_hash, hash),
             // Addition commutes, so the order does not affect the hash.
-            Effect::ReadOnly => self.since = self.since.wrapping_add(mix(1, hash)),
+            Effect::ReadOnly => self.pending_hash = self.pending_hash.wrapping_add(mix(1, hash)),
         }
     }
 
     fn add_outcome(&mut self, hash: u64, effect: Effect) {
         if effect == Effect::Mutating {
-            self.outcome = mix(mix(self.outcome, std::mem::take(&mut self.outcome_since)), hash);
+            self.outcome = mix(mix(self.outcome, std::mem::take(&mut self.pending_outcome)), hash);
         } else {
-            self.outcome_since = mix(self.outcome_since, hash);
+            self.pending_outcome = mix(self.pending_outcome, hash);
         }
     }
 
@@ -170,15 +171,15 @@ impl Lane {
         // Scan backward, tracking the next fixed event and the next one that is not read-only.
         let (mut next, mut next_change) = (None, None);
         let mut slack = None;
-        let same = |(event, later): &(&Event, &Event)| event.hash == later.hash;
-        for (event, later) in self.events.iter().zip(&longer.events).rev().filter(same) {
+        let is_same_event = |(event, later): &(&Event, &Event)| event.hash == later.hash;
+        for (event, later) in self.events.iter().zip(&longer.events).rev().filter(is_same_event) {
             let is_read_only = event.effect == Effect::ReadOnly;
             if later.at <= event.at {
                 next = Some(event.at);
                 next_change = if is_read_only { next_change } else { next };
             } else if let Some(fixed) = if is_read_only { next_change } else { next } {
-                let left = fixed.since(event.at).micros();
-                slack = Some(slack.map_or(left, |slack: u64| slack.min(left)));
+                let gap = fixed.since(event.at).micros();
+                slack = Some(slack.map_or(gap, |slack: u64| slack.min(gap)));
             }
         }
         slack
@@ -187,8 +188,8 @@ impl Lane {
 
 impl Observer<Payload, Note> for EventOrder {
     fn timer(&mut self, process: ProcessId, slot: u8, due: Option<Instant>) {
-        let set = &mut self.timers[process.index() * SLOTS + usize::from(slot)];
-        if let Some(canceled) = std::mem::replace(set, due).filter(|due| *due >= self.now) {
+        let timer = &mut self.timers[process.index() * SLOTS + usize::from(slot)];
+        if let Some(canceled) = std::mem::replace(timer, due).filter(|due| *due >= self.now) {
             self.canceled.push((self.now, canceled));
         }
     }
@@ -199,7 +200,7 @@ impl Observer<Payload, Note> for EventOrder {
         if self.is_raft && is_peer_traffic(&record.kind) {
             return;
         }
-        let Some((hash, effect)) = event(role, &record.kind) else { return };
+        let Some((hash, effect)) = classify(role, &record.kind) else { return };
         let lane = &mut self.lanes[record.process.index()];
         lane.add(record.at, hash, effect);
         let is_renewal = matches!(record.kind, RecordKind::Note { note: Note::Renewed { .. }, .. });
@@ -216,8 +217,8 @@ impl Observer<Payload, Note> for EventOrder {
             // A write is judged by who holds the lease at that instant.
             RecordKind::Note { note: Note::Decided(_), .. } => {
                 // Any node may have recorded the grant.
-                let n = if self.is_raft { 1 } else { self.node_count };
-                for lane in &mut self.lanes[self.client_count..][..n] {
+                let lane_count = if self.is_raft { 1 } else { self.node_count };
+                for lane in &mut self.lanes[self.client_count..][..lane_count] {
                     lane.add(record.at, hash, Effect::ReadOnly);
                 }
             }
@@ -259,13 +260,13 @@ fn is_first_request(role: Role, kind: &RecordKind) -> bool {
 }
 
 /// Returns a record's time-independent hash and its effect, or `None` if another record implies it.
-fn event(role: Role, kind: &RecordKind) -> Option<(u64, Effect)> {
+fn classify(role: Role, kind: &RecordKind) -> Option<(u64, Effect)> {
     let mut hasher = Mixer(0);
     let effect = match *kind {
         // Servers only send responses.
         RecordKind::Sent { .. } if role != Role::Client => return None,
-        RecordKind::Sent { label, arrives_at: arrives, .. } => {
-            (1_u8, label, arrives.is_none()).hash(&mut hasher);
+        RecordKind::Sent { label, arrives_at, .. } => {
+            (1_u8, label, arrives_at.is_none()).hash(&mut hasher);
             message_effect(role, label)
         }
         RecordKind::Delivered { label, .. } => {
@@ -310,7 +311,7 @@ fn message_effect(role: Role, label: Label) -> Effect {
         // The client's reaction has its own record.
         (Role::Client, _) => Effect::Deferred,
         (_, RequestKind::Peer | RequestKind::FenceOut) => Effect::Mutating,
-        // So does the server's.
+        // The server's reaction also has its own record.
         _ => Effect::ReadOnly,
     }
 }

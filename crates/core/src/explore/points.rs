@@ -26,7 +26,7 @@ pub(super) struct InjectionPoints {
     pub(super) pauses: Vec<(u16, Instant)>,
     /// Raft leaders, each with the time of its election.
     pub(super) leaders: Vec<(ProcessId, Instant)>,
-    /// For each replica, the last heartbeat it received since the latest election began.
+    /// For each replica, the last heartbeat it received since the latest election started.
     last_heartbeat: Vec<Option<Instant>>,
 }
 
@@ -49,41 +49,43 @@ impl InjectionPoints {
     /// Removes redundant points.
     ///
     /// A waiting client may retry a thousand times, and nothing changes between denials. This keeps
-    /// its first attempt, its last attempt, and one per `longest` in between.
-    pub(super) fn prune(&mut self, longest: Duration) {
+    /// its first attempt, its last attempt, and one per `interval` in between.
+    pub(super) fn prune(&mut self, interval: Duration) {
         let mut kept: Vec<MessageName> = Vec::new();
-        let mut last: Option<(MessageName, Instant)> = None;
+        let mut last_kept: Option<(MessageName, Instant)> = None;
         let mut attempts: Vec<_> =
             self.messages.iter().filter(|(name, ..)| is_acquire_request(name)).collect();
         attempts.sort_by_key(|(name, ..)| *name);
         for (index, (name, at, _)) in attempts.iter().enumerate() {
-            let same = |other: &MessageName| (other.client, other.n) == (name.client, name.n);
-            let is_last = attempts.get(index + 1).is_none_or(|(next, ..)| !same(next));
-            let is_near =
-                last.is_some_and(|(other, then)| same(&other) && at.since(then) < longest);
+            let is_same_request =
+                |other: &MessageName| (other.client, other.n) == (name.client, name.n);
+            let is_last = attempts.get(index + 1).is_none_or(|(next, ..)| !is_same_request(next));
+            let is_near = last_kept.is_some_and(|(other, sent_at)| {
+                is_same_request(&other) && at.since(sent_at) < interval
+            });
             if is_last || !is_near {
                 kept.push(*name);
-                last = Some((*name, *at));
+                last_kept = Some((*name, *at));
             }
         }
         let is_kept = |name: &MessageName| {
             let request = MessageName { reply: false, ..*name };
             !is_acquire_request(&request) || kept.binary_search(&request).is_ok()
         };
-        let last: BTreeMap<_, _> = self.messages.iter().map(|(name, at, _)| (*name, *at)).collect();
+        let last_send_times: BTreeMap<_, _> =
+            self.messages.iter().map(|(name, at, _)| (*name, *at)).collect();
         let mut seen = BTreeSet::new();
         self.messages.retain(|(name, ..)| is_kept(name) && seen.insert(*name));
         for (name, _, until) in &mut self.messages {
-            *until = last.get(name).copied().unwrap_or(*until);
+            *until = last_send_times.get(name).copied().unwrap_or(*until);
         }
-        for instants in [&mut self.client_events, &mut self.node_events] {
-            instants.retain(|(.., name)| name.as_ref().is_none_or(is_kept));
-            instants.dedup_by_key(|(process, at, _)| (*process, *at));
+        for events in [&mut self.client_events, &mut self.node_events] {
+            events.retain(|(.., name)| name.as_ref().is_none_or(is_kept));
+            events.dedup_by_key(|(process, at, _)| (*process, *at));
         }
     }
 }
 
-/// Returns whether the message is a request for the lock.
 pub(super) fn is_acquire_request(name: &MessageName) -> bool {
     name.kind == RequestKind::Acquire && !name.reply
 }

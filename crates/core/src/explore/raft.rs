@@ -37,8 +37,9 @@ pub(super) fn moves(
     let mut moves = Vec::new();
     for replica in run_info.nodes() {
         let original = plan.kernel.processes[replica.index()].rate_ppm;
-        let rates =
-            rates(plan, replica, clocks.drift_ppm).into_iter().filter(|rate| *rate != original);
+        let rates = rate_limits(plan, replica, clocks.drift_ppm)
+            .into_iter()
+            .filter(|rate| *rate != original);
         let drifts = rates.map(|rate_ppm| Move::Drift { replica, original, rate_ppm });
         moves.extend(drifts.map(|drift| (Instant::ZERO, drift)));
     }
@@ -65,7 +66,7 @@ pub(super) fn moves(
 }
 
 /// Returns the slowest and fastest rates that keep a replica within `drift_ppm` of all the others.
-fn rates(plan: &Plan, replica: ProcessId, drift_ppm: u32) -> [i32; 2] {
+fn rate_limits(plan: &Plan, replica: ProcessId, drift_ppm: u32) -> [i32; 2] {
     const MILLION: i64 = 1_000_000;
     let others = plan.run_info.nodes().filter(|other| *other != replica);
     let others =
@@ -91,6 +92,6 @@ mod tests {
         let plan = compile(&scenario).unwrap().plan;
         let nodes: Vec<ProcessId> = plan.run_info.nodes().collect();
         // B runs 5% faster than C, and A may run 10% slower than B.
-        assert_eq!(rates(&plan, nodes[0], 100_000), [-45_454, 100_000]);
+        assert_eq!(rate_limits(&plan, nodes[0], 100_000), [-45_454, 100_000]);
     }
 }

@@ -99,13 +99,14 @@ impl Runner {
             self.simulator.clone_from(simulator);
             self.observers.clone_from(observers);
             self.observers.monitors.set_end(harness.plan.until());
-            let record_count = *record_count;
-            return self.finish(harness, record_count);
+            let prefix_len = *record_count;
+            return self.finish(harness, prefix_len);
         }
         self.observers.reset(harness);
         self.simulator.reset(&harness.plan, &mut self.observers);
-        let (until, rest) = (Instant::from_micros(before), Some(harness.rest));
-        *record_count = self.simulator.run_until(&harness.plan, until, rest, &mut self.observers);
+        let (until, quiescence) = (Instant::from_micros(before), Some(harness.quiescence));
+        *record_count =
+            self.simulator.run_until(&harness.plan, until, quiescence, &mut self.observers);
         simulator.clone_from(&self.simulator);
         observers.clone_from(&self.observers);
         self.finish(harness, 0)
@@ -115,23 +116,24 @@ impl Runner {
         self.has_checkpoint = false;
     }
 
-    /// Completes a run whose first `n_records` records came from the checkpoint.
-    fn finish(&mut self, harness: &Harness, record_count: u32) -> RunSummary {
-        let (plan, rest) = (&harness.plan, Some(harness.rest));
-        let n = self.simulator.run_until(plan, plan.until(), rest, &mut self.observers);
-        self.record_count += u64::from(n - record_count);
+    /// Completes a run whose first `prefix_len` records came from the checkpoint.
+    fn finish(&mut self, harness: &Harness, prefix_len: u32) -> RunSummary {
+        let (plan, quiescence) = (&harness.plan, Some(harness.quiescence));
+        let record_total =
+            self.simulator.run_until(plan, plan.until(), quiescence, &mut self.observers);
+        self.record_count += u64::from(record_total - prefix_len);
         self.observers.monitors.finish();
         self.observers.order.finish();
         let Observers { monitors, order, progress } = &self.observers;
         RunSummary {
             signature: order.signature(),
             outcome: order.outcome(),
-            harm: harm(monitors),
+            harm: first_harm(monitors),
             starved: progress.starved(harness),
             is_truncated: monitors
                 .findings()
                 .iter()
-                .any(|found| found.id == FindingId::RunCutShort),
+                .any(|finding| finding.id == FindingId::RunCutShort),
         }
     }
 
@@ -154,13 +156,13 @@ impl Runner {
     ) {
         harness.apply(moves);
         self.simulator.reset(&harness.plan, observer);
-        let n = self.simulator.run_until(
+        let record_total = self.simulator.run_until(
             &harness.plan,
             harness.plan.until(),
-            Some(harness.rest),
+            Some(harness.quiescence),
             observer,
         );
-        self.record_count += u64::from(n);
+        self.record_count += u64::from(record_total);
     }
 }
 
@@ -221,11 +223,12 @@ impl Starved {
 
 /// Returns a run's first harm. If one write does several kinds, the most specific wins: a lost
 /// update over a stale write.
-fn harm(monitors: &Monitors) -> Option<RawFinding> {
+fn first_harm(monitors: &Monitors) -> Option<RawFinding> {
     // Monitors do not report findings in time order.
-    let first = monitors.harms().min_by_key(|found| found.at)?;
-    let same = |other: &&RawFinding| other.request == first.request && other.at == first.at;
-    monitors.harms().filter(same).max_by_key(|found| found.id).copied()
+    let first = monitors.harms().min_by_key(|finding| finding.at)?;
+    let is_same_write =
+        |other: &&RawFinding| other.request == first.request && other.at == first.at;
+    monitors.harms().filter(is_same_write).max_by_key(|finding| finding.id).copied()
 }
 
 #[cfg(test)]
@@ -247,12 +250,12 @@ mod tests {
             let setup_records = full.record_count;
             for family in all.iter().filter(|family| family.max_duration.is_some()).step_by(3) {
                 runner.clear_checkpoint();
-                for length in [70_000, 1, 9_000_000, 2_500_000] {
-                    let moves = [family.first.with_duration(length)];
+                for duration in [70_000, 1, 9_000_000, 2_500_000] {
+                    let moves = [family.first.with_duration(duration)];
                     full.run(&mut harness, &moves);
                     runner.run_from(&mut harness, &moves, family.from);
-                    let seen = |runner: &Runner| format!("{:?}", runner.observers);
-                    assert!(seen(&full) == seen(&runner), "{}: {moves:?}", entry.name);
+                    let state = |runner: &Runner| format!("{:?}", runner.observers);
+                    assert!(state(&full) == state(&runner), "{}: {moves:?}", entry.name);
                 }
             }
             assert!(runner.record_count < full.record_count - setup_records, "{}", entry.name);

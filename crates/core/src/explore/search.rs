@@ -290,8 +290,8 @@ impl Search {
             && harness.strategy.checks_progress
             && let [Move::Crash { process, restart_after: None, .. }] = *moves
         {
-            let excused = ClientSet::only(process).union(baseline_run.starved.clients());
-            let starved = summary.starved.without(excused);
+            let exempt_clients = ClientSet::only(process).union(baseline_run.starved.clients());
+            let starved = summary.starved.without(exempt_clients);
             if !starved.clients().is_empty() {
                 stats
                     .blocked_by_crash

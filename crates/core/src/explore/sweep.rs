@@ -86,8 +86,10 @@ impl Sweep {
             let guess = slack
                 .map_or(max_duration, |slack| duration.saturating_add(slack))
                 .clamp(duration + 1, max_duration);
-            let same = last_same(duration + 1, guess, &mut |duration| is_same(runner, duration));
-            Some(same + 1).filter(|next| *next <= max_duration)
+            let interval_end = last_with_same_order(duration + 1, guess, &mut |duration| {
+                is_same(runner, duration)
+            });
+            Some(interval_end + 1).filter(|next| *next <= max_duration)
         };
         Some((self.family.first.with_duration(duration), summary))
     }
@@ -120,21 +122,21 @@ impl Sweep {
     }
 }
 
-/// Returns the greatest duration up to `guess` that has the same order as `same`.
-fn last_same(mut same: u64, guess: u64, is_same: &mut dyn FnMut(u64) -> bool) -> u64 {
-    if same >= guess || is_same(guess) {
-        return guess.max(same);
+/// Returns the greatest duration up to `guess` that has the same order as `low`.
+fn last_with_same_order(mut low: u64, guess: u64, is_same: &mut dyn FnMut(u64) -> bool) -> u64 {
+    if low >= guess || is_same(guess) {
+        return guess.max(low);
     }
     // The guess is usually off by one, because two events coincide there.
-    let mut differs = guess;
+    let mut high = guess;
     let mut middle = guess - 1;
-    while middle > same {
+    while middle > low {
         if is_same(middle) {
-            same = middle;
+            low = middle;
         } else {
-            differs = middle;
+            high = middle;
         }
-        middle = same.midpoint(differs);
+        middle = low.midpoint(high);
     }
-    same
+    low
 }

@@ -21,7 +21,7 @@ pub(crate) struct Message<P> {
 /// The combined effect of latency and faults on one message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Delivery {
-    pub(crate) dropped: bool,
+    pub(crate) is_dropped: bool,
     pub(crate) delay: Duration,
     pub(crate) is_duplicated: bool,
 }
@@ -33,16 +33,16 @@ pub(crate) struct Network {
     /// The number of active partitions on each link. Empty until the first partition.
     partitions: Vec<u16>,
     /// Active slowdowns as `(from, to, latency, fault)`. The latest one for a link wins.
-    slow: Vec<(ProcessId, ProcessId, Duration, u16)>,
+    slowdowns: Vec<(ProcessId, ProcessId, Duration, u16)>,
 }
 
-clone_in_place!(Network { process_count, partitions, slow });
+clone_in_place!(Network { process_count, partitions, slowdowns });
 
 impl Network {
     pub(crate) fn reset(&mut self, process_count: usize) {
         self.process_count = process_count;
         self.partitions.clear();
-        self.slow.clear();
+        self.slowdowns.clear();
     }
 
     fn link(&self, from: ProcessId, to: ProcessId) -> usize {
@@ -64,8 +64,8 @@ impl Network {
                     self.partitions[link] += 1;
                 }
             }
-            FaultKind::Slow(links, one_way) => {
-                self.slow.extend(links.iter().map(|&(from, to)| (from, to, *one_way, fault)));
+            FaultKind::Slow(links, latency) => {
+                self.slowdowns.extend(links.iter().map(|&(from, to)| (from, to, *latency, fault)));
             }
             _ => {}
         }
@@ -80,12 +80,12 @@ impl Network {
                     self.partitions[link] -= 1;
                 }
             }
-            FaultKind::Slow(..) => self.slow.retain(|slow| slow.3 != fault),
+            FaultKind::Slow(..) => self.slowdowns.retain(|slowdown| slowdown.3 != fault),
             _ => {}
         }
     }
 
-    /// Returns the treatment of a message that is sent now.
+    /// Computes the latency and faults of a message that is sent now.
     pub(crate) fn delivery(
         &self,
         setup: &Setup,
@@ -93,17 +93,19 @@ impl Network {
         to: ProcessId,
         label: Label,
     ) -> Delivery {
-        let slow = self.slow.iter().rev().find(|slow| (slow.0, slow.1) == (from, to));
-        let delay = slow.map_or_else(|| setup.one_way[self.link(from, to)], |slow| slow.2);
-        let mut delivery = Delivery { dropped: false, delay, is_duplicated: false };
+        let slowdown =
+            self.slowdowns.iter().rev().find(|slowdown| (slowdown.0, slowdown.1) == (from, to));
+        let delay =
+            slowdown.map_or_else(|| setup.one_way[self.link(from, to)], |slowdown| slowdown.2);
+        let mut delivery = Delivery { is_dropped: false, delay, is_duplicated: false };
         if setup.message_faults.is_empty() {
             return delivery;
         }
         let applies = |fault: &MessageFault| setup.fault_applies(label, *fault, [from, to]);
-        for fault in faults_of(setup, label).filter(applies) {
+        for fault in message_faults_for(setup, label).filter(applies) {
             match fault {
                 MessageFault::Delay(by) => delivery.delay += by,
-                MessageFault::Drop => delivery.dropped = true,
+                MessageFault::Drop => delivery.is_dropped = true,
                 MessageFault::Duplicate(_) => delivery.is_duplicated = true,
             }
         }
@@ -112,15 +114,15 @@ impl Network {
 }
 
 /// Returns the delay of each duplicate, relative to the original.
-pub(crate) fn duplicates(setup: &Setup, label: Label) -> impl Iterator<Item = Duration> {
-    faults_of(setup, label).filter_map(|fault| match fault {
+pub(crate) fn duplicate_delays(setup: &Setup, label: Label) -> impl Iterator<Item = Duration> {
+    message_faults_for(setup, label).filter_map(|fault| match fault {
         MessageFault::Duplicate(after) => Some(after),
         MessageFault::Delay(_) | MessageFault::Drop => None,
     })
 }
 
 /// Finds the faults of a message by binary search.
-fn faults_of(setup: &Setup, label: Label) -> impl Iterator<Item = MessageFault> {
+fn message_faults_for(setup: &Setup, label: Label) -> impl Iterator<Item = MessageFault> {
     let first = setup.message_faults.partition_point(|(target, _)| *target < label);
     let rest = setup.message_faults[first..].iter();
     rest.take_while(move |(target, _)| *target == label).map(|(_, fault)| *fault)
@@ -142,13 +144,13 @@ mod tests {
     fn overlapping_partitions_heal_one_by_one() {
         let mut network = Network::default();
         network.reset(2);
-        let cut = FaultKind::Partition(vec![(A, B)]);
-        network.apply(0, &cut);
-        network.apply(1, &cut);
-        network.revert(0, &cut);
+        let partition = FaultKind::Partition(vec![(A, B)]);
+        network.apply(0, &partition);
+        network.apply(1, &partition);
+        network.revert(0, &partition);
         assert!(network.is_partitioned(A, B));
         assert!(!network.is_partitioned(B, A));
-        network.revert(1, &cut);
+        network.revert(1, &partition);
         assert!(!network.is_partitioned(A, B));
     }
 
@@ -165,9 +167,9 @@ mod tests {
         let delivery = network.delivery(&setup, A, B, Label(5));
         assert_eq!(delivery.delay, Duration::from_millis(320));
         assert!(delivery.is_duplicated);
-        assert!(duplicates(&setup, Label(5)).eq([Duration::from_millis(7)]));
-        assert!(!delivery.dropped);
-        assert!(network.delivery(&setup, A, B, Label(4)).dropped);
+        assert!(duplicate_delays(&setup, Label(5)).eq([Duration::from_millis(7)]));
+        assert!(!delivery.is_dropped);
+        assert!(network.delivery(&setup, A, B, Label(4)).is_dropped);
         assert_eq!(network.delivery(&setup, B, A, Label(6)).delay, Duration::from_millis(1));
     }
 }

@@ -157,7 +157,7 @@ impl Process {
         }
         Readings {
             monotonic: LocalTime::from_micros(
-                self.local_micros(now.micros() - self.suspended(now)),
+                self.local_micros(now.micros() - self.suspended_micros(now)),
             ),
             wall: LocalTime::from_micros(self.local_micros(now.micros()) + self.wall_offset),
         }
@@ -190,7 +190,7 @@ impl Process {
     }
 
     /// Returns the microseconds for which the monotonic clock has been suspended up to `now`.
-    fn suspended(&self, now: Instant) -> u64 {
+    fn suspended_micros(&self, now: Instant) -> u64 {
         self.suspended_before
             + now.min(self.last_suspension.1).since(self.last_suspension.0).micros()
     }
@@ -211,10 +211,10 @@ impl Process {
         match when {
             When::True(at) => at.max(now),
             When::Monotonic(local) => {
-                let suspended = self.suspended_before
+                let suspended_micros = self.suspended_before
                     + self.last_suspension.1.since(self.last_suspension.0).micros();
                 let earliest = Instant::from_micros(
-                    self.true_micros(local.micros()).saturating_add(suspended),
+                    self.true_micros(local.micros()).saturating_add(suspended_micros),
                 );
                 // A time that has already passed is reached now, even during a suspension.
                 if self.readings(now).monotonic >= local { now } else { earliest.max(now) }
@@ -246,11 +246,11 @@ impl Process {
         if self.is_running(now) {
             return None;
         }
-        let held = |thread, until: Instant| {
+        let resumes_at = |thread, until: Instant| {
             if now < until { Some(until) } else { self.throttles.stalled_until(thread, now) }
         };
-        let worker = || held(Thread::Worker, self.worker_until);
-        let renewer = || held(Thread::Renewer, self.renewer_until);
+        let worker = || resumes_at(Thread::Worker, self.worker_until);
+        let renewer = || resumes_at(Thread::Renewer, self.renewer_until);
         match thread {
             Thread::Worker => worker(),
             Thread::Renewer => renewer(),
@@ -292,8 +292,8 @@ impl Process {
     }
 
     /// Removes the throttles that have ended.
-    pub(crate) fn end_throttle(&mut self, now: Instant) {
-        self.throttles.end(now);
+    pub(crate) fn remove_ended_throttles(&mut self, now: Instant) {
+        self.throttles.remove_ended(now);
     }
 
     /// Cancels all timers after a crash. The alarm stays set, because it only serves the trace.
@@ -335,9 +335,9 @@ mod tests {
             let process = process(rate);
             for local in [1, 999, 1_000_000, 10_000_001] {
                 let when = When::Monotonic(LocalTime::from_micros(local));
-                let reached = process.reached_at(Instant::ZERO, when);
-                assert!(process.readings(reached).monotonic.micros() >= local);
-                let before = Instant::from_micros(reached.micros() - 1);
+                let reached_at = process.reached_at(Instant::ZERO, when);
+                assert!(process.readings(reached_at).monotonic.micros() >= local);
+                let before = Instant::from_micros(reached_at.micros() - 1);
                 assert!(process.readings(before).monotonic.micros() < local);
             }
         }

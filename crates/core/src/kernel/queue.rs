@@ -109,7 +109,7 @@ struct Entry {
 }
 
 /// The capacity of the sorted list. Few runs queue more events than this.
-const NEAR: usize = 16;
+const NEAR_CAPACITY: usize = 16;
 
 /// A priority queue optimized for few entries.
 ///
@@ -120,21 +120,21 @@ pub(crate) struct Queue {
     /// Sorted latest first. Every entry is earlier than everything in the heap.
     near: Vec<Entry>,
     heap: BinaryHeap<Reverse<Entry>>,
-    pushed: u64,
+    next_ordinal: u64,
 }
 
-clone_in_place!(Queue { near, heap, pushed });
+clone_in_place!(Queue { near, heap, next_ordinal });
 
 impl Queue {
     pub(crate) fn clear(&mut self) {
         self.near.clear();
         self.heap.clear();
-        self.pushed = 0;
+        self.next_ordinal = 0;
     }
 
     #[inline]
     fn insert(&mut self, entry: Entry) {
-        if self.heap.is_empty() && self.near.len() < NEAR {
+        if self.heap.is_empty() && self.near.len() < NEAR_CAPACITY {
             self.insert_near(entry);
         } else {
             self.insert_far(entry);
@@ -157,7 +157,7 @@ impl Queue {
             self.heap.push(Reverse(entry));
             return;
         }
-        if self.near.len() == NEAR {
+        if self.near.len() == NEAR_CAPACITY {
             let is_latest = self.near[0].key < entry.key;
             let latest = if is_latest { entry } else { self.near.remove(0) };
             self.heap.push(Reverse(latest));
@@ -175,8 +175,8 @@ impl Queue {
 
     /// Reserves a position in the creation order for an event that may be queued later.
     pub(crate) fn reserve(&mut self) -> u64 {
-        let ordinal = self.pushed;
-        self.pushed += 1;
+        let ordinal = self.next_ordinal;
+        self.next_ordinal += 1;
         ordinal
     }
 
@@ -186,9 +186,14 @@ impl Queue {
     }
 
     /// Defers an event until its process resumes, preserving its order among deferred events.
-    pub(crate) fn defer(&mut self, key: Key, wake: Instant, event: Event) {
-        let key =
-            Key::new(wake, Class::Deferred, key.due().micros(), key.due_class(), key.ordinal());
+    pub(crate) fn defer(&mut self, key: Key, resumes_at: Instant, event: Event) {
+        let key = Key::new(
+            resumes_at,
+            Class::Deferred,
+            key.due().micros(),
+            key.due_class(),
+            key.ordinal(),
+        );
         self.insert(Entry { key, event });
     }
 
@@ -197,8 +202,9 @@ impl Queue {
         match current {
             Some(key) if key.is_deferred() => {
                 let due = key.due().micros();
-                let key = Key::new(now, Class::Deferred, due, Class::Step as u64, self.pushed);
-                self.pushed += 1;
+                let key =
+                    Key::new(now, Class::Deferred, due, Class::Step as u64, self.next_ordinal);
+                self.next_ordinal += 1;
                 self.insert(Entry { key, event });
             }
             _ => self.push(now, Class::Step, event),
@@ -245,17 +251,17 @@ mod tests {
     #[test]
     fn deferred_events_keep_their_original_order() {
         let mut queue = Queue::default();
-        let wake = Instant::from_micros(100);
+        let resumes_at = Instant::from_micros(100);
         queue.push(Instant::from_micros(20), Class::Timer, step(2));
         queue.push(Instant::from_micros(10), Class::Step, step(1));
-        queue.push(wake, Class::Delivery, step(3));
+        queue.push(resumes_at, Class::Delivery, step(3));
         while let Some((key, event)) = queue.pop(Instant::from_micros(50)) {
-            queue.defer(key, wake, event);
+            queue.defer(key, resumes_at, event);
         }
         for expected in 1..4 {
-            let (key, event) = queue.pop(wake).expect("three events are queued");
+            let (key, event) = queue.pop(resumes_at).expect("three events are queued");
             assert_eq!(event, step(expected));
-            assert_eq!(key.at(), wake);
+            assert_eq!(key.at(), resumes_at);
             if expected < 3 {
                 assert_eq!(key.due(), Instant::from_micros(10 * u64::from(expected)));
             }
@@ -265,9 +271,9 @@ mod tests {
     #[test]
     fn order_holds_when_entries_overflow_to_the_heap() {
         let mut queue = Queue::default();
-        let n = 5 * NEAR as u64;
+        let n = 5 * NEAR_CAPACITY as u64;
         let mut expected = Vec::new();
-        let mut taken = Vec::new();
+        let mut actual = Vec::new();
         for i in 0..n {
             // Mix early and late events to exercise both the list and the heap.
             let at = 1_000 * (i / 40) + i * 37 % 101;
@@ -276,13 +282,13 @@ mod tests {
         }
         expected.sort_unstable();
         while let Some((key, Event::Step { process, .. })) = queue.pop(Instant::MAX) {
-            taken.push((key.at().micros(), process.0));
-            if taken.len() == 30 {
+            actual.push((key.at().micros(), process.0));
+            if actual.len() == 30 {
                 queue.push(key.at(), Class::Timer, step(200));
                 expected.insert(30, (key.at().micros(), 200));
             }
         }
-        assert_eq!(taken, expected);
+        assert_eq!(actual, expected);
     }
 
     #[test]

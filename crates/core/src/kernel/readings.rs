@@ -15,10 +15,12 @@ pub fn readings_at<P, N>(
     process: ProcessId,
     at: Instant,
 ) -> Readings {
-    let Some(clocks) = setup.processes.get(process.index()) else { return Readings::default() };
-    let mut clocks = Process::new(clocks);
-    let until_then = records.iter().take_while(|record| record.at <= at);
-    for record in until_then.filter(|record| record.process == process) {
+    let Some(process_setup) = setup.processes.get(process.index()) else {
+        return Readings::default();
+    };
+    let mut clocks = Process::new(process_setup);
+    let past_records = records.iter().take_while(|record| record.at <= at);
+    for record in past_records.filter(|record| record.process == process) {
         match record.kind {
             RecordKind::PauseStarted { pause, .. } => {
                 if let Some(pause) = setup.pauses.get(usize::from(pause)) {

@@ -68,10 +68,10 @@ impl Throttle {
             return (true, Instant::MAX);
         }
         let elapsed = at.since(self.from).micros();
-        let runs = elapsed % self.period() < self.run;
+        let is_running = elapsed % self.period() < self.run;
         let period_start = elapsed / self.period() * self.period();
-        let next = period_start + if runs { self.run } else { self.period() };
-        (runs, (self.from + Duration::from_micros(next)).min(self.until))
+        let next = period_start + if is_running { self.run } else { self.period() };
+        (is_running, (self.from + Duration::from_micros(next)).min(self.until))
     }
 }
 
@@ -96,7 +96,7 @@ impl Throttles {
     }
 
     /// Removes the throttles that have ended.
-    pub(super) fn end(&mut self, now: Instant) {
+    pub(super) fn remove_ended(&mut self, now: Instant) {
         self.0.retain(|throttle| now < throttle.until);
     }
 
@@ -113,7 +113,7 @@ impl Throttles {
     pub(super) fn cpu_time(&self, from: Instant, to: Instant) -> Duration {
         match self.for_worker() {
             (None, _) => to.since(from),
-            (Some(one), false) => one.cpu_time(from, to),
+            (Some(throttle), false) => throttle.cpu_time(from, to),
             (Some(_), true) => {
                 let slices = self.slices(from).take_while(|(start, _)| *start < to);
                 slices.fold(Duration::ZERO, |cpu_time, (start, end)| {
@@ -128,7 +128,7 @@ impl Throttles {
         match self.for_worker() {
             _ if remaining == Duration::ZERO => now,
             (None, _) => now + remaining,
-            (Some(one), false) => one.finishes_at(now, remaining),
+            (Some(throttle), false) => throttle.finishes_at(now, remaining),
             (Some(_), true) => {
                 let mut remaining = remaining;
                 for (start, end) in self.slices(now) {
@@ -194,54 +194,57 @@ mod tests {
 
     #[test]
     fn throttle_allows_one_slice_per_period() {
-        let one = Throttles(vec![throttle(0, 1000, 10, 90, Thread::Any)]);
-        let reached = |remaining| one.finishes_at(at(0), micros(remaining));
-        assert_eq!(reached(10), at(10));
-        assert_eq!(reached(11), at(101));
-        assert_eq!(reached(25), at(205));
+        let throttles = Throttles(vec![throttle(0, 1000, 10, 90, Thread::Any)]);
+        let finishes_at = |remaining| throttles.finishes_at(at(0), micros(remaining));
+        assert_eq!(finishes_at(10), at(10));
+        assert_eq!(finishes_at(11), at(101));
+        assert_eq!(finishes_at(25), at(205));
         // The ten periods provide 100 µs; the rest runs unthrottled.
-        assert_eq!(reached(130), at(1030));
-        assert_eq!(one.stalled_until(Thread::Worker, at(10)), None);
-        assert_eq!(one.stalled_until(Thread::Worker, at(11)), Some(at(100)));
-        assert_eq!(one.stalled_until(Thread::Worker, at(100)), None);
-        assert_eq!(one.cpu_time(at(5), at(205)), micros(20));
+        assert_eq!(finishes_at(130), at(1030));
+        assert_eq!(throttles.stalled_until(Thread::Worker, at(10)), None);
+        assert_eq!(throttles.stalled_until(Thread::Worker, at(11)), Some(at(100)));
+        assert_eq!(throttles.stalled_until(Thread::Worker, at(100)), None);
+        assert_eq!(throttles.cpu_time(at(5), at(205)), micros(20));
     }
 
     #[test]
     fn long_work_with_long_stalls_does_not_overflow() {
-        let one = Throttles(vec![throttle(0, 1000, 1, 1 << 40, Thread::Any)]);
-        assert_eq!(one.finishes_at(at(0), micros(1 << 40)), at(999 + (1 << 40)));
+        let throttles = Throttles(vec![throttle(0, 1000, 1, 1 << 40, Thread::Any)]);
+        assert_eq!(throttles.finishes_at(at(0), micros(1 << 40)), at(999 + (1 << 40)));
     }
 
     #[test]
     fn slice_iteration_matches_the_closed_form() {
         // A second throttle that never stalls forces the slice-by-slice path.
-        let one = throttle(7, 1003, 10, 33, Thread::Any);
-        let alone = Throttles(vec![one]);
-        let walked = Throttles(vec![one, throttle(0, 2000, 2000, 1, Thread::Worker)]);
+        let base = throttle(7, 1003, 10, 33, Thread::Any);
+        let closed_form = Throttles(vec![base]);
+        let iterated = Throttles(vec![base, throttle(0, 2000, 2000, 1, Thread::Worker)]);
         for from in [7, 8, 17, 18, 49, 50, 700] {
             for remaining in [0, 1, 9, 10, 11, 100, 230, 500] {
                 let (from, remaining) = (at(from), micros(remaining));
-                assert_eq!(walked.finishes_at(from, remaining), alone.finishes_at(from, remaining));
+                assert_eq!(
+                    iterated.finishes_at(from, remaining),
+                    closed_form.finishes_at(from, remaining)
+                );
                 let to = (from + remaining).min(at(1010));
-                assert_eq!(walked.cpu_time(from, to), alone.cpu_time(from, to));
+                assert_eq!(iterated.cpu_time(from, to), closed_form.cpu_time(from, to));
             }
         }
     }
 
     #[test]
     fn overlapping_throttles_intersect() {
-        let both = Throttles(vec![
+        let throttles = Throttles(vec![
             throttle(0, 1000, 10, 90, Thread::Any),
             throttle(105, 200, 50, 50, Thread::Worker),
         ]);
         // The first runs in [100, 110], [200, 210], [300, 310]; the second in [105, 155],
         // [205, 255] and is over at 305.
-        assert_eq!(both.cpu_time(at(105), at(305)), micros(5 + 5));
-        assert_eq!(both.finishes_at(at(105), micros(6)), at(206));
-        assert_eq!(both.finishes_at(at(105), micros(11)), at(306));
+        assert_eq!(throttles.cpu_time(at(105), at(305)), micros(5 + 5));
+        assert_eq!(throttles.finishes_at(at(105), micros(6)), at(206));
+        assert_eq!(throttles.finishes_at(at(105), micros(11)), at(306));
         // Only the first throttle applies to the renewer.
-        assert_eq!(both.stalled_until(Thread::Renewer, at(160)), Some(at(200)));
-        assert_eq!(both.stalled_until(Thread::Worker, at(160)), Some(at(205)));
+        assert_eq!(throttles.stalled_until(Thread::Renewer, at(160)), Some(at(200)));
+        assert_eq!(throttles.stalled_until(Thread::Worker, at(160)), Some(at(205)));
     }
 }

@@ -17,10 +17,10 @@ pub(super) const DESCRIPTION: Description = Description {
     name: "Advisory lock",
     title: "advisory lock in a database",
     server: Some("the database"),
-    description: "The lock belongs to a connection and never expires, so a paused client keeps it. When \
-        a client's process ends, the operating system closes the connection, and the next waiter \
-        gets the lock. If a partition hides this from the database, the lock stays held. TCP \
-        keepalive would notice after about two hours, but is not simulated. A database restart \
+    description: "The lock belongs to a connection and never expires, so a paused client keeps it. \
+        When a client's process ends, the operating system closes the connection, and the next \
+        waiter gets the lock. If a partition hides this from the database, the lock stays held. \
+        TCP keepalive would notice after about two hours, but is not simulated. A database restart \
         closes all connections. A client that locks twice must unlock twice. The nodes of a \
         cluster do not share locks: each client locks only the node that it `connects_to`.",
     ttl: Ttl::Never,
@@ -36,8 +36,8 @@ pub(super) const DESCRIPTION: Description = Description {
         Setting {
             key: "sequence",
             kind: Kind::Keyword(|| vec!["no", "yes"]),
-            description: "Whether the holder takes a fencing token from a sequence (`nextval`), which \
-                never decreases",
+            description: "Whether the holder takes a fencing token from a sequence (`nextval`), \
+                which never decreases",
         },
         Value::Keyword("no"),
     )],
@@ -66,7 +66,7 @@ struct Holder {
     grant: GrantId,
     token: Option<FencingToken>,
     /// The reentrancy count.
-    depth: u32,
+    hold_count: u32,
     watch: bool,
 }
 
@@ -89,7 +89,9 @@ impl Machine for AdvisoryLock {
             Wake::Message { from, thread, label, payload } => {
                 self.handle_request(node, Requester { client: from, thread, label }, payload, out);
             }
-            Wake::Fault { fault } if node.settings.fault(fault) == ADMIN_RELEASE.keyword => {
+            Wake::Fault { fault }
+                if node.settings.fault_keyword(fault) == ADMIN_RELEASE.keyword =>
+            {
                 self.close_holder(GrantEnd::AdminRelease, out);
                 self.serve_next(node, out);
             }
@@ -123,9 +125,12 @@ impl AdvisoryLock {
             Payload::Acquire { watch, waits, .. } => {
                 // A connection runs one statement at a time, so a new request cancels the old one.
                 dequeue(&mut self.queue, client, out);
-                if let Some(own) = own {
-                    own.depth += 1;
-                    requester.respond(Payload::Granted { grant: own.grant, token: own.token }, out);
+                if let Some(holder) = own {
+                    holder.hold_count += 1;
+                    requester.respond(
+                        Payload::Granted { grant: holder.grant, token: holder.token },
+                        out,
+                    );
                 } else if self.holder.is_none() {
                     self.grant(node, Waiter { requester, watch }, out);
                 } else if waits {
@@ -137,13 +142,13 @@ impl AdvisoryLock {
                 }
             }
             Payload::Release { grant, .. } => {
-                let Some(own) = own else {
+                let Some(holder) = own else {
                     requester.deny(RequestKind::Release, DenialReason::NotHolder, out);
                     return;
                 };
-                own.depth -= 1;
-                if own.depth > 0 {
-                    let (grant, token) = (own.grant, own.token);
+                holder.hold_count -= 1;
+                if holder.hold_count > 0 {
+                    let (grant, token) = (holder.grant, holder.token);
                     requester.respond(Payload::StillHeld { grant, token }, out);
                     return;
                 }
@@ -183,7 +188,7 @@ impl AdvisoryLock {
         self.latest_token = token;
         self.next_token = FencingToken(self.next_token.0.saturating_add(1));
         let (grant, client) = (node.next_grant(), requester.client);
-        self.holder = Some(Holder { client, grant, token, depth: 1, watch });
+        self.holder = Some(Holder { client, grant, token, hold_count: 1, watch });
         out.push(Effect::Note(Note::Granted { grant, client, token }));
         requester.respond(Payload::Granted { grant, token }, out);
     }
@@ -223,7 +228,7 @@ mod tests {
 
     use crate::lease::tests::{decisions, holder};
 
-    fn log(clients: Value, faults: Value) -> Vec<String> {
+    fn run(clients: Value, faults: Value) -> Vec<String> {
         decisions(json!({
             "service": { "system": "advisory-lock", "sequence": "yes" },
             "clients": clients,
@@ -235,7 +240,7 @@ mod tests {
         let mut a = holder("A", "0s", "10s");
         a["steps"].as_array_mut().expect("steps").push(json!({ "release": {} }));
         a["pauses"] = json!([{ "at": "5s", "for": "100s", "cause": "sigstop" }]);
-        log(json!([a, holder("B", "1s", "1s")]), faults)
+        run(json!([a, holder("B", "1s", "1s")]), faults)
     }
 
     #[test]
@@ -250,8 +255,8 @@ mod tests {
         let crash = json!({ "at": "20s", "crash": { "process": "A" } });
         let log = two_clients(json!([crash]));
         assert_eq!(log[2..], ["20.1 ends A: disconnected", "20.1 grants B #2"]);
-        let cut = json!({ "at": "19s", "for": "5s", "partition": "A" });
-        assert_eq!(two_clients(json!([cut, crash])).len(), 2, "the disconnect is lost");
+        let partition = json!({ "at": "19s", "for": "5s", "partition": "A" });
+        assert_eq!(two_clients(json!([partition, crash])).len(), 2, "the disconnect is lost");
     }
 
     #[test]
@@ -264,14 +269,14 @@ mod tests {
 
     #[test]
     fn nodes_of_a_cluster_do_not_share_their_locks() {
-        let both = |node: &str| {
+        let run = |node: &str| {
             let (a, mut b) = (holder("A", "0s", "10s"), holder("B", "1s", "10s"));
             b["connects_to"] = json!(node);
             let service = json!({ "system": "advisory-lock", "nodes": 2 });
             decisions(json!({ "until": "5s", "service": service, "clients": [a, b] }))
         };
-        assert_eq!(both("node-2"), ["0.1 grants A", "1.1 grants B"]);
-        assert_eq!(both("node-1"), ["0.1 grants A", "1.1 queues B"]);
+        assert_eq!(run("node-2"), ["0.1 grants A", "1.1 grants B"]);
+        assert_eq!(run("node-1"), ["0.1 grants A", "1.1 queues B"]);
     }
 
     #[test]
@@ -280,7 +285,7 @@ mod tests {
             { "acquire": {} }, { "acquire": {} }, { "release": {} }, { "wait": "1s" },
             { "release": {} }, { "release": {} },
         ]);
-        let log = log(json!([{ "name": "A", "steps": steps }]), json!([]));
+        let log = run(json!([{ "name": "A", "steps": steps }]), json!([]));
         assert_eq!(log, ["0.1 grants A #1", "1.7 ends A: release", "1.9 denies A release"]);
     }
 }

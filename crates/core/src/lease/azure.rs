@@ -27,13 +27,13 @@ pub(super) const DESCRIPTION: Description = Description {
     name: "Azure Blob lease",
     title: "lease on an Azure blob",
     server: Some("Azure"),
-    description: "A blob lease lasts 15 to 60 s, or forever; other durations are rejected. A leased blob \
-        accepts only writes that carry the lease id. A blob without a lease accepts any write that \
-        carries no id. With the `lock-key` check, every write carries the id of its writer's \
-        lease. Ids are not ordered, so they cannot serve as fencing tokens elsewhere. An expired \
-        lease can still be renewed, as long as the blob has not been leased or modified since. \
-        Acquiring again with the current id starts a new lease. A lease that an administrator \
-        breaks lasts until the break period ends.",
+    description: "A blob lease lasts 15 to 60 s, or forever; other durations are rejected. A \
+        leased blob accepts only writes that carry the lease id. A blob without a lease accepts \
+        any write that carries no id. With the `lock-key` check, every write carries the id of its \
+        writer's lease. Ids are not ordered, so they cannot serve as fencing tokens elsewhere. An \
+        expired lease can still be renewed, as long as the blob has not been leased or modified \
+        since. Acquiring again with the current id starts a new lease. A lease that an \
+        administrator breaks lasts until the break period ends.",
     ttl: Ttl::After(MAX_TTL),
     first_token: 1,
     has_independent_nodes: false,
@@ -56,8 +56,8 @@ pub(super) const DESCRIPTION: Description = Description {
         Setting {
             key: BREAK_PERIOD,
             kind: Kind::Duration { allow_zero: true, allow_never: true },
-            description: "The maximum time that a lease lasts after an administrator breaks it. With \
-                `never`, a finite lease runs until it expires, and an infinite one ends \
+            description: "The maximum time that a lease lasts after an administrator breaks it. \
+                With `never`, a finite lease runs until it expires, and an infinite one ends \
                 immediately",
         },
         Value::Never,
@@ -94,7 +94,7 @@ impl Hooks for Blob {
         if fault != BREAK_LEASE.keyword {
             return;
         }
-        record.lease = record.live(node.now).copied();
+        record.lease = record.live_lease(node.now).copied();
         let Some(lease) = &mut record.lease else { return };
         let now = node.now.monotonic;
         let period_end = node.settings.duration(BREAK_PERIOD).map(|period| now + period);
@@ -106,10 +106,10 @@ impl Hooks for Blob {
 }
 
 fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
-    let found = lease.ttl.duration().filter(|ttl| !(MIN_TTL..=MAX_TTL).contains(ttl))?;
+    let invalid_ttl = lease.ttl.duration().filter(|ttl| !(MIN_TTL..=MAX_TTL).contains(ttl))?;
     let message = format!(
         "must be from {MIN_TTL} to {MAX_TTL}, or \"never\": status 400, InvalidHeaderValue (found \
-         \"{found}\")"
+         \"{invalid_ttl}\")"
     );
     Some(ConfigError { settings: &["ttl"], message })
 }
@@ -152,18 +152,18 @@ mod tests {
 
     #[test]
     fn a_broken_lease_lasts_for_the_break_period_and_cannot_be_renewed() {
-        let log = |period: &str| {
+        let run = |period: &str| {
             let service = json!({ "system": "azure-blob", "ttl": "30s", "break_period": period });
-            let broken = json!({ "at": "5s", "service": "break-lease" });
-            let overrides = json!({ "service": service, "faults": [broken] });
+            let break_lease = json!({ "at": "5s", "service": "break-lease" });
+            let overrides = json!({ "service": service, "faults": [break_lease] });
             let mut log = paused_holder(vec![holder("B", "1s", "1s")], overrides);
             log.retain(|line| !line.contains("denies B"));
             log.truncate(3);
             log
         };
-        assert_eq!(log("3s"), ["0.1 grants A", "8.0 ends A: admin-release", "8.1 grants B"]);
-        assert_eq!(log("0s")[1], "5.0 ends A: admin-release");
-        assert_eq!(log("never")[1], "30.1 ends A: admin-release", "the full TTL applies");
+        assert_eq!(run("3s"), ["0.1 grants A", "8.0 ends A: admin-release", "8.1 grants B"]);
+        assert_eq!(run("0s")[1], "5.0 ends A: admin-release");
+        assert_eq!(run("never")[1], "30.1 ends A: admin-release", "the full TTL applies");
     }
 
     #[test]
@@ -176,8 +176,8 @@ mod tests {
             errors.map(|errors| errors.to_string()).unwrap_or_default()
         };
         assert_eq!([errors("15s"), errors("1m"), errors("never")], ["", "", ""]);
-        let log = "service.ttl: must be from 15s to 1m, or \"never\": status 400, \
+        let expected = "service.ttl: must be from 15s to 1m, or \"never\": status 400, \
             InvalidHeaderValue (found \"10s\")";
-        assert_eq!(errors("10s"), log);
+        assert_eq!(errors("10s"), expected);
     }
 }

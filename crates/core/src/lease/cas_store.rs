@@ -72,7 +72,7 @@ impl Machine for CasStore {
             Wake::Message { from, thread, label, payload } => {
                 self.handle_request(node, Requester { client: from, thread, label }, payload, out);
             }
-            Wake::Fault { fault } => self.apply_fault(node.settings.fault(fault), out),
+            Wake::Fault { fault } => self.apply_fault(node.settings.fault_keyword(fault), out),
             // The record is durable and does not depend on the server's clocks.
             _ => {}
         }
@@ -150,10 +150,12 @@ impl CasStore {
             return;
         }
         // A holder that finds its record deleted recreates it.
-        let before = self.row.or(self.deleted).filter(|row| row.is_held_by(write.identity));
-        match (write.renews, before) {
-            (Some(grant), Some(before)) => self.renew(node, requester, write, grant, before, out),
-            _ => self.take(node, requester, write, out),
+        let previous = self.row.or(self.deleted).filter(|row| row.is_held_by(write.identity));
+        match (write.renews, previous) {
+            (Some(grant), Some(previous)) => {
+                self.renew(node, requester, write, grant, previous, out)
+            }
+            _ => self.acquire(node, requester, write, out),
         }
     }
 
@@ -163,7 +165,7 @@ impl CasStore {
         requester: Requester,
         write: RecordWrite,
         grant: GrantId,
-        before: Row,
+        previous: Row,
         out: &mut Effects,
     ) {
         let note = if self.holder().is_some_and(|holder| holder.grant == grant) {
@@ -174,13 +176,13 @@ impl CasStore {
             Note::GrantRevived { grant }
         };
         let client = requester.client;
-        let holder = before.holder.map(|holder| Holder { grant, client, ..holder });
-        let row = Row { version: requester.label, holder, ttl: write.ttl, ..before };
+        let holder = previous.holder.map(|holder| Holder { grant, client, ..holder });
+        let row = Row { version: requester.label, holder, ttl: write.ttl, ..previous };
         self.store(node, row, note, out);
         requester.respond(Payload::Renewed { grant }, out);
     }
 
-    fn take(
+    fn acquire(
         &mut self,
         node: &Node<'_>,
         requester: Requester,

@@ -3,7 +3,7 @@
 //! Sources: `session_ttl.go` and `kvs_endpoint.go` in `agent/consul`.
 
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD};
-use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Session, Sessions, Tokens};
+use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource};
 use crate::lease::{
     CodeLine, CodeValue, ConfigError, Description, Effects, Node, Owner, Requester, Settings,
 };
@@ -16,17 +16,17 @@ pub(super) const DESCRIPTION: Description = Description {
     name: "Consul",
     title: "Consul cluster",
     server: Some("Consul"),
-    description: "A client creates a session and uses it to acquire a key. The TTL must be between 10 s \
-        and 24 h, and the session expires only after twice the TTL without a renewal. The lock \
-        then stays unavailable for the `lock_delay`, except to a request that arrives while the \
-        expiry is being committed. A released lock is available immediately. All waiting clients \
-        are notified when the key changes, and the first request wins. During the lock delay they \
-        retry every 5 s. A restart or leader change resets the TTL of every session. A restart \
-        also starts the lock delay again, even if it had ended. A write to Consul itself can check \
-        the key's session in the same transaction (`lock-key`). The client renews after half the \
-        TTL, and gives up after a full TTL without a successful renewal. It watches the key to \
-        detect a loss. A leader change breaks the watch, which the client also treats as a loss, \
-        although it still holds the lock.",
+    description: "A client creates a session and uses it to acquire a key. The TTL must be between \
+        10 s and 24 h, and the session expires only after twice the TTL without a renewal. The \
+        lock then stays unavailable for the `lock_delay`, except to a request that arrives while \
+        the expiry is being committed. A released lock is available immediately. All waiting \
+        clients are notified when the key changes, and the first request wins. During the lock \
+        delay they retry every 5 s. A restart or leader change resets the TTL of every session. A \
+        restart also starts the lock delay again, even if it had ended. A write to Consul itself \
+        can check the key's session in the same transaction (`lock-key`). The client renews after \
+        half the TTL, and gives up after a full TTL without a successful renewal. It watches the \
+        key to detect a loss. A leader change breaks the watch, which the client also treats as a \
+        loss, although it still holds the lock.",
     ttl: Ttl::After(Duration::from_seconds(15)),
     first_token: 1,
     releases_on_disconnect: false,
@@ -45,8 +45,8 @@ pub(super) const DESCRIPTION: Description = Description {
             Setting {
                 key: "lock_delay",
                 kind: Kind::NON_NEGATIVE,
-                description: "The time that the lock stays unavailable after its holder's session ends, \
-                    up to 1 minute",
+                description: "The time that the lock stays unavailable after its holder's session \
+                    ends, up to 1 minute",
             },
             Value::Duration(Duration::from_seconds(15)),
         ),
@@ -64,8 +64,8 @@ pub(super) const DESCRIPTION: Description = Description {
             Setting {
                 key: "behavior",
                 kind: Kind::Keyword(|| vec!["release", "delete"]),
-                description: "The action taken when a session ends: `release` frees the key; `delete` \
-                    removes it, which resets its `LockIndex`",
+                description: "The action taken when a session ends: `release` frees the key; \
+                    `delete` removes it, which resets its `LockIndex`",
             },
             Value::Keyword("release"),
         ),
@@ -73,9 +73,9 @@ pub(super) const DESCRIPTION: Description = Description {
             Setting {
                 key: "index",
                 kind: Kind::Keyword(|| vec!["lock", "modify"]),
-                description: "The source of the token: the key's `LockIndex` (`lock`), which counts \
-                    acquisitions, or its `ModifyIndex` (`modify`), which counts all changes to the \
-                    store and never resets",
+                description: "The source of the token: the key's `LockIndex` (`lock`), which \
+                    counts acquisitions, or its `ModifyIndex` (`modify`), which counts all changes \
+                    to the store and never resets",
             },
             Value::Keyword("lock"),
         ),
@@ -113,7 +113,11 @@ fn rules(settings: &Settings) -> Rules {
         lock_delay: settings.duration("lock_delay").unwrap_or_default().min(MAX_LOCK_DELAY),
         renews_after_ttl: true,
         is_fair: false,
-        tokens: if settings.is("index", "modify") { Tokens::Revision } else { Tokens::Counter },
+        token_source: if settings.is("index", "modify") {
+            TokenSource::Revision
+        } else {
+            TokenSource::Counter
+        },
         hooks: &Consul,
         ..Rules::PLAIN
     }
@@ -172,7 +176,7 @@ mod tests {
     use crate::lease::tests::{beliefs, decisions};
 
     /// A holds the lock until its session expires at 20 s. The others each try once.
-    fn log(others: &[(&str, &str)]) -> Vec<String> {
+    fn run(others: &[(&str, &str)]) -> Vec<String> {
         let contender = |name: &str, at: &str| json!({ "name": name, "starts": at, "steps": [{ "try_acquire": {} }] });
         let mut clients = vec![json!({
             "name": "A", "lease": { "renew_every": "never" }, "steps": [{ "acquire": {} }],
@@ -187,15 +191,15 @@ mod tests {
 
     #[test]
     fn request_during_invalidation_bypasses_the_lock_delay() {
-        let ends = ["0.1 grants A #1", "21.1 ends A: expiry", "21.1 notifies A"];
+        let expected = ["0.1 grants A #1", "21.1 ends A: expiry", "21.1 notifies A"];
         assert_eq!(
-            log(&[("B", "19.9s")]),
+            run(&[("B", "19.9s")]),
             ["0.1 grants A #1", "20.0 denies B acquire", "21.1 ends A: expiry", "21.1 notifies A"]
         );
-        let past = log(&[("B", "20.5s"), ("C", "20.6s")]);
-        assert_eq!(past[..3], ends);
-        assert_eq!(past[3..], ["21.1 grants B #2", "21.1 denies C acquire"]);
-        assert_eq!(log(&[("B", "21.5s")])[3], "21.6 denies B acquire");
+        let during_commit = run(&[("B", "20.5s"), ("C", "20.6s")]);
+        assert_eq!(during_commit[..3], expected);
+        assert_eq!(during_commit[3..], ["21.1 grants B #2", "21.1 denies C acquire"]);
+        assert_eq!(run(&[("B", "21.5s")])[3], "21.6 denies B acquire");
     }
 
     #[test]

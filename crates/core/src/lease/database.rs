@@ -14,12 +14,12 @@ pub(super) const DESCRIPTION: Description = Description {
     name: "Database row",
     title: "lease row in a database",
     server: Some("the database"),
-    description: "A row stores a holder, an expiry time and a version. Each request compares the expiry \
-        with the database's wall clock. Setting that clock forward ends a lease early. Setting it \
-        back revives an expired lease, unless another client has acquired the lock. Each grant \
-        increments the version, which serves as the token. A renewal keeps the version, and is \
-        denied once the lease has expired. A failover can lose the last write unless replication \
-        is synchronous.",
+    description: "A row stores a holder, an expiry time and a version. Each request compares the \
+        expiry with the database's wall clock. Setting that clock forward ends a lease early. \
+        Setting it back revives an expired lease, unless another client has acquired the lock. \
+        Each grant increments the version, which serves as the token. A renewal keeps the version, \
+        and is denied once the lease has expired. A failover can lose the last write unless \
+        replication is synchronous.",
     ttl: Ttl::After(Duration::from_seconds(10)),
     first_token: 1,
     has_independent_nodes: false,
@@ -33,8 +33,8 @@ pub(super) const DESCRIPTION: Description = Description {
         Setting {
             key: "stamped_by",
             kind: Kind::Keyword(|| vec!["service", "client"]),
-            description: "The wall clock used to compute the expiry: the database's (`service`) or the \
-                requesting client's (`client`)",
+            description: "The wall clock used to compute the expiry: the database's (`service`) or \
+                the requesting client's (`client`)",
         },
         Value::Keyword("service"),
     )],
@@ -107,33 +107,37 @@ mod tests {
         service_notes.collect()
     }
 
-    fn ends(notes: &[(u64, Note)]) -> Vec<u64> {
-        let ended = |note: &Note| matches!(note, Note::GrantEnded { by: GrantEnd::Expiry, .. });
-        notes.iter().filter(|(_, note)| ended(note)).map(|(at, _)| *at).collect()
+    fn expiry_times(notes: &[(u64, Note)]) -> Vec<u64> {
+        let is_expiry = |note: &Note| matches!(note, Note::GrantEnded { by: GrantEnd::Expiry, .. });
+        notes.iter().filter(|(_, note)| is_expiry(note)).map(|(at, _)| *at).collect()
     }
 
     #[test]
     fn forward_clock_step_expires_the_lease_early() {
         let with_step = r#""clock": { "steps": [ { "at": "4s", "by": "1h" } ] }"#;
-        assert_eq!(ends(&notes(with_step, "", r#"{ "acquire": {} }"#)), [40]);
-        assert_eq!(ends(&notes(r#""ttl": "10s""#, "", r#"{ "acquire": {} }"#)), [101]);
+        assert_eq!(expiry_times(&notes(with_step, "", r#"{ "acquire": {} }"#)), [40]);
+        assert_eq!(expiry_times(&notes(r#""ttl": "10s""#, "", r#"{ "acquire": {} }"#)), [101]);
     }
 
     #[test]
     fn backward_clock_step_revives_an_expired_lease() {
         let steps = r#""clock": { "steps": [ { "at": "15s", "by": "-10s" } ] }"#;
         let notes = notes(steps, "", r#"{ "acquire": {} }"#);
-        assert_eq!(ends(&notes), [101, 201]);
-        let revived =
+        assert_eq!(expiry_times(&notes), [101, 201]);
+        let is_revival =
             |(at, note): &(u64, Note)| *at == 150 && matches!(note, Note::GrantRevived { .. });
-        assert!(notes.iter().any(revived), "{notes:?}");
+        assert!(notes.iter().any(is_revival), "{notes:?}");
     }
 
     #[test]
     fn lagging_client_clock_shortens_a_client_stamped_lease() {
         let clock = r#""clock": { "offset": "-6s" },"#;
         let expiries = |stamped_by: &str| {
-            ends(&notes(&format!(r#""stamped_by": "{stamped_by}""#), clock, r#"{ "acquire": {} }"#))
+            expiry_times(&notes(
+                &format!(r#""stamped_by": "{stamped_by}""#),
+                clock,
+                r#"{ "acquire": {} }"#,
+            ))
         };
         assert_eq!(expiries("client"), [40]);
         assert_eq!(expiries("service"), [101]);
@@ -153,7 +157,7 @@ mod tests {
     fn renewal_succeeds_only_before_expiry() {
         let renewing = r#""lease": { "renew_every": "4s" },"#;
         let in_time = notes(r#""ttl": "5s""#, renewing, r#"{ "acquire": {} }, { "work": "1s" }"#);
-        assert!(ends(&in_time).is_empty());
+        assert!(expiry_times(&in_time).is_empty());
         assert!(in_time.iter().any(|(_, note)| matches!(note, Note::Renewed { .. })));
         let late = notes(r#""ttl": "3s""#, renewing, r#"{ "acquire": {} }, { "work": "1s" }"#);
         assert!(late.iter().any(|(_, note)| matches!(note, Note::Denied { .. })));

@@ -153,7 +153,7 @@ impl System {
         COMMON_FAULTS.iter().chain(self.0.faults)
     }
 
-    /// Looks up a fault by its name in the file format.
+    /// Looks up a fault by its keyword.
     pub fn fault(self, keyword: &str) -> Option<&'static ServiceFault> {
         self.faults().find(|fault| fault.keyword == keyword)
     }

@@ -4,7 +4,7 @@
 
 use crate::kernel::Readings;
 use crate::lease::record::{ADMIN_RELEASE, EVICT};
-use crate::lease::sessions::{Hooks, LEADER_CHANGE, OLD_LEADER, Rules, Sessions, Tokens};
+use crate::lease::sessions::{Hooks, LEADER_CHANGE, OLD_LEADER, Rules, Sessions, TokenSource};
 use crate::lease::{CodeLine, CodeValue, Description, Effects, Owner, Settings};
 use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, SessionNames, Ttl};
 use crate::setting::{Kind, Setting, Value};
@@ -15,10 +15,10 @@ pub(super) const DESCRIPTION: Description = Description {
     name: "etcd",
     title: "etcd cluster",
     server: Some("etcd"),
-    description: "A client writes a key attached to its lease and waits until all older keys are gone. \
-        Its token is the revision at which the key was created, so it is known while the client \
-        waits. Revisions count all changes to the store, so tokens have gaps. The TTL is a whole \
-        number of seconds, at least 2. Every 500 ms, the leader deletes the keys of expired \
+    description: "A client writes a key attached to its lease and waits until all older keys are \
+        gone. Its token is the revision at which the key was created, so it is known while the \
+        client waits. Revisions count all changes to the store, so tokens have gaps. The TTL is a \
+        whole number of seconds, at least 2. Every 500 ms, the leader deletes the keys of expired \
         leases. A restart or leader change resets every lease to its full TTL plus one second. \
         Before 3.5.13, a leader with a stalled disk can keep acknowledging renewals after it has \
         been replaced (`old-leader`). A write to etcd itself can check the key in the same \
@@ -42,9 +42,9 @@ pub(super) const DESCRIPTION: Description = Description {
         Setting {
             key: "release",
             kind: Kind::Keyword(|| vec!["3.5", "3.4"]),
-            description: "The etcd version. Up to `3.4`, expiry checks follow the wall clock: setting it \
-                back extends a lease, and setting it forward adds up to 7 s. `3.5` also covers \
-                later versions",
+            description: "The etcd version. Up to `3.4`, expiry checks follow the wall clock: \
+                setting it back extends a lease, and setting it forward adds up to 7 s. `3.5` also \
+                covers later versions",
         },
         Value::Keyword("3.5"),
     )],
@@ -73,7 +73,7 @@ fn rules(settings: &Settings) -> Rules {
         ttl_unit: Duration::from_seconds(1),
         scan_interval: Duration::from_millis(500),
         failover_grace: Duration::from_seconds(1),
-        tokens: Tokens::Revision,
+        token_source: TokenSource::Revision,
         hooks: if settings.is("release", "3.4") { &WallClockExpiry } else { &() },
         ..Rules::PLAIN
     }
@@ -120,7 +120,7 @@ mod tests {
     use crate::lease::tests::{decisions, holder};
 
     /// Returns the expiry of an unrenewed 10 s lease when the server's clock is stepped at 1 s.
-    fn ends(release: &str, by: &str) -> String {
+    fn expiry(release: &str, by: &str) -> String {
         let log = decisions(json!({
             "service": { "system": "etcd", "ttl": "10s", "release": release },
             "clients": [
@@ -134,17 +134,17 @@ mod tests {
     #[test]
     fn clock_steps_affect_expiry_only_before_3_5() {
         for by in ["1h", "-5s"] {
-            assert_eq!(ends("3.5", by), "10.5 ends A: expiry");
+            assert_eq!(expiry("3.5", by), "10.5 ends A: expiry");
         }
-        assert_eq!(ends("3.4", "-5s"), "15.5 ends A: expiry");
+        assert_eq!(expiry("3.4", "-5s"), "15.5 ends A: expiry");
         // The server checks at 1.5 s, 8.5 s and 15.5 s.
-        assert_eq!(ends("3.4", "1h"), "15.5 ends A: expiry");
+        assert_eq!(expiry("3.4", "1h"), "15.5 ends A: expiry");
     }
 
     #[test]
     fn deposed_leader_acknowledges_renewals_of_an_expired_lease() {
         let steps = json!([{ "acquire": {} }, { "work": "20s" }, { "write": "late" }]);
-        let with = |fault: &str| {
+        let run = |fault: &str| {
             decisions(json!({
                 "service": { "system": "etcd", "ttl": "9s" },
                 "resources": [{ "name": "storage" }],
@@ -152,17 +152,17 @@ mod tests {
                 "faults": [{ "at": "5s", "service": fault }],
             }))
         };
-        let log = with("old-leader");
+        let log = run("old-leader");
         let expected = ["0.1 grants A #2", "1.1 queues B", "3.3 renews A", "15.5 ends A: expiry"];
         assert_eq!(log[..4], expected);
         assert_eq!(log[4], "15.5 grants B #3");
         assert!(log.contains(&"20.3 storage accepted A".to_owned()), "{log:?}");
-        assert!(!with("leader-change").contains(&"15.5 grants B #3".to_owned()));
+        assert!(!run("leader-change").contains(&"15.5 grants B #3".to_owned()));
     }
 
     #[test]
     fn only_an_accepted_write_raises_the_revision() {
-        let next = |token: &str| {
+        let next_grant = |token: &str| {
             let write = json!({ "write": { "value": "1", "token": token } });
             let steps = json!([{ "acquire": {} }, write, { "release": {} }, { "acquire": {} }]);
             let mut log = decisions(json!({
@@ -173,7 +173,7 @@ mod tests {
             }));
             log.pop().unwrap_or_default()
         };
-        assert_eq!(next("own"), "0.7 grants A #5");
-        assert_eq!(next("none"), "0.7 grants A #4", "the second check rejects the write");
+        assert_eq!(next_grant("own"), "0.7 grants A #5");
+        assert_eq!(next_grant("none"), "0.7 grants A #4", "the second check rejects the write");
     }
 }

@@ -12,10 +12,11 @@ pub(super) const DESCRIPTION: Description = Description {
     name: "Generic",
     title: "generic lock service",
     server: None,
-    description: "The service stores a holder, an expiry time and a counter. A lease expires when the \
-        service's monotonic clock reaches that time, but nothing happens until the next request. \
-        Each grant gets the next token. A holder that requests the lock again gets a new grant \
-        with a new token. A renewal keeps the token, and is denied once the lease has expired.",
+    description: "The service stores a holder, an expiry time and a counter. A lease expires when \
+        the service's monotonic clock reaches that time, but nothing happens until the next \
+        request. Each grant gets the next token. A holder that requests the lock again gets a new \
+        grant with a new token. A renewal keeps the token, and is denied once the lease has \
+        expired.",
     ttl: Ttl::After(Duration::from_seconds(10)),
     first_token: 1,
     has_independent_nodes: false,

@@ -18,11 +18,11 @@ pub(super) const DESCRIPTION: Description = Description {
     name: "Kafka producer epoch",
     title: "Kafka cluster",
     server: Some("Kafka"),
-    description: "Clients are producers that share a `transactional.id`. Calling `initTransactions` \
-        returns the next epoch immediately; there is no waiting and no expiry. Kafka rejects \
-        writes to its own log that carry an older epoch, which is how a producer learns that it \
-        has been replaced. No other resource is protected. An epoch has 16 bits: after 32766, \
-        Kafka assigns a new producer id and resets the epoch to 0.",
+    description: "Clients are producers that share a `transactional.id`. Calling \
+        `initTransactions` returns the next epoch immediately; there is no waiting and no expiry. \
+        Kafka rejects writes to its own log that carry an older epoch, which is how a producer \
+        learns that it has been replaced. No other resource is protected. An epoch has 16 bits: \
+        after 32766, Kafka assigns a new producer id and resets the epoch to 0.",
     ttl: Ttl::Never,
     first_token: 0,
     has_independent_nodes: false,

@@ -63,7 +63,7 @@ mod tests {
     use crate::lease::tests::{beliefs, decisions};
 
     /// The first controller pauses just before it sends a request.
-    fn deposed(check: &str) -> Vec<String> {
+    fn paused_controller(check: &str) -> Vec<String> {
         let controller =
             |name| json!({ "name": name, "steps": [{ "acquire": {} }, { "write": name }] });
         let (mut a, mut b) = (controller("A"), controller("B"));
@@ -80,7 +80,7 @@ mod tests {
 
     #[test]
     fn broker_rejects_a_stale_controller_epoch() {
-        insta::assert_snapshot!(deposed("token").join("\n"), @r"
+        insta::assert_snapshot!(paused_controller("token").join("\n"), @r"
         0.1 grants A #1
         1.1 queues B
         21.0 ends A: expiry
@@ -90,7 +90,7 @@ mod tests {
         30.3 storage rejected A
         30.3 denies A renew
         ");
-        assert!(deposed("none").iter().any(|line| line.ends_with("storage accepted A")));
+        assert!(paused_controller("none").iter().any(|line| line.ends_with("storage accepted A")));
     }
 
     #[test]
@@ -98,7 +98,7 @@ mod tests {
         let clients = r#"{ "name": "A", "steps": [ { "acquire": {} }, { "work": "2m" } ] } ],
             "faults": [ { "at": "5s", "for": "40s", "partition": "A" }"#;
         let log = beliefs(r#""system": "kafka-controller""#, clients);
-        let lost = log.lines().find(|line| line.contains("LossDetected")).unwrap_or_default();
-        assert!(lost.contains("RenewalDenied") && lost.starts_with('4'), "{log}");
+        let loss_line = log.lines().find(|line| line.contains("LossDetected")).unwrap_or_default();
+        assert!(loss_line.contains("RenewalDenied") && loss_line.starts_with('4'), "{log}");
     }
 }

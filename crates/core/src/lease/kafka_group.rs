@@ -11,8 +11,8 @@ pub(super) const DESCRIPTION: Description = Description {
     name: "Kafka consumer group",
     title: "consumer group coordinator",
     server: Some("Kafka"),
-    description: "Clients are consumers of one partition. One is assigned the partition while the others \
-        wait in the group. A consumer that sends no heartbeat within the session timeout is \
+    description: "Clients are consumers of one partition. One is assigned the partition while the \
+        others wait in the group. A consumer that sends no heartbeat within the session timeout is \
         removed, and the partition is reassigned with a higher generation. The session timeout \
         must be between 6 s and 30 min. The coordinator rejects offset commits from an older \
         generation (`lock-key`). Nothing else checks the generation, so a consumer's other side \

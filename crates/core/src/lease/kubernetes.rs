@@ -16,13 +16,14 @@ pub(super) const DESCRIPTION: Description = Description {
     name: "Kubernetes",
     title: "Kubernetes Lease",
     server: Some("Kubernetes"),
-    description: "The API server stores a Lease object and checks its `resourceVersion` on every update; \
-        nothing expires on the server. A candidate reads the Lease every 2 s to 4.4 s. It takes \
-        over once it has seen no change for a full lease duration on its own clock. The leader \
-        renews every 2 s and stops if renewals fail for 10 s. After a long pause it still tries \
-        for those 10 s, even if it has been replaced. A release clears the holder's name. These \
-        intervals do not scale with the lease duration, which defaults to 15 s. At 11 s, a new \
-        leader can start before the old one stops. At 10 s or less, the client fails to start.",
+    description: "The API server stores a Lease object and checks its `resourceVersion` on every \
+        update; nothing expires on the server. A candidate reads the Lease every 2 s to 4.4 s. It \
+        takes over once it has seen no change for a full lease duration on its own clock. The \
+        leader renews every 2 s and stops if renewals fail for 10 s. After a long pause it still \
+        tries for those 10 s, even if it has been replaced. A release clears the holder's name. \
+        These intervals do not scale with the lease duration, which defaults to 15 s. At 11 s, a \
+        new leader can start before the old one stops. At 10 s or less, the client fails to \
+        start.",
     ttl: Ttl::After(Duration::from_seconds(15)),
     first_token: 0,
     has_independent_nodes: false,
@@ -36,8 +37,8 @@ pub(super) const DESCRIPTION: Description = Description {
         Setting {
             key: "token_field",
             kind: Kind::Keyword(|| vec!["transitions", "resource-version"]),
-            description: "The source of the token: `leaseTransitions`, which counts holder changes and \
-                resets when the Lease is deleted, or the `resourceVersion` of the update that \
+            description: "The source of the token: `leaseTransitions`, which counts holder changes \
+                and resets when the Lease is deleted, or the `resourceVersion` of the update that \
                 acquired the Lease",
         },
         Value::Keyword("transitions"),
@@ -94,17 +95,17 @@ fn client_defaults(ttl: Ttl) -> LeaseSettings {
 
 /// Mirrors the validation in `NewLeaderElector` and the API server.
 fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
-    let found = |message: &str, left: Option<Duration>, right: Option<Duration>| {
-        let text = |duration: Option<Duration>| {
+    let with_values = |message: &str, left: Option<Duration>, right: Option<Duration>| {
+        let display = |duration: Option<Duration>| {
             duration.map_or("never".to_owned(), |duration| duration.to_string())
         };
-        format!("{message} (found {} and {})", text(left), text(right))
+        format!("{message} (found {} and {})", display(left), display(right))
     };
     let (duration, deadline) = (lease.ttl.duration(), lease.deadline.limit);
-    let is_longer = |one: Option<Duration>, other: Option<Duration>| match (one, other) {
+    let is_longer = |left: Option<Duration>, right: Option<Duration>| match (left, right) {
         (_, None) => false,
         (None, Some(_)) => true,
-        (Some(one), Some(other)) => one > other,
+        (Some(left), Some(right)) => left > right,
     };
     if duration.is_some_and(|duration| duration < Duration::from_seconds(1)) {
         let message = "spec.leaseDurationSeconds: Invalid value: 0: must be greater than 0";
@@ -112,7 +113,7 @@ fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
     }
     if !is_longer(duration, deadline) {
         let message = "leaseDuration must be greater than renewDeadline";
-        let message = found(message, duration, deadline);
+        let message = with_values(message, duration, deadline);
         return Some(ConfigError { settings: &["renew_deadline", "ttl"], message });
     }
     let periods = [("retry_every", Some(lease.retry.interval)), ("renew_every", lease.renew_every)];
@@ -121,7 +122,7 @@ fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
         !is_longer(deadline, with_jitter)
     })?;
     let message = "renewDeadline must be greater than retryPeriod*JitterFactor";
-    let message = found(message, deadline, period);
+    let message = with_values(message, deadline, period);
     Some(ConfigError {
         settings: &["retry_every", "renew_every", "renew_deadline", "ttl"],
         message,
@@ -213,7 +214,7 @@ mod tests {
 
     #[test]
     fn validates_settings_like_client_go() {
-        let with = |lease: &str| {
+        let with_lease = |lease: &str| {
             run(
                 "",
                 &format!(
@@ -221,14 +222,14 @@ mod tests {
                 ),
             )
         };
-        let error = with(r#""renew_deadline": "15s""#);
+        let error = with_lease(r#""renew_deadline": "15s""#);
         insta::assert_snapshot!(error, @"clients[0].lease.renew_deadline: leaseDuration must be greater than renewDeadline (found 15s and 15s)");
-        insta::assert_snapshot!(with(r#""retry_every": "9s""#), @"clients[0].lease.retry_every: renewDeadline must be greater than retryPeriod*JitterFactor (found 10s and 9s)");
+        insta::assert_snapshot!(with_lease(r#""retry_every": "9s""#), @"clients[0].lease.retry_every: renewDeadline must be greater than retryPeriod*JitterFactor (found 10s and 9s)");
         insta::assert_snapshot!(run(r#", "ttl": "500ms""#, r#"{ "name": "A" }, { "name": "B" }"#), @"service.ttl: spec.leaseDurationSeconds: Invalid value: 0: must be greater than 0");
         // This is valid, although a candidate can take over before the leader stops.
-        let overlapping = with(r#""ttl": "11s""#);
+        let overlapping = with_lease(r#""ttl": "11s""#);
         assert!(overlapping.contains("Granted"), "{overlapping}");
-        // The other times do not shrink with the lease duration.
+        // The other intervals do not shrink with the lease duration.
         insta::assert_snapshot!(run(r#", "ttl": "10s""#, r#"{ "name": "A" }"#), @"service.ttl: leaseDuration must be greater than renewDeadline (found 10s and 10s)");
     }
 

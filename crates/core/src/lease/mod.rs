@@ -4,7 +4,7 @@
 //! the program knows a system only through that description.
 //!
 //! Most systems share one of three state machines: `record` (the server checks an expiry time),
-//! `sessions` (the lock belongs to a session) and `stored` (clients decide when the lock has
+//! `sessions` (the lock belongs to a session) and `cas_store` (clients decide when the lock has
 //! expired). They configure it with `Rules`, and implement `Hooks` for behavior that only they
 //! have.
 
@@ -100,7 +100,7 @@ impl Service {
         self.ballots.get_mut().clear();
     }
 
-    /// Resets node `me` for a new run. The first node must start before the others.
+    /// Resets node `me` for a new run. The first node must be reset before the others.
     pub(crate) fn reset(
         &mut self,
         settings: &Settings,

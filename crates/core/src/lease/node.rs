@@ -66,7 +66,7 @@ pub struct Settings {
     pub node_count: u8,
     /// The values of the system-specific settings, in the order of their description.
     pub values: Vec<Value>,
-    /// The name of each service fault, with its index in
+    /// The keyword of each service fault, with its index in
     /// [`Setup::faults`](crate::kernel::Setup::faults).
     pub faults: Vec<(u16, &'static str)>,
 }
@@ -88,10 +88,10 @@ impl Settings {
         self.value(key) == Some(Value::Keyword(keyword))
     }
 
-    /// Returns the name of a fault, or an empty string if it is not a service fault.
-    pub(super) fn fault(&self, number: u16) -> &'static str {
-        let named = self.faults.iter().find(|(index, _)| *index == number);
-        named.map_or("", |(_, keyword)| keyword)
+    /// Returns the keyword of a fault, or an empty string if it is not a service fault.
+    pub(super) fn fault_keyword(&self, fault: u16) -> &'static str {
+        let entry = self.faults.iter().find(|(index, _)| *index == fault);
+        entry.map_or("", |(_, keyword)| keyword)
     }
 }
 
@@ -106,7 +106,7 @@ pub(crate) struct Node<'a> {
 }
 
 impl Node<'_> {
-    /// Returns a grant number that is unique across nodes. Real systems have no such number; the
+    /// Returns a grant id that is unique across nodes. Real systems have no such id, but the
     /// monitors need it.
     pub(super) fn next_grant(&self) -> GrantId {
         let count = self.grant_count.get();

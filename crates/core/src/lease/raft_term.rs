@@ -74,7 +74,7 @@ mod tests {
     use crate::lease::tests::{decisions, holder};
 
     /// Leader A pauses for five seconds. B starts at `starts`.
-    fn pause(starts: &str) -> Vec<String> {
+    fn paused_leader(starts: &str) -> Vec<String> {
         let mut a = holder("A", "0s", "20s");
         a["lease"] = json!({ "learns_of_loss": "reply" });
         a["pauses"] = json!([{ "at": "2s", "for": "5s" }]);
@@ -88,10 +88,10 @@ mod tests {
 
     #[test]
     fn leadership_lasts_until_the_next_election() {
-        assert_eq!(pause("9s"), ["0.1 grants A #1"]);
-        let deposed = ["0.1 grants A #1", "3.1 ends A: takeover", "3.1 grants B #2"];
-        let log = pause("3s");
-        assert_eq!(log[..3], deposed);
+        assert_eq!(paused_leader("9s"), ["0.1 grants A #1"]);
+        let expected = ["0.1 grants A #1", "3.1 ends A: takeover", "3.1 grants B #2"];
+        let log = paused_leader("3s");
+        assert_eq!(log[..3], expected);
         assert_eq!(log[3], "7.3 denies A renew", "A sees the higher term after resuming");
     }
 }

@@ -49,7 +49,8 @@ pub(super) const DELETE_RECORD: ServiceFault = ServiceFault {
 pub(super) const FAILOVER: ServiceFault = ServiceFault {
     keyword: "failover",
     title: "failover to a replica",
-    description: "the primary fails, and a replica that missed the last write takes over immediately",
+    description: "the primary fails, and a replica that missed the last write takes over \
+        immediately",
     effect: FaultEffect::Notify,
     resets_tokens: true,
 };
@@ -106,7 +107,7 @@ pub(super) trait Hooks: fmt::Debug + Sync {
 
 impl Hooks for () {}
 
-/// The fate of a lease at its expiry time.
+/// The behavior of a lease at its expiry time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum AtExpiry {
     /// The lease ends but its record remains, so setting the clock back revives it.
@@ -228,7 +229,7 @@ impl Machine for Record {
     }
 
     fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool {
-        self.live(node.now).is_some_and(|lease| lease.grant == grant)
+        self.live_lease(node.now).is_some_and(|lease| lease.grant == grant)
     }
 }
 
@@ -253,7 +254,7 @@ impl Record {
     }
 
     /// Returns the lease if it is still valid.
-    pub(super) fn live(&self, now: Readings) -> Option<&Lease> {
+    pub(super) fn live_lease(&self, now: Readings) -> Option<&Lease> {
         let outlives_ttl = self.rules.at_expiry == AtExpiry::Preemptible;
         self.lease
             .as_ref()
@@ -300,8 +301,10 @@ impl Record {
             Payload::Release { identity, grant, checks } => {
                 let is_match =
                     |lease: &Lease| checks.allow(lease.identity == identity, lease.grant == grant);
-                if let Some(lease) =
-                    self.live(now).copied().filter(|lease| is_match(lease) && lease.hold_count > 1)
+                if let Some(lease) = self
+                    .live_lease(now)
+                    .copied()
+                    .filter(|lease| is_match(lease) && lease.hold_count > 1)
                 {
                     self.release_one_hold(now, lease, requester, out);
                 } else if self.release(now, requester, is_match, checks, out) {
@@ -313,7 +316,7 @@ impl Record {
                     true => lease.grant == grant,
                     false => lease.identity == identity,
                 };
-                let holds = self.live(now).is_some_and(is_match);
+                let holds = self.live_lease(now).is_some_and(is_match);
                 let client = requester.client;
                 out.push(Effect::Note(Note::CheckServed { client, holds }));
                 requester.respond(Payload::CheckResponse { holds }, out);
@@ -328,7 +331,7 @@ impl Record {
     fn acquire(&mut self, node: &Node<'_>, request: Request, out: &mut Effects) {
         let Request { requester, kind, identity, expires, .. } = request;
         let mut hold_count = 1;
-        if let Some(lease) = self.live(node.now) {
+        if let Some(lease) = self.live_lease(node.now) {
             let is_own = lease.identity == identity && !lease.is_broken;
             if is_own && let Some(count) = self.rules.hooks.on_reentry(lease.hold_count) {
                 hold_count = count;
@@ -365,10 +368,10 @@ impl Record {
         out: &mut Effects,
     ) {
         let is_revivable = self.rules.at_expiry == AtExpiry::Revivable;
-        let was_live = self.live(now).is_some();
-        let renewable =
+        let was_live = self.live_lease(now).is_some();
+        let is_renewable =
             |lease: &Lease| is_match(lease) && !lease.is_broken && (was_live || is_revivable);
-        let Some(lease) = self.lease.filter(renewable) else {
+        let Some(lease) = self.lease.filter(is_renewable) else {
             request.requester.deny(request.kind, self.denial_reason(is_match), out);
             return;
         };
@@ -383,11 +386,11 @@ impl Record {
     /// Writes the record unconditionally, which revives the old grant.
     fn overwrite(&mut self, now: Readings, request: Request, grant: GrantId, out: &mut Effects) {
         let Request { requester, expires, .. } = request;
-        let was_live = self.live(now).copied();
-        let note = if was_live.is_some_and(|lease| lease.grant == grant) {
+        let current = self.live_lease(now).copied();
+        let note = if current.is_some_and(|lease| lease.grant == grant) {
             Note::Renewed { grant }
         } else {
-            if let Some(lease) = was_live {
+            if let Some(lease) = current {
                 self.end(GrantEnd::Takeover, out);
                 notify_loss(&lease, out);
             } else {
@@ -424,7 +427,7 @@ impl Record {
         checks: ReleaseChecks,
         out: &mut Effects,
     ) -> bool {
-        if let Some(lease) = self.live(now).copied().filter(&is_match) {
+        if let Some(lease) = self.live_lease(now).copied().filter(&is_match) {
             self.end(GrantEnd::Release, out);
             // Delete the record, so that the next grant does not report a loss.
             self.lease = None;
@@ -455,7 +458,7 @@ impl Record {
 
     /// Records the end of the lease, once, if it has expired.
     pub(super) fn note_expiry(&mut self, now: Readings, out: &mut Effects) {
-        if self.live(now).is_none() {
+        if self.live_lease(now).is_none() {
             let is_broken = self.lease.is_some_and(|lease| lease.is_broken);
             self.end(if is_broken { GrantEnd::AdminRelease } else { GrantEnd::Expiry }, out);
         }
@@ -492,7 +495,7 @@ impl Record {
     }
 
     fn apply_fault(&mut self, node: &Node<'_>, fault: u16, out: &mut Effects) {
-        let by = match node.settings.fault(fault) {
+        let by = match node.settings.fault_keyword(fault) {
             keyword if keyword == RESTART_WITHOUT_STATE.keyword => GrantEnd::StateLost,
             keyword if keyword == EVICT.keyword => GrantEnd::Evicted,
             keyword if keyword == ADMIN_RELEASE.keyword => GrantEnd::AdminRelease,
@@ -527,7 +530,7 @@ impl Record {
     /// Promotes a replica that missed the last write.
     fn fail_over(&mut self, now: Readings, out: &mut Effects) {
         self.note_expiry(now, out);
-        let current = self.live(now).copied();
+        let current = self.live_lease(now).copied();
         let Snapshot { lease, next_token, latest_token } = self.replica;
         let is_same = |lease: &Lease| current.is_some_and(|current| current.grant == lease.grant);
         if !lease.as_ref().is_some_and(is_same) {

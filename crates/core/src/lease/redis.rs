@@ -16,12 +16,12 @@ pub(super) const DESCRIPTION: Description = Description {
     name: "Redis",
     title: "Redis server",
     server: Some("Redis"),
-    description: "The lock is a key with a random value and an expiry time. `SET NX PX` creates it only \
-        if it does not exist, so even the holder's own requests are denied. The server compares \
-        the expiry with its wall clock: setting that clock forward frees the lock. There is no \
-        token unless clients increment a counter with `INCR`, and that counter can be lost like \
-        any other key. Keys live in memory, so a crash loses them unless `appendonly` is on. A \
-        failover can lose the last write.",
+    description: "The lock is a key with a random value and an expiry time. `SET NX PX` creates it \
+        only if it does not exist, so even the holder's own requests are denied. The server \
+        compares the expiry with its wall clock: setting that clock forward frees the lock. There \
+        is no token unless clients increment a counter with `INCR`, and that counter can be lost \
+        like any other key. Keys live in memory, so a crash loses them unless `appendonly` is on. \
+        A failover can lose the last write.",
     ttl: Ttl::After(Duration::from_seconds(30)),
     first_token: 1,
     has_independent_nodes: false,
@@ -119,15 +119,15 @@ mod tests {
         let redis = json!({ "system": "redis" });
         let log = two_clients(redis, json!([]));
         assert_eq!(log[..3], ["0.1 grants A", "30.1 ends A: expiry", "35.1 grants B"]);
-        let ahead = json!([{ "at": "10s", "service": "clock-step", "by": "40s" }]);
-        let log = two_clients(json!({ "system": "redis" }), ahead);
+        let step_forward = json!([{ "at": "10s", "service": "clock-step", "by": "40s" }]);
+        let log = two_clients(json!({ "system": "redis" }), step_forward);
         assert_eq!(log[..3], ["0.1 grants A", "10.0 ends A: expiry", "15.1 grants B"]);
     }
 
     #[test]
     fn backward_clock_step_does_not_revive_a_key() {
-        let back = json!([{ "at": "32s", "service": "clock-step", "by": "-20s" }]);
-        let log = two_clients(json!({ "system": "redis" }), back);
+        let step_back = json!([{ "at": "32s", "service": "clock-step", "by": "-20s" }]);
+        let log = two_clients(json!({ "system": "redis" }), step_back);
         assert_eq!(log[1..3], ["30.1 ends A: expiry", "35.1 grants B"]);
     }
 
@@ -135,13 +135,13 @@ mod tests {
     fn crash_loses_key_and_counter_without_appendonly() {
         let crash =
             json!([{ "at": "7s", "crash": { "process": "service", "restart_after": "1s" } }]);
-        let with = |log: &str| json!({ "system": "redis", "token": "counter", "appendonly": log });
-        let log = two_clients(with("no"), crash.clone());
+        let service = |appendonly: &str| json!({ "system": "redis", "token": "counter", "appendonly": appendonly });
+        let log = two_clients(service("no"), crash.clone());
         assert_eq!(log[..3], ["0.1 grants A #1", "7.0 ends A: state-lost", "15.1 grants B #1"]);
-        let log = two_clients(with("yes"), crash);
+        let log = two_clients(service("yes"), crash);
         assert_eq!(log[1..3], ["30.1 ends A: expiry", "35.1 grants B #2"]);
         let restart = json!([{ "at": "7s", "service": "restart", "for": "1s" }]);
-        let log = two_clients(with("no"), restart);
+        let log = two_clients(service("no"), restart);
         assert_eq!(log[1..3], ["30.1 ends A: expiry", "35.1 grants B #2"], "data is saved");
     }
 
@@ -207,7 +207,7 @@ mod tests {
     #[test]
     fn lost_token_is_not_reported_as_the_newest() {
         // B writes with token 2, the server loses the counter, and A then fetches the latest token.
-        let log = |fault: &str| {
+        let run = |fault: &str| {
             let (mut a, mut b) = (holder("A", "0s", "40s"), holder("B", "31s", "0s"));
             let late = json!({ "write": { "value": "late", "token": "reread" } });
             a["steps"].as_array_mut().expect("steps").push(late);
@@ -221,7 +221,7 @@ mod tests {
             log.into_iter().filter(|line| line.contains("storage")).collect::<Vec<_>>()
         };
         let expected = ["31.3 storage accepted B", "40.5 storage rejected A"];
-        assert_eq!(log("failover"), expected);
-        assert_eq!(log("delete-record"), expected);
+        assert_eq!(run("failover"), expected);
+        assert_eq!(run("delete-record"), expected);
     }
 }

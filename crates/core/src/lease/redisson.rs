@@ -20,13 +20,13 @@ pub(super) const DESCRIPTION: Description = Description {
     name: "Redisson",
     title: "Redis server behind Redisson",
     server: Some("Redis"),
-    description: "Redisson is a client library for Redis. Its watchdog renews a 30 s lock every 10 s, \
-        even while the worker thread is paused. The watchdog runs only for locks acquired without \
-        a `leaseTime`, so a TTL other than 30 s is not renewed unless you set `renew_every`. If a \
-        renewal finds the lock gone, the watchdog stops silently; only `unlock` throws. Waiting \
-        clients retry when they are notified of an unlock or when the lock is due to expire. The \
-        lock is reentrant: each acquire needs a matching release. Redisson's fenced lock takes its \
-        token from a counter.",
+    description: "Redisson is a client library for Redis. Its watchdog renews a 30 s lock every 10 \
+        s, even while the worker thread is paused. The watchdog runs only for locks acquired \
+        without a `leaseTime`, so a TTL other than 30 s is not renewed unless you set \
+        `renew_every`. If a renewal finds the lock gone, the watchdog stops silently; only \
+        `unlock` throws. Waiting clients retry when they are notified of an unlock or when the \
+        lock is due to expire. The lock is reentrant: each acquire needs a matching release. \
+        Redisson's fenced lock takes its token from a counter.",
     ttl: WATCHDOG_TTL,
     first_token: 1,
     has_independent_nodes: false,
@@ -89,16 +89,16 @@ mod tests {
     #[test]
     fn waiter_retries_on_unlock_or_expiry() {
         let mut a = holder("A", "0s", "5s");
-        let log = |a| {
+        let run = |a| {
             let clients = json!([a, holder("B", "1s", "0s")]);
             decisions(json!({ "service": { "system": "redisson" }, "clients": clients,
                 "faults": [{ "at": "8s", "crash": { "process": "A" } }] }))
         };
-        let crashed = ["0.1 grants A", "1.1 denies B acquire", "30.1 ends A: expiry"];
-        assert_eq!(log(a.clone())[..3], crashed);
-        assert_eq!(log(a.clone())[3], "30.1 grants B");
+        let expected = ["0.1 grants A", "1.1 denies B acquire", "30.1 ends A: expiry"];
+        assert_eq!(run(a.clone())[..3], expected);
+        assert_eq!(run(a.clone())[3], "30.1 grants B");
         a["steps"].as_array_mut().expect("steps").push(json!({ "release": {} }));
-        assert_eq!(log(a)[2..4], ["5.3 ends A: release", "5.5 grants B"]);
+        assert_eq!(run(a)[2..4], ["5.3 ends A: release", "5.5 grants B"]);
     }
 
     #[test]
@@ -131,7 +131,7 @@ mod tests {
 
     #[test]
     fn restarted_process_reenters_only_with_a_fixed_identity() {
-        let log = |identity: Option<&str>| {
+        let run = |identity: Option<&str>| {
             let mut a = holder("A", "0s", "1m");
             if let Some(identity) = identity {
                 a["identity"] = json!(identity);
@@ -142,8 +142,8 @@ mod tests {
         };
         let expected =
             ["0.1 grants A", "6.1 denies A acquire", "30.1 ends A: expiry", "30.1 grants A"];
-        assert_eq!(log(None), expected);
-        assert_eq!(log(Some("worker-7"))[1..3], ["6.1 ends A: reacquired", "6.1 grants A"]);
+        assert_eq!(run(None), expected);
+        assert_eq!(run(Some("worker-7"))[1..3], ["6.1 ends A: reacquired", "6.1 grants A"]);
     }
 
     #[test]

@@ -19,13 +19,13 @@ pub(super) const DESCRIPTION: Description = Description {
     name: "Redlock",
     title: "Redlock servers",
     server: Some("Redis"),
-    description: "Redlock uses independent Redis servers, usually five. The client sends its request to \
-        all of them, and holds the lock if a majority accepts within the TTL. The lock is valid \
-        for one TTL from the request, minus 1% for clock drift. The library only reports this \
-        deadline, so the program must check it (`check`, `how`: `local`). Without a majority, the \
-        client releases the keys it got and retries after a random delay. There is no token. Each \
-        server expires its key by its own wall clock, and loses it in a crash unless `appendonly` \
-        is on.",
+    description: "Redlock uses independent Redis servers, usually five. The client sends its \
+        request to all of them, and holds the lock if a majority accepts within the TTL. The lock \
+        is valid for one TTL from the request, minus 1% for clock drift. The library only reports \
+        this deadline, so the program must check it (`check`, `how`: `local`). Without a majority, \
+        the client releases the keys it got and retries after a random delay. There is no token. \
+        Each server expires its key by its own wall clock, and loses it in a crash unless \
+        `appendonly` is on.",
     ttl: Ttl::After(Duration::from_seconds(10)),
     first_token: 1,
     has_independent_nodes: true,
@@ -92,7 +92,7 @@ impl Machine for Server {
                 self.handle_request(node, Requester { client: from, thread, label }, payload, out);
             }
             Wake::ClockStepped => self.set_alarm(out),
-            Wake::Fault { fault } => match node.settings.fault(fault) {
+            Wake::Fault { fault } => match node.settings.fault_keyword(fault) {
                 keyword if keyword == RESTART_WITHOUT_STATE.keyword => {
                     self.delete_key(node, GrantEnd::StateLost, out);
                 }
@@ -127,7 +127,7 @@ impl Server {
         out: &mut Effects,
     ) {
         let expiry = |ttl: Ttl| ttl.duration().map(|ttl| node.now.wall + ttl);
-        let own = |grant| self.key.filter(|key| node.grant_of(key.attempt) == Some(grant));
+        let key_for = |grant| self.key.filter(|key| node.grant_of(key.attempt) == Some(grant));
         match payload {
             Payload::Acquire { .. } if self.key.is_some() => {
                 requester.deny(RequestKind::Acquire, DenialReason::Held, out);
@@ -141,7 +141,7 @@ impl Server {
                 requester.respond(Payload::Vote { grant }, out);
             }
             Payload::Renew { grant, ttl, .. } => {
-                let Some(key) = own(grant) else {
+                let Some(key) = key_for(grant) else {
                     requester.deny(RequestKind::Renew, DenialReason::NotHolder, out);
                     return;
                 };
@@ -152,7 +152,7 @@ impl Server {
                 requester.respond(Payload::Vote { grant: Some(grant) }, out);
             }
             Payload::Release { grant, .. } => {
-                if own(grant).is_none() {
+                if key_for(grant).is_none() {
                     requester.deny(RequestKind::Release, DenialReason::NotHolder, out);
                     return;
                 }
@@ -163,7 +163,7 @@ impl Server {
                 self.delete_key(node, GrantEnd::Release, out);
             }
             Payload::Check { grant, .. } => {
-                let holds = own(grant).is_some();
+                let holds = key_for(grant).is_some();
                 out.push(Effect::Note(Note::CheckServed { client: requester.client, holds }));
                 let denial = Payload::Denied { reason: DenialReason::NotHolder };
                 requester.respond(
@@ -220,14 +220,14 @@ mod tests {
     fn lock_expires_when_a_majority_of_keys_expire() {
         let log = two_clients(json!({}));
         assert_eq!(log[..3], ["0.1 grants A", "10.1 ends A: expiry", "10.6 grants B"]);
-        let ahead = |nodes: &[&str]| {
+        let with_clocks_ahead = |nodes: &[&str]| {
             let step =
                 |node| json!({ "at": "5s", "service": "clock-step", "by": "1h", "node": node });
             two_clients(json!({ "faults": nodes.iter().map(step).collect::<Vec<_>>() }))
         };
-        assert_eq!(ahead(&["node-1", "node-2"])[1], "10.1 ends A: expiry");
-        let three = ahead(&["node-1", "node-2", "node-3"]);
-        assert_eq!(three[1..3], ["5.0 ends A: expiry", "5.6 grants B"]);
+        assert_eq!(with_clocks_ahead(&["node-1", "node-2"])[1], "10.1 ends A: expiry");
+        let log = with_clocks_ahead(&["node-1", "node-2", "node-3"]);
+        assert_eq!(log[1..3], ["5.0 ends A: expiry", "5.6 grants B"]);
     }
 
     #[test]
@@ -242,12 +242,12 @@ mod tests {
 
     #[test]
     fn split_vote_grants_no_lock() {
-        let near = |client, node| json!({ "between": [client, node], "one_way": "10ms" });
+        let fast_link = |client, node| json!({ "between": [client, node], "one_way": "10ms" });
         let mut log = two_clients(json!({
             "until": "8s",
             "service": { "system": "redlock", "nodes": 4 },
             "network": { "one_way": "100ms", "links": [
-                near("A", "node-1"), near("A", "node-2"), near("B", "node-3"), near("B", "node-4"),
+                fast_link("A", "node-1"), fast_link("A", "node-2"), fast_link("B", "node-3"), fast_link("B", "node-4"),
             ] },
             "clients": [holder("A", "0s", "1s"), holder("B", "0s", "1s")],
         }));
@@ -257,13 +257,13 @@ mod tests {
 
     #[test]
     fn server_crash_lets_a_second_client_get_a_quorum() {
-        let cut = |client, node| {
+        let partition = |client, node| {
             let between = json!({ "between": [client, node] });
             json!({ "at": "0s", "for": "1h", "partition": between })
         };
         let crash = json!({ "process": "node-3", "restart_after": "1s" });
         let log = two_clients(json!({ "faults": [
-            cut("A", "node-4"), cut("A", "node-5"), { "at": "2s", "crash": crash },
+            partition("A", "node-4"), partition("A", "node-5"), { "at": "2s", "crash": crash },
         ] }));
         assert_eq!(log[..3], ["0.1 grants A", "2.0 ends A: state-lost", "3.6 grants B"]);
     }
@@ -286,7 +286,7 @@ mod tests {
 
     #[test]
     fn only_an_explicit_check_prevents_a_write_after_expiry() {
-        let log = |check: Value| {
+        let run = |check: Value| {
             let mut a = holder("A", "0s", "15s");
             let steps = a["steps"].as_array_mut().expect("steps");
             steps.extend([check, json!({ "write": "late" })]);
@@ -297,7 +297,7 @@ mod tests {
             }));
             log.into_iter().filter(|line| line.contains("storage")).collect::<Vec<_>>()
         };
-        assert_eq!(log(json!({ "wait": "0s" })), ["15.3 storage accepted A"]);
-        assert_eq!(log(json!({ "check": "local" })), Vec::<String>::new());
+        assert_eq!(run(json!({ "wait": "0s" })), ["15.3 storage accepted A"]);
+        assert_eq!(run(json!({ "check": "local" })), Vec::<String>::new());
     }
 }

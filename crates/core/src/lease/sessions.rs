@@ -17,8 +17,8 @@ use crate::time::{Duration, LocalTime};
 pub(super) const LEADER_CHANGE: ServiceFault = ServiceFault {
     keyword: "leader-change",
     title: "lock service leader change",
-    description: "another server becomes the leader and resets the TTL of every session; `for` sets the \
-        time without a leader",
+    description: "another server becomes the leader and resets the TTL of every session; `for` \
+        sets the time without a leader",
     effect: FaultEffect::Restart,
     resets_tokens: false,
 };
@@ -54,7 +54,7 @@ pub(super) struct Rules {
     pub(super) renews_after_ttl: bool,
     /// Whether waiters get the lock in order. Otherwise all are notified and race for it.
     pub(super) is_fair: bool,
-    pub(super) tokens: Tokens,
+    pub(super) token_source: TokenSource,
     pub(super) hooks: &'static dyn Hooks,
 }
 
@@ -71,7 +71,7 @@ impl Rules {
         lock_delay: Duration::ZERO,
         renews_after_ttl: false,
         is_fair: true,
-        tokens: Tokens::Counter,
+        token_source: TokenSource::Counter,
         hooks: &(),
     };
 
@@ -124,7 +124,7 @@ impl Hooks for () {}
 
 /// The source of fencing tokens.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Tokens {
+pub(super) enum TokenSource {
     /// The store revision at which the client's entry was created.
     Revision,
     /// A counter that is stored with the lock and deleted with it.
@@ -181,7 +181,7 @@ pub(super) struct Sessions {
     pub(super) delayed_until: Option<LocalTime>,
     /// The revision of the next write to the store, which hosted resources also advance.
     pub(super) revision: u64,
-    /// The lock's counter is `counter_base + n_entries`.
+    /// The lock's counter is `counter_base + entry_count`.
     pub(super) counter_base: u64,
     entry_count: u64,
     latest_token: Option<FencingToken>,
@@ -219,7 +219,9 @@ impl Machine for Sessions {
             }
             Wake::Timer { slot: slot::EXPIRY } => self.expire_sessions(node, out),
             Wake::Timer { .. } | Wake::Restarted => self.become_leader(node, out),
-            Wake::Fault { fault } => self.apply_fault(node, node.settings.fault(fault), out),
+            Wake::Fault { fault } => {
+                self.apply_fault(node, node.settings.fault_keyword(fault), out)
+            }
             Wake::ClockStepped => return self.rules.hooks.on_clock_step(self, node.now, out),
             Wake::Alarm | Wake::Crashed | Wake::Step { .. } => return,
         }
@@ -300,9 +302,9 @@ impl Sessions {
 
     /// Counts a write to the store and returns its revision.
     pub(super) fn next_revision(&mut self) -> u64 {
-        let number = self.revision;
-        self.revision = number.saturating_add(1);
-        number
+        let revision = self.revision;
+        self.revision = revision.saturating_add(1);
+        revision
     }
 
     fn handle_request(
@@ -468,10 +470,10 @@ impl Sessions {
         let revision = self.next_revision();
         let session = &mut self.sessions[index];
         session.create_revision = revision;
-        session.token = FencingToken(match self.rules.tokens {
-            Tokens::Revision => revision,
-            Tokens::Counter => self.counter_base.saturating_add(self.entry_count),
-            Tokens::Constant => 0,
+        session.token = FencingToken(match self.rules.token_source {
+            TokenSource::Revision => revision,
+            TokenSource::Counter => self.counter_base.saturating_add(self.entry_count),
+            TokenSource::Constant => 0,
         });
         self.entry_count += 1;
     }
@@ -648,7 +650,7 @@ impl Sessions {
                 out.push(timer(slot::NEW_LEADER, node.now.monotonic + Duration::from_micros(1)));
             }
             ("admin-release", Some(index)) => self.close(node, index, GrantEnd::AdminRelease, out),
-            ("evict", Some(index)) => self.delete(node, index, GrantEnd::Evicted, out),
+            ("evict", Some(index)) => self.delete_entry(node, index, GrantEnd::Evicted, out),
             ("delete-record", _) => self.delete_lock(node, out),
             _ => self.rules.hooks.on_fault(self, node, fault, out),
         }
@@ -657,13 +659,13 @@ impl Sessions {
     /// Deletes the lock, including its counter.
     pub(super) fn delete_lock(&mut self, node: &Node<'_>, out: &mut Effects) {
         match self.holder() {
-            Some(index) => self.delete(node, index, GrantEnd::RecordDeleted, out),
+            Some(index) => self.delete_entry(node, index, GrantEnd::RecordDeleted, out),
             None => self.reset_counter(),
         }
     }
 
     /// Deletes the holder's entry but leaves its session open.
-    fn delete(&mut self, node: &Node<'_>, index: usize, by: GrantEnd, out: &mut Effects) {
+    fn delete_entry(&mut self, node: &Node<'_>, index: usize, by: GrantEnd, out: &mut Effects) {
         self.sessions[index].status = Status::Idle;
         self.free(node, self.sessions[index], by, out);
     }

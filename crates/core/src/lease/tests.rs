@@ -53,8 +53,8 @@ pub(super) fn decisions(scenario: Value) -> Vec<String> {
 }
 
 /// Returns a client that acquires the lock and then works for the given duration.
-pub(super) fn holder(name: &str, starts: &str, works: &str) -> Value {
-    json!({ "name": name, "starts": starts, "steps": [{ "acquire": {} }, { "work": works }] })
+pub(super) fn holder(name: &str, starts: &str, work_time: &str) -> Value {
+    json!({ "name": name, "starts": starts, "steps": [{ "acquire": {} }, { "work": work_time }] })
 }
 
 /// Runs a scenario with 50 ms links and returns its grants and beliefs, one per line, or its

@@ -3,7 +3,7 @@
 //! Sources: `ZooKeeperServer.java` and `ClientCnxn.java`.
 
 use crate::lease::record::EVICT;
-use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Session, Sessions, Tokens};
+use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource};
 use crate::lease::{
     CodeLine, CodeValue, Description, Effects, FaultEffect, Node, Owner, Requester, ServiceFault,
     Settings,
@@ -24,15 +24,15 @@ pub(super) const DESCRIPTION: Description = Description {
     name: "ZooKeeper",
     title: "ZooKeeper ensemble",
     server: Some("ZooKeeper"),
-    description: "A client creates an ephemeral node, which is deleted when its session ends, and waits \
-        until the preceding node is gone. The TTL is the session timeout, between 2 and 20 ticks. \
-        Sessions expire only on a tick, so up to one tick late. A restart or leader change resets \
-        the timeout of every session. A write to ZooKeeper itself can check the node in the same \
-        transaction (`lock-key`). Curator, the standard client, becomes SUSPENDED after two thirds \
-        of the timeout without a response. Its `LeaderLatch` treats that as a loss, and so do the \
-        simulated clients. Its `InterProcessMutex` does not: with `on_doubt` set to `ignore`, a \
-        client keeps working until its session is LOST, after four thirds of the timeout. The lock \
-        is reentrant: each acquire needs a matching release.",
+    description: "A client creates an ephemeral node, which is deleted when its session ends, and \
+        waits until the preceding node is gone. The TTL is the session timeout, between 2 and 20 \
+        ticks. Sessions expire only on a tick, so up to one tick late. A restart or leader change \
+        resets the timeout of every session. A write to ZooKeeper itself can check the node in the \
+        same transaction (`lock-key`). Curator, the standard client, becomes SUSPENDED after two \
+        thirds of the timeout without a response. Its `LeaderLatch` treats that as a loss, and so \
+        do the simulated clients. Its `InterProcessMutex` does not: with `on_doubt` set to \
+        `ignore`, a client keeps working until its session is LOST, after four thirds of the \
+        timeout. The lock is reentrant: each acquire needs a matching release.",
     ttl: Ttl::After(Duration::from_seconds(60)),
     // The zxid of the first lock node on a fresh server, after its parents are created.
     first_token: 6,
@@ -53,8 +53,8 @@ pub(super) const DESCRIPTION: Description = Description {
             Setting {
                 key: "tick",
                 kind: Kind::POSITIVE,
-                description: "The server's unit of time (`tickTime`). Sessions expire only at multiples \
-                    of it",
+                description: "The server's unit of time (`tickTime`). Sessions expire only at \
+                    multiples of it",
             },
             Value::Duration(TICK),
         ),
@@ -62,8 +62,8 @@ pub(super) const DESCRIPTION: Description = Description {
             Setting {
                 key: "token_from",
                 kind: Kind::Keyword(|| vec!["czxid", "sequence", "version"]),
-                description: "The source of the token: the id of the transaction that created the node \
-                    (`czxid`); the `sequence` number in its name, which resets to 0 when the \
+                description: "The source of the token: the id of the transaction that created the \
+                    node (`czxid`); the `sequence` number in its name, which resets to 0 when the \
                     parent node is deleted after an idle minute; or the node's `version`, which is \
                     always 0",
             },
@@ -76,8 +76,8 @@ pub(super) const DESCRIPTION: Description = Description {
         ServiceFault {
             keyword: "delete-parent",
             title: "deletion of the lock's parent node",
-            description: "the lock's parent node is deleted with all its children, which resets the \
-                sequence numbers",
+            description: "the lock's parent node is deleted with all its children, which resets \
+                the sequence numbers",
             effect: FaultEffect::Notify,
             resets_tokens: true,
         },
@@ -112,11 +112,15 @@ pub(super) const fn server_rules(tick: Duration) -> Rules {
 
 fn rules(settings: &Settings) -> Rules {
     let tokens = match settings.value("token_from") {
-        Some(Value::Keyword("sequence")) => Tokens::Counter,
-        Some(Value::Keyword("version")) => Tokens::Constant,
-        _ => Tokens::Revision,
+        Some(Value::Keyword("sequence")) => TokenSource::Counter,
+        Some(Value::Keyword("version")) => TokenSource::Constant,
+        _ => TokenSource::Revision,
     };
-    Rules { tokens, hooks: &ZooKeeper, ..server_rules(settings.duration("tick").unwrap_or(TICK)) }
+    Rules {
+        token_source: tokens,
+        hooks: &ZooKeeper,
+        ..server_rules(settings.duration("tick").unwrap_or(TICK))
+    }
 }
 
 #[derive(Debug)]
@@ -191,14 +195,14 @@ mod tests {
         log.retain(|line| !line.contains("renews"));
         assert_eq!(log, ["0.1 grants A #6"]);
         // The server clamps 60 s to 20 s, and the client is suspended after two thirds of that.
-        let cut = r#"{ "name": "A", "steps": [ { "acquire": {} }, { "work": "1m" } ] } ],
+        let clients = r#"{ "name": "A", "steps": [ { "acquire": {} }, { "work": "1m" } ] } ],
             "faults": [ { "at": "1s", "partition": "A" }"#;
-        let log = beliefs(r#""system": "zookeeper", "tick": "1s""#, cut);
-        let lost = log.lines().find(|line| line.contains("LossDetected")).unwrap_or_default();
-        assert!(lost.starts_with("13."), "{log}");
+        let log = beliefs(r#""system": "zookeeper", "tick": "1s""#, clients);
+        let loss_line = log.lines().find(|line| line.contains("LossDetected")).unwrap_or_default();
+        assert!(loss_line.starts_with("13."), "{log}");
     }
 
-    fn released_once(service: Value) -> Vec<String> {
+    fn lock_twice(service: Value) -> Vec<String> {
         let steps = json!([
             { "acquire": {} }, { "acquire": {} }, { "release": {} }, { "work": "5s" }, { "release": {} },
         ]);
@@ -210,9 +214,9 @@ mod tests {
 
     #[test]
     fn curator_mutex_counts_holds() {
-        let log = released_once(json!({ "system": "zookeeper" }));
+        let log = lock_twice(json!({ "system": "zookeeper" }));
         assert_eq!(log, ["0.1 grants A #6", "5.7 ends A: release"]);
-        let log = released_once(json!({ "system": "etcd" }));
+        let log = lock_twice(json!({ "system": "etcd" }));
         assert_eq!(log, ["0.1 grants A #2", "0.5 ends A: release"]);
     }
 }

@@ -64,7 +64,7 @@ fn a_fault_applies_once_to_a_forwarded_write() {
     let write_times = |faults| {
         let steps = [json!([{ "write": "x" }, { "write": "y" }]), json!([{ "wait": "1s" }])];
         let tenths = |report: Report| -> Vec<_> {
-            report.history.writes.iter().map(|write| write.decided.micros() / 100_000).collect()
+            report.history.writes.iter().map(|write| write.decided_at.micros() / 100_000).collect()
         };
         let [lock, raft] = run_both("token", steps, json!([faults])).map(tenths);
         assert_eq!(lock, raft);

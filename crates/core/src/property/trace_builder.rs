@@ -125,13 +125,13 @@ impl TraceBuilder {
         self.push(at, process, None, RecordKind::Note { note, refers_to: None })
     }
 
-    pub(crate) fn grants(&mut self, at: u64, client: ProcessId) -> RecordId {
+    pub(crate) fn grant_to(&mut self, at: u64, client: ProcessId) -> RecordId {
         self.grant_count += 1;
         let token = Some(FencingToken(32 + u64::from(self.grant_count)));
-        self.grants_token(at, client, token)
+        self.grant_with_token(at, client, token)
     }
 
-    pub(crate) fn grants_token(
+    pub(crate) fn grant_with_token(
         &mut self,
         at: u64,
         client: ProcessId,
@@ -145,18 +145,18 @@ impl TraceBuilder {
         self.push(at, SERVICE, None, RecordKind::Note { note, refers_to })
     }
 
-    pub(crate) fn ends(&mut self, at: u64, number: u32, by: GrantEnd) -> RecordId {
+    pub(crate) fn end_grant(&mut self, at: u64, number: u32, by: GrantEnd) -> RecordId {
         self.note(at, SERVICE, Note::GrantEnded { grant: grant(number), by })
     }
 
-    pub(crate) fn believes(&mut self, at: u64, client: ProcessId, number: u32) -> RecordId {
+    pub(crate) fn start_belief(&mut self, at: u64, client: ProcessId, number: u32) -> RecordId {
         let token = Some(FencingToken(32 + u64::from(number)));
         self.note(at, client, Note::BeliefStarted { grant: grant(number), token })
     }
 
-    pub(crate) fn stops_believing(&mut self, at: u64, client: ProcessId, number: u32) -> RecordId {
-        let why = BeliefEnd::Released;
-        self.note(at, client, Note::BeliefEnded { grant: grant(number), reason: why })
+    pub(crate) fn end_belief(&mut self, at: u64, client: ProcessId, number: u32) -> RecordId {
+        let reason = BeliefEnd::Released;
+        self.note(at, client, Note::BeliefEnded { grant: grant(number), reason })
     }
 
     pub(crate) fn pause(&mut self, from: u64, client: ProcessId, pause: u16, to: u64) -> RecordId {
@@ -164,11 +164,11 @@ impl TraceBuilder {
         self.event(from, client, RecordKind::PauseStarted { pause, until })
     }
 
-    pub(crate) fn resumes(&mut self, at: u64, client: ProcessId, pause: u16) -> RecordId {
+    pub(crate) fn resume(&mut self, at: u64, client: ProcessId, pause: u16) -> RecordId {
         self.event(at, client, RecordKind::PauseEnded { pause })
     }
 
-    pub(crate) fn sends(&mut self, at: u64, client: ProcessId, number: u32) -> RecordId {
+    pub(crate) fn send_write(&mut self, at: u64, client: ProcessId, number: u32) -> RecordId {
         let request = WriteRequest {
             grant: Some(grant(number)),
             token: None,
@@ -185,13 +185,13 @@ impl TraceBuilder {
     }
 
     /// Adds a request and the storage's decision. An accepted operation raises the fence.
-    pub(crate) fn decides(&mut self, at: u64, decision: Decision) -> RecordId {
-        let message = self.sends(at, decision.client, 1);
-        self.decides_on(at, Some(message), decision)
+    pub(crate) fn decide(&mut self, at: u64, decision: Decision) -> RecordId {
+        let message = self.send_write(at, decision.client, 1);
+        self.decide_on(at, Some(message), decision)
     }
 
     /// Adds the storage's decision on a request that was already sent.
-    pub(crate) fn decides_on(
+    pub(crate) fn decide_on(
         &mut self,
         at: u64,
         message: Option<RecordId>,
@@ -206,23 +206,23 @@ impl TraceBuilder {
                 RecordKind::Delivered { message, from, label: Label(0) },
             )
         });
-        let before = self.highest;
+        let highest_before = self.highest;
         if decision.outcome == Outcome::Accepted {
             self.highest = self.highest.max(decision.token.unwrap_or_default());
             self.version += u32::from(decision.is_write);
         }
         let (highest_after, version) = (self.highest, self.version);
-        let decision = Decision { highest_before: before, highest_after, version, ..decision };
+        let decision = Decision { highest_before, highest_after, version, ..decision };
         let note = Note::Decided(decision);
         self.push(at, STORAGE, cause, RecordKind::Note { note, refers_to: None })
     }
 
-    pub(crate) fn reads_own_copy(&mut self, at: u64, client: ProcessId, version: u32) -> RecordId {
+    pub(crate) fn read_cache(&mut self, at: u64, client: ProcessId, version: u32) -> RecordId {
         self.note(at, client, Note::CacheRead { resource: ResourceId(0), version })
     }
 
     /// Delivers the response to the client's write.
-    pub(crate) fn receives_response(&mut self, at: u64, client: ProcessId) -> RecordId {
+    pub(crate) fn deliver_response(&mut self, at: u64, client: ProcessId) -> RecordId {
         let label = write(client, 1).request.response().label();
         let message = RecordId::after(0);
         self.event(at, client, RecordKind::Delivered { message, from: STORAGE, label })
@@ -245,23 +245,23 @@ impl TraceBuilder {
     pub(crate) fn flagship(last: Decision) -> Self {
         let mut builder = Self::new(220);
         builder.note(4, A, Note::WaitStarted);
-        builder.grants(5, A);
+        builder.grant_to(5, A);
         builder.note(6, A, Note::WaitEnded);
-        builder.believes(6, A, 1);
+        builder.start_belief(6, A, 1);
         builder.note(17, B, Note::WaitStarted);
         builder.note(42, A, Note::Checked { at_service: true, holds: true });
         builder.pause(42, A, 0, 152);
-        builder.ends(105, 1, GrantEnd::Expiry);
-        builder.grants(110, B);
+        builder.end_grant(105, 1, GrantEnd::Expiry);
+        builder.grant_to(110, B);
         builder.note(113, B, Note::WaitEnded);
-        builder.believes(113, B, 2);
-        let sent = builder.sends(117, B, 2);
-        builder.decides_on(120, Some(sent), write(B, 2));
-        builder.resumes(152, A, 0);
-        let sent = builder.sends(152, A, 1);
-        builder.decides_on(153, Some(sent), last);
-        builder.stops_believing(154, A, 1);
-        builder.ends(210, 2, GrantEnd::Expiry);
+        builder.start_belief(113, B, 2);
+        let sent = builder.send_write(117, B, 2);
+        builder.decide_on(120, Some(sent), write(B, 2));
+        builder.resume(152, A, 0);
+        let sent = builder.send_write(152, A, 1);
+        builder.decide_on(153, Some(sent), last);
+        builder.end_belief(154, A, 1);
+        builder.end_grant(210, 2, GrantEnd::Expiry);
         builder
     }
 }

@@ -183,7 +183,8 @@ lease_settings! {
         counted_from => counted_from: CountedFrom = CountedFrom::Reply,
             Kind::Keyword(CountedFrom::keywords);
         /// The clock that measures the deadline: `monotonic` or `wall`
-        deadline_clock => clock: ClockKind = ClockKind::Monotonic, Kind::Keyword(ClockKind::keywords);
+        deadline_clock => clock: ClockKind = ClockKind::Monotonic,
+            Kind::Keyword(ClockKind::keywords);
     }
 
     /// Detection of a lost lease, and the reaction to it.
@@ -208,7 +209,8 @@ lease_settings! {
     ownership: Ownership {
         /// The lease duration that a candidate waits before taking over a lock record: the one in
         /// the `record`, or its `own`. Applies only to systems in which clients decide expiry
-        judges_by => takeover_ttl: TakeoverTtl = TakeoverTtl::Record, Kind::Keyword(TakeoverTtl::keywords);
+        judges_by => takeover_ttl: TakeoverTtl = TakeoverTtl::Record,
+            Kind::Keyword(TakeoverTtl::keywords);
         /// The condition for a release: `none`, a matching `owner`, or a matching `grant`
         release_checks => release_checks: ReleaseChecks = ReleaseChecks::Owner,
             Kind::Keyword(ReleaseChecks::keywords);
@@ -223,7 +225,8 @@ lease_settings! {
         renewed_by => sender: RenewedBy = RenewedBy::Thread, Kind::Keyword(RenewedBy::keywords);
         /// The end of renewals: when the client sends its `release`; when the release completes or
         /// the program ends (`exit`); or only when the process crashes (`for-ever`)
-        renews_until => until: RenewsUntil = RenewsUntil::Exit, Kind::Keyword(RenewsUntil::keywords);
+        renews_until => until: RenewsUntil = RenewsUntil::Exit,
+            Kind::Keyword(RenewsUntil::keywords);
     }
 }
 
@@ -270,7 +273,7 @@ keyword_enums! {
         Restart = "restart",
     }
 
-    /// The fate of a client's lease after a crash and restart.
+    /// A client's handling of its lease after a crash and restart.
     pub enum AfterRestart {
         /// The client must acquire the lock again.
         Forget = "forget",

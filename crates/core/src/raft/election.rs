@@ -55,11 +55,12 @@ impl Replica {
         if term > self.term && !pre_vote {
             self.become_follower(cx, term, None);
         }
-        let own = self.last_log();
-        let is_up_to_date = (last_log.term, last_log.index) >= (own.term, own.index);
+        let own_last_log = self.last_log();
+        let is_up_to_date =
+            (last_log.term, last_log.index) >= (own_last_log.term, own_last_log.index);
         let can_vote = match pre_vote {
             true => term > self.term,
-            false => term == self.term && self.voted_for.is_none_or(|voted| voted == from),
+            false => term == self.term && self.voted_for.is_none_or(|candidate| candidate == from),
         };
         let granted = is_up_to_date && can_vote;
         if granted && !pre_vote {
@@ -138,7 +139,7 @@ impl Replica {
         let is_recent = |start: &&ReplicaStart| start.since_heartbeat <= settings.heartbeat;
         if settings.is_quorum(settings.replicas.iter().filter(is_recent).count()) {
             leader_state.lease_until =
-                Some(earlier(cx.lease_clock, settings.heartbeat) + settings.lease());
+                Some(earlier(cx.lease_clock, settings.heartbeat) + settings.lease_duration());
         }
         self.volatile.leader_state = leader_state;
         self.start_leading(cx);

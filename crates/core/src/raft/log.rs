@@ -41,10 +41,10 @@ impl Replica {
     /// Sends a follower its missing entries, one per message, or an empty heartbeat.
     fn send_append(&mut self, cx: &mut Context<'_>, to: ProcessId) {
         let peer = cx.settings.index_of(to);
-        for n in 0..MAX_BATCH {
+        for sent_count in 0..MAX_BATCH {
             let next_index = self.volatile.leader_state.next_index[peer];
             let entry = self.log.get(next_index as usize - 1).copied();
-            if entry.is_none() && n > 0 {
+            if entry.is_none() && sent_count > 0 {
                 break;
             }
             let prev_log = self.position(next_index - 1);
@@ -133,7 +133,7 @@ impl Replica {
         let peer = cx.settings.index_of(from);
         let leader_state = &mut self.volatile.leader_state;
         leader_state.recent_active |= bit(cx, from);
-        leader_state.acked[peer] = leader_state.acked[peer].max(round);
+        leader_state.acked_round[peer] = leader_state.acked_round[peer].max(round);
         if success {
             leader_state.match_index[peer] = leader_state.match_index[peer].max(match_index);
             leader_state.next_index[peer] = leader_state.next_index[peer].max(match_index + 1);
@@ -148,12 +148,12 @@ impl Replica {
 
     /// Commits the highest entry stored on a quorum, if it is from the current term (Raft §5.4.2).
     fn maybe_commit(&mut self, cx: &mut Context<'_>) {
-        let n = cx.settings.replicas.len();
+        let replica_count = cx.settings.replicas.len();
         let mut match_index = self.volatile.leader_state.match_index;
         match_index[cx.settings.index_of(cx.me)] = self.log.len() as u32;
-        match_index[..n].sort_unstable();
+        match_index[..replica_count].sort_unstable();
         // A quorum has matched at least the median.
-        let index = match_index[(n - 1) / 2];
+        let index = match_index[(replica_count - 1) / 2];
         if index > self.volatile.commit_index && self.position(index).term == self.term {
             self.commit_to(cx, index);
         }

@@ -128,12 +128,12 @@ pub(super) struct LeaderState {
     pub(super) next_index: [u32; MAX_REPLICAS],
     pub(super) match_index: [u32; MAX_REPLICAS],
     /// The latest round that each replica has acknowledged.
-    pub(super) acked: [u32; MAX_REPLICAS],
+    pub(super) acked_round: [u32; MAX_REPLICAS],
     pub(super) round: u32,
     /// A ring buffer of the send times of recent rounds, on the lease clock.
     pub(super) sent_at: [LocalTime; ROUND_HISTORY],
     /// The latest round that a quorum has acknowledged.
-    pub(super) confirmed: u32,
+    pub(super) confirmed_round: u32,
     /// The replicas that have responded since the last quorum check, as a bit set.
     pub(super) recent_active: u8,
     pub(super) lease_until: Option<LocalTime>,
@@ -156,10 +156,10 @@ impl Default for LeaderState {
         Self {
             next_index: [1; MAX_REPLICAS],
             match_index: [0; MAX_REPLICAS],
-            acked: [0; MAX_REPLICAS],
+            acked_round: [0; MAX_REPLICAS],
             round: 0,
             sent_at: [LocalTime::default(); ROUND_HISTORY],
-            confirmed: 0,
+            confirmed_round: 0,
             recent_active: 0,
             lease_until: None,
             may_use_lease: true,
@@ -274,11 +274,11 @@ impl Replica {
     /// Recovers from a crash. The replica may have forgotten a promise, so it does not vote for one
     /// election timeout.
     fn restart(&mut self, cx: &mut Context<'_>) {
-        let quiet = cx.settings.enforces(SafetyRule::QuietRestart);
+        let withholds_votes = cx.settings.enforces(SafetyRule::QuietRestart);
         let until = cx.now + cx.settings.election_timeout;
         self.volatile = Volatile {
             election_start: cx.now,
-            promised_until: if quiet { until } else { cx.now },
+            promised_until: if withholds_votes { until } else { cx.now },
             randomized_election_timeout: self.next_election_timeout(cx),
             ..Volatile::default()
         };

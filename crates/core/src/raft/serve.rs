@@ -111,8 +111,9 @@ impl Replica {
             && volatile.commit_index >= leader_state.noop_index;
         match cx.settings.reads {
             ReadMode::Lease => {
-                let in_time = leader_state.lease_until.is_some_and(|until| cx.lease_clock < until);
-                let valid = is_leader && leader_state.may_use_lease && in_time;
+                let is_unexpired =
+                    leader_state.lease_until.is_some_and(|until| cx.lease_clock < until);
+                let valid = is_leader && leader_state.may_use_lease && is_unexpired;
                 cx.note(RaftNote::LeaseChecked { valid });
                 valid
             }
@@ -156,19 +157,19 @@ impl Replica {
     /// proves that there was no newer leader when the round was sent (thesis §6.4).
     pub(super) fn maybe_confirm_round(&mut self, cx: &mut Context<'_>, round: u32) {
         let leader_state = &mut self.volatile.leader_state;
-        if round > leader_state.confirmed {
+        if round > leader_state.confirmed_round {
             let peers = cx.settings.peers(cx.me).map(|peer| cx.settings.index_of(peer));
-            let acked = peers.filter(|index| leader_state.acked[*index] >= round).count();
-            if !cx.settings.is_quorum(acked + 1) {
+            let ack_count = peers.filter(|index| leader_state.acked_round[*index] >= round).count();
+            if !cx.settings.is_quorum(ack_count + 1) {
                 return;
             }
-            leader_state.confirmed = round;
+            leader_state.confirmed_round = round;
             let note = RaftNote::RoundAcked { term: self.term, round };
             if !leader_state.may_use_lease {
                 cx.note(note);
             } else if leader_state.round - round < leader_state.sent_at.len() as u32 {
                 let sent_at = leader_state.sent_at[round as usize % leader_state.sent_at.len()];
-                let until = sent_at + cx.settings.lease();
+                let until = sent_at + cx.settings.lease_duration();
                 leader_state.lease_until = Some(until);
                 // The lease counts from the send time, so it may already have expired.
                 if cx.lease_clock < until {
@@ -182,7 +183,7 @@ impl Replica {
         if self.volatile.commit_index < self.volatile.leader_state.noop_index {
             return;
         }
-        let confirmed = self.volatile.leader_state.confirmed;
+        let confirmed = self.volatile.leader_state.confirmed_round;
         while let Some(index) = self
             .volatile
             .leader_state

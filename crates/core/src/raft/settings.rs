@@ -52,12 +52,12 @@ impl Settings {
     }
 
     pub(super) fn peers(&self, me: ProcessId) -> impl Iterator<Item = ProcessId> + use<> {
-        let (first, n) = (self.first.0, self.replicas.len() as u8);
-        (first..first + n).map(ProcessId).filter(move |peer| *peer != me)
+        let (first, count) = (self.first.0, self.replicas.len() as u8);
+        (first..first + count).map(ProcessId).filter(move |peer| *peer != me)
     }
 
-    pub(super) fn is_quorum(&self, n: usize) -> bool {
-        2 * n > self.replicas.len()
+    pub(super) fn is_quorum(&self, count: usize) -> bool {
+        2 * count > self.replicas.len()
     }
 
     /// Returns whether `rule` is enabled.
@@ -71,7 +71,7 @@ impl Settings {
     }
 
     /// Returns the lease duration: the election timeout divided by the drift bound (thesis §6.4.1).
-    pub fn lease(&self) -> Duration {
+    pub fn lease_duration(&self) -> Duration {
         const MILLION: u64 = 1_000_000;
         let rate = MILLION + u64::from(self.drift_allowance_ppm);
         Duration::from_micros(self.election_timeout.micros() * MILLION / rate)

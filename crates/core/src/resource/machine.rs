@@ -71,7 +71,7 @@ impl Resource {
             }
             _ => return,
         };
-        reply(from, thread, label, response, out);
+        respond(from, thread, label, response, out);
     }
 
     fn write(
@@ -130,7 +130,7 @@ impl Resource {
             _ => None,
         };
         if let (None, Some(_), Some(token)) = (rejection, fence, token) {
-            self.raise(client, token);
+            self.raise_fence(client, token);
         }
         let outcome = if rejection.is_some() { Outcome::Rejected } else { Outcome::Accepted };
         out.push(Effect::Note(Note::Decided(Decision {
@@ -166,8 +166,8 @@ impl Resource {
         }
         settings.checks.as_slice().iter().find_map(|check| {
             if *check == Check::IdempotencyKey {
-                let first = self.stored_result(settings, now, write.key)?;
-                return Some(Failure::Duplicate { version: first.version });
+                let result = self.stored_result(settings, now, write.key)?;
+                return Some(Failure::Duplicate { version: result.version });
             }
             self.run_check(*check, client, write, &holds).map(Failure::Rejected)
         })
@@ -203,7 +203,7 @@ impl Resource {
             return Some(Reason::StaleToken);
         }
         let is_other_writer =
-            token == self.highest && self.raised_by.is_some_and(|by| by != client);
+            token == self.highest && self.raised_by.is_some_and(|writer| writer != client);
         (check == Check::TokenOneWriter && is_other_writer).then_some(Reason::NotTheHolder)
     }
 
@@ -220,16 +220,16 @@ impl Resource {
                 self.first_token = Some(token);
             }
             if settings.checks.fence().is_some() {
-                self.raise(client, token);
+                self.raise_fence(client, token);
             }
         }
         if let Some(key) = write.key.filter(|_| settings.checks.contains(Check::IdempotencyKey)) {
-            self.results.retain(|first| first.key != key);
+            self.results.retain(|result| result.key != key);
             self.results.push(StoredResult { key, at: now.monotonic, version: self.version });
         }
     }
 
-    fn raise(&mut self, client: ProcessId, token: FencingToken) {
+    fn raise_fence(&mut self, client: ProcessId, token: FencingToken) {
         self.highest = token;
         self.raised_by = Some(client);
     }
@@ -241,10 +241,10 @@ impl Resource {
         now: Readings,
         key: Option<KeyId>,
     ) -> Option<StoredResult> {
-        let first = self.results.iter().find(|first| Some(first.key) == key)?;
+        let result = self.results.iter().find(|result| Some(result.key) == key)?;
         let is_kept =
-            settings.retention.is_none_or(|retention| now.monotonic < first.at + retention);
-        is_kept.then_some(*first)
+            settings.retention.is_none_or(|retention| now.monotonic < result.at + retention);
+        is_kept.then_some(*result)
     }
 
     fn is_fenced_out(&self, client: ProcessId) -> bool {
@@ -256,7 +256,7 @@ impl Resource {
     }
 }
 
-fn reply(to: ProcessId, thread: Thread, label: Label, payload: Payload, out: &mut Effects) {
+fn respond(to: ProcessId, thread: Thread, label: Label, payload: Payload, out: &mut Effects) {
     let label = MessageName::from_label(label).response().label();
     out.push(Effect::Send { to, thread, label, payload });
 }

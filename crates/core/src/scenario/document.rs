@@ -125,8 +125,8 @@ fn resolve_variants(
     let path = Path::Root.key("variants");
     let mut variants = Vec::new();
     if declared.len() > MAX_VARIANTS {
-        let found = declared.len();
-        errors.add(path, format!("must have at most {MAX_VARIANTS} variants (found {found})"));
+        let count = declared.len();
+        errors.add(path, format!("must have at most {MAX_VARIANTS} variants (found {count})"));
         return variants;
     }
     let inherited = errors.clone();
@@ -140,11 +140,11 @@ fn resolve_variants(
         let Some(patched) = errors.collect(patch::apply(file, &patch, &path.key("patch"))) else {
             continue;
         };
-        let (own_errors, scenario) = match File::from_value(&patched) {
+        let (variant_errors, scenario) = match File::from_value(&patched) {
             Ok(file) => (validate::check(&file.scenario), Some(file.scenario)),
             Err(errors) => (errors, None),
         };
-        for error in own_errors.0.into_iter().filter(|error| !inherited.0.contains(error)) {
+        for error in variant_errors.0.into_iter().filter(|error| !inherited.0.contains(error)) {
             errors.add(format!("{path}, patched: {}", error.path), error.message);
         }
         let Some(scenario) = scenario else { continue };

@@ -56,13 +56,14 @@ fn parse_magnitude(text: &str, sign: &str) -> Result<Duration, String> {
 /// Formats the error for a number without a unit. A small number probably means seconds, and a
 /// large round one milliseconds.
 fn needs_unit(sign: &str, number: &str) -> String {
-    let (one, other) = match number.parse::<u64>() {
+    let (seconds, alternative) = match number.parse::<u64>() {
         Ok(n @ 10_000..) if n % 1000 == 0 => (format!("{}s", n / 1000), Some("ms")),
         Ok(100..) => (format!("{number}s"), Some("ms")),
         _ => (format!("{number}s"), None),
     };
-    let other = other.map_or_else(String::new, |unit| format!(" or \"{sign}{number}{unit}\""));
-    format!("needs a unit; did you mean \"{sign}{one}\"{other}?")
+    let alternative =
+        alternative.map_or_else(String::new, |unit| format!(" or \"{sign}{number}{unit}\""));
+    format!("needs a unit; did you mean \"{sign}{seconds}\"{alternative}?")
 }
 
 /// Multiplies the decimal `number` by a unit of `size` microseconds, without rounding.
@@ -92,9 +93,9 @@ fn is_number(text: &str) -> bool {
 
 fn take_while<'a>(rest: &mut &'a str, predicate: impl Fn(char) -> bool) -> &'a str {
     let end = rest.find(|c| !predicate(c)).unwrap_or(rest.len());
-    let (taken, left) = rest.split_at(end);
-    *rest = left;
-    taken
+    let (head, tail) = rest.split_at(end);
+    *rest = tail;
+    head
 }
 
 fn syntax_error() -> String {

@@ -121,11 +121,11 @@ impl<'a> Names<'a> {
         let (client, rest) = text.split_once('.').ok_or(SYNTAX_ERROR)?;
         let (kind, rest) = rest.split_once('#').ok_or(SYNTAX_ERROR)?;
         let mut parts = rest.split('.').peekable();
-        let n = ordinal(parts.next().unwrap_or_default()).ok_or(SYNTAX_ERROR)?;
+        let n = parse_ordinal(parts.next().unwrap_or_default()).ok_or(SYNTAX_ERROR)?;
         let attempt = match parts.peek().and_then(|part| part.strip_prefix("try")) {
             Some(number) => {
                 parts.next();
-                ordinal(number).ok_or(SYNTAX_ERROR)?
+                parse_ordinal(number).ok_or(SYNTAX_ERROR)?
             }
             None => 1,
         };
@@ -173,7 +173,7 @@ impl<'a> Names<'a> {
 }
 
 /// Parses a positive integer with no sign or leading zeros.
-pub(super) fn ordinal(text: &str) -> Option<u16> {
+pub(super) fn parse_ordinal(text: &str) -> Option<u16> {
     let plain = text.bytes().all(|b| b.is_ascii_digit()) && !text.starts_with('0');
     text.parse().ok().filter(|_| plain)
 }

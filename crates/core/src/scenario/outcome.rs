@@ -72,7 +72,7 @@ fn expectation(Run { plan, report, .. }: &Run) -> Expectation {
             value: None,
             outcome: Some(write.outcome),
             reason: write.reason.map(Some),
-            at: Some(Bounds::exactly(write.decided)),
+            at: Some(Bounds::exactly(write.decided_at)),
         });
         expect.writes = Some(writes.collect());
         let data = |resource| (name(resource), history.data_at(resource, Instant::MAX));

@@ -41,7 +41,7 @@ keyword_enums! {
 }
 
 /// One operation of a JSON Patch. Unknown keys are ignored, as RFC 6902 requires.
-// `PatchOperation` deserializes too, but its errors have no path and name Rust types.
+// `PatchOperation` deserializes too, but its errors lack a path and mention Rust types.
 #[derive(Clone, Debug, PartialEq, Deserialize, JsonSchema)]
 pub struct Operation {
     /// The kind of operation.

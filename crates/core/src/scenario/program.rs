@@ -2,7 +2,7 @@
 
 use crate::id::StepId;
 use crate::protocol::RequestKind;
-use crate::scenario::names::ordinal;
+use crate::scenario::names::parse_ordinal;
 use crate::scenario::{Action, Client, Step};
 use crate::time::Duration;
 
@@ -160,9 +160,9 @@ fn find_path(steps: &[Step], remaining: &mut usize) -> Option<Vec<usize>> {
 
 /// Returns the index of the step that `reference` names by label or kind, as in `write#2`. The
 /// number defaults to 1.
-pub(super) fn find(program: &[FlatOp<'_>], reference: &str) -> Option<usize> {
+pub(super) fn find_step(program: &[FlatOp<'_>], reference: &str) -> Option<usize> {
     let (name, n) = match reference.rsplit_once('#') {
-        Some((name, n)) => (name, ordinal(n)),
+        Some((name, n)) => (name, parse_ordinal(n)),
         None => (reference, Some(1)),
     };
     let labeled = |label: &str, n| nth(program, n, |step| step.label.as_deref() == Some(label));
@@ -178,15 +178,15 @@ pub fn step_names(client: &Client) -> Vec<Option<String>> {
     let name = |index: usize| {
         let FlatKind::Step(step) = program[index].kind else { return None };
         let number = |predicate: &dyn Fn(&Step) -> bool| {
-            let so_far = program[..=index].iter();
-            so_far.filter(|op| matches!(op.kind, FlatKind::Step(other) if predicate(other))).count()
+            let prefix = program[..=index].iter();
+            prefix.filter(|op| matches!(op.kind, FlatKind::Step(other) if predicate(other))).count()
         };
         let keyword = step.action.keyword();
         let by_kind = format!("{keyword}#{}", number(&|other| is_kind(&other.action, keyword)));
         let by_label = step.label.iter().flat_map(|label| {
             [label.clone(), format!("{label}#{}", number(&|other| other.label == step.label))]
         });
-        by_label.chain([by_kind]).find(|name| find(&program, name) == Some(index))
+        by_label.chain([by_kind]).find(|name| find_step(&program, name) == Some(index))
     };
     (0..program.len()).map(name).collect()
 }
@@ -213,8 +213,9 @@ mod tests {
     /// Builds a client from steps of the form `keyword` or `label:keyword`.
     fn program(steps: &[&str]) -> Client {
         let step = |text: &&str| {
-            let (label, keyword) =
-                text.rsplit_once(':').map_or((None, *text), |(l, w)| (Some(l), w));
+            let (label, keyword) = text
+                .rsplit_once(':')
+                .map_or((None, *text), |(label, keyword)| (Some(label), keyword));
             let action = match keyword {
                 "acquire" => Action::Acquire { retry_every: None, give_up_after: None },
                 "try_acquire" => Action::TryAcquire { or: None },
@@ -238,7 +239,7 @@ mod tests {
             assert_eq!(names, expected);
             let program = flatten(&client);
             for (index, name) in names.iter().enumerate() {
-                assert_eq!(find(&program, name), Some(index), "{name}");
+                assert_eq!(find_step(&program, name), Some(index), "{name}");
             }
         }
         let hidden = step_names(&program(&["work", "work#1:release"]));
@@ -263,14 +264,14 @@ mod tests {
             };
             let path = path.expect("every step has a path");
             let mut steps = &client.steps;
-            let mut found = None;
+            let mut actual = None;
             for index in path {
-                found = Some(&steps[index]);
+                actual = Some(&steps[index]);
                 if let Action::Repeat { steps: inner, .. } = &steps[index].action {
                     steps = inner;
                 }
             }
-            assert_eq!(found, Some(step), "{n}");
+            assert_eq!(actual, Some(step), "{n}");
         }
         assert_eq!(step_path(&client, StepId(99)), None);
     }

@@ -160,8 +160,8 @@ impl Sweep {
             |errors: &Errors| errors.0.iter().any(|error| error.message.contains("duration"));
         match Document::from_value(value) {
             Err(errors) if expects_duration(&errors) => {
-                let found = self.value.pointer(pointer).and_then(Value::as_str);
-                Ok(found.and_then(|text| duration::duration(text).ok()))
+                let original = self.value.pointer(pointer).and_then(Value::as_str);
+                Ok(original.and_then(|text| duration::duration(text).ok()))
             }
             Err(errors) if errors.to_string().contains("unknown key") => Err(errors.to_string()),
             _ => Err("must point to a duration or an instant".to_owned()),
@@ -176,23 +176,23 @@ fn find_pause(
     kind: &str,
     selector: Option<&str>,
 ) -> Result<(usize, usize), String> {
-    let mut all: Vec<(String, (usize, usize))> = Vec::new();
+    let mut pauses: Vec<(String, (usize, usize))> = Vec::new();
     for (i, client) in scenario.clients.iter().enumerate() {
         for index in 0..client.pauses.len() {
             let number = if index == 0 { String::new() } else { format!("#{}", index + 1) };
-            all.push((format!("{}{number}", client.name), (i, index)));
+            pauses.push((format!("{}{number}", client.name), (i, index)));
         }
     }
-    let found = match (selector, all.as_slice()) {
+    let pause = match (selector, pauses.as_slice()) {
         (None, [only]) => Some(only),
         (None, _) => None,
         (Some(name), _) => {
-            all.iter().find(|(other, _)| other == name.strip_suffix("#1").unwrap_or(name))
+            pauses.iter().find(|(other, _)| other == name.strip_suffix("#1").unwrap_or(name))
         }
     };
-    let names: Vec<String> = all.iter().map(|(name, _)| format!("{kind}:{name}")).collect();
+    let names: Vec<String> = pauses.iter().map(|(name, _)| format!("{kind}:{name}")).collect();
     let names: Vec<&str> = names.iter().map(String::as_str).collect();
-    found.map(|(_, indexes)| *indexes).ok_or_else(|| match names.as_slice() {
+    pause.map(|(_, indexes)| *indexes).ok_or_else(|| match names.as_slice() {
         [] => "no client has a pause; add one first".to_owned(),
         names => format!("must specify a pause: {}", quoted_list(names, "or")),
     })

@@ -78,7 +78,7 @@ mod tests {
     }
 
     #[test]
-    fn every_part_of_a_record_counts() {
+    fn every_field_affects_the_hash() {
         let record = Record {
             number: RecordId::after(0),
             cause: None,

@@ -10,7 +10,7 @@ use crate::trace::{Record, RecordKind, Role, RunInfo, Trace};
 /// The maximum line width.
 pub(super) const COLUMNS: usize = 100;
 /// The maximum width of a process name.
-pub(super) const LONGEST_NAME: usize = 24;
+pub(super) const MAX_NAME_WIDTH: usize = 24;
 
 /// Renders one line per record: id, exact time, process, cause and description.
 pub fn listing(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
@@ -43,7 +43,7 @@ fn describe_exact(run_info: &RunInfo, history: &History, record: &Record) -> Str
 
 /// Appends the events grouped by instant. Deliveries are omitted, since each send shows its
 /// arrival.
-pub(super) fn events(
+pub(super) fn append_events(
     text: &mut String,
     run_info: &RunInfo,
     trace: &Trace,
@@ -51,23 +51,23 @@ pub(super) fn events(
     label_width: usize,
 ) {
     let mut last: Option<Instant> = None;
-    let arrives = |record: &&Record| matches!(record.kind, RecordKind::Delivered { .. });
-    for record in trace.records.iter().filter(|record| !arrives(record)) {
+    let is_delivery = |record: &&Record| matches!(record.kind, RecordKind::Delivered { .. });
+    for record in trace.records.iter().filter(|record| !is_delivery(record)) {
         let time =
             if last == Some(record.at) { String::new() } else { run_info.time.exact(record.at) };
         last = Some(record.at);
-        let name: String = run_info.name(record.process).chars().take(LONGEST_NAME).collect();
+        let name: String = run_info.name(record.process).chars().take(MAX_NAME_WIDTH).collect();
         let lane = match run_info.role(record.process) {
             Role::Client => name,
             _ => format!("  {name}"),
         };
         let width = label_width + 2;
         let max_width = COLUMNS - 12 - width;
-        let mut head = format!("{:>10}  {lane:<width$}", time.replace('\u{a0}', " "));
+        let mut prefix = format!("{:>10}  {lane:<width$}", time.replace('\u{a0}', " "));
         for part in wrap(&describe_exact(run_info, history, record), max_width) {
             // Non-breaking spaces are replaced only after wrapping, so times stay on one line.
-            let _ = writeln!(text, "{head}{}", part.replace('\u{a0}', " "));
-            head = " ".repeat(12 + width + 2);
+            let _ = writeln!(text, "{prefix}{}", part.replace('\u{a0}', " "));
+            prefix = " ".repeat(12 + width + 2);
         }
     }
 }
@@ -77,14 +77,14 @@ fn wrap(text: &str, max_width: usize) -> Vec<String> {
     let mut lines = vec![String::new()];
     for word in text.split(' ') {
         let limit = if lines.len() == 1 { max_width } else { max_width - 2 };
-        let line = lines.last_mut().map_or(0, |line| line.chars().count());
-        if line > 0 && line + 1 + word.chars().count() > limit {
+        let width = lines.last().map_or(0, |line| line.chars().count());
+        if width > 0 && width + 1 + word.chars().count() > limit {
             lines.push(word.to_owned());
-        } else if let Some(line_text) = lines.last_mut() {
-            if line > 0 {
-                line_text.push(' ');
+        } else if let Some(line) = lines.last_mut() {
+            if width > 0 {
+                line.push(' ');
             }
-            line_text.push_str(word);
+            line.push_str(word);
         }
     }
     lines

@@ -256,8 +256,8 @@ pub struct Trace {
 
 impl Trace {
     /// Returns the record with the given id. Panics if it is not in this trace.
-    pub fn get(&self, number: RecordId) -> &Record {
-        &self.records[number.index()]
+    pub fn get(&self, id: RecordId) -> &Record {
+        &self.records[id.index()]
     }
 
     /// Follows a record's causes back to the nearest `Sent` record.

@@ -6,17 +6,17 @@ use super::shape::plain;
 use crate::view::{Appearance, Class, Point, Px, Shape, Sign, px};
 
 /// Renders a client's badge as an icon.
-pub fn badge_icon(look: Appearance) -> Html {
+pub fn badge_icon(appearance: Appearance) -> Html {
     html! {
         <svg class="ll badge" width="12" height="12" viewBox="0 0 12 12" aria-hidden="true">
-            { plain(&[badge(look, Point::new(px(6), px(6)), look.solid())]) }
+            { plain(&[badge(appearance, Point::new(px(6), px(6)), appearance.solid())]) }
         </svg>
     }
 }
 
 /// Returns a badge about 9 px wide, centered on `at`.
-pub(super) fn badge(look: Appearance, at: Point, class: Class) -> Shape {
-    let corners: &[_] = match look.badge {
+pub(super) fn badge(appearance: Appearance, at: Point, class: Class) -> Shape {
+    let corners: &[_] = match appearance.badge {
         0 => &[(-45, -45), (45, -45), (45, 45), (-45, 45)],
         1 => return Shape::Circle { at, radius: px(5), class },
         2 => &[(0, -55), (55, 42), (-55, 42)],

@@ -82,7 +82,7 @@ pub(super) struct PauseProps {
     pub frame: Frame,
     pub selected: bool,
     pub editable: bool,
-    pub only: Option<Rc<Vec<(TimelineItem, Part)>>>,
+    pub enabled_parts: Option<Rc<Vec<(TimelineItem, Part)>>>,
 }
 
 /// Renders the tooltip of a pause, and sliders for its body and both ends.
@@ -90,7 +90,11 @@ pub(super) fn pause(props: &PauseProps) -> Html {
     let PauseProps { pause, frame, .. } = props;
     let name = pause.name.as_deref().unwrap_or_default();
     let allows = |part| {
-        props.editable && props.only.as_ref().is_none_or(|only| only.contains(&(pause.item, part)))
+        props.editable
+            && props
+                .enabled_parts
+                .as_ref()
+                .is_none_or(|enabled_parts| enabled_parts.contains(&(pause.item, part)))
     };
     // Thin blocks have close neighbors, which leave no room for a wide ring.
     let (_, (near, far)) = frame.orientation.spans(pause.area);
@@ -98,12 +102,12 @@ pub(super) fn pause(props: &PauseProps) -> Html {
     let (hit, ring) = (rect(pause.area, Px::ZERO, "hit"), rect(ring, px(6), "ring ring-body"));
     let body = if allows(Part::Body) {
         let mut group = item_group(pause.item, "grip", format!("{}-body", pause.test_id));
-        let (start, length) =
+        let (start, duration) =
             (pause.range.from, describe::duration(pause.duration.unwrap_or_default()));
         slider(&mut group, frame, name, [Instant::ZERO, start, frame.until]);
         group.add_attribute(
             "aria-valuetext",
-            format!("starts {}, lasts {length}", frame.time(start)),
+            format!("starts {}, lasts {duration}", frame.time(start)),
         );
         group.add_attribute("data-grip", "body");
         group.add_children([hit, ring]);
@@ -163,9 +167,9 @@ fn item_group(item: TimelineItem, class: &'static str, test_id: String) -> VTag 
         TimelineItem::Message(name) => set("data-message", &name.label().0),
         TimelineItem::Fault(index) => set("data-fault", &index),
         TimelineItem::Transfer(index) => set("data-transfer", &index),
-        TimelineItem::Pause { process, index: place } => {
+        TimelineItem::Pause { process, index } => {
             set("data-process", &process.0);
-            set("data-place", &place);
+            set("data-place", &index);
         }
         TimelineItem::Step { process, step } => {
             set("data-process", &process.0);

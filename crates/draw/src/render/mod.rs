@@ -46,14 +46,14 @@ pub struct TimelineProps {
     pub selected: Option<TimelineItem>,
     /// The operations whose outcome differs in the compared run.
     pub differing: Rc<Vec<RecordId>>,
-    /// A pause and the length at which it would cause harm.
+    /// A pause and the duration at which it would cause harm.
     pub limit: Option<(TimelineItem, Duration)>,
     /// Outlines of the unedited run.
     pub original: Rc<OriginalOverlay>,
     /// Whether to render handles.
     pub editable: bool,
     /// Restricts the handles to these parts of pauses. `None` enables all handles.
-    pub only: Option<Rc<Vec<(TimelineItem, Part)>>>,
+    pub enabled_parts: Option<Rc<Vec<(TimelineItem, Part)>>>,
     /// A prefix for element ids that is unique within the document.
     pub id: AttrValue,
 }
@@ -71,7 +71,7 @@ impl TimelineProps {
             limit: None,
             original: Rc::default(),
             editable: false,
-            only: None,
+            enabled_parts: None,
             id: id.into(),
         }
     }
@@ -92,7 +92,7 @@ pub fn timeline(props: &TimelineProps) -> Html {
             .collect()
     };
     let chip = playhead.map(|at| frame.playhead_chip(at).0);
-    let limit = props.limit.and_then(|(item, length)| scene.limit(item, length));
+    let limit = props.limit.and_then(|(item, duration)| scene.limit(item, duration));
     // Text comes after the veil, so that it stays legible.
     html! {
         <svg class={frame.orientation.svg_class()} data-testid="timeline" width={w} height={h}
@@ -148,11 +148,16 @@ fn section((shapes, renderer): &(Shared<Vec<Shape>>, Renderer)) -> Html {
 
 /// Renders all handles. Their order never changes, because moving an element takes its focus away.
 fn all_handles(props: &TimelineProps) -> Html {
-    let TimelineProps { scene, before_drag, selected, editable, only, .. } = props;
+    let TimelineProps { scene, before_drag, selected, editable, enabled_parts, .. } = props;
     let before_drag = before_drag.as_ref().unwrap_or(scene);
-    let others = before_drag.lanes.iter().filter(|_| *editable && only.is_none()).map(|lane| {
-        keyed(lane.process.0, (Rc::clone(&lane.handles).into(), before_drag.frame), handles::others)
-    });
+    let others =
+        before_drag.lanes.iter().filter(|_| *editable && enabled_parts.is_none()).map(|lane| {
+            keyed(
+                lane.process.0,
+                (Rc::clone(&lane.handles).into(), before_drag.frame),
+                handles::others,
+            )
+        });
     let pauses = scene.lanes.iter().flat_map(Lane::pauses).map(|pause| {
         let (frame, selected) = (scene.frame, *selected == Some(pause.item));
         let props = PauseProps {
@@ -160,7 +165,7 @@ fn all_handles(props: &TimelineProps) -> Html {
             frame,
             selected,
             editable: *editable,
-            only: only.clone(),
+            enabled_parts: enabled_parts.clone(),
         };
         keyed(pause.test_id.as_str(), props, handles::pause)
     });

@@ -45,7 +45,9 @@ pub(super) fn veil(scene: &Scene, playhead: Instant) -> Html {
 pub(super) fn dimmed_text(shapes: &Shared<Vec<Shape>>) -> Html {
     let dimmed = shapes.iter().flat_map(Shape::parts).filter_map(|shape| match shape {
         Shape::Text(label) => Some(text(label, label.class.dimmed()?)),
-        Shape::Badge { at, look, class } => Some(plain(&[badge(*look, *at, class.dimmed()?)])),
+        Shape::Badge { at, appearance, class } => {
+            Some(plain(&[badge(*appearance, *at, class.dimmed()?)]))
+        }
         _ => None,
     });
     html! { <g>{ for dimmed }</g> }

@@ -50,7 +50,9 @@ impl Renderer {
             Shape::Circle { at, radius, class } => html! {
                 <circle class={class.to_string()} cx={at.x} cy={at.y} r={*radius} />
             },
-            Shape::Badge { at, look, class } => self.shape(&glyphs::badge(*look, *at, *class)),
+            Shape::Badge { at, appearance, class } => {
+                self.shape(&glyphs::badge(*appearance, *at, *class))
+            }
             Shape::Sign { at, radius, sign } => self.shapes(&glyphs::sign(*sign, *at, *radius)),
             Shape::Text(label) => text(label, label.class),
             Shape::Figure(figure) => self.figure(figure),

@@ -78,10 +78,10 @@ fn dragging_a_pause_keeps_the_other_handles() {
         let layout = Layout::full(1034);
         Rc::new(Scene::new(&run, &layout))
     };
-    let draw = |held: Option<Rc<Scene>>| {
+    let draw = |before_drag: Option<Rc<Scene>>| {
         let picture = TimelineProps::picture(scene(true), "ll");
         crate::part::render_to_string(
-            TimelineProps { before_drag: held, editable: true, ..picture },
+            TimelineProps { before_drag, editable: true, ..picture },
             timeline,
         )
     };
@@ -91,9 +91,9 @@ fn dragging_a_pause_keeps_the_other_handles() {
         title.split_once("</title>").unwrap().0.to_owned()
     };
     assert!(title(&draw(None)).contains("rejected"));
-    let held = draw(Some(scene(false)));
-    assert!(title(&held).contains("accepted"), "expected the old title: {}", title(&held));
-    assert!(held.contains("data-testid=\"write-A-1\" data-outcome=\"rejected\""), "shapes update");
+    let svg = draw(Some(scene(false)));
+    assert!(title(&svg).contains("accepted"), "expected the old title: {}", title(&svg));
+    assert!(svg.contains("data-testid=\"write-A-1\" data-outcome=\"rejected\""), "shapes update");
 }
 
 #[test]
@@ -131,8 +131,8 @@ fn marks_differ_without_their_colors() {
     // Clients that share a hue do not share a badge.
     let clients: Vec<_> =
         (0..36).map(|n| Appearance::for_client(leaseline::id::ProcessId(n))).collect();
-    for (n, look) in clients.iter().enumerate() {
-        assert!(!clients[..n].contains(look), "client {n}");
+    for (n, appearance) in clients.iter().enumerate() {
+        assert!(!clients[..n].contains(appearance), "client {n}");
     }
 }
 

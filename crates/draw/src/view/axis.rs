@@ -25,8 +25,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Vec<Label> {
     for gap in frame.scale.gaps().iter() {
         let Some(area) = frame.area(gap, frame.lanes) else { continue };
         canvas.add(Depth::Grid, Shape::rect(area, "break"));
-        let length = describe::duration(gap.duration());
-        labels.push(strategy.tick_label(frame, center(frame.span(gap)), &length));
+        let duration = describe::duration(gap.duration());
+        labels.push(strategy.tick_label(frame, center(frame.span(gap)), &duration));
     }
     labels
 }

@@ -153,7 +153,7 @@ impl<'a> Canvas<'a> {
     }
 
     /// Directs output to the lane of a process, or to the background.
-    pub(super) fn select(&mut self, process: Option<ProcessId>) {
+    pub(super) fn select_lane(&mut self, process: Option<ProcessId>) {
         self.current = self.lanes.iter().position(|lane| Some(lane.process) == process);
     }
 
@@ -257,8 +257,8 @@ impl<'a> Canvas<'a> {
         let placements = self.strategy.placements(self.frame, site);
         if !texts.is_empty() && !placements.is_empty() && self.requests.len() < MAX_LABELS * 4 {
             let within = self.strategy.label_bounds(self.frame, self.lane());
-            let crossings = self.strategy.max_crossings(priority);
-            let request = LabelRequest { texts, tone, placements, within, crossings };
+            let max_crossings = self.strategy.max_crossings(priority);
+            let request = LabelRequest { texts, tone, placements, within, max_crossings };
             self.requests.push((priority, self.current, request));
         }
     }

@@ -24,7 +24,7 @@ pub(super) fn find<'a>(
     for span in &canvas.history.faults {
         let info = canvas.info.faults.get(usize::from(span.fault));
         let Some(info) = info.filter(|info| filter(span, info)) else { continue };
-        let end = info.duration.map_or(until, |length| (info.at + length).min(until));
+        let end = info.duration.map_or(until, |duration| (info.at + duration).min(until));
         // Several processes can record one fault, and a slow restart includes a crash.
         faults.retain(|fault| fault.info.index != info.index);
         faults.push(Fault { info, range: TimeRange::new(info.at, end), record: span.start_record });

@@ -50,7 +50,7 @@ pub struct Fold {
     /// The time from the first hidden request until the last one completes.
     pub range: TimeRange,
     /// The number of hidden requests.
-    pub hidden: usize,
+    pub hidden_count: usize,
     /// The record of the first hidden request.
     pub(super) first: RecordId,
 }
@@ -60,7 +60,7 @@ pub struct Fold {
 pub struct Folds {
     /// The send record and fold index of each hidden request, sorted by record.
     hidden: Vec<(RecordId, usize)>,
-    rows: Vec<Fold>,
+    folds: Vec<Fold>,
     /// The bracket that the user has expanded.
     expanded: Option<Bracket>,
 }
@@ -112,21 +112,21 @@ impl<'a> Classifier<'a> {
         if !request.duplicates.is_empty() || self.in_chain.contains(&request.record) {
             return None;
         }
-        let all = self.folding != Folding::Denials;
+        let folds_all_kinds = self.folding != Folding::Denials;
         let arrival = request.arrival?;
-        if let Some(cause) = arrival.lost {
+        if let Some(cause) = arrival.loss {
             // A message dropped by its own fault stays visible.
-            let is_cut = cause == LossCause::Partition && all;
+            let is_cut = cause == LossCause::Partition && folds_all_kinds;
             let is_renewal = request.name.kind == RequestKind::Renew;
             return (is_cut && is_renewal).then_some((request, FoldKind::RenewalLost, arrival.at));
         }
         let index = self.responses.partition_point(|(id, _)| *id < request.record);
         let (_, response) = self.responses.get(index).filter(|(id, _)| *id == request.record)?;
-        let received = response.arrival.filter(|arrival| arrival.lost.is_none())?.at;
+        let received = response.arrival.filter(|arrival| arrival.loss.is_none())?.at;
         let result = match (&response.payload, request.name.kind) {
             (Payload::Denied { .. }, _) => FoldKind::Denied,
-            (_, RequestKind::Renew) if all => FoldKind::Renewed,
-            (Payload::WriteResponse { outcome: Outcome::Accepted, .. }, _) if all => {
+            (_, RequestKind::Renew) if folds_all_kinds => FoldKind::Renewed,
+            (Payload::WriteResponse { outcome: Outcome::Accepted, .. }, _) if folds_all_kinds => {
                 let mut writes = self.history.writes.iter();
                 let write = writes.find(|write| write.sent_record == Some(request.record))?;
                 (!write.stale && !write.late).then_some(FoldKind::Written)?
@@ -139,7 +139,7 @@ impl<'a> Classifier<'a> {
 }
 
 fn latency(message: &Message) -> Option<Duration> {
-    Some(message.arrives?.since(message.sent))
+    Some(message.arrives_at?.since(message.sent_at))
 }
 
 impl FoldKind {
@@ -176,46 +176,47 @@ impl Folds {
         for client in 0..classifier.history.clients.len() {
             let client = ProcessId(client as u8);
             // Renewals interleave with writes, so track one series per kind and recipient.
-            let mut rows: Vec<((RequestKind, ProcessId), Vec<Exchange<'_>>)> = Vec::new();
+            let mut open_series: Vec<((RequestKind, ProcessId), Vec<Exchange<'_>>)> = Vec::new();
             let messages = classifier.history.messages.iter();
             for request in messages.filter(|message| message.from == client && !message.name.reply)
             {
                 let key = (request.name.kind, request.to);
-                let index = rows.iter().position(|(other, _)| *other == key).unwrap_or_else(|| {
-                    rows.push((key, Vec::new()));
-                    rows.len() - 1
-                });
-                let row = &mut rows[index].1;
+                let index =
+                    open_series.iter().position(|(other, _)| *other == key).unwrap_or_else(|| {
+                        open_series.push((key, Vec::new()));
+                        open_series.len() - 1
+                    });
+                let series = &mut open_series[index].1;
                 let exchange = classifier.classify(request);
-                if row.last().map(|exchange| exchange.1) != exchange.map(|exchange| exchange.1) {
-                    folds.close(row);
+                if series.last().map(|exchange| exchange.1) != exchange.map(|exchange| exchange.1) {
+                    folds.finish_series(series);
                 }
-                row.extend(exchange);
+                series.extend(exchange);
             }
-            rows.iter_mut().for_each(|(_, row)| folds.close(row));
+            open_series.iter_mut().for_each(|(_, series)| folds.finish_series(series));
         }
         folds.hidden.sort_by_key(|(record, _)| *record);
         folds
     }
 
-    fn close(&mut self, row: &mut Vec<Exchange<'_>>) {
-        let all = std::mem::take(row);
-        let Some(&(request, result, _)) = all.first() else { return };
+    fn finish_series(&mut self, series: &mut Vec<Exchange<'_>>) {
+        let exchanges = std::mem::take(series);
+        let Some(&(request, result, _)) = exchanges.first() else { return };
         let bracket = Bracket { client: request.from, to: request.to, result };
         if self.expanded == Some(bracket) {
             return;
         }
         let kept_at_end = usize::from(result == FoldKind::Written);
-        let hidden = &all[1..all.len().saturating_sub(kept_at_end).max(1)];
+        let hidden = &exchanges[1..exchanges.len().saturating_sub(kept_at_end).max(1)];
         if let (Some((first, ..)), Some((.., end))) = (hidden.first(), hidden.last())
             && hidden.len() + 1 >= MIN_SERIES_LEN
         {
-            let index = self.rows.len();
+            let index = self.folds.len();
             self.hidden.extend(hidden.iter().map(|(request, ..)| (request.record, index)));
-            self.rows.push(Fold {
+            self.folds.push(Fold {
                 bracket,
-                range: TimeRange::new(first.sent, *end),
-                hidden: hidden.len(),
+                range: TimeRange::new(first.sent_at, *end),
+                hidden_count: hidden.len(),
                 first: first.record,
             });
         }
@@ -223,9 +224,9 @@ impl Folds {
 
     /// Returns the index and the fold that hide a request, given its send record.
     pub fn find(&self, request: &Record) -> Option<(usize, Fold)> {
-        let found = self.hidden.binary_search_by_key(&request.number, |(record, _)| *record);
-        let (_, index) = self.hidden[found.ok()?];
-        Some((index, self.rows[index]))
+        let position = self.hidden.binary_search_by_key(&request.number, |(record, _)| *record);
+        let (_, index) = self.hidden[position.ok()?];
+        Some((index, self.folds[index]))
     }
 
     /// Returns whether a request is folded, given its send record.
@@ -235,9 +236,9 @@ impl Folds {
 
     /// Returns whether a client has a bracket of denied requests.
     pub(super) fn has_denials(&self, client: ProcessId) -> bool {
-        self.rows
+        self.folds
             .iter()
-            .any(|row| row.bracket.client == client && row.bracket.result == FoldKind::Denied)
+            .any(|fold| fold.bracket.client == client && fold.bracket.result == FoldKind::Denied)
     }
 }
 
@@ -248,8 +249,8 @@ pub(super) fn draw(
     across: impl Fn(&Canvas<'_>, &Fold) -> Option<Px>,
 ) {
     let brackets = |terse| -> Vec<_> {
-        let rows = canvas.folds.rows.iter();
-        rows.filter_map(|row| bracket(canvas.frame, row, across(canvas, row)?, terse)).collect()
+        let folds = canvas.folds.folds.iter();
+        folds.filter_map(|fold| bracket(canvas.frame, fold, across(canvas, fold)?, terse)).collect()
     };
     let preferred = brackets(canvas.metrics.terse);
     let collide = preferred.windows(2).any(|pair| pair[0].0.overlaps(pair[1].0));
@@ -266,24 +267,24 @@ pub(super) fn draw(
 }
 
 /// Returns the area of a bracket's button, and the bracket.
-fn bracket(frame: &Frame, row: &Fold, across: Px, terse: bool) -> Option<(Area, Figure)> {
-    let middle = frame.area(row.range, (across, across))?.middle();
-    let noun = match row.bracket.result {
+fn bracket(frame: &Frame, fold: &Fold, across: Px, terse: bool) -> Option<(Area, Figure)> {
+    let middle = frame.area(fold.range, (across, across))?.middle();
+    let noun = match fold.bracket.result {
         FoldKind::Denied => "requests denied",
         FoldKind::Renewed => "renewals",
         FoldKind::RenewalLost => "renewals lost",
         FoldKind::Written => "writes accepted",
     };
-    let (long, look) =
-        (format!("{} more {noun}", row.hidden), Appearance::for_client(row.bracket.client));
+    let (long, appearance) =
+        (format!("{} more {noun}", fold.hidden_count), Appearance::for_client(fold.bracket.client));
     let fits = frame.plot().x + Font::LABEL.width(&long).half() <= middle.x;
-    let text = if terse || !fits { &format!("+{}", row.hidden) } else { &long };
+    let text = if terse || !fits { &format!("+{}", fold.hidden_count) } else { &long };
     let pill = Area::centered(middle, Font::LABEL.width(text) + px(18), px(20));
     let figure = Figure::new(vec![
-        Shape::lines([frame.line(row.range, across)], look.stroke().with("m")),
-        Shape::rounded(pill, px(10), look.stroke()),
-        Label::centered(text, middle, Tone::Holder(look.hue)).into(),
+        Shape::lines([frame.line(fold.range, across)], appearance.stroke().with("m")),
+        Shape::rounded(pill, px(10), appearance.stroke()),
+        Label::centered(text, middle, Tone::Holder(appearance.hue)).into(),
     ]);
     let title = format!("{long} in a row. Click to expand.");
-    Some((pill, figure.class("fold").subject(Subject::Fold(row.bracket)).title(title)))
+    Some((pill, figure.class("fold").subject(Subject::Fold(fold.bracket)).title(title)))
 }

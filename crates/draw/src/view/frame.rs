@@ -92,8 +92,8 @@ impl Frame {
 
     /// Returns the visible part of a bar, if any.
     pub(crate) fn area(&self, range: TimeRange, across: Span) -> Option<Area> {
-        let shown = self.scale.range();
-        let is_visible = range.from.max(shown.from) < range.to.min(shown.to);
+        let visible = self.scale.range();
+        let is_visible = range.from.max(visible.from) < range.to.min(visible.to);
         is_visible.then(|| self.orientation.area(self.span(range), across))
     }
 

@@ -13,13 +13,13 @@ pub struct Gaps {
 }
 
 impl Gaps {
-    /// Finds the idle intervals that are longer than the rest of the run combined. `busy` lists the
-    /// event times in any order, and `until` is the end of the run.
-    pub fn from_events(mut busy: Vec<Instant>, until: Instant) -> Self {
-        busy.retain(|at| *at < until);
-        busy.extend([Instant::ZERO, until]);
-        busy.sort_by_key(|at| *at);
-        let mut idle: Vec<TimeRange> = busy
+    /// Finds the idle intervals that are longer than the rest of the run combined. `event_times`
+    /// may be in any order, and `until` is the end of the run.
+    pub fn from_events(mut event_times: Vec<Instant>, until: Instant) -> Self {
+        event_times.retain(|at| *at < until);
+        event_times.extend([Instant::ZERO, until]);
+        event_times.sort_by_key(|at| *at);
+        let mut idle: Vec<TimeRange> = event_times
             .windows(2)
             .map(|pair| TimeRange::new(pair[0], pair[1]))
             .filter(|range| range.duration().micros() > until.micros() / 100)
@@ -36,13 +36,13 @@ impl Gaps {
             long.push(range);
         }
         // Leave a margin, so that neighboring events do not touch the axis break.
-        let (edge, collapsed) =
+        let (margin, collapsed) =
             (Duration::from_micros(remaining / 16), Duration::from_micros(remaining / 10));
-        long.retain(|range| range.duration() > edge + edge + collapsed);
+        long.retain(|range| range.duration() > margin + margin + collapsed);
         long.sort_by_key(|range| range.from);
         let mut gaps = Self { collapsed, ..Self::default() };
         for (slot, range) in gaps.list.iter_mut().zip(long) {
-            *slot = Some(TimeRange::new(range.from + edge, range.to - edge));
+            *slot = Some(TimeRange::new(range.from + margin, range.to - margin));
         }
         gaps
     }
@@ -67,12 +67,12 @@ impl Gaps {
         let collapsed = self.collapsed.micros() as f64;
         let mut saved = 0.0;
         for gap in self.iter() {
-            let (from, length) = (gap.from.micros() as f64, gap.duration().micros() as f64);
+            let (from, duration) = (gap.from.micros() as f64, gap.duration().micros() as f64);
             if micros <= from {
                 break;
             }
-            let inside = (micros - from).min(length);
-            saved += inside - inside / length * collapsed;
+            let inside = (micros - from).min(duration);
+            saved += inside - inside / duration * collapsed;
         }
         micros - saved
     }
@@ -82,13 +82,13 @@ impl Gaps {
         let collapsed = self.collapsed.micros() as f64;
         let mut added = 0.0;
         for gap in self.iter() {
-            let length = gap.duration().micros() as f64;
+            let duration = gap.duration().micros() as f64;
             let from = gap.from.micros() as f64 - added;
             if micros <= from {
                 break;
             }
             let inside = (micros - from).min(collapsed);
-            added += inside / collapsed * length - inside;
+            added += inside / collapsed * duration - inside;
         }
         micros + added
     }
@@ -126,10 +126,10 @@ mod tests {
         let gaps = suspended();
         for seconds in (0..1810).step_by(7) {
             let micros = (seconds * 1_000_000) as f64;
-            let back = gaps.expand(gaps.compress(micros));
-            assert!((back - micros).abs() < 1.0, "{seconds}: {back}");
+            let restored = gaps.expand(gaps.compress(micros));
+            assert!((restored - micros).abs() < 1.0, "{seconds}: {restored}");
         }
-        let whole = gaps.compress(1_810_000_000.0);
-        assert!(whole < 30_000_000.0, "{whole}");
+        let total = gaps.compress(1_810_000_000.0);
+        assert!(total < 30_000_000.0, "{total}");
     }
 }

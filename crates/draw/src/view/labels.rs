@@ -82,7 +82,7 @@ pub(super) struct LabelRequest {
     pub placements: Vec<Placement>,
     pub within: Area,
     /// The number of lines that may cross the label.
-    pub crossings: usize,
+    pub max_crossings: usize,
 }
 
 impl Tone {
@@ -139,14 +139,14 @@ impl Label {
 }
 
 impl LabelRequest {
-    /// Creates a request that two lines may cross.
+    /// Creates a request for a label that up to two lines may cross.
     pub(super) const fn new(
         texts: Vec<String>,
         tone: Tone,
         placements: Vec<Placement>,
         within: Area,
     ) -> Self {
-        Self { texts, tone, placements, within, crossings: 2 }
+        Self { texts, tone, placements, within, max_crossings: 2 }
     }
 }
 
@@ -183,7 +183,7 @@ fn anchored(text: Area, at: Point, anchor: Anchor) -> Area {
 pub(super) struct Placer {
     bounds: Area,
     columns: i32,
-    taken: Vec<Vec<Area>>,
+    occupied: Vec<Vec<Area>>,
     lines: Vec<Vec<(Point, Point)>>,
 }
 
@@ -198,13 +198,13 @@ impl Placer {
     pub(super) fn new(bounds: Area) -> Self {
         let columns = (bounds.w.0 / CELL.0 + 1).max(1);
         let cells = (columns * (bounds.h.0 / CELL.0 + 1).max(1)) as usize;
-        Self { bounds, columns, taken: vec![Vec::new(); cells], lines: vec![Vec::new(); cells] }
+        Self { bounds, columns, occupied: vec![Vec::new(); cells], lines: vec![Vec::new(); cells] }
     }
 
     /// Keeps this rectangle free of labels.
     pub(super) fn block(&mut self, area: Area) {
         for cell in self.cells(area) {
-            self.taken[cell].push(area);
+            self.occupied[cell].push(area);
         }
     }
 
@@ -228,7 +228,7 @@ impl Placer {
         self.bounds.covers(area)
             && self
                 .cells(area)
-                .all(|cell| !self.taken[cell].iter().any(|other| other.overlaps(area)))
+                .all(|cell| !self.occupied[cell].iter().any(|other| other.overlaps(area)))
     }
 
     /// Picks the best text and position that fit, and reserves the space.
@@ -243,25 +243,26 @@ impl Placer {
                     break;
                 }
                 let area = anchored(size, placement.at, placement.anchor);
-                let lead = placement.leader.map(|(from, to)| Area::between(from, to).grown(px(1)));
+                let leader =
+                    placement.leader.map(|(from, to)| Area::between(from, to).grown(px(1)));
                 let blocked = |area| !request.within.covers(area) || !self.is_free(area);
-                if blocked(area) || lead.is_some_and(|lead| !self.is_free(lead)) {
+                if blocked(area) || leader.is_some_and(|leader| !self.is_free(leader)) {
                     continue;
                 }
                 let crossings = self.crossings(area);
                 let cost = cost + crossings * 10;
-                if crossings <= request.crossings && best.is_none_or(|(min, ..)| cost < min) {
+                if crossings <= request.max_crossings && best.is_none_or(|(min, ..)| cost < min) {
                     best = Some((cost, n, *placement, area));
                 }
             }
         }
         let (_, n, placement, area) = best?;
         // Without a margin, adjacent labels would read as one.
-        let around = area.grown(px(2));
+        let padded = area.grown(px(2));
         self.block(Area {
-            x: around.x - SIDE_MARGIN,
-            w: around.w + SIDE_MARGIN + SIDE_MARGIN,
-            ..around
+            x: padded.x - SIDE_MARGIN,
+            w: padded.w + SIDE_MARGIN + SIDE_MARGIN,
+            ..padded
         });
         if let Some((from, to)) = placement.leader {
             self.block(Area::between(from, to).grown(px(1)));
@@ -292,7 +293,7 @@ impl Placer {
     }
 
     fn cells(&self, area: Area) -> impl Iterator<Item = usize> + use<> {
-        let rows = self.taken.len() as i32 / self.columns;
+        let rows = self.occupied.len() as i32 / self.columns;
         let span = |low: Px, length: Px, count: i32| {
             let first = (low.0.div_euclid(CELL.0)).clamp(0, count - 1);
             let last = ((low + length).0.div_euclid(CELL.0)).clamp(0, count - 1);
@@ -326,7 +327,7 @@ mod tests {
             tone: Tone::Plain,
             placements,
             within: Area::between(at(0, 0), at(400, 200)),
-            crossings: 1,
+            max_crossings: 1,
         }
     }
 
@@ -337,7 +338,7 @@ mod tests {
     #[test]
     fn labels_avoid_earlier_labels() {
         let mut placer = placer();
-        let first = placer.place(request(&["refused"], &[(10, 50)])).unwrap().0;
+        let first = placer.place(request(&["denied"], &[(10, 50)])).unwrap().0;
         let second = placer.place(request(&["granted"], &[(20, 50), (20, 80)])).unwrap().0;
         assert_eq!(second.at, at(20, 80));
         assert!(!first.area().overlaps(second.area()));
@@ -359,9 +360,9 @@ mod tests {
         let mut placer = placer();
         placer.block(Area::between(at(60, 0), at(400, 200)));
         let label =
-            placer.place(request(&["refused: A holds it", "refused"], &[(10, 50)])).unwrap().0;
-        assert_eq!(label.text, "refused");
-        assert_eq!(label.full.as_deref(), Some("refused: A holds it"));
+            placer.place(request(&["denied: A holds it", "denied"], &[(10, 50)])).unwrap().0;
+        assert_eq!(label.text, "denied");
+        assert_eq!(label.full.as_deref(), Some("denied: A holds it"));
     }
 
     #[test]

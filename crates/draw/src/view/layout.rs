@@ -62,9 +62,9 @@ pub enum Density {
 }
 
 /// The maximum width of a vertical layout, in pixels.
-const NARROW: u32 = 640;
+const MAX_VERTICAL_WIDTH: u32 = 640;
 /// The corresponding limit for embeds, which need less width.
-const NARROW_MIN: u32 = 480;
+const MAX_VERTICAL_EMBED_WIDTH: u32 = 480;
 
 impl Layers {
     /// All layers enabled.
@@ -75,17 +75,20 @@ impl Layers {
 impl Layout {
     /// Creates a fully detailed layout, `width` pixels wide.
     pub const fn full(width: u32) -> Self {
-        Self::new(width, Density::Full, NARROW)
+        Self::new(width, Density::Full, MAX_VERTICAL_WIDTH)
     }
 
     /// Creates a layout for an embed, `width` pixels wide.
     pub const fn min(width: u32) -> Self {
-        Self::new(width, Density::Min, NARROW_MIN)
+        Self::new(width, Density::Min, MAX_VERTICAL_EMBED_WIDTH)
     }
 
-    const fn new(width: u32, density: Density, narrow: u32) -> Self {
-        let orientation =
-            if width <= narrow { Orientation::Vertical } else { Orientation::Horizontal };
+    const fn new(width: u32, density: Density, max_vertical_width: u32) -> Self {
+        let orientation = if width <= max_vertical_width {
+            Orientation::Vertical
+        } else {
+            Orientation::Horizontal
+        };
         let layers = Layers::ALL;
         Self {
             width,

@@ -59,30 +59,30 @@ fn block(
         Figure::new(vec![rect, Shape::lines(due, "due")]).record(pause.start_record),
     );
 
-    let length = pause.ends.since(range.from);
-    let (cause, time) = (describe::pause_cause(info.cause), describe::duration(length));
+    let duration = pause.ends_at.since(range.from);
+    let (cause, time) = (describe::pause_cause(info.cause), describe::duration(duration));
     let texts = texts!["{thread}{cause}, {time}", "{cause}, {time}", "{time}"];
-    let written = write_on(canvas, area, &texts, &delayed);
+    let inner_text = label_block(canvas, area, &texts, &delayed);
     if canvas.metrics.room > Room::Tight {
         let short = cause.strip_suffix(" pause").unwrap_or(cause);
-        let missing = match written {
+        let outer_texts = match inner_text {
             None => texts!["{cause}\n{time}", "{short}\n{time}", "{time}"],
             Some(text) if text == time => texts!["{cause}", "{short}"],
             Some(_) => Vec::new(),
         };
-        canvas.label(Priority::State, Site::Pause(area), Tone::Strong, missing);
+        canvas.label(Priority::State, Site::Pause(area), Tone::Strong, outer_texts);
     }
 
     let subject = describe::capitalized(&describe::pause_subject(info, canvas.info.name(process)));
-    let (from, to) = (frame.time(range.from), frame.time(pause.ends));
+    let (from, to) = (frame.time(range.from), frame.time(pause.ends_at));
     let mut title =
-        format!("{subject} is {}, from {from} to {to}", describe::pause_effect(info, length));
+        format!("{subject} is {}, from {from} to {to}", describe::pause_effect(info, duration));
     title.extend(delayed.iter().map(|(_, texts)| format!("; {}", texts[0])));
     canvas.handle(Handle {
         item: TimelineItem::Pause { process, index: info.index },
         area,
         range,
-        duration: Some(length),
+        duration: Some(duration),
         record: Some(pause.start_record),
         test_id: format!("pause-{}-{}", canvas.info.name(process), info.index + 1),
         name: Some(name),
@@ -114,7 +114,7 @@ fn delayed_steps(
 
 /// Writes the pause symbol, one of `texts`, and the delayed steps on a block. Returns the text that
 /// fit, if any.
-fn write_on(
+fn label_block(
     canvas: &mut Canvas<'_>,
     block: Area,
     texts: &[String],
@@ -138,8 +138,9 @@ fn write_on(
         [first_due, end].into_iter().find_map(|end| fit(texts, (start, end), Tone::Pause))?;
     let text = last.text.clone();
     for (at, texts) in delayed {
-        let (due, ((_, taken), _)) = (frame.along(*at), orientation.spans(last.area()));
-        if let Some(next) = fit(texts, (due + px(6), end), Tone::Plain).filter(|_| taken <= due) {
+        let (due, ((_, label_end), _)) = (frame.along(*at), orientation.spans(last.area()));
+        if let Some(next) = fit(texts, (due + px(6), end), Tone::Plain).filter(|_| label_end <= due)
+        {
             canvas.add(Depth::Text, std::mem::replace(&mut last, next));
         }
     }
@@ -148,7 +149,7 @@ fn write_on(
 }
 
 impl Scene {
-    /// Draws the extension that would bring a pause to the `harmful` length.
+    /// Draws the extension that would bring a pause to the `harmful` duration.
     pub(crate) fn limit(&self, item: TimelineItem, harmful: Duration) -> Option<Shape> {
         let TimelineItem::Pause { process, .. } = item else { return None };
         let (frame, lane, pause) = (&self.frame, self.lane(process)?, self.handle(item)?);
@@ -163,7 +164,7 @@ impl Scene {
             describe::duration(harmful.saturating_sub(pause.duration?))
         );
         let background = self.background.iter().filter_map(Shape::as_label);
-        let taken: Vec<_> = lane.labels().chain(background).map(Label::area).collect();
+        let occupied: Vec<_> = lane.labels().chain(background).map(Label::area).collect();
         let placements = frame.orientation.strategy().placements(frame, Site::Limit(area));
         let callout = placements.into_iter().find_map(|placement| {
             let label = Label::new(&text, placement.at, placement.anchor, Tone::Outcome);
@@ -171,7 +172,7 @@ impl Scene {
             let leader = Shape::polyline(vec![from, Point::new(from.x, to.y), to], "lead");
             let is_free = lane.area.grown(px(6)).covers(area)
                 && area.y >= Px::ZERO
-                && !taken.iter().any(|other| other.overlaps(area));
+                && !occupied.iter().any(|other| other.overlaps(area));
             is_free.then(|| [leader, label.into()])
         });
         let mut shapes = vec![Shape::rect(area, "more")];

@@ -34,7 +34,7 @@ pub struct Area {
 /// An interval along or across the time axis.
 pub type Span = (Px, Px);
 
-/// Returns a length in whole pixels.
+/// Converts whole pixels to [`Px`].
 pub const fn px(pixels: i32) -> Px {
     Px(pixels * 10)
 }
@@ -108,8 +108,13 @@ impl Area {
     }
 
     /// Returns the rectangle with a margin added on every side.
-    pub fn grown(self, by: Px) -> Self {
-        Self { x: self.x - by, y: self.y - by, w: self.w + by + by, h: self.h + by + by }
+    pub fn grown(self, margin: Px) -> Self {
+        Self {
+            x: self.x - margin,
+            y: self.y - margin,
+            w: self.w + margin + margin,
+            h: self.h + margin + margin,
+        }
     }
 
     /// Returns the right edge.
@@ -151,21 +156,21 @@ impl Area {
     /// Returns the fractions of the segment from `a` to `b` at which it enters and leaves the
     /// rectangle, or `None` if it misses (Liang-Barsky clipping).
     pub fn clip_line(self, a: Point, b: Point) -> Option<(f64, f64)> {
-        let (mut enters, mut leaves) = (0.0_f64, 1.0_f64);
+        let (mut entry, mut exit) = (0.0_f64, 1.0_f64);
         let sides = [(a.x, b.x, self.x, self.right()), (a.y, b.y, self.y, self.bottom())];
         for (from, to, low, high) in sides {
-            let run = (to - from).get();
-            if run == 0.0 {
+            let delta = (to - from).get();
+            if delta == 0.0 {
                 if from < low || from > high {
                     return None;
                 }
                 continue;
             }
-            let (one, two) = ((low - from).get() / run, (high - from).get() / run);
-            enters = enters.max(one.min(two));
-            leaves = leaves.min(one.max(two));
+            let (t_low, t_high) = ((low - from).get() / delta, (high - from).get() / delta);
+            entry = entry.max(t_low.min(t_high));
+            exit = exit.min(t_low.max(t_high));
         }
-        (enters <= leaves).then_some((enters, leaves))
+        (entry <= exit).then_some((entry, exit))
     }
 }
 
@@ -213,8 +218,8 @@ mod tests {
 
     #[test]
     fn coordinates_format_as_svg_numbers() {
-        let shown = |tenths| Px(tenths).to_string();
-        assert_eq!([shown(0), shown(5), shown(-5), shown(120)], ["0", "0.5", "-0.5", "12"]);
+        let format = |tenths| Px(tenths).to_string();
+        assert_eq!([format(0), format(5), format(-5), format(120)], ["0", "0.5", "-0.5", "12"]);
         assert_eq!(Px::nearest(7.24), Px(72));
     }
 

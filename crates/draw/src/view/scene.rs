@@ -130,7 +130,7 @@ impl Scene {
             lanes.1 = track.lane.1;
             resources.push(track);
         }
-        let (size, axis) = orientation.strategy().enclose(layout, &scale, lanes);
+        let (size, axis) = orientation.strategy().size_and_axis(layout, &scale, lanes);
         let (until, time_format) = (run.plan.until(), info.time);
         let frame = Frame { orientation, scale, size, lanes, axis, until, time_format };
 
@@ -282,10 +282,10 @@ fn metrics(run: &Run, complete: &Run, layout: &Layout, levels: &[(ProcessId, Lev
             Gaps::default()
         },
         time_format: info.time,
-        clients: info.client_count as i32,
-        replicas: info.group.as_ref().map_or(0, |_| info.node_count as i32),
-        resources: levels.len() as i32,
-        waiters: complete.report.history.max_queue_len() as i32,
+        client_count: info.client_count as i32,
+        replica_count: info.group.as_ref().map_or(0, |_| info.node_count as i32),
+        resource_count: levels.len() as i32,
+        max_waiters: complete.report.history.max_queue_len() as i32,
         heading_width: clients.chain(resources).max().unwrap_or_default(),
     };
     layout.orientation.strategy().metrics(layout, &content)
@@ -293,9 +293,9 @@ fn metrics(run: &Run, complete: &Run, layout: &Layout, levels: &[(ProcessId, Lev
 
 /// Finds the long intervals in which nothing happens.
 pub fn idle_gaps(trace: &Trace, report: &Report, until: Instant) -> Gaps {
-    let mut busy: Vec<Instant> = trace.records.iter().map(|record| record.at).collect();
+    let mut event_times: Vec<Instant> = trace.records.iter().map(|record| record.at).collect();
     let held = report.history.grants.iter().flat_map(|grant| &grant.held);
-    let believed = report.history.beliefs().map(|belief| &belief.range);
-    busy.extend(held.chain(believed).map(|range| range.to));
-    Gaps::from_events(busy, until)
+    let beliefs = report.history.beliefs().map(|belief| &belief.range);
+    event_times.extend(held.chain(beliefs).map(|range| range.to));
+    Gaps::from_events(event_times, until)
 }

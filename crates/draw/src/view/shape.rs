@@ -52,7 +52,7 @@ pub enum Shape {
         /// The center.
         at: Point,
         /// The appearance that selects the icon.
-        look: Appearance,
+        appearance: Appearance,
         /// The CSS classes.
         class: Class,
     },
@@ -105,7 +105,7 @@ pub enum Subject {
         /// The fencing token, if the lock service issues one.
         token: Option<FencingToken>,
         /// The holder's appearance.
-        look: Appearance,
+        appearance: Appearance,
         /// The visible part of the bar.
         area: Area,
     },
@@ -142,7 +142,7 @@ pub struct Arrow {
     /// The head.
     pub to: Point,
     /// The state of the message at the head.
-    pub fate: Delivery,
+    pub delivery: Delivery,
     /// Whether a resource sends or receives the message.
     pub involves_resource: bool,
 }

@@ -51,13 +51,15 @@ impl Font {
         if self.width(text) <= width {
             return text.to_owned();
         }
-        let number = text.trim_end_matches(|c: char| c.is_ascii_digit()).len();
+        let digits_start = text.trim_end_matches(|c: char| c.is_ascii_digit()).len();
         let cut = |(head, end): (&str, &str)| {
             let offsets = head.char_indices().map(|(offset, c)| offset + c.len_utf8());
             let short = offsets.map(|offset| format!("{}…{end}", head[..offset].trim_end()));
             short.take_while(|candidate| self.width(candidate) <= width).last()
         };
-        cut(text.split_at(number)).or_else(|| cut((text, ""))).unwrap_or_else(|| "…".to_owned())
+        cut(text.split_at(digits_start))
+            .or_else(|| cut((text, "")))
+            .unwrap_or_else(|| "…".to_owned())
     }
 
     /// Wraps `text` at word boundaries to fit `max_width`.
@@ -106,9 +108,9 @@ mod tests {
         assert_eq!(font.truncate("storage", px(80)), "storage");
         let cut = font.truncate("a-rather-long-process-name", px(80));
         assert!(cut.ends_with('…') && font.width(&cut) <= px(80), "{cut}");
-        let [one, other] =
+        let [first, second] =
             ["controller-1", "controller-12"].map(|name| font.truncate(name, px(50)));
-        assert!(one.ends_with("…1") && other.ends_with("…12"), "{one} {other}");
+        assert!(first.ends_with("…1") && second.ends_with("…12"), "{first} {second}");
         assert!(Font::STRONG.width("storage") > font.width("storage"));
     }
 

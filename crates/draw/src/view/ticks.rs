@@ -26,11 +26,11 @@ pub(super) fn ticks(scale: &TimeScale, time: TimeFormat, min_spacing: f64) -> Ve
     // Add a minor tick halfway, if that falls on a whole microsecond.
     let minor_step = if step.is_multiple_of(2) { step / 2 } else { step };
     // Align ticks to the time of day, if the run has one.
-    let began = time.start;
-    let shift = began.unwrap_or_default().micros();
+    let start_time = time.start;
+    let shift = start_time.unwrap_or_default().micros();
     let (from, to) = (scale.range().from.micros() + shift, scale.range().to.micros() + shift);
     let span = Duration::from_micros(to - from);
-    let mut list = Vec::new();
+    let mut ticks = Vec::new();
     let mut at = from.div_ceil(minor_step) * minor_step;
     while at <= to {
         let instant = Instant::from_micros(at - shift);
@@ -38,21 +38,21 @@ pub(super) fn ticks(scale: &TimeScale, time: TimeFormat, min_spacing: f64) -> Ve
             at = (gap.to.micros() + shift).div_ceil(minor_step) * minor_step;
             continue;
         }
-        let text = at.is_multiple_of(step).then(|| match began {
+        let text = at.is_multiple_of(step).then(|| match start_time {
             Some(_) => describe::time_of_day(Duration::from_micros(at)),
             None => format_tick(at, step, span),
         });
-        list.push(Tick { at: instant, text });
+        ticks.push(Tick { at: instant, text });
         at += minor_step;
     }
     // Only the last label shows the unit.
-    if began.is_none()
-        && let Some(last) = list.iter_mut().rev().find_map(|tick| tick.text.as_mut())
+    if start_time.is_none()
+        && let Some(last) = ticks.iter_mut().rev().find_map(|tick| tick.text.as_mut())
     {
         last.push('\u{a0}');
         last.push_str(unit(span));
     }
-    list
+    ticks
 }
 
 /// Removes the unit from a tick's text.
@@ -71,9 +71,9 @@ fn round_step(micros: f64) -> u64 {
         }
         decade *= 10;
     }
-    let whole = STEPS.iter().map(|seconds| seconds * SECOND);
-    let fits = whole.clone().find(|&step| step as f64 >= micros);
-    fits.or(whole.max()).unwrap_or(SECOND)
+    let steps = STEPS.iter().map(|seconds| seconds * SECOND);
+    let smallest_fit = steps.clone().find(|&step| step as f64 >= micros);
+    smallest_fit.or(steps.max()).unwrap_or(SECOND)
 }
 
 /// Returns the unit for an axis that covers `span`.
@@ -101,11 +101,11 @@ fn format_tick(at: u64, step: u64, span: Duration) -> String {
 fn format_decimal(at: u64, unit: u64, step: u64) -> String {
     let (whole, mut rest) = (at / unit, at % unit);
     let mut text = whole.to_string();
-    let (mut size, mut point) = (unit, false);
+    let (mut size, mut has_point) = (unit, false);
     while !step.is_multiple_of(size) && size >= 10 {
-        if !point {
+        if !has_point {
             text.push('.');
-            point = true;
+            has_point = true;
         }
         size /= 10;
         text.push(char::from(b'0' + (rest / size) as u8));

@@ -44,13 +44,14 @@ fn section(key: &str) -> String {
     let anchor = |id: &str| format!("<a id=\"{key}-{id}\"></a>");
     let mut text = format!("\n## {system} {version}\n\nRecorded on {day}.\n\n");
     text += "| Behavior | Server | Model | Verdict |\n|---|---|---|---|\n";
-    for observed in behaviors {
-        let (model, verdict) = match model_responses(&observed.scenario) {
+    for observation in behaviors {
+        let (model, verdict) = match model_responses(&observation.scenario) {
             Err(_) => ("unsupported".to_owned(), "not compared"),
-            Ok(model) if observed.differences(&model).is_empty() => (cell(&model), "same"),
+            Ok(model) if observation.differences(&model).is_empty() => (cell(&model), "same"),
             Ok(model) => (cell(&model), "**differs**"),
         };
-        let (title, server) = (anchor(&observed.id) + &observed.title, cell(&observed.answers));
+        let (title, server) =
+            (anchor(&observation.id) + &observation.title, cell(&observation.answers));
         text += &format!("| {title} | {server} | {model} | {verdict} |\n");
     }
     for Probe { id, title } in found {

@@ -13,7 +13,7 @@ use leaseline::trace::Role;
 use leaseline::{Document, Run};
 use serde_json::Value;
 
-/// The systems that have a recording, in the order of the document.
+/// The systems that have a recording, in the order that `docs/conformance.md` lists them.
 pub const RECORDED_SYSTEMS: [&str; 7] =
     ["etcd", "zookeeper", "consul", "redis", "redlock", "database", "advisory-lock"];
 
@@ -26,8 +26,12 @@ pub fn model_responses(scenario: &Value) -> Result<Vec<Response>, Errors> {
     let Run { plan, report, .. } = Document::from_value(scenario.clone())?.scenario.run()?;
     let mut responses = Vec::new();
     let mut votes = Votes::default();
-    let mut delivered: Vec<_> =
-        report.history.messages.iter().filter_map(|sent| Some((sent.arrival?.at, sent))).collect();
+    let mut delivered: Vec<_> = report
+        .history
+        .messages
+        .iter()
+        .filter_map(|message| Some((message.arrival?.at, message)))
+        .collect();
     delivered.sort_by_key(|(at, _)| *at);
     for (at, message) in delivered {
         if plan.run_info.role(message.to) != Role::Client || !message.name.reply {
@@ -39,7 +43,7 @@ pub fn model_responses(scenario: &Value) -> Result<Vec<Response>, Errors> {
         let (answer, token) = match message.payload {
             Payload::Vote { .. } | Payload::Denied { .. } if is_vote => {
                 let node_count = plan.run_info.node_count;
-                let Some(answer) = votes.count(message.name, message.payload, node_count) else {
+                let Some(answer) = votes.tally(message.name, message.payload, node_count) else {
                     continue;
                 };
                 (answer, None)
@@ -67,7 +71,7 @@ struct Votes(Vec<(MessageName, bool)>);
 
 impl Votes {
     /// Adds a vote. Returns the outcome of the request if this vote decides it.
-    fn count(
+    fn tally(
         &mut self,
         name: MessageName,
         payload: Payload,
@@ -77,13 +81,13 @@ impl Votes {
         self.0.push((name, is_yes));
         let matching_votes = self.0.iter().filter(|vote| **vote == (name, is_yes)).count();
         let majority = node_count / 2 + 1;
-        let yes = match name.kind {
+        let success = match name.kind {
             RequestKind::Acquire => "granted",
             RequestKind::Renew => "renewed",
             _ => "released",
         };
         match is_yes {
-            true => (matching_votes == majority).then_some(yes),
+            true => (matching_votes == majority).then_some(success),
             false => (matching_votes == node_count - majority + 1).then_some("refused"),
         }
     }
@@ -101,7 +105,7 @@ impl Observation {
             let [min, max] = old.at.bounds();
             let allowed = min.saturating_sub(tolerance)..=max + tolerance;
             old.answer == new.answer
-                && rank(old, recorded) == rank(new, actual)
+                && token_rank(old, recorded) == token_rank(new, actual)
                 && new.at.bounds().iter().all(|at| allowed.contains(at))
         };
         let unexpected = actual.iter().filter(|response| find(recorded, &response.to).is_none());
@@ -109,8 +113,8 @@ impl Observation {
         for Response { to, .. } in recorded.iter().chain(unexpected) {
             let pair = [find(recorded, to), find(actual, to)];
             if !matches!(&pair, [Some(old), Some(new)] if agree(old, new)) {
-                let [old, new] =
-                    pair.map(|found| found.map_or("nothing".into(), |a| a.to_string()));
+                let [old, new] = pair
+                    .map(|found| found.map_or("nothing".into(), |response| response.to_string()));
                 differences.push(format!("{}: {to}: recorded {old}, got {new}", self.id));
             }
         }
@@ -119,7 +123,7 @@ impl Observation {
 }
 
 /// Counts the responses with a lower token.
-fn rank(response: &Response, all: &[Response]) -> Option<usize> {
+fn token_rank(response: &Response, all: &[Response]) -> Option<usize> {
     let token = response.token?;
     Some(all.iter().filter_map(|other| other.token).filter(|other| *other < token).count())
 }
@@ -128,10 +132,10 @@ fn rank(response: &Response, all: &[Response]) -> Option<usize> {
 pub fn model_differences() -> Vec<String> {
     let mut all = Vec::new();
     for system in RECORDED_SYSTEMS {
-        for observed in Recording::load(system).behaviors {
-            let differences = match model_responses(&observed.scenario) {
-                Ok(responses) => observed.differences(&responses),
-                Err(errors) => vec![format!("{}: {errors}", observed.id)],
+        for observation in Recording::load(system).behaviors {
+            let differences = match model_responses(&observation.scenario) {
+                Ok(responses) => observation.differences(&responses),
+                Err(errors) => vec![format!("{}: {errors}", observation.id)],
             };
             all.extend(differences.iter().map(|difference| format!("{system}/{difference}")));
         }

@@ -118,7 +118,7 @@ pub struct Snippet {
 /// The response to one request.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 pub struct Response {
-    /// The request, as scenarios name it: `A.acquire#1`.
+    /// The name of the request, such as `A.acquire#1`.
     pub to: String,
     /// "granted", "refused", "renewed", "released", "accepted" or "rejected".
     pub answer: String,
@@ -196,12 +196,12 @@ pub struct Time(pub Duration);
 
 impl Time {
     /// Rounds a measurement down to milliseconds.
-    pub fn measured(elapsed: std::time::Duration) -> Self {
+    pub fn from_elapsed(elapsed: std::time::Duration) -> Self {
         Self(Duration::from_millis(elapsed.as_millis() as u64))
     }
 
     /// Converts to a standard library duration.
-    pub fn real(self) -> std::time::Duration {
+    pub fn to_std(self) -> std::time::Duration {
         std::time::Duration::from_micros(self.0.micros())
     }
 }

@@ -41,9 +41,9 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
     let parse = |text: &str| {
         progress(Progress::Input(text));
         if text.starts_with('#') {
-            accept(link::decode(text))
+            ok_or_check_error(link::decode(text))
         } else {
-            accept(Document::parse(text))
+            ok_or_check_error(Document::parse(text))
         }
     };
     let document = parse(&input(seed, |text| parse(text).is_some()))?;
@@ -58,7 +58,7 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
     stage("print");
     assert_round_trips(&scenario);
     stage("run");
-    let run = accept(scenario.run())?;
+    let run = ok_or_check_error(scenario.run())?;
     stage("explain");
     let Run { plan, trace, report, warnings } = &run;
     assert!(!report.sentence.is_empty(), "the verdict has no explanation");
@@ -80,7 +80,7 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
 }
 
 /// Discards an error after checking that its message is printable.
-fn accept<T>(result: Result<T, impl ToString>) -> Option<T> {
+fn ok_or_check_error<T>(result: Result<T, impl ToString>) -> Option<T> {
     if let Err(error) = &result {
         let message = error.to_string();
         assert!(!message.trim().is_empty(), "the error has no message");
@@ -93,7 +93,7 @@ fn accept<T>(result: Result<T, impl ToString>) -> Option<T> {
 fn assert_round_trips(scenario: &Scenario) {
     let parsed = Document::from_value(print(scenario)).expect("a printed scenario parses");
     assert!(parsed.scenario == *scenario, "printing changed the scenario");
-    if let Some(link) = accept(link::encode(scenario)) {
+    if let Some(link) = ok_or_check_error(link::encode(scenario)) {
         let decoded = link::decode(&link).expect("an encoded link decodes");
         assert!(decoded.scenario == *scenario, "the link changed the scenario");
     }
@@ -113,5 +113,5 @@ fn assert_draws(scenario: &Scenario, run: &Run, layout: &Layout) {
 
 fn explore(scenario: &Scenario) {
     let budget = Budget { singles: EXPLORE_BUDGET, pairs: EXPLORE_BUDGET, shards: 1 };
-    accept(scenario.explore(Options { budget, ..Options::default() }));
+    ok_or_check_error(scenario.explore(Options { budget, ..Options::default() }));
 }

@@ -93,7 +93,7 @@ fn pick<T>(rng: &mut Rng, options: impl IntoIterator<Item = T>) -> T {
 
 /// Returns `root` and every value inside it, each with its JSON Pointer.
 fn descendants(root: &Value) -> Vec<(String, &Value)> {
-    let (mut found, mut stack) = (Vec::new(), vec![(String::new(), root)]);
+    let (mut values, mut stack) = (Vec::new(), vec![(String::new(), root)]);
     while let Some((pointer, value)) = stack.pop() {
         for (index, item) in value.as_array().into_iter().flatten().enumerate() {
             stack.push((format!("{pointer}/{index}"), item));
@@ -101,9 +101,9 @@ fn descendants(root: &Value) -> Vec<(String, &Value)> {
         for (key, item) in value.as_object().into_iter().flatten() {
             stack.push((format!("{pointer}/{}", key.replace('~', "~0").replace('/', "~1")), item));
         }
-        found.push((pointer, value));
+        values.push((pointer, value));
     }
-    found
+    values
 }
 
 /// Returns the role of a value: `steps` for `/clients/0/steps`, and `steps[]` for its items.
@@ -121,7 +121,7 @@ fn donor(rng: &mut Rng, context: &str) -> Value {
 fn mutate(rng: &mut Rng, file: &mut Value) {
     let (pointer, _) = pick(rng, descendants(file));
     let context = context(&pointer);
-    let value = at(file, &pointer);
+    let value = value_at(file, &pointer);
     match (rng.u8(..20), &mut *value) {
         (0, _) => {
             let unrelated = pick(rng, CORPUS.donors.keys());
@@ -156,7 +156,7 @@ fn mutate(rng: &mut Rng, file: &mut Value) {
             // Replace every occurrence, so that references to a renamed process stay valid.
             let old = value.clone();
             for (pointer, _) in descendants(&file.clone()).iter().filter(|(_, v)| **v == old) {
-                *at(file, pointer) = new.clone();
+                *value_at(file, pointer) = new.clone();
             }
         }
         (_, Value::Bool(flag)) => *flag = !*flag,
@@ -170,7 +170,8 @@ fn distort_time(rng: &mut Rng, file: &mut Value) {
     for (pointer, value) in descendants(&file.clone()) {
         if value.as_str().is_some_and(|text| parse_duration(text).is_ok()) && rng.u8(..one_in) == 0
         {
-            *at(file, &pointer) = json!(pick(rng, ["1us", "1us", "3us", "1ms", "100h", "720h"]));
+            *value_at(file, &pointer) =
+                json!(pick(rng, ["1us", "1us", "3us", "1ms", "100h", "720h"]));
         }
     }
     if file.is_object() {
@@ -179,7 +180,7 @@ fn distort_time(rng: &mut Rng, file: &mut Value) {
     }
 }
 
-fn at<'a>(file: &'a mut Value, pointer: &str) -> &'a mut Value {
+fn value_at<'a>(file: &'a mut Value, pointer: &str) -> &'a mut Value {
     file.pointer_mut(pointer).expect("the pointer is valid")
 }
 

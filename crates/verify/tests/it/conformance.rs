@@ -19,19 +19,19 @@ fn models_match_recorded_responses() {
 fn each_behavior_fails_without_the_rule_it_tests() {
     for system in RECORDED_SYSTEMS {
         let behaviors = Behavior::load(system);
-        for mut observed in Recording::load(system).behaviors {
-            let id = &observed.id;
+        for mut observation in Recording::load(system).behaviors {
+            let id = &observation.id;
             let behavior = behaviors.iter().find(|behavior| behavior.id == *id).unwrap();
             for (pointer, value) in behavior.broken_by.clone() {
                 let (parent, key) = pointer.rsplit_once('/').unwrap();
-                match observed.scenario.pointer_mut(parent).expect(parent) {
+                match observation.scenario.pointer_mut(parent).expect(parent) {
                     Value::Array(items) => items[key.parse::<usize>().unwrap()] = value,
                     object => object[key] = value,
                 }
             }
-            let responses = model_responses(&observed.scenario)
+            let responses = model_responses(&observation.scenario)
                 .unwrap_or_else(|errors| panic!("{system}/{id}: {errors}"));
-            assert!(!observed.differences(&responses).is_empty(), "{system}/{id} still passes");
+            assert!(!observation.differences(&responses).is_empty(), "{system}/{id} still passes");
         }
     }
 }
@@ -54,9 +54,9 @@ fn corrections_link_to_recorded_evidence() {
     let (table, text) = (files::read("docs/conformance.md"), files::read("docs/corrections.md"));
     let links: Vec<_> = text.split("(conformance.md#").skip(1).collect();
     for link in &links {
-        let (row, _) = link.split_once(')').expect("a closing parenthesis");
-        let anchor = format!("<a id=\"{row}\"></a>");
-        assert!(table.contains(&anchor), "docs/corrections.md: unknown anchor {row}");
+        let (id, _) = link.split_once(')').expect("a closing parenthesis");
+        let anchor = format!("<a id=\"{id}\"></a>");
+        assert!(table.contains(&anchor), "docs/corrections.md: unknown anchor {id}");
     }
     for correction in text.split("\n- *").skip(1) {
         assert!(

@@ -12,7 +12,7 @@ use leaseline_verify::files;
 const SCHEMA: &str = "docs/scenario.schema.json";
 const FORMAT: &str = "docs/scenario-format.md";
 
-/// Asserts that `file` contains `text`. With `UPDATE_DOCS=1`, overwrites the file instead.
+/// Asserts that the contents of `file` equal `text`. With `UPDATE_DOCS=1`, overwrites it instead.
 #[track_caller]
 pub(crate) fn assert_up_to_date(file: &str, text: &str) {
     if files::read(file) != text {
@@ -52,7 +52,7 @@ fn row(cells: [&str; 3]) -> String {
 }
 
 fn lease_table() -> String {
-    let defaults = default_client(&System::default());
+    let defaults = client_defaults(&System::default());
     let mut table = row(["Key", "Meaning", "Default"]) + "|---|---|---|\n";
     for setting in LeaseOverrides::SETTINGS {
         let default = match setting.key {
@@ -64,7 +64,7 @@ fn lease_table() -> String {
     table
 }
 
-fn default_client(system: &Description) -> LeaseOverrides {
+fn client_defaults(system: &Description) -> LeaseOverrides {
     (system.client_defaults)(system.ttl).into()
 }
 
@@ -80,7 +80,7 @@ fn format_value(value: setting::Value) -> String {
 /// Renders a lock service's description, settings and client defaults.
 fn system_section(system: &Description) -> String {
     let mut text =
-        format!("#### {} (`{}`)\n\n{}\n", system.name, system.keyword, wrapped(system.description));
+        format!("#### {} (`{}`)\n\n{}\n", system.name, system.keyword, wrap(system.description));
     if !system.settings.is_empty() {
         text += &format!("\n{}|---|---|---|\n", row(["Setting", "Meaning", "Default"]));
         for (setting, default) in system.settings {
@@ -89,7 +89,7 @@ fn system_section(system: &Description) -> String {
         }
     }
     let plain: LeaseOverrides = LeaseSettings::plain(system.ttl).into();
-    let defaults = default_client(system);
+    let defaults = client_defaults(system);
     let differs = |setting: &&Setting| defaults.get(setting.key) != plain.get(setting.key);
     let differences: Vec<String> = LeaseOverrides::SETTINGS
         .iter()
@@ -99,8 +99,7 @@ fn system_section(system: &Description) -> String {
         })
         .collect();
     if !differences.is_empty() {
-        text +=
-            &format!("\n{}\n", wrapped(&format!("Client defaults: {}.", differences.join(", "))));
+        text += &format!("\n{}\n", wrap(&format!("Client defaults: {}.", differences.join(", "))));
     }
     text
 }
@@ -125,7 +124,7 @@ fn fault_table() -> String {
 }
 
 /// Wraps a paragraph at 100 columns.
-fn wrapped(text: &str) -> String {
+fn wrap(text: &str) -> String {
     let mut lines = vec![String::new()];
     for word in text.split_whitespace() {
         let line = lines.last_mut().expect("a line");

@@ -23,7 +23,7 @@ pub(crate) fn valid_file() -> Value {
 }
 
 /// Returns the valid file with `value` at `pointer`. A null value removes the key.
-fn with(pointer: &str, value: &Value) -> Value {
+fn file_with(pointer: &str, value: &Value) -> Value {
     let mut file = valid_file();
     let (parent, key) = pointer.rsplit_once('/').expect("a pointer");
     let parent = file.pointer_mut(parent).unwrap_or_else(|| panic!("no {pointer}"));
@@ -59,7 +59,7 @@ fn assert_errors(cases: &[(&str, Value, &str)]) {
     };
     for (pointer, value, expected) in cases {
         let expected = expected.replace("SYSTEMS", &systems);
-        assert_eq!(errors(&with(pointer, value)), expected, "{value} at {pointer}");
+        assert_eq!(errors(&file_with(pointer, value)), expected, "{value} at {pointer}");
     }
 }
 
@@ -119,7 +119,7 @@ fn incompatible_checks() {
 #[test]
 fn lock_key_requires_a_transactional_store() {
     for system in System::ALL.iter().filter(|system| !system.supports_lock_key) {
-        let mut file = with("/resources/0/check", &json!(["version", "lock-key"]));
+        let mut file = file_with("/resources/0/check", &json!(["version", "lock-key"]));
         file["service"] = json!({ "system": system.keyword });
         let expected = format!(
             "resources[0].check: \"lock-key\" is not supported by {}, which cannot check the lock \
@@ -476,8 +476,8 @@ fn unknown_systems_and_settings() {
 fn exceeding_a_limit_is_an_error() {
     let clients: Vec<Value> = (0..65).map(|i| json!({ "name": format!("c{i}") })).collect();
     let resources: Vec<Value> = (0..9).map(|i| json!({ "name": format!("r{i}") })).collect();
-    let round = |steps: Value| json!([{ "repeat": { "times": u32::MAX, "steps": steps } }]);
-    let endless = round(round(round(json!([{ "work": "1us" }]))));
+    let max_repeat = |steps: Value| json!([{ "repeat": { "times": u32::MAX, "steps": steps } }]);
+    let endless = max_repeat(max_repeat(max_repeat(json!([{ "work": "1us" }]))));
     let throttled = json!({ "at": "1s", "for": "8h", "cause": "cpu-throttle" });
     let pauses: Vec<Value> = (0..257).map(|_| json!({ "at": "1s", "for": "1s" })).collect();
     let faults: Vec<Value> = (0..257).map(|_| json!({ "at": "1s", "service": "evict" })).collect();
@@ -526,8 +526,8 @@ fn exceeding_a_limit_is_an_error() {
             "clients[0].steps[2].write: must have at most 4096 bytes (found 5000)",
         ),
     ]);
-    let many = json!({ "leaseline": 1, "clients": clients });
-    assert_eq!(errors(&many), "clients: must have at most 64 clients (found 65)");
+    let file = json!({ "leaseline": 1, "clients": clients });
+    assert_eq!(errors(&file), "clients: must have at most 64 clients (found 65)");
 }
 
 #[test]
@@ -535,7 +535,7 @@ fn empty_repeats_count_toward_the_step_limit() {
     let repeat = |times: u32, steps| json!([{ "repeat": { "times": times, "steps": steps } }]);
     for innermost in [json!([]), repeat(0, json!([{ "work": "1s" }]))] {
         let steps = (0..6).fold(innermost, |steps, _| repeat(1000, steps));
-        assert!(errors(&with("/clients/1/steps", &steps)).contains("at most 1000 steps"));
+        assert!(errors(&file_with("/clients/1/steps", &steps)).contains("at most 1000 steps"));
     }
 }
 
@@ -579,7 +579,7 @@ fn a_group_rejects_lock_only_settings_and_unbounded_replicas() {
 
 #[test]
 fn expectations() {
-    let expecting = |expect: Value| with("/expect", &expect);
+    let with_expect = |expect: Value| file_with("/expect", &expect);
     for (expect, expected) in [
         (
             json!({ "verdict": "unsafe" }),
@@ -635,6 +635,6 @@ fn expectations() {
             "no error",
         ),
     ] {
-        assert_eq!(errors(&expecting(expect.clone())), expected, "{expect}");
+        assert_eq!(errors(&with_expect(expect.clone())), expected, "{expect}");
     }
 }

@@ -9,7 +9,7 @@ use leaseline::scenario::{
 };
 use leaseline::time::Duration;
 
-use leaseline_verify::slow_search::{
+use leaseline_verify::brute_force::{
     BruteForce, Change, ChangeSpace, Grid, MutablePlan, without_faults,
 };
 
@@ -96,21 +96,19 @@ fn brute_force_agrees_with_the_explorer() {
 /// The brute-force search must only run plans that a scenario file can express.
 #[test]
 fn a_brute_force_change_equals_adding_a_pause_or_fault() {
-    let longest = Duration::from_seconds(30);
+    let max_duration = Duration::from_seconds(30);
     let base = without_faults(&scenario("paused-holder", ""));
-    let changes =
-        ChangeSpace::new(&base, &Grid { step: Duration::from_millis(500), max_duration: longest });
-    let mut plan = MutablePlan::new(&base, longest);
+    let changes = ChangeSpace::new(&base, &Grid { step: Duration::from_millis(500), max_duration });
+    let mut plan = MutablePlan::new(&base, max_duration);
     let mut rng = fastrand::Rng::with_seed(1);
     for _ in 0..500 {
         let change = changes.get(rng.usize(..changes.count()));
-        let changed = plan.apply(&[change]);
-        let mut expected = Scenario { until: Some(changed.until()), ..base.clone() };
-        let name = |client: ProcessId| changed.run_info.name(client).to_owned();
+        let actual = plan.apply(&[change]);
+        let mut expected = Scenario { until: Some(actual.until()), ..base.clone() };
+        let name = |client: ProcessId| actual.run_info.name(client).to_owned();
         match change {
-            Change::Pause(client, at, length) => {
-                let pause =
-                    Pause { start: PauseStart::At(at), duration: length, ..Pause::default() };
+            Change::Pause(client, at, duration) => {
+                let pause = Pause { start: PauseStart::At(at), duration, ..Pause::default() };
                 expected.clients[client.index()].pauses.push(pause);
             }
             Change::Crash(client, at) => {
@@ -127,8 +125,8 @@ fn a_brute_force_change_equals_adding_a_pause_or_fault() {
             }
         }
         let expected = compile(&expected).expect("a valid scenario").plan;
-        assert_eq!(changed.kernel, expected.kernel, "{change:?}");
-        assert_eq!(changed.run_info.pauses, expected.run_info.pauses, "{change:?}");
+        assert_eq!(actual.kernel, expected.kernel, "{change:?}");
+        assert_eq!(actual.run_info.pauses, expected.run_info.pauses, "{change:?}");
     }
 }
 
@@ -153,8 +151,8 @@ fn two_clients_with_work(ttl: u64, work: u64, check: &str) -> Scenario {
 #[test]
 fn an_unfenced_lease_is_unprotected_at_any_ttl() {
     for ttl in [1, 2, 10, 60, 3600, 36_000] {
-        let unfenced_result = explore(&two_clients(ttl, "none"));
-        assert_eq!(unfenced_result.answer, Answer::Lucky, "{ttl} s: {}", unfenced_result.sentence);
+        let unfenced = explore(&two_clients(ttl, "none"));
+        assert_eq!(unfenced.answer, Answer::Lucky, "{ttl} s: {}", unfenced.sentence);
         let fenced = explore(&two_clients(ttl, "token"));
         assert_eq!(fenced.answer, Answer::Protected, "{ttl} s: {}", fenced.sentence);
     }
@@ -188,8 +186,8 @@ fn enabling_token_resets_defeats_fencing() {
 #[test]
 fn pauses_shorter_than_two_ttls_prove_nothing() {
     let scenario = two_clients(10, "token");
-    let longest = Some(Duration::from_seconds(19));
-    let conclusion = scenario.explore(Options { max_duration: longest, ..single_moves() }).unwrap();
+    let max_duration = Some(Duration::from_seconds(19));
+    let conclusion = scenario.explore(Options { max_duration, ..single_moves() }).unwrap();
     assert_eq!(conclusion.answer, Answer::NotKnown);
     assert!(conclusion.sentence.contains("less than twice the TTL"));
 }

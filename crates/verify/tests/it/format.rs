@@ -35,24 +35,24 @@ fn gallery_round_trips() {
 #[test]
 fn keys_are_printed_in_format_order() {
     let document = Document::parse(gallery_entry(DEFAULT_SCENARIO).unwrap().json).unwrap();
-    let mut written = document.value.clone();
-    let map = written.as_object_mut().unwrap();
-    for dropped in ["variants", "expect", "faults"] {
-        map.shift_remove(dropped);
+    let mut expected = document.value.clone();
+    let map = expected.as_object_mut().unwrap();
+    for key in ["variants", "expect", "faults"] {
+        map.shift_remove(key);
     }
     // Defaults are not printed.
     map["service"].as_object_mut().unwrap().shift_remove("system");
     let text = |value: &Value| serde_json::to_string_pretty(value).unwrap();
-    assert_eq!(text(&print(&document.scenario)), text(&written));
+    assert_eq!(text(&print(&document.scenario)), text(&expected));
 }
 
 #[test]
 fn single_check_is_printed_as_a_string() {
-    for (written, printed) in [
+    for (input, printed) in [
         (json!(["token"]), json!("token")),
         (json!(["token", "idempotency-key"]), json!(["token", "idempotency-key"])),
     ] {
-        let resources = json!([ { "name": "storage", "check": written } ]);
+        let resources = json!([ { "name": "storage", "check": input } ]);
         let file =
             json!({ "leaseline": 1, "resources": resources, "clients": [ { "name": "A" } ] });
         let document = Document::from_value(file).unwrap();
@@ -79,14 +79,14 @@ fn an_expected_token_may_be_a_range() {
     }
 }
 
-/// Collects every path of keys in a value, without indexes.
-fn keys(value: &Value, path: &str, found: &mut BTreeSet<String>) {
+/// Collects the path of every key in a value, omitting array indexes.
+fn collect_key_paths(value: &Value, path: &str, paths: &mut BTreeSet<String>) {
     match value {
-        Value::Array(items) => items.iter().for_each(|item| keys(item, path, found)),
+        Value::Array(items) => items.iter().for_each(|item| collect_key_paths(item, path, paths)),
         Value::Object(map) => map.iter().for_each(|(key, item)| {
             let path = format!("{path}.{key}");
-            found.insert(path.clone());
-            keys(item, &path, found);
+            paths.insert(path.clone());
+            collect_key_paths(item, &path, paths);
         }),
         _ => {}
     }
@@ -95,13 +95,13 @@ fn keys(value: &Value, path: &str, found: &mut BTreeSet<String>) {
 #[test]
 fn random_scenarios_use_every_key() {
     let mut runner = TestRunner::deterministic();
-    let mut found = BTreeSet::new();
+    let mut paths = BTreeSet::new();
     for _ in 0..2000 {
         let scenario = scenarios().new_tree(&mut runner).unwrap().current();
-        keys(&print(&scenario), "", &mut found);
+        collect_key_paths(&print(&scenario), "", &mut paths);
     }
     let used: BTreeSet<&str> =
-        found.iter().filter_map(|path| path.rsplit_once('.')).map(|(_, key)| key).collect();
+        paths.iter().filter_map(|path| path.rsplit_once('.')).map(|(_, key)| key).collect();
     // Random scenarios have no variants, expectations or lessons.
     let skipped = [
         "Variant",

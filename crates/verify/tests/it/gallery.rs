@@ -1,4 +1,4 @@
-//! Every scenario and variant of the gallery meets its expectation.
+//! Checks that every gallery scenario and variant meets its expectations.
 
 use leaseline::property::{Expectation, Report, Severity, compare};
 use leaseline::resource::Check;
@@ -30,9 +30,11 @@ fn every_scenario_and_variant_meets_its_expectation() {
     let mut failures = Vec::new();
     for (file, json) in gallery.chain(cases) {
         let base = Document::parse(&json).unwrap_or_else(|errors| panic!("{file}: {errors}"));
-        let variants =
-            base.variants.iter().map(|v| base.variant(&v.name).expect("a known variant"));
-        let names = base.variants.iter().map(|v| format!(", {}", v.name));
+        let variants = base
+            .variants
+            .iter()
+            .map(|variant| base.variant(&variant.name).expect("a known variant"));
+        let names = base.variants.iter().map(|variant| format!(", {}", variant.name));
         let all = [base.clone()].into_iter().chain(variants);
         for (document, name) in all.zip([String::new()].into_iter().chain(names)) {
             for difference in differences(&document) {
@@ -51,7 +53,7 @@ fn outcome(scenario: &Scenario, expect: &Expectation) -> (String, Vec<String>) {
     let grants = history.grants.iter().map(|grant| (grant.client, grant.token, grant.at));
     let writes = history.writes.iter();
     let writes = writes
-        .map(|write| (write.client, write.resource, write.outcome, write.reason, write.decided));
+        .map(|write| (write.client, write.resource, write.outcome, write.reason, write.decided_at));
     let data = plan.run_info.resources().map(|resource| history.data_at(resource, Instant::MAX));
     let harms = report.findings.iter().filter(|finding| finding.id.severity() == Severity::Harm);
     let group = history.group.iter().map(|group| {
@@ -102,9 +104,9 @@ fn mutants(scenario: &Scenario) -> [Scenario; 4] {
 #[test]
 fn recorded_outcome_detects_changes() {
     for entry in gallery() {
-        let written = write_outcome(entry.json).expect("a valid scenario");
-        assert_eq!(write_outcome(&written).as_ref(), Ok(&written), "{}", entry.name);
-        let base = Document::parse(&written).expect("a valid scenario");
+        let json = write_outcome(entry.json).expect("a valid scenario");
+        assert_eq!(write_outcome(&json).as_ref(), Ok(&json), "{}", entry.name);
+        let base = Document::parse(&json).expect("a valid scenario");
         let variants =
             base.variants.iter().map(|variant| (&variant.scenario, variant.expect.as_ref()));
         for (scenario, expect) in
@@ -127,7 +129,7 @@ fn recorded_outcome_detects_changes() {
                     entry.name
                 );
             }
-            assert!(altered_count > 0, "{}: no change altered anything", entry.name);
+            assert!(altered_count > 0, "{}: no mutant changed the outcome", entry.name);
         }
     }
 }

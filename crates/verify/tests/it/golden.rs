@@ -65,7 +65,9 @@ fn golden_timelines_of_the_gallery() {
 fn timelines_stay_within_100_columns() {
     for entry in scenario::gallery() {
         let document = Document::parse(entry.json).expect("a gallery scenario is valid");
-        for scenario in document.variants.iter().map(|v| &v.scenario).chain([&document.scenario]) {
+        for scenario in
+            document.variants.iter().map(|variant| &variant.scenario).chain([&document.scenario])
+        {
             let run = run(scenario);
             for line in ascii(&run.run_info, &run.trace, &run.report.history).lines() {
                 assert!(line.chars().count() <= 100, "{}: {line}", entry.name);
@@ -81,21 +83,23 @@ fn a_band_shows_a_whole_token_or_none() {
         if document.scenario.group.is_some() {
             continue;
         }
-        for scenario in document.variants.iter().map(|v| &v.scenario).chain([&document.scenario]) {
+        for scenario in
+            document.variants.iter().map(|variant| &variant.scenario).chain([&document.scenario])
+        {
             let run = run(scenario);
-            let granted: Vec<String> = run
+            let tokens: Vec<String> = run
                 .report
                 .history
                 .grants
                 .iter()
-                .filter_map(|g| g.token)
-                .map(|t| t.to_string())
+                .filter_map(|grant| grant.token)
+                .map(|token| token.to_string())
                 .collect();
             let lanes = lanes(&run);
             let service = lanes.lines().find(|line| line.starts_with("service"));
             for band in service.expect("a service lane").split('[').skip(1) {
-                let shown: String = band.chars().take_while(char::is_ascii_digit).collect();
-                assert!(shown.is_empty() || granted.contains(&shown), "{}: [{band}", entry.name);
+                let digits: String = band.chars().take_while(char::is_ascii_digit).collect();
+                assert!(digits.is_empty() || tokens.contains(&digits), "{}: [{band}", entry.name);
             }
         }
     }

@@ -138,11 +138,11 @@ fn schedules_match_hand_computed_times() {
         let election = [ReplicaRole::Candidate, ReplicaRole::Leader].map(role_start);
         assert_eq!(election, schedule.election, "{name}: election");
         let write = group.operations.iter().find(|operation| operation.is_write).expect("a write");
-        let committed = group.writes[0].at.micros();
-        let confirmed = write.completed_at.expect("the write is acknowledged").micros();
-        assert_eq!([committed, confirmed], schedule.write, "{name}: write");
+        let committed_at = group.writes[0].at.micros();
+        let acked_at = write.completed_at.expect("the write is acknowledged").micros();
+        assert_eq!([committed_at, acked_at], schedule.write, "{name}: write");
         let read = group.reads().next_back().expect("a read");
-        let read = [read.sent, read.completed_at.expect("a response")].map(Instant::micros);
+        let read = [read.sent_at, read.completed_at.expect("a response")].map(Instant::micros);
         assert_eq!(read, schedule.read, "{name}: read");
     }
 }
@@ -190,20 +190,20 @@ fn golden_schedules() {
 /// Runs a small sample of `./dev raft-check`.
 #[test]
 fn random_schedules_satisfy_raft_safety_properties() {
-    const SCHEDULES: u64 = 60;
+    const SCHEDULE_COUNT: u64 = 60;
     let mut simulator = Simulator::default();
     for read_mode in ReadMode::ALL {
         let (mut responses, mut elections, mut stale) = (0, 0, 0);
-        for seed in 0..SCHEDULES {
+        for seed in 0..SCHEDULE_COUNT {
             let plan = plan(
                 &mut fastrand::Rng::with_seed(seed),
                 read_mode,
                 &DroppedAssumptions::default(),
             );
-            let outcome = run_and_check(&mut simulator, &plan);
-            responses += outcome.response_count;
-            elections += outcome.election_count;
-            stale += outcome.stale_reads;
+            let stats = run_and_check(&mut simulator, &plan);
+            responses += stats.response_count;
+            elections += stats.election_count;
+            stale += stats.stale_reads;
         }
         assert!(
             responses > 500 && elections > 50,

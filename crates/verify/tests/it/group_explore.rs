@@ -32,8 +32,8 @@ fn replay_counterexample(conclusion: &Conclusion) -> (Scenario, Report) {
 /// Clears partition durations, which are longer in stored scenarios than in minimized ones.
 fn without_partition_durations(mut faults: Vec<Fault>) -> Vec<Fault> {
     for fault in &mut faults {
-        if let Fault::Partition { duration: length, .. } = fault {
-            *length = None;
+        if let Fault::Partition { duration, .. } = fault {
+            *duration = None;
         }
     }
     faults
@@ -58,11 +58,11 @@ fn dropping_any_lease_assumption_allows_a_stale_read() {
         let baseline = stored.variant("undisturbed").expect("the variant exists").scenario;
         let conclusion = explore(&baseline, clocks);
         assert_eq!(conclusion.answer, Answer::Lucky, "{file}: {}", conclusion.sentence);
-        let (found, report) = replay_counterexample(&conclusion);
+        let (counterexample, report) = replay_counterexample(&conclusion);
         assert!(report.findings.iter().any(|finding| finding.id == FindingId::StaleRead), "{file}");
         let scenario = stored.scenario;
         assert_eq!(
-            (found.group, without_partition_durations(found.faults)),
+            (counterexample.group, without_partition_durations(counterexample.faults)),
             (scenario.group, without_partition_durations(scenario.faults)),
             "{file}"
         );

@@ -21,13 +21,13 @@ fn assert_absent(include: impl Fn(&str) -> bool, patterns: &[String], reason: &s
     assert!(violations.is_empty(), "{reason}:\n{}", violations.join("\n"));
 }
 
-fn joined(parts: &[(&str, &str)]) -> Vec<String> {
+fn join_halves(parts: &[(&str, &str)]) -> Vec<String> {
     parts.iter().map(|(head, tail)| format!("{head}{tail}")).collect()
 }
 
 #[test]
 fn no_file_hardcodes_a_package_registry() {
-    let hosts = joined(&[
+    let hosts = join_halves(&[
         ("static.rust-", "lang.org"),
         ("index.crates", ".io"),
         ("static.crates", ".io"),
@@ -40,13 +40,13 @@ fn no_file_hardcodes_a_package_registry() {
     ]);
     let reason = "hardcoded registry (for npm, set omit-lockfile-registry-resolved)";
     assert_absent(|_| true, &hosts, reason);
-    let resolved = joined(&[("\"resolved", "\":")]);
+    let resolved = join_halves(&[("\"resolved", "\":")]);
     assert_absent(|file| file == "package-lock.json", &resolved, reason);
 }
 
 #[test]
 fn no_file_contains_a_machine_specific_path() {
-    let dirs = joined(&[
+    let dirs = join_halves(&[
         ("/ro", "ot/"),
         ("/ho", "me/"),
         ("/Us", "ers/"),
@@ -60,9 +60,9 @@ fn no_file_contains_a_machine_specific_path() {
 
 #[test]
 fn no_stubs_or_disabled_tests() {
-    let rust = joined(&[("todo", "!("), ("unimplemented", "!("), ("#[ign", "ore")]);
+    let rust = join_halves(&[("todo", "!("), ("unimplemented", "!("), ("#[ign", "ore")]);
     assert_absent(|file| file.ends_with(".rs"), &rust, "stub or disabled test");
-    let script = joined(&[(".on", "ly("), (".sk", "ip("), ("waitFor", "Timeout(")]);
+    let script = join_halves(&[(".on", "ly("), (".sk", "ip("), ("waitFor", "Timeout(")]);
     let is_test = |file: &str| file.starts_with("e2e/");
     assert_absent(is_test, &script, "focused test, skipped test or fixed sleep");
 }
@@ -70,7 +70,7 @@ fn no_stubs_or_disabled_tests() {
 #[test]
 fn no_source_file_is_too_long() {
     const MAX_LINES: usize = 800;
-    let long: Vec<_> = files::walk("")
+    let long_files: Vec<_> = files::walk("")
         .into_iter()
         .filter(|file| {
             [".rs", ".mjs", ".js", ".css"].iter().any(|extension| file.ends_with(extension))
@@ -78,7 +78,7 @@ fn no_source_file_is_too_long() {
         .map(|file| (files::read(&file).lines().count(), file))
         .filter(|(line_count, _)| *line_count > MAX_LINES)
         .collect();
-    assert!(long.is_empty(), "split these files of over {MAX_LINES} lines: {long:?}");
+    assert!(long_files.is_empty(), "split these files of over {MAX_LINES} lines: {long_files:?}");
 }
 
 /// Other modules must use a system's properties instead of its name, so that adding a lock service

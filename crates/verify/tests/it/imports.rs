@@ -1,4 +1,4 @@
-//! Enforces the layers that crate boundaries do not. Test code is exempt.
+//! Enforces the layering of modules within a crate. Test code is exempt.
 
 use leaseline_verify::files;
 use regex::Regex;
@@ -7,18 +7,18 @@ use regex::Regex;
 const BASE: [&str; 7] = ["codec", "time", "id", "copy", "setting", "kernel", "protocol"];
 
 /// Returns whether one top-level module of the core crate may use another.
-fn may_use(module: &str, used: &str) -> bool {
+fn may_use(module: &str, dependency: &str) -> bool {
     if let Some(index) = BASE.iter().position(|base| *base == module) {
-        return BASE[..index].contains(&used);
+        return BASE[..index].contains(&dependency);
     }
     match module {
         // Processes share only the protocol, so none can see state that a real process could not.
-        "client" | "lease" | "raft" | "resource" => BASE.contains(&used),
+        "client" | "lease" | "raft" | "resource" => BASE.contains(&dependency),
         // A trace describes each resource's checks.
-        "trace" => BASE.contains(&used) || used == "resource",
+        "trace" => BASE.contains(&dependency) || dependency == "resource",
         // Findings come from the trace, never from the state of a process.
-        "property" => may_use("trace", used) || used == "trace",
-        "scenario" => used != "explore",
+        "property" => may_use("trace", dependency) || dependency == "trace",
+        "scenario" => dependency != "explore",
         "explore" => true,
         _ => panic!("add the module `{module}` to the layers in {}", file!()),
     }
@@ -49,9 +49,9 @@ impl Scanner {
         let code = self.ignored.replace_all(source, "");
         let roots = ["crate::", &"super::".repeat(depth)];
         let mut names = Vec::new();
-        for prefix in self.prefix.find_iter(&code).filter(|found| roots.contains(&found.as_str())) {
+        for prefix in self.prefix.find_iter(&code).filter(|hit| roots.contains(&hit.as_str())) {
             let (mut braces, mut previous) = (0, ",");
-            for token in self.token.find_iter(&code[prefix.end()..]).map(|found| found.as_str()) {
+            for token in self.token.find_iter(&code[prefix.end()..]).map(|hit| hit.as_str()) {
                 match token {
                     "{" => braces += 1,
                     "}" => braces -= 1,
@@ -77,9 +77,9 @@ fn assert_layers(src: &str, may_use: impl Fn(&str, &str) -> bool) {
         if path == ["lib"] || path.iter().any(|module| module.ends_with("tests")) {
             continue;
         }
-        for used in scanner.imports(&files::read(&file), path.len()) {
-            if used != path[0] && !may_use(path[0], &used) {
-                violations.push(format!("{file}: `{}` must not use `{used}`", path[0]));
+        for dependency in scanner.imports(&files::read(&file), path.len()) {
+            if dependency != path[0] && !may_use(path[0], &dependency) {
+                violations.push(format!("{file}: `{}` must not use `{dependency}`", path[0]));
             }
         }
     }
@@ -93,7 +93,9 @@ fn core_modules_use_only_lower_layers() {
 
 #[test]
 fn app_state_does_not_depend_on_the_browser() {
-    assert_layers("src/", |module, used| module != "app" || !matches!(used, "ui" | "web"));
+    assert_layers("src/", |module, dependency| {
+        module != "app" || !matches!(dependency, "ui" | "web")
+    });
 }
 
 #[test]

@@ -54,7 +54,7 @@ proptest! {
 }
 
 #[test]
-fn every_link_of_the_gallery_fits_and_opens() {
+fn gallery_links_round_trip() {
     for entry in gallery() {
         let document = Document::parse(entry.json).expect("valid");
         let variants = document.variants.iter().map(|variant| &variant.scenario);

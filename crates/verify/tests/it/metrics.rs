@@ -74,13 +74,13 @@ proptest! {
         for grant in &report.history.grants {
             prop_assert!(grant.held.first().is_some_and(|first| first.from == grant.at));
             prop_assert!(grant.held.iter().all(|range| range.from <= range.to && range.to <= until));
-            prop_assert!(grant.held.is_sorted_by(|one, next| one.to <= next.from));
+            prop_assert!(grant.held.is_sorted_by(|prev, next| prev.to <= next.from));
         }
         for client in plan.run_info.clients() {
             let beliefs = report.history.beliefs().filter(|belief| belief.client == client);
             let ranges: Vec<_> = beliefs.map(|belief| belief.range).collect();
             prop_assert!(ranges.iter().all(|range| range.from <= range.to && range.to <= until));
-            prop_assert!(ranges.is_sorted_by(|one, next| one.to <= next.from));
+            prop_assert!(ranges.is_sorted_by(|prev, next| prev.to <= next.from));
         }
     }
 
@@ -103,14 +103,14 @@ proptest! {
     #[test]
     fn reports_render_and_refer_to_existing_records(scenario in lock_scenarios()) {
         let (plan, trace, report) = run(&scenario);
-        let exists = |number: leaseline::id::RecordId| number.index() < trace.records.len();
+        let exists = |id: leaseline::id::RecordId| id.index() < trace.records.len();
         prop_assert!(report.chain.len() <= 7);
         prop_assert!(!report.chain.is_empty() || report.history.grants.is_empty());
         prop_assert!(report.chain.is_sorted_by_key(|link| link.record));
         prop_assert!(report.chain.iter().all(|link| exists(link.record)));
         prop_assert!(report.findings.iter().all(|f| f.records.iter().all(|r| exists(*r))));
-        let texts = report.findings.iter().map(|f| &f.sentence);
-        for text in texts.chain(report.chain.iter().map(|link| &link.sentence)) {
+        let sentences = report.findings.iter().map(|finding| &finding.sentence);
+        for text in sentences.chain(report.chain.iter().map(|link| &link.sentence)) {
             prop_assert!(text.ends_with('.') && !text.contains("  ") && !text.contains(" ,"), "{}", text);
         }
         leaseline::trace::ascii(&plan.run_info, &trace, &report.history);
@@ -137,8 +137,8 @@ proptest! {
 
 /// Builds an `expect` block that describes the run as fully as possible.
 fn expectation(plan: &Plan, trace: &Trace, report: &Report) -> Value {
-    let heading = leaseline::property::ReportHeader { title: "", variant: None, warnings: &[] };
-    let object = report.to_json(&plan.run_info, trace, &heading);
+    let header = leaseline::property::ReportHeader { title: "", variant: None, warnings: &[] };
+    let object = report.to_json(&plan.run_info, trace, &header);
     let time = |micros: &Value| format!("{}us", micros.as_u64().expect("a number"));
     let array = |key: &str| object[key].as_array().expect("a list").clone();
     let mut expect = json!({
@@ -168,7 +168,7 @@ fn expectation(plan: &Plan, trace: &Trace, report: &Report) -> Value {
     for grant in report.history.grants.iter().filter(|grant| !grant.held[0].is_empty()) {
         let at = grant.at;
         // Skip a grant that does not hold the lock at its own start time.
-        if report.history.holder_at(at).is_some_and(|holder| holder.ordinal == grant.ordinal) {
+        if report.history.holder_at(at).is_some_and(|holder| holder.id == grant.id) {
             let name = plan.run_info.name(grant.client);
             holders.insert(format!("{}us", at.since(Instant::ZERO).micros()), json!(name));
         }

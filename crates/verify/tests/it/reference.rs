@@ -59,7 +59,7 @@ impl<'a> Run<'a> {
                 }))
             })
             .fold(Duration::ZERO, |total, duration| total + duration);
-        let late = |(record, decision): &(&Record, &Decision)| {
+        let is_late = |(record, decision): &(&Record, &Decision)| {
             decision.grant.is_some_and(|grant| !self.is_current(grant, record.at))
         };
         let decisions = || self.decisions();
@@ -67,9 +67,9 @@ impl<'a> Run<'a> {
             metrics,
             verdict: self.verdict(&metrics, &unavailable),
             stale: (decisions().filter(|(r, d)| self.is_stale(r, d)).map(|(r, _)| r.number))
-                .chain(self.own_copy_reads().filter(|r| self.is_stale_copy(r)).map(|r| r.number))
+                .chain(self.cache_reads().filter(|r| self.is_stale_cache_read(r)).map(|r| r.number))
                 .collect(),
-            late: decisions().filter(late).map(|(record, _)| record.number).collect(),
+            late: decisions().filter(is_late).map(|(record, _)| record.number).collect(),
             overlaps: (overlaps.into_iter())
                 .map(|(from, to, clients)| (from, to, clients.into_iter().collect()))
                 .collect(),
@@ -101,21 +101,21 @@ impl<'a> Run<'a> {
             });
             let unaware = self.intervals(|at| {
                 let held = self.holds(client, at) && self.can_run(client, at);
-                let knows = self.believed_grant(client, at).is_some();
-                (held && !knows && has_waiter(at)).then(BTreeSet::new)
+                let is_aware = self.believed_grant(client, at).is_some();
+                (held && !is_aware && has_waiter(at)).then(BTreeSet::new)
             });
             let reaches_end = |intervals: &Intervals| {
                 intervals.last().is_some_and(|(_, to, _)| *to == self.end())
             };
-            let forever = reaches_end(&stuck) || reaches_end(&unaware);
+            let never_ends = reaches_end(&stuck) || reaches_end(&unaware);
             match self.config.ttl {
                 Some(ttl) => {
                     longest(&dead) > ttl || longest(&stuck) > ttl || longest(&unaware) >= ttl
                 }
                 None => {
                     let end = self.end();
-                    let lost = self.holds(client, end) && self.is_dead(client, end);
-                    !dead.is_empty() && lost || forever
+                    let is_orphaned = self.holds(client, end) && self.is_dead(client, end);
+                    !dead.is_empty() && is_orphaned || never_ends
                 }
             }
         });
@@ -149,26 +149,27 @@ impl<'a> Run<'a> {
             let accepted = decision.outcome == Outcome::Accepted;
             let rejected = decision.outcome == Outcome::Rejected;
             let current = decision.grant.map(|grant| self.is_current(grant, record.at));
-            let before = |earlier: &&Record| earlier.number < record.number;
+            let is_earlier = |earlier: &&Record| earlier.number < record.number;
             if self.is_stale(record, decision) {
                 metrics.stale_writes_accepted += u32::from(accepted);
                 metrics.stale_writes_rejected += u32::from(rejected);
             }
-            let others = self.clients(|c| c != decision.client && self.holds(c, record.at)).count();
-            let without_lock = accepted && decision.lock_denied && others > 0;
+            let other_holder_count =
+                self.clients(|c| c != decision.client && self.holds(c, record.at)).count();
+            let without_lock = accepted && decision.lock_denied && other_holder_count > 0;
             metrics.writes_without_lock += u32::from(without_lock);
             metrics.late_writes_accepted += u32::from(accepted && current == Some(false));
             metrics.rightful_writes_refused += u32::from(rejected && current == Some(true));
-            if let Some(read) = decision.computed_from.filter(|_| accepted) {
-                let others = self.accepted(record.process, |d| {
-                    d.is_write && d.client != decision.client && d.version > read
+            if let Some(read_version) = decision.computed_from.filter(|_| accepted) {
+                let missed_writes = self.accepted_records(record.process, |d| {
+                    d.is_write && d.client != decision.client && d.version > read_version
                 });
-                metrics.lost_updates += u32::from(others.filter(before).count() > 0);
+                metrics.lost_updates += u32::from(missed_writes.filter(is_earlier).count() > 0);
             }
             let is_duplicate = accepted && self.is_duplicate(record, decision);
             metrics.duplicate_effects += u32::from(is_duplicate);
         }
-        let stale_reads = self.own_copy_reads().filter(|read| self.is_stale_copy(read)).count();
+        let stale_reads = self.cache_reads().filter(|read| self.is_stale_cache_read(read)).count();
         metrics.stale_reads = stale_reads as u32;
         metrics
     }
@@ -176,12 +177,12 @@ impl<'a> Run<'a> {
     /// Returns whether an earlier write had the same key. For a keyless external call, also matches
     /// the same request, or another client's write of a value that is new to this client.
     fn is_duplicate(&self, record: &Record, decision: &Decision) -> bool {
-        let earlier = |predicate: &dyn Fn(&Decision) -> bool| {
-            let mut same = self.accepted(record.process, |d| d.is_write && predicate(d));
-            same.any(|earlier| earlier.number < record.number)
+        let has_earlier_write = |predicate: &dyn Fn(&Decision) -> bool| {
+            let mut writes = self.accepted_records(record.process, |d| d.is_write && predicate(d));
+            writes.any(|earlier| earlier.number < record.number)
         };
         if decision.key.is_some() {
-            return earlier(&|d| d.key == decision.key);
+            return has_earlier_write(&|d| d.key == decision.key);
         }
         let index = self.run_info.resource_index(record.process);
         if !self.run_info.has_check(record.process, Check::External)
@@ -189,12 +190,13 @@ impl<'a> Run<'a> {
         {
             return false;
         }
-        let is_own = |d: &Decision| d.client == decision.client;
-        let is_same = |d: &Decision| d.value == decision.value;
-        let by_another = !self.run_info.value(decision.value).is_empty()
-            && earlier(&|d| is_same(d) && !is_own(d))
-            && !earlier(&|d| is_same(d) && is_own(d));
-        by_another || earlier(&|d| is_own(d) && d.request.n == decision.request.n)
+        let is_same_client = |d: &Decision| d.client == decision.client;
+        let is_same_value = |d: &Decision| d.value == decision.value;
+        let repeats_other_client = !self.run_info.value(decision.value).is_empty()
+            && has_earlier_write(&|d| is_same_value(d) && !is_same_client(d))
+            && !has_earlier_write(&|d| is_same_value(d) && is_same_client(d));
+        repeats_other_client
+            || has_earlier_write(&|d| is_same_client(d) && d.request.n == decision.request.n)
     }
 
     /// Returns whether the resource had already accepted a write under a later grant. If the
@@ -206,27 +208,27 @@ impl<'a> Run<'a> {
         if is_accepted && (checks_key || !decision.is_write) {
             return false;
         }
-        let mut later = self.accepted(record.process, |d| {
-            let raised = d.highest_after > d.highest_before;
-            let is_unknown = !is_accepted || decision.computed_from.is_none_or(|v| d.version > v);
-            let counts = d.is_write && is_unknown || raised && !is_accepted;
-            d.grant.is_some_and(|g| g > grant) && counts
+        let mut superseding_records = self.accepted_records(record.process, |d| {
+            let raised_fence = d.highest_after > d.highest_before;
+            let is_unseen = !is_accepted || decision.computed_from.is_none_or(|v| d.version > v);
+            let supersedes = d.is_write && is_unseen || raised_fence && !is_accepted;
+            d.grant.is_some_and(|g| g > grant) && supersedes
         });
-        later.any(|earlier| earlier.number < record.number)
+        superseding_records.any(|earlier| earlier.number < record.number)
     }
 
     /// Returns whether the local copy lacked a write already acknowledged to another client.
-    fn is_stale_copy(&self, read: &Record) -> bool {
+    fn is_stale_cache_read(&self, read: &Record) -> bool {
         let RecordKind::Note { note: Note::CacheRead { resource, version }, .. } = read.kind else {
             return false;
         };
         let process = self.run_info.resource(resource);
-        let mut newer = self.decisions().filter(|(record, decision)| {
+        let mut newer_writes = self.decisions().filter(|(record, decision)| {
             let accepted = decision.is_write && decision.outcome == Outcome::Accepted;
-            let others = record.process == process && decision.client != read.process;
-            accepted && others && decision.version > version
+            let is_from_other_client = record.process == process && decision.client != read.process;
+            accepted && is_from_other_client && decision.version > version
         });
-        newer.any(|(record, decision)| {
+        newer_writes.any(|(record, decision)| {
             let acknowledgment = self.acknowledgment(decision);
             acknowledgment.is_some_and(|at| record.number < at && at < read.number)
         })
@@ -259,7 +261,7 @@ impl<'a> Run<'a> {
         })
     }
 
-    fn accepted(
+    fn accepted_records(
         &self,
         resource: ProcessId,
         predicate: impl Fn(&Decision) -> bool,
@@ -273,7 +275,7 @@ impl<'a> Run<'a> {
             .map(|(record, _)| record)
     }
 
-    fn own_copy_reads(&self) -> impl Iterator<Item = &'a Record> {
+    fn cache_reads(&self) -> impl Iterator<Item = &'a Record> {
         self.records.iter().filter(|record| {
             matches!(record.kind, RecordKind::Note { note: Note::CacheRead { .. }, .. })
         })

@@ -22,31 +22,31 @@ pub(crate) fn vocabulary(include: impl Fn(&str) -> bool, keyword: &str) -> BTree
     let types = schema["$defs"].as_object().into_iter().flatten();
     let mut pending: Vec<&Value> =
         types.filter(|(name, _)| include(name)).map(|(_, schema)| schema).collect();
-    let mut words = BTreeSet::new();
+    let mut terms = BTreeSet::new();
     while let Some(value) = pending.pop() {
         match &value[keyword] {
-            Value::Object(properties) => words.extend(properties.keys().cloned()),
+            Value::Object(properties) => terms.extend(properties.keys().cloned()),
             Value::Array(choices) => {
-                words.extend(choices.iter().filter_map(Value::as_str).map(str::to_owned))
+                terms.extend(choices.iter().filter_map(Value::as_str).map(str::to_owned))
             }
             _ => {}
         }
         pending.extend(value.as_array().into_iter().flatten());
         pending.extend(value.as_object().into_iter().flat_map(|object| object.values()));
     }
-    words
+    terms
 }
 
 #[test]
 fn reference_mentions_every_key_and_keyword() {
     let text = files::read("docs/scenario-format.md");
-    let quoted = |word: &str| {
-        [format!("`{word}`"), format!("\"{word}\"")].iter().any(|form| text.contains(form))
+    let is_mentioned = |term: &str| {
+        [format!("`{term}`"), format!("\"{term}\"")].iter().any(|form| text.contains(form))
     };
-    let mut words = vocabulary(|_| true, "properties");
-    words.extend(schema()["properties"].as_object().unwrap().keys().cloned());
-    words.extend(vocabulary(|name| matches!(name, "Checks" | "ExpectedFindings"), "enum"));
-    let missing: Vec<_> = words.iter().filter(|word| !quoted(word)).collect();
+    let mut terms = vocabulary(|_| true, "properties");
+    terms.extend(schema()["properties"].as_object().unwrap().keys().cloned());
+    terms.extend(vocabulary(|name| matches!(name, "Checks" | "ExpectedFindings"), "enum"));
+    let missing: Vec<_> = terms.iter().filter(|term| !is_mentioned(term)).collect();
     assert!(missing.is_empty(), "docs/scenario-format.md does not mention {missing:?}");
 }
 
@@ -88,18 +88,18 @@ fn assert_matches_schema(value: &Value) {
 /// serde's defaults would accept `null` for an optional key, and a list for an object.
 #[test]
 fn rejects_null_and_lists_in_place_of_other_values() {
-    fn pointers(value: &Value, pointer: String, all: &mut Vec<String>) {
+    fn collect_pointers(value: &Value, pointer: String, all: &mut Vec<String>) {
         for (key, value) in value.as_object().into_iter().flatten() {
-            pointers(value, format!("{pointer}/{key}"), all);
+            collect_pointers(value, format!("{pointer}/{key}"), all);
         }
         for (index, value) in value.as_array().into_iter().flatten().enumerate() {
-            pointers(value, format!("{pointer}/{index}"), all);
+            collect_pointers(value, format!("{pointer}/{index}"), all);
         }
         all.push(pointer);
     }
 
     let (good, mut all) = (crate::errors::valid_file(), Vec::new());
-    pointers(&good, String::new(), &mut all);
+    collect_pointers(&good, String::new(), &mut all);
     for pointer in all {
         for substitute in [json!(null), json!([[]])] {
             let mut bad = good.clone();

@@ -13,8 +13,8 @@ pub(super) fn fields(shown: &ShownScenario, dispatch: &Callback<Command>, index:
     let run_info = &shown.plan().run_info;
     let info = run_info.faults.iter().rfind(|info| info.index == index);
     let has_duration = info.is_none_or(|info| !info.is_instantaneous);
-    let preview = |make: fn(Duration) -> FaultEdit| {
-        dispatch.reform(move |value| Command::Preview(Edit::Fault(index, make(value))))
+    let preview = |to_edit: fn(Duration) -> FaultEdit| {
+        dispatch.reform(move |value| Command::Preview(Edit::Fault(index, to_edit(value))))
     };
     let start =
         TimeField::from_instant("starts", "fault-start", Some(at), shown.plan().run_info.time);

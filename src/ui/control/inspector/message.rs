@@ -1,6 +1,6 @@
 //! Fields that delay, drop or duplicate the selected message.
 
-use crate::app::edit::faults;
+use crate::app::edit::message_faults;
 use crate::app::{Command, Edit, MessageEdit, ShownScenario};
 use crate::ui::control::inspector::toggle;
 use crate::ui::control::{TimeField, time_field};
@@ -21,7 +21,7 @@ pub(super) fn fields(
     if !message.is_addressable() {
         return Html::default();
     }
-    let faults = faults(scenario, message);
+    let faults = message_faults(scenario, message);
     let edit = |edit| click(dispatch, Command::Edit(Edit::Message(message, edit)));
     let preview = dispatch
         .reform(move |delay| Command::Preview(Edit::Message(message, MessageEdit::Delay(delay))));

@@ -2,9 +2,9 @@
 
 mod add;
 mod fault;
+mod lane;
 mod message;
 mod pause;
-mod row;
 mod service;
 mod step;
 mod target;
@@ -25,10 +25,10 @@ pub(crate) fn inspector(app: &App, dispatch: &Callback<Command>) -> Html {
         Some(Selection::Fault(index)) => fault::fields(shown, dispatch, index),
         Some(Selection::Transfer(index)) => transfer::fields(shown, dispatch, index),
         Some(Selection::Process(client)) if client < shown.scenario.clients.len() => {
-            row::client(shown, dispatch, client)
+            lane::client(shown, dispatch, client)
         }
         Some(Selection::Service) => service::fields(app, dispatch),
-        Some(Selection::Resource(resource)) => row::resource(shown, dispatch, resource),
+        Some(Selection::Resource(resource)) => lane::resource(shown, dispatch, resource),
         // Replica settings are in the group's own bar.
         Some(Selection::Process(_)) | None => Html::default(),
     };
@@ -48,7 +48,6 @@ pub(crate) fn inspector(app: &App, dispatch: &Callback<Command>) -> Html {
     }
 }
 
-/// Renders a toggle button.
 fn toggle(
     label: &'static str,
     testid: &'static str,

@@ -19,8 +19,8 @@ pub(super) fn fields(
         PauseStart::At(start) => (Some(*start), String::new()),
         PauseStart::After(step) => (None, format!("after {step}")),
     };
-    let preview = |make: fn(Duration) -> PauseEdit| {
-        dispatch.reform(move |value| Command::Preview(Edit::Pause(pause_ref, make(value))))
+    let preview = |to_edit: fn(Duration) -> PauseEdit| {
+        dispatch.reform(move |value| Command::Preview(Edit::Pause(pause_ref, to_edit(value))))
     };
     let start = TimeField {
         placeholder,
@@ -36,7 +36,7 @@ pub(super) fn fields(
     let scope_name = |scope| describe::scope(scope).to_owned();
     let choose_scope = dispatch
         .reform(move |scope| Command::Edit(Edit::Pause(pause_ref, PauseEdit::Scope(scope))));
-    let more = html! {
+    let extra_fields = html! {
         <div class="card">
             { keyword_menu("affects", "pause-scope", scope, scope_name, choose_scope) }
             { clock_menu(dispatch, pause_ref, pause.stops_clock) }
@@ -48,7 +48,7 @@ pub(super) fn fields(
             { time_field(start, preview(|value| PauseEdit::Move(Instant::ZERO + value)), dispatch) }
             { time_field(duration, preview(PauseEdit::Duration), dispatch) }
             { keyword_menu("cause", "pause-cause", cause, cause_name, choose_cause) }
-            { drop_down("pause-more", "More…", more) }
+            { drop_down("pause-more", "More…", extra_fields) }
             { icon_button("pause-remove", "Remove the pause", "Remove the pause (Del)", Icon::TRASH,
                 click(dispatch, Command::Edit(Edit::RemovePause(pause_ref)))) }
         </>
@@ -90,7 +90,7 @@ fn pin_menu(
     choices.extend(
         names.iter().flatten().map(|name| Choice::new(name.clone(), format!("after {name}"))),
     );
-    let chosen = match start {
+    let selected = match start {
         PauseStart::At(_) => String::new(),
         PauseStart::After(step) if names.iter().flatten().any(|name| name == step) => step.clone(),
         // A name without a number refers to the first step of its kind.
@@ -112,5 +112,5 @@ fn pin_menu(
         };
         Command::Edit(Edit::Pause(pause_ref, edit))
     });
-    menu("triggered", "pause-pin", &chosen, choices, choose)
+    menu("triggered", "pause-pin", &selected, choices, choose)
 }

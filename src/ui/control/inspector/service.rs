@@ -24,8 +24,8 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>) -> Html {
     let system = shown.scenario.service.system;
     let choose = dispatch.reform(|system| Command::Edit(Edit::System(system)));
     let panels = &app.panels.layout;
-    let toggle_about = panels.update(|panels| panels.system_info = !panels.system_info);
-    let more = html! {
+    let toggle_info = panels.update(|panels| panels.system_info = !panels.system_info);
+    let extra_fields = html! {
         <div class="card">
             { renewal_field(shown, dispatch) }
             { for system.settings.iter().map(|(setting, default)| setting_field(shown, setting, *default, dispatch)) }
@@ -35,8 +35,8 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>) -> Html {
         <>
             { keyword_menu("system", "service", system, |system: System| system.name.to_owned(), choose) }
             { ttl_field(shown, dispatch) }
-            { drop_down("more-settings", "More…", more) }
-            <button type="button" class="button" data-testid="about-system" onclick={click(dispatch, toggle_about)}
+            { drop_down("more-settings", "More…", extra_fields) }
+            <button type="button" class="button" data-testid="about-system" onclick={click(dispatch, toggle_info)}
                 aria-expanded={if panels.system_info { "true" } else { "false" }}>{ format!("About {}", system.name) }</button>
         </>
     }
@@ -54,13 +54,13 @@ fn ttl_field(shown: &ShownScenario, dispatch: &Callback<Command>) -> Html {
     let default = describe::default(service.system.ttl.to_value());
     let (value, ttl) = (service.ttl.and_then(Ttl::duration), shown.ttl().duration());
     let preview = dispatch.reform(|ttl| Command::Preview(Edit::Ttl(Ttl::After(ttl))));
-    let end = ttl.unwrap_or_default().max(SLIDER_MAX);
+    let max_ttl = ttl.unwrap_or_default().max(SLIDER_MAX);
     let steps = |duration: Duration| (duration.micros() / SLIDER_STEP.micros()).to_string();
     let oninput = preview.reform(|event: InputEvent| {
         let value = event.target_unchecked_into::<HtmlInputElement>().value();
         SLIDER_STEP.times(value.parse().unwrap_or(1))
     });
-    let spoken = ttl.map_or_else(|| "never expires".to_owned(), describe::spoken_duration);
+    let aria_text = ttl.map_or_else(|| "never expires".to_owned(), describe::spoken_duration);
     let placeholder = match service.ttl {
         Some(Ttl::Never) => "never".to_owned(),
         _ => default.clone(),
@@ -79,8 +79,8 @@ fn ttl_field(shown: &ShownScenario, dispatch: &Callback<Command>) -> Html {
         <div class="ttl">
             { time_field(field, preview, dispatch) }
             if service.ttl.is_some() { <span class="default">{ default }</span> }
-            <input type="range" aria-label="TTL" aria-valuetext={spoken} min="1"
-                max={steps(end)} value={ttl.map(steps)} {oninput}
+            <input type="range" aria-label="TTL" aria-valuetext={aria_text} min="1"
+                max={steps(max_ttl)} value={ttl.map(steps)} {oninput}
                 onchange={dispatch.reform(|_: Event| Command::Commit)} />
         </div>
     }
@@ -90,9 +90,9 @@ fn ttl_field(shown: &ShownScenario, dispatch: &Callback<Command>) -> Html {
 fn renewal_field(shown: &ShownScenario, dispatch: &Callback<Command>) -> Html {
     let scenario = shown.scenario.clone();
     let default_interval = scenario.service.default_client(shown.ttl()).renew_every.to_value();
-    let mut chosen = scenario.clients.iter().map(|client| client.lease.renew_every);
-    let first = chosen.next().flatten();
-    let all_equal = chosen.all(|other| other == first);
+    let mut intervals = scenario.clients.iter().map(|client| client.lease.renew_every);
+    let first = intervals.next().flatten();
+    let all_equal = intervals.all(|other| other == first);
     let field = TimeField {
         placeholder: if all_equal {
             describe::default(default_interval)

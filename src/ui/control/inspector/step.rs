@@ -16,21 +16,20 @@ pub(super) fn fields(
     step: StepId,
 ) -> Html {
     let scenario = &shown.scenario;
-    let found = scenario.clients.get(client).and_then(|client| work_before(client, step));
-    let Some(preceding) = found else { return Html::default() };
+    let work = scenario.clients.get(client).and_then(|client| work_before(client, step));
+    let Some(preceding) = work else { return Html::default() };
     let label = match preceding {
         WorkBefore::Start(_) => "starts at",
         WorkBefore::Work(_) | WorkBefore::Nothing => "starts after",
     };
-    let preview = dispatch.reform(move |length| {
-        Command::Preview(Edit::WorkBefore { client, step, duration: length })
-    });
+    let preview = dispatch
+        .reform(move |duration| Command::Preview(Edit::WorkBefore { client, step, duration }));
     let Some(path) = path(scenario, client, step) else { return Html::default() };
     let click = |path: Path, edit| click(dispatch, Command::Edit(Edit::Value(path, edit)));
-    let before = TimeField::new(label, "step-work-before", Some(preceding.duration()));
+    let work_field = TimeField::new(label, "step-work-before", Some(preceding.duration()));
     html! {
         <>
-            { time_field(before, preview, dispatch) }
+            { time_field(work_field, preview, dispatch) }
             <button type="button" class="button" data-testid="step-insert" title="Insert a step before this one"
                 onclick={click(path.clone(), ValueEdit::Insert(json!({ "work": "1s" })))}>
                 { icon(Icon::PLUS) }{ "Insert step" }

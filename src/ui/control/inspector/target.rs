@@ -22,14 +22,14 @@ pub(super) fn menu(
     let index = targets.iter().position(|(target, _)| Some(*target) == selected);
     let choices = targets.iter().enumerate();
     let mut choices: Vec<_> =
-        choices.map(|(n, (_, name))| Choice::new(n.to_string(), name.clone())).collect();
+        choices.map(|(index, (_, name))| Choice::new(index.to_string(), name.clone())).collect();
     if index.is_none() {
         choices.insert(0, Choice::new("", "Nothing selected"));
     }
     let value = index.map_or_else(String::new, |index| index.to_string());
     let onchoose = dispatch.reform(move |index: String| {
-        let chosen = index.parse().ok().and_then(|index: usize| targets.get(index));
-        Command::Select(chosen.map(|(target, _)| *target))
+        let entry = index.parse().ok().and_then(|index: usize| targets.get(index));
+        Command::Select(entry.map(|(target, _)| *target))
     });
     compact_menu("Edit", "selected", &value, choices, onchoose)
 }
@@ -57,9 +57,9 @@ fn name(shown: &ShownScenario, target: Selection) -> String {
     let process = |index| process_name(scenario, index);
     match target {
         Selection::Pause(pause) => {
-            let several = scenario.pauses(pause.process).len() > 1;
+            let has_multiple = scenario.pauses(pause.process).len() > 1;
             let number =
-                if several { format!("Pause {}", pause.index + 1) } else { "Pause".into() };
+                if has_multiple { format!("Pause {}", pause.index + 1) } else { "Pause".into() };
             format!("{number} of {}", process(pause.process))
         }
         Selection::Message(message) => message.format(process(message.client.index())),

@@ -30,8 +30,8 @@ pub(super) fn use_causal_links(node: &NodeRef, run: &Shared<Run>, highlighted: O
         }
         let Some(stage) = node.cast::<Element>() else { return };
         let select_all = |selector: &str| {
-            let found = stage.query_selector_all(selector).ok();
-            let element_at = move |n| found.as_ref()?.item(n)?.dyn_into::<Element>().ok();
+            let nodes = stage.query_selector_all(selector).ok();
+            let element_at = move |n| nodes.as_ref()?.item(n)?.dyn_into::<Element>().ok();
             (0..).map_while(element_at)
         };
         for mark in select_all("[data-light]").collect::<Vec<_>>() {

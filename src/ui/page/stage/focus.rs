@@ -18,13 +18,14 @@ pub(super) fn use_focus_recovery(
     let focused = use_mut_ref(|| None::<Element>);
     let (last_focused, node) = (focused.clone(), node.clone());
     use_effect_with(scene.clone(), move |_| {
-        let is_gone = last_focused.borrow().as_ref().is_some_and(|element| !element.is_connected());
+        let is_detached =
+            last_focused.borrow().as_ref().is_some_and(|element| !element.is_connected());
         let document = web::document();
         let focus_lost = document.is_some_and(|document| {
             let body = document.body().map(Element::from);
             document.active_element().is_none_or(|active| Some(active) == body)
         });
-        if is_gone
+        if is_detached
             && focus_lost
             && let Some(stage) = node.cast::<HtmlElement>()
         {

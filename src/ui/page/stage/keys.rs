@@ -10,7 +10,6 @@ use leaseline_draw::view::Folding;
 use yew::prelude::*;
 
 impl StageState {
-    /// Handles a key press.
     pub(super) fn key_down(&self, event: &KeyboardEvent) {
         if event.key() == "Escape" && self.drag.borrow_mut().cancel(None, &self.props.dispatch) {
             self.pinned_range.set(None);

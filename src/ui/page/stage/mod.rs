@@ -58,7 +58,7 @@ pub(super) struct StageProps {
     pub(super) edit: bool,
     /// Whether single-key shortcuts are enabled.
     pub(super) shortcuts: bool,
-    /// Whether to use the small layout for frames.
+    /// Whether to use the compact layout for embedding.
     pub(super) embedded: bool,
     /// The current lesson step's timeline options.
     #[prop_or_default]
@@ -79,13 +79,13 @@ pub(super) fn Stage(props: &StageProps) -> Html {
     use_touch_drag(&node);
     let pinned_range = use_state_eq(|| None::<TimeRange>);
     let full_range = |run: &Run| TimeRange::new(Instant::ZERO, run.plan.until());
-    let common = props.compared.as_ref().as_ref().map(|other| {
+    let common_range = props.compared.as_ref().as_ref().map(|other| {
         let (current, other) = (full_range(props.shown.run()), full_range(&other.run));
         TimeRange::new(Instant::ZERO, current.to.max(other.to))
     });
     let folds = props.folding;
     let layout = Layout {
-        range: pinned_range.or(props.window).or(common),
+        range: pinned_range.or(props.window).or(common_range),
         collapse: props.collapse,
         compact: is_short,
         layers: Layers { folds, ..Layers::ALL },
@@ -117,7 +117,7 @@ pub(super) fn Stage(props: &StageProps) -> Html {
         let (shown, compared, layout) = inputs;
         lay_out_comparison(shown.run(), compared.as_ref().as_ref()?, layout)
     });
-    let picture = TimelineProps {
+    let timeline_props = TimelineProps {
         scene: scene.clone(),
         before_drag,
         playhead: props.lesson.as_ref().map_or(Some(props.playhead), |lesson| lesson.now),
@@ -127,17 +127,17 @@ pub(super) fn Stage(props: &StageProps) -> Html {
         original: outlines.clone(),
         differing: (*comparison).as_ref().map_or_else(Rc::default, |(_, ours, _)| ours.clone()),
         editable: props.edit,
-        only: props.lesson.as_ref().map(|lesson| lesson.handles.clone()),
+        enabled_parts: props.lesson.as_ref().map(|lesson| lesson.handles.clone()),
         id: AttrValue::Static("ll"),
     };
     html! {
-        <div ref={node} class="stage" tabindex="-1" onpointerdown={stage.on(StageState::press)}
-            onpointermove={stage.on(StageState::moved)} onpointerup={stage.on(StageState::release)}
-            onpointercancel={stage.on(StageState::cancel)} onlostpointercapture={stage.on(StageState::cancel)}
-            onpointerover={stage.on(StageState::enter)} onpointerleave={stage.on(StageState::leave)}
+        <div ref={node} class="stage" tabindex="-1" onpointerdown={stage.on(StageState::pointer_down)}
+            onpointermove={stage.on(StageState::pointer_move)} onpointerup={stage.on(StageState::pointer_up)}
+            onpointercancel={stage.on(StageState::pointer_cancel)} onlostpointercapture={stage.on(StageState::pointer_cancel)}
+            onpointerover={stage.on(StageState::pointer_over)} onpointerleave={stage.on(StageState::pointer_leave)}
             onkeydown={stage.on(StageState::key_down)} ondblclick={stage.on(StageState::double_click)}
             {onfocusin} onfocusout={stage.on(StageState::focus_out)}>
-            { part(picture, timeline) }
+            { part(timeline_props, timeline) }
             { for props.lesson.iter().map(|lesson| lesson.overlay(&scene, props.shown.run(), &props.dispatch)) }
             { for props.compared.iter().zip(comparison.iter()).map(|(compared, comparison)| {
                 comparison_view(compared, comparison, props)

@@ -4,7 +4,7 @@ use crate::app::edit::new_pause;
 use crate::app::{Command, Edit, Selection, item_span, lease_check_instants};
 use crate::ui::lesson::LessonDrawing;
 use crate::ui::page::drag::{Drag, ScreenMap};
-use crate::ui::page::hit::{Hit, hit};
+use crate::ui::page::hit::{Hit, hit_test};
 use crate::ui::page::stage::StageProps;
 use crate::ui::page::stage::causal_links::{next_mark, record_of};
 use crate::ui::page::touch::is_touch_draggable;
@@ -40,7 +40,7 @@ impl StageState {
     }
 
     pub(super) fn hit(&self, target: Option<web_sys::EventTarget>) -> Option<Hit> {
-        hit(&target?.dyn_into::<Element>().ok()?)
+        hit_test(&target?.dyn_into::<Element>().ok()?)
     }
 
     /// Returns the current mapping from screen to drawing coordinates.
@@ -65,17 +65,11 @@ impl StageState {
     pub(super) fn grip(&self, item: TimelineItem, part: Part) -> Option<Grip> {
         let range = self.scene.handle(item)?.range;
         if let TimelineItem::LeaseEnd(_) = item {
-            let (start, length) = (range.from, range.duration());
-            return Some(Grip {
-                item,
-                part,
-                start,
-                duration: length,
-                tick: Duration::from_millis(1),
-            });
+            let (start, duration) = (range.from, range.duration());
+            return Some(Grip { item, part, start, duration, tick: Duration::from_millis(1) });
         }
-        let (start, length) = item_span(&self.props.shown.scenario, item, range.from)?;
-        Some(Grip { item, part, start, duration: length, tick: default_tick(self.until()) })
+        let (start, duration) = item_span(&self.props.shown.scenario, item, range.from)?;
+        Some(Grip { item, part, start, duration, tick: default_tick(self.until()) })
     }
 
     /// Returns the instants that a pause's start snaps to.
@@ -92,12 +86,12 @@ impl StageState {
         self.props.edit && self.props.lesson.as_ref().is_none_or(allows)
     }
 
-    pub(super) fn press(&self, event: &PointerEvent) {
+    pub(super) fn pointer_down(&self, event: &PointerEvent) {
         let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
         let Some(target) = target else { return };
         // This touch is either a scroll or a tap. Taps are handled on release.
-        let scrolls = event.pointer_type() == "touch" && !is_touch_draggable(&target);
-        if scrolls {
+        let may_scroll = event.pointer_type() == "touch" && !is_touch_draggable(&target);
+        if may_scroll {
             // Otherwise the browser would move the focus after a tap, as after a click.
             return event.prevent_default();
         }
@@ -135,13 +129,13 @@ impl StageState {
             _ if self.props.lesson.is_some() => return false,
             // The lane headings come before the start of the time axis.
             hit if hit != Some(Hit::Playhead) && at < self.scene.frame.scale.start().get() => {
-                self.select_row(&screen_map, event);
+                self.select_lane(&screen_map, event);
                 return false;
             }
             // Elsewhere, a press moves the playhead.
             _ => {
                 if hit != Some(Hit::Playhead) {
-                    self.select_row(&screen_map, event);
+                    self.select_lane(&screen_map, event);
                 }
                 drag.start_scrub(screen_map, at);
             }
@@ -166,15 +160,15 @@ impl StageState {
     }
 
     /// Selects the lane under the pointer.
-    fn select_row(&self, screen_map: &ScreenMap, event: &PointerEvent) {
+    fn select_lane(&self, screen_map: &ScreenMap, event: &PointerEvent) {
         let point = screen_map.point(f64::from(event.client_x()), f64::from(event.client_y()));
         if let Some(process) = self.scene.lane_at(point) {
-            let row = Selection::from_lane(&self.props.shown, process);
-            self.props.dispatch.emit(Command::Select(Some(row)));
+            let selection = Selection::from_lane(&self.props.shown, process);
+            self.props.dispatch.emit(Command::Select(Some(selection)));
         }
     }
 
-    pub(super) fn moved(&self, event: &PointerEvent) {
+    pub(super) fn pointer_move(&self, event: &PointerEvent) {
         let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
         let precision = match (event.shift_key(), event.alt_key()) {
             (true, _) => Precision::Coarse,
@@ -185,13 +179,13 @@ impl StageState {
         Drag::pointer_moved(&self.drag, event.pointer_id(), (x, y), precision, dispatch);
     }
 
-    pub(super) fn release(&self, event: &PointerEvent) {
-        let dragged = self.drag.borrow_mut().release(event.pointer_id(), &self.props.dispatch);
-        if dragged {
+    pub(super) fn pointer_up(&self, event: &PointerEvent) {
+        let was_dragged = self.drag.borrow_mut().release(event.pointer_id(), &self.props.dispatch);
+        if was_dragged {
             self.pinned_range.set(None);
         }
         if event.pointer_type() == "touch" {
-            self.tap(event, dragged);
+            self.tap(event, was_dragged);
         }
     }
 
@@ -199,26 +193,26 @@ impl StageState {
     /// because pointer capture can make the stage the event's target.
     fn tap(&self, event: &PointerEvent, was_dragged: bool) {
         let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
-        let page = self.element().and_then(|element| element.owner_document());
-        let tapped = page.and_then(|page| page.element_from_point(x as f32, y as f32));
-        let Some(tapped) = tapped else { return };
+        let document = self.element().and_then(|element| element.owner_document());
+        let target = document.and_then(|document| document.element_from_point(x as f32, y as f32));
+        let Some(target) = target else { return };
         if !was_dragged && self.props.lesson.is_none() {
-            if self.unfold(Some(tapped.clone().into())) {
+            if self.unfold(Some(target.clone().into())) {
                 return;
             }
-            focus_closest(&tapped);
-            match (hit(&tapped), self.screen_map(event.pointer_id())) {
+            focus_closest(&target);
+            match (hit_test(&target), self.screen_map(event.pointer_id())) {
                 (Some(Hit::TimelineItem(item, part)), _) if self.can_edit(item, part) => {
                     self.props.dispatch.emit(Command::Select(Some(Selection::from(item))));
                 }
-                (_, Some(screen_map)) => self.select_row(&screen_map, event),
+                (_, Some(screen_map)) => self.select_lane(&screen_map, event),
                 _ => {}
             }
         }
-        self.highlight(Some(tapped.into()));
+        self.highlight(Some(target.into()));
     }
 
-    pub(super) fn cancel(&self, event: &PointerEvent) {
+    pub(super) fn pointer_cancel(&self, event: &PointerEvent) {
         if self.drag.borrow_mut().cancel(Some(event.pointer_id()), &self.props.dispatch) {
             self.pinned_range.set(None);
         }
@@ -275,14 +269,14 @@ impl StageState {
     }
 
     /// Highlights the hovered mark. Ignores touches, which may be the start of a scroll.
-    pub(super) fn enter(&self, event: &PointerEvent) {
+    pub(super) fn pointer_over(&self, event: &PointerEvent) {
         if event.pointer_type() != "touch" {
             self.highlight(event.target());
         }
     }
 
     /// Clears the highlight. Ignores touches, so that a tapped item stays highlighted.
-    pub(super) fn leave(&self, event: &PointerEvent) {
+    pub(super) fn pointer_leave(&self, event: &PointerEvent) {
         if event.pointer_type() != "touch" {
             self.highlight(None);
         }
@@ -295,8 +289,8 @@ impl StageState {
         }
         // Clear the highlight when focus leaves the timeline.
         let next = event.related_target().and_then(|target| target.dyn_into::<Element>().ok());
-        let stays = self.element().is_some_and(|stage| stage.contains(next.as_deref()));
-        if next.is_some() && !stays {
+        let keeps_focus = self.element().is_some_and(|stage| stage.contains(next.as_deref()));
+        if next.is_some() && !keeps_focus {
             self.highlight(None);
         }
     }
@@ -306,7 +300,7 @@ impl StageState {
         let stage = self.element()?;
         let mark = next_mark(&stage, forward)?;
         mark.dyn_ref::<web_sys::SvgElement>()?.focus().ok()?;
-        if let (Some(Hit::TimelineItem(item, _)), true) = (hit(&mark), self.props.edit) {
+        if let (Some(Hit::TimelineItem(item, _)), true) = (hit_test(&mark), self.props.edit) {
             self.props.dispatch.emit(Command::Select(Some(Selection::from(item))));
         }
         Some(())

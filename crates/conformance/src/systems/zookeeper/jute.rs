@@ -20,7 +20,7 @@ const CHECK: i32 = 13;
 const MULTI: i32 = 14;
 const CLOSE: i32 = -11;
 
-/// The modes of `create`.
+// Modes for `create`.
 pub const PERSISTENT: i32 = 0;
 pub const EPHEMERAL_SEQUENTIAL: i32 = 3;
 
@@ -139,10 +139,10 @@ impl Session {
     }
 
     /// Sends a request and returns the body of the response.
-    fn request(&mut self, kind: i32, body: Frame) -> Response<Vec<u8>> {
+    fn request(&mut self, opcode: i32, body: Frame) -> Response<Vec<u8>> {
         self.request_count += 1;
-        let request_xid = if kind == PING { -2 } else { self.request_count };
-        let mut request = Frame::default().int(request_xid).int(kind);
+        let request_xid = if opcode == PING { -2 } else { self.request_count };
+        let mut request = Frame::default().int(request_xid).int(opcode);
         request.0.extend_from_slice(&body.0);
         self.send(&request)?;
         loop {
@@ -164,10 +164,10 @@ impl Session {
     }
 
     /// Creates a node and returns its path.
-    pub fn create(&mut self, path: &str, data: &str, kind: i32) -> Response<String> {
+    pub fn create(&mut self, path: &str, data: &str, mode: i32) -> Response<String> {
         let body = Frame::default().bytes(path.as_bytes()).bytes(data.as_bytes());
         // The open ACL.
-        let body = body.int(1).int(31).bytes(b"world").bytes(b"anyone").int(kind);
+        let body = body.int(1).int(31).bytes(b"world").bytes(b"anyone").int(mode);
         let response = self.request(CREATE, body)?;
         response.map_or_else(|code| Ok(Err(code)), |path| take_string(&mut path.as_slice()).map(Ok))
     }
@@ -200,7 +200,7 @@ impl Session {
         let Some(guard) = guard else {
             return Ok(self.request(SET_DATA, write(Frame::default()))?.map(|_| ()));
         };
-        let op_header = |frame: Frame, kind| frame.int(kind).flag(false).int(-1);
+        let op_header = |frame: Frame, opcode| frame.int(opcode).flag(false).int(-1);
         let body = op_header(Frame::default(), CHECK).bytes(guard.as_bytes()).int(-1);
         let body = write(op_header(body, SET_DATA)).int(-1).flag(true).int(-1);
         let response = self.request(MULTI, body)?;

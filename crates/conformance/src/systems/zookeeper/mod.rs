@@ -66,7 +66,7 @@ pub(super) const SYSTEM: System = System {
 };
 
 fn nodes(dir: &Path, count: usize, service: &Service) -> Result<Vec<Node>> {
-    let tick = service.tick.map_or(2_000, |tick| tick.real().as_millis());
+    let tick = service.tick.map_or(2_000, |tick| tick.to_std().as_millis());
     let ports: Vec<_> = (0..count).map(|_| [free_port(), free_port(), free_port()]).collect();
     let mut members = String::new();
     for (number, [_, peer, election]) in (1..).zip(&ports).filter(|_| count > 1) {
@@ -130,17 +130,17 @@ impl Client for LockClient {
             Some(node) => node,
             None => {
                 let path = format!("{LOCKS}/lock-");
-                let created =
+                let response =
                     self.request(|session| session.create(&path, "", EPHEMERAL_SEQUENTIAL))?;
-                match created {
+                match response {
                     Some(Ok(node)) => node,
                     _ => return Ok(Acquisition::Denied),
                 }
             }
         };
         self.node = Some(node.clone());
-        let first = self.request(|session| session.children(LOCKS))?;
-        let first = first.and_then(|names| names.ok()?.into_iter().min());
+        let children = self.request(|session| session.children(LOCKS))?;
+        let first = children.and_then(|names| names.ok()?.into_iter().min());
         if first.is_none_or(|first| format!("{LOCKS}/{first}") != node) {
             return Ok(Acquisition::Denied);
         }

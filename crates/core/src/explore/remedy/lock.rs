@@ -1,6 +1,6 @@
 //! Remedies for lock services. Each edits a scenario the way its author would.
 
-use crate::explore::remedy::safeguard::{depends_on_read, phrase};
+use crate::explore::remedy::safeguard::{describe_check, mark_writes_dependent};
 use crate::protocol::{CountedFrom, InFlight, LossDetection, ReleaseChecks, Ttl};
 use crate::resource::Check;
 use crate::scenario::{
@@ -41,15 +41,15 @@ pub(super) const REMEDIES: &[Candidate] = &[
     remedy("lock-store", keep_in_lock_store),
     remedy("longer-ttl", longer_ttl),
     remedy("renew", renew),
-    remedy("check-first", check_first),
+    remedy("check-first", check_before_write),
     remedy("stop-in-time", stop_before_expiry),
     remedy("cancel", cancel_on_loss),
-    remedy("release-own", release_own),
+    remedy("release-own", release_only_if_held),
 ];
 
 /// Remedies for a design that blocks a client.
 pub(super) const UNBLOCKING_REMEDIES: &[Candidate] =
-    &[remedy("leases-end", add_ttl), remedy("newer-tokens", newer_tokens)];
+    &[remedy("leases-end", add_ttl), remedy("newer-tokens", accept_newer_tokens)];
 
 impl Site<'_> {
     pub(super) fn resource(&mut self) -> &mut Resource {
@@ -63,12 +63,12 @@ impl Site<'_> {
         if old.contains(check) {
             return None;
         }
-        let can_stay = |existing: &Check| {
+        let is_compatible = |existing: &Check| {
             !(existing.is_noop() || existing.compares_tokens() && check.compares_tokens())
         };
-        let kept = old.as_slice().iter().copied().filter(can_stay);
+        let kept = old.as_slice().iter().copied().filter(is_compatible);
         resource.check = Some(kept.chain([check]).collect::<Vec<_>>().into());
-        Some(describe::capitalized(&format!("{} {}", resource.name, phrase(check)?)))
+        Some(describe::capitalized(&format!("{} {}", resource.name, describe_check(check)?)))
     }
 
     fn is_external(&mut self) -> bool {
@@ -103,11 +103,11 @@ fn add_ttl(site: &mut Site<'_>) -> Option<String> {
     Some(format!("Leases expire after {}", describe::duration(ttl)))
 }
 
-fn newer_tokens(site: &mut Site<'_>) -> Option<String> {
+fn accept_newer_tokens(site: &mut Site<'_>) -> Option<String> {
     let resource = site.resource();
     let checks = resource.check.clone()?;
-    let newer = |check| if check == Check::TokenEqual { Check::Token } else { check };
-    let changed: Vec<_> = checks.as_slice().iter().copied().map(newer).collect();
+    let relax = |check| if check == Check::TokenEqual { Check::Token } else { check };
+    let changed: Vec<_> = checks.as_slice().iter().copied().map(relax).collect();
     resource.check = Some(changed.into());
     let name = describe::capitalized(&resource.name);
     checks.contains(Check::TokenEqual).then(|| format!("{name} also accepts newer tokens"))
@@ -118,24 +118,24 @@ fn compare_and_set(site: &mut Site<'_>) -> Option<String> {
         return None;
     }
     let mut title = site.check(Check::Version)?;
-    if read_first(site) {
+    if insert_reads(site) {
         title.push_str("; clients read first");
     }
     // Compare-and-set implies read-modify-write.
     let clients = site.scenario.clients.iter_mut();
-    clients.for_each(|client| depends_on_read(&mut client.steps));
+    clients.for_each(|client| mark_writes_dependent(&mut client.steps));
     Some(title)
 }
 
 /// Adds a read to each client that writes without reading. Returns whether any changed.
-pub(super) fn read_first(site: &mut Site<'_>) -> bool {
+pub(super) fn insert_reads(site: &mut Site<'_>) -> bool {
     let writes = site.writes_to_resource();
     let name = site.resource().name.clone();
     let read = Action::Read { from: (site.resource > 0).then_some(name), served_by: None };
     let mut changed = false;
     for client in &mut site.scenario.clients {
         let reads = |step: &Step| matches!(step.action, Action::Read { .. });
-        if any(&client.steps, &writes) && !any(&client.steps, &reads) {
+        if any_step(&client.steps, &writes) && !any_step(&client.steps, &reads) {
             // Read right after acquiring the lock.
             let after = client.steps.iter().position(is_acquire).map_or(0, |index| index + 1);
             client.steps.insert(after, Step { label: None, action: read.clone() });
@@ -151,7 +151,7 @@ fn idempotency_key(site: &mut Site<'_>) -> Option<String> {
         Action::Write(write) => writes(step) && write.idempotency_key.is_some(),
         _ => false,
     };
-    if !site.scenario.clients.iter().any(|client| any(&client.steps, &has_key)) {
+    if !site.scenario.clients.iter().any(|client| any_step(&client.steps, &has_key)) {
         return None;
     }
     site.check(Check::IdempotencyKey)
@@ -169,8 +169,8 @@ fn keep_in_lock_store(site: &mut Site<'_>) -> Option<String> {
 const TTLS: [u64; 8] = [5, 10, 30, 60, 120, 600, 1800, 3600];
 
 fn longer_ttl(site: &mut Site<'_>) -> Option<String> {
-    let enough = site.ttl?.times(4);
-    let longer = TTLS.into_iter().map(Duration::from_seconds).find(|ttl| *ttl >= enough)?;
+    let min_ttl = site.ttl?.times(4);
+    let longer = TTLS.into_iter().map(Duration::from_seconds).find(|ttl| *ttl >= min_ttl)?;
     site.scenario.set_ttl(Ttl::After(longer));
     Some(format!("Longer TTL: {}", describe::duration(longer)))
 }
@@ -182,7 +182,7 @@ fn renew(site: &mut Site<'_>) -> Option<String> {
     for client in holders(site.scenario) {
         let renews =
             lease_settings(&original, &client.lease).renew_every.is_some_and(|old| old <= every);
-        let releases = any(&client.steps, &|step| matches!(step.action, Action::Release));
+        let releases = any_step(&client.steps, &|step| matches!(step.action, Action::Release));
         if !renews {
             client.lease.renew_every = Some(Some(every));
         }
@@ -196,7 +196,7 @@ fn renew(site: &mut Site<'_>) -> Option<String> {
     })
 }
 
-fn check_first(site: &mut Site<'_>) -> Option<String> {
+fn check_before_write(site: &mut Site<'_>) -> Option<String> {
     let writes = site.writes_to_resource();
     let check = Action::Check(CheckStep { how: CheckMethod::Service, or: None });
     let mut changed = false;
@@ -218,7 +218,7 @@ fn stop_before_expiry(site: &mut Site<'_>) -> Option<String> {
         client.lease.counted_from = Some(CountedFrom::Request);
         client.lease.learns_of_loss = old.learns_of_loss.max(Some(LossDetection::Deadline));
         client.lease.in_flight = Some(InFlight::Cancel);
-        // Without renewals it would stop before its work is done.
+        // Without renewals, the client would stop before its work is done.
         client.lease.renew_every = Some(old.renew_every.flatten().or(Some(renewal_interval(ttl))));
         changed |= client.lease != old;
         changed |= insert_before(&mut client.steps, &writes, &check);
@@ -237,7 +237,7 @@ fn cancel_on_loss(site: &mut Site<'_>) -> Option<String> {
     changed.then(|| "Cancel the work on learning that the lease is lost".to_owned())
 }
 
-fn release_own(site: &mut Site<'_>) -> Option<String> {
+fn release_only_if_held(site: &mut Site<'_>) -> Option<String> {
     let mut changed = false;
     for client in holders(site.scenario) {
         changed |= client.lease.release_checks == Some(ReleaseChecks::Nothing);
@@ -254,7 +254,7 @@ fn renewal_interval(ttl: Duration) -> Duration {
 
 /// Returns the clients that acquire the lock.
 fn holders(scenario: &mut Scenario) -> impl Iterator<Item = &mut Client> {
-    scenario.clients.iter_mut().filter(|client| any(&client.steps, &is_acquire))
+    scenario.clients.iter_mut().filter(|client| any_step(&client.steps, &is_acquire))
 }
 
 fn is_acquire(step: &Step) -> bool {
@@ -262,9 +262,9 @@ fn is_acquire(step: &Step) -> bool {
 }
 
 /// Returns whether any step matches, including steps inside repeats.
-fn any(steps: &[Step], predicate: &dyn Fn(&Step) -> bool) -> bool {
+fn any_step(steps: &[Step], predicate: &dyn Fn(&Step) -> bool) -> bool {
     steps.iter().any(|step| match &step.action {
-        Action::Repeat { steps, .. } => any(steps, predicate),
+        Action::Repeat { steps, .. } => any_step(steps, predicate),
         _ => predicate(step),
     })
 }

@@ -16,7 +16,7 @@ use lock::{Candidate, Site};
 pub(super) use raft::rule_title;
 
 /// The [`Remedy::id`] of the change that makes clients read before they write.
-pub const READS: &str = "reads";
+pub const READ_FIRST_ID: &str = "reads";
 
 /// A design change and its effect. For a protected design, the change removes a safeguard.
 #[derive(Clone, Debug, PartialEq)]
@@ -95,14 +95,15 @@ impl Search {
             let mut changed = scenario.clone();
             let title = (candidate.apply)(&mut Site { scenario: &mut changed, resource, ttl })?;
             // A longer TTL calls for longer pauses.
-            let longest = options.bounds(&changed).ok()?.max_duration.max(self.bounds.max_duration);
-            let bounds = Bounds { max_duration: longest, ..self.bounds };
+            let max_duration =
+                options.bounds(&changed).ok()?.max_duration.max(self.bounds.max_duration);
+            let bounds = Bounds { max_duration, ..self.bounds };
             let search = Self::new(&changed, bounds, options.budget).ok()?;
             if !blocked(&search).difference(blocked(self)).is_empty() {
                 return None;
             }
-            let readers = safeguard::with_reads(&changed).and_then(|reading| {
-                Self::new(&reading, Bounds { moves: 1, ..bounds }, options.budget).ok()
+            let readers = safeguard::with_reads(&changed).and_then(|with_reads| {
+                Self::new(&with_reads, Bounds { moves: 1, ..bounds }, options.budget).ok()
             });
             Some(Trial { readers, ..Trial::new(candidate.id, title, purpose, search) })
         };
@@ -116,9 +117,9 @@ impl Search {
             let search = Self::new(&weakened, Bounds { moves: 1, ..self.bounds }, budget).ok()?;
             Some(Trial::new(id, title, Purpose::Weaken { condition }, search))
         };
-        let reads = safeguard::with_reads(scenario).and_then(|reading| {
+        let reads = safeguard::with_reads(scenario).and_then(|with_reads| {
             let title = "Clients write without reading first".to_owned();
-            trial(READS, title, "If they read first", reading)
+            trial(READ_FIRST_ID, title, "If they read first", with_reads)
         });
         safeguard::removals(scenario)
             .into_iter()
@@ -136,14 +137,14 @@ impl Search {
                 .position(|resource| resource.name == *name)
                 .unwrap_or(0);
         }
-        let written = harm.request.and_then(|request| {
+        let resource = harm.request.and_then(|request| {
             let program = &self.original().plan.clients.get(request.client.index())?.program;
             program.iter().find_map(|op| match &op.kind {
                 OpKind::Write(write) if op.n == request.n => Some(write.to.index()),
                 _ => None,
             })
         });
-        written.unwrap_or(0)
+        resource.unwrap_or(0)
     }
 }
 

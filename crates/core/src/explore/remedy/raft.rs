@@ -9,7 +9,7 @@ pub(super) const REMEDIES: &[Candidate] = &[
     remedy("read-index", use_read_index),
     remedy("lease", use_lease),
     remedy("check-each-read", check_each_read),
-    remedy("every-rule", keep_every_rule),
+    remedy("every-rule", enable_all_rules),
     remedy("drift-allowance", allow_more_drift),
     remedy("token", check_term),
 ];
@@ -18,12 +18,12 @@ const READ_INDEX_TITLE: &str = "The leader asks a majority before each answer";
 const LEASE_TITLE: &str = "The leader answers only while its own clock says the lease is valid";
 
 /// Returns the group if clients read from its register.
-fn register<'a>(site: &'a mut Site<'_>) -> Option<&'a mut Group> {
+fn register_group<'a>(site: &'a mut Site<'_>) -> Option<&'a mut Group> {
     site.scenario.group.as_mut().filter(|group| group.writes_to.is_none())
 }
 
 fn use_read_index(site: &mut Site<'_>) -> Option<String> {
-    let group = register(site)?;
+    let group = register_group(site)?;
     if matches!(group.reads.unwrap_or_default(), ReadMode::ReadIndex | ReadMode::Log) {
         return None;
     }
@@ -32,7 +32,7 @@ fn use_read_index(site: &mut Site<'_>) -> Option<String> {
 }
 
 fn use_lease(site: &mut Site<'_>) -> Option<String> {
-    let group = register(site)?;
+    let group = register_group(site)?;
     if !matches!(group.reads, Some(ReadMode::LeaseWithoutClock | ReadMode::Local)) {
         return None;
     }
@@ -42,14 +42,14 @@ fn use_lease(site: &mut Site<'_>) -> Option<String> {
 
 fn check_each_read(site: &mut Site<'_>) -> Option<String> {
     let group = site.scenario.group.as_mut()?;
-    let before = group.without.len();
+    let old_len = group.without.len();
     group.without.retain(|rule| *rule != SafetyRule::CheckForEachRead);
-    (group.without.len() < before).then(|| rule_title(SafetyRule::CheckForEachRead).to_owned())
+    (group.without.len() < old_len).then(|| rule_title(SafetyRule::CheckForEachRead).to_owned())
 }
 
-fn keep_every_rule(site: &mut Site<'_>) -> Option<String> {
+fn enable_all_rules(site: &mut Site<'_>) -> Option<String> {
     let group = site.scenario.group.as_mut()?;
-    // That rule has its own remedy.
+    // `check_each_read` covers this case.
     if group.without.iter().all(|rule| *rule == SafetyRule::CheckForEachRead) {
         return None;
     }
@@ -95,23 +95,24 @@ pub(super) fn removals(scenario: &Scenario) -> Vec<(&'static str, String, Scenar
     let Some(group) = scenario.group.as_ref().filter(|group| group.writes_to.is_none()) else {
         return Vec::new();
     };
-    let with = |change: &dyn Fn(&mut Group)| {
+    let edit_group = |change: &dyn Fn(&mut Group)| {
         let mut group = group.clone();
         change(&mut group);
         Scenario { group: Some(group), ..scenario.clone() }
     };
-    let without_clock = with(&|group| group.reads = Some(ReadMode::LeaseWithoutClock));
+    let without_clock = edit_group(&|group| group.reads = Some(ReadMode::LeaseWithoutClock));
     match group.reads.unwrap_or_default() {
         ReadMode::ReadIndex | ReadMode::Log => {
             vec![("read-index", READ_INDEX_TITLE.to_owned(), without_clock)]
         }
         ReadMode::Lease => {
-            let kept = SafetyRule::ALL.into_iter().filter(|rule| !group.without.contains(rule));
-            let rules = kept.map(|rule| {
+            let enabled_rules =
+                SafetyRule::ALL.into_iter().filter(|rule| !group.without.contains(rule));
+            let rules = enabled_rules.map(|rule| {
                 (
                     rule.keyword(),
                     rule_title(rule).to_owned(),
-                    with(&|group| group.without.push(rule)),
+                    edit_group(&|group| group.without.push(rule)),
                 )
             });
             [("lease", LEASE_TITLE.to_owned(), without_clock)].into_iter().chain(rules).collect()

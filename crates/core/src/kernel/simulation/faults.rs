@@ -31,7 +31,7 @@ impl<P: Copy> Kernel<P> {
     ) {
         let process = setup.pauses[pause as usize].process;
         self.charge_cpu_time(process);
-        self.processes[process.index()].end_throttle(self.now);
+        self.processes[process.index()].remove_ended_throttles(self.now);
         let number = self.record(process, RecordKind::PauseEnded { pause }, observer);
         self.processes[process.index()].resumed_by = Some(number);
         self.reschedule_cpu_timers(process);
@@ -70,7 +70,7 @@ impl<P: Copy> Kernel<P> {
         let process = affected_process(&spec.kind);
         let number = self.record(process, RecordKind::FaultStarted { fault }, observer);
         self.cause = Some(number);
-        let ends = spec.duration.map(|duration| self.now + duration);
+        let ends_at = spec.duration.map(|duration| self.now + duration);
         match spec.kind {
             FaultKind::Crash(_, restart_after) => {
                 return self.crash(process, restart_after, observer);
@@ -78,11 +78,11 @@ impl<P: Copy> Kernel<P> {
             FaultKind::Custom(_) => return Some((process, Wake::Fault { fault })),
             FaultKind::Stall(_) => {
                 self.processes[process.index()]
-                    .pause_until(ends.unwrap_or(Instant::MAX), Thread::Any);
+                    .pause_until(ends_at.unwrap_or(Instant::MAX), Thread::Any);
             }
             _ => self.network.apply(fault, &spec.kind),
         }
-        if let Some(at) = ends {
+        if let Some(at) = ends_at {
             self.queue.push(at, Class::Resume, Event::FaultEnd { fault });
         }
         None
@@ -103,9 +103,9 @@ impl<P: Copy> Kernel<P> {
         state.cancel_timers();
         let number = self.record(process, RecordKind::Crashed, observer);
         self.cause = Some(number);
-        if let Some(after) = restart_after {
+        if let Some(downtime) = restart_after {
             let event = Event::Restart { process, cause: number };
-            self.queue.push(self.now + after, Class::Resume, event);
+            self.queue.push(self.now + downtime, Class::Resume, event);
         }
         Some((process, Wake::Crashed))
     }

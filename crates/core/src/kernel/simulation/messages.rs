@@ -1,7 +1,7 @@
 //! Sending and delivering messages.
 
 use crate::id::ProcessId;
-use crate::kernel::network::{Message, duplicates};
+use crate::kernel::network::{Message, duplicate_delays};
 use crate::kernel::queue::{Class, Event, Key};
 use crate::kernel::{Kernel, Label, LossCause, Observer, RecordKind, Setup, Thread, Wake};
 use crate::time::Duration;
@@ -19,27 +19,27 @@ impl<P: Copy> Kernel<P> {
         observer: &mut O,
     ) {
         let delivery = self.network.delivery(setup, from, to, label);
-        let lost = if delivery.dropped {
+        let loss = if delivery.is_dropped {
             Some(LossCause::Dropped)
         } else if self.network.is_partitioned(from, to) {
             Some(LossCause::Partition)
         } else {
             None
         };
-        let arrives = lost.is_none().then_some(self.now + delivery.delay);
+        let arrives_at = loss.is_none().then_some(self.now + delivery.delay);
         let is_wanted = observer.wants_message(&payload);
-        let kind = || RecordKind::Sent { to, label, payload, arrives_at: arrives };
+        let kind = || RecordKind::Sent { to, label, payload, arrives_at };
         let sent = self.record_if(is_wanted, from, self.cause, kind, observer);
-        if let Some(reason) = lost {
+        if let Some(reason) = loss {
             let kind = RecordKind::Lost { message: sent, from, label, reason };
-            self.record_with(to, Some(sent), kind, observer);
+            self.record_with_cause(to, Some(sent), kind, observer);
             return;
         }
         let message = Message { sent, from, to, thread, label, payload, delivered: None };
         self.schedule_delivery(delivery.delay, message);
         if delivery.is_duplicated {
-            for after in duplicates(setup, label) {
-                self.schedule_delivery(delivery.delay + after, message);
+            for extra_delay in duplicate_delays(setup, label) {
+                self.schedule_delivery(delivery.delay + extra_delay, message);
             }
         }
     }
@@ -62,21 +62,21 @@ impl<P: Copy> Kernel<P> {
         observer: &mut O,
     ) -> Option<(ProcessId, Wake<P>)> {
         let Message { sent, to, from, label, .. } = self.messages[index as usize];
-        let lost = if self.network.is_partitioned(from, to) {
+        let loss = if self.network.is_partitioned(from, to) {
             Some(LossCause::Partition)
         } else if self.is_down(to) {
             Some(LossCause::ReceiverDown)
         } else {
             None
         };
-        if let Some(reason) = lost {
+        if let Some(reason) = loss {
             let kind = RecordKind::Lost { message: sent, from, label, reason };
-            self.record_with(to, Some(sent), kind, observer);
+            self.record_with_cause(to, Some(sent), kind, observer);
             self.free_messages.push(index);
             return None;
         }
         let kind = RecordKind::Delivered { message: sent, from, label };
-        let number = self.record_with(to, Some(sent), kind, observer);
+        let number = self.record_with_cause(to, Some(sent), kind, observer);
         self.messages[index as usize].delivered = Some(number);
         self.dispatch(key, index)
     }

@@ -37,7 +37,8 @@ pub(crate) struct Kernel<P> {
 }
 
 clone_in_place!(Kernel<P> {
-    now, record_count, is_truncated, queue, processes, network, messages, free_messages, cause, current,
+    now, record_count, is_truncated, queue, processes, network, messages, free_messages, cause,
+    current,
 });
 
 impl<P> Default for Kernel<P> {
@@ -111,8 +112,8 @@ impl<P: Copy> Kernel<P> {
 
     /// Returns whether no message is in flight and no process is paused.
     pub(crate) fn is_idle(&self) -> bool {
-        let is_free = |process: &Process| process.is_running(self.now);
-        self.messages.len() == self.free_messages.len() && self.processes.iter().all(is_free)
+        let is_running = |process: &Process| process.is_running(self.now);
+        self.messages.len() == self.free_messages.len() && self.processes.iter().all(is_running)
     }
 
     /// Returns the current readings of a process's clocks.
@@ -135,8 +136,8 @@ impl<P: Copy> Kernel<P> {
             self.now = key.at();
             self.current = Some(key);
             self.cause = None;
-            if let Some(woken) = self.handle(setup, key, event, observer) {
-                return Some(woken);
+            if let Some(wake) = self.handle(setup, key, event, observer) {
+                return Some(wake);
             }
         }
     }
@@ -158,7 +159,9 @@ impl<P: Copy> Kernel<P> {
                 }
                 self.dispatch(key, message)
             }
-            Event::Timer { process, slot, generation } => self.fire(key, process, slot, generation),
+            Event::Timer { process, slot, generation } => {
+                self.fire_timer(key, process, slot, generation)
+            }
             Event::Step { process, epoch, cause } => {
                 if self.processes[process.index()].epoch != epoch {
                     return None;
@@ -175,9 +178,9 @@ impl<P: Copy> Kernel<P> {
                     return None;
                 }
                 let when = state.alarm.when;
-                let reached = state.reached_at(self.now, when);
-                if reached > self.now {
-                    self.queue.push(reached, Class::Clock, event);
+                let reached_at = state.reached_at(self.now, when);
+                if reached_at > self.now {
+                    self.queue.push(reached_at, Class::Clock, event);
                     return None;
                 }
                 state.alarm.is_set = false;
@@ -210,7 +213,7 @@ impl<P: Copy> Kernel<P> {
             Event::Restart { process, cause } => {
                 self.processes[process.index()].is_down = false;
                 let number =
-                    self.record_with(process, Some(cause), RecordKind::Restarted, observer);
+                    self.record_with_cause(process, Some(cause), RecordKind::Restarted, observer);
                 self.cause = Some(number);
                 Some((process, Wake::Restarted))
             }
@@ -283,10 +286,10 @@ impl<P: Copy> Kernel<P> {
         kind: RecordKind<P, N>,
         observer: &mut O,
     ) -> RecordId {
-        self.record_with(process, self.cause, kind, observer)
+        self.record_with_cause(process, self.cause, kind, observer)
     }
 
-    fn record_with<N: Copy, O: Observer<P, N>>(
+    fn record_with_cause<N: Copy, O: Observer<P, N>>(
         &mut self,
         process: ProcessId,
         cause: Option<RecordId>,

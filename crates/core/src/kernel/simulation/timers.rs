@@ -7,7 +7,7 @@ use crate::kernel::{Kernel, Thread, Wake, When};
 use crate::time::Instant;
 
 impl<P: Copy> Kernel<P> {
-    pub(super) fn fire(
+    pub(super) fn fire_timer(
         &mut self,
         key: Key,
         process: ProcessId,
@@ -37,9 +37,9 @@ impl<P: Copy> Kernel<P> {
         // never early, because every pause reschedules them.
         if !matches!(timer.when, When::Running(_)) {
             let state = &mut self.processes[process.index()];
-            let reached = state.reached_at(self.now, timer.when);
-            if reached > self.now {
-                state.timers[slot as usize].due = Some(reached);
+            let reached_at = state.reached_at(self.now, timer.when);
+            if reached_at > self.now {
+                state.timers[slot as usize].due = Some(reached_at);
                 self.queue_timer(process, slot);
                 return None;
             }
@@ -82,9 +82,9 @@ impl<P: Copy> Kernel<P> {
     ) -> bool {
         let state = &self.processes[process.index()];
         let host = state.host.map(|host| &self.processes[host.index()]);
-        let own = state.paused_until(thread, self.now);
+        let own_pause_end = state.paused_until(thread, self.now);
         let host = host.and_then(|host| host.paused_until(thread, self.now));
-        let Some(until) = own.max(host) else { return false };
+        let Some(until) = own_pause_end.max(host) else { return false };
         self.queue.defer(key, until, event);
         true
     }
@@ -143,9 +143,9 @@ impl<P: Copy> Kernel<P> {
         let state = &mut self.processes[process.index()];
         for slot in 0..state.timers.len() {
             let timer = state.timers[slot];
-            if let (true, When::Running(left)) = (timer.is_set, timer.when) {
+            if let (true, When::Running(remaining)) = (timer.is_set, timer.when) {
                 let cpu_time = state.cpu_time(timer.charged_at, now);
-                state.timers[slot].when = When::Running(left.saturating_sub(cpu_time));
+                state.timers[slot].when = When::Running(remaining.saturating_sub(cpu_time));
                 state.timers[slot].charged_at = now;
             }
         }

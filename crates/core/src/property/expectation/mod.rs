@@ -27,7 +27,7 @@ pub struct Mismatch {
     /// The expected value, formatted for display.
     pub expected: String,
     /// The actual value, formatted for display.
-    pub found: String,
+    pub actual: String,
 }
 
 impl Bounds {
@@ -36,12 +36,12 @@ impl Bounds {
             && self.max.is_none_or(|max| value <= max.saturating_add(tolerance))
     }
 
-    fn describe(self, show: impl Fn(u64) -> String) -> String {
+    fn describe(self, format_value: impl Fn(u64) -> String) -> String {
         match (self.min, self.max) {
-            (Some(min), Some(max)) if min == max => show(min),
-            (Some(min), Some(max)) => format!("{} to {}", show(min), show(max)),
-            (Some(min), None) => format!("at least {}", show(min)),
-            (None, Some(max)) => format!("at most {}", show(max)),
+            (Some(min), Some(max)) if min == max => format_value(min),
+            (Some(min), Some(max)) => format!("{} to {}", format_value(min), format_value(max)),
+            (Some(min), None) => format!("at least {}", format_value(min)),
+            (None, Some(max)) => format!("at most {}", format_value(max)),
             (None, None) => "anything".to_owned(),
         }
     }
@@ -49,7 +49,7 @@ impl Bounds {
 
 impl fmt::Display for Mismatch {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: expected {}, found {}", self.path, self.expected, self.found)
+        write!(f, "{}: expected {}, found {}", self.path, self.expected, self.actual)
     }
 }
 
@@ -58,32 +58,32 @@ impl fmt::Display for Mismatch {
 pub fn compare(expected: &Expectation, report: &Report, run_info: &RunInfo) -> Vec<Mismatch> {
     let mut comparison = Comparison { run_info, mismatches: Vec::new() };
     if let Some(verdict) = expected.verdict {
-        comparison.equal("verdict", verdict.keyword(), report.verdict.keyword());
+        comparison.check_eq("verdict", verdict.keyword(), report.verdict.keyword());
     }
     if let Some(grants) = &expected.grants {
-        comparison.grants(grants, report);
+        comparison.check_grants(grants, report);
     }
     if let Some(writes) = &expected.writes {
-        comparison.writes(writes, report);
+        comparison.check_writes(writes, report);
     }
     if let Some(leaders) = &expected.leaders {
-        comparison.leaders(leaders, report);
+        comparison.check_leaders(leaders, report);
     }
     if let Some(reads) = &expected.reads {
-        comparison.reads(reads, report);
+        comparison.check_reads(reads, report);
     }
-    comparison.data(&expected.data, report);
+    comparison.check_data(&expected.data, report);
     for (metric, bounds) in &expected.metrics {
-        comparison.bounds(
+        comparison.check_bounds(
             metric.keyword(),
             *bounds,
             report.metrics.get(*metric),
             metric.is_duration(),
         );
     }
-    comparison.findings(expected, report);
+    comparison.check_findings(expected, report);
     for (at, holder) in &expected.holder_at {
-        comparison.holder(*at, holder.as_deref(), report);
+        comparison.check_holder(*at, holder.as_deref(), report);
     }
     comparison.mismatches
 }
@@ -94,63 +94,63 @@ struct Comparison<'a> {
 }
 
 impl Comparison<'_> {
-    fn add(&mut self, path: &str, expected: String, found: String) {
-        self.mismatches.push(Mismatch { path: path.to_owned(), expected, found });
+    fn add(&mut self, path: &str, expected: String, actual: String) {
+        self.mismatches.push(Mismatch { path: path.to_owned(), expected, actual });
     }
 
-    fn equal(&mut self, path: &str, expected: &str, found: &str) {
-        if expected != found {
-            self.add(path, expected.to_owned(), found.to_owned());
+    fn check_eq(&mut self, path: &str, expected: &str, actual: &str) {
+        if expected != actual {
+            self.add(path, expected.to_owned(), actual.to_owned());
         }
     }
 
-    fn bounds(&mut self, path: &str, bounds: Bounds, found: u64, is_time: bool) {
-        if bounds.contains(found, if is_time { TOLERANCE_MICROS } else { 0 }) {
+    fn check_bounds(&mut self, path: &str, check_bounds: Bounds, actual: u64, is_duration: bool) {
+        if check_bounds.contains(actual, if is_duration { TOLERANCE_MICROS } else { 0 }) {
             return;
         }
-        let show = |value: u64| match is_time {
+        let format_value = |value: u64| match is_duration {
             true => Duration::from_micros(value).to_string(),
             false => value.to_string(),
         };
-        self.add(path, bounds.describe(show), show(found));
+        self.add(path, check_bounds.describe(format_value), format_value(actual));
     }
 
-    fn instant(&mut self, path: &str, bounds: Bounds<Instant>, found: Instant) {
-        self.bounds(path, bounds.map(Instant::micros), found.micros(), true);
+    fn check_instant(&mut self, path: &str, bounds: Bounds<Instant>, actual: Instant) {
+        self.check_bounds(path, bounds.map(Instant::micros), actual.micros(), true);
     }
 
     /// Returns whether the lengths match, and records a mismatch if they do not.
-    fn same_length(&mut self, path: &str, expected: usize, found: &[String]) -> bool {
-        if expected != found.len() {
-            let listed = if found.is_empty() { "none".to_owned() } else { found.join("; ") };
-            let found = format!("{}: {listed}", found.len());
-            self.add(path, format!("{expected} in total"), found);
+    fn check_len(&mut self, path: &str, expected: usize, actual: &[String]) -> bool {
+        if expected != actual.len() {
+            let list = if actual.is_empty() { "none".to_owned() } else { actual.join("; ") };
+            let actual = format!("{}: {list}", actual.len());
+            self.add(path, format!("{expected} in total"), actual);
         }
-        expected == found.len()
+        expected == actual.len()
     }
 
-    fn grants(&mut self, expected: &[ExpectedGrant], report: &Report) {
+    fn check_grants(&mut self, expected: &[ExpectedGrant], report: &Report) {
         let describe_token = |token: Option<FencingToken>| match token {
             Some(token) => format!("token {token}"),
             None => "no token".to_owned(),
         };
-        let all: Vec<String> = (report.history.grants.iter())
+        let actual: Vec<String> = (report.history.grants.iter())
             .map(|g| {
                 format!("{} {} at {}", self.run_info.name(g.client), describe_token(g.token), g.at)
             })
             .collect();
-        if !self.same_length("grants", expected.len(), &all) {
+        if !self.check_len("grants", expected.len(), &actual) {
             return;
         }
         for (index, (want, got)) in expected.iter().zip(&report.history.grants).enumerate() {
             if let Some(client) = &want.client {
-                let found = self.run_info.name(got.client).to_owned();
-                self.equal(&format!("grants[{index}].client"), client, &found);
+                let actual_client = self.run_info.name(got.client).to_owned();
+                self.check_eq(&format!("grants[{index}].client"), client, &actual_client);
             }
             if let Some(token) = want.token {
                 let matches = match (token, got.token) {
-                    (Some(bounds), Some(found)) => bounds.contains(found.0, 0),
-                    (expected, found) => expected.is_none() && found.is_none(),
+                    (Some(bounds), Some(actual_token)) => bounds.contains(actual_token.0, 0),
+                    (expected, actual_token) => expected.is_none() && actual_token.is_none(),
                 };
                 if !matches {
                     let expected = token.map_or(describe_token(None), |bounds| {
@@ -164,47 +164,47 @@ impl Comparison<'_> {
                 }
             }
             if let Some(at) = want.at {
-                self.instant(&format!("grants[{index}].at"), at, got.at);
+                self.check_instant(&format!("grants[{index}].at"), at, got.at);
             }
         }
     }
 
-    fn writes(&mut self, expected: &[ExpectedWrite], report: &Report) {
-        let all: Vec<String> = (report.history.writes.iter())
+    fn check_writes(&mut self, expected: &[ExpectedWrite], report: &Report) {
+        let actual: Vec<String> = (report.history.writes.iter())
             .map(|w| {
-                let (client, at) = (self.run_info.name(w.client), w.decided);
+                let (client, at) = (self.run_info.name(w.client), w.decided_at);
                 format!("{client} {} at {at}", w.outcome.keyword())
             })
             .collect();
-        if !self.same_length("writes", expected.len(), &all) {
+        if !self.check_len("writes", expected.len(), &actual) {
             return;
         }
         for (index, (want, got)) in expected.iter().zip(&report.history.writes).enumerate() {
             let path = |key: &str| format!("writes[{index}].{key}");
             let run_info = self.run_info;
             if let Some(client) = &want.client {
-                self.equal(&path("client"), client, run_info.name(got.client));
+                self.check_eq(&path("client"), client, run_info.name(got.client));
             }
             if let Some(resource) = &want.resource {
-                self.equal(&path("resource"), resource, run_info.name(got.resource));
+                self.check_eq(&path("resource"), resource, run_info.name(got.resource));
             }
             if let Some(value) = &want.value {
-                self.equal(&path("value"), value, &got.value);
+                self.check_eq(&path("value"), value, &got.value);
             }
             if let Some(outcome) = want.outcome {
-                self.equal(&path("outcome"), outcome.keyword(), got.outcome.keyword());
+                self.check_eq(&path("outcome"), outcome.keyword(), got.outcome.keyword());
             }
             if let Some(reason) = want.reason {
-                let word = |reason: Option<Reason>| reason.map_or("none", Reason::keyword);
-                self.equal(&path("reason"), word(reason), word(got.reason));
+                let keyword = |reason: Option<Reason>| reason.map_or("none", Reason::keyword);
+                self.check_eq(&path("reason"), keyword(reason), keyword(got.reason));
             }
             if let Some(at) = want.at {
-                self.instant(&path("at"), at, got.decided);
+                self.check_instant(&path("at"), at, got.decided_at);
             }
         }
     }
 
-    fn leaders(&mut self, expected: &[ExpectedLeader], report: &Report) {
+    fn check_leaders(&mut self, expected: &[ExpectedLeader], report: &Report) {
         let leaders = report.history.group.iter().flat_map(GroupHistory::leaders);
         let leaders: Vec<_> = leaders.collect();
         let run_info = self.run_info;
@@ -216,7 +216,7 @@ impl Comparison<'_> {
                 leader.range.from
             )
         };
-        if !self.same_length(
+        if !self.check_len(
             "leaders",
             expected.len(),
             &leaders.iter().map(describe).collect::<Vec<_>>(),
@@ -226,19 +226,19 @@ impl Comparison<'_> {
         for (index, (want, got)) in expected.iter().zip(leaders).enumerate() {
             if let Some(replica) = &want.replica {
                 let path = format!("leaders[{index}].replica");
-                self.equal(&path, replica, run_info.name(got.replica));
+                self.check_eq(&path, replica, run_info.name(got.replica));
             }
             if let Some(term) = want.term {
                 let path = format!("leaders[{index}].term");
-                self.bounds(&path, term, got.term.into(), false);
+                self.check_bounds(&path, term, got.term.into(), false);
             }
             if let Some(at) = want.at {
-                self.instant(&format!("leaders[{index}].at"), at, got.range.from);
+                self.check_instant(&format!("leaders[{index}].at"), at, got.range.from);
             }
         }
     }
 
-    fn reads(&mut self, expected: &[ExpectedRead], report: &Report) {
+    fn check_reads(&mut self, expected: &[ExpectedRead], report: &Report) {
         let reads = report.history.group.iter().flat_map(GroupHistory::reads);
         let reads: Vec<_> = reads.collect();
         let run_info = self.run_info;
@@ -248,48 +248,46 @@ impl Comparison<'_> {
         };
         let describe =
             |read: &&RegisterOperation| format!("{} {}", run_info.name(read.client), value(read));
-        if !self.same_length(
-            "reads",
-            expected.len(),
-            &reads.iter().map(describe).collect::<Vec<_>>(),
-        ) {
+        if !self.check_len("reads", expected.len(), &reads.iter().map(describe).collect::<Vec<_>>())
+        {
             return;
         }
         for (index, (want, got)) in expected.iter().zip(reads).enumerate() {
             if let Some(client) = &want.client {
                 let path = format!("reads[{index}].client");
-                self.equal(&path, client, run_info.name(got.client));
+                self.check_eq(&path, client, run_info.name(got.client));
             }
-            if let Some(wanted) = &want.value {
-                let wanted = wanted.as_ref();
-                let wanted = wanted.map_or("no response".to_owned(), |value| format!("{value:?}"));
-                self.equal(&format!("reads[{index}].value"), &wanted, &value(got));
+            if let Some(expected_value) = &want.value {
+                let expected_value = expected_value.as_ref();
+                let expected_value =
+                    expected_value.map_or("no response".to_owned(), |value| format!("{value:?}"));
+                self.check_eq(&format!("reads[{index}].value"), &expected_value, &value(got));
             }
             if let Some(at) = want.at {
                 let path = format!("reads[{index}].at");
                 match got.completed_at {
-                    Some(answered) => self.instant(&path, at, answered),
+                    Some(completed_at) => self.check_instant(&path, at, completed_at),
                     None => self.add(&path, "a response".to_owned(), "no response".to_owned()),
                 }
             }
         }
     }
 
-    fn data(&mut self, expected: &[(String, Vec<String>)], report: &Report) {
+    fn check_data(&mut self, expected: &[(String, Vec<String>)], report: &Report) {
         for (name, want) in expected {
             let run_info = self.run_info;
             let resource = run_info.resources().find(|process| run_info.name(*process) == name);
             let data = |resource| report.history.data_at(resource, Instant::MAX);
             let got = resource.map(data);
             if got.as_ref() != Some(want) {
-                let found = got.map_or("no such resource".to_owned(), |got| format!("{got:?}"));
-                self.add(&format!("data.{name}"), format!("{want:?}"), found);
+                let actual = got.map_or("no such resource".to_owned(), |got| format!("{got:?}"));
+                self.add(&format!("data.{name}"), format!("{want:?}"), actual);
             }
         }
     }
 
     /// Checks that the expected holder (or a free lock) occurs within the tolerance around `at`.
-    fn holder(&mut self, at: Instant, expected: Option<&str>, report: &Report) {
+    fn check_holder(&mut self, at: Instant, expected: Option<&str>, report: &Report) {
         let tolerance = Duration::from_micros(TOLERANCE_MICROS);
         let (from, to) = (at - tolerance, at + tolerance);
         let mut holders: Vec<(TimeRange, ProcessId)> = (report.history.grants.iter())
@@ -297,7 +295,7 @@ impl Comparison<'_> {
             .filter(|(range, _)| !range.is_empty() && range.from <= to && range.to >= from)
             .collect();
         holders.sort_by_key(|holder| *holder);
-        let holds = match expected {
+        let matches = match expected {
             Some(name) => holders.iter().any(|(_, client)| self.run_info.name(*client) == name),
             None => {
                 let held_until = holders.iter().fold(from, |until, (range, _)| {
@@ -306,21 +304,23 @@ impl Comparison<'_> {
                 held_until <= to
             }
         };
-        if !holds {
+        if !matches {
             let names: Vec<&str> = holders.iter().map(|(_, c)| self.run_info.name(*c)).collect();
-            let found = if names.is_empty() { "nobody".to_owned() } else { names.join(", ") };
+            let actual = if names.is_empty() { "nobody".to_owned() } else { names.join(", ") };
             let expected = expected.unwrap_or("nobody").to_owned();
-            self.add(&format!("holder_at[\"{at}\"]"), expected, found);
+            self.add(&format!("holder_at[\"{at}\"]"), expected, actual);
         }
     }
 
-    fn findings(&mut self, expected: &Expectation, report: &Report) {
+    fn check_findings(&mut self, expected: &Expectation, report: &Report) {
         let is_reported = |id: FindingId| report.findings.iter().any(|finding| finding.id == id);
         for id in expected.findings.has.iter().filter(|id| !is_reported(**id)) {
-            let mut all: Vec<&str> = report.findings.iter().map(|f| f.id.keyword()).collect();
-            all.dedup();
-            let found = if all.is_empty() { "none".to_owned() } else { all.join(", ") };
-            self.add("findings.has", id.keyword().to_owned(), found);
+            let mut reported_ids: Vec<&str> =
+                report.findings.iter().map(|f| f.id.keyword()).collect();
+            reported_ids.dedup();
+            let actual =
+                if reported_ids.is_empty() { "none".to_owned() } else { reported_ids.join(", ") };
+            self.add("findings.has", id.keyword().to_owned(), actual);
         }
         for id in expected.findings.lacks.iter().filter(|id| is_reported(**id)) {
             self.add("findings.lacks", format!("no {}", id.keyword()), id.keyword().to_owned());

@@ -62,11 +62,11 @@ impl<'a> Facts<'a> {
     }
 
     /// Returns whether the sender of a late write held a newer grant when the write was handled.
-    pub(crate) fn holds_newer_grant(&self, late: &Operation) -> bool {
+    pub(crate) fn holds_newer_grant(&self, write: &Operation) -> bool {
         self.history.grants.iter().any(|grant| {
-            grant.client == late.client
-                && grant.at <= late.decided
-                && grant.ended.is_none_or(|(end, _)| end > late.decided)
+            grant.client == write.client
+                && grant.at <= write.decided_at
+                && grant.ended.is_none_or(|(end, _)| end > write.decided_at)
         })
     }
 
@@ -76,19 +76,19 @@ impl<'a> Facts<'a> {
         if self.run_info.group.is_some() { format.hundredths(at) } else { format.instant(at) }
     }
 
-    /// Returns the word for a fencing token.
+    /// Returns the noun for a fencing token: "term" in a Raft group, otherwise "token".
     pub(crate) fn token_noun(&self) -> &'static str {
         if self.run_info.group.is_some() { "term" } else { "token" }
     }
 
     /// Returns the name of the client that sent an operation, or of the leader that forwarded it.
-    pub(crate) fn sender(&self, operation: &Operation) -> &'a str {
+    pub(crate) fn sender_name(&self, operation: &Operation) -> &'a str {
         self.name(operation.sender)
     }
 
     /// Names an operation: "A's write".
-    pub(crate) fn request(&self, operation: &Operation) -> String {
-        format!("{}'s {}", self.sender(operation), self.noun(operation))
+    pub(crate) fn describe_request(&self, operation: &Operation) -> String {
+        format!("{}'s {}", self.sender_name(operation), self.noun(operation))
     }
 
     /// Returns " with token 33", " without a token", or an empty string if tokens are not in use.
@@ -108,7 +108,7 @@ impl<'a> Facts<'a> {
     }
 
     /// Explains why the resource rejected an operation, as a clause that can follow "because".
-    pub(crate) fn why_rejected(&self, operation: &Operation) -> String {
+    pub(crate) fn rejection_reason(&self, operation: &Operation) -> String {
         let client = self.name(operation.client);
         let (highest, noun) = (operation.highest_before, self.token_noun());
         match (operation.reason, operation.token) {
@@ -138,9 +138,9 @@ impl<'a> Facts<'a> {
     }
 
     /// Explains why the resource accepted an operation, as a clause that can follow "because".
-    pub(crate) fn why_accepted(&self, operation: &Operation) -> String {
+    pub(crate) fn acceptance_reason(&self, operation: &Operation) -> String {
         let noun = self.token_noun();
-        let own = self.grant(operation.grant).and_then(|own| own.token);
+        let grant_token = self.grant(operation.grant).and_then(|grant| grant.token);
         if self.run_info.checks_keys(operation.resource) && self.is_duplicate(operation) {
             return "it no longer remembered the key".to_owned();
         }
@@ -152,7 +152,7 @@ impl<'a> Facts<'a> {
                 format!("{noun} {token} matches the first one it saw")
             }
             (Check::Token | Check::TokenOneWriter, Some(token))
-                if own != operation.token && operation.sender == operation.client =>
+                if grant_token != operation.token && operation.sender == operation.client =>
             {
                 format!("the client sent the newest token, {token}, instead of its own")
             }
@@ -176,7 +176,7 @@ impl<'a> Facts<'a> {
     }
 
     /// Explains why a late write is not stale, or returns `None` if it is stale.
-    pub(crate) fn why_not_stale(&self, write: &Operation) -> Option<&'static str> {
+    pub(crate) fn not_stale_reason(&self, write: &Operation) -> Option<&'static str> {
         let later = self.superseding_operation(write).is_some_and(|later| later.is_write);
         let is_idempotent =
             self.run_info.checks_keys(write.resource) && self.key_of(write.record).is_some();
@@ -208,7 +208,7 @@ impl<'a> Facts<'a> {
     /// set the fence or changed the version, or else the first one of a later epoch.
     pub(crate) fn superseding_operation(&self, operation: &Operation) -> Option<&'a Operation> {
         let all = self.history.writes.iter().chain(&self.history.reads);
-        let before = all.filter(|other| {
+        let earlier = all.filter(|other| {
             other.resource == operation.resource
                 && other.record < operation.record
                 && other.sent_record.is_some()
@@ -217,17 +217,17 @@ impl<'a> Facts<'a> {
         let fence = Some(operation.highest_before);
         match operation.reason {
             Some(Reason::StaleToken | Reason::TokenDiffers | Reason::NotTheHolder) => {
-                before.filter(|other| other.token == fence).min_by_key(|other| other.record)
+                earlier.filter(|other| other.token == fence).min_by_key(|other| other.record)
             }
-            Some(Reason::VersionChanged) => before
+            Some(Reason::VersionChanged) => earlier
                 .filter(|other| other.is_write && other.client != operation.client)
                 .max_by_key(|other| other.record),
             Some(Reason::NoToken | Reason::FencedOut) => None,
             None => {
-                let own = operation.epoch()?;
+                let epoch = operation.epoch()?;
                 // Prefer a write, even if a read came first.
-                before
-                    .filter(|other| other.epoch() > Some(own))
+                earlier
+                    .filter(|other| other.epoch() > Some(epoch))
                     .min_by_key(|other| (!other.is_write, other.record))
             }
         }
@@ -246,15 +246,15 @@ impl<'a> Facts<'a> {
         self.pauses(client).find(|pause| pause.span.range.overlaps(range) && pause.affects_worker())
     }
 
-    pub(crate) fn wait_cause(&self, found: &RawFinding) -> WaitCause {
-        let range = found.range();
-        let held = self.history.grants.iter().any(|grant| {
+    pub(crate) fn wait_cause(&self, finding: &RawFinding) -> WaitCause {
+        let range = finding.range();
+        let is_held = self.history.grants.iter().any(|grant| {
             let overlaps = |held: &TimeRange| held.overlaps(range);
-            !found.clients.contains(grant.client) && grant.held.iter().any(overlaps)
+            !finding.clients.contains(grant.client) && grant.held.iter().any(overlaps)
         });
-        let paused =
-            || found.clients.iter().find(|client| self.pause_within(*client, range).is_some());
-        match (held, paused()) {
+        let paused_waiter =
+            || finding.clients.iter().find(|client| self.pause_within(*client, range).is_some());
+        match (is_held, paused_waiter()) {
             (true, _) => WaitCause::Holder,
             (false, Some(client)) => WaitCause::WaiterPaused(client),
             (false, None) => WaitCause::NotGranted,
@@ -262,9 +262,9 @@ impl<'a> Facts<'a> {
     }
 
     /// Returns whether any client not named in a finding was waiting for the lock during it.
-    pub(crate) fn others_waited(&self, found: &RawFinding) -> bool {
-        let range = found.range();
-        let others = self.run_info.clients().filter(|client| !found.clients.contains(*client));
+    pub(crate) fn others_waited(&self, finding: &RawFinding) -> bool {
+        let range = finding.range();
+        let others = self.run_info.clients().filter(|client| !finding.clients.contains(*client));
         let mut waits = others.flat_map(|client| &self.history.clients[client.index()].waits);
         waits.any(|wait| wait.range.overlaps(range))
     }
@@ -281,39 +281,39 @@ impl<'a> Facts<'a> {
 
     /// Returns whether a belief ended because the client detected a loss or exited.
     pub(crate) fn ended_by_loss_or_exit(&self, belief: &Belief) -> bool {
-        belief.ended.is_some_and(|record| match self.trace.get(record).kind {
-            RecordKind::Note { note: Note::BeliefEnded { reason: why, .. }, .. } => {
-                matches!(why, BeliefEnd::Lost(_) | BeliefEnd::Exited)
+        belief.end_record.is_some_and(|record| match self.trace.get(record).kind {
+            RecordKind::Note { note: Note::BeliefEnded { reason, .. }, .. } => {
+                matches!(reason, BeliefEnd::Lost(_) | BeliefEnd::Exited)
             }
             _ => false,
         })
     }
 
     /// Describes the reason in a `BeliefEnded` record.
-    pub(crate) fn why_stopped_believing(&self, record: RecordId) -> &'static str {
-        let ended = self.trace.get(record);
-        let RecordKind::Note { note: Note::BeliefEnded { reason: why, .. }, .. } = ended.kind
+    pub(crate) fn belief_end_reason(&self, record: RecordId) -> &'static str {
+        let end_record = self.trace.get(record);
+        let RecordKind::Note { note: Note::BeliefEnded { reason, .. }, .. } = end_record.kind
         else {
             return describe::belief_end(BeliefEnd::Crashed);
         };
-        let mut notes = self.notes_between(ended.process, ended.at, ended.at);
-        let exited = notes.find_map(|entry| match entry.note {
-            Note::Exited { reason: why } => Some(describe::exit_cause(why)),
+        let mut notes = self.notes_between(end_record.process, end_record.at, end_record.at);
+        let exit_cause = notes.find_map(|entry| match entry.note {
+            Note::Exited { reason: cause } => Some(describe::exit_cause(cause)),
             _ => None,
         });
-        exited.filter(|_| why == BeliefEnd::Exited).unwrap_or(describe::belief_end(why))
+        exit_cause.filter(|_| reason == BeliefEnd::Exited).unwrap_or(describe::belief_end(reason))
     }
 
     /// Returns the read that a write is based on: the last one to complete before it was sent.
     pub(crate) fn last_read(&self, write: &Operation) -> Option<&'a Operation> {
         let version = |record| self.decision(record).map(|decision| decision.version);
-        let known = self.decision(write.record).and_then(|decision| decision.computed_from);
+        let base_version = self.decision(write.record).and_then(|decision| decision.computed_from);
         (self.history.reads.iter().rev()).find(|read| {
             read.client == write.client
                 && read.resource == write.resource
                 && Some(read.record) < write.sent_record
                 && read.reason.is_none()
-                && (known.is_none() || version(read.record) == known)
+                && (base_version.is_none() || version(read.record) == base_version)
                 && self.was_answered(read, write.sent_record)
         })
     }
@@ -324,24 +324,24 @@ impl<'a> Facts<'a> {
             RecordKind::Note { note: Note::CacheRead { version, .. }, .. } => version,
             _ => return None,
         };
-        let known = self.history.reads.iter().chain(&self.history.writes).filter(|known| {
-            let is_own = known.client == copy.client && known.resource == copy.resource;
-            is_own && known.outcome == Outcome::Accepted && known.record < copy.record
+        let candidates = self.history.reads.iter().chain(&self.history.writes).filter(|op| {
+            let is_own = op.client == copy.client && op.resource == copy.resource;
+            is_own && op.outcome == Outcome::Accepted && op.record < copy.record
         });
-        let known = known.filter(|known| {
-            self.decision(known.record).is_some_and(|decision| decision.version == version)
+        let candidates = candidates.filter(|op| {
+            self.decision(op.record).is_some_and(|decision| decision.version == version)
         });
-        known.max_by_key(|known| known.record)
+        candidates.max_by_key(|op| op.record)
     }
 
     /// Returns whether the response to a read arrived before the given record.
     fn was_answered(&self, read: &Operation, before: Option<RecordId>) -> bool {
-        let answers = self.history.messages.iter().filter(|message| {
+        let responses = self.history.messages.iter().filter(|message| {
             message.in_reply_to.is_some() && message.in_reply_to == read.sent_record
         });
-        answers
-            .flat_map(|answer| answer.arrival)
-            .any(|arrival| arrival.lost.is_none() && Some(arrival.record) < before)
+        responses
+            .flat_map(|response| response.arrival)
+            .any(|arrival| arrival.loss.is_none() && Some(arrival.record) < before)
     }
 
     pub(crate) fn key_of(&self, record: RecordId) -> Option<&'a str> {
@@ -369,18 +369,19 @@ impl<'a> Facts<'a> {
         let crashes =
             crashes.map(|outage| (outage.start_record, outage.range.from, "crashed".to_owned()));
         crashes.chain(self.notes_between(client, from, to).filter_map(|entry| match entry.note {
-            Note::Exited { reason: why } => Some((entry.record, entry.at, describe::exited(why))),
+            Note::Exited { reason } => Some((entry.record, entry.at, describe::exited(reason))),
             _ => None,
         }))
     }
 
     /// Describes how a finding's client last terminated, such as "crashed".
-    pub(crate) fn last_termination(&self, found: &RawFinding) -> String {
-        let client = found.clients.iter().next();
-        let terminations = client.map(|client| self.terminations(client, Instant::ZERO, found.at));
+    pub(crate) fn last_termination(&self, finding: &RawFinding) -> String {
+        let client = finding.clients.iter().next();
+        let terminations =
+            client.map(|client| self.terminations(client, Instant::ZERO, finding.at));
         let last =
             terminations.and_then(|terminations| terminations.max_by_key(|(record, ..)| *record));
-        last.map_or("was gone".to_owned(), |(.., how)| how)
+        last.map_or("was gone".to_owned(), |(.., verb)| verb)
     }
 }
 

@@ -14,8 +14,8 @@ pub(crate) struct FindingFormatter<'a> {
 
 impl Facts<'_> {
     /// Returns a finding as a full sentence, with times.
-    pub(crate) fn explain_finding(&self, found: &RawFinding) -> String {
-        let clause = FindingFormatter { facts: *self, with_times: true }.clause(found);
+    pub(crate) fn explain_finding(&self, finding: &RawFinding) -> String {
+        let clause = FindingFormatter { facts: *self, with_times: true }.clause(finding);
         // Names keep their spelling, even at the start of a sentence.
         let first = clause.split([' ', '\'']).next().unwrap_or_default();
         let is_name = self.run_info.names.iter().any(|name| name == first);
@@ -35,97 +35,97 @@ impl FindingFormatter<'_> {
     }
 
     /// Formats a finding's time range: "for 4.2 s, from 11.3 s to 15.5 s".
-    pub(super) fn span(&self, found: &RawFinding) -> String {
-        let TimeRange { from, to } = found.range();
+    pub(super) fn span(&self, finding: &RawFinding) -> String {
+        let TimeRange { from, to } = finding.range();
         let duration = describe::duration(to.since(from));
         let times = format!(", from {} to {}", self.facts.time(from), self.facts.time(to));
         format!("for {duration}{}", if self.with_times { &times } else { "" })
     }
 
     /// Describes a finding, without capitalization or a final period.
-    pub(crate) fn clause(&self, found: &RawFinding) -> String {
+    pub(crate) fn clause(&self, finding: &RawFinding) -> String {
         let facts = &self.facts;
-        let [before, operation] = found.records.map(|record| facts.operation(record));
-        let names = facts.names(found.clients);
-        match (found.id, operation) {
+        let [earlier, operation] = finding.records.map(|record| facts.operation(record));
+        let names = facts.names(finding.clients);
+        match (finding.id, operation) {
             (_, None)
-                if let Some(text) = facts.raft().and_then(|raft| raft.clause(self, found)) =>
+                if let Some(text) = facts.raft().and_then(|raft| raft.clause(self, finding)) =>
             {
                 text
             }
             (FindingId::Overlap, _) => {
-                format!("{}, {}", self.span(found), both_believed(facts, found))
+                format!("{}, {}", self.span(finding), describe_overlap(facts, finding))
             }
             (FindingId::StaleWriteRejected, Some(write)) => self.rejected_write(write),
             (FindingId::RightfulWriteRefused, Some(write)) => {
                 let role = if write.grant.is_some() { "held the lease" } else { "was the leader" };
-                format!("{} {role}, but {}", facts.sender(write), self.rejected_write(write))
+                format!("{} {role}, but {}", facts.sender_name(write), self.rejected_write(write))
             }
             (FindingId::StaleWriteAccepted, Some(write)) => self.stale_write(write),
-            (FindingId::LateWriteAccepted, Some(write)) => self.late_write(write, found),
-            (FindingId::WrittenWithoutLock, Some(write)) => self.unlocked_write(write, found),
-            (FindingId::LostUpdate, Some(write)) => self.lost_update(write, before),
-            (FindingId::DuplicateEffect, Some(write)) => self.duplicate_effect(write, before),
-            (FindingId::RepeatedWrite, Some(write)) => self.repeated_write(write, before),
-            (FindingId::WriteSwallowed, Some(write)) => self.write_swallowed(write, before),
+            (FindingId::LateWriteAccepted, Some(write)) => self.late_write(write, finding),
+            (FindingId::WrittenWithoutLock, Some(write)) => self.unlocked_write(write, finding),
+            (FindingId::LostUpdate, Some(write)) => self.lost_update(write, earlier),
+            (FindingId::DuplicateEffect, Some(write)) => self.duplicate_effect(write, earlier),
+            (FindingId::RepeatedWrite, Some(write)) => self.repeated_write(write, earlier),
+            (FindingId::WriteSwallowed, Some(write)) => self.write_swallowed(write, earlier),
             (FindingId::OwnWritesReordered, Some(write)) => format!(
                 "{} accepted two of {names}'s writes in the wrong order: the one sent earlier came \
                  last{}",
                 facts.name(write.resource),
-                self.at(write.decided),
+                self.at(write.decided_at),
             ),
             (FindingId::StaleRead, Some(read)) => format!(
                 "{names} read its own copy of {}{}, which lacks {}",
                 facts.name(read.resource),
-                self.at(read.decided),
-                self.other(before, "write"),
+                self.at(read.decided_at),
+                self.describe_other(earlier, "write"),
             ),
-            (FindingId::Unavailability, _) => self.unavailability(found),
+            (FindingId::Unavailability, _) => self.unavailability(finding),
             (FindingId::HeldByTheDead, _) => format!(
                 "{names} {} without releasing the lease, and others waited for it {}",
-                facts.last_termination(found),
-                self.span(found)
+                facts.last_termination(finding),
+                self.span(finding)
             ),
             (FindingId::HeldByAStuckWorker, _) => format!(
                 "{names}'s worker was paused while {names} held the lease, and others waited for \
                  it {}",
-                self.span(found)
+                self.span(finding)
             ),
-            (FindingId::HeldWithoutKnowing, _) => self.held_without_knowing(found),
+            (FindingId::HeldWithoutKnowing, _) => self.held_without_knowing(finding),
             (FindingId::ExpiredLate, _) => {
-                let holder = facts.grant(found.grant);
+                let holder = facts.grant(finding.grant);
                 format!(
                     "{}'s lease outlived its TTL {}, and {names} waited for it",
                     holder.map_or("a client", |holder| facts.name(holder.client)),
-                    self.span(found)
+                    self.span(finding)
                 )
             }
             (FindingId::LockDelay, _) => format!(
                 "nobody could get the lock {}, because its last holder had not released it \
                  (lock-delay), and {names} waited for it",
-                self.span(found)
+                self.span(finding)
             ),
             (FindingId::ThunderingHerd, _) => format!(
                 "{names} were all woken{} for one lock, which only one of them could get",
-                self.at(found.at)
+                self.at(finding.at)
             ),
-            (FindingId::NeverSteppedDown, _) => self.never_stepped_down(found),
-            (FindingId::DefectiveToken, _) => self.defective_token(found),
-            (FindingId::LeaseCameBack, _) => self.lease_came_back(found),
+            (FindingId::NeverSteppedDown, _) => self.never_stepped_down(finding),
+            (FindingId::DefectiveToken, _) => self.defective_token(finding),
+            (FindingId::LeaseCameBack, _) => self.lease_came_back(finding),
             (FindingId::RunCutShort, _) => format!(
                 "the run was cut short after {} records, at {}; the rest is unknown",
                 facts.trace.records.len(),
-                self.facts.time(found.at),
+                self.facts.time(finding.at),
             ),
             // The operation is missing from the trace, so fall back to the finding's id.
-            (id, _) => format!("{}{}", id.keyword(), self.at(found.at)),
+            (id, _) => format!("{}{}", id.keyword(), self.at(finding.at)),
         }
     }
 
     /// Names another client's operation: "B's write at 12.0 s".
-    fn other(&self, operation: Option<&Operation>, noun: &str) -> String {
+    fn describe_other(&self, operation: Option<&Operation>, noun: &str) -> String {
         operation.map_or(format!("another client's {noun}"), |op| {
-            format!("{}'s {noun}{}", self.facts.name(op.client), self.at(op.decided))
+            format!("{}'s {noun}{}", self.facts.name(op.client), self.at(op.decided_at))
         })
     }
 
@@ -135,43 +135,45 @@ impl FindingFormatter<'_> {
             (false, true) => "stale ",
             (false, false) => "",
         };
-        let (resource, sender) = (self.facts.name(write.resource), self.facts.sender(write));
-        let (at, why) = (self.at(write.decided), self.facts.why_rejected(write));
-        format!("{resource} rejected {sender}'s {adjective}write{at}, because {why}")
+        let (resource, sender) = (self.facts.name(write.resource), self.facts.sender_name(write));
+        let (at, reason) = (self.at(write.decided_at), self.facts.rejection_reason(write));
+        format!("{resource} rejected {sender}'s {adjective}write{at}, because {reason}")
     }
 
     fn stale_write(&self, write: &Operation) -> String {
         let facts = &self.facts;
         let after = facts.superseding_operation(write).map_or(String::new(), |other| {
-            format!(" after {}{}", facts.request(other), self.at(other.decided))
+            format!(" after {}{}", facts.describe_request(other), self.at(other.decided_at))
         });
-        let (resource, sender) = (facts.name(write.resource), facts.sender(write));
-        let (at, why) = (self.at_with_comma(write.decided), facts.why_accepted(write));
-        format!("{resource} accepted {sender}'s stale write{at}{after}, because {why}")
+        let (resource, sender) = (facts.name(write.resource), facts.sender_name(write));
+        let (at, reason) = (self.at_with_comma(write.decided_at), facts.acceptance_reason(write));
+        format!("{resource} accepted {sender}'s stale write{at}{after}, because {reason}")
     }
 
-    fn late_write(&self, write: &Operation, found: &RawFinding) -> String {
+    fn late_write(&self, write: &Operation, finding: &RawFinding) -> String {
         let facts = &self.facts;
-        let client = facts.sender(write);
+        let client = facts.sender_name(write);
         let tenure = if write.grant.is_some() { "lease" } else { "term" };
-        let late = match found.records[0].map(|end| write.decided.since(facts.trace.get(end).at)) {
-            Some(_) if facts.holds_newer_grant(write) => {
-                format!("under an old grant, while {client} held a newer one")
-            }
-            Some(duration) if duration.micros() > 0 => {
-                format!("{} after {client}'s {tenure} ended", describe::duration(duration))
-            }
-            _ => format!("just as {client}'s {tenure} ended"),
-        };
-        let order = facts.why_not_stale(write).map_or(String::new(), |why| format!("; {why}"));
-        let (resource, at) = (facts.name(write.resource), self.at_with_comma(write.decided));
-        format!("{resource} accepted {client}'s write{at} {late}{order}")
+        let timing =
+            match finding.records[0].map(|end| write.decided_at.since(facts.trace.get(end).at)) {
+                Some(_) if facts.holds_newer_grant(write) => {
+                    format!("under an old grant, while {client} held a newer one")
+                }
+                Some(duration) if duration.micros() > 0 => {
+                    format!("{} after {client}'s {tenure} ended", describe::duration(duration))
+                }
+                _ => format!("just as {client}'s {tenure} ended"),
+            };
+        let order =
+            facts.not_stale_reason(write).map_or(String::new(), |reason| format!("; {reason}"));
+        let (resource, at) = (facts.name(write.resource), self.at_with_comma(write.decided_at));
+        format!("{resource} accepted {client}'s write{at} {timing}{order}")
     }
 
-    fn unlocked_write(&self, write: &Operation, found: &RawFinding) -> String {
-        let (facts, at) = (&self.facts, self.at(write.decided));
+    fn unlocked_write(&self, write: &Operation, finding: &RawFinding) -> String {
+        let (facts, at) = (&self.facts, self.at(write.decided_at));
         let (resource, client) = (facts.name(write.resource), facts.name(write.client));
-        let holder = found.records[0].and_then(|record| facts.history.grant_of(record));
+        let holder = finding.records[0].and_then(|record| facts.history.grant_of(record));
         let holder = holder.map_or("another client", |holder| facts.name(holder.client));
         let denied = format!("{client} had been denied the lock, which {holder} held");
         format!("{resource} accepted {client}'s write{at} although {denied}")
@@ -180,37 +182,41 @@ impl FindingFormatter<'_> {
     fn lost_update(&self, write: &Operation, other: Option<&Operation>) -> String {
         let facts = &self.facts;
         let client = facts.name(write.client);
-        let why = match facts.last_read(write) {
+        let reason = match facts.last_read(write) {
             Some(read) => {
-                let others = other.map_or("another client", |other| facts.name(other.client));
+                let other_name = other.map_or("another client", |other| facts.name(other.client));
                 format!(
-                    "{client} had read{} before {others} wrote",
-                    self.at_with_comma(read.decided)
+                    "{client} had read{} before {other_name} wrote",
+                    self.at_with_comma(read.decided_at)
                 )
             }
             None => format!("{client} had not read it"),
         };
-        let (resource, at) = (facts.name(write.resource), self.at(write.decided));
-        let update = self.other(other, "update");
-        format!("{client}'s write to {resource}{at} overwrote {update}, because {why}")
+        let (resource, at) = (facts.name(write.resource), self.at(write.decided_at));
+        let update = self.describe_other(other, "update");
+        format!("{client}'s write to {resource}{at} overwrote {update}, because {reason}")
     }
 
     fn duplicate_effect(&self, write: &Operation, first: Option<&Operation>) -> String {
         let facts = &self.facts;
         let effect = describe::quoted(facts.key_of(write.record).unwrap_or(&write.value));
-        let by = |op: &Operation| format!("{}{}", facts.name(op.client), self.at(op.decided));
-        let first = first.map_or("another client".to_owned(), by);
-        let (resource, second) = (facts.name(write.resource), by(write));
+        let client_and_time =
+            |op: &Operation| format!("{}{}", facts.name(op.client), self.at(op.decided_at));
+        let first = first.map_or("another client".to_owned(), client_and_time);
+        let (resource, second) = (facts.name(write.resource), client_and_time(write));
         format!("the effect {effect} happened twice at {resource}: by {first}, then by {second}")
     }
 
     fn repeated_write(&self, write: &Operation, first: Option<&Operation>) -> String {
         let facts = &self.facts;
         let (resource, value) = (facts.name(write.resource), describe::quoted(&write.value));
-        let by = |op: &Operation| format!("{}{}", facts.name(op.client), self.at(op.decided));
+        let client_and_time =
+            |op: &Operation| format!("{}{}", facts.name(op.client), self.at(op.decided_at));
         let from = match first.filter(|first| first.client != write.client) {
-            Some(first) => format!("from {} and from {}", by(first), by(write)),
-            None => format!("from {} again", by(write)),
+            Some(first) => {
+                format!("from {} and from {}", client_and_time(first), client_and_time(write))
+            }
+            None => format!("from {} again", client_and_time(write)),
         };
         format!("{resource} accepted {value} {from}, which may be the same effect twice")
     }
@@ -224,66 +230,66 @@ impl FindingFormatter<'_> {
             facts.name(write.resource),
             facts.name(write.client),
             describe::quoted(&write.value),
-            self.at(write.decided),
+            self.at(write.decided_at),
             first.map_or("another".to_owned(), |op| describe::quoted(&op.value)),
         )
     }
 
-    fn unavailability(&self, found: &RawFinding) -> String {
-        let (when, waiting) = (self.span(found), self.facts.names(found.clients));
+    fn unavailability(&self, finding: &RawFinding) -> String {
+        let (span, waiters) = (self.span(finding), self.facts.names(finding.clients));
         let ttl = self.facts.config.ttl.map_or(String::new(), |ttl| {
             format!(", longer than one TTL ({}),", describe::duration(ttl))
         });
-        match self.facts.wait_cause(found) {
+        match self.facts.wait_cause(finding) {
             WaitCause::Holder => format!(
-                "nobody could work under the lock {when}{ttl} while {waiting} waited for it"
+                "nobody could work under the lock {span}{ttl} while {waiters} waited for it"
             ),
             WaitCause::WaiterPaused(client) => {
                 let name = self.facts.name(client);
-                let who = if waiting == name { "it" } else { name };
-                format!("{waiting} waited for the lock {when}{ttl} because {who} was paused")
+                let subject = if waiters == name { "it" } else { name };
+                format!("{waiters} waited for the lock {span}{ttl} because {subject} was paused")
             }
             WaitCause::NotGranted => {
-                format!("nobody held the lock {when}{ttl} while {waiting} waited for it")
+                format!("nobody held the lock {span}{ttl} while {waiters} waited for it")
             }
         }
     }
 
-    fn held_without_knowing(&self, found: &RawFinding) -> String {
-        let (names, span) = (self.facts.names(found.clients), self.span(found));
-        let others = if self.facts.others_waited(found) { "others " } else { "" };
-        format!("{names} held the lease without knowing it, and {others}waited for it {span}")
+    fn held_without_knowing(&self, finding: &RawFinding) -> String {
+        let (names, span) = (self.facts.names(finding.clients), self.span(finding));
+        let other_name = if self.facts.others_waited(finding) { "others " } else { "" };
+        format!("{names} held the lease without knowing it, and {other_name}waited for it {span}")
     }
 
-    fn never_stepped_down(&self, found: &RawFinding) -> String {
+    fn never_stepped_down(&self, finding: &RawFinding) -> String {
         let facts = &self.facts;
-        let client = facts.names(found.clients);
-        let own = facts.grant(found.grant);
-        let next = found.records[1].and_then(|record| facts.history.grant_of(record));
-        let (Some(own), Some(next)) = (own, next) else {
+        let client = facts.names(finding.clients);
+        let grant = facts.grant(finding.grant);
+        let next = finding.records[1].and_then(|record| facts.history.grant_of(record));
+        let (Some(grant), Some(next)) = (grant, next) else {
             return format!("{client} never stepped down");
         };
-        let over = own.ended.map_or(own.at, |(end, _)| end);
+        let ended_at = grant.ended.map_or(grant.at, |(end, _)| end);
         format!(
             "{client} still believed at the end of the run ({}) that it held the lease, which \
              ended at {} and went to {} at {}",
-            self.facts.time(found.at),
-            self.facts.time(over),
+            self.facts.time(finding.at),
+            self.facts.time(ended_at),
             facts.name(next.client),
             self.facts.time(next.at),
         )
     }
 
-    fn lease_came_back(&self, found: &RawFinding) -> String {
-        let end = found.records[0].map(|record| self.at(self.facts.trace.get(record).at));
-        let (names, end) = (self.facts.names(found.clients), end.unwrap_or_default());
-        format!("{names}'s lease had ended{end} but was revived{}", self.at(found.at))
+    fn lease_came_back(&self, finding: &RawFinding) -> String {
+        let end = finding.records[0].map(|record| self.at(self.facts.trace.get(record).at));
+        let (names, end) = (self.facts.names(finding.clients), end.unwrap_or_default());
+        format!("{names}'s lease had ended{end} but was revived{}", self.at(finding.at))
     }
 
-    fn defective_token(&self, found: &RawFinding) -> String {
+    fn defective_token(&self, finding: &RawFinding) -> String {
         let facts = &self.facts;
         let [earlier, later] =
-            found.records.map(|record| record.and_then(|record| facts.history.grant_of(record)));
+            finding.records.map(|record| record.and_then(|record| facts.history.grant_of(record)));
         let (Some(earlier), Some(later)) = (earlier, later) else {
             return "a grant's token is not greater than an earlier one".to_owned();
         };
@@ -301,9 +307,9 @@ impl FindingFormatter<'_> {
 }
 
 /// Describes an overlap: "A and B both believed they held the lease".
-pub(crate) fn both_believed(facts: &Facts<'_>, found: &RawFinding) -> String {
-    let names = facts.names(found.clients);
-    match found.clients.len() {
+pub(crate) fn describe_overlap(facts: &Facts<'_>, finding: &RawFinding) -> String {
+    let names = facts.names(finding.clients);
+    match finding.clients.len() {
         2 => format!("{names} both believed they held the lease"),
         _ => format!("{names} believed they held the lease, at least two at the same time"),
     }

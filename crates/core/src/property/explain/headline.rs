@@ -20,20 +20,24 @@ pub(crate) enum Subject<'a> {
 impl Facts<'_> {
     /// Returns the verdict's headline and the causal chain behind it.
     pub(crate) fn explain_verdict(&self) -> (String, Vec<ChainLink>) {
-        let (verdict, found) = (self.monitors.verdict(), self.monitors.findings());
-        let subject = subject(self, verdict, found);
-        (sentence(self, verdict, subject, found), chain::explain(*self, subject))
+        let (verdict, findings) = (self.monitors.verdict(), self.monitors.findings());
+        let subject = select_subject(self, verdict, findings);
+        (headline(self, verdict, subject, findings), chain::explain(*self, subject))
     }
 }
 
 /// Selects the earliest event of the most serious kind.
-fn subject<'a>(facts: &Facts<'a>, verdict: Verdict, found: &'a [RawFinding]) -> Subject<'a> {
+fn select_subject<'a>(
+    facts: &Facts<'a>,
+    verdict: Verdict,
+    findings: &'a [RawFinding],
+) -> Subject<'a> {
     use FindingId::{
         ExpiredLate, HeldByAStuckWorker, HeldByTheDead, HeldWithoutKnowing, LateWriteAccepted,
         LockDelay, Overlap, RightfulWriteRefused, StaleWriteRejected, Unavailability,
         WriteSwallowed,
     };
-    let first = |id: &FindingId| found.iter().find(|found| found.id == *id);
+    let first = |id: &FindingId| findings.iter().find(|raw| raw.id == *id);
     let finding = |ids: &[FindingId]| ids.iter().find_map(first).map(Subject::Finding);
     let write = |outcome: Outcome| {
         let mut writes = facts.history.writes.iter();
@@ -41,18 +45,19 @@ fn subject<'a>(facts: &Facts<'a>, verdict: Verdict, found: &'a [RawFinding]) -> 
     };
     let chosen = match verdict {
         Verdict::Violated => {
-            let harms = || found.iter().filter(|found| found.id.severity() == Severity::Harm);
-            let worst = harms().min_by_key(|found| found.id);
+            let harms = || findings.iter().filter(|raw| raw.id.severity() == Severity::Harm);
+            let worst = harms().min_by_key(|raw| raw.id);
             // Prefer the consequence of a write, such as a lost update, to its staleness.
-            let same = |found: &&RawFinding| {
-                worst.is_some_and(|worst| worst.records[1] == found.records[1])
-            };
-            harms().filter(same).max_by_key(|found| found.id).map(Subject::Finding)
+            let is_same_operation =
+                |raw: &&RawFinding| worst.is_some_and(|worst| worst.records[1] == raw.records[1]);
+            harms().filter(is_same_operation).max_by_key(|raw| raw.id).map(Subject::Finding)
         }
         Verdict::Degraded => {
             // Readers care most about late writes. Unavailability is shown next to the headline.
-            let late = |write: &&Operation| write.outcome == Outcome::Rejected && write.late;
-            let rejected = || facts.history.writes.iter().find(late).map(Subject::Write);
+            let is_late_rejection =
+                |write: &&Operation| write.outcome == Outcome::Rejected && write.late;
+            let rejected =
+                || facts.history.writes.iter().find(is_late_rejection).map(Subject::Write);
             finding(&[HeldByTheDead, WriteSwallowed, RightfulWriteRefused])
                 .or_else(rejected)
                 .or_else(|| finding(&[LateWriteAccepted, HeldByAStuckWorker, HeldWithoutKnowing]))
@@ -67,16 +72,16 @@ fn subject<'a>(facts: &Facts<'a>, verdict: Verdict, found: &'a [RawFinding]) -> 
 }
 
 /// Builds the headline, without the verdict's title.
-fn sentence(
+fn headline(
     facts: &Facts<'_>,
     verdict: Verdict,
     subject: Subject<'_>,
-    found: &[RawFinding],
+    findings: &[RawFinding],
 ) -> String {
     let formatter = FindingFormatter { facts: *facts, with_times: false };
     let mut text = match subject {
         Subject::Finding(finding) => {
-            let more_count = found.iter().filter(|other| other.id == finding.id).count() - 1;
+            let more_count = findings.iter().filter(|other| other.id == finding.id).count() - 1;
             let text = formatter.clause(finding);
             match more_count {
                 _ if finding.id == FindingId::Overlap => {
@@ -96,14 +101,14 @@ fn sentence(
             facts.name(write.client),
         ),
         Subject::Nothing => {
-            facts.raft().map_or_else(|| uneventful_headline(facts), |raft| raft.why_safe())
+            facts.raft().map_or_else(|| uneventful_headline(facts), |raft| raft.safe_headline())
         }
     };
-    let repeated = found.iter().find(|found| found.id == FindingId::RepeatedWrite);
+    let repeated = findings.iter().find(|raw| raw.id == FindingId::RepeatedWrite);
     if let Some(repeated) = repeated.filter(|_| verdict == Verdict::Safe) {
         text.push_str(&format!("; however, {}", formatter.clause(repeated)));
     }
-    if facts.history.is_cut_short {
+    if facts.history.is_truncated {
         text.push_str(&format!(
             " (the run was cut short at {}; the rest is unknown)",
             facts.time(facts.history.end)
@@ -131,13 +136,17 @@ fn uneventful_headline(facts: &Facts<'_>) -> String {
     let notes = history.clients.iter().zip(facts.run_info.clients()).flat_map(|(client, id)| {
         client.notes.iter().map(move |entry| (entry.record, id, entry.note))
     });
-    let stopped = notes.filter_map(|(record, client, note)| match note {
-        Note::Exited { reason: why } if why != ExitCause::Step => Some((record, client, why)),
+    let exits = notes.filter_map(|(record, client, note)| match note {
+        Note::Exited { reason } if reason != ExitCause::Step => Some((record, client, reason)),
         _ => None,
     });
-    match stopped.min_by_key(|(record, ..)| *record) {
-        Some((_, client, why)) => {
-            format!("no write reached a resource; {} {}", facts.name(client), describe::exited(why))
+    match exits.min_by_key(|(record, ..)| *record) {
+        Some((_, client, reason)) => {
+            format!(
+                "no write reached a resource; {} {}",
+                facts.name(client),
+                describe::exited(reason)
+            )
         }
         None => "no write reached a resource, so there was nothing to protect".to_owned(),
     }

@@ -105,33 +105,33 @@ impl Availability {
         &mut self,
         at: Instant,
         ttl: Option<Duration>,
-        found: &mut Vec<RawFinding>,
+        findings: &mut Vec<RawFinding>,
     ) {
         self.advance(at, None);
         let too_long = |interval: &Interval| ttl.is_some_and(|ttl| interval.range.duration() > ttl);
-        let mut report = |id, intervals: &Intervals, counts: &dyn Fn(&Interval) -> bool| {
-            let counted = intervals.as_slice().iter().filter(|interval| counts(interval));
-            found.extend(counted.map(|interval| interval.finding(id)));
+        let mut report = |id, intervals: &Intervals, predicate: &dyn Fn(&Interval) -> bool| {
+            let matching = intervals.as_slice().iter().filter(|interval| predicate(interval));
+            findings.extend(matching.map(|interval| interval.finding(id)));
         };
         let without_ttl = ttl.is_none();
         let still_held = self.clients.holding.intersection(self.clients.dead);
-        let lost = |interval: &Interval| {
+        let is_abandoned = |interval: &Interval| {
             too_long(interval)
                 || without_ttl && !interval.clients.intersection(still_held).is_empty()
         };
         // Compare times, because a record at the last instant may not have changed anything.
         let lasts_to_end = |interval: &Interval| interval.range.to == at;
-        let stuck =
+        let is_stuck =
             |interval: &Interval| too_long(interval) || without_ttl && lasts_to_end(interval);
         // A grant whose response was lost lasts exactly one TTL, so the bound is inclusive.
-        let unknown = |interval: &Interval| {
+        let is_unaware = |interval: &Interval| {
             ttl.is_some_and(|ttl| interval.range.duration() >= ttl)
                 || without_ttl && lasts_to_end(interval)
         };
         report(FindingId::Unavailability, &self.unavailable, &too_long);
-        report(FindingId::HeldByTheDead, &self.dead, &lost);
-        report(FindingId::HeldByAStuckWorker, &self.stuck, &stuck);
-        report(FindingId::HeldWithoutKnowing, &self.unaware, &unknown);
+        report(FindingId::HeldByTheDead, &self.dead, &is_abandoned);
+        report(FindingId::HeldByAStuckWorker, &self.stuck, &is_stuck);
+        report(FindingId::HeldWithoutKnowing, &self.unaware, &is_unaware);
     }
 
     fn advance(&mut self, at: Instant, record: Option<RecordId>) {
@@ -139,8 +139,8 @@ impl Availability {
         if self.clients.waiting.is_empty() {
             return;
         }
-        let unable = self.clients.dead.union(self.clients.paused);
-        if self.clients.holding.difference(unable).is_empty() {
+        let inactive = self.clients.dead.union(self.clients.paused);
+        if self.clients.holding.difference(inactive).is_empty() {
             self.unavailable.add(Interval { clients: self.clients.waiting, ..elapsed });
         }
         let dead = self.clients.holding.intersection(self.clients.dead);
@@ -152,7 +152,7 @@ impl Availability {
         if !stuck.is_empty() {
             self.stuck.add_per_client_set(Interval { clients: stuck, ..elapsed });
         }
-        let unaware = self.clients.holding.difference(self.clients.believing).difference(unable);
+        let unaware = self.clients.holding.difference(self.clients.believing).difference(inactive);
         if !unaware.is_empty() {
             self.unaware.add_per_client_set(Interval { clients: unaware, ..elapsed });
         }

@@ -34,17 +34,22 @@ impl Beliefs {
         self.after_expiry = Duration::ZERO;
     }
 
-    pub(crate) fn started(&mut self, record: &Record, grant: GrantId, grants: &GrantTable) {
+    pub(crate) fn on_belief_started(
+        &mut self,
+        record: &Record,
+        grant: GrantId,
+        grants: &GrantTable,
+    ) {
         let client = record.process;
         self.advance(record.at, Some(record.number));
         if let Some(belief) = self.by_client.get_mut(client.index()) {
             *belief = Some((grant, record.number));
             self.believing.insert(client);
-            self.compare(client, grant, grants);
+            self.update_mistaken(client, grant, grants);
         }
     }
 
-    pub(crate) fn ended(&mut self, record: &Record) {
+    pub(crate) fn on_belief_ended(&mut self, record: &Record) {
         let client = record.process;
         if self.by_client.get(client.index()).is_some_and(Option::is_some) {
             self.advance(record.at, Some(record.number));
@@ -55,23 +60,29 @@ impl Beliefs {
     }
 
     /// Rechecks every belief in `grant`. Clients that share a session also share the grant.
-    pub(crate) fn grant_changed(&mut self, grant: GrantId, at: Instant, grants: &GrantTable) {
+    pub(crate) fn on_grant_changed(&mut self, grant: GrantId, at: Instant, grants: &GrantTable) {
         for index in 0..self.by_client.len() {
-            if self.by_client[index].is_some_and(|(believed, _)| believed == grant) {
+            if self.by_client[index].is_some_and(|(believed_grant, _)| believed_grant == grant) {
                 self.advance(at, None);
-                self.compare(ProcessId(index as u8), grant, grants);
+                self.update_mistaken(ProcessId(index as u8), grant, grants);
             }
         }
     }
 
-    pub(crate) fn finish(&mut self, at: Instant, grants: &GrantTable, found: &mut Vec<RawFinding>) {
+    pub(crate) fn finish(
+        &mut self,
+        at: Instant,
+        grants: &GrantTable,
+        findings: &mut Vec<RawFinding>,
+    ) {
         self.advance(at, None);
-        found.extend(self.overlaps.as_slice().iter().map(|span| span.finding(FindingId::Overlap)));
+        findings
+            .extend(self.overlaps.as_slice().iter().map(|span| span.finding(FindingId::Overlap)));
         for client in self.mistaken.iter() {
-            let Some((grant, believed)) = self.by_client[client.index()] else { continue };
+            let Some((grant, start_record)) = self.by_client[client.index()] else { continue };
             if let Some(successor) = grants.successor(grant) {
-                found.push(RawFinding {
-                    records: [Some(believed), Some(successor.record)],
+                findings.push(RawFinding {
+                    records: [Some(start_record), Some(successor.record)],
                     grant: Some(grant),
                     ..RawFinding::new(FindingId::NeverSteppedDown, at, ClientSet::only(client))
                 });
@@ -79,8 +90,8 @@ impl Beliefs {
         }
     }
 
-    fn compare(&mut self, client: ProcessId, grant: GrantId, grants: &GrantTable) {
-        match grants.holds(grant) {
+    fn update_mistaken(&mut self, client: ProcessId, grant: GrantId, grants: &GrantTable) {
+        match grants.is_active(grant) {
             true => self.mistaken.remove(client),
             false => self.mistaken.insert(client),
         }

@@ -33,13 +33,13 @@ impl ConfirmedWrites {
         self.last.resize(client_count * resource_count, None);
     }
 
-    pub(crate) fn sent(&mut self, request: Label) {
+    pub(crate) fn on_sent(&mut self, request: Label) {
         let request = MessageName::from_label(request);
         let response = request.response().label();
         self.pending[request.client.index()] = Some(PendingWrite { response, accepted: None });
     }
 
-    pub(crate) fn accepted(
+    pub(crate) fn on_accepted(
         &mut self,
         resource: ResourceId,
         decision: &Decision,
@@ -54,10 +54,10 @@ impl ConfirmedWrites {
     }
 
     /// Confirms the client's pending write if `message` is its response.
-    pub(crate) fn arrived(&mut self, client: ProcessId, message: Label) {
+    pub(crate) fn on_delivered(&mut self, client: ProcessId, message: Label) {
         let pending = &mut self.pending[client.index()];
-        let answered = pending.take_if(|pending| pending.response == message);
-        if let Some((resource, write)) = answered.and_then(|pending| pending.accepted) {
+        let completed = pending.take_if(|pending| pending.response == message);
+        if let Some((resource, write)) = completed.and_then(|pending| pending.accepted) {
             self.last[resource.index() * self.client_count + client.index()] = Some(write);
         }
     }
@@ -68,7 +68,7 @@ impl ConfirmedWrites {
     }
 
     /// Returns the latest confirmed write by another client, if it is newer than `version`.
-    pub(crate) fn missing(
+    pub(crate) fn missed_write(
         &self,
         resource: ResourceId,
         reader: ProcessId,

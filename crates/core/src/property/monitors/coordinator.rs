@@ -35,22 +35,22 @@ impl CoordinatorMonitor {
     }
 
     #[inline]
-    pub(super) fn observe(&mut self, record: &Record, found: &mut Vec<RawFinding>) {
+    pub(super) fn observe(&mut self, record: &Record, findings: &mut Vec<RawFinding>) {
         if self.is_raft {
-            self.leaders.observe(record, found);
-            self.register.observe(record, found);
+            self.leaders.observe(record, findings);
+            self.register.observe(record, findings);
         } else {
-            self.lock.observe(record, found);
+            self.lock.observe(record, findings);
         }
     }
 
     /// Ends the run and returns the longest period of unavailability.
-    pub(super) fn finish(&mut self, end: Instant, found: &mut Vec<RawFinding>) -> Duration {
+    pub(super) fn finish(&mut self, end: Instant, findings: &mut Vec<RawFinding>) -> Duration {
         if self.is_raft {
-            self.leaders.finish(end, found);
+            self.leaders.finish(end, findings);
             self.leaders.longest_gap
         } else {
-            self.lock.finish(end, found);
+            self.lock.finish(end, findings);
             self.lock.availability.unavailable.longest()
         }
     }
@@ -63,11 +63,11 @@ impl CoordinatorMonitor {
     /// Returns the records that started and, if applicable, ended an operation's epoch.
     pub(super) fn tenure(&self, decision: &Decision) -> Option<(RecordId, Option<RecordId>)> {
         if let Some(grant) = decision.grant {
-            return self.lock.grants.get(grant).map(|grant| (grant.record, grant.end));
+            return self.lock.grants.get(grant).map(|grant| (grant.record, grant.end_record));
         }
         let (epoch, terms) = (self.epoch(decision)?, &self.leaders.terms);
-        let own = terms.iter().find(|term| Epoch::from(term.number) == epoch)?;
-        let next = terms.iter().find(|term| term.number > own.number);
-        Some((own.elected, next.map(|term| term.elected)))
+        let current = terms.iter().find(|term| Epoch::from(term.number) == epoch)?;
+        let next = terms.iter().find(|term| term.number > current.number);
+        Some((current.election_record, next.map(|term| term.election_record)))
     }
 }

@@ -67,7 +67,7 @@ impl Effects {
     }
 
     /// Records a write. Returns the finding that it causes, if any, and the earlier write involved.
-    pub(crate) fn decided(
+    pub(crate) fn on_decision(
         &mut self,
         record: RecordId,
         resource: ResourceId,
@@ -86,7 +86,7 @@ impl Effects {
             Some(_) => same_key.map(|first| first.record),
             None => self.same_effect(resource, decision).filter(|_| kind.keeps_all),
         };
-        self.remember(record, resource, decision);
+        self.record_write(record, resource, decision);
         let is_harm = decision.key.is_some() || kind.is_external;
         let id = if is_harm { FindingId::DuplicateEffect } else { FindingId::RepeatedWrite };
         earlier.map(|earlier| (id, earlier))
@@ -103,7 +103,7 @@ impl Effects {
         same_step.or(by_other_client)
     }
 
-    fn remember(&mut self, record: RecordId, resource: ResourceId, decision: &Decision) {
+    fn record_write(&mut self, record: RecordId, resource: ResourceId, decision: &Decision) {
         if let Some(key) = decision.key {
             let index = self.key_index(resource, key);
             self.by_key[index] = Some(KeyedWrite { record, value: decision.value });

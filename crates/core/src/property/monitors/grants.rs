@@ -8,9 +8,9 @@ use crate::property::ClientSet;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct GrantState {
     pub(crate) client: ProcessId,
-    pub(crate) holds: bool,
+    pub(crate) is_active: bool,
     pub(crate) record: RecordId,
-    pub(crate) end: Option<RecordId>,
+    pub(crate) end_record: Option<RecordId>,
 }
 
 /// All grants so far. Grant `n` is at index `n - 1`.
@@ -19,19 +19,19 @@ pub(crate) struct GrantTable {
     grants: Vec<GrantState>,
     /// The number of active grants per client. It exceeds one if mutual exclusion fails.
     held_counts: Vec<u16>,
-    pub(crate) holding: ClientSet,
+    pub(crate) holders: ClientSet,
     /// The highest token issued, and the record of its grant.
     highest: Option<(FencingToken, RecordId)>,
 }
 
-clone_in_place!(GrantTable { grants, held_counts, holding, highest });
+clone_in_place!(GrantTable { grants, held_counts, holders, highest });
 
 impl GrantTable {
     pub(crate) fn reset(&mut self, client_count: usize) {
         self.grants.clear();
         self.held_counts.clear();
         self.held_counts.resize(client_count, 0);
-        self.holding = ClientSet::EMPTY;
+        self.holders = ClientSet::EMPTY;
         self.highest = None;
     }
 
@@ -39,16 +39,16 @@ impl GrantTable {
         self.grants.get(grant.index())
     }
 
-    pub(crate) fn holds(&self, grant: GrantId) -> bool {
-        self.get(grant).is_some_and(|state| state.holds)
+    pub(crate) fn is_active(&self, grant: GrantId) -> bool {
+        self.get(grant).is_some_and(|state| state.is_active)
     }
 
     /// Returns the latest active grant of any other client.
     pub(crate) fn held_by_another(&self, client: ProcessId) -> Option<&GrantState> {
-        if self.holding.difference(ClientSet::only(client)).is_empty() {
+        if self.holders.difference(ClientSet::only(client)).is_empty() {
             return None;
         }
-        self.grants.iter().rev().find(|grant| grant.holds && grant.client != client)
+        self.grants.iter().rev().find(|grant| grant.is_active && grant.client != client)
     }
 
     /// Returns the first later grant to a different client.
@@ -58,14 +58,14 @@ impl GrantTable {
     }
 
     /// Adds a grant. If its token does not exceed the highest so far, returns that token's record.
-    pub(crate) fn granted(
+    pub(crate) fn add(
         &mut self,
         client: ProcessId,
         token: Option<FencingToken>,
         record: RecordId,
     ) -> Option<RecordId> {
-        self.grants.push(GrantState { client, holds: true, record, end: None });
-        self.hold(client);
+        self.grants.push(GrantState { client, is_active: true, record, end_record: None });
+        self.add_holder(client);
         let token = token?;
         match self.highest {
             Some((highest, earlier)) if token <= highest => Some(earlier),
@@ -76,30 +76,30 @@ impl GrantTable {
         }
     }
 
-    pub(crate) fn ended(&mut self, grant: GrantId, record: RecordId) {
-        let Some(state) = self.grants.get_mut(grant.index()).filter(|state| state.holds) else {
+    pub(crate) fn end(&mut self, grant: GrantId, record: RecordId) {
+        let Some(state) = self.grants.get_mut(grant.index()).filter(|state| state.is_active) else {
             return;
         };
-        state.holds = false;
-        state.end = Some(record);
+        state.is_active = false;
+        state.end_record = Some(record);
         let client = state.client;
         self.held_counts[client.index()] -= 1;
         if self.held_counts[client.index()] == 0 {
-            self.holding.remove(client);
+            self.holders.remove(client);
         }
     }
 
     /// Reactivates an ended grant. Returns its client and the record that had ended it.
-    pub(crate) fn revived(&mut self, grant: GrantId) -> Option<(ProcessId, Option<RecordId>)> {
-        let state = self.grants.get_mut(grant.index()).filter(|state| !state.holds)?;
-        state.holds = true;
-        let (client, end) = (state.client, state.end.take());
-        self.hold(client);
-        Some((client, end))
+    pub(crate) fn revive(&mut self, grant: GrantId) -> Option<(ProcessId, Option<RecordId>)> {
+        let state = self.grants.get_mut(grant.index()).filter(|state| !state.is_active)?;
+        state.is_active = true;
+        let (client, end_record) = (state.client, state.end_record.take());
+        self.add_holder(client);
+        Some((client, end_record))
     }
 
-    fn hold(&mut self, client: ProcessId) {
+    fn add_holder(&mut self, client: ProcessId) {
         self.held_counts[client.index()] += 1;
-        self.holding.insert(client);
+        self.holders.insert(client);
     }
 }

@@ -15,8 +15,8 @@ pub(crate) struct Handover {
     /// The current lock-delay and the clients that waited during it.
     delay: Option<RawFinding>,
     /// The clients notified at the most recent instant.
-    woken: Option<RawFinding>,
-    woken_count: u32,
+    herd: Option<RawFinding>,
+    herd_size: u32,
 }
 
 impl Handover {
@@ -27,27 +27,27 @@ impl Handover {
     }
 
     /// Ends the grant. Reports it if it overran by more than half a TTL and clients are waiting.
-    pub(crate) fn ended(
+    pub(crate) fn on_grant_ended(
         &mut self,
         at: Instant,
         record: Option<RecordId>,
         waiting: ClientSet,
-        found: &mut Vec<RawFinding>,
+        findings: &mut Vec<RawFinding>,
     ) {
-        let Some((grant, lease, renewed)) = self.lease.take() else { return };
-        let late = at.since(lease.to);
-        if late.times(2) > lease.duration() && !waiting.is_empty() {
-            found.push(RawFinding {
-                duration: Some(late),
+        let Some((grant, lease, renewal_record)) = self.lease.take() else { return };
+        let overrun = at.since(lease.to);
+        if overrun.times(2) > lease.duration() && !waiting.is_empty() {
+            findings.push(RawFinding {
+                duration: Some(overrun),
                 grant: Some(grant),
-                records: [Some(renewed), record],
+                records: [Some(renewal_record), record],
                 ..RawFinding::new(FindingId::ExpiredLate, lease.to, waiting)
             });
         }
     }
 
     /// Starts a lock-delay.
-    pub(crate) fn delayed(&mut self, record: &Record, until: Instant, waiting: ClientSet) {
+    pub(crate) fn start_delay(&mut self, record: &Record, until: Instant, waiting: ClientSet) {
         self.delay = Some(RawFinding {
             duration: Some(until.since(record.at)),
             records: [Some(record.number), None],
@@ -55,49 +55,54 @@ impl Handover {
         });
     }
 
-    pub(crate) fn wait_started(&mut self, record: &Record) {
+    pub(crate) fn on_wait_started(&mut self, record: &Record) {
         if let Some(delay) = self.delay.as_mut().filter(|delay| delay.range().contains(record.at)) {
             delay.clients.insert(record.process);
         }
     }
 
     /// Records that a client was notified of a free lock.
-    pub(crate) fn notified(
+    pub(crate) fn on_notified(
         &mut self,
         record: &Record,
         client: ProcessId,
-        found: &mut Vec<RawFinding>,
+        findings: &mut Vec<RawFinding>,
     ) {
-        if self.woken.is_none_or(|woken| woken.at != record.at) {
-            self.close_herd(found);
-            self.woken = Some(RawFinding {
+        if self.herd.is_none_or(|herd| herd.at != record.at) {
+            self.close_herd(findings);
+            self.herd = Some(RawFinding {
                 records: [Some(record.number), None],
                 ..RawFinding::new(FindingId::ThunderingHerd, record.at, ClientSet::EMPTY)
             });
         }
-        if let Some(woken) = &mut self.woken {
-            woken.clients.insert(client);
-            woken.records[1] = Some(record.number);
-            self.woken_count += 1;
+        if let Some(herd) = &mut self.herd {
+            herd.clients.insert(client);
+            herd.records[1] = Some(record.number);
+            self.herd_size += 1;
         }
     }
 
-    fn close_herd(&mut self, found: &mut Vec<RawFinding>) {
-        let woken_count = std::mem::take(&mut self.woken_count);
-        found.extend(self.woken.take().filter(|_| woken_count >= MIN_HERD_SIZE));
+    fn close_herd(&mut self, findings: &mut Vec<RawFinding>) {
+        let herd_size = std::mem::take(&mut self.herd_size);
+        findings.extend(self.herd.take().filter(|_| herd_size >= MIN_HERD_SIZE));
     }
 
     /// Ends the lock-delay, either at the next grant or at the end of the run.
-    pub(crate) fn close_delay(&mut self, at: Instant, found: &mut Vec<RawFinding>) {
+    pub(crate) fn close_delay(&mut self, at: Instant, findings: &mut Vec<RawFinding>) {
         if let Some(mut delay) = self.delay.take().filter(|delay| !delay.clients.is_empty()) {
-            delay.duration = delay.duration.map(|length| length.min(at.since(delay.at)));
-            found.push(delay);
+            delay.duration = delay.duration.map(|duration| duration.min(at.since(delay.at)));
+            findings.push(delay);
         }
     }
 
-    pub(crate) fn finish(&mut self, end: Instant, waiting: ClientSet, found: &mut Vec<RawFinding>) {
-        self.ended(end, None, waiting, found);
-        self.close_delay(end, found);
-        self.close_herd(found);
+    pub(crate) fn finish(
+        &mut self,
+        end: Instant,
+        waiting: ClientSet,
+        findings: &mut Vec<RawFinding>,
+    ) {
+        self.on_grant_ended(end, None, waiting, findings);
+        self.close_delay(end, findings);
+        self.close_herd(findings);
     }
 }

@@ -31,7 +31,7 @@ struct Settings {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Term {
     pub(super) number: u32,
-    pub(super) elected: RecordId,
+    pub(super) election_record: RecordId,
     leader: ProcessId,
     range: TimeRange,
     lease: Lease,
@@ -39,8 +39,8 @@ pub(super) struct Term {
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Lease {
-    expires: Option<Instant>,
-    given_up: Option<Instant>,
+    expires_at: Option<Instant>,
+    released_at: Option<Instant>,
     passed_check: bool,
     last_used: Instant,
 }
@@ -54,8 +54,8 @@ impl Leaders {
         (self.last_quorum, self.longest_gap) = (Instant::ZERO, Duration::ZERO);
     }
 
-    pub(super) fn observe(&mut self, record: &Record, found: &mut Vec<RawFinding>) {
-        let Record { process: leader, at, number: elected, .. } = *record;
+    pub(super) fn observe(&mut self, record: &Record, findings: &mut Vec<RawFinding>) {
+        let Record { process: leader, at, number: election_record, .. } = *record;
         if let Some(term) = self.terms.iter_mut().rfind(|term| term.leader == leader) {
             term.update(record, self.settings.leases_by_wall_clock);
         }
@@ -66,25 +66,25 @@ impl Leaders {
             RecordKind::Note { note: Note::Raft(note), .. } => match note {
                 RaftNote::RoleChanged { role: ReplicaRole::Leader, term: number } => {
                     let (range, lease) = (TimeRange::new(at, Instant::MAX), Lease::default());
-                    self.terms.push(Term { number, elected, leader, range, lease });
+                    self.terms.push(Term { number, election_record, leader, range, lease });
                 }
-                RaftNote::RoundAcked { .. } => self.close_gap(at, found),
+                RaftNote::RoundAcked { .. } => self.close_gap(at, findings),
                 _ => {}
             },
             _ => {}
         }
     }
 
-    pub(super) fn finish(&mut self, end: Instant, found: &mut Vec<RawFinding>) {
-        self.close_gap(end, found);
+    pub(super) fn finish(&mut self, end: Instant, findings: &mut Vec<RawFinding>) {
+        self.close_gap(end, findings);
         self.terms.iter_mut().for_each(|term| term.range.to = term.range.to.min(end));
         for (index, new) in self.terms.iter().enumerate() {
             for old in self.terms[..index].iter().filter(|old| old.leader != new.leader) {
                 let until = self.lease_reliance_end(old).min(self.lease_reliance_end(new));
                 if let Some(until) = until.filter(|until| *until > new.range.from) {
                     let range = TimeRange::new(new.range.from, until);
-                    let records = [Some(old.elected), Some(new.elected)];
-                    found.push(RawFinding::during(
+                    let records = [Some(old.election_record), Some(new.election_record)];
+                    findings.push(RawFinding::during(
                         FindingId::TwoLeaders,
                         range,
                         ClientSet::EMPTY,
@@ -96,7 +96,7 @@ impl Leaders {
     }
 
     /// Reports the time since the last quorum if it is longer than a few heartbeats.
-    fn close_gap(&mut self, at: Instant, found: &mut Vec<RawFinding>) {
+    fn close_gap(&mut self, at: Instant, findings: &mut Vec<RawFinding>) {
         let since = std::mem::replace(&mut self.last_quorum, at);
         let is_initial = |term: &Term| since == Instant::ZERO && term.range.from == since;
         if at.since(since) <= self.settings.heartbeat.times(3) || self.terms.iter().any(is_initial)
@@ -108,11 +108,11 @@ impl Leaders {
         // A normal election takes up to two timeouts.
         let is_long = gap.duration() > self.settings.election_timeout.times(2);
         let id = if is_long { FindingId::Unavailability } else { FindingId::NoLeader };
-        found.push(RawFinding::during(
+        findings.push(RawFinding::during(
             id,
             gap,
             ClientSet::EMPTY,
-            [None, next.map(|term| term.elected)],
+            [None, next.map(|term| term.election_record)],
         ));
         self.longest_gap = self.longest_gap.max(gap.duration());
     }
@@ -124,16 +124,16 @@ impl Leaders {
             ReadMode::ReadIndex | ReadMode::Log | ReadMode::Local => None,
             // A new leader needs one quorum to learn the commit index.
             ReadMode::LeaseWithoutClock => {
-                (range.from == Instant::ZERO || lease.expires.is_some()).then_some(range.to)
+                (range.from == Instant::ZERO || lease.expires_at.is_some()).then_some(range.to)
             }
             ReadMode::Lease => {
                 // A lease that expires during a pause is unusable from the start of the pause,
                 // unless the leader acts on a check that it made earlier.
                 let pauses = self.pauses.iter().filter(|(process, _)| *process == term.leader);
-                let end = pauses.fold(lease.expires?.min(range.to), |end, (_, pause)| {
+                let end = pauses.fold(lease.expires_at?.min(range.to), |end, (_, pause)| {
                     if pause.contains(end) { pause.from } else { end }
                 });
-                Some(end.min(lease.given_up.unwrap_or(end)).max(lease.last_used))
+                Some(end.min(lease.released_at.unwrap_or(end)).max(lease.last_used))
             }
         }
     }
@@ -146,7 +146,7 @@ impl Term {
         match record.kind {
             RecordKind::Crashed => self.range.to = self.range.to.min(at),
             RecordKind::ClockStepped { by } if uses_wall_clock => {
-                if let Some(end) = lease.expires.as_mut().filter(|end| **end > at) {
+                if let Some(end) = lease.expires_at.as_mut().filter(|end| **end > at) {
                     let moved = end.micros().saturating_add_signed(-by.micros());
                     *end = Instant::from_micros(moved).max(at);
                 }
@@ -156,10 +156,12 @@ impl Term {
             }
             RecordKind::Note { note: Note::Raft(note), refers_to } => match note {
                 RaftNote::RoleChanged { .. } => self.range.to = self.range.to.min(at),
-                RaftNote::RoundAcked { .. } => lease.expires = refers_to.or(lease.expires),
+                RaftNote::RoundAcked { .. } => lease.expires_at = refers_to.or(lease.expires_at),
                 RaftNote::LeaseChecked { valid } => lease.passed_check = valid,
                 RaftNote::ReadServed { quorum_confirmed: false, .. } => lease.last_used = at,
-                RaftNote::TransferStarted { keeps_lease: false, .. } => lease.given_up = Some(at),
+                RaftNote::TransferStarted { keeps_lease: false, .. } => {
+                    lease.released_at = Some(at)
+                }
                 _ => {}
             },
             _ => {}

@@ -50,15 +50,19 @@ struct Cluster {
 fn contradiction(calls: &[RegisterCall]) -> Option<Vec<usize>> {
     let clusters = clusters(calls);
     let mut shortest: Option<Vec<usize>> = None;
-    for (index, one) in clusters.iter().enumerate() {
+    for (index, cluster) in clusters.iter().enumerate() {
         for other in &clusters[index + 1..] {
-            if !contradict(one, other) {
+            if !contradict(cluster, other) {
                 continue;
             }
-            let ends =
-                [one.first_return, one.last_invocation, other.first_return, other.last_invocation];
+            let ends = [
+                cluster.first_return,
+                cluster.last_invocation,
+                other.first_return,
+                other.last_invocation,
+            ];
             let writes = calls.iter().enumerate().filter(|(_, call)| {
-                call.is_write && (call.write == one.write || call.write == other.write)
+                call.is_write && (call.write == cluster.write || call.write == other.write)
             });
             let mut subset: Vec<usize> = ends.iter().flatten().map(|(_, index)| *index).collect();
             subset.extend(writes.map(|(index, _)| index));
@@ -77,11 +81,11 @@ fn contradiction(calls: &[RegisterCall]) -> Option<Vec<usize>> {
 fn minimize(calls: &[RegisterCall], mut subset: Vec<usize>) -> Vec<usize> {
     for index in subset.clone() {
         let rest: Vec<usize> = subset.iter().copied().filter(|other| *other != index).collect();
-        let left: Vec<RegisterCall> = rest.iter().map(|other| calls[*other]).collect();
-        let one = calls[index];
-        let is_seen =
-            one.is_write && left.iter().any(|call| !call.is_write && call.write == one.write);
-        if !is_seen && has_contradiction(&left) {
+        let remaining_calls: Vec<RegisterCall> = rest.iter().map(|other| calls[*other]).collect();
+        let candidate = calls[index];
+        let is_seen = candidate.is_write
+            && remaining_calls.iter().any(|call| !call.is_write && call.write == candidate.write);
+        if !is_seen && has_contradiction(&remaining_calls) {
             subset = rest;
         }
     }
@@ -91,19 +95,19 @@ fn minimize(calls: &[RegisterCall], mut subset: Vec<usize>) -> Vec<usize> {
 fn has_contradiction(calls: &[RegisterCall]) -> bool {
     let clusters = clusters(calls);
     let mut all = clusters.iter().enumerate();
-    all.any(|(index, one)| clusters[index + 1..].iter().any(|other| contradict(one, other)))
+    all.any(|(index, cluster)| clusters[index + 1..].iter().any(|other| contradict(cluster, other)))
 }
 
 /// Returns whether each of two writes must precede the other.
-fn contradict(one: &Cluster, other: &Cluster) -> bool {
-    one.is_before(other) && other.is_before(one)
+fn contradict(cluster: &Cluster, other: &Cluster) -> bool {
+    cluster.is_before(other) && other.is_before(cluster)
 }
 
 impl Cluster {
     /// Returns whether this write took effect before some operation of `other` was invoked.
     fn is_before(&self, other: &Self) -> bool {
         match (self.first_return, other.last_invocation) {
-            (Some((answer, _)), Some((invoked, _))) => answer < invoked,
+            (Some((returned, _)), Some((invoked, _))) => returned < invoked,
             (None, Some(_)) => self.write == 0,
             _ => false,
         }
@@ -117,16 +121,16 @@ fn clusters(calls: &[RegisterCall]) -> Vec<Cluster> {
         if !call.is_write && call.returned.is_none() {
             continue;
         }
-        let known = clusters.iter().position(|cluster| cluster.write == call.write);
-        let known = known.unwrap_or_else(|| {
+        let position = clusters.iter().position(|cluster| cluster.write == call.write);
+        let position = position.unwrap_or_else(|| {
             clusters.push(Cluster { write: call.write, first_return: None, last_invocation: None });
             clusters.len() - 1
         });
-        let cluster = &mut clusters[known];
-        if let Some(answer) = call.returned.filter(|_| call.write != 0)
-            && cluster.first_return.is_none_or(|(first, _)| answer < first)
+        let cluster = &mut clusters[position];
+        if let Some(returned) = call.returned.filter(|_| call.write != 0)
+            && cluster.first_return.is_none_or(|(first, _)| returned < first)
         {
-            cluster.first_return = Some((answer, index));
+            cluster.first_return = Some((returned, index));
         }
         if cluster.last_invocation.is_none_or(|(last, _)| call.invoked > last) {
             cluster.last_invocation = Some((call.invoked, index));
@@ -169,17 +173,18 @@ mod tests {
 
     /// Tries every order of the calls that is consistent with real time.
     fn has_linearization(calls: &[RegisterCall], done: &mut Vec<usize>, current: u32) -> bool {
-        let is_open = |index: usize, done: &[usize]| !done.contains(&index);
-        if (0..calls.len()).all(|index| !is_open(index, done) || calls[index].returned.is_none()) {
+        let is_pending = |index: usize, done: &[usize]| !done.contains(&index);
+        if (0..calls.len()).all(|index| !is_pending(index, done) || calls[index].returned.is_none())
+        {
             return true;
         }
         for index in 0..calls.len() {
             let call = calls[index];
-            let waits = (0..calls.len()).any(|other| {
-                is_open(other, done) && calls[other].returned.is_some_and(|at| at < call.invoked)
+            let is_blocked = (0..calls.len()).any(|other| {
+                is_pending(other, done) && calls[other].returned.is_some_and(|at| at < call.invoked)
             });
-            let fits = call.is_write || call.write == current;
-            if !is_open(index, done) || waits || !fits {
+            let is_legal = call.is_write || call.write == current;
+            if !is_pending(index, done) || is_blocked || !is_legal {
                 continue;
             }
             done.push(index);

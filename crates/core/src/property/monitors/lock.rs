@@ -32,72 +32,77 @@ impl Lock {
     }
 
     #[inline]
-    pub(super) fn observe(&mut self, record: &Record, found: &mut Vec<RawFinding>) {
+    pub(super) fn observe(&mut self, record: &Record, findings: &mut Vec<RawFinding>) {
         self.availability.observe(record);
         match &record.kind {
-            RecordKind::Note { note, refers_to } => self.note(record, note, *refers_to, found),
-            RecordKind::Sent { to, payload: Payload::LockFree, .. } => {
-                self.handover.notified(record, *to, found)
+            RecordKind::Note { note, refers_to } => {
+                self.on_note(record, note, *refers_to, findings)
             }
-            RecordKind::Crashed => self.beliefs.ended(record),
+            RecordKind::Sent { to, payload: Payload::LockFree, .. } => {
+                self.handover.on_notified(record, *to, findings)
+            }
+            RecordKind::Crashed => self.beliefs.on_belief_ended(record),
             _ => {}
         }
     }
 
-    pub(super) fn finish(&mut self, end: Instant, found: &mut Vec<RawFinding>) {
-        self.beliefs.finish(end, &self.grants, found);
-        self.handover.finish(end, self.availability.clients.waiting, found);
-        self.availability.finish(end, self.ttl, found);
+    pub(super) fn finish(&mut self, end: Instant, findings: &mut Vec<RawFinding>) {
+        self.beliefs.finish(end, &self.grants, findings);
+        self.handover.finish(end, self.availability.clients.waiting, findings);
+        self.availability.finish(end, self.ttl, findings);
     }
 
     #[inline]
-    fn note(
+    fn on_note(
         &mut self,
         record: &Record,
         note: &Note,
         until: Option<Instant>,
-        found: &mut Vec<RawFinding>,
+        findings: &mut Vec<RawFinding>,
     ) {
-        let (at, number, waiting) = (record.at, record.number, self.availability.clients.waiting);
+        let (at, record_id, waiting) =
+            (record.at, record.number, self.availability.clients.waiting);
         // Without a TTL, no expiry can be late.
         let expiry = self.ttl.and(until);
         let finding = |id, client, grant, earlier| RawFinding {
-            records: [earlier, Some(number)],
+            records: [earlier, Some(record_id)],
             grant: Some(grant),
             ..RawFinding::new(id, at, ClientSet::only(client))
         };
         match *note {
-            Note::WaitStarted => self.handover.wait_started(record),
-            Note::BeliefStarted { grant, .. } => self.beliefs.started(record, grant, &self.grants),
-            Note::BeliefEnded { .. } => self.beliefs.ended(record),
+            Note::WaitStarted => self.handover.on_wait_started(record),
+            Note::BeliefStarted { grant, .. } => {
+                self.beliefs.on_belief_started(record, grant, &self.grants)
+            }
+            Note::BeliefEnded { .. } => self.beliefs.on_belief_ended(record),
             Note::Granted { grant, client, token } => {
-                if let Some(earlier) = self.grants.granted(client, token, number) {
-                    found.push(finding(FindingId::DefectiveToken, client, grant, Some(earlier)));
+                if let Some(earlier) = self.grants.add(client, token, record_id) {
+                    findings.push(finding(FindingId::DefectiveToken, client, grant, Some(earlier)));
                 }
-                self.grant_changed(grant, record);
-                self.handover.close_delay(at, found);
+                self.on_grant_changed(grant, record);
+                self.handover.close_delay(at, findings);
                 self.handover.set_expiry(record, grant, expiry);
             }
             Note::Renewed { grant } => self.handover.set_expiry(record, grant, expiry),
-            Note::LockDelayed => self.handover.delayed(record, until.unwrap_or(at), waiting),
+            Note::LockDelayed => self.handover.start_delay(record, until.unwrap_or(at), waiting),
             Note::GrantEnded { grant, .. } => {
-                self.handover.ended(at, Some(number), waiting, found);
-                self.grants.ended(grant, number);
-                self.grant_changed(grant, record);
+                self.handover.on_grant_ended(at, Some(record_id), waiting, findings);
+                self.grants.end(grant, record_id);
+                self.on_grant_changed(grant, record);
             }
             Note::GrantRevived { grant } => {
-                if let Some((client, end)) = self.grants.revived(grant) {
-                    found.push(finding(FindingId::LeaseCameBack, client, grant, end));
+                if let Some((client, end)) = self.grants.revive(grant) {
+                    findings.push(finding(FindingId::LeaseCameBack, client, grant, end));
                 }
-                self.grant_changed(grant, record);
+                self.on_grant_changed(grant, record);
                 self.handover.set_expiry(record, grant, expiry);
             }
             _ => {}
         }
     }
 
-    fn grant_changed(&mut self, grant: GrantId, record: &Record) {
-        self.beliefs.grant_changed(grant, record.at, &self.grants);
-        self.availability.update(record).holding = self.grants.holding;
+    fn on_grant_changed(&mut self, grant: GrantId, record: &Record) {
+        self.beliefs.on_grant_changed(grant, record.at, &self.grants);
+        self.availability.update(record).holding = self.grants.holders;
     }
 }

@@ -63,11 +63,11 @@ pub struct Monitors {
     resources: Resources,
     coordinator: CoordinatorMonitor,
     metrics: Metrics,
-    found: Vec<RawFinding>,
-    cut_short_at: Option<Instant>,
+    findings: Vec<RawFinding>,
+    truncated_at: Option<Instant>,
 }
 
-clone_in_place!(Monitors { until, resources, coordinator, metrics, found, cut_short_at });
+clone_in_place!(Monitors { until, resources, coordinator, metrics, findings, truncated_at });
 
 impl RawFinding {
     /// Returns the time range, which is empty for an instantaneous finding.
@@ -103,8 +103,8 @@ impl Monitors {
         self.resources.reset(run_info);
         self.coordinator.reset(run_info, config.ttl);
         self.metrics = Metrics::default();
-        self.found.clear();
-        self.cut_short_at = None;
+        self.findings.clear();
+        self.truncated_at = None;
     }
 
     /// Overrides the end time passed to [`Monitors::reset`].
@@ -117,26 +117,26 @@ impl Monitors {
         let mut monitors = Self::new(run_info, config);
         trace.records.iter().for_each(|record| monitors.observe(record));
         monitors.finish();
-        monitors.found.sort_by_key(|found| (found.at, found.id, found.records[1]));
+        monitors.findings.sort_by_key(|finding| (finding.at, finding.id, finding.records[1]));
         monitors
     }
 
     /// Ends the run. Must be called before reading any results.
     pub fn finish(&mut self) {
-        let end = self.cut_short_at.unwrap_or(self.until);
-        self.resources.flush(&self.coordinator, &mut self.found);
+        let end = self.truncated_at.unwrap_or(self.until);
+        self.resources.flush(&self.coordinator, &mut self.findings);
         self.metrics = Metrics {
-            longest_unavailable: self.coordinator.finish(end, &mut self.found),
+            longest_unavailable: self.coordinator.finish(end, &mut self.findings),
             overlap: self.coordinator.lock.beliefs.overlaps.total(),
             believed_after_expiry: self.coordinator.lock.beliefs.after_expiry,
             ..Metrics::default()
         };
-        self.found.iter().for_each(|found| self.metrics.count(found.id));
+        self.findings.iter().for_each(|finding| self.metrics.count(finding.id));
     }
 
     /// Returns the verdict, which follows from the most severe finding.
     pub fn verdict(&self) -> Verdict {
-        match self.found.iter().map(|found| found.id.severity()).min() {
+        match self.findings.iter().map(|finding| finding.id.severity()).min() {
             Some(Severity::Harm) => Verdict::Violated,
             Some(Severity::Hindrance) => Verdict::Degraded,
             Some(Severity::Remark) | None => Verdict::Safe,
@@ -145,7 +145,7 @@ impl Monitors {
 
     /// Returns the findings with [`Severity::Harm`].
     pub fn harms(&self) -> impl Iterator<Item = &RawFinding> {
-        self.found.iter().filter(|found| found.id.severity() == Severity::Harm)
+        self.findings.iter().filter(|finding| finding.id.severity() == Severity::Harm)
     }
 
     /// Returns the run's metrics.
@@ -155,7 +155,7 @@ impl Monitors {
 
     /// Returns all findings, in no particular order.
     pub fn findings(&self) -> &[RawFinding] {
-        &self.found
+        &self.findings
     }
 
     /// Returns the intervals in which two or more clients believed they held the lease.
@@ -169,7 +169,7 @@ impl Monitors {
     }
 
     /// Returns the classification of every operation, in the order they were handled.
-    pub(crate) fn operations(&self) -> &[Classification] {
+    pub(crate) fn classifications(&self) -> &[Classification] {
         &self.resources.classifications
     }
 
@@ -180,11 +180,11 @@ impl Monitors {
     }
 
     fn dispatch(&mut self, record: &Record) {
-        self.resources.observe(record, &self.coordinator, &mut self.found);
-        self.coordinator.observe(record, &mut self.found);
+        self.resources.observe(record, &self.coordinator, &mut self.findings);
+        self.coordinator.observe(record, &mut self.findings);
         if matches!(record.kind, RecordKind::Truncated) {
-            self.cut_short_at = Some(record.at);
-            self.found.push(RawFinding {
+            self.truncated_at = Some(record.at);
+            self.findings.push(RawFinding {
                 records: [Some(record.number), None],
                 ..RawFinding::new(FindingId::RunCutShort, record.at, ClientSet::EMPTY)
             });

@@ -39,7 +39,7 @@ impl Register {
         self.responses.clear();
     }
 
-    pub(super) fn observe(&mut self, record: &Record, found: &mut Vec<RawFinding>) {
+    pub(super) fn observe(&mut self, record: &Record, findings: &mut Vec<RawFinding>) {
         let is_resource = record.process.index() >= self.clients.len() + self.node_count;
         match (&record.kind, self.clients.get_mut(record.process.index())) {
             (RecordKind::Sent { payload, .. }, None) if !is_resource => match *payload {
@@ -66,12 +66,12 @@ impl Register {
                 if client.pending.take_if(|request| request.response() == name).is_none() {
                     return;
                 }
-                if let Some((_, (newest, revealed))) = client.read.take()
+                if let Some((_, (newest, evidence))) = client.read.take()
                     && version < newest
                 {
-                    found.push(RawFinding {
+                    findings.push(RawFinding {
                         request: Some(name),
-                        records: [revealed, Some(record.number)],
+                        records: [evidence, Some(record.number)],
                         ..RawFinding::new(
                             FindingId::StaleRead,
                             record.at,

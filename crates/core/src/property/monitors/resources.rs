@@ -11,7 +11,6 @@ use crate::protocol::{Decision, MessageName, Note, Outcome, Payload, RequestKind
 use crate::time::Instant;
 use crate::trace::{Record, RecordKind, RunInfo};
 
-/// The classification of one operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Classification {
     /// The record of the decision or of the local read.
@@ -64,7 +63,6 @@ struct ResourceState {
     last_by_other: Option<AcceptedWrite>,
 }
 
-/// An accepted write in an epoch.
 #[derive(Clone, Copy, Debug)]
 struct EpochWrite {
     resource: ResourceId,
@@ -118,36 +116,36 @@ impl Resources {
         &mut self,
         record: &Record,
         coordinator: &CoordinatorMonitor,
-        found: &mut Vec<RawFinding>,
+        findings: &mut Vec<RawFinding>,
     ) {
         if self.pending.first().is_some_and(|pending| pending.at < record.at) {
-            self.flush(coordinator, found);
+            self.flush(coordinator, findings);
         }
         let client = record.process;
         match record.kind {
             RecordKind::Note { note: Note::Decided(ref decision), .. } => {
-                self.decided(record, decision, coordinator.epoch(decision), found);
+                self.on_decision(record, decision, coordinator.epoch(decision), findings);
             }
             _ if client.index() >= self.client_count => {}
             RecordKind::Sent { label, payload: Payload::Write(_), .. } => {
-                self.confirmed.sent(label)
+                self.confirmed.on_sent(label)
             }
-            RecordKind::Delivered { label, .. } => self.confirmed.arrived(client, label),
-            RecordKind::Crashed => self.interrupted(client),
+            RecordKind::Delivered { label, .. } => self.confirmed.on_delivered(client, label),
+            RecordKind::Crashed => self.forget_client(client),
             RecordKind::Note { ref note, .. } => match *note {
-                Note::Exited { .. } | Note::ProgramRestarted => self.interrupted(client),
+                Note::Exited { .. } | Note::ProgramRestarted => self.forget_client(client),
                 Note::TimedOut { request, .. } if request.kind == RequestKind::Write => {
                     self.confirmed.abandon(client);
                 }
                 Note::CacheRead { resource, version } => {
-                    let missed = self.confirmed.missing(resource, client, version);
+                    let missed = self.confirmed.missed_write(resource, client, version);
                     let stale = missed.is_some();
                     self.classifications.push(Classification {
                         record: record.number,
                         stale,
                         late: false,
                     });
-                    found.extend(stale.then(|| RawFinding {
+                    findings.extend(stale.then(|| RawFinding {
                         records: [missed, Some(record.number)],
                         ..RawFinding::new(FindingId::StaleRead, record.at, ClientSet::only(client))
                     }));
@@ -158,18 +156,18 @@ impl Resources {
         }
     }
 
-    fn decided(
+    fn on_decision(
         &mut self,
         record: &Record,
         decision: &Decision,
         epoch: Option<Epoch>,
-        found: &mut Vec<RawFinding>,
+        findings: &mut Vec<RawFinding>,
     ) {
         let Record { at, number: record, process, .. } = *record;
         let Decision { client, version, request, is_write, outcome, .. } = *decision;
         let resource = ResourceId((process.index() - self.client_count - self.node_count) as u8);
         let mut report = |id, earlier: Option<RecordId>| {
-            found.extend(
+            findings.extend(
                 earlier
                     .map(|_| RawFinding::from_decision(id, at, decision, [earlier, Some(record)])),
             );
@@ -196,15 +194,15 @@ impl Resources {
                 report(FindingId::StaleWriteAccepted, superseded_by);
                 raise(&mut state.written);
                 raise(&mut state.fenced);
-                let lost = decision.computed_from.and_then(|read| state.missed(client, read));
+                let lost = decision.computed_from.and_then(|read| state.missed_write(client, read));
                 report(FindingId::LostUpdate, lost);
-                let written = AcceptedWrite { record, version };
-                if let Some((writer, last)) = state.last.replace((client, written))
+                let accepted_write = AcceptedWrite { record, version };
+                if let Some((writer, last)) = state.last.replace((client, accepted_write))
                     && writer != client
                 {
                     state.last_by_other = Some(last);
                 }
-                self.confirmed.accepted(resource, decision, written);
+                self.confirmed.on_accepted(resource, decision, accepted_write);
                 if let Some(epoch) = epoch {
                     self.writes.push(EpochWrite { resource, epoch, version });
                     let later =
@@ -218,7 +216,9 @@ impl Resources {
             Outcome::Rejected if is_write => report(FindingId::StaleWriteRejected, superseded_by),
             _ => {}
         }
-        if is_write && let Some((id, earlier)) = self.effects.decided(record, resource, decision) {
+        if is_write
+            && let Some((id, earlier)) = self.effects.on_decision(record, resource, decision)
+        {
             report(id, Some(earlier));
         }
     }
@@ -236,7 +236,7 @@ impl Resources {
     }
 
     /// Forgets the writes of a client that crashed, exited or restarted its program.
-    fn interrupted(&mut self, client: ProcessId) {
+    fn forget_client(&mut self, client: ProcessId) {
         self.confirmed.abandon(client);
         for by_client in self.newest.chunks_mut(self.client_count) {
             by_client[client.index()] = None;
@@ -250,7 +250,7 @@ impl Resources {
     fn superseded_by(
         &self,
         resource: ResourceId,
-        own: Epoch,
+        epoch: Epoch,
         decision: &Decision,
     ) -> Option<RecordId> {
         let state = &self.resources[resource.index()];
@@ -260,22 +260,26 @@ impl Resources {
             Outcome::Accepted => state.written,
             Outcome::Rejected | Outcome::Deduplicated => state.fenced,
         };
-        let (_, first) = latest.filter(|(later, _)| *later > own)?;
-        let mut later = self.writes.iter().filter(|op| op.resource == resource && op.epoch > own);
+        let (_, first) = latest.filter(|(later, _)| *later > epoch)?;
+        let mut later = self.writes.iter().filter(|op| op.resource == resource && op.epoch > epoch);
         let read = decision.computed_from.filter(|_| decision.outcome == Outcome::Accepted);
         read.is_none_or(|read| later.any(|write| write.version > read)).then_some(first)
     }
 
     /// Classifies the pending decisions using the coordinator's state at the end of their instant.
-    pub(super) fn flush(&mut self, coordinator: &CoordinatorMonitor, found: &mut Vec<RawFinding>) {
+    pub(super) fn flush(
+        &mut self,
+        coordinator: &CoordinatorMonitor,
+        findings: &mut Vec<RawFinding>,
+    ) {
         for PendingDecision { at, decision, index } in self.pending.drain(..) {
             let classification = &mut self.classifications[index];
-            let mut report = |id, proof| {
-                found.push(RawFinding::from_decision(
+            let mut report = |id, evidence| {
+                findings.push(RawFinding::from_decision(
                     id,
                     at,
                     &decision,
-                    [Some(proof), Some(classification.record)],
+                    [Some(evidence), Some(classification.record)],
                 ));
             };
             if decision.lock_denied
@@ -284,11 +288,13 @@ impl Resources {
             {
                 report(FindingId::WrittenWithoutLock, holder.record);
             }
-            let Some((started, ended)) = coordinator.tenure(&decision) else { continue };
-            classification.late = ended.is_some();
-            match (decision.is_write, decision.outcome, ended) {
+            let Some((start_record, end_record)) = coordinator.tenure(&decision) else { continue };
+            classification.late = end_record.is_some();
+            match (decision.is_write, decision.outcome, end_record) {
                 (true, Outcome::Accepted, Some(end)) => report(FindingId::LateWriteAccepted, end),
-                (true, Outcome::Rejected, None) => report(FindingId::RightfulWriteRefused, started),
+                (true, Outcome::Rejected, None) => {
+                    report(FindingId::RightfulWriteRefused, start_record)
+                }
                 _ => {}
             }
         }
@@ -296,12 +302,12 @@ impl Resources {
 }
 
 impl ResourceState {
-    /// Returns the last accepted write by another client, if it is newer than version `known`.
-    fn missed(&self, client: ProcessId, known: u32) -> Option<RecordId> {
-        let others = match self.last {
+    /// Returns the last accepted write by another client, if it is newer than `version`.
+    fn missed_write(&self, client: ProcessId, version: u32) -> Option<RecordId> {
+        let other_write = match self.last {
             Some((last, write)) if last != client => Some(write),
             _ => self.last_by_other,
         };
-        others.filter(|write| write.version > known).map(|write| write.record)
+        other_write.filter(|write| write.version > version).map(|write| write.record)
     }
 }

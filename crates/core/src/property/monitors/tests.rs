@@ -41,8 +41,8 @@ fn the_fence_makes_the_late_write_harmless() {
     let mut ids = ids(&builder);
     ids.retain(|id| *id != "never-stepped-down");
     assert_eq!(ids, ["overlap", "stale-write-rejected"]);
-    let judged: Vec<_> = monitors.operations().iter().map(|j| (j.stale, j.late)).collect();
-    assert_eq!(judged, [(false, false), (true, true)]);
+    let flags: Vec<_> = monitors.classifications().iter().map(|op| (op.stale, op.late)).collect();
+    assert_eq!(flags, [(false, false), (true, true)]);
 }
 
 #[test]
@@ -55,10 +55,10 @@ fn without_the_fence_the_stale_write_is_accepted() {
 #[test]
 fn late_write_without_a_newer_write_is_safe() {
     let mut builder = TraceBuilder::new(200);
-    builder.grants(5, A);
-    builder.ends(105, 1, GrantEnd::Expiry);
-    builder.grants(110, B);
-    builder.decides(120, write(A, 1));
+    builder.grant_to(5, A);
+    builder.end_grant(105, 1, GrantEnd::Expiry);
+    builder.grant_to(110, B);
+    builder.decide(120, write(A, 1));
     assert_eq!(ids(&builder), ["late-write-accepted"]);
     assert_eq!(builder.monitors().verdict(), Verdict::Safe);
 }
@@ -67,49 +67,49 @@ fn late_write_without_a_newer_write_is_safe() {
 fn write_at_expiry_is_late_in_either_record_order() {
     for ends_first in [true, false] {
         let mut builder = TraceBuilder::new(200);
-        builder.grants(5, A);
+        builder.grant_to(5, A);
         if ends_first {
-            builder.ends(105, 1, GrantEnd::Expiry);
-            builder.decides(105, write(A, 1));
+            builder.end_grant(105, 1, GrantEnd::Expiry);
+            builder.decide(105, write(A, 1));
         } else {
-            builder.decides(105, write(A, 1));
-            builder.ends(105, 1, GrantEnd::Expiry);
+            builder.decide(105, write(A, 1));
+            builder.end_grant(105, 1, GrantEnd::Expiry);
         }
         assert_eq!(metrics(&builder).late_writes_accepted, 1, "ends_first: {ends_first}");
     }
     let mut builder = TraceBuilder::new(105);
-    builder.grants(5, A);
-    builder.decides(104, write(A, 1));
-    builder.decides(104, write(A, 1));
-    builder.ends(105, 1, GrantEnd::Expiry);
-    builder.decides(105, write(A, 1));
+    builder.grant_to(5, A);
+    builder.decide(104, write(A, 1));
+    builder.decide(104, write(A, 1));
+    builder.end_grant(105, 1, GrantEnd::Expiry);
+    builder.decide(105, write(A, 1));
     assert_eq!(metrics(&builder).late_writes_accepted, 1);
 }
 
 #[test]
-fn a_write_under_no_grant_is_neither_stale_nor_late() {
+fn write_without_a_grant_is_neither_stale_nor_late() {
     let mut builder = TraceBuilder::new(200);
-    builder.grants(5, A);
-    builder.decides(6, write(A, 1));
-    builder.decides(7, Decision { grant: None, ..write(B, 1) });
+    builder.grant_to(5, A);
+    builder.decide(6, write(A, 1));
+    builder.decide(7, Decision { grant: None, ..write(B, 1) });
     assert_eq!(ids(&builder), Vec::<&str>::new());
 }
 
 #[test]
 fn denied_client_must_not_write_while_another_holds_the_lock() {
     let after_denial = |grant| Decision { grant, lock_denied: true, ..write(B, 1) };
-    for own in [None, Some(grant(1))] {
+    for old_grant in [None, Some(grant(1))] {
         let mut builder = TraceBuilder::new(200);
-        builder.grants(5, B);
-        builder.ends(6, 1, GrantEnd::Release);
-        builder.decides(8, after_denial(own));
+        builder.grant_to(5, B);
+        builder.end_grant(6, 1, GrantEnd::Release);
+        builder.decide(8, after_denial(old_grant));
         assert_eq!(metrics(&builder).writes_without_lock, 0, "nobody holds it");
-        builder.grants(10, A);
-        builder.decides(11, rejected(after_denial(own), Reason::NoToken));
-        builder.decides(12, Decision { lock_denied: false, ..after_denial(own) });
+        builder.grant_to(10, A);
+        builder.decide(11, rejected(after_denial(old_grant), Reason::NoToken));
+        builder.decide(12, Decision { lock_denied: false, ..after_denial(old_grant) });
         assert_eq!(metrics(&builder).writes_without_lock, 0, "rejected, or never denied");
-        builder.decides(13, after_denial(own));
-        builder.ends(14, 2, GrantEnd::Release);
+        builder.decide(13, after_denial(old_grant));
+        builder.end_grant(14, 2, GrantEnd::Release);
         assert_eq!(metrics(&builder).writes_without_lock, 1);
         assert_eq!(builder.monitors().verdict(), Verdict::Violated);
     }
@@ -119,32 +119,32 @@ fn denied_client_must_not_write_while_another_holds_the_lock() {
 fn two_grants() -> TraceBuilder {
     let mut builder = TraceBuilder::new(200);
     builder.run_info.kinds = vec![Kind::Register];
-    builder.grants(5, A);
-    builder.ends(8, 1, GrantEnd::AdminRelease);
-    builder.grants(9, B);
+    builder.grant_to(5, A);
+    builder.end_grant(8, 1, GrantEnd::AdminRelease);
+    builder.grant_to(9, B);
     builder
 }
 
 #[test]
-fn a_later_holders_read_alone_makes_no_write_stale() {
+fn later_read_does_not_make_a_write_stale() {
     let mut builder = two_grants();
-    builder.decides(10, read(B, 2));
-    builder.decides(11, write(A, 1));
+    builder.decide(10, read(B, 2));
+    builder.decide(11, write(A, 1));
     assert_eq!(ids(&builder), ["late-write-accepted"]);
-    builder.decides(12, write(B, 2));
-    builder.decides(13, read(A, 1));
-    builder.decides(14, write(A, 1));
+    builder.decide(12, write(B, 2));
+    builder.decide(13, read(A, 1));
+    builder.decide(14, write(A, 1));
     assert_eq!(metrics(&builder).stale_writes_accepted, 1);
-    let judged: Vec<_> = builder.monitors().operations().iter().map(|op| op.stale).collect();
-    assert_eq!(judged, [false, false, false, false, true], "A's read saw everything");
+    let flags: Vec<_> = builder.monitors().classifications().iter().map(|op| op.stale).collect();
+    assert_eq!(flags, [false, false, false, false, true], "A's read saw everything");
 }
 
 #[test]
 fn write_fenced_by_a_later_read_counts_as_stale() {
     let rejected_after = |read: Decision| {
         let mut builder = two_grants();
-        builder.decides(10, read);
-        builder.decides(11, rejected(write(A, 1), Reason::StaleToken));
+        builder.decide(10, read);
+        builder.decide(11, rejected(write(A, 1), Reason::StaleToken));
         metrics(&builder).stale_writes_rejected
     };
     assert_eq!(rejected_after(read(B, 2)), 1, "it raised the fence");
@@ -154,58 +154,58 @@ fn write_fenced_by_a_later_read_counts_as_stale() {
 
 #[test]
 fn idempotent_write_is_not_stale() {
-    let late = |check, decision: Decision| {
+    let stale_count = |check, decision: Decision| {
         let mut builder = two_grants();
         builder.run_info.checks = vec![vec![check]];
-        builder.decides(10, TraceBuilder::keyed(write(B, 2), 0));
-        builder.decides(11, decision);
+        builder.decide(10, TraceBuilder::keyed(write(B, 2), 0));
+        builder.decide(11, decision);
         metrics(&builder).stale_writes_accepted
     };
     let keyed = TraceBuilder::keyed(write(A, 1), 1);
-    assert_eq!(late(Check::IdempotencyKey, keyed), 0);
-    assert_eq!(late(Check::External, keyed), 1);
-    assert_eq!(late(Check::IdempotencyKey, write(A, 1)), 1, "without a key, its order counts");
+    assert_eq!(stale_count(Check::IdempotencyKey, keyed), 0);
+    assert_eq!(stale_count(Check::External, keyed), 1);
+    assert_eq!(stale_count(Check::IdempotencyKey, write(A, 1)), 1, "without a key, order matters");
 }
 
 #[test]
 fn a_deduplicated_stale_write_is_neither_accepted_nor_rejected() {
     let mut builder = TraceBuilder::new(200);
-    builder.grants(5, A);
-    builder.ends(8, 1, GrantEnd::AdminRelease);
-    builder.grants(9, B);
-    builder.decides(10, TraceBuilder::keyed(write(B, 2), 0));
-    let again = TraceBuilder::keyed(write(A, 1), 0);
+    builder.grant_to(5, A);
+    builder.end_grant(8, 1, GrantEnd::AdminRelease);
+    builder.grant_to(9, B);
+    builder.decide(10, TraceBuilder::keyed(write(B, 2), 0));
+    let duplicate = TraceBuilder::keyed(write(A, 1), 0);
     let value = write(B, 2).value;
-    builder.decides(11, Decision { outcome: Outcome::Deduplicated, value, ..again });
+    builder.decide(11, Decision { outcome: Outcome::Deduplicated, value, ..duplicate });
     assert_eq!(ids(&builder), Vec::<&str>::new());
-    assert!(builder.monitors().operations()[1].stale);
+    assert!(builder.monitors().classifications()[1].stale);
 }
 
 #[test]
 fn write_based_on_an_outdated_read_loses_an_update() {
     let update = |client, read| Decision { computed_from: Some(read), ..write(client, 1) };
     let mut builder = TraceBuilder::new(200);
-    builder.grants(5, A);
-    builder.decides(10, update(A, 0));
+    builder.grant_to(5, A);
+    builder.decide(10, update(A, 0));
     assert_eq!(metrics(&builder).lost_updates, 0, "nobody else wrote");
-    builder.decides(11, update(A, 0));
+    builder.decide(11, update(A, 0));
     assert_eq!(metrics(&builder).lost_updates, 0, "its own write does not count");
-    builder.decides(12, write(B, 1));
-    builder.decides(13, write(A, 1));
-    builder.decides(14, read(A, 1));
-    builder.decides(15, update(A, 2));
-    assert_eq!(metrics(&builder).lost_updates, 1, "the response to the new read had not come");
-    builder.decides(16, update(A, 5));
-    assert_eq!(metrics(&builder).lost_updates, 1, "now it had");
+    builder.decide(12, write(B, 1));
+    builder.decide(13, write(A, 1));
+    builder.decide(14, read(A, 1));
+    builder.decide(15, update(A, 2));
+    assert_eq!(metrics(&builder).lost_updates, 1, "the new read was still in flight");
+    builder.decide(16, update(A, 5));
+    assert_eq!(metrics(&builder).lost_updates, 1, "based on the new read");
 }
 
 #[test]
 fn a_write_computed_from_what_the_later_holder_wrote_is_not_stale() {
     let accepted = |read| {
         let mut builder = two_grants();
-        builder.decides(10, write(B, 2));
-        builder.decides(11, write(B, 2));
-        builder.decides(12, Decision { computed_from: read, ..write(A, 1) });
+        builder.decide(10, write(B, 2));
+        builder.decide(11, write(B, 2));
+        builder.decide(12, Decision { computed_from: read, ..write(A, 1) });
         ids(&builder)
     };
     assert_eq!(accepted(Some(2)), ["late-write-accepted"]);
@@ -217,27 +217,27 @@ fn a_write_computed_from_what_the_later_holder_wrote_is_not_stale() {
 #[test]
 fn an_effect_is_duplicated_by_the_second_accepted_write_with_its_key() {
     let mut builder = TraceBuilder::new(200);
-    builder.grants(5, A);
-    builder.decides(10, TraceBuilder::keyed(write(A, 1), 0));
-    builder.decides(11, TraceBuilder::keyed(write(A, 1), 1));
-    let again = TraceBuilder::keyed(write(B, 1), 0);
-    builder.decides(12, Decision { outcome: Outcome::Deduplicated, ..again });
-    builder.decides(13, rejected(again, Reason::StaleToken));
+    builder.grant_to(5, A);
+    builder.decide(10, TraceBuilder::keyed(write(A, 1), 0));
+    builder.decide(11, TraceBuilder::keyed(write(A, 1), 1));
+    let duplicate = TraceBuilder::keyed(write(B, 1), 0);
+    builder.decide(12, Decision { outcome: Outcome::Deduplicated, ..duplicate });
+    builder.decide(13, rejected(duplicate, Reason::StaleToken));
     assert_eq!(metrics(&builder).duplicate_effects, 0);
-    builder.decides(14, again);
+    builder.decide(14, duplicate);
     assert_eq!(metrics(&builder).duplicate_effects, 1);
-    builder.decides(15, again);
+    builder.decide(15, duplicate);
     assert_eq!(metrics(&builder).duplicate_effects, 2);
 }
 
 #[test]
 fn repeated_write_to_an_external_api_is_a_duplicate_effect() {
-    let again = |check, kind, first: Decision, second: Decision| {
+    let findings_for = |check, kind, first: Decision, second: Decision| {
         let mut builder = TraceBuilder::new(200);
         (builder.run_info.checks, builder.run_info.kinds) = (vec![vec![check]], vec![kind]);
-        builder.grants(5, A);
-        builder.decides(10, first);
-        builder.decides(11, second);
+        builder.grant_to(5, A);
+        builder.decide(10, first);
+        builder.decide(11, second);
         ids(&builder)
     };
     let step = |n, client| {
@@ -245,23 +245,29 @@ fn repeated_write_to_an_external_api_is_a_duplicate_effect() {
         Decision { request, value: ValueId(0), ..write(client, 1) }
     };
     let nothing = Vec::<&str>::new();
-    for (check, found) in [(Check::External, "duplicate-effect"), (Check::None, "repeated-write")] {
-        assert_eq!(again(check, Kind::Log, step(1, A), step(1, A)), [found], "a retry");
+    for (check, expected) in
+        [(Check::External, "duplicate-effect"), (Check::None, "repeated-write")]
+    {
+        assert_eq!(findings_for(check, Kind::Log, step(1, A), step(1, A)), [expected], "a retry");
         assert_eq!(
-            again(check, Kind::Log, step(1, A), step(2, B)),
-            [found],
-            "another did the same"
+            findings_for(check, Kind::Log, step(1, A), step(2, B)),
+            [expected],
+            "same value from another client"
         );
-        assert_eq!(again(check, Kind::Log, step(1, A), step(2, A)), nothing, "intentional");
-        assert_eq!(again(check, Kind::Log, step(1, A), write(B, 1)), nothing, "another value");
+        assert_eq!(findings_for(check, Kind::Log, step(1, A), step(2, A)), nothing, "intentional");
         assert_eq!(
-            again(check, Kind::Register, step(1, A), step(1, A)),
+            findings_for(check, Kind::Log, step(1, A), write(B, 1)),
+            nothing,
+            "another value"
+        );
+        assert_eq!(
+            findings_for(check, Kind::Register, step(1, A), step(1, A)),
             nothing,
             "nothing changed"
         );
         let first_use = TraceBuilder::keyed(step(1, B), 0);
         assert_eq!(
-            again(check, Kind::Log, step(1, A), first_use),
+            findings_for(check, Kind::Log, step(1, A), first_use),
             nothing,
             "the first use of a key"
         );
@@ -271,12 +277,13 @@ fn repeated_write_to_an_external_api_is_a_duplicate_effect() {
 #[test]
 fn a_write_whose_key_was_used_for_another_value_is_swallowed() {
     let mut builder = TraceBuilder::new(200);
-    builder.grants(5, A);
-    builder.decides(10, TraceBuilder::keyed(write(A, 1), 0));
-    let known = Decision { outcome: Outcome::Deduplicated, ..TraceBuilder::keyed(write(B, 1), 0) };
-    builder.decides(11, Decision { value: write(A, 1).value, ..known });
+    builder.grant_to(5, A);
+    builder.decide(10, TraceBuilder::keyed(write(A, 1), 0));
+    let deduplicated =
+        Decision { outcome: Outcome::Deduplicated, ..TraceBuilder::keyed(write(B, 1), 0) };
+    builder.decide(11, Decision { value: write(A, 1).value, ..deduplicated });
     assert_eq!(ids(&builder), Vec::<&str>::new());
-    builder.decides(12, known);
+    builder.decide(12, deduplicated);
     assert_eq!(ids(&builder), ["write-swallowed"]);
     assert_eq!(builder.monitors().verdict(), Verdict::Degraded);
 }
@@ -290,14 +297,14 @@ fn a_holders_own_writes_may_overtake_each_other_without_harm() {
     let reordered = |first: Decision, second: Decision, between: Option<Note>| {
         let mut builder = TraceBuilder::new(200);
         builder.run_info.kinds = vec![Kind::Register];
-        builder.grants(5, A);
-        builder.ends(6, 1, GrantEnd::Reacquired);
-        builder.grants(6, A);
-        builder.decides(10, first);
+        builder.grant_to(5, A);
+        builder.end_grant(6, 1, GrantEnd::Reacquired);
+        builder.grant_to(6, A);
+        builder.decide(10, first);
         if let Some(note) = between {
             builder.note(11, A, note);
         }
-        builder.decides(12, second);
+        builder.decide(12, second);
         assert_ne!(builder.monitors().verdict(), Verdict::Degraded);
         ids(&builder).contains(&"own-writes-reordered")
     };
@@ -311,28 +318,28 @@ fn a_holders_own_writes_may_overtake_each_other_without_harm() {
 #[test]
 fn local_copy_is_stale_if_it_misses_a_confirmed_write() {
     let mut builder = TraceBuilder::new(200);
-    builder.decides(10, write(A, 1));
-    builder.receives_response(11, A);
-    builder.reads_own_copy(12, A, 1);
-    builder.decides(13, write(B, 1));
-    builder.reads_own_copy(14, A, 1);
+    builder.decide(10, write(A, 1));
+    builder.deliver_response(11, A);
+    builder.read_cache(12, A, 1);
+    builder.decide(13, write(B, 1));
+    builder.read_cache(14, A, 1);
     assert_eq!(metrics(&builder).stale_reads, 0, "B does not know yet that its write was accepted");
-    builder.receives_response(15, B);
-    builder.reads_own_copy(16, A, 1);
-    builder.reads_own_copy(17, B, 2);
+    builder.deliver_response(15, B);
+    builder.read_cache(16, A, 1);
+    builder.read_cache(17, B, 2);
     assert_eq!(metrics(&builder).stale_reads, 1, "only A's copy is stale");
-    builder.reads_own_copy(18, A, 2);
+    builder.read_cache(18, A, 2);
     assert_eq!(metrics(&builder).stale_reads, 1, "A has read again");
 }
 
 #[test]
 fn abandoned_write_is_not_confirmed() {
-    let stale_reads = |meanwhile: RecordKind| {
+    let stale_reads = |event: RecordKind| {
         let mut builder = TraceBuilder::new(200);
-        builder.decides(10, write(B, 1));
-        builder.event(11, B, meanwhile);
-        builder.receives_response(12, B);
-        builder.reads_own_copy(13, A, 0);
+        builder.decide(10, write(B, 1));
+        builder.event(11, B, event);
+        builder.deliver_response(12, B);
+        builder.read_cache(13, A, 0);
         metrics(&builder).stale_reads
     };
     let note = |note| RecordKind::Note { note, refers_to: None };
@@ -346,11 +353,11 @@ fn abandoned_write_is_not_confirmed() {
 #[test]
 fn rejecting_the_current_holder_is_reported() {
     let mut builder = TraceBuilder::new(200);
-    builder.grants(5, A);
-    builder.decides(10, rejected(write(A, 1), Reason::TokenDiffers));
-    builder.decides(11, rejected(read(A, 1), Reason::TokenDiffers));
-    builder.ends(105, 1, GrantEnd::Expiry);
-    builder.decides(110, rejected(write(A, 1), Reason::TokenDiffers));
+    builder.grant_to(5, A);
+    builder.decide(10, rejected(write(A, 1), Reason::TokenDiffers));
+    builder.decide(11, rejected(read(A, 1), Reason::TokenDiffers));
+    builder.end_grant(105, 1, GrantEnd::Expiry);
+    builder.decide(110, rejected(write(A, 1), Reason::TokenDiffers));
     assert_eq!(ids(&builder), ["rightful-write-refused"]);
     assert_eq!(builder.monitors().verdict(), Verdict::Degraded);
 }
@@ -359,33 +366,33 @@ fn rejecting_the_current_holder_is_reported() {
 fn overlaps_are_maximal_and_never_empty() {
     let mut builder = TraceBuilder::new(200);
     for client in [A, B, C] {
-        builder.grants(5, client);
+        builder.grant_to(5, client);
     }
-    builder.believes(10, A, 1);
-    // Gone in the same instant: no overlap.
-    builder.believes(20, B, 2);
-    builder.stops_believing(20, B, 2);
-    builder.believes(30, B, 2);
+    builder.start_belief(10, A, 1);
+    // A belief that lasts no time is not an overlap.
+    builder.start_belief(20, B, 2);
+    builder.end_belief(20, B, 2);
+    builder.start_belief(30, B, 2);
     // C replaces B at the same instant, so all three form one overlap.
-    builder.stops_believing(40, B, 2);
-    builder.believes(40, C, 3);
-    builder.stops_believing(50, A, 1);
-    builder.believes(60, A, 1);
+    builder.end_belief(40, B, 2);
+    builder.start_belief(40, C, 3);
+    builder.end_belief(50, A, 1);
+    builder.start_belief(60, A, 1);
     let monitors = builder.monitors();
-    let found: Vec<_> = (monitors.overlaps().iter())
+    let overlaps: Vec<_> = (monitors.overlaps().iter())
         .map(|o| (o.range.from.micros() / 100_000, o.range.to.micros() / 100_000, o.clients.len()))
         .collect();
-    assert_eq!(found, [(30, 50, 3), (60, 200, 2)]);
+    assert_eq!(overlaps, [(30, 50, 3), (60, 200, 2)]);
     assert_eq!(monitors.metrics().overlap, tenths(20 + 140));
-    assert_eq!(monitors.verdict(), Verdict::Safe, "overlap alone is no violation");
+    assert_eq!(monitors.verdict(), Verdict::Safe, "overlap alone is not a violation");
 }
 
 #[test]
 fn a_crash_ends_belief() {
     let mut builder = TraceBuilder::new(200);
-    builder.grants(5, A);
-    builder.believes(10, A, 1);
-    builder.believes(10, B, 1);
+    builder.grant_to(5, A);
+    builder.start_belief(10, A, 1);
+    builder.start_belief(10, B, 1);
     builder.event(20, A, RecordKind::Crashed);
     assert_eq!(metrics(&builder).overlap, tenths(10));
 }
@@ -393,30 +400,30 @@ fn a_crash_ends_belief() {
 #[test]
 fn belief_after_expiry_sums_over_clients_and_stops_at_revival() {
     let mut builder = TraceBuilder::new(200);
-    builder.grants(5, A);
-    builder.believes(6, A, 1);
-    builder.ends(105, 1, GrantEnd::Takeover);
-    builder.grants(105, B);
-    builder.believes(108, B, 2);
+    builder.grant_to(5, A);
+    builder.start_belief(6, A, 1);
+    builder.end_grant(105, 1, GrantEnd::Takeover);
+    builder.grant_to(105, B);
+    builder.start_belief(108, B, 2);
     builder.note(115, SERVICE, Note::GrantRevived { grant: grant(1) });
-    builder.ends(120, 2, GrantEnd::Takeover);
-    builder.stops_believing(124, B, 2);
-    builder.stops_believing(130, A, 1);
+    builder.end_grant(120, 2, GrantEnd::Takeover);
+    builder.end_belief(124, B, 2);
+    builder.end_belief(130, A, 1);
     assert_eq!(metrics(&builder).believed_after_expiry, tenths(10 + 4));
 }
 
 #[test]
 fn never_stepped_down_requires_a_successor() {
     let mut builder = TraceBuilder::new(200);
-    builder.grants(5, A);
-    builder.believes(6, A, 1);
-    builder.ends(105, 1, GrantEnd::Expiry);
+    builder.grant_to(5, A);
+    builder.start_belief(6, A, 1);
+    builder.end_grant(105, 1, GrantEnd::Expiry);
     assert_eq!(ids(&builder), Vec::<&str>::new());
-    builder.grants(110, A);
+    builder.grant_to(110, A);
     assert_eq!(ids(&builder), Vec::<&str>::new(), "the later grant is its own");
-    builder.grants(120, B);
+    builder.grant_to(120, B);
     assert_eq!(ids(&builder), ["never-stepped-down"]);
-    builder.stops_believing(130, A, 1);
+    builder.end_belief(130, A, 1);
     assert_eq!(ids(&builder), Vec::<&str>::new());
 }
 
@@ -424,7 +431,7 @@ fn never_stepped_down_requires_a_successor() {
 fn a_token_not_greater_than_an_earlier_one_is_defective() {
     let mut builder = TraceBuilder::new(200);
     for (at, token) in [(5, Some(33)), (6, None), (7, Some(34)), (8, Some(34)), (9, Some(33))] {
-        builder.grants_token(at, A, token.map(FencingToken));
+        builder.grant_with_token(at, A, token.map(FencingToken));
     }
     assert_eq!(ids(&builder), ["defective-token", "defective-token"]);
 }
@@ -432,38 +439,38 @@ fn a_token_not_greater_than_an_earlier_one_is_defective() {
 #[test]
 fn revived_grant_is_reported() {
     let mut builder = TraceBuilder::new(200);
-    builder.grants(5, A);
+    builder.grant_to(5, A);
     builder.note(20, SERVICE, Note::GrantRevived { grant: grant(1) });
-    assert_eq!(ids(&builder), Vec::<&str>::new(), "it was not over");
-    builder.ends(105, 1, GrantEnd::Expiry);
+    assert_eq!(ids(&builder), Vec::<&str>::new(), "the grant had not ended");
+    builder.end_grant(105, 1, GrantEnd::Expiry);
     builder.note(115, SERVICE, Note::GrantRevived { grant: grant(1) });
     assert_eq!(ids(&builder), ["lease-came-back"]);
     assert_eq!(builder.monitors().verdict(), Verdict::Safe);
 }
 
 /// Builds a run in which A holds the lease from 0.5 s and B waits from 1.0 s to 15.0 s.
-fn waiting(client: impl Fn(&mut TraceBuilder)) -> TraceBuilder {
+fn with_waiter(add_events: impl Fn(&mut TraceBuilder)) -> TraceBuilder {
     let mut builder = TraceBuilder::new(200);
-    builder.grants(5, A);
-    builder.believes(5, A, 1);
+    builder.grant_to(5, A);
+    builder.start_belief(5, A, 1);
     builder.note(10, B, Note::WaitStarted);
-    client(&mut builder);
+    add_events(&mut builder);
     builder.note(150, B, Note::WaitEnded);
     builder
 }
 
 #[test]
 fn running_holder_counts_as_available() {
-    assert_eq!(metrics(&waiting(|_| {})).longest_unavailable, Duration::ZERO);
-    let ended = waiting(|builder| {
+    assert_eq!(metrics(&with_waiter(|_| {})).longest_unavailable, Duration::ZERO);
+    let ended = with_waiter(|builder| {
         builder.note(20, A, Note::ProgramEnded);
     });
     assert_eq!(metrics(&ended).longest_unavailable, Duration::ZERO, "still running");
-    let renewer = waiting(|builder| {
+    let renewer = with_waiter(|builder| {
         builder.pause(20, A, 2, 180);
     });
     assert_eq!(metrics(&renewer).longest_unavailable, Duration::ZERO);
-    let throttled = waiting(|builder| {
+    let throttled = with_waiter(|builder| {
         builder.pause(20, A, 3, 180);
     });
     assert_eq!(metrics(&throttled).longest_unavailable, Duration::ZERO, "only throttled");
@@ -471,8 +478,8 @@ fn running_holder_counts_as_available() {
 
 #[test]
 fn waiting_for_a_free_lock_counts_as_unavailable() {
-    let builder = waiting(|builder| {
-        builder.ends(30, 1, GrantEnd::Evicted);
+    let builder = with_waiter(|builder| {
+        builder.end_grant(30, 1, GrantEnd::Evicted);
     });
     assert_eq!(metrics(&builder).longest_unavailable, tenths(120));
     assert_eq!(ids(&builder), ["unavailable"]);
@@ -491,11 +498,11 @@ fn exactly_one_ttl_is_not_too_long() {
 
 #[test]
 fn pauses_nest() {
-    let builder = waiting(|builder| {
+    let builder = with_waiter(|builder| {
         builder.pause(20, A, 0, 40);
         builder.pause(30, A, 1, 60);
-        builder.resumes(40, A, 0);
-        builder.resumes(60, A, 1);
+        builder.resume(40, A, 0);
+        builder.resume(60, A, 1);
     });
     assert_eq!(metrics(&builder).longest_unavailable, tenths(40));
     assert_eq!(ids(&builder), Vec::<&str>::new());
@@ -503,32 +510,32 @@ fn pauses_nest() {
 
 #[test]
 fn holder_paused_longer_than_a_ttl_is_stuck() {
-    let builder = waiting(|builder| {
+    let builder = with_waiter(|builder| {
         builder.pause(20, A, 1, 140);
-        builder.resumes(140, A, 1);
+        builder.resume(140, A, 1);
     });
     assert_eq!(ids(&builder), ["unavailable", "held-by-a-stuck-worker"]);
-    let short = waiting(|builder| {
+    let short = with_waiter(|builder| {
         builder.pause(20, A, 1, 140);
-        builder.ends(105, 1, GrantEnd::Expiry);
-        builder.grants(106, B);
-        builder.resumes(140, A, 1);
-        builder.stops_believing(140, A, 1);
+        builder.end_grant(105, 1, GrantEnd::Expiry);
+        builder.grant_to(106, B);
+        builder.resume(140, A, 1);
+        builder.end_belief(140, A, 1);
     });
     assert_eq!(ids(&short), Vec::<&str>::new());
 }
 
 #[test]
 fn a_lease_that_outlives_its_holder_by_a_ttl_is_held_by_the_dead() {
-    let crashed = waiting(|builder| {
+    let crashed = with_waiter(|builder| {
         builder.event(20, A, RecordKind::Crashed);
     });
     assert_eq!(ids(&crashed), ["unavailable", "held-by-the-dead"]);
-    let exited = waiting(|builder| {
+    let exited = with_waiter(|builder| {
         builder.note(20, A, Note::Exited { reason: ExitCause::Step });
     });
     assert_eq!(ids(&exited), ["unavailable", "held-by-the-dead"]);
-    let restarted = waiting(|builder| {
+    let restarted = with_waiter(|builder| {
         builder.event(20, A, RecordKind::Crashed);
         builder.event(90, A, RecordKind::Restarted);
     });
@@ -542,23 +549,23 @@ fn lock_without_a_ttl_is_lost_when_its_holder_crashes() {
         builder.config.ttl = None;
         builder
     };
-    let crashed = without_ttl(waiting(|builder| {
+    let crashed = without_ttl(with_waiter(|builder| {
         builder.event(149, A, RecordKind::Crashed);
     }));
     assert_eq!(ids(&crashed), ["held-by-the-dead"]);
-    let passed_on = without_ttl(waiting(|builder| {
+    let passed_on = without_ttl(with_waiter(|builder| {
         builder.event(100, A, RecordKind::Crashed);
-        builder.ends(101, 1, GrantEnd::Disconnected);
+        builder.end_grant(101, 1, GrantEnd::Disconnected);
     }));
     assert_eq!(ids(&passed_on), Vec::<&str>::new(), "the lock service noticed");
-    let woke = without_ttl(waiting(|builder| {
+    let resumed = without_ttl(with_waiter(|builder| {
         builder.pause(20, A, 0, 140);
-        builder.resumes(140, A, 0);
+        builder.resume(140, A, 0);
     }));
-    assert_eq!(ids(&woke), Vec::<&str>::new(), "a paused worker that wakes is not stuck");
+    assert_eq!(ids(&resumed), Vec::<&str>::new(), "a paused worker that resumes is not stuck");
     let mut stuck = TraceBuilder::new(200);
     stuck.config.ttl = None;
-    stuck.grants(5, A);
+    stuck.grant_to(5, A);
     stuck.note(10, B, Note::WaitStarted);
     stuck.pause(20, A, 0, 500);
     assert_eq!(ids(&stuck), ["held-by-a-stuck-worker"]);
@@ -567,39 +574,39 @@ fn lock_without_a_ttl_is_lost_when_its_holder_crashes() {
 /// The response was lost or late, or the holder had abandoned the lease.
 #[test]
 fn unaware_holder_blocks_other_clients() {
-    let never_heard = |granted, ends| {
+    let unaware = |granted_at, ends_at| {
         let mut builder = TraceBuilder::new(200);
         builder.note(1, B, Note::WaitStarted);
-        builder.grants(granted, A);
-        builder.ends(ends, 1, GrantEnd::Expiry);
-        builder.grants(ends, B);
-        builder.note(ends, B, Note::WaitEnded);
+        builder.grant_to(granted_at, A);
+        builder.end_grant(ends_at, 1, GrantEnd::Expiry);
+        builder.grant_to(ends_at, B);
+        builder.note(ends_at, B, Note::WaitEnded);
         builder
     };
-    assert_eq!(ids(&never_heard(5, 105)), ["held-without-knowing"], "such a grant lasts one TTL");
-    assert_eq!(never_heard(5, 105).monitors().verdict(), Verdict::Degraded);
-    assert_eq!(ids(&never_heard(5, 104)), Vec::<&str>::new());
-    let gave_up = waiting(|builder| {
-        builder.stops_believing(20, A, 1);
+    assert_eq!(ids(&unaware(5, 105)), ["held-without-knowing"], "such a grant lasts one TTL");
+    assert_eq!(unaware(5, 105).monitors().verdict(), Verdict::Degraded);
+    assert_eq!(ids(&unaware(5, 104)), Vec::<&str>::new());
+    let gave_up = with_waiter(|builder| {
+        builder.end_belief(20, A, 1);
     });
     assert_eq!(ids(&gave_up), ["held-without-knowing"]);
-    let heard = waiting(|builder| {
-        builder.stops_believing(20, A, 1);
-        builder.believes(100, A, 1);
+    let aware = with_waiter(|builder| {
+        builder.end_belief(20, A, 1);
+        builder.start_belief(100, A, 1);
     });
-    assert_eq!(ids(&heard), Vec::<&str>::new());
-    let without_ttl = |last: fn(&mut TraceBuilder)| {
+    assert_eq!(ids(&aware), Vec::<&str>::new());
+    let without_ttl = |add_events: fn(&mut TraceBuilder)| {
         let mut builder = TraceBuilder::new(200);
         builder.config.ttl = None;
-        builder.grants(5, A);
+        builder.grant_to(5, A);
         builder.note(10, B, Note::WaitStarted);
-        last(&mut builder);
+        add_events(&mut builder);
         builder
     };
     assert_eq!(ids(&without_ttl(|_| {})), ["held-without-knowing"]);
     let released = without_ttl(|builder| {
-        builder.ends(150, 1, GrantEnd::Release);
-        builder.grants(150, B);
+        builder.end_grant(150, 1, GrantEnd::Release);
+        builder.grant_to(150, B);
         builder.note(150, B, Note::WaitEnded);
     });
     assert_eq!(ids(&released), Vec::<&str>::new());
@@ -614,7 +621,7 @@ fn crash_ends_the_wait() {
 }
 
 #[test]
-fn a_run_cut_short_is_judged_up_to_the_cut() {
+fn truncated_run_is_checked_up_to_the_truncation() {
     let mut builder = TraceBuilder::new(400);
     builder.note(10, B, Note::WaitStarted);
     builder.event(60, ProcessId(0), RecordKind::Truncated);
@@ -623,10 +630,10 @@ fn a_run_cut_short_is_judged_up_to_the_cut() {
 }
 
 #[test]
-fn a_second_run_starts_afresh() {
+fn reset_clears_the_previous_run() {
     use crate::kernel::Observer as _;
     let first = TraceBuilder::flagship(write(A, 1));
-    let second = waiting(|_| {});
+    let second = with_waiter(|_| {});
     let mut monitors = first.monitors();
     monitors.reset(&second.run_info, &second.config);
     for record in &second.trace.records {
@@ -643,19 +650,22 @@ fn findings_name_the_records_that_prove_them() {
     let builder = TraceBuilder::flagship(write(A, 1));
     let monitors = builder.monitors();
     let stale = monitors.findings().iter().find(|f| f.id == FindingId::StaleWriteAccepted);
-    let records =
-        stale.expect("found").records.map(|record| builder.trace.get(record.expect("two")));
+    let records = stale
+        .expect("a stale write")
+        .records
+        .map(|record| builder.trace.get(record.expect("both records")));
     assert_eq!(records.map(|record| record.at), [120, 153].map(|t| Instant::ZERO + tenths(t)));
-    let every = monitors.findings().iter().flat_map(|found| found.records).flatten();
-    assert!(every.max() <= Some(RecordId::after(builder.trace.records.len() as u32)));
+    let all_records = monitors.findings().iter().flat_map(|finding| finding.records).flatten();
+    assert!(all_records.max() <= Some(RecordId::after(builder.trace.records.len() as u32)));
 }
 
 #[test]
 fn harms_identify_the_write_and_its_time() {
-    let again = Decision { request: MessageName { n: 2, ..write(A, 1).request }, ..write(A, 1) };
-    let mut builder = TraceBuilder::flagship(again);
-    builder.decides(160, TraceBuilder::keyed(write(B, 2), 0));
-    builder.decides(170, TraceBuilder::keyed(write(B, 2), 0));
+    let second_write =
+        Decision { request: MessageName { n: 2, ..write(A, 1).request }, ..write(A, 1) };
+    let mut builder = TraceBuilder::flagship(second_write);
+    builder.decide(160, TraceBuilder::keyed(write(B, 2), 0));
+    builder.decide(170, TraceBuilder::keyed(write(B, 2), 0));
     let monitors = builder.monitors();
     let harms = monitors.harms().map(|harm| {
         let name = builder.run_info.name(harm.clients.iter().next().expect("a client"));

@@ -137,11 +137,11 @@ impl Report {
             record: link.record.0.get(),
         });
         let grants = history.grants.iter().map(|grant| Grant {
-            ordinal: grant.ordinal.0.get(),
+            ordinal: grant.id.0.get(),
             client: run_info.name(grant.client),
             token: grant.token.map(|token| token.0),
             at_us: grant.at.micros(),
-            expires_at_us: grant.expires.map(Instant::micros),
+            expires_at_us: grant.expires_at.map(Instant::micros),
             ended_at_us: grant.ended.map(|(at, _)| at.micros()),
             ended_by: grant.ended.map(|(_, by)| by.keyword()),
         });
@@ -195,10 +195,10 @@ fn group<'a>(run_info: &'a RunInfo, group: &'a history::GroupHistory) -> Group<'
         client: run_info.name(op.client),
         is_write: op.is_write,
         value: (op.is_write || op.completed_at.is_some()).then_some(&op.value),
-        sent_at_us: op.sent.micros(),
+        sent_at_us: op.sent_at.micros(),
         answered_at_us: op.completed_at.map(Instant::micros),
-        by: op.by.map(|by| run_info.name(by)),
-        asked_majority: op.asked_majority,
+        by: op.responder.map(|by| run_info.name(by)),
+        asked_majority: op.quorum_confirmed,
     });
     Group { leaders: leaders.collect(), operations: operations.collect() }
 }
@@ -210,8 +210,8 @@ fn operation<'a>(run_info: &'a RunInfo, op: &'a history::Operation) -> Operation
         value: op.is_write.then_some(&op.value),
         served_by: (!op.is_write).then(|| op.sent_record.map_or("own-copy", |_| "resource")),
         token: op.token.map(|token| token.0),
-        sent_at_us: op.sent.micros(),
-        decided_at_us: op.decided.micros(),
+        sent_at_us: op.sent_at.micros(),
+        decided_at_us: op.decided_at.micros(),
         outcome: op.outcome.keyword(),
         reason: op.reason.map(|reason| reason.keyword()),
         highest_token_before: op.highest_before.0,

@@ -303,19 +303,19 @@ impl Report {
     pub fn new(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
         let monitors = &Monitors::replay(run_info, config, trace);
         let mut history = History::new(run_info, config, trace);
-        for operation in monitors.operations() {
+        for operation in monitors.classifications() {
             history.classify(operation.record, operation.stale, operation.late);
         }
         let counterexample = &Default::default();
         let facts = Facts { run_info, config, trace, history: &history, monitors, counterexample };
         let (sentence, chain) = facts.explain_verdict();
-        let finding = |found: &RawFinding| Finding {
-            id: found.id,
-            at: found.at,
-            duration: found.duration,
-            clients: found.clients.iter().collect(),
-            sentence: facts.explain_finding(found),
-            records: found.records.into_iter().flatten().collect(),
+        let finding = |raw: &RawFinding| Finding {
+            id: raw.id,
+            at: raw.at,
+            duration: raw.duration,
+            clients: raw.clients.iter().collect(),
+            sentence: facts.explain_finding(raw),
+            records: raw.records.into_iter().flatten().collect(),
         };
         Self {
             verdict: monitors.verdict(),

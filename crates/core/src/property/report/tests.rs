@@ -31,13 +31,13 @@ fn sentence(builder: &TraceBuilder) -> String {
 }
 
 #[test]
-fn a_register_keeps_the_last_value_and_a_log_all() {
+fn register_keeps_the_last_value_and_log_keeps_all() {
     let mut builder = TraceBuilder::new(100);
-    builder.grants(5, A);
-    builder.decides(6, write(A, 1));
-    builder.decides(7, write(B, 1));
-    builder.decides(8, Decision { outcome: Outcome::Deduplicated, ..write(A, 1) });
-    builder.decides(9, rejected(write(A, 1), Reason::NoToken));
+    builder.grant_to(5, A);
+    builder.decide(6, write(A, 1));
+    builder.decide(7, write(B, 1));
+    builder.decide(8, Decision { outcome: Outcome::Deduplicated, ..write(A, 1) });
+    builder.decide(9, rejected(write(A, 1), Reason::NoToken));
     assert_eq!(data(&builder), ["by A", "by B"]);
     builder.run_info.kinds = vec![Kind::Register];
     assert_eq!(data(&builder), ["by B"]);
@@ -47,7 +47,7 @@ fn a_register_keeps_the_last_value_and_a_log_all() {
 fn quiet_runs_have_a_sentence_too() {
     let mut builder = TraceBuilder::new(100);
     assert_eq!(sentence(&builder), "safe: nobody was granted the lease, and nobody wrote.");
-    builder.grants(5, A);
+    builder.grant_to(5, A);
     assert_eq!(
         sentence(&builder),
         "safe: no write reached a resource, so there was nothing to protect."
@@ -57,9 +57,9 @@ fn quiet_runs_have_a_sentence_too() {
         sentence(&builder),
         "safe: no write reached a resource; A exited because its check failed."
     );
-    builder.decides(7, write(A, 1));
+    builder.decide(7, write(A, 1));
     insta::assert_snapshot!("quiet", render(&builder.report()));
-    builder.decides(8, Decision { grant: None, ..write(B, 1) });
+    builder.decide(8, Decision { grant: None, ..write(B, 1) });
     assert_eq!(
         sentence(&builder),
         "safe: nothing went wrong, although B wrote without holding a lease."
@@ -70,8 +70,8 @@ fn quiet_runs_have_a_sentence_too() {
 fn a_defective_token_and_a_cut_run_in_words() {
     let mut builder = TraceBuilder::new(200);
     let token = Some(crate::id::FencingToken(33));
-    builder.grants_token(5, A, token);
-    builder.grants_token(20, B, token);
+    builder.grant_with_token(5, A, token);
+    builder.grant_with_token(20, B, token);
     builder.event(60, A, RecordKind::Truncated);
     insta::assert_snapshot!("defective-token", render(&builder.report()));
 }
@@ -80,9 +80,9 @@ fn a_defective_token_and_a_cut_run_in_words() {
 fn a_chain_has_at_most_seven_sentences_in_order() {
     let mut builder = TraceBuilder::new(2000);
     for turn in 0..9 {
-        builder.grants(5 + turn * 110, A);
-        builder.decides(20 + turn * 110, write(A, turn as u32 + 1));
-        builder.ends(105 + turn * 110, turn as u32 + 1, GrantEnd::Expiry);
+        builder.grant_to(5 + turn * 110, A);
+        builder.decide(20 + turn * 110, write(A, turn as u32 + 1));
+        builder.end_grant(105 + turn * 110, turn as u32 + 1, GrantEnd::Expiry);
     }
     let chain = builder.report().chain;
     assert_eq!(chain.len(), 7);
@@ -105,11 +105,11 @@ fn the_object_has_the_formats_keys_in_order() {
 fn late_write_by_the_holder_mentions_the_older_grant() {
     let mut builder = TraceBuilder::new(100);
     builder.run_info.checks = vec![vec![Check::None]];
-    builder.grants(1, A);
-    builder.believes(2, A, 1);
-    builder.ends(11, 1, GrantEnd::Reacquired);
-    builder.grants(11, A);
-    builder.decides(33, write(A, 1));
+    builder.grant_to(1, A);
+    builder.start_belief(2, A, 1);
+    builder.end_grant(11, 1, GrantEnd::Reacquired);
+    builder.grant_to(11, A);
+    builder.decide(33, write(A, 1));
     let text = render(&builder.report());
     assert!(text.contains("under an old grant, while A held a newer one"));
     assert!(!text.contains("lease ended"), "{text}");
@@ -117,31 +117,31 @@ fn late_write_by_the_holder_mentions_the_older_grant() {
 
 #[test]
 fn chain_mentions_that_the_client_learned_of_its_loss() {
-    let learned = Note::LossDetected { grant: grant(1), signal: LossSignal::Deadline };
+    let loss = Note::LossDetected { grant: grant(1), signal: LossSignal::Deadline };
     for (at, pause) in [(95, None), (108, Some((120, 140))), (95, Some((60, 70)))] {
         let mut builder = TraceBuilder::new(200);
         builder.run_info.checks = vec![vec![Check::None]];
-        builder.grants(5, A);
-        builder.believes(6, A, 1);
+        builder.grant_to(5, A);
+        builder.start_belief(6, A, 1);
         if let Some((from, to)) = pause.filter(|(from, _)| *from < at) {
             builder.pause(from, A, 0, to);
-            builder.resumes(to, A, 0);
+            builder.resume(to, A, 0);
         }
         if at < 105 {
-            builder.note(at, A, learned);
+            builder.note(at, A, loss);
         }
-        builder.ends(105, 1, GrantEnd::Expiry);
+        builder.end_grant(105, 1, GrantEnd::Expiry);
         if at > 105 {
-            builder.note(at, A, learned);
+            builder.note(at, A, loss);
         }
-        builder.grants(110, B);
-        builder.decides(115, write(B, 2));
+        builder.grant_to(110, B);
+        builder.decide(115, write(B, 2));
         if let Some((from, to)) = pause.filter(|(from, _)| *from > at) {
             builder.pause(from, A, 0, to);
-            builder.resumes(to, A, 0);
+            builder.resume(to, A, 0);
         }
-        let sent = builder.sends(150, A, 1);
-        builder.decides_on(153, Some(sent), write(A, 1));
+        let sent = builder.send_write(150, A, 1);
+        builder.decide_on(153, Some(sent), write(A, 1));
         let text = render(&builder.report());
         assert!(!text.contains("not notified"), "{text}");
         assert!(text.contains("A learned that its lease was gone"), "{text}");
@@ -151,12 +151,12 @@ fn chain_mentions_that_the_client_learned_of_its_loss() {
 #[test]
 fn a_waiter_that_was_frozen_itself_is_not_said_to_wait_for_others() {
     let mut builder = TraceBuilder::new(400);
-    builder.grants(5, A);
+    builder.grant_to(5, A);
     builder.note(10, B, Note::WaitStarted);
     builder.pause(15, B, 0, 300);
-    builder.ends(20, 1, GrantEnd::Release);
-    builder.resumes(300, B, 0);
-    builder.grants(301, B);
+    builder.end_grant(20, 1, GrantEnd::Release);
+    builder.resume(300, B, 0);
+    builder.grant_to(301, B);
     builder.note(302, B, Note::WaitEnded);
     insta::assert_snapshot!("frozen-waiter", render(&builder.report()));
 }
@@ -167,11 +167,11 @@ fn the_same_value_accepted_twice_may_be_the_same_effect() {
     let run = |check| {
         let mut builder = TraceBuilder::new(200);
         builder.run_info.checks = vec![vec![check]];
-        builder.grants(5, A);
-        builder.ends(105, 1, GrantEnd::Expiry);
-        builder.decides(108, same(A, 1));
-        builder.grants(110, B);
-        builder.decides(120, same(B, 2));
+        builder.grant_to(5, A);
+        builder.end_grant(105, 1, GrantEnd::Expiry);
+        builder.decide(108, same(A, 1));
+        builder.grant_to(110, B);
+        builder.decide(120, same(B, 2));
         builder
     };
     for check in [Check::None, Check::Token] {

@@ -6,7 +6,7 @@ use crate::kernel::{PauseSetup, Thread};
 use crate::lease::Owner;
 use crate::protocol::{AfterRestart, LeaseOverrides, LeaseSettings, LossDetection};
 use crate::scenario::compile::{Compiler, defaults};
-use crate::scenario::program::{FlatKind, FlatOp, find, flatten};
+use crate::scenario::program::{FlatKind, FlatOp, find_step, flatten};
 use crate::scenario::{
     Action, CheckMethod, CheckStep, Client, Keyword as _, Pause, PauseCause, PauseStart, ServedBy,
     Write,
@@ -23,16 +23,16 @@ impl<'a> Compiler<'a> {
             program.push(Op { kind, n: op.n, source: op.source });
         }
         self.run_info.steps.push(flat.iter().map(step_info).collect());
-        let mut pins = Vec::new();
+        let mut pinned_pauses = Vec::new();
         for (index, pause) in client.pauses.iter().enumerate() {
             if let PauseStart::After(step) = &pause.start
-                && let Some(step_index) = find(&flat, step)
+                && let Some(step_index) = find_step(&flat, step)
             {
-                pins.push((step_index as u16, self.kernel.pauses.len() as u16));
+                pinned_pauses.push((step_index as u16, self.kernel.pauses.len() as u16));
             }
             self.pause(process, index, pause);
         }
-        pins.sort_by_key(|pin| *pin);
+        pinned_pauses.sort_by_key(|pin| *pin);
         let uses_all_nodes = self.scenario.service.system.has_independent_nodes;
         let node = client
             .connects_to
@@ -58,7 +58,7 @@ impl<'a> Compiler<'a> {
             fanout: if uses_all_nodes { self.service.node_count } else { 1 },
             reports_disconnect: self.scenario.service.system.releases_on_disconnect,
             program,
-            pinned_pauses: pins,
+            pinned_pauses,
         }
     }
 
@@ -66,7 +66,8 @@ impl<'a> Compiler<'a> {
     pub(super) fn pause(&mut self, process: ProcessId, index: usize, pause: &Pause) {
         let cause = pause.cause.unwrap_or(PauseCause::Gc);
         let scope = pause.scope.unwrap_or(Thread::Any);
-        let (at, duration, slices) = (pause.start.at(), pause.duration, defaults::slices(pause));
+        let (at, duration, slices) =
+            (pause.start.at(), pause.duration, defaults::throttle_slices(pause));
         let stops_clock = pause.stops_clock.unwrap_or(cause.stops_clock());
         self.kernel.pauses.push(PauseSetup { process, at, duration, scope, stops_clock, slices });
         self.run_info.pauses.push(PauseInfo {
@@ -89,8 +90,8 @@ impl<'a> Compiler<'a> {
         program: &[Op],
     ) {
         let checks_deadline = program.iter().any(|op| matches!(op.kind, OpKind::CheckLocal { .. }));
-        let ignores = lease.loss.detection < LossDetection::Deadline && !checks_deadline;
-        if ignores && defaults::sets_deadline(overrides) {
+        let ignores_deadline = lease.loss.detection < LossDetection::Deadline && !checks_deadline;
+        if ignores_deadline && defaults::sets_deadline(overrides) {
             let keyword = lease.loss.detection.as_keyword();
             let path = format!("clients[{}].lease", client.index());
             let message = format!(

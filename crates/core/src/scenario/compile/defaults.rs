@@ -20,7 +20,7 @@ const THROTTLE_RUN: Duration = Duration::from_millis(10);
 const THROTTLE_STALL: Duration = Duration::from_millis(90);
 
 /// Returns the alternating run and stall times of a `cpu-throttle` pause.
-pub(in crate::scenario) fn slices(pause: &Pause) -> Option<(Duration, Duration)> {
+pub(in crate::scenario) fn throttle_slices(pause: &Pause) -> Option<(Duration, Duration)> {
     let slices = (pause.run.unwrap_or(THROTTLE_RUN), pause.stall.unwrap_or(THROTTLE_STALL));
     (pause.cause == Some(PauseCause::CpuThrottle)).then_some(slices)
 }

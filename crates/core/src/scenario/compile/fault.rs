@@ -14,38 +14,38 @@ use crate::trace::{FaultInfo, Role};
 impl<'a> Compiler<'a> {
     /// Compiles all faults, checking message faults against the programs of `clients`.
     pub(super) fn faults(&mut self, clients: &[Settings]) {
-        for (i, fault) in self.scenario.faults.iter().enumerate() {
+        for (index, fault) in self.scenario.faults.iter().enumerate() {
             match fault {
                 Fault::Delay { message, by } => {
-                    self.message_fault(i, "delay", message, MessageFault::Delay(*by), clients);
+                    self.message_fault(index, "delay", message, MessageFault::Delay(*by), clients);
                 }
                 Fault::Drop { message } => {
-                    self.message_fault(i, "drop", message, MessageFault::Drop, clients);
+                    self.message_fault(index, "drop", message, MessageFault::Drop, clients);
                 }
                 Fault::Duplicate { message, after } => {
                     let fault = MessageFault::Duplicate(*after);
-                    self.message_fault(i, "duplicate", message, fault, clients);
+                    self.message_fault(index, "duplicate", message, fault, clients);
                 }
                 Fault::Partition { cut, at, duration } => {
-                    let (links, text) = self.cut(cut);
-                    self.push(i, *at, *duration, FaultKind::Partition(links), text);
+                    let (links, description) = self.cut(cut);
+                    self.push(index, *at, *duration, FaultKind::Partition(links), description);
                 }
-                Fault::Slow { between: [one, other], one_way, at, duration } => {
-                    let links = self.both_ways(one, other);
-                    let text = format!("slow link between {one} and {other}, {one_way} one way");
-                    self.push(i, *at, *duration, FaultKind::Slow(links, *one_way), text);
+                Fault::Slow { between: [a, b], one_way, at, duration } => {
+                    let links = self.bidirectional_links(a, b);
+                    let description = format!("slow link between {a} and {b}, {one_way} one way");
+                    self.push(index, *at, *duration, FaultKind::Slow(links, *one_way), description);
                 }
                 Fault::Crash { process, restart_after, at } => {
                     let crashed = self.process(process);
                     let kind = FaultKind::Crash(crashed, *restart_after);
-                    self.push(i, *at, None, kind, format!("crash of {process}"));
+                    self.push(index, *at, None, kind, format!("crash of {process}"));
                 }
                 Fault::Service { fault, node, at, duration, by } => {
                     let node = node.as_deref().unwrap_or(SERVICE);
                     let node = self.process(node);
                     if let Some(fault) = self.scenario.service.system.fault(fault) {
                         self.service_fault(
-                            i,
+                            index,
                             fault,
                             node,
                             (*at, *duration, by.unwrap_or_default()),
@@ -76,7 +76,7 @@ impl<'a> Compiler<'a> {
 
     fn message_fault(
         &mut self,
-        i: usize,
+        index: usize,
         kind: &str,
         message: &str,
         fault: MessageFault,
@@ -90,7 +90,7 @@ impl<'a> Compiler<'a> {
             | (RequestKind::Check, OpKind::CheckService { .. })
             | (RequestKind::Release, OpKind::Release)
             | (RequestKind::Write, OpKind::Write(_)) => true,
-            (RequestKind::Read, OpKind::Read { cached: own_copy, .. }) => !own_copy,
+            (RequestKind::Read, OpKind::Read { cached, .. }) => !cached,
             _ => false,
         };
         let is_never_sent = match name.kind {
@@ -98,7 +98,7 @@ impl<'a> Compiler<'a> {
             _ => !client.program.iter().any(|op| op.n == name.n && sends(&op.kind)),
         };
         if is_never_sent {
-            let path = format!("faults[{i}].{kind}.message");
+            let path = format!("faults[{index}].{kind}.message");
             let reason = if name.kind == RequestKind::Renew {
                 format!("{sender} never renews")
             } else {
@@ -118,13 +118,13 @@ impl<'a> Compiler<'a> {
     /// Adds a lock service fault, which may expand to two kernel faults.
     fn service_fault(
         &mut self,
-        i: usize,
+        index: usize,
         fault: &'static ServiceFault,
         node: ProcessId,
         (at, duration, by): (Instant, Option<Duration>, Offset),
     ) {
         for setup in service_fault(fault, node, at, duration, by) {
-            let text = match setup.kind {
+            let description = match setup.kind {
                 FaultKind::ClockStep(_, by) => format!("{} by {by}", fault.title),
                 FaultKind::Crash(_, Some(duration)) => {
                     format!("{}, which takes {duration}", fault.title)
@@ -135,7 +135,7 @@ impl<'a> Compiler<'a> {
             if is_notification {
                 self.service.faults.push((self.kernel.faults.len() as u16, fault.keyword));
             }
-            self.push(i, at, setup.duration, setup.kind, text);
+            self.push(index, at, setup.duration, setup.kind, description);
             if let Some(info) = self.run_info.faults.last_mut().filter(|_| is_notification) {
                 info.forgets_tokens = fault.resets_tokens;
             }
@@ -144,7 +144,7 @@ impl<'a> Compiler<'a> {
 
     fn push(
         &mut self,
-        i: usize,
+        index: usize,
         at: Instant,
         duration: Option<Duration>,
         kind: FaultKind,
@@ -152,9 +152,9 @@ impl<'a> Compiler<'a> {
     ) {
         if at >= self.kernel.until {
             let message = format!("matches nothing: the run ends at {}", self.kernel.until);
-            self.warn(&format!("faults[{i}].at"), &message);
+            self.warn(&format!("faults[{index}].at"), &message);
         }
-        let (reported_duration, instant) = match kind {
+        let (reported_duration, is_instantaneous) = match kind {
             FaultKind::Crash(_, restart_after) => (restart_after, false),
             FaultKind::Custom(_) | FaultKind::ClockStep(..) => (None, true),
             _ => (duration, false),
@@ -168,10 +168,10 @@ impl<'a> Compiler<'a> {
         self.run_info.faults.push(FaultInfo {
             cuts,
             description,
-            index: i,
+            index,
             at,
             duration: reported_duration,
-            is_instantaneous: instant,
+            is_instantaneous,
             crashes_client,
             forgets_tokens: false,
         });
@@ -180,15 +180,15 @@ impl<'a> Compiler<'a> {
 
     fn cut(&self, cut: &Cut) -> (Vec<(ProcessId, ProcessId)>, String) {
         match cut {
-            Cut::Between([one, other]) => {
-                (self.both_ways(one, other), format!("partition between {one} and {other}"))
+            Cut::Between([a, b]) => {
+                (self.bidirectional_links(a, b), format!("partition between {a} and {b}"))
             }
             Cut::OneWay { from, to } => {
                 let links = self.links(from, to);
                 (links, format!("partition from {from} to {to}"))
             }
             Cut::All(name) => {
-                let inside = self.with_hosted(name);
+                let inside = self.resolve_with_hosted(name);
                 let all = (0..self.run_info.names.len() as u8).map(ProcessId);
                 let outside: Vec<ProcessId> = all.filter(|p| !inside.contains(p)).collect();
                 let links = inside
@@ -199,8 +199,8 @@ impl<'a> Compiler<'a> {
         }
     }
 
-    fn both_ways(&self, one: &str, other: &str) -> Vec<(ProcessId, ProcessId)> {
-        let links = self.links(one, other);
+    fn bidirectional_links(&self, from: &str, to: &str) -> Vec<(ProcessId, ProcessId)> {
+        let links = self.links(from, to);
         links.into_iter().flat_map(|(a, b)| [(a, b), (b, a)]).collect()
     }
 

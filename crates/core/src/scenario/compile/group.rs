@@ -63,7 +63,7 @@ impl Compiler<'_> {
         self.run_info.group = Some(GroupInfo {
             election_timeout: settings.election_timeout,
             heartbeat,
-            lease: settings.lease(),
+            lease: settings.lease_duration(),
             drift_allowance_ppm: settings.drift_allowance_ppm,
             reads: settings.reads,
             value: group.value.clone().unwrap_or_default(),

@@ -131,16 +131,16 @@ impl<'a> Compiler<'a> {
 
     fn processes(&mut self) {
         let service = self.run_info.service();
-        let clients = self.scenario.clients.iter().map(|client| process(&client.clock));
+        let clients = self.scenario.clients.iter().map(|client| process_setup(&client.clock));
         let resources = self.scenario.resources.iter().map(|resource| ProcessSetup {
             hosted_by: is_hosted(resource).then_some(service),
-            ..process(&resource.clock)
+            ..process_setup(&resource.clock)
         });
         let nodes = self.scenario.nodes();
         let nodes = (0..self.run_info.node_count).map(|n| match nodes.get(n) {
             // Nodes inherit the service's clock settings by default.
-            Some(node) if node.clock != Clock::default() => process(&node.clock),
-            _ => process(&self.scenario.service.clock),
+            Some(node) if node.clock != Clock::default() => process_setup(&node.clock),
+            _ => process_setup(&self.scenario.service.clock),
         });
         self.kernel.processes = clients.chain(nodes).chain(resources).collect();
     }
@@ -156,7 +156,7 @@ impl<'a> Compiler<'a> {
         let resources: Vec<_> = self.scenario.resources.iter().map(settings).collect();
         self.run_info.checks =
             resources.iter().map(|resource| resource.checks.as_slice().to_vec()).collect();
-        self.run_info.kinds = resources.iter().map(|r| r.kind).collect();
+        self.run_info.kinds = resources.iter().map(|resource| resource.kind).collect();
         resources
     }
 
@@ -165,7 +165,7 @@ impl<'a> Compiler<'a> {
     }
 }
 
-fn process(clock: &Clock) -> ProcessSetup {
+fn process_setup(clock: &Clock) -> ProcessSetup {
     let mut clock_steps: Vec<_> = clock.steps.iter().map(|step| (step.at, step.by)).collect();
     clock_steps.sort_by_key(|(at, _)| *at);
     ProcessSetup {

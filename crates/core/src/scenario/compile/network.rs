@@ -23,10 +23,10 @@ impl Compiler<'_> {
         // The second pass lets a hosted resource's own link override the inherited one.
         for include_hosted in [true, false] {
             for link in &network.links {
-                let [one, other] = [&link.between[0], &link.between[1]].map(|name| {
-                    if include_hosted { self.with_hosted(name) } else { self.named(name) }
+                let [from, to] = [&link.between[0], &link.between[1]].map(|name| {
+                    if include_hosted { self.resolve_with_hosted(name) } else { self.resolve(name) }
                 });
-                for (a, b) in pairs(&one, &other) {
+                for (a, b) in pairs(&from, &to) {
                     self.kernel.one_way[a.index() * n + b.index()] = link.one_way;
                     self.kernel.one_way[b.index() * n + a.index()] = link.one_way;
                 }
@@ -35,32 +35,33 @@ impl Compiler<'_> {
     }
 
     /// Resolves a name to processes. `service` expands to all nodes of the lock service.
-    fn named(&self, name: &str) -> Vec<ProcessId> {
+    fn resolve(&self, name: &str) -> Vec<ProcessId> {
         if name == SERVICE {
             return self.run_info.nodes().collect();
         }
         self.names.process(name).into_iter().collect()
     }
 
-    /// Like [`Self::named`], but includes the resources that those processes host.
-    pub(super) fn with_hosted(&self, name: &str) -> Vec<ProcessId> {
-        let named = self.named(name);
-        let hosted = self.run_info.resources().filter(|_| named.contains(&self.run_info.service()));
+    /// Like [`Self::resolve`], but includes the resources that those processes host.
+    pub(super) fn resolve_with_hosted(&self, name: &str) -> Vec<ProcessId> {
+        let processes = self.resolve(name);
+        let hosted =
+            self.run_info.resources().filter(|_| processes.contains(&self.run_info.service()));
         let hosted = hosted.zip(&self.scenario.resources);
         let hosted = hosted.filter(|(_, resource)| is_hosted(resource));
         let hosted: Vec<_> = hosted.map(|(process, _)| process).collect();
-        named.into_iter().chain(hosted).collect()
+        processes.into_iter().chain(hosted).collect()
     }
 
-    /// Returns the directed links from `one` to `other`, including those of hosted resources.
-    pub(super) fn links(&self, one: &str, other: &str) -> Vec<(ProcessId, ProcessId)> {
-        pairs(&self.with_hosted(one), &self.with_hosted(other)).collect()
+    /// Returns the directed links from `from` to `to`, including those of hosted resources.
+    pub(super) fn links(&self, from: &str, to: &str) -> Vec<(ProcessId, ProcessId)> {
+        pairs(&self.resolve_with_hosted(from), &self.resolve_with_hosted(to)).collect()
     }
 }
 
 fn pairs<'a>(
-    one: &'a [ProcessId],
-    other: &'a [ProcessId],
+    from: &'a [ProcessId],
+    to: &'a [ProcessId],
 ) -> impl Iterator<Item = (ProcessId, ProcessId)> + 'a {
-    one.iter().flat_map(move |a| other.iter().map(move |b| (*a, *b))).filter(|(a, b)| a != b)
+    from.iter().flat_map(move |a| to.iter().map(move |b| (*a, *b))).filter(|(a, b)| a != b)
 }

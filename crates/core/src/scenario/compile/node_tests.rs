@@ -96,16 +96,19 @@ fn node_count_gives_default_names_and_is_validated() {
     };
     assert_eq!(errors(r#""system": "pair""#), "");
     assert_eq!(errors(r#""system": "pair", "nodes": 2"#), "");
-    let many = errors(r#""system": "pair", "nodes": 3"#);
-    assert_eq!(many, "service.nodes: must have at most 2 nodes for the pair of nodes (found 3)");
-    let one = errors("");
+    let too_many = errors(r#""system": "pair", "nodes": 3"#);
     assert_eq!(
-        one,
+        too_many,
+        "service.nodes: must have at most 2 nodes for the pair of nodes (found 3)"
+    );
+    let single_node = errors("");
+    assert_eq!(
+        single_node,
         "clients[0].connects_to: must be the name of a node: \"service\" (found \"node-2\")"
     );
-    let foreign = errors(r#""hello_every": "1s", "nodes": 1"#);
+    let wrong_system = errors(r#""hello_every": "1s", "nodes": 1"#);
     let title = System::default().title;
-    assert!(foreign.starts_with(&format!(
+    assert!(wrong_system.starts_with(&format!(
         "service.hello_every: is a setting of the pair of nodes, not of the {title}"
     )));
 }

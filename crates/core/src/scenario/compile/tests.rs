@@ -23,7 +23,7 @@ fn seconds(seconds: u64) -> Instant {
     Instant::ZERO + Duration::from_seconds(seconds)
 }
 
-fn numbered(program: &[Op]) -> Vec<(u16, u16)> {
+fn numbers_and_sources(program: &[Op]) -> Vec<(u16, u16)> {
     program.iter().map(|op| (op.n, op.source)).collect()
 }
 
@@ -63,7 +63,7 @@ fn unrolls_repeats_and_numbers_requests_in_program_order() {
     assert_eq!(program[6].kind, round(0, 1));
     assert_eq!(program[10].kind, round(0, 2));
     assert_eq!(
-        numbered(program),
+        numbers_and_sources(program),
         [
             (1, 0),
             (1, 1),
@@ -262,9 +262,9 @@ fn explicit_deadline_is_enforced_or_produces_a_warning() {
     let with_lease = |lease: &str| {
         compiled(&with_steps(r#"{ "acquire": {} }"#, &format!(r#", "lease": {{ {lease} }}"#)))
     };
-    let set = with_lease(r#""safety_margin": "1s""#);
-    assert_eq!(set.plan.clients[0].lease.loss.detection, LossDetection::Deadline);
-    assert_eq!(set.warnings, [""; 0]);
+    let enforced = with_lease(r#""safety_margin": "1s""#);
+    assert_eq!(enforced.plan.clients[0].lease.loss.detection, LossDetection::Deadline);
+    assert_eq!(enforced.warnings, [""; 0]);
     let ignored = with_lease(r#""renew_deadline": "5s", "learns_of_loss": "reply""#);
     assert_eq!(ignored.plan.clients[0].lease.loss.detection, LossDetection::Reply);
     let warning = "clients[0].lease: renew_deadline and safety_margin have no effect with \

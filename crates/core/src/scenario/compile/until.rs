@@ -10,10 +10,12 @@ pub(super) fn until(scenario: &Scenario) -> Instant {
     if let Some(until) = scenario.until {
         return until;
     }
-    let clients = scenario.clients.iter().flat_map(client);
-    let faults = scenario.faults.iter().filter_map(fault);
-    let resources = scenario.resources.iter().flat_map(|resource| clock(&resource.clock));
-    let service = clock(&scenario.service.clock).chain(scenario.nodes().iter().flat_map(node));
+    let clients = scenario.clients.iter().flat_map(client_times);
+    let faults = scenario.faults.iter().filter_map(fault_start);
+    let resources =
+        scenario.resources.iter().flat_map(|resource| clock_step_times(&resource.clock));
+    let service = clock_step_times(&scenario.service.clock)
+        .chain(scenario.nodes().iter().flat_map(node_times));
     let transfers =
         scenario.group.iter().flat_map(|group| &group.transfers).map(|transfer| transfer.at);
     let instants = clients.chain(faults).chain(resources).chain(service).chain(transfers);
@@ -34,7 +36,7 @@ fn ttl(scenario: &Scenario) -> Duration {
     longest.unwrap_or(FALLBACK_TTL)
 }
 
-fn client(client: &Client) -> impl Iterator<Item = Instant> {
+fn client_times(client: &Client) -> impl Iterator<Item = Instant> {
     let starts = client.starts.unwrap_or_default();
     let pauses = client.pauses.iter().fold(Duration::ZERO, |sum, pause| sum + pause.duration);
     let pause_starts = client.pauses.iter().filter_map(|pause| pause.start.at());
@@ -42,15 +44,15 @@ fn client(client: &Client) -> impl Iterator<Item = Instant> {
         .into_iter()
         .chain(latest_wait_until(&client.steps))
         .chain(pause_starts)
-        .chain(clock(&client.clock))
+        .chain(clock_step_times(&client.clock))
 }
 
-fn node(node: &Node) -> impl Iterator<Item = Instant> {
+fn node_times(node: &Node) -> impl Iterator<Item = Instant> {
     let pauses = node.pauses.iter().filter_map(|pause| Some(pause.start.at()? + pause.duration));
-    pauses.chain(clock(&node.clock))
+    pauses.chain(clock_step_times(&node.clock))
 }
 
-fn clock(clock: &Clock) -> impl Iterator<Item = Instant> {
+fn clock_step_times(clock: &Clock) -> impl Iterator<Item = Instant> {
     clock.steps.iter().map(|step| step.at)
 }
 
@@ -78,7 +80,7 @@ fn latest_wait_until(steps: &[Step]) -> Option<Instant> {
     steps.iter().filter_map(latest).max()
 }
 
-fn fault(fault: &Fault) -> Option<Instant> {
+fn fault_start(fault: &Fault) -> Option<Instant> {
     match fault {
         Fault::Delay { .. } | Fault::Drop { .. } | Fault::Duplicate { .. } => None,
         Fault::Partition { at, .. }

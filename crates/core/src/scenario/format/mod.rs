@@ -101,18 +101,19 @@ impl File {
             }
             _ => {}
         }
-        let began = value.get("began").map(|began| decode(began, &Path::Root.key("began"), None));
-        decode(value, &Path::Root, began.transpose()?.as_ref())
+        let start_time =
+            value.get("began").map(|start_time| decode(start_time, &Path::Root.key("began"), None));
+        decode(value, &Path::Root, start_time.transpose()?.as_ref())
     }
 }
 
-/// Deserializes the part of a file at `path`. Times of day are relative to `began`.
+/// Deserializes the part of a file at `path`. Times of day are relative to `start_time`.
 pub(super) fn decode<T: DeserializeOwned>(
     value: &Value,
     path: &Path<'_>,
-    began: Option<&StartTime>,
+    start_time: Option<&StartTime>,
 ) -> Result<T, Errors> {
-    codec::from_value(&StartTime::resolve_times_of_day(began, value))
+    codec::from_value(&StartTime::resolve_times_of_day(start_time, value))
         .map_err(|error| Errors::single(join(path, &error.path), error.message))
 }
 
@@ -134,8 +135,8 @@ pub fn print(scenario: &Scenario) -> Value {
     }
 
     let mut value = codec::to_value(&Versioned { leaseline: VERSION, scenario });
-    if let Some(began) = &scenario.began {
-        began.restore_times_of_day(&mut value);
+    if let Some(start_time) = &scenario.began {
+        start_time.restore_times_of_day(&mut value);
     }
     value
 }

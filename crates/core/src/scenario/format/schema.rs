@@ -41,15 +41,16 @@ fn adjust(schema: &mut Schema) {
 
 /// Merges the inline schema of a flattened struct or enum into its parent.
 fn flatten(inner: &Value, parent: &mut Map<String, Value>, properties: &mut Map<String, Value>) {
-    let own = |schema: &Value| schema["properties"].as_object().cloned().unwrap_or_default();
-    properties.extend(own(inner));
+    let properties_of =
+        |schema: &Value| schema["properties"].as_object().cloned().unwrap_or_default();
+    properties.extend(properties_of(inner));
     if let Some(Value::Array(required)) = parent.get_mut("required") {
         required.retain(|key| key != FLATTEN);
         required.extend(inner["required"].as_array().cloned().unwrap_or_default());
     }
     let Some(variants) = inner["oneOf"].as_array() else { return };
     for variant in variants {
-        for (key, mut property) in own(variant) {
+        for (key, mut property) in properties_of(variant) {
             property["description"] = variant["description"].clone();
             properties.insert(key, property);
         }
@@ -63,8 +64,8 @@ fn forbid_null(property: &mut Map<String, Value>) {
     if property.shift_remove("nullable").is_some() {
         return;
     }
-    if let Some(Value::Array(words)) = property.get_mut("enum") {
-        words.retain(|word| !word.is_null());
+    if let Some(Value::Array(keywords)) = property.get_mut("enum") {
+        keywords.retain(|keyword| !keyword.is_null());
     }
     if let Some(types) = property.get_mut("type").filter(|types| types[1] == "null") {
         *types = types[0].take();

@@ -98,7 +98,7 @@ mod tests {
     fn every_value_has_its_position() {
         let text = "\u{feff}{ \"a\": [1, { \"b c\": \"é\" }], \"d\": {} }";
         let position = parse(text).ok().unwrap().position;
-        for (path, found) in [
+        for (path, expected) in [
             ("a[0]", "1"),
             ("a[1][\"b c\"]", "\"é\""),
             ("a[1].missing", "{ \"b c\": \"é\" }"),
@@ -106,7 +106,7 @@ mod tests {
             ("d", "{}"),
             ("", &text[3..]),
         ] {
-            assert_eq!(&text[position.find(path)], found, "{path}");
+            assert_eq!(&text[position.find(path)], expected, "{path}");
         }
     }
 

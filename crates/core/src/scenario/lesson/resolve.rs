@@ -2,7 +2,7 @@
 
 use crate::codec::quoted;
 use crate::scenario::error::Path;
-use crate::scenario::lesson::text::{paragraphs, spans};
+use crate::scenario::lesson::text::{parse_paragraphs, parse_spans};
 use crate::scenario::lesson::{Answer, Lesson, LessonStep, Task};
 use crate::scenario::names::{Names, SERVICE};
 use crate::scenario::{Errors, Scenario, Variant, patch, validate};
@@ -37,8 +37,8 @@ pub(in crate::scenario) fn resolve(
     if lesson.steps.is_empty() {
         errors.add(path, "must have at least one step (found none)");
     } else if lesson.steps.len() > MAX_STEPS {
-        let found = lesson.steps.len();
-        errors.add(path, format!("must have at most {MAX_STEPS} steps (found {found})"));
+        let count = lesson.steps.len();
+        errors.add(path, format!("must have at most {MAX_STEPS} steps (found {count})"));
     }
     let mut resolver = Resolver { base, variants, current: None, errors };
     let steps = lesson.steps.into_iter().enumerate();
@@ -74,7 +74,7 @@ impl<'a> Resolver<'a> {
         }
         let answers = step.ask.into_iter().enumerate();
         LessonStep {
-            say: self.report(path.key("say"), paragraphs(&step.say, self.scenario())),
+            say: self.report(path.key("say"), parse_paragraphs(&step.say, self.scenario())),
             until: step.until,
             variant: self.current.map(|variant| variant.name.clone()),
             ask: answers.map(|(i, answer)| self.answer(answer, &list.item(i))).collect(),
@@ -105,8 +105,8 @@ impl<'a> Resolver<'a> {
         if let Some(name) = &variant {
             self.variant(name, path);
         }
-        let answer = self.report(path.key("answer"), spans(&answer, self.scenario()));
-        let reply = self.report(path.key("reply"), spans(&reply, self.scenario()));
+        let answer = self.report(path.key("answer"), parse_spans(&answer, self.scenario()));
+        let reply = self.report(path.key("reply"), parse_spans(&reply, self.scenario()));
         Answer { answer, reply, right, variant }
     }
 

@@ -2,7 +2,7 @@
 
 use crate::codec::quoted;
 use crate::protocol::MessageName;
-use crate::scenario::names::{Names, ordinal};
+use crate::scenario::names::{Names, parse_ordinal};
 use crate::scenario::{Scenario, parse_duration};
 use crate::time::Instant;
 
@@ -40,12 +40,12 @@ pub enum Mark {
 }
 
 /// Parses paragraphs separated by blank lines.
-pub(super) fn paragraphs(text: &str, scenario: &Scenario) -> Result<Vec<Paragraph>, String> {
-    text.split("\n\n").map(|paragraph| spans(paragraph, scenario)).collect()
+pub(super) fn parse_paragraphs(text: &str, scenario: &Scenario) -> Result<Vec<Paragraph>, String> {
+    text.split("\n\n").map(|paragraph| parse_spans(paragraph, scenario)).collect()
 }
 
 /// Parses one paragraph.
-pub(super) fn spans(text: &str, scenario: &Scenario) -> Result<Paragraph, String> {
+pub(super) fn parse_spans(text: &str, scenario: &Scenario) -> Result<Paragraph, String> {
     let mut spans = Vec::new();
     let mut rest = text;
     while let Some(at) = rest.find(['[', '*']) {
@@ -88,11 +88,11 @@ pub fn parse_mark(text: &str, scenario: &Scenario) -> Result<Mark, String> {
     if names.process(text).is_some() {
         return Ok(Mark::Process(text.to_owned()));
     }
-    if let Some(n) = text.strip_prefix("grant#").and_then(ordinal) {
+    if let Some(n) = text.strip_prefix("grant#").and_then(parse_ordinal) {
         return Ok(Mark::Grant(n.into()));
     }
     if let Some((client, n)) = text.split_once(".pause#")
-        && let Some(n) = ordinal(n).map(usize::from)
+        && let Some(n) = parse_ordinal(n).map(usize::from)
     {
         let owner = scenario.clients.iter().find(|candidate| candidate.name == client);
         let pause_count = owner.map_or(0, |client| client.pauses.len());

@@ -13,12 +13,12 @@ pub fn verify_lesson(document: &Document) -> Vec<String> {
     let mut problems = Vec::new();
     for (n, step) in document.lesson.iter().flat_map(|lesson| &lesson.steps).enumerate() {
         let mut add = |message: String| problems.push(format!("lesson.steps[{n}].{message}"));
-        let shown = match &step.variant {
+        let variant = match &step.variant {
             Some(name) => document.variant(name),
             None => Ok(document.clone()),
         };
-        let Ok(shown) = shown else { continue };
-        let Ok(run) = shown.scenario.run() else { continue };
+        let Ok(variant) = variant else { continue };
+        let Ok(run) = variant.scenario.run() else { continue };
         let until = step.until.unwrap_or(run.plan.until());
         for (label, mark) in step.say.iter().flatten().filter_map(as_mark) {
             match first_appearance(&run, mark) {
@@ -34,7 +34,7 @@ pub fn verify_lesson(document: &Document) -> Vec<String> {
             add("task: is already solved".to_owned());
         }
         if let Some(answer) = &task.answer {
-            match patch::apply(&shown.value, answer, &Path::Root.key("answer")) {
+            match patch::apply(&variant.value, answer, &Path::Root.key("answer")) {
                 Err(errors) => add(format!("task.{errors}")),
                 Ok(value) => {
                     match Document::from_value(value).and_then(|solved| solved.scenario.run()) {
@@ -127,11 +127,11 @@ mod tests {
     #[test]
     fn task_must_start_unsolved_and_be_solved_by_its_answer() {
         let task = TASK.replace("VALUE", "14s");
-        let found = problems(&format!(r#"{{ "say": "Shorten it.", {task} }}"#));
-        assert_eq!(found, ["lesson.steps[0].task.answer: does not solve the task"]);
+        let errors = problems(&format!(r#"{{ "say": "Shorten it.", {task} }}"#));
+        assert_eq!(errors, ["lesson.steps[0].task.answer: does not solve the task"]);
         let solved = TASK.replace("VALUE", "3s").replace("accepted\": 0", "accepted\": 1");
-        let found = problems(&format!(r#"{{ "say": "Shorten it.", {solved} }}"#));
-        assert_eq!(found[0], "lesson.steps[0].task: is already solved");
+        let errors = problems(&format!(r#"{{ "say": "Shorten it.", {solved} }}"#));
+        assert_eq!(errors[0], "lesson.steps[0].task: is already solved");
     }
 
     #[test]

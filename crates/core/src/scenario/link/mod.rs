@@ -65,7 +65,7 @@ pub enum LinkError {
     #[error("the link unpacks to more than the limit of {FILE_LIMIT} bytes")]
     DecompressionBomb,
     /// The payload is not a valid scenario file.
-    #[error("the link contains an invalid scenario:\n{}", first(.0))]
+    #[error("the link contains an invalid scenario:\n{}", summarize_errors(.0))]
     Scenario(#[from] Errors),
 }
 
@@ -125,12 +125,12 @@ pub fn decode(link: &str) -> Result<Document, LinkError> {
 /// copied from a sentence.
 pub fn trimmed(link: &str) -> &str {
     const CLOSING: &str = ".,;:!?…)]}>\"'`*|”’»」。，）";
-    let closing = |c: char| c.is_whitespace() || CLOSING.contains(c);
+    let is_closing = |c: char| c.is_whitespace() || CLOSING.contains(c);
     // Browsers percent-encode some punctuation: `"` becomes `%22`.
-    let escaped = link.find('%').unwrap_or(link.len());
-    let end = percent_decode_str(&link[escaped..]).decode_utf8_lossy();
-    let link = if end.chars().all(closing) { &link[..escaped] } else { link };
-    link.trim_end_matches(closing).trim_start()
+    let escape_start = link.find('%').unwrap_or(link.len());
+    let end = percent_decode_str(&link[escape_start..]).decode_utf8_lossy();
+    let link = if end.chars().all(is_closing) { &link[..escape_start] } else { link };
+    link.trim_end_matches(is_closing).trim_start()
 }
 
 /// Returns whether `text` looks like a URL or a `#` fragment.
@@ -182,12 +182,12 @@ fn inflate(bytes: &[u8]) -> Result<Vec<u8>, LinkError> {
 }
 
 /// Formats the first few errors and counts the rest.
-fn first(errors: &Errors) -> String {
+fn summarize_errors(errors: &Errors) -> String {
     const LIMIT: usize = 10;
-    let shown = Errors(errors.0.iter().take(LIMIT).cloned().collect());
+    let head = Errors(errors.0.iter().take(LIMIT).cloned().collect());
     match errors.0.len().saturating_sub(LIMIT) {
-        0 => shown.to_string(),
-        more => format!("{shown}\nand {more} more"),
+        0 => head.to_string(),
+        remaining => format!("{head}\nand {remaining} more"),
     }
 }
 
@@ -210,11 +210,11 @@ fn code_point(character: char) -> impl fmt::Display {
 /// Quotes the first few characters of `text` for an error message.
 fn excerpt(text: &str) -> String {
     const LIMIT: usize = 12;
-    let mut shown: String = text.chars().take(LIMIT).flat_map(char::escape_default).collect();
+    let mut head: String = text.chars().take(LIMIT).flat_map(char::escape_default).collect();
     if text.chars().nth(LIMIT).is_some() {
-        shown.push('…');
+        head.push('…');
     }
-    format!("`{shown}`")
+    format!("`{head}`")
 }
 
 #[cfg(test)]

@@ -101,11 +101,11 @@ impl Scenario {
     /// group, or if its writes go to a resource instead of the register.
     pub fn with_each_read_mode(&self) -> Vec<(ReadMode, Self)> {
         let group = self.group.as_ref().filter(|group| group.writes_to.is_none());
-        let with = |group: &Group, reads: ReadMode| {
+        let with_mode = |group: &Group, reads: ReadMode| {
             let group = Group { reads: Some(reads), ..group.clone() };
             (reads, Self { group: Some(group), ..self.clone() })
         };
-        let all = |group| ReadMode::ALL.into_iter().map(|reads| with(group, reads)).collect();
+        let all = |group| ReadMode::ALL.into_iter().map(|reads| with_mode(group, reads)).collect();
         group.map(all).unwrap_or_default()
     }
 

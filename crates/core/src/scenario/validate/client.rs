@@ -2,9 +2,9 @@
 
 use crate::client::MAX_REPEAT_DEPTH;
 use crate::protocol::LeaseOverrides;
-use crate::scenario::compile::defaults::{lease, slices};
+use crate::scenario::compile::defaults::{lease, throttle_slices};
 use crate::scenario::error::Path;
-use crate::scenario::program::{FlatKind, FlatOp, find, flatten};
+use crate::scenario::program::{FlatKind, FlatOp, find_step, flatten};
 use crate::scenario::validate::Validator;
 use crate::scenario::{Action, Client, Pause, PauseStart, Scenario, ServedBy, Step, Write, quoted};
 
@@ -81,7 +81,7 @@ impl<'a> Validator<'a> {
             Action::FenceOut { client, from } => {
                 if self.names.client(client).is_none() {
                     let known: Vec<&str> = self.names.clients().collect();
-                    self.unknown(&path.key("client"), client, "client", &known);
+                    self.report_unknown(&path.key("client"), client, "client", &known);
                 }
                 self.resource(path, "from", from.as_deref());
             }
@@ -115,7 +115,7 @@ impl<'a> Validator<'a> {
         let known: Vec<&str> = self.names.resources().collect();
         match name {
             Some(name) if self.names.resource(name).is_none() => {
-                self.unknown(&path.key(key), name, "resource", &known);
+                self.report_unknown(&path.key(key), name, "resource", &known);
             }
             None if known.is_empty() && !self.has_group => {
                 self.errors.add(path, "requires a resource, but the scenario has none");
@@ -134,7 +134,7 @@ impl<'a> Validator<'a> {
         self.pause_durations(path, pause);
         match &pause.start {
             PauseStart::At(at) => self.instant(&path.key("at"), Some(*at)),
-            PauseStart::After(step) if find(program, step).is_none() => {
+            PauseStart::After(step) if find_step(program, step).is_none() => {
                 let path = path.key("after");
                 let steps = step_names(program);
                 let message = format!(
@@ -151,17 +151,18 @@ impl<'a> Validator<'a> {
     /// Limits throttling slices, because the kernel steps through each one when pauses overlap.
     pub(super) fn throttling(&mut self, path: &Path<'_>, pauses: &[Pause]) {
         const MAX_SLICES: u64 = 1_000_000;
-        let throttled = pauses.iter().filter_map(|pause| Some((pause.duration, slices(pause)?)));
+        let throttled =
+            pauses.iter().filter_map(|pause| Some((pause.duration, throttle_slices(pause)?)));
         let counts = throttled.map(|(duration, (run, stall))| {
             let period = run.micros().saturating_add(stall.micros()).max(1);
             (1, duration.micros() / period + 1)
         });
-        let (n, found) =
-            counts.fold((0, 0_u64), |sum, one| (sum.0 + one.0, sum.1.saturating_add(one.1)));
-        if n > 1 && found > MAX_SLICES / n {
+        let (n, slice_count) =
+            counts.fold((0, 0_u64), |sum, item| (sum.0 + item.0, sum.1.saturating_add(item.1)));
+        if n > 1 && slice_count > MAX_SLICES / n {
             let max = MAX_SLICES / n;
             let message = format!(
-                "{n} cpu-throttle pauses must have at most {max} slices in total (found {found}); \
+                "{n} cpu-throttle pauses must have at most {max} slices in total (found {slice_count}); \
                  a single pause has no limit"
             );
             self.errors.add(path, message);

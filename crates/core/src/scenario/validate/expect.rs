@@ -14,36 +14,36 @@ pub(in crate::scenario) fn expectation(
 ) {
     let clients: Vec<&str> = scenario.clients.iter().map(|c| c.name.as_str()).collect();
     let resources: Vec<&str> = scenario.resources.iter().map(|r| r.name.as_str()).collect();
-    let mut known = |name: Option<&String>, noun: &str, known: &[&str], path: Path<'_>| {
+    let mut check_name = |name: Option<&String>, noun: &str, known: &[&str], path: Path<'_>| {
         if let Some(name) = name.filter(|name| !known.contains(&name.as_str())) {
             errors.add(path, format!("{} (found {})", unknown(name, noun, known), quoted(name)));
         }
     };
     let list = path.key("grants");
     for (i, grant) in expected.grants.iter().flatten().enumerate() {
-        known(grant.client.as_ref(), "client", &clients, list.item(i).key("client"));
+        check_name(grant.client.as_ref(), "client", &clients, list.item(i).key("client"));
     }
     let list = path.key("writes");
     for (i, write) in expected.writes.iter().flatten().enumerate() {
         let entry = list.item(i);
-        known(write.client.as_ref(), "client", &clients, entry.key("client"));
-        known(write.resource.as_ref(), "resource", &resources, entry.key("resource"));
+        check_name(write.client.as_ref(), "client", &clients, entry.key("client"));
+        check_name(write.resource.as_ref(), "resource", &resources, entry.key("resource"));
     }
     let replicas: Vec<&str> = scenario.nodes().iter().map(|node| node.name.as_str()).collect();
     let list = path.key("leaders");
     for (i, leader) in expected.leaders.iter().flatten().enumerate() {
-        known(leader.replica.as_ref(), "replica", &replicas, list.item(i).key("replica"));
+        check_name(leader.replica.as_ref(), "replica", &replicas, list.item(i).key("replica"));
     }
     let list = path.key("reads");
     for (i, read) in expected.reads.iter().flatten().enumerate() {
-        known(read.client.as_ref(), "client", &clients, list.item(i).key("client"));
+        check_name(read.client.as_ref(), "client", &clients, list.item(i).key("client"));
     }
     let list = path.key("data");
     for (name, _) in &expected.data {
-        known(Some(name), "resource", &resources, list.key(name));
+        check_name(Some(name), "resource", &resources, list.key(name));
     }
     let list = path.key("holder_at");
     for (at, holder) in &expected.holder_at {
-        known(holder.as_ref(), "client", &clients, list.key(&at.to_string()));
+        check_name(holder.as_ref(), "client", &clients, list.key(&at.to_string()));
     }
 }

@@ -44,7 +44,7 @@ impl Validator<'_> {
         if let Some(name) = &group.writes_to {
             let known: Vec<&str> = self.names.resources().collect();
             if !known.contains(&name.as_str()) {
-                self.unknown(&path.key("writes_to"), name, "resource", &known);
+                self.report_unknown(&path.key("writes_to"), name, "resource", &known);
             }
         }
         self.start(&path.key("start"), group);
@@ -70,11 +70,11 @@ impl Validator<'_> {
             let path = list.item(i);
             let key = path.key("name");
             self.node(&key, Some(&follower.name));
-            let found = quoted(&follower.name);
+            let name = quoted(&follower.name);
             if start.leader.as_ref() == Some(&follower.name) {
-                self.errors.add(key, format!("must not be the leader (found {found})"));
+                self.errors.add(key, format!("must not be the leader (found {name})"));
             } else if start.followers[..i].iter().any(|other| other.name == follower.name) {
-                self.errors.add(key, format!("duplicate follower {found}"));
+                self.errors.add(key, format!("duplicate follower {name}"));
             }
             self.duration(&path.key("heard"), follower.heard);
             self.duration(&path.key("first_timeout"), follower.first_timeout);
@@ -93,15 +93,15 @@ impl Validator<'_> {
             self.instant(&path.key("at"), Some(transfer.at));
             self.node(&path.key("from"), Some(&transfer.from));
             self.node(&path.key("to"), Some(&transfer.to));
-            let found = quoted(&transfer.from);
+            let leader = quoted(&transfer.from);
             if transfer.from == transfer.to {
                 let others: Vec<&str> =
                     self.names.nodes().filter(|name| transfer.from != *name).collect();
-                let message = format!("must be {} (found {found})", quoted_list(&others, "or"));
+                let message = format!("must be {} (found {leader})", quoted_list(&others, "or"));
                 self.errors.add(path.key("to"), message);
             }
             if group.transfers[..i].iter().any(|other| other.from == transfer.from) {
-                let message = format!("can transfer leadership only once (found {found} again)");
+                let message = format!("can transfer leadership only once (found {leader} again)");
                 self.errors.add(path.key("from"), message);
             }
         }

@@ -167,10 +167,9 @@ impl<'a> Validator<'a> {
             let path = list.item(i);
             self.pair(&path.key("between"), &link.between);
             self.duration(&path.key("one_way"), Some(link.one_way));
-            let [one, other] = &link.between;
-            if !seen.insert((one.min(other), one.max(other))) {
-                let message =
-                    format!("duplicate link between {} and {}", quoted(one), quoted(other));
+            let [a, b] = &link.between;
+            if !seen.insert((a.min(b), a.max(b))) {
+                let message = format!("duplicate link between {} and {}", quoted(a), quoted(b));
                 self.errors.add(path.key("between"), message);
             }
         }
@@ -198,11 +197,11 @@ impl<'a> Validator<'a> {
 
     fn process(&mut self, path: &Path<'_>, name: &str) {
         if self.names.process(name).is_none() {
-            self.unknown(path, name, "process", &self.names.processes().collect::<Vec<_>>());
+            self.report_unknown(path, name, "process", &self.names.processes().collect::<Vec<_>>());
         }
     }
 
-    fn unknown(&mut self, path: &Path<'_>, name: &str, noun: &str, known: &[&str]) {
+    fn report_unknown(&mut self, path: &Path<'_>, name: &str, noun: &str, known: &[&str]) {
         let message = if known.is_empty() {
             format!("must name a {noun}, but the scenario has none (found {})", quoted(name))
         } else {

@@ -21,11 +21,11 @@ impl Validator<'_> {
     }
 
     fn nodes(&mut self, path: &Path<'_>, service: &Service) {
-        let (found, max) = (service.nodes.len(), service.system.nodes.1.min(NODE_NAMES.len()));
-        if found > max {
+        let (count, max) = (service.nodes.len(), service.system.nodes.1.min(NODE_NAMES.len()));
+        if count > max {
             let title = service.system.title;
             let nodes = if max == 1 { "one node".to_owned() } else { format!("{max} nodes") };
-            let message = format!("must have at most {nodes} for the {title} (found {found})");
+            let message = format!("must have at most {nodes} for the {title} (found {count})");
             self.errors.add(path, message);
         }
         self.each_node(path, &service.nodes);
@@ -55,21 +55,21 @@ impl Validator<'_> {
     pub(super) fn node(&mut self, path: &Path<'_>, name: Option<&str>) {
         let Some(name) = name.filter(|name| self.names.node(name).is_none()) else { return };
         let known: Vec<&str> = self.names.nodes().collect();
-        self.unknown(path, name, "node", &known);
+        self.report_unknown(path, name, "node", &known);
     }
 
     /// Checks a value against the setting's declared range. `path` is that of the enclosing object.
     pub(super) fn setting(&mut self, path: &Path<'_>, setting: &Setting, value: Option<Value>) {
         let path = path.key(setting.key);
         match (setting.kind, value) {
-            (Kind::Duration { allow_zero: zero, .. }, Some(Value::Duration(duration))) => {
+            (Kind::Duration { allow_zero, .. }, Some(Value::Duration(duration))) => {
                 self.duration(&path, Some(duration));
-                if duration == Duration::ZERO && !zero {
+                if duration == Duration::ZERO && !allow_zero {
                     self.errors.add(path, "must be longer than 0s (found \"0s\")");
                 }
             }
-            (Kind::Number(max), Some(Value::Number(found))) if found > max => {
-                self.errors.add(path, too_large(max, found));
+            (Kind::Number(max), Some(Value::Number(number))) if number > max => {
+                self.errors.add(path, too_large(max, number));
             }
             _ => {}
         }
@@ -78,8 +78,8 @@ impl Validator<'_> {
 
 /// Returns an error message if `name` is not a valid process name.
 pub(super) fn name_error(name: &str) -> Option<String> {
-    let is_legal = |c: char| c.is_alphanumeric() || c == '-' || c == '_';
-    if name.is_empty() || !name.chars().all(is_legal) {
+    let is_allowed = |c: char| c.is_alphanumeric() || c == '-' || c == '_';
+    if name.is_empty() || !name.chars().all(is_allowed) {
         let found = quoted(name);
         return Some(format!("must consist of letters, digits, \"-\" and \"_\" (found {found})"));
     }

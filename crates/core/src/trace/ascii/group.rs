@@ -20,26 +20,27 @@ pub(super) fn client_row(
     client: ProcessId,
 ) -> Row {
     let mut row = Row::new(scale);
-    let mut draw_request = |is_write: bool, sent: Instant, answered: Option<(Instant, char)>| {
-        let until = answered.map_or(scale.end, |(at, _)| at);
-        row.fill(scale, TimeRange::new(sent, until), '.');
-        let column = scale.column(sent);
+    let mut draw_request = |is_write: bool, sent_at: Instant, response: Option<(Instant, char)>| {
+        let until = response.map_or(scale.end, |(at, _)| at);
+        row.fill(scale, TimeRange::new(sent_at, until), '.');
+        let column = scale.column(sent_at);
         row.0[column] = if is_write { 'w' } else { 'r' };
         // Shift the response right if it would overwrite its request.
-        if let Some((at, mark)) = answered {
+        if let Some((at, mark)) = response {
             let index = scale.column(at).max(column + 1).min(scale.width - 1);
             row.0[index] = mark;
         }
     };
     for op in group.operations.iter().filter(|op| op.client == client) {
-        draw_request(op.is_write, op.sent, op.completed_at.map(|at| (at, '+')));
+        draw_request(op.is_write, op.sent_at, op.completed_at.map(|at| (at, '+')));
     }
     for op in history.writes.iter().filter(|op| op.client == client) {
         let mark = if op.outcome == Outcome::Rejected { '-' } else { '+' };
         // A forwarded write starts when the client sent it to the leader.
-        let own = history.messages.iter().filter(|own| own.from == client && own.sent <= op.sent);
-        let sent = own.map(|own| own.sent).max().unwrap_or(op.sent);
-        draw_request(true, sent, Some((op.decided, mark)));
+        let requests =
+            history.messages.iter().filter(|m| m.from == client && m.sent_at <= op.sent_at);
+        let sent_at = requests.map(|request| request.sent_at).max().unwrap_or(op.sent_at);
+        draw_request(true, sent_at, Some((op.decided_at, mark)));
     }
     row
 }
@@ -52,10 +53,11 @@ pub(super) fn replica_rows(scale: &Scale, group: &GroupHistory, replica: Process
     }
     for lease in group.leases.iter().filter(|lease| lease.leader == replica) {
         // A leader transfer or step-down ends the lease early.
-        let given_up = group.lease_releases(replica);
-        let led = group.leaders().filter(|span| (span.replica, span.term) == (replica, lease.term));
+        let releases = group.lease_releases(replica);
+        let terms =
+            group.leaders().filter(|span| (span.replica, span.term) == (replica, lease.term));
         let ends =
-            given_up.chain(led.map(|span| span.range.to)).filter(|at| *at >= lease.range.from);
+            releases.chain(terms.map(|span| span.range.to)).filter(|at| *at >= lease.range.from);
         let until = ends.min().map_or(lease.range.to, |at| at.min(lease.range.to));
         lease_row.fill(scale, TimeRange::new(lease.range.from, until), '-');
     }

@@ -9,7 +9,7 @@ use crate::protocol::{Note, Outcome, RequestKind};
 use crate::time::{Duration, Instant, TimeRange};
 use crate::trace::describe::TimeFormat;
 use crate::trace::history::{History, QueueSlot};
-use crate::trace::listing::{COLUMNS, LONGEST_NAME, events};
+use crate::trace::listing::{COLUMNS, MAX_NAME_WIDTH, append_events};
 use crate::trace::{Role, RunInfo, Trace};
 
 const LEGEND: &str = "
@@ -18,57 +18,58 @@ const LEGEND: &str = "
   a acquire   n renew   c check   r read   w write   l release   t newest token?   f fence out
   [ ) actual holder   + accepted   - rejected   o deduplicated
 ";
-const OVERTIME: &str = "  : still held after its TTL\n";
-const LOCK_DELAY: &str = "  % not available yet (lock-delay)\n";
+const OVERTIME_LEGEND: &str = "  : still held after its TTL\n";
+const LOCK_DELAY_LEGEND: &str = "  % not available yet (lock-delay)\n";
 
 /// Renders a time axis, one lane per process, a legend and the list of events.
 pub fn ascii(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
     let names = run_info.names.iter().map(|name| name.chars().count());
-    let label = names.max().unwrap_or(0).clamp(4, LONGEST_NAME) + 2;
-    let scale = Scale { end: history.end, width: COLUMNS - label };
+    let label_width = names.max().unwrap_or(0).clamp(4, MAX_NAME_WIDTH) + 2;
+    let scale = Scale { end: history.end, width: COLUMNS - label_width };
     let mut text = String::new();
     // A lane's name is written next to its first row.
     let mut lane = |name: &str, rows: &[Row]| {
         for (index, row) in rows.iter().enumerate() {
             let name = if index == 0 { name } else { "" };
-            let line = format!("{name:<label$.LONGEST_NAME$}{}", String::from_iter(&row.0));
+            let line = format!("{name:<label_width$.MAX_NAME_WIDTH$}{}", String::from_iter(&row.0));
             let _ = writeln!(text, "{}", line.trim_end());
         }
     };
     lane("", &axis(&scale, run_info.time));
     let lease = lease_row(run_info, &scale, history);
     for process in run_info.clients().chain(run_info.nodes()).chain(run_info.resources()) {
-        let (name, paused) = (run_info.name(process), pauses(run_info, &scale, history, process));
+        let (name, pause_marks) =
+            (run_info.name(process), pause_row(run_info, &scale, history, process));
         match (run_info.role(process), &history.group) {
-            (Role::Client, None) => lane(name, &client_rows(&scale, history, process, paused)),
+            (Role::Client, None) => lane(name, &client_rows(&scale, history, process, pause_marks)),
             (Role::Client, Some(group)) => {
-                lane(name, &[group::client_row(&scale, history, group, process).over(paused)]);
+                lane(name, &[group::client_row(&scale, history, group, process).over(pause_marks)]);
             }
             (Role::Service, Some(group)) => {
                 let [role, lease] = group::replica_rows(&scale, group, process);
-                lane(name, &[paused.over(role), lease]);
+                lane(name, &[pause_marks.over(role), lease]);
             }
             // The lease is drawn once, whichever node granted it.
             (Role::Service, None) if process == run_info.service() => {
-                lane(name, &[lease.clone().over(paused)]);
+                lane(name, &[lease.clone().over(pause_marks)]);
                 for (index, row) in queue_rows(run_info, &scale, history).into_iter().enumerate() {
                     lane(if index == 0 { " next" } else { " then" }, &[row]);
                 }
             }
-            (Role::Service, None) => lane(name, &[paused]),
+            (Role::Service, None) => lane(name, &[pause_marks]),
             (Role::Resource(_), _) => {
-                lane(name, &[resource_row(run_info, &scale, history, process).over(paused)]);
+                lane(name, &[resource_row(run_info, &scale, history, process).over(pause_marks)]);
             }
         }
     }
     text.push_str(if history.group.is_some() { group::LEGEND } else { LEGEND });
-    for (mark, meaning) in [(':', OVERTIME), ('%', LOCK_DELAY)] {
+    for (mark, meaning) in [(':', OVERTIME_LEGEND), ('%', LOCK_DELAY_LEGEND)] {
         if lease.0.contains(&mark) {
             text.push_str(meaning);
         }
     }
     text.push('\n');
-    events(&mut text, run_info, trace, history, label);
+    append_events(&mut text, run_info, trace, history, label_width);
     text
 }
 
@@ -85,7 +86,7 @@ impl Scale {
     }
 
     /// Returns a round tick interval that leaves room for the labels.
-    fn tick(&self) -> Duration {
+    fn tick_interval(&self) -> Duration {
         let min_step = self.end.micros() * 8 / self.width as u64;
         let steps = [1, 2, 5].into_iter().cycle();
         let decades = (0..).flat_map(|power| [10_u64.pow(power); 3]);
@@ -103,9 +104,9 @@ impl Row {
         Self(vec![' '; scale.width])
     }
 
-    fn fill(&mut self, scale: &Scale, range: TimeRange, with: char) {
+    fn fill(&mut self, scale: &Scale, range: TimeRange, mark: char) {
         let (from, to) = (scale.column(range.from), scale.column(range.to));
-        self.0[from..to.max(from + 1)].fill(with);
+        self.0[from..to.max(from + 1)].fill(mark);
     }
 
     fn put(&mut self, scale: &Scale, at: Instant, mark: char) {
@@ -119,31 +120,31 @@ impl Row {
         }
     }
 
-    /// Draws a band with the first label that fits. `after` is the part past the TTL. Labels are
+    /// Draws a band with the first label that fits. `overtime` is the part past the TTL. Labels are
     /// never truncated, because a partial token would read as a different number.
     fn band(
         &mut self,
         scale: &Scale,
-        (range, after): (TimeRange, Option<TimeRange>),
+        (range, overtime): (TimeRange, Option<TimeRange>),
         has_ended: bool,
         labels: &[String],
     ) {
         let (from, to) = (scale.column(range.from), scale.column(range.to));
         self.fill(scale, range, '=');
-        if let Some(after) = after {
-            self.fill(scale, after, ':');
+        if let Some(overtime) = overtime {
+            self.fill(scale, overtime, ':');
         }
-        let room = to.saturating_sub(from + usize::from(has_ended)).max(1);
-        let fits = labels.iter().find(|text| text.chars().count() <= room);
-        self.write(from, fits.map_or("[", String::as_str));
+        let width = to.saturating_sub(from + usize::from(has_ended)).max(1);
+        let label = labels.iter().find(|text| text.chars().count() <= width);
+        self.write(from, label.map_or("[", String::as_str));
         if has_ended && to > from {
             self.0[to - 1] = ')';
         }
     }
 
-    /// Returns whether the `length` cells starting at `column` are blank.
-    fn has_room(&self, column: usize, length: usize) -> bool {
-        self.0.get(column..column + length).is_some_and(|cells| cells.iter().all(|c| *c == ' '))
+    /// Returns whether the `len` cells starting at `column` are blank.
+    fn has_room(&self, column: usize, len: usize) -> bool {
+        self.0.get(column..column + len).is_some_and(|cells| cells.iter().all(|c| *c == ' '))
     }
 
     /// Overlays this row on `under`, which shows through blank cells.
@@ -161,7 +162,7 @@ impl Row {
 fn axis(scale: &Scale, time: TimeFormat) -> [Row; 2] {
     let (mut numbers, mut ticks) = (Row::new(scale), Row::new(scale));
     ticks.0.fill('-');
-    let step = scale.tick();
+    let step = scale.tick_interval();
     let mut at = Instant::ZERO;
     while at <= scale.end {
         let number = time.exact(at).replace('\u{a0}', "");
@@ -180,24 +181,24 @@ fn axis(scale: &Scale, time: TimeFormat) -> [Row; 2] {
 /// Draws a client's beliefs and, below them, its actions.
 fn client_rows(scale: &Scale, history: &History, client: ProcessId, mut actions: Row) -> [Row; 2] {
     let mut beliefs = Row::new(scale);
-    let own = &history.clients[client.index()];
-    for wait in own.waits.iter().filter(|wait| !wait.range.is_empty()) {
+    let client_history = &history.clients[client.index()];
+    for wait in client_history.waits.iter().filter(|wait| !wait.range.is_empty()) {
         beliefs.fill(scale, wait.range, '.');
     }
     let parts: Vec<_> =
-        own.beliefs.iter().flat_map(|belief| history.belief_parts(belief)).collect();
-    for (mark, shown) in [('=', true), ('!', false)] {
-        for (range, _) in parts.iter().filter(|(_, is_correct)| *is_correct == shown) {
+        client_history.beliefs.iter().flat_map(|belief| history.belief_parts(belief)).collect();
+    for (mark, correct) in [('=', true), ('!', false)] {
+        for (range, _) in parts.iter().filter(|(_, is_correct)| *is_correct == correct) {
             beliefs.fill(scale, *range, mark);
         }
     }
     let requests = history.messages.iter().filter(|message| message.from == client);
     let mut marks: Vec<(RecordId, _, char)> = requests
         .filter_map(|request| {
-            Some((request.record, request.sent, request_mark(request.name.kind)?))
+            Some((request.record, request.sent_at, request_mark(request.name.kind)?))
         })
         .collect();
-    marks.extend(own.notes.iter().filter_map(|entry| {
+    marks.extend(client_history.notes.iter().filter_map(|entry| {
         let mark = match entry.note {
             Note::Checked { at_service: false, .. } | Note::CacheRead { .. } => 'c',
             Note::Exited { .. } => 'x',
@@ -227,7 +228,7 @@ const fn request_mark(kind: RequestKind) -> Option<char> {
 }
 
 /// Draws a process's pauses and outages.
-fn pauses(run_info: &RunInfo, scale: &Scale, history: &History, process: ProcessId) -> Row {
+fn pause_row(run_info: &RunInfo, scale: &Scale, history: &History, process: ProcessId) -> Row {
     let mut row = Row::new(scale);
     let is_throttled = |pause: u16| {
         run_info.pauses.get(usize::from(pause)).is_some_and(|info| info.slices.is_some())
@@ -258,8 +259,8 @@ fn lease_row(run_info: &RunInfo, scale: &Scale, history: &History) -> Row {
     for (grant, range, has_ended) in held {
         let token = grant.token.map_or(String::new(), |token| token.to_string());
         let labels = [format!("[{token} {}", run_info.name(grant.client)), format!("[{token}")];
-        let over = grant.overtime().filter(|over| over.to == range.to);
-        row.band(scale, (range, over), has_ended, &labels);
+        let overtime = grant.overtime().filter(|overtime| overtime.to == range.to);
+        row.band(scale, (range, overtime), has_ended, &labels);
     }
     row
 }
@@ -268,14 +269,14 @@ fn lease_row(run_info: &RunInfo, scale: &Scale, history: &History) -> Row {
 fn queue_rows(run_info: &RunInfo, scale: &Scale, history: &History) -> Vec<Row> {
     let row_count = history.max_queue_len().min(3);
     let mut rows = vec![Row::new(scale); row_count];
-    for QueueSlot { position: index, waiters: who, range } in history.queue_slots(row_count) {
-        let row = &mut rows[index];
+    for QueueSlot { position, waiters, range } in history.queue_slots(row_count) {
+        let row = &mut rows[position];
         row.fill(scale, range, '.');
-        let names: Vec<&str> = who.iter().map(|waiter| run_info.name(waiter.client)).collect();
+        let names: Vec<&str> = waiters.iter().map(|waiter| run_info.name(waiter.client)).collect();
         let (from, to) = (scale.column(range.from), scale.column(range.to));
         let labels = [names.join(", "), format!("+{}", names.len())];
-        let room = to.saturating_sub(from).max(1);
-        if let Some(text) = labels.iter().find(|text| text.chars().count() <= room) {
+        let width = to.saturating_sub(from).max(1);
+        if let Some(text) = labels.iter().find(|text| text.chars().count() <= width) {
             row.write(from, text);
         }
     }
@@ -296,13 +297,13 @@ fn resource_row(run_info: &RunInfo, scale: &Scale, history: &History, resource: 
             (Outcome::Rejected, _) => '-',
             (Outcome::Deduplicated, _) => 'o',
         };
-        row.put(scale, operation.decided, mark);
+        row.put(scale, operation.decided_at, mark);
     }
     let mut last = None;
     for operation in operations {
         let token = operation.token.filter(|_| run_info.sees_tokens(resource));
         let text = token.map_or(String::new(), |token| token.to_string());
-        let column = scale.column(operation.decided) + 1;
+        let column = scale.column(operation.decided_at) + 1;
         if token != last && row.has_room(column, text.len() + 1) {
             row.write(column, &text);
             last = token;
@@ -320,7 +321,7 @@ mod tests {
         let ticks = [(40, 5), (5_000, 500), (22_000, 2_000), (100_000, 10_000)];
         for (until, tick) in ticks.map(|(until, tick)| (until * 1000, tick)) {
             let scale = Scale { end: Instant::from_micros(until), width: 90 };
-            assert_eq!(scale.tick(), Duration::from_millis(tick), "{until}");
+            assert_eq!(scale.tick_interval(), Duration::from_millis(tick), "{until}");
         }
     }
 
@@ -330,11 +331,11 @@ mod tests {
             let scale = Scale { end: Instant::from_micros(until), width: 90 };
             let [numbers, ticks] = axis(&scale, TimeFormat::default());
             let at_ticks = numbers.0.iter().zip(&ticks.0).filter(|(_, tick)| **tick == '|');
-            let shown = at_ticks.filter(|(number, _)| **number != ' ').count();
+            let label_count = at_ticks.filter(|(number, _)| **number != ' ').count();
             let text: String = numbers.0.iter().collect();
             let words = text.split_whitespace().filter(|word| word.starts_with(char::is_numeric));
-            assert!(shown > 2, "{text}");
-            assert_eq!(words.count(), shown, "{text}");
+            assert!(label_count > 2, "{text}");
+            assert_eq!(words.count(), label_count, "{text}");
         }
     }
 }

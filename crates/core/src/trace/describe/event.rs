@@ -8,8 +8,8 @@ use crate::protocol::{
 };
 use crate::time::Instant;
 use crate::trace::describe::{
-    TimeFormat, clock_step, duration, exit_cause, grant_end, group, loss_cause, loss_sign,
-    pause_effect, pause_subject, process, quoted, refusal,
+    TimeFormat, clock_step, denial, duration, exit_cause, grant_end, group, loss_cause,
+    loss_signal, pause_effect, pause_subject, process, quoted,
 };
 use crate::trace::history::{History, Message, PauseSpan};
 use crate::trace::{Record, RecordKind, RunInfo};
@@ -69,13 +69,15 @@ impl EventFormatter<'_> {
         let text = match &record.kind {
             RecordKind::Sent { .. } => {
                 let message = self.history.message(record.number);
-                message.map_or("sends a message".to_owned(), |message| self.sent(message, subject))
+                message.map_or("sends a message".to_owned(), |message| {
+                    self.describe_send(message, subject)
+                })
             }
             RecordKind::Delivered { from, label, .. } => {
                 let name = MessageName::from_label(*label);
-                let is_notice = matches!(name.kind, RequestKind::Event | RequestKind::Peer);
+                let is_notification = matches!(name.kind, RequestKind::Event | RequestKind::Peer);
                 let (from, message) = (process(run_info, *from), self.message(record, name));
-                match (self.is_paused(record), is_notice) {
+                match (self.is_paused(record), is_notification) {
                     (true, true) => {
                         format!("{subject} is paused: a message from {from} has to wait")
                     }
@@ -84,9 +86,9 @@ impl EventFormatter<'_> {
                     (false, false) => format!("{subject} receives {message}"),
                 }
             }
-            RecordKind::Lost { label, reason: why, .. } => {
+            RecordKind::Lost { label, reason, .. } => {
                 let message = self.message(record, MessageName::from_label(*label));
-                format!("{subject} never receives {message} {}", loss_cause(*why))
+                format!("{subject} never receives {message} {}", loss_cause(*reason))
             }
             RecordKind::PauseStarted { pause, until } => {
                 let Some(info) = run_info.pauses.get(usize::from(*pause)) else {
@@ -111,9 +113,9 @@ impl EventFormatter<'_> {
 
     /// Formats a message's name, value and arrival time. Returns `None` for other records.
     pub fn details(&self, record: &Record) -> Option<String> {
-        let (label, payload, arrives) = match &record.kind {
-            RecordKind::Sent { label, payload, arrives_at: arrives, .. } => {
-                (label, Some(payload), Some(arrives))
+        let (label, payload, arrives_at) = match &record.kind {
+            RecordKind::Sent { label, payload, arrives_at, .. } => {
+                (label, Some(payload), Some(arrives_at))
             }
             RecordKind::Delivered { label, .. } | RecordKind::Lost { label, .. } => {
                 (label, None, None)
@@ -128,7 +130,7 @@ impl EventFormatter<'_> {
                 text.push_str(&format!(", key {}", quoted(self.run_info.key(key))));
             }
         }
-        match arrives {
+        match arrives_at {
             Some(Some(at)) => {
                 text.push_str(&format!(", arrives at {}", (self.time)(self.run_info.time, *at)))
             }
@@ -169,7 +171,7 @@ impl EventFormatter<'_> {
     }
 
     /// Describes a sent message in the same way as [`Self::clause`].
-    pub fn sent(&self, message: &Message, subject: &str) -> String {
+    pub fn describe_send(&self, message: &Message, subject: &str) -> String {
         let to = process(self.run_info, message.to);
         let again = if message.name.attempt > 1 { " again" } else { "" };
         match &message.payload {
@@ -177,7 +179,7 @@ impl EventFormatter<'_> {
             Payload::Renew { .. } => format!("{subject} asks to renew its lease{again}"),
             Payload::KeepWaiting { .. } => format!("{subject} asks to stay in the queue{again}"),
             Payload::Withdraw { .. } => format!("{subject} withdraws its lock request"),
-            Payload::TtlAdjusted { ttl } => format!("{subject} gives {to} {}", ttl_given(*ttl)),
+            Payload::TtlAdjusted { ttl } => format!("{subject} gives {to} {}", describe_ttl(*ttl)),
             Payload::Release { .. } => format!("{subject} releases the lease{again}"),
             Payload::Check { .. } => {
                 format!("{subject} asks whether it still holds the lease{again}")
@@ -202,18 +204,18 @@ impl EventFormatter<'_> {
             Payload::LockFree => format!("{subject} tells {to} that the lock may be free"),
             Payload::Disconnected => format!("{subject} is disconnected from {to}"),
             Payload::Rollback { .. } => format!("{subject} cancels its request to {to}"),
-            Payload::Peer { description: what, .. } => format!("{subject} to {to}: {what}"),
+            Payload::Peer { description, .. } => format!("{subject} to {to}: {description}"),
             Payload::Raft(message) => {
                 format!("{subject} to {to}: {}", group::describe_message(message))
             }
             Payload::Redirect { node } => {
                 format!("{subject} tells {to} to ask {}", self.run_info.name(*node))
             }
-            answer => {
-                let holder = self.history.holder_at(message.sent);
+            response => {
+                let holder = self.history.holder_at(message.sent_at);
                 let holder = holder.map(|grant| self.run_info.name(grant.client));
                 let errors = &self.run_info.errors;
-                format!("{subject} answers {to}: {}", describe_response(errors, answer, holder))
+                format!("{subject} answers {to}: {}", describe_response(errors, response, holder))
             }
         }
     }
@@ -248,15 +250,15 @@ impl EventFormatter<'_> {
                 format!("{subject} learns that it holds the lease{}", with_token(*token))
             }
             Note::RenewalConfirmed { .. } => format!("{subject} learns that its lease was renewed"),
-            Note::BeliefEnded { reason: why, .. } => {
+            Note::BeliefEnded { reason, .. } => {
                 format!(
                     "{subject} no longer believes that it holds the lease: {}",
-                    belief_end(*why)
+                    belief_end(*reason)
                 )
             }
             Note::InDoubt { .. } => format!("{subject} is no longer sure that it holds the lease"),
-            Note::LossDetected { signal: how, .. } => {
-                format!("{subject} learns that its lease is gone: {}", loss_sign(*how))
+            Note::LossDetected { signal, .. } => {
+                format!("{subject} learns that its lease is gone: {}", loss_signal(*signal))
             }
             Note::Checked { at_service: true, holds: true } => {
                 format!("{subject} learns that it still holds the lease")
@@ -285,9 +287,9 @@ impl EventFormatter<'_> {
                     request(timed_out.kind)
                 )
             }
-            Note::Exited { reason: why } => format!("{subject} exits: {}", exit_cause(*why)),
+            Note::Exited { reason } => format!("{subject} exits: {}", exit_cause(*reason)),
             Note::ProgramRestarted => format!("{subject} restarts its program"),
-            Note::Decided(decision) => self.decided(subject, decision),
+            Note::Decided(decision) => self.describe_decision(subject, decision),
             Note::FencedOut { client } => format!("{subject} fences out {}", name(*client)),
             _ => self.service_note(record, subject, note, refers_to),
         }
@@ -320,10 +322,10 @@ impl EventFormatter<'_> {
             Note::Dequeued { client } => {
                 format!("{subject} removes {} from its waiters", name(*client))
             }
-            Note::Denied { client, request: kind, reason: why } => {
+            Note::Denied { client, request: kind, reason } => {
                 let holder = self.history.holder_at(record.at).map(|grant| name(grant.client));
-                let why = refusal(&self.run_info.errors, *why, holder);
-                format!("{subject} denies {}'s {}: {why}", name(*client), request(*kind))
+                let reason = denial(&self.run_info.errors, *reason, holder);
+                format!("{subject} denies {}'s {}: {reason}", name(*client), request(*kind))
             }
             Note::Renewed { grant } => {
                 let until = refers_to.map_or(String::new(), |_| format!(" {until}"));
@@ -356,7 +358,7 @@ impl EventFormatter<'_> {
         }
     }
 
-    fn decided(&self, subject: &str, decision: &Decision) -> String {
+    fn describe_decision(&self, subject: &str, decision: &Decision) -> String {
         let noun = if decision.is_write { "write" } else { "read" };
         let operation = format!("{}'s {noun}", self.run_info.name(decision.client));
         let highest = decision.highest_before;
@@ -385,47 +387,47 @@ impl EventFormatter<'_> {
     }
 }
 
-fn ttl_given(ttl: Ttl) -> String {
+fn describe_ttl(ttl: Ttl) -> String {
     match ttl.duration() {
-        Some(length) => format!("a TTL of {}", duration(length)),
+        Some(value) => format!("a TTL of {}", duration(value)),
         None => "a lease with no expiry".to_owned(),
     }
 }
 
 /// Describes a response. `holder` is the lease holder at the time it was sent.
 fn describe_response(errors: &ErrorNames, payload: &Payload, holder: Option<&str>) -> String {
-    let decided = |outcome: Outcome, reason: Option<Reason>| match reason {
+    let describe_outcome = |outcome: Outcome, reason: Option<Reason>| match reason {
         Some(reason) => format!("{}: {}", outcome.keyword(), reason.keyword()),
         None => outcome.keyword().to_owned(),
     };
     match payload {
         Payload::Granted { token, .. } => format!("granted{}", with_token(*token)),
         Payload::Record(LockRecord { identity: None, .. }) => "nobody holds it".to_owned(),
-        Payload::Record(_) => refusal(&ErrorNames::NONE, DenialReason::Held, holder),
+        Payload::Record(_) => denial(&ErrorNames::NONE, DenialReason::Held, holder),
         Payload::Vote { .. } => "yes".to_owned(),
-        Payload::HeldFor { .. } => format!("no, {}", refusal(errors, DenialReason::Held, holder)),
+        Payload::HeldFor { .. } => format!("no, {}", denial(errors, DenialReason::Held, holder)),
         Payload::Queued => "queued".to_owned(),
         Payload::Renewed { .. } => "renewed".to_owned(),
         Payload::Released { .. } => "released".to_owned(),
         Payload::StillHeld { .. } => "released once, still held".to_owned(),
-        Payload::Denied { reason: why } => format!("no, {}", refusal(errors, *why, holder)),
+        Payload::Denied { reason } => format!("no, {}", denial(errors, *reason, holder)),
         Payload::CheckResponse { holds } => yes_no(*holds).to_owned(),
         Payload::LatestToken { token: Some(token) } => format!("token {token}"),
         Payload::LatestToken { token: None } => "there is none".to_owned(),
         Payload::ReadResponse { rejection: Some(reason), .. } => {
-            decided(Outcome::Rejected, Some(*reason))
+            describe_outcome(Outcome::Rejected, Some(*reason))
         }
-        Payload::WriteResponse { outcome, reason, .. } => decided(*outcome, *reason),
+        Payload::WriteResponse { outcome, reason, .. } => describe_outcome(*outcome, *reason),
         Payload::ReadResponse { .. } => "the data".to_owned(),
         _ => "done".to_owned(),
     }
 }
 
 /// Describes why a client stopped believing it held the lease.
-pub const fn belief_end(why: BeliefEnd) -> &'static str {
-    match why {
+pub const fn belief_end(reason: BeliefEnd) -> &'static str {
+    match reason {
         BeliefEnd::Released => "it released the lease",
-        BeliefEnd::Lost(how) => loss_sign(how),
+        BeliefEnd::Lost(signal) => loss_signal(signal),
         BeliefEnd::Exited => "its program ended",
         BeliefEnd::Crashed => "it crashed",
         BeliefEnd::Replaced => "it was granted the lease again",

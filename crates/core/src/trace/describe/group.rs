@@ -77,13 +77,16 @@ pub(super) fn describe_note(
             };
             format!("{subject} applies entry {index}, {description}")
         }
-        RaftNote::ReadServed { client, quorum_confirmed: asked_majority, .. } => {
-            let how = if asked_majority {
+        RaftNote::ReadServed { client, quorum_confirmed, .. } => {
+            let quorum_phrase = if quorum_confirmed {
                 "after asking a majority"
             } else {
                 "without asking a majority"
             };
-            format!("{subject} answers {}'s read from its copy {how}", run_info.name(client))
+            format!(
+                "{subject} answers {}'s read from its copy {quorum_phrase}",
+                run_info.name(client)
+            )
         }
         RaftNote::TransferStarted { to, keeps_lease } => {
             let lease = if keeps_lease { "keeps" } else { "gives up" };

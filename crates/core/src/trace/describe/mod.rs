@@ -37,9 +37,9 @@ pub fn list<S: AsRef<str>>(names: &[S]) -> String {
 pub fn quoted(text: &str) -> String {
     const MAX_CHARS: usize = 48;
     let line = text.lines().next().unwrap_or_default();
-    let cut: String = line.chars().take(MAX_CHARS).collect();
-    let more = if cut.len() < text.len() { "…" } else { "" };
-    format!("“{cut}{more}”")
+    let prefix: String = line.chars().take(MAX_CHARS).collect();
+    let ellipsis = if prefix.len() < text.len() { "…" } else { "" };
+    format!("“{prefix}{ellipsis}”")
 }
 
 /// Replaces non-breaking spaces, so that a search for "15.3 s" matches.
@@ -124,7 +124,7 @@ pub fn activity(run_info: &RunInfo, client: ProcessId, activity: Activity) -> St
         ClientStatus::AwaitingResponse(kind) => {
             format!("waiting for the response to its {}", request(kind))
         }
-        ClientStatus::Exited(why) => format!("stopped: {}", exit_cause(why)),
+        ClientStatus::Exited(reason) => format!("stopped: {}", exit_cause(reason)),
         ClientStatus::Finished => "finished, idle".to_owned(),
         ClientStatus::Step(index) => match step(index.index()).map_or("", |step| step.kind) {
             "work" => "working".to_owned(),
@@ -170,21 +170,21 @@ pub fn pause_subject(pause: &PauseInfo, name: &str) -> String {
 }
 
 /// Describes a pause, as a phrase that follows "is" or "was": "paused for 11.0 s (GC pause)".
-pub fn pause_effect(pause: &PauseInfo, length: Duration) -> String {
+pub fn pause_effect(pause: &PauseInfo, span: Duration) -> String {
     let effect = if pause.slices.is_some() { "throttled" } else { "paused" };
     let clock = if pause.stops_clock { ", which also stops its monotonic clock" } else { "" };
-    format!("{effect} for {} ({}{clock})", duration(length), pause_cause(pause.cause))
+    format!("{effect} for {} ({}{clock})", duration(span), pause_cause(pause.cause))
 }
 
 /// Describes a wall clock step: "back by 20.0 s".
-pub fn clock_step(by: Offset) -> String {
-    let direction = if by.micros() < 0 { "back" } else { "forward" };
-    format!("{direction} by {}", duration(Duration::from_micros(by.micros().unsigned_abs())))
+pub fn clock_step(offset: Offset) -> String {
+    let direction = if offset.micros() < 0 { "back" } else { "forward" };
+    format!("{direction} by {}", duration(Duration::from_micros(offset.micros().unsigned_abs())))
 }
 
 /// Describes why a message was lost, starting with "because".
-pub const fn loss_cause(why: LossCause) -> &'static str {
-    match why {
+pub const fn loss_cause(cause: LossCause) -> &'static str {
+    match cause {
         LossCause::Partition => "because of a partition",
         LossCause::Dropped => "because the network dropped it",
         LossCause::ReceiverDown => "because the receiver was down",
@@ -192,8 +192,8 @@ pub const fn loss_cause(why: LossCause) -> &'static str {
 }
 
 /// Describes why a program exited early.
-pub const fn exit_cause(why: ExitCause) -> &'static str {
-    match why {
+pub const fn exit_cause(cause: ExitCause) -> &'static str {
+    match cause {
         ExitCause::Step => "it reached an exit step",
         ExitCause::CheckFailed => "its check failed",
         ExitCause::NotGranted => "it was not granted the lock",
@@ -204,16 +204,16 @@ pub const fn exit_cause(why: ExitCause) -> &'static str {
 }
 
 /// Describes an exit as a verb phrase: "exited because its check failed".
-pub fn exited(why: ExitCause) -> String {
-    match why {
+pub fn exited(cause: ExitCause) -> String {
+    match cause {
         ExitCause::Step => "exited".to_owned(),
-        why => format!("exited because {}", exit_cause(why)),
+        cause => format!("exited because {}", exit_cause(cause)),
     }
 }
 
 /// Describes how a client learned that it had lost its lease.
-pub const fn loss_sign(how: LossSignal) -> &'static str {
-    match how {
+pub const fn loss_signal(signal: LossSignal) -> &'static str {
+    match signal {
         LossSignal::RenewalDenied => "its renewal was denied",
         LossSignal::CheckFailed => "its check failed",
         LossSignal::ReleaseDenied => "its release was denied",
@@ -235,15 +235,15 @@ pub const fn session(names: &SessionNames, state: SessionState) -> &'static str 
 }
 
 /// Describes why the lock service denied a request. `holder` is the lease holder at the time.
-pub fn refusal(errors: &ErrorNames, why: DenialReason, holder: Option<&str>) -> String {
-    let clause = match why {
+pub fn denial(errors: &ErrorNames, reason: DenialReason, holder: Option<&str>) -> String {
+    let clause = match reason {
         DenialReason::Held => format!("{} holds it", holder.unwrap_or("somebody else")),
         DenialReason::Expired => "its lease has expired".to_owned(),
         DenialReason::NotHolder => "it is not the holder".to_owned(),
         DenialReason::LockDelay => "the lock is not available yet (lock-delay)".to_owned(),
         DenialReason::Disconnected => "the connection was closed".to_owned(),
     };
-    clause + &parenthesized(errors.for_denial(why))
+    clause + &parenthesized(errors.for_denial(reason))
 }
 
 /// Returns " ({error})", or an empty string if `error` is empty.
@@ -252,8 +252,8 @@ pub fn parenthesized(error: &str) -> String {
 }
 
 /// Describes how a lease ended.
-pub const fn grant_end(by: GrantEnd) -> &'static str {
-    match by {
+pub const fn grant_end(cause: GrantEnd) -> &'static str {
+    match cause {
         GrantEnd::Expiry => "it expired",
         GrantEnd::Release => "it was released",
         GrantEnd::Reacquired => "the same identity acquired it again",

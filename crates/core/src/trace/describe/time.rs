@@ -15,7 +15,7 @@ pub struct TimeFormat {
 impl TimeFormat {
     /// Formats an instant, rounded for display: "15.3 s", "2 min 5 s" or "03:00:15.3".
     pub fn instant(self, at: Instant) -> String {
-        self.clock_time(at, SECOND / 10).unwrap_or_else(|| time(at.micros()))
+        self.clock_time(at, SECOND / 10).unwrap_or_else(|| format_micros(at.micros()))
     }
 
     /// Formats an instant to a hundredth of a second: "1.15 s" or "03:00:01.15".
@@ -52,11 +52,11 @@ pub fn time_of_day(since_midnight: Duration) -> String {
 }
 
 /// Formats a duration, rounded for display: "4.1 s", "0.25 s", "12 ms".
-pub fn duration(length: Duration) -> String {
-    time(length.micros())
+pub fn duration(duration: Duration) -> String {
+    format_micros(duration.micros())
 }
 
-fn time(micros: u64) -> String {
+fn format_micros(micros: u64) -> String {
     match micros {
         0 => "0.0\u{a0}s".to_owned(),
         1..1000 => format!("{micros}\u{a0}µs"),
@@ -141,16 +141,17 @@ mod tests {
 
     #[test]
     fn hundredths_are_rounded() {
-        let shown = |micros| plain(&TimeFormat::default().hundredths(Instant::from_micros(micros)));
-        assert_eq!((shown(0), shown(1_154_381)), ("0.00 s".to_owned(), "1.15 s".to_owned()));
-        assert_eq!(shown(1_995_000), "2.00 s");
+        let render =
+            |micros| plain(&TimeFormat::default().hundredths(Instant::from_micros(micros)));
+        assert_eq!((render(0), render(1_154_381)), ("0.00 s".to_owned(), "1.15 s".to_owned()));
+        assert_eq!(render(1_995_000), "2.00 s");
     }
 
     #[test]
     fn exact_instants_have_every_decimal() {
-        let shown = |micros| plain(&TimeFormat::default().exact(Instant::from_micros(micros)));
-        assert_eq!(shown(0), "0.0 s");
-        assert_eq!(shown(15_301_000), "15.301 s");
-        assert_eq!(shown(1_800_000_001), "1800.000001 s");
+        let render = |micros| plain(&TimeFormat::default().exact(Instant::from_micros(micros)));
+        assert_eq!(render(0), "0.0 s");
+        assert_eq!(render(15_301_000), "15.301 s");
+        assert_eq!(render(1_800_000_001), "1800.000001 s");
     }
 }

@@ -41,7 +41,7 @@ pub(super) struct Progress {
     waits_for_lock: bool,
     pauses: Vec<u16>,
     is_down: bool,
-    exited: Option<ExitCause>,
+    exit_cause: Option<ExitCause>,
     is_finished: bool,
 }
 
@@ -70,13 +70,13 @@ impl Progress {
             RecordKind::Restarted => {
                 *self = Self { pauses: std::mem::take(&mut self.pauses), ..Self::default() };
             }
-            RecordKind::Note { note, .. } => self.note(note),
+            RecordKind::Note { note, .. } => self.on_note(note),
             _ => {}
         }
     }
 
-    fn note(&mut self, note: Note) {
-        match note {
+    fn on_note(&mut self, on_note: Note) {
+        match on_note {
             Note::StepStarted { step, .. } => {
                 self.step = Some(step);
                 self.pending = None;
@@ -85,17 +85,17 @@ impl Progress {
             Note::WaitStarted => self.waits_for_lock = true,
             Note::WaitEnded => self.waits_for_lock = false,
             Note::TimedOut { request, .. } if self.pending == Some(request) => self.pending = None,
-            Note::Exited { reason: why } => self.exited = Some(why),
+            Note::Exited { reason } => self.exit_cause = Some(reason),
             Note::ProgramEnded => self.is_finished = true,
-            Note::ProgramRestarted => (self.exited, self.is_finished) = (None, false),
+            Note::ProgramRestarted => (self.exit_cause, self.is_finished) = (None, false),
             _ => {}
         }
     }
 
     pub(super) fn activity(&self) -> Activity {
-        let status = match (self.exited, self.pending, self.step) {
+        let status = match (self.exit_cause, self.pending, self.step) {
             _ if self.is_down => ClientStatus::Down,
-            (Some(why), ..) => ClientStatus::Exited(why),
+            (Some(reason), ..) => ClientStatus::Exited(reason),
             _ if self.is_finished => ClientStatus::Finished,
             _ if self.waits_for_lock => ClientStatus::WaitingForLock,
             (_, Some(name), _) => ClientStatus::AwaitingResponse(name.kind),

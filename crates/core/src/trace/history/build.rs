@@ -25,7 +25,7 @@ impl History {
         });
         let history = Self {
             end,
-            is_cut_short,
+            is_truncated: is_cut_short,
             clients: vec![ClientHistory::default(); run_info.client_count],
             resources: resources.collect(),
             messages: Vec::with_capacity(trace.records.len() / 3),
@@ -37,7 +37,7 @@ impl History {
             trace,
             history,
             message_indices: vec![0; trace.records.len()],
-            holding: Vec::new(),
+            active_grants: Vec::new(),
             newest_token: None,
             progress: vec![Progress::default(); run_info.client_count],
         };
@@ -55,17 +55,17 @@ struct Builder<'a> {
     /// The index into `history.messages` for each `Sent` record.
     message_indices: Vec<u32>,
     /// The active grants.
-    holding: Vec<GrantId>,
+    active_grants: Vec<GrantId>,
     newest_token: Option<FencingToken>,
     progress: Vec<Progress>,
 }
 
 impl Builder<'_> {
     fn observe(&mut self, record: &Record) {
-        let (process, at, number) = (record.process, record.at, record.number);
+        let (process, at, record_id) = (record.process, record.at, record.number);
         let end = self.history.end;
         match record.kind {
-            RecordKind::Sent { to, label, payload, arrives_at: arrives } => {
+            RecordKind::Sent { to, label, payload, arrives_at } => {
                 let name = MessageName::from_label(label);
                 // Match by name, not cause: another client's release can trigger a response.
                 let request_name = MessageName { reply: false, ..name };
@@ -75,41 +75,41 @@ impl Builder<'_> {
                     |message: &&Message| message.name == request_name && message.to == process;
                 let request = if name.reply { earlier.find(is_request) } else { None };
                 let in_reply_to = request.map(|message| message.record);
-                self.message_indices[number.index()] = self.history.messages.len() as u32;
+                self.message_indices[record_id.index()] = self.history.messages.len() as u32;
                 self.history.messages.push(Message {
-                    record: number,
+                    record: record_id,
                     name,
                     from: process,
                     to,
                     payload,
-                    sent: at,
-                    arrives,
+                    sent_at: at,
+                    arrives_at,
                     in_reply_to,
                     arrival: None,
                     duplicates: Vec::new(),
                 });
             }
-            RecordKind::Delivered { message, .. } => self.arrived(message, record, None),
-            RecordKind::Lost { message, reason: why, .. } => {
-                self.arrived(message, record, Some(why))
+            RecordKind::Delivered { message, .. } => self.on_arrival(message, record, None),
+            RecordKind::Lost { message, reason, .. } => {
+                self.on_arrival(message, record, Some(reason))
             }
             RecordKind::PauseStarted { pause, until } => {
                 let range = TimeRange::new(at, until.min(end));
-                let start_record = number;
+                let start_record = record_id;
                 self.history.pauses.push(PauseSpan {
                     process,
                     pause,
                     range,
-                    ends: until,
+                    ends_at: until,
                     start_record,
                 });
             }
             RecordKind::FaultStarted { fault } => {
-                self.history.faults.push(FaultSpan { process, fault, at, start_record: number });
+                self.history.faults.push(FaultSpan { process, fault, at, start_record: record_id });
                 let info = self.run_info.faults.get(usize::from(fault));
                 if info.is_some_and(|info| info.forgets_tokens) {
                     self.newest_token = None;
-                    self.service_changed(at);
+                    self.record_service_state(at);
                 }
             }
             RecordKind::Crashed => {
@@ -117,7 +117,7 @@ impl Builder<'_> {
                 self.history.outages.push(Outage {
                     process,
                     range,
-                    start_record: number,
+                    start_record: record_id,
                     has_ended: false,
                 });
                 self.stop_believing(record);
@@ -133,14 +133,14 @@ impl Builder<'_> {
                 }
             }
             RecordKind::ClockStepped { by } => {
-                self.history.clock_steps.push(ClockStep { process, at, by, record: number });
+                self.history.clock_steps.push(ClockStep { process, at, by, record: record_id });
             }
             RecordKind::Note { ref note, refers_to } => match self.run_info.role(process) {
                 Role::Client => self.on_client_note(record, note),
                 Role::Service => self.on_service_note(record, note, refers_to),
                 Role::Resource(_) => {
                     if let Note::Decided(decision) = note {
-                        self.decided(record, decision);
+                        self.on_decision(record, decision);
                     }
                 }
             },
@@ -158,8 +158,8 @@ impl Builder<'_> {
         }
     }
 
-    fn arrived(&mut self, message: RecordId, record: &Record, lost: Option<LossCause>) {
-        let arrival = Arrival { at: record.at, lost, record: record.number };
+    fn on_arrival(&mut self, message: RecordId, record: &Record, loss: Option<LossCause>) {
+        let arrival = Arrival { at: record.at, loss, record: record.number };
         let index = self.message_indices[message.index()] as usize;
         let Some(message) = self.history.messages.get_mut(index) else { return };
         match &mut message.arrival {
@@ -169,60 +169,60 @@ impl Builder<'_> {
     }
 
     fn on_service_note(&mut self, record: &Record, note: &Note, refers_to: Option<Instant>) {
-        let (at, number) = (record.at, record.number);
+        let (at, record_id) = (record.at, record.number);
         // Intervals extend to the end of the run until a record closes them.
         let end = self.history.end;
         let grants = &mut self.history.grants;
         match *note {
-            Note::Granted { grant: ordinal, client, token } => {
+            Note::Granted { grant: grant_id, client, token } => {
                 grants.push(Grant {
-                    ordinal,
+                    id: grant_id,
                     client,
                     token,
                     at,
                     first_expiry: refers_to,
-                    expires: refers_to,
+                    expires_at: refers_to,
                     ended: None,
                     end_record: None,
                     held: vec![TimeRange::new(at, end)],
                     renewals: Vec::new(),
-                    record: number,
+                    record: record_id,
                 });
-                self.holding.push(ordinal);
+                self.active_grants.push(grant_id);
                 self.newest_token = token;
                 self.dequeue(client, at);
             }
             Note::Renewed { grant } => {
                 let Some(grant) = grants.get_mut(grant.index()) else { return };
-                grant.expires = refers_to;
-                grant.renewals.push((at, number));
+                grant.expires_at = refers_to;
+                grant.renewals.push((at, record_id));
             }
             Note::TtlReset { grant } => {
                 let Some(grant) = grants.get_mut(grant.index()) else { return };
-                grant.expires = refers_to;
+                grant.expires_at = refers_to;
             }
-            Note::GrantEnded { grant: ordinal, by } => {
-                let is_held = self.holding.contains(&ordinal);
-                let grant = grants.get_mut(ordinal.index()).filter(|_| is_held);
+            Note::GrantEnded { grant: grant_id, by } => {
+                let is_held = self.active_grants.contains(&grant_id);
+                let grant = grants.get_mut(grant_id.index()).filter(|_| is_held);
                 let Some(grant) = grant else { return };
-                (grant.ended, grant.end_record) = (Some((at, by)), Some(number));
+                (grant.ended, grant.end_record) = (Some((at, by)), Some(record_id));
                 if let Some(held) = grant.held.last_mut() {
                     held.to = at;
                 }
-                self.holding.retain(|held| *held != ordinal);
+                self.active_grants.retain(|held| *held != grant_id);
                 if matches!(by, GrantEnd::RecordDeleted | GrantEnd::StateLost) {
                     self.newest_token = None;
                 }
             }
-            Note::GrantRevived { grant: ordinal } => {
-                let Some(grant) = grants.get_mut(ordinal.index()) else { return };
-                (grant.ended, grant.end_record, grant.expires) = (None, None, refers_to);
+            Note::GrantRevived { grant: grant_id } => {
+                let Some(grant) = grants.get_mut(grant_id.index()) else { return };
+                (grant.ended, grant.end_record, grant.expires_at) = (None, None, refers_to);
                 grant.held.push(TimeRange::new(at, end));
-                self.holding.push(ordinal);
+                self.active_grants.push(grant_id);
             }
             _ => return self.on_queue_note(record, note, refers_to),
         }
-        self.service_changed(at);
+        self.record_service_state(at);
     }
 
     /// Handles the service notes that change no grant: queueing, lock-delays and denials.
@@ -231,12 +231,12 @@ impl Builder<'_> {
         match *note {
             // A client that retries while awaiting a notification keeps its entry. In a queue,
             // every entry counts, because a restarted client can have two.
-            Note::Queued { client, token, is_fifo: in_line }
-                if in_line || self.history.waiters_at(at).all(|waiter| waiter.client != client) =>
+            Note::Queued { client, token, is_fifo }
+                if is_fifo || self.history.waiters_at(at).all(|waiter| waiter.client != client) =>
             {
                 let range = TimeRange::new(at, end);
                 let waiter =
-                    Waiter { client, in_queue: in_line, token, range, record, has_ended: false };
+                    Waiter { client, in_queue: is_fifo, token, range, record, has_ended: false };
                 self.history.waiters.push(waiter);
             }
             Note::Dequeued { client } => self.dequeue(client, at),
@@ -244,17 +244,11 @@ impl Builder<'_> {
                 let delay = TimeRange::new(at, refers_to.unwrap_or(end));
                 self.history.lock_delays.push(delay);
             }
-            Note::Denied { client, request, reason: why } => {
+            Note::Denied { client, request, reason } => {
                 if request == RequestKind::Acquire {
                     self.dequeue(client, at);
                 }
-                self.history.denials.push(DeniedRequest {
-                    at,
-                    client,
-                    request,
-                    reason: why,
-                    record,
-                });
+                self.history.denials.push(DeniedRequest { at, client, request, reason, record });
             }
             _ => {}
         }
@@ -267,11 +261,12 @@ impl Builder<'_> {
         }
     }
 
-    fn service_changed(&mut self, since: Instant) {
-        let grant = self.holding.iter().copied().max();
+    fn record_service_state(&mut self, since: Instant) {
+        let grant = self.active_grants.iter().copied().max();
         let expires =
-            grant.and_then(|grant| self.history.grant(grant)).and_then(|grant| grant.expires);
-        let state = ServiceState { since, grant, expires, newest_token: self.newest_token };
+            grant.and_then(|grant| self.history.grant(grant)).and_then(|grant| grant.expires_at);
+        let state =
+            ServiceState { since, grant, expires_at: expires, newest_token: self.newest_token };
         match self.history.service.last_mut().filter(|last| last.since == since) {
             Some(last) => *last = state,
             None => self.history.service.push(state),
@@ -279,16 +274,16 @@ impl Builder<'_> {
     }
 
     fn on_client_note(&mut self, record: &Record, note: &Note) {
-        let (process, at, number) = (record.process, record.at, record.number);
+        let (process, at, record_id) = (record.process, record.at, record.number);
         let range = TimeRange::new(at, self.history.end);
         let client = &mut self.history.clients[process.index()];
         match *note {
             Note::StepStarted { step, due } => {
-                client.steps.push(StepStart { step, at, due, record: number });
+                client.steps.push(StepStart { step, at, due, record: record_id });
                 return;
             }
             Note::WaitStarted => {
-                client.waits.push(Wait { range, start_record: number, has_ended: false });
+                client.waits.push(Wait { range, start_record: record_id, has_ended: false });
                 return;
             }
             Note::WaitEnded => {
@@ -296,22 +291,27 @@ impl Builder<'_> {
                 return;
             }
             Note::BeliefStarted { grant, .. } => {
-                client.notes.push(ClientNote { at, note: *note, record: number });
+                client.notes.push(ClientNote { at, note: *note, record: record_id });
                 self.stop_believing(record);
-                let belief =
-                    Belief { client: process, grant, range, start_record: number, ended: None };
+                let belief = Belief {
+                    client: process,
+                    grant,
+                    range,
+                    start_record: record_id,
+                    end_record: None,
+                };
                 self.history.clients[process.index()].beliefs.push(belief);
                 return;
             }
             Note::CacheRead { resource, .. } => {
-                let read = own_copy_read(record, self.run_info.resource(resource));
+                let read = cache_read(record, self.run_info.resource(resource));
                 self.history.reads.push(read);
             }
             Note::ProgramEnded => client.program_end = Some(at),
             Note::ProgramRestarted => client.program_end = None,
             _ => {}
         }
-        client.notes.push(ClientNote { at, note: *note, record: number });
+        client.notes.push(ClientNote { at, note: *note, record: record_id });
         match note {
             Note::BeliefEnded { .. } => self.stop_believing(record),
             Note::Exited { .. } => {
@@ -325,8 +325,8 @@ impl Builder<'_> {
     fn stop_believing(&mut self, record: &Record) {
         let client = self.history.clients.get_mut(record.process.index());
         let last = client.and_then(|client| client.beliefs.last_mut());
-        if let Some(belief) = last.filter(|belief| belief.ended.is_none()) {
-            (belief.range.to, belief.ended) = (record.at, Some(record.number));
+        if let Some(belief) = last.filter(|belief| belief.end_record.is_none()) {
+            (belief.range.to, belief.end_record) = (record.at, Some(record.number));
         }
     }
 
@@ -338,13 +338,13 @@ impl Builder<'_> {
         }
     }
 
-    fn decided(&mut self, record: &Record, decision: &Decision) {
-        let sent = self.trace.originating_request(record);
+    fn on_decision(&mut self, record: &Record, decision: &Decision) {
+        let request = self.trace.originating_request(record);
         let (at, resource) = (record.at, record.process);
         let operation = Operation {
             is_write: decision.is_write,
             client: decision.client,
-            sender: sent.map_or(decision.client, |sent| sent.process),
+            sender: request.map_or(decision.client, |request| request.process),
             resource,
             value: match decision.is_write {
                 true => self.run_info.value(decision.value).to_owned(),
@@ -352,8 +352,8 @@ impl Builder<'_> {
             },
             grant: decision.grant,
             token: decision.token,
-            sent: sent.map_or(at, |sent| sent.at),
-            decided: at,
+            sent_at: request.map_or(at, |request| request.at),
+            decided_at: at,
             outcome: decision.outcome,
             reason: decision.reason,
             highest_before: decision.highest_before,
@@ -361,7 +361,7 @@ impl Builder<'_> {
             stale: false,
             late: false,
             record: record.number,
-            sent_record: sent.map(|sent| sent.number),
+            sent_record: request.map(|request| request.number),
         };
         let operations = match decision.is_write {
             true => &mut self.history.writes,
@@ -369,8 +369,10 @@ impl Builder<'_> {
         };
         operations.push(operation);
         let mut resources = self.history.resources.iter_mut();
-        let Some(seen) = resources.find(|history| history.process == resource) else { return };
-        let fences = &mut seen.fences;
+        let Some(resource_history) = resources.find(|history| history.process == resource) else {
+            return;
+        };
+        let fences = &mut resource_history.fences;
         if fences.is_empty() {
             fences.push(Fence { since: Instant::ZERO, highest: decision.highest_before });
         }
@@ -380,7 +382,7 @@ impl Builder<'_> {
     }
 }
 
-fn own_copy_read(record: &Record, resource: ProcessId) -> Operation {
+fn cache_read(record: &Record, resource: ProcessId) -> Operation {
     Operation {
         is_write: false,
         client: record.process,
@@ -389,8 +391,8 @@ fn own_copy_read(record: &Record, resource: ProcessId) -> Operation {
         value: String::new(),
         grant: None,
         token: None,
-        sent: record.at,
-        decided: record.at,
+        sent_at: record.at,
+        decided_at: record.at,
         outcome: Outcome::Accepted,
         reason: None,
         highest_before: Default::default(),

@@ -20,7 +20,7 @@ pub struct GroupHistory {
     /// The leader transfers, in chronological order.
     pub transfers: Vec<LeaderTransfer>,
     /// Each lease check: the replica, the time, and whether the lease was valid.
-    pub checks: Vec<(ProcessId, Instant, bool)>,
+    pub lease_checks: Vec<(ProcessId, Instant, bool)>,
     /// The clients' reads and writes, in the order they were first sent.
     pub operations: Vec<RegisterOperation>,
     /// The committed writes, in log order.
@@ -52,7 +52,7 @@ pub struct Promise {
     /// The period in which the promise is binding.
     pub range: TimeRange,
     /// Whether a leader transfer or a restart canceled the promise.
-    pub is_released: bool,
+    pub is_canceled: bool,
 }
 
 /// A leader lease obtained from one heartbeat round.
@@ -95,7 +95,7 @@ pub struct RegisterOperation {
     /// Whether this is a write rather than a read.
     pub is_write: bool,
     /// The time of the first attempt.
-    pub sent: Instant,
+    pub sent_at: Instant,
     /// The record of the first attempt.
     pub sent_record: RecordId,
     /// The time at which the response reached the client, if it did.
@@ -103,13 +103,13 @@ pub struct RegisterOperation {
     /// The record of the response's delivery.
     pub response_record: Option<RecordId>,
     /// The replica that responded.
-    pub by: Option<ProcessId>,
+    pub responder: Option<ProcessId>,
     /// The log index of the value written or read; 0 is the initial value.
     pub version: Option<u32>,
     /// The value written or read.
     pub value: String,
     /// Whether the replica contacted a quorum before serving this read.
-    pub asked_majority: bool,
+    pub quorum_confirmed: bool,
 }
 
 /// A committed write.
@@ -124,7 +124,7 @@ pub struct CommittedWrite {
     /// The time at which it was first applied.
     pub at: Instant,
     /// The first replica to apply it.
-    pub by: ProcessId,
+    pub replica: ProcessId,
     /// That replica's record of applying it.
     pub record: RecordId,
 }
@@ -156,9 +156,9 @@ impl GroupHistory {
 
     /// Returns the times at which a leader gave up its lease for a transfer.
     pub fn lease_releases(&self, leader: ProcessId) -> impl Iterator<Item = Instant> {
-        let own =
+        let is_release =
             move |transfer: &&LeaderTransfer| transfer.leader == leader && !transfer.keeps_lease;
-        self.transfers.iter().filter(own).map(|transfer| transfer.at)
+        self.transfers.iter().filter(is_release).map(|transfer| transfer.at)
     }
 
     /// Returns the reads, in the order they were first sent.
@@ -213,7 +213,7 @@ impl Builder<'_> {
                 self.end_promises(record.process, at)
             }
             RecordKind::ClockStepped { by } if self.info.leases_by_wall_clock => {
-                self.move_lease(record.process, at, by)
+                self.shift_leases(record.process, at, by)
             }
             RecordKind::Note { note: Note::Raft(ref note), refers_to } => {
                 self.on_note(record, note, refers_to);
@@ -235,7 +235,7 @@ impl Builder<'_> {
     }
 
     /// Shifts unexpired leases after a wall clock step. A backward step extends them.
-    fn move_lease(&mut self, leader: ProcessId, at: Instant, by: Offset) {
+    fn shift_leases(&mut self, leader: ProcessId, at: Instant, by: Offset) {
         let leases = self.group.leases.iter_mut().filter(|lease| lease.leader == leader);
         for lease in leases.filter(|lease| lease.range.to > at) {
             let end = lease.range.to.micros().saturating_add_signed(-by.micros());
@@ -247,7 +247,7 @@ impl Builder<'_> {
         let promises = self.group.promises.iter_mut().filter(|promise| promise.replica == replica);
         for promise in promises.filter(|promise| promise.range.to > at) {
             promise.range.to = at;
-            promise.is_released = true;
+            promise.is_canceled = true;
         }
     }
 
@@ -267,18 +267,18 @@ impl Builder<'_> {
             }
             RaftNote::Promised { leader } => {
                 let range = TimeRange::new(at, until);
-                let is_released = false;
-                self.group.promises.push(Promise { replica, leader, range, is_released });
+                let is_canceled = false;
+                self.group.promises.push(Promise { replica, leader, range, is_canceled });
             }
             RaftNote::RoundAcked { .. } if refers_to.is_none() => {}
             RaftNote::RoundAcked { term, round } => {
                 let mut rounds = self.rounds[replica.index()].iter().rev();
-                let sent = rounds.find(|(sent, _)| *sent == round).map_or(at, |(_, at)| *at);
-                let range = TimeRange::new(sent, until);
+                let start = rounds.find(|(id, _)| *id == round).map_or(at, |(_, at)| *at);
+                let range = TimeRange::new(start, until);
                 let (leader, record) = (replica, record.number);
                 self.group.leases.push(LeaseSpan { leader, term, range, acked_at: at, record });
             }
-            RaftNote::LeaseChecked { valid } => self.group.checks.push((replica, at, valid)),
+            RaftNote::LeaseChecked { valid } => self.group.lease_checks.push((replica, at, valid)),
             RaftNote::Applied { index, entry } => {
                 let Command::Write { client, n, value } = entry.command else { return };
                 // Ignore duplicates and later applications by other replicas.
@@ -286,15 +286,22 @@ impl Builder<'_> {
                     return;
                 }
                 let (by, record) = (replica, record.number);
-                self.group.writes.push(CommittedWrite { index, client, n, at, by, record });
+                self.group.writes.push(CommittedWrite {
+                    index,
+                    client,
+                    n,
+                    at,
+                    replica: by,
+                    record,
+                });
                 self.values.push((index, self.run_info.value(value).to_owned()));
                 if let Some(operation) = self.operation(client, n, true) {
                     operation.version = Some(index);
                 }
             }
-            RaftNote::ReadServed { client, n, quorum_confirmed: asked_majority } => {
+            RaftNote::ReadServed { client, n, quorum_confirmed } => {
                 if let Some(operation) = self.operation(client, n, false) {
-                    operation.asked_majority = asked_majority;
+                    operation.quorum_confirmed = quorum_confirmed;
                 }
             }
             RaftNote::TransferStarted { to, keeps_lease } => {
@@ -319,10 +326,10 @@ impl Builder<'_> {
     fn on_request(&mut self, record: &Record, to: ProcessId, label: Label, payload: Payload) {
         let name = MessageName::from_label(label);
         let is_client = self.run_info.role(record.process) == Role::Client;
-        let outside = self.info.writes_externally;
+        let is_external = self.info.writes_externally;
         let value = match payload {
             Payload::Read { .. } => self.info.value.clone(),
-            Payload::Write(write) if !outside => self.run_info.value(write.value).to_owned(),
+            Payload::Write(write) if !is_external => self.run_info.value(write.value).to_owned(),
             _ => return,
         };
         let is_write = name.kind == RequestKind::Write;
@@ -336,21 +343,21 @@ impl Builder<'_> {
                 client: name.client,
                 n: name.n,
                 is_write,
-                sent: record.at,
+                sent_at: record.at,
                 sent_record: record.number,
                 completed_at: None,
                 response_record: None,
-                by: None,
+                responder: None,
                 version: None,
                 value,
-                asked_majority: false,
+                quorum_confirmed: false,
             });
         }
     }
 
     fn on_response(&mut self, record: &Record, message: RecordId) {
         let RecordKind::Sent { label, payload, .. } = self.trace.get(message).kind else { return };
-        let by = self.trace.get(message).process;
+        let responder = self.trace.get(message).process;
         let (Payload::ReadResponse { version, .. } | Payload::WriteResponse { version, .. }) =
             payload
         else {
@@ -367,7 +374,7 @@ impl Builder<'_> {
         {
             operation.completed_at = Some(record.at);
             operation.response_record = Some(record.number);
-            operation.by = Some(by);
+            operation.responder = Some(responder);
             operation.version = Some(version);
             if let Some((_, value)) = written.filter(|_| !operation.is_write) {
                 operation.value = value;

@@ -34,7 +34,7 @@ pub struct History {
     /// The time at which the run ended.
     pub end: Instant,
     /// Whether the run ended early because it reached the record limit.
-    pub is_cut_short: bool,
+    pub is_truncated: bool,
     /// All grants. Grant `n` is at index `n - 1`.
     pub grants: Vec<Grant>,
     /// All writes, in the order the resources handled them.
@@ -67,8 +67,8 @@ pub struct History {
 }
 
 /// Returns the last item at or before `at`. The list must be sorted by time.
-fn last_at<T>(list: &[T], at: Instant, when: impl Fn(&T) -> Instant) -> Option<&T> {
-    list[..list.partition_point(|item| when(item) <= at)].last()
+fn last_at<T>(list: &[T], at: Instant, time_of: impl Fn(&T) -> Instant) -> Option<&T> {
+    list[..list.partition_point(|item| time_of(item) <= at)].last()
 }
 
 impl History {
@@ -88,8 +88,8 @@ impl History {
             let delay = self.lock_delays.iter().rev().find(|delay| delay.contains(at));
             return delay.map(|delay| LockBlocker::LockDelay { until: delay.to });
         };
-        let grant = holder.ordinal;
-        Some(match self.service_at(at).expires {
+        let grant = holder.id;
+        Some(match self.service_at(at).expires_at {
             Some(since) if since <= at => {
                 LockBlocker::Overdue { grant, since, until: holder.ended.map(|(ended, _)| ended) }
             }
@@ -99,10 +99,10 @@ impl History {
 
     /// Returns the clients waiting at the lock service, in arrival order.
     pub fn waiters_at(&self, at: Instant) -> impl Iterator<Item = &Waiter> {
-        let waits = move |waiter: &&Waiter| {
+        let is_waiting = move |waiter: &&Waiter| {
             waiter.range.contains(at) || !waiter.has_ended && waiter.range.from <= at
         };
-        self.waiters.iter().filter(waits)
+        self.waiters.iter().filter(is_waiting)
     }
 
     /// Returns the TTL that the lock service granted, if it differs from the requested one.
@@ -158,7 +158,7 @@ impl History {
     pub fn belief_at(&self, client: ProcessId, at: Instant) -> Option<&Belief> {
         let beliefs = &self.clients.get(client.index())?.beliefs;
         let last = last_at(beliefs, at, |belief| belief.range.from)?;
-        (last.ended.is_none() || at < last.range.to).then_some(last)
+        (last.end_record.is_none() || at < last.range.to).then_some(last)
     }
 
     /// Returns the time at which a belief became wrong, or `None` if it is correct at `at`.
@@ -210,7 +210,7 @@ impl History {
     /// Returns the last operation that a resource handled.
     pub fn last_operation_at(&self, resource: ProcessId, at: Instant) -> Option<&Operation> {
         let last = |list: &'_ [Operation]| {
-            let before = list.partition_point(|operation| operation.decided <= at);
+            let before = list.partition_point(|operation| operation.decided_at <= at);
             list[..before]
                 .iter()
                 .rposition(|op| op.resource == resource && op.sent_record.is_some())
@@ -226,7 +226,7 @@ impl History {
         let accepted = self
             .writes
             .iter()
-            .take_while(|write| write.decided <= at)
+            .take_while(|write| write.decided_at <= at)
             .filter(|write| write.resource == resource && write.outcome == Outcome::Accepted);
         let text = |write: &Operation| write.value.clone();
         match keeps_all {

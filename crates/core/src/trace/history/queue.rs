@@ -23,11 +23,11 @@ impl History {
             queued().flat_map(|waiter| [waiter.range.from, waiter.range.to]).collect();
         changes.sort_by_key(|at| *at);
         changes.dedup();
-        let between = changes.windows(2).map(|pair| TimeRange::new(pair[0], pair[1]));
+        let periods = changes.windows(2).map(|pair| TimeRange::new(pair[0], pair[1]));
         let queue_during = |range: TimeRange| {
             queued().filter(|waiter| waiter.range.contains(range.from)).collect()
         };
-        between.map(|range| (range, queue_during(range))).collect()
+        periods.map(|range| (range, queue_during(range))).collect()
     }
 
     /// Returns the maximum length of the queue.

@@ -60,10 +60,10 @@ fn a_client_waits_until_it_is_granted_the_lease() {
 #[test]
 fn a_lease_holds_until_the_lock_service_says_that_it_ended() {
     let mut builder = TraceBuilder::new(300);
-    builder.grants(5, A);
-    builder.ends(120, 1, GrantEnd::Expiry);
+    builder.grant_to(5, A);
+    builder.end_grant(120, 1, GrantEnd::Expiry);
     let history = history(&builder);
-    assert_eq!(history.service_at(tenths(110)).expires, Some(tenths(105)));
+    assert_eq!(history.service_at(tenths(110)).expires_at, Some(tenths(105)));
     assert!(history.holder_at(tenths(110)).is_some());
     assert!(history.holder_at(tenths(120)).is_none());
 }
@@ -71,17 +71,17 @@ fn a_lease_holds_until_the_lock_service_says_that_it_ended() {
 #[test]
 fn overwrite_revives_an_old_grant() {
     let mut builder = TraceBuilder::new(300);
-    builder.grants(5, A);
-    builder.believes(6, A, 1);
-    builder.ends(105, 1, GrantEnd::Expiry);
+    builder.grant_to(5, A);
+    builder.start_belief(6, A, 1);
+    builder.end_grant(105, 1, GrantEnd::Expiry);
     let grant = crate::property::trace_builder::grant(1);
     builder.note(150, SERVICE, Note::GrantRevived { grant });
     let history = history(&builder);
     let holds = |at| history.holder_at(tenths(at)).is_some();
     assert_eq!([104, 105, 149, 150, 300].map(holds), [true, false, false, true, true]);
     let parts = history.belief_parts(&history.clients[0].beliefs[0]);
-    let right: Vec<_> = parts.iter().map(|(_, is_right)| *is_right).collect();
-    assert_eq!(right, [true, false, true]);
+    let flags: Vec<_> = parts.iter().map(|(_, is_correct)| *is_correct).collect();
+    assert_eq!(flags, [true, false, true]);
 }
 
 #[test]
@@ -98,12 +98,12 @@ fn losing_the_record_clears_the_newest_token() {
         forgets_tokens: true,
     };
     builder.run_info.faults = vec![info];
-    builder.grants_token(5, A, Some(FencingToken(33)));
-    builder.ends(50, 1, GrantEnd::Release);
-    builder.grants_token(60, B, Some(FencingToken(34)));
-    builder.ends(100, 2, GrantEnd::Release);
+    builder.grant_with_token(5, A, Some(FencingToken(33)));
+    builder.end_grant(50, 1, GrantEnd::Release);
+    builder.grant_with_token(60, B, Some(FencingToken(34)));
+    builder.end_grant(100, 2, GrantEnd::Release);
     builder.event(150, SERVICE, RecordKind::FaultStarted { fault: 0 });
-    builder.grants_token(200, A, Some(FencingToken(33)));
+    builder.grant_with_token(200, A, Some(FencingToken(33)));
     let history = history(&builder);
     let newest = |at| history.service_at(tenths(at)).newest_token.map(|token| token.0);
     assert_eq!(

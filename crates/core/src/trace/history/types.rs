@@ -12,7 +12,7 @@ use crate::trace::history::Activity;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Grant {
     /// The grant's sequence number, starting at 1.
-    pub ordinal: GrantId,
+    pub id: GrantId,
     /// The holder.
     pub client: ProcessId,
     /// The fencing token, if the lock service issues one.
@@ -22,7 +22,7 @@ pub struct Grant {
     /// The original expiry; `None` if the lease never expires.
     pub first_expiry: Option<Instant>,
     /// The expiry after the last renewal; `None` if the lease never expires.
-    pub expires: Option<Instant>,
+    pub expires_at: Option<Instant>,
     /// The time and cause of its end; `None` if it is active when the run ends.
     pub ended: Option<(Instant, GrantEnd)>,
     /// The record that ended it.
@@ -43,7 +43,7 @@ pub struct ServiceState {
     /// The active grant, or the latest one if mutual exclusion has failed.
     pub grant: Option<GrantId>,
     /// That grant's current expiry, if it has one.
-    pub expires: Option<Instant>,
+    pub expires_at: Option<Instant>,
     /// The newest token issued, unless the lock service has lost it.
     pub newest_token: Option<FencingToken>,
 }
@@ -149,9 +149,9 @@ pub struct Operation {
     /// The fencing token in the request.
     pub token: Option<FencingToken>,
     /// The time at which the request was sent.
-    pub sent: Instant,
+    pub sent_at: Instant,
     /// The time at which the resource handled it.
-    pub decided: Instant,
+    pub decided_at: Instant,
     /// The resource's decision.
     pub outcome: Outcome,
     /// The reason for a rejection.
@@ -213,7 +213,7 @@ pub struct Belief {
     /// The record that started the belief.
     pub start_record: RecordId,
     /// The record that ended the belief; `None` if it lasted until the end of the run.
-    pub ended: Option<RecordId>,
+    pub end_record: Option<RecordId>,
 }
 
 /// An interval in which one client waited for the lock.
@@ -252,9 +252,9 @@ pub struct Message {
     /// The contents.
     pub payload: Payload,
     /// The time at which it was sent.
-    pub sent: Instant,
+    pub sent_at: Instant,
     /// The scheduled arrival time; `None` if it was lost when sent.
-    pub arrives: Option<Instant>,
+    pub arrives_at: Option<Instant>,
     /// The request's `Sent` record, if this is a response.
     pub in_reply_to: Option<RecordId>,
     /// The first delivery or loss; `None` if it was still in flight when the run ended.
@@ -269,7 +269,7 @@ pub struct Arrival {
     /// The time of the delivery or loss.
     pub at: Instant,
     /// The cause of the loss; `None` if the message was delivered.
-    pub lost: Option<LossCause>,
+    pub loss: Option<LossCause>,
     /// The corresponding record.
     pub record: RecordId,
 }
@@ -299,7 +299,7 @@ pub struct PauseSpan {
     /// The period of the pause, clipped to the run.
     pub range: TimeRange,
     /// The scheduled end, which may be after the end of the run.
-    pub ends: Instant,
+    pub ends_at: Instant,
     /// The record that started the pause.
     pub start_record: RecordId,
 }
@@ -355,7 +355,7 @@ impl Grant {
     /// Returns the period in which the grant remained active after its expiry, if any.
     pub fn overtime(&self) -> Option<TimeRange> {
         let last = self.held.last()?;
-        let since = self.expires?.max(last.from);
+        let since = self.expires_at?.max(last.from);
         (since < last.to).then(|| TimeRange::new(since, last.to))
     }
 

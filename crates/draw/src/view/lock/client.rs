@@ -17,33 +17,35 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ClientTrack, lease_bar: Span
     let ClientTrack { process: client, lane, line, .. } = *track;
     let note = latency(history, client).map(|time| format!("{} one way", describe::duration(time)));
     let heading = canvas.heading(client, lane, line, Vec::from_iter(note));
-    let heading = Heading { look: Some(Appearance::for_client(client)), ..heading };
+    let heading = Heading { appearance: Some(Appearance::for_client(client)), ..heading };
     canvas.begin_lane(client, info.name(client), line, heading, describe::heading(info, client));
     canvas.separator();
     fault::draw(canvas, client);
     pause::draw(canvas, client, track.pause);
-    fold::draw(canvas, info.name(client), |_, row| {
-        let offset = match row.bracket.result {
+    fold::draw(canvas, info.name(client), |_, fold| {
+        let offset = match fold.bracket.result {
             FoldKind::Denied => metrics.fold_offsets[0],
             FoldKind::Renewed | FoldKind::RenewalLost => metrics.fold_offsets[1],
             FoldKind::Written => return None,
         };
-        (row.bracket.client == client).then(|| (line + px(offset)).min(lane.1))
+        (fold.bracket.client == client).then(|| (line + px(offset)).min(lane.1))
     });
 
     // Zero-length lines with round caps draw all the dots as one element.
     let sent = history.messages.iter().filter(|message| {
-        message.from == client && frame.shows(message.sent) && !canvas.folds.hides(message.record)
+        message.from == client
+            && frame.shows(message.sent_at)
+            && !canvas.folds.hides(message.record)
     });
-    let dots: Vec<_> = sent.map(|message| frame.line_at(message.sent, (line, line))).collect();
+    let dots: Vec<_> = sent.map(|message| frame.line_at(message.sent_at, (line, line))).collect();
     canvas.add(Depth::Marks, Shape::lines(dots, "sends"));
     activity(canvas, track);
     for outage in history.outages_of(client).filter(|outage| frame.shows(outage.range.from)) {
         canvas.add(Depth::Marks, Shape::cross(frame.point(outage.range.from, line), px(5), "lost"));
     }
     let local_reads = history.reads.iter().filter(|read| read.sent_record.is_none());
-    for read in local_reads.filter(|read| read.client == client && frame.shows(read.decided)) {
-        resource::operation(canvas, read, frame.point(read.decided, line));
+    for read in local_reads.filter(|read| read.client == client && frame.shows(read.decided_at)) {
+        resource::operation(canvas, read, frame.point(read.decided_at, line));
     }
     if canvas.layout.layers.beliefs {
         for belief in &history.clients[client.index()].beliefs {
@@ -61,7 +63,7 @@ fn latency(history: &History, client: ProcessId) -> Option<Duration> {
     let sent = history.messages.iter().filter(|message| message.from == client);
     let peer = sent.clone().next()?.to;
     let to_peer = sent.filter(|message| message.to == peer);
-    to_peer.filter_map(|message| Some(message.arrives?.since(message.sent))).min()
+    to_peer.filter_map(|message| Some(message.arrives_at?.since(message.sent_at))).min()
 }
 
 /// Draws the client's steps and its line, which is interrupted while it is paused or down.
@@ -112,7 +114,7 @@ fn activity(canvas: &mut Canvas<'_>, track: &ClientTrack) {
 
 /// Draws a belief, hatching the part that outlasts the lease.
 fn belief_band(canvas: &mut Canvas<'_>, track: &ClientTrack, belief: &Belief, lease_bar: Span) {
-    let (frame, name, look) =
+    let (frame, name, appearance) =
         (canvas.frame, canvas.info.name(belief.client), Appearance::for_client(belief.client));
     for (range, is_correct) in canvas.history.belief_parts(belief) {
         let Some(area) = canvas.reserve(range, track.belief) else { continue };
@@ -120,7 +122,13 @@ fn belief_band(canvas: &mut Canvas<'_>, track: &ClientTrack, belief: &Belief, le
         let (band, title, priority, tone, texts) = if is_correct {
             let title = format!("{name} correctly believes it holds the lease for {time}");
             let texts = texts!["believes it is the holder", "believes"];
-            (Shape::rect(area, look.tint()), title, Priority::State, Tone::Holder(look.hue), texts)
+            (
+                Shape::rect(area, appearance.tint()),
+                title,
+                Priority::State,
+                Tone::Holder(appearance.hue),
+                texts,
+            )
         } else {
             let title = format!("{name} still believes it holds the lease, {time} after it ended");
             let texts = texts![

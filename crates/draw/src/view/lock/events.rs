@@ -18,10 +18,12 @@ pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     }
     for waiter in history.waiters.iter().filter(|waiter| waiter.in_queue && waiter.client == client)
     {
-        let mut replies = history.messages.iter().filter(|reply| {
-            reply.record > waiter.record && reply.to == client && reply.payload == Payload::Queued
+        let mut responses = history.messages.iter().filter(|response| {
+            response.record > waiter.record
+                && response.to == client
+                && response.payload == Payload::Queued
         });
-        if let Some(at) = replies.find_map(received) {
+        if let Some(at) = responses.find_map(received_at) {
             label(canvas, track, Priority::Event, at, texts!["waits in line", "waits"]);
         }
     }
@@ -69,7 +71,8 @@ fn label(
     let rows = if canvas.metrics.room == Room::Ample { 3 } else { 1 };
     // An earlier position would seem to describe the pause, or the time before joining the queue.
     let mut wakeups = history.pauses_of(track.process).map(|pause| pause.range.to);
-    let after = wakeups.any(|woke| woke <= at && frame.along(at) - frame.along(woke) < px(40))
+    let after = wakeups
+        .any(|wakeup| wakeup <= at && frame.along(at) - frame.along(wakeup) < px(40))
         || history.waiters.iter().any(|waiter| {
             waiter.in_queue && waiter.client == track.process && waiter.range.contains(at)
         });
@@ -77,8 +80,8 @@ fn label(
     canvas.label(priority, Site::Event { at, rows, gap, after }, tone, texts);
 }
 
-fn received(message: &Message) -> Option<Instant> {
-    message.arrivals().find(|arrival| arrival.lost.is_none()).map(|arrival| arrival.at)
+fn received_at(message: &Message) -> Option<Instant> {
+    message.arrivals().find(|arrival| arrival.loss.is_none()).map(|arrival| arrival.at)
 }
 
 /// Labels denied lock requests. A long series under one holder gets a single label.
@@ -88,9 +91,11 @@ fn denials(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     let denials: Vec<_> = history
         .messages
         .iter()
-        .filter(|reply| reply.to == track.process && reply.name.kind == RequestKind::Acquire)
-        .filter(|reply| matches!(reply.payload, Payload::Denied { .. }))
-        .filter_map(|reply| Some((holder(reply.sent), received(reply)?)))
+        .filter(|response| {
+            response.to == track.process && response.name.kind == RequestKind::Acquire
+        })
+        .filter(|response| matches!(response.payload, Payload::Denied { .. }))
+        .filter_map(|response| Some((holder(response.sent_at), received_at(response)?)))
         .collect();
     for series in denials.chunk_by(|a, b| a.0 == b.0) {
         let ((holder, first), is_long) = (series[0], series.len() > 4);
@@ -112,7 +117,7 @@ fn delayed_write(canvas: &mut Canvas<'_>, track: &ClientTrack, at: Instant) {
     let frame = canvas.frame;
     let write = canvas.history.messages.iter().find(|message| {
         message.from == track.process
-            && message.sent >= at
+            && message.sent_at >= at
             && message.name.kind == RequestKind::Write
     });
     let token = write.filter(|write| canvas.shows_tokens(write.to));
@@ -120,7 +125,7 @@ fn delayed_write(canvas: &mut Canvas<'_>, track: &ClientTrack, at: Instant) {
     let with =
         token.map_or(String::new(), |token| format!(" with {} {token}", canvas.token_name()));
     label(canvas, track, Priority::Fault, at, texts!["wakes and writes{with}", "wakes, writes"]);
-    if let Some(&Message { sent, arrives: Some(arrives), .. }) = write
+    if let Some(&Message { sent_at: sent, arrives_at: Some(arrives), .. }) = write
         && canvas.layout.layers.remarks
     {
         let text = format!("sent {}, arrives {}", frame.time(sent), frame.time(arrives));
@@ -147,8 +152,8 @@ fn note_texts(canvas: &Canvas<'_>, note: &Note) -> Vec<String> {
         },
         Note::Exited { .. } if !layers.remarks => Vec::new(),
         Note::Exited { reason: ExitCause::Step } => texts!["exits"],
-        Note::Exited { reason: why } => {
-            vec![format!("exits: {}", describe::exit_cause(why)), "exits".into()]
+        Note::Exited { reason } => {
+            vec![format!("exits: {}", describe::exit_cause(reason)), "exits".into()]
         }
         Note::BeliefEnded { reason: BeliefEnd::Released, .. } => {
             texts!["releases the lease", "releases"]

@@ -29,8 +29,9 @@ pub(super) fn draw<'a>(
     let mut arrows = Vec::new();
     let mut batches = [Depth::Lines, Depth::BackLines].map(|depth| (depth, Vec::new(), Vec::new()));
     for message in history.messages.iter().filter(|message| message.name.client == client) {
-        let (request, shown) = (message.in_reply_to.unwrap_or(message.record), frame.scale.range());
-        if canvas.folds.hides(request) || message.sent > shown.to {
+        let (request, visible) =
+            (message.in_reply_to.unwrap_or(message.record), frame.scale.range());
+        if canvas.folds.hides(request) || message.sent_at > visible.to {
             continue;
         }
         let endpoint = |process| match info.role(process) {
@@ -43,12 +44,14 @@ pub(super) fn draw<'a>(
         };
         let across = (endpoint(message.from), endpoint(message.to));
         let arrivals = message.arrivals().map(|arrival| {
-            (arrival.at, if arrival.lost.is_some() { Delivery::Lost } else { Delivery::Arrived })
+            (arrival.at, if arrival.loss.is_some() { Delivery::Lost } else { Delivery::Arrived })
         });
-        let in_flight = (message.arrives.unwrap_or(shown.to), Delivery::InFlight);
+        let in_flight = (message.arrives_at.unwrap_or(visible.to), Delivery::InFlight);
         let ends = arrivals.chain(message.arrival.is_none().then_some(in_flight));
-        for (index, (end, fate)) in ends.enumerate().filter(|(_, (end, _))| *end >= shown.from) {
-            let Some(arrow) = route(canvas, message, across, end, fate) else { continue };
+        for (index, (end, delivery)) in
+            ends.enumerate().filter(|(_, (end, _))| *end >= visible.from)
+        {
+            let Some(arrow) = route(canvas, message, across, end, delivery) else { continue };
             let (_, halos, figures) = &mut batches[usize::from(arrow.involves_resource)];
             halos.push((arrow.from, shorten(arrow.from, arrow.to, HEAD_LENGTH)));
             figures.push(figure(canvas, message, arrow, end, index > 0));
@@ -71,29 +74,29 @@ fn route(
     message: &Message,
     across: Span,
     end: Instant,
-    fate: Delivery,
+    delivery: Delivery,
 ) -> Option<Arrow> {
     let frame = canvas.frame;
     let is_resource = |process| matches!(canvas.info.role(process), Role::Resource(_));
-    let (from, to) = (frame.point(message.sent, across.0), frame.point(end, across.1));
-    let to = match fate {
+    let (from, to) = (frame.point(message.sent_at, across.0), frame.point(end, across.1));
+    let to = match delivery {
         // A short stub shows that the message was sent at all.
-        Delivery::Lost if end == message.sent => {
+        Delivery::Lost if end == message.sent_at => {
             frame.orientation.shift(from.lerp(to, 0.4), px(6), Px::ZERO)
         }
         Delivery::Lost => from.lerp(to, 0.85),
         Delivery::Arrived if is_resource(message.to) => shorten(from, to, 9.0),
         _ => to,
     };
-    let (enters, leaves) = frame.plot().grown(Px(5)).clip_line(from, to)?;
-    (enters < leaves).then(|| Arrow {
+    let (entry, exit) = frame.plot().grown(Px(5)).clip_line(from, to)?;
+    (entry < exit).then(|| Arrow {
         name: message.name,
-        from: from.lerp(to, enters),
-        to: from.lerp(to, leaves),
-        fate: if fate == Delivery::Arrived && !frame.shows(end) {
+        from: from.lerp(to, entry),
+        to: from.lerp(to, exit),
+        delivery: if delivery == Delivery::Arrived && !frame.shows(end) {
             Delivery::InFlight
         } else {
-            fate
+            delivery
         },
         involves_resource: is_resource(message.from) || is_resource(message.to),
     })
@@ -112,7 +115,7 @@ fn figure(
     end: Instant,
     is_duplicate: bool,
 ) -> Figure {
-    let (Arrow { name, from, to, fate, .. }, look) =
+    let (Arrow { name, from, to, delivery, .. }, appearance) =
         (arrow, Appearance::for_client(arrow.name.client));
     let is_rejection = matches!(
         message.payload,
@@ -121,12 +124,12 @@ fn figure(
     );
     let (stroke, head) = match (is_rejection, name.reply, arrow.involves_resource) {
         (true, ..) => ("m reply bad".into(), "tip bad".into()),
-        (_, true, _) => (look.stroke().with("m reply"), look.arrowhead()),
-        (_, _, true) => (look.stroke().with("m op"), look.arrowhead()),
-        _ => (look.stroke().with("m"), look.arrowhead()),
+        (_, true, _) => (appearance.stroke().with("m reply"), appearance.arrowhead()),
+        (_, _, true) => (appearance.stroke().with("m op"), appearance.arrowhead()),
+        _ => (appearance.stroke().with("m"), appearance.arrowhead()),
     };
     let shaft = |to| Shape::lines([(from, to)], stroke);
-    let shapes = match fate {
+    let shapes = match delivery {
         Delivery::Arrived => {
             let base = shorten(from, to, HEAD_LENGTH);
             let (dx, dy) = ((base.y - to.y).half(), (to.x - base.x).half());
@@ -137,13 +140,13 @@ fn figure(
         Delivery::InFlight => vec![shaft(to)],
     };
     let (id, title) =
-        (name.format(canvas.info.name(name.client)), title(canvas, message, end, fate));
-    if name.is_addressable() && fate == Delivery::Arrived && !is_duplicate {
-        let (item, time) = (TimelineItem::Message(name), message.arrives.unwrap_or(end));
+        (name.format(canvas.info.name(name.client)), title(canvas, message, end, delivery));
+    if name.is_addressable() && delivery == Delivery::Arrived && !is_duplicate {
+        let (item, time) = (TimelineItem::Message(name), message.arrives_at.unwrap_or(end));
         let hint = format!("{title}. Drag the arrowhead to delay it");
         canvas.handle(Handle::point(item, format!("head-{id}"), hint, message.record, time, to));
     }
-    let is_faded = canvas.options.fade_before.is_some_and(|at| message.sent < at)
+    let is_faded = canvas.options.fade_before.is_some_and(|at| message.sent_at < at)
         && !canvas.options.highlighted.contains(&name);
     Figure { class: is_faded.then_some("pale"), ..Figure::new(shapes) }
         .subject(Subject::Message(arrow))
@@ -152,7 +155,7 @@ fn figure(
         .record(message.record)
 }
 
-fn title(canvas: &Canvas<'_>, message: &Message, end: Instant, fate: Delivery) -> String {
+fn title(canvas: &Canvas<'_>, message: &Message, end: Instant, delivery: Delivery) -> String {
     let Canvas { frame, info, history, .. } = *canvas;
     let mut message = message.clone();
     match &mut message.payload {
@@ -161,14 +164,14 @@ fn title(canvas: &Canvas<'_>, message: &Message, end: Instant, fate: Delivery) -
         Payload::Write(write) => write.token = None,
         _ => {}
     }
-    let words = EventFormatter { run_info: info, history, time: describe::TimeFormat::instant };
-    let event = words.sent(&message, describe::process(info, message.from));
-    let end = match fate {
+    let formatter = EventFormatter { run_info: info, history, time: describe::TimeFormat::instant };
+    let event = formatter.describe_send(&message, describe::process(info, message.from));
+    let end = match delivery {
         Delivery::Arrived => format!("arrives {}", frame.time(end)),
         Delivery::Lost => format!("lost {}", frame.time(end)),
         Delivery::InFlight => "still in flight".to_owned(),
     };
-    format!("{} (sent {}, {end})", describe::capitalized(&event), frame.time(message.sent))
+    format!("{} (sent {}, {end})", describe::capitalized(&event), frame.time(message.sent_at))
 }
 
 /// Draws the token of a grant or write in a box on its arrow.
@@ -178,7 +181,7 @@ pub(super) fn token_tag(canvas: &mut Canvas<'_>, message: &Message, arrow: Arrow
         && canvas.shows_tokens(message.to)
         && !matches!(message.payload, Payload::LatestToken { .. });
     let Some(token) = describe::token_of(&message.payload).filter(|_| is_shown) else { return };
-    let (text, look) = (token.to_string(), Appearance::for_client(arrow.name.client));
+    let (text, appearance) = (token.to_string(), Appearance::for_client(arrow.name.client));
     let width = Font::SMALL_BOLD.width(&text) + px(8);
     // Tags are easiest to compare when they line up next to the lease bars.
     let [from, to] = [arrow.from, arrow.to].map(|end| canvas.frame.orientation.across(end));
@@ -190,8 +193,8 @@ pub(super) fn token_tag(canvas: &mut Canvas<'_>, message: &Message, arrow: Arrow
     let boxes = fractions
         .map(|fraction| Area::centered(arrow.from.lerp(arrow.to, fraction), width, px(16)));
     let Some(area) = canvas.placer.place_area(boxes) else { return };
-    let label = Label::centered(&text, area.middle(), Tone::Holder(look.hue));
-    let figure = Figure::new(vec![Shape::rounded(area, px(3), look.stroke()), label.into()]);
-    canvas.select(Some(arrow.name.client));
+    let label = Label::centered(&text, area.middle(), Tone::Holder(appearance.hue));
+    let figure = Figure::new(vec![Shape::rounded(area, px(3), appearance.stroke()), label.into()]);
+    canvas.select_lane(Some(arrow.name.client));
     canvas.add(Depth::Text, figure.class("tag").subject(Subject::Token(area)));
 }

@@ -10,7 +10,7 @@ use crate::view::{
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &[ClientTrack]) {
     let Canvas { frame, info, run, .. } = *canvas;
-    canvas.select(None);
+    canvas.select_lane(None);
     for overlap in &run.report.overlaps {
         let bands = overlap.clients.iter().map(|client| tracks[client.index()].belief);
         let Some(across) = bands.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1))) else { continue };
@@ -38,17 +38,17 @@ fn label(canvas: &mut Canvas<'_>, area: Area, subject: &str, time: &str) {
         "{subject}: {time}",
         "{time}"
     ];
-    let top = |share| Point::new(area.x.lerp(area.right(), share), area.y);
+    let top = |fraction| Point::new(area.x.lerp(area.right(), fraction), area.y);
     // The best rows lie between the labels of the first two clients.
     let rows = [3, 4, 2, 5, 1].into_iter().chain(6..(area.h.0 - 300) / 80).chain([0, -1]);
     let row = |n| {
         [0.5, 0.33, 0.67, 0.2, 0.8].map(|x| Placement::near(top(x), 0, 20 + 8 * n, Anchor::Middle))
     };
     let inside: Vec<_> = rows.flat_map(row).collect();
-    for crossings in canvas.strategy.max_crossings(Priority::State)..=2 {
+    for max_crossings in canvas.strategy.max_crossings(Priority::State)..=2 {
         for text in &texts {
             let request = LabelRequest::new(vec![text.clone()], Tone::Strong, inside.clone(), area);
-            if let Some(label) = canvas.place(LabelRequest { crossings, ..request }) {
+            if let Some(label) = canvas.place(LabelRequest { max_crossings, ..request }) {
                 return dimension_arrows(canvas, area, label);
             }
         }

@@ -38,26 +38,27 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
 
 /// Draws one uninterrupted interval of a grant.
 fn lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span) {
-    let (frame, look, name) =
+    let (frame, appearance, name) =
         (canvas.frame, Appearance::for_client(grant.client), canvas.info.name(grant.client));
     let mut range = TimeRange::new(held.from, held.to.min(frame.until));
     let Some(area) = canvas.reserve(range, bar) else { return };
-    let mut shapes = vec![Shape::rounded(area, px(2), look.solid())];
+    let mut shapes = vec![Shape::rounded(area, px(2), appearance.solid())];
     let mut ending = ending(frame, grant, held.to);
-    let mut title = format!("Grant {}", grant.ordinal);
+    let mut title = format!("Grant {}", grant.id);
     let token = grant.token.filter(|_| canvas.layout.layers.tokens);
     title.extend(token.map(|token| format!(", {} {token}", canvas.token_name())));
     title += &format!(": {name} holds the lease from {}", frame.time(held.from));
     title.extend(ending.iter().map(|ending| format!(", {ending}")));
 
     if let Some(overtime) =
-        grant.overtime().filter(|over| over.to == held.to && over.from < frame.until)
+        grant.overtime().filter(|overtime| overtime.to == held.to && overtime.from < frame.until)
     {
         range.to = overtime.from;
-        let (expiry, length) = (frame.time(overtime.from), describe::duration(overtime.duration()));
-        title += &format!(". Its TTL ran out {length} earlier, at {expiry}");
+        let (expiry, duration) =
+            (frame.time(overtime.from), describe::duration(overtime.duration()));
+        title += &format!(". Its TTL ran out {duration} earlier, at {expiry}");
         if let Some(area) = frame.area(overtime, bar) {
-            shapes.push(Shape::rect(area, look.tint().with("overtime")));
+            shapes.push(Shape::rect(area, appearance.tint().with("overtime")));
             shapes.push(Shape::hatched(area, Hatch::Overtime, ""));
         }
         if frame.along(overtime.to) - frame.along(overtime.from) > px(60) {
@@ -66,21 +67,21 @@ fn lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span) {
         let ended = grant.ended.filter(|(at, _)| *at <= frame.until);
         let until = ended.map_or(String::new(), |(at, _)| format!(" until {}", frame.time(at)));
         let texts = texts!["past TTL, still held{until}", "still held{until}", "still held"];
-        write_centered(canvas, &texts, overtime, bar, Tone::Holder(look.hue));
+        write_centered(canvas, &texts, overtime, bar, Tone::Holder(appearance.hue));
     }
     if let Some(area) = frame.area(range, bar) {
         shapes.extend(lease_text(canvas, grant, area, ending));
     }
     let figure = Figure::new(shapes)
-        .subject(Subject::Grant { number: grant.ordinal, token: grant.token, look, area })
-        .test_id(format!("grant-{}", grant.ordinal));
+        .subject(Subject::Grant { number: grant.id, token: grant.token, appearance, area })
+        .test_id(format!("grant-{}", grant.id));
     canvas.add(Depth::Bars, figure.title(title).record(grant.record));
 }
 
 /// Describes the end of a bar that lasts until `end`.
 fn ending(frame: &Frame, grant: &Grant, end: Instant) -> Option<String> {
     let ended = grant.ended.filter(|(at, _)| *at <= frame.until && *at == end);
-    let (at, cause) = ended.or(grant.expires.map(|at| (at, GrantEnd::Expiry)))?;
+    let (at, cause) = ended.or(grant.expires_at.map(|at| (at, GrantEnd::Expiry)))?;
     let cause = match cause {
         GrantEnd::Expiry => "expires",
         GrantEnd::Release => "released",
@@ -95,18 +96,18 @@ fn ending(frame: &Frame, grant: &Grant, end: Instant) -> Option<String> {
     Some(format!("{cause} {}", frame.time(at)))
 }
 
-/// Returns as much as fits on a bar. In order of importance: token, badge, holder, ending.
+/// Returns the captions that fit on a bar. In order of importance: token, badge, holder, ending.
 fn lease_text(canvas: &Canvas<'_>, grant: &Grant, bar: Area, ending: Option<String>) -> Vec<Shape> {
-    let (frame, look) = (canvas.frame, Appearance::for_client(grant.client));
+    let (frame, appearance) = (canvas.frame, Appearance::for_client(grant.client));
     let (along, across) = frame.orientation.spans(bar);
-    let (mut start, mut end, class) = (along.0 + px(25), along.1 - px(8), look.on_solid());
+    let (mut start, mut end, class) = (along.0 + px(25), along.1 - px(8), appearance.on_solid());
     let on_bar = |label: Label| Shape::Text(label.with_class(class));
     let fit = |text, along, anchor, tone| {
         frame.fit(&[text], along, center(across), anchor, tone).map(on_bar)
     };
     let token = canvas.layout.layers.tokens.then(|| match grant.token {
         Some(token) => format!("#{token}"),
-        None => format!("grant {}", grant.ordinal),
+        None => format!("grant {}", grant.id),
     });
     let token_width = token.as_ref().map_or(Px::ZERO, |token| Font::NAME.width(token));
     if start + token_width > end {
@@ -116,7 +117,7 @@ fn lease_text(canvas: &Canvas<'_>, grant: &Grant, bar: Area, ending: Option<Stri
         );
     }
     let at = frame.orientation.point(along.0 + px(14), center(across));
-    let mut shapes = vec![Shape::Badge { at, look, class }];
+    let mut shapes = vec![Shape::Badge { at, appearance, class }];
     if let Some(token) = token {
         shapes.extend(fit(token, (start, end), Anchor::Start, Tone::Name));
         start += token_width + px(6);
@@ -161,7 +162,7 @@ fn denial(canvas: &mut Canvas<'_>, denied: &DeniedRequest, across: Px) {
     }
     let holder = canvas.history.holder_at(denied.at).map(|grant| info.name(grant.client));
     let (client, request) = (info.name(denied.client), describe::request(denied.request));
-    let reason = describe::refusal(&info.errors, denied.reason, holder);
+    let reason = describe::denial(&info.errors, denied.reason, holder);
     let title = format!("{}: {client}'s {request} is denied: {reason}", frame.time(denied.at));
     let at = frame.point(denied.at, across);
     let slash = Shape::lines([(at.shifted(px(-3), px(3)), at.shifted(px(3), px(-3)))], "");
@@ -196,29 +197,34 @@ fn queue(canvas: &mut Canvas<'_>, rows: &[Span]) {
         let (row, (start, end)) = (rows[entry.position], frame.span(range));
         let Some(area) = canvas.reserve(range, row) else { continue };
         let names: Vec<_> = entry.waiters.iter().map(|waiter| info.name(waiter.client)).collect();
-        let look = (names.len() == 1).then(|| Appearance::for_client(entry.waiters[0].client));
+        let appearance =
+            (names.len() == 1).then(|| Appearance::for_client(entry.waiters[0].client));
         let (turn, position) = match entry.position {
             0 => ("next", "next to get the lock".to_owned()),
             1 => ("then", "behind 1 other".to_owned()),
             n => ("then", format!("behind {n} others")),
         };
         let mut shapes =
-            vec![Shape::rounded(area, px(2), look.map_or("delay".into(), Appearance::tint))];
+            vec![Shape::rounded(area, px(2), appearance.map_or("delay".into(), Appearance::tint))];
         if row.1 - row.0 >= Font::LABEL.size {
             let all = names.join(", then ");
             let mut texts = texts!["{turn}: {all}", "{all}"];
-            texts.extend(look.is_none().then(|| format!("{} waiting", names.len())));
-            let tone = look.map_or(Tone::Plain, |look| Tone::Holder(look.hue));
+            texts.extend(appearance.is_none().then(|| format!("{} waiting", names.len())));
+            let tone = appearance.map_or(Tone::Plain, |appearance| Tone::Holder(appearance.hue));
             let along = (start + px(6), end - px(4));
             canvas.extend(Depth::Text, frame.fit(&texts, along, center(row), Anchor::Start, tone));
         } else if end - start >= px(16) {
             let at = frame.orientation.point(start + px(8), center(row));
-            shapes.extend(look.map(|look| Shape::Badge { at, look, class: look.ink() }));
+            shapes.extend(appearance.map(|appearance| Shape::Badge {
+                at,
+                appearance,
+                class: appearance.ink(),
+            }));
         }
-        let (clients, wait) =
-            (describe::list(&names), if look.is_some() { "waits" } else { "wait" });
+        let (clients, verb) =
+            (describe::list(&names), if appearance.is_some() { "waits" } else { "wait" });
         let (from, to) = (frame.time(range.from), frame.time(range.to));
-        let title = format!("{clients} {wait} in line, {position}, from {from} to {to}");
+        let title = format!("{clients} {verb} in line, {position}, from {from} to {to}");
         canvas.add(Depth::Bars, Figure::new(shapes).test_id("in-line").title(title));
     }
 }
@@ -227,10 +233,10 @@ fn queue(canvas: &mut Canvas<'_>, rows: &[Span]) {
 fn vacancies(canvas: &mut Canvas<'_>, bar: Span) {
     let Canvas { frame, history, .. } = *canvas;
     let held = history.grants.iter().flat_map(|grant| &grant.held);
-    let mut taken: Vec<_> = held.chain(&history.lock_delays).collect();
-    taken.sort_by_key(|range| range.from);
-    let Some(mut free_from) = taken.first().map(|range| range.to) else { return };
-    for next in taken {
+    let mut unavailable: Vec<_> = held.chain(&history.lock_delays).collect();
+    unavailable.sort_by_key(|range| range.from);
+    let Some(mut free_from) = unavailable.first().map(|range| range.to) else { return };
+    for next in unavailable {
         let along = (frame.along(free_from), frame.along(next.from));
         if frame.shows(free_from) && along.1 - along.0 > px(1) {
             let time = describe::duration(next.from.since(free_from));

@@ -13,7 +13,7 @@ use crate::view::{
     SceneOptions, Shape, Sign, Subject, px,
 };
 
-fn wide(run: &Run) -> Scene {
+fn wide_scene(run: &Run) -> Scene {
     Scene::new(run, &Layout::full(1034))
 }
 
@@ -31,7 +31,7 @@ fn count(lane: &Lane, text: &str) -> usize {
 
 #[test]
 fn pause_is_positioned_by_its_times() {
-    let scene = wide(&paused_holder(true));
+    let scene = wide_scene(&paused_holder(true));
     let pause = scene.lanes[0].pauses().next().unwrap();
     assert_eq!(pause.range, TimeRange::new(tenths(42), tenths(152)));
     // The axis starts at 132 px and maps 22 s to 878 px.
@@ -42,17 +42,18 @@ fn pause_is_positioned_by_its_times() {
 
 #[test]
 fn belief_is_split_at_the_true_expiry() {
-    let (scene, look) = (wide(&paused_holder(true)), Appearance::nth(0));
+    let (scene, appearance) = (wide_scene(&paused_holder(true)), Appearance::nth(0));
     let [start, expiry, end] = [6, 105, 154].map(|at| scene.frame.along(tenths(at)));
-    let [right, late] = [look.tint(), "late".into()].map(|class| rects(&scene.lanes[0], class)[0]);
-    assert_eq!([right.x, right.right(), late.x, late.right()], [start, expiry, expiry, end]);
+    let [correct, late] =
+        [appearance.tint(), "late".into()].map(|class| rects(&scene.lanes[0], class)[0]);
+    assert_eq!([correct.x, correct.right(), late.x, late.right()], [start, expiry, expiry, end]);
     assert_eq!(points(&scene, "guide")[0].x, expiry);
-    assert_eq!(rects(&scene.lanes[2], look.solid())[0].right(), expiry);
+    assert_eq!(rects(&scene.lanes[2], appearance.solid())[0].right(), expiry);
 }
 
 #[test]
 fn overlap_spans_both_beliefs() {
-    let scene = wide(&paused_holder(true));
+    let scene = wide_scene(&paused_holder(true));
     let (a, b) =
         (rects(&scene.lanes[0], "late")[0], rects(&scene.lanes[1], Appearance::nth(1).tint())[0]);
     let area = Area::between(Point::new(b.x, a.y), Point::new(a.right(), b.bottom()));
@@ -62,7 +63,7 @@ fn overlap_spans_both_beliefs() {
 
 #[test]
 fn late_write_lands_below_the_raised_fence() {
-    let scene = wide(&paused_holder(true));
+    let scene = wide_scene(&paused_holder(true));
     let [_, low, high, _] = points(&scene, "step")[..] else { panic!("expected one rise") };
     let [(b, Sign::Accepted), (a, Sign::Rejected)] = signs(&scene)[..] else { panic!() };
     assert_eq!([low.x, high.x, a.x], [120, 120, 153].map(|at| scene.frame.along(tenths(at))));
@@ -75,12 +76,12 @@ fn late_write_lands_below_the_raised_fence() {
 fn any_token_check_makes_a_fence() {
     let mut run = paused_holder(true);
     run.plan.run_info.checks[0].insert(0, leaseline::resource::Check::IdempotencyKey);
-    assert!(!points(&wide(&run), "step").is_empty());
+    assert!(!points(&wide_scene(&run), "step").is_empty());
 }
 
 #[test]
 fn unfenced_stale_write_is_marked() {
-    let scene = wide(&paused_holder(false));
+    let scene = wide_scene(&paused_holder(false));
     assert!(points(&scene, "step").is_empty() && has_text(&scene, "no fence"));
     assert_eq!(signs(&scene)[1].1, Sign::Stale);
 }
@@ -130,7 +131,7 @@ fn zooming_clips_to_the_visible_range() {
 
 #[test]
 fn external_api_has_no_token_chart() {
-    let scene = wide(&gallery_run("billing-twice"));
+    let scene = wide_scene(&gallery_run("billing-twice"));
     assert!(["step", "no-fence", "level"].iter().all(|class| points(&scene, *class).is_empty()));
 }
 
@@ -154,7 +155,7 @@ fn waiters_are_drawn_in_the_queue_without_timeout_labels() {
     let mut queues = 0;
     for system in System::ALL {
         let run = three_clients(*system);
-        let (scene, waiters) = (wide(&run), &run.report.history.waiters);
+        let (scene, waiters) = (wide_scene(&run), &run.report.history.waiters);
         let has_queue = waiters.iter().any(|waiter| waiter.in_queue);
         for text in ["next: B", "then: C"] {
             assert_eq!(has_text(&scene, text), has_queue, "{}", system.keyword);
@@ -174,7 +175,7 @@ fn overtime_and_lock_delay_are_distinct() {
     let (mut overtimes, mut delays) = (0, 0);
     for system in System::ALL {
         let run = three_clients(*system);
-        let (scene, history) = (wide(&run), &run.report.history);
+        let (scene, history) = (wide_scene(&run), &run.report.history);
         let drawn = rects(&scene.lanes[3], Appearance::nth(0).tint().with("overtime"));
         let expected = history.grants[0].overtime().map(|range| scene.frame.span(range));
         assert_eq!(
@@ -202,7 +203,7 @@ fn labels_do_not_overlap_with_any_lock_service() {
 
 #[test]
 fn adjacent_writes_share_a_label() {
-    let scene = wide(&gallery_run("billing-twice"));
+    let scene = wide_scene(&gallery_run("billing-twice"));
     for text in ["“charge customer 1” to “charge customer 3”", "same values"] {
         assert_eq!(count(scene.lanes.last().unwrap(), text), 1, "{text}");
     }

@@ -48,7 +48,7 @@ impl Strategy for Horizontal {
             (false, _) => ([20, 24, 14], [28, 22, 110, 22], RAFT_COMPACT, [14, 22, 22, 18]),
         };
         let width = layout.width as i32;
-        let (width, gutter, chart) = if content.replicas > 0 {
+        let (width, gutter, chart) = if content.replica_count > 0 {
             (width.max(700), px(150), raft_chart)
         } else {
             let (min, max) = if full { (132, 210) } else { (108, 128) };
@@ -66,7 +66,7 @@ impl Strategy for Horizontal {
             paused_client,
             fold_offsets: [34, 65],
             service,
-            queue: [content.waiters.min(queue_rows), 3, queue_row, 4],
+            queue: [content.max_waiters.min(queue_rows), 3, queue_row, 4],
             chart,
             chart_inverted: true,
             fence_hatch: Hatch::Fence,
@@ -78,14 +78,15 @@ impl Strategy for Horizontal {
         }
     }
 
-    fn enclose(&self, _: &Layout, scale: &TimeScale, lanes: Span) -> (Point, Px) {
+    fn size_and_axis(&self, _: &Layout, scale: &TimeScale, lanes: Span) -> (Point, Px) {
         let axis = lanes.1 + px(4);
         (Point::new(scale.end() + RIGHT_MARGIN, axis + px(30)), axis)
     }
 
     fn heading(&self, frame: &Frame, heading: &Heading) -> Vec<Shape> {
-        let mut at = Point::new(px(if heading.look.is_some() { 38 } else { 20 }), heading.baseline);
-        let width = frame.scale.start() - at.x - heading.reserved - px(6);
+        let mut at =
+            Point::new(px(if heading.appearance.is_some() { 38 } else { 20 }), heading.baseline);
+        let width = frame.scale.start() - at.x - heading.reserved_width - px(6);
         let mut shapes = heading.name_and_badge(at, width);
         for line in heading.notes.iter().flat_map(|note| Font::LABEL.wrap(note, width)) {
             at.y += px(15);

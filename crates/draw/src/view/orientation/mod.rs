@@ -100,7 +100,7 @@ pub(super) trait Strategy {
     fn metrics(&self, layout: &Layout, content: &Content) -> Metrics;
 
     /// Returns the size of the drawing and the position of the axis line.
-    fn enclose(&self, layout: &Layout, scale: &TimeScale, lanes: Span) -> (Point, Px);
+    fn size_and_axis(&self, layout: &Layout, scale: &TimeScale, lanes: Span) -> (Point, Px);
 
     fn heading(&self, frame: &Frame, heading: &Heading) -> Vec<Shape>;
 
@@ -175,14 +175,14 @@ pub(super) struct Heading {
     pub indent: Px,
     /// Alternative names, from longest to shortest.
     pub names: Vec<String>,
-    pub look: Option<Appearance>,
+    pub appearance: Option<Appearance>,
     pub notes: Vec<String>,
     /// Replaces the notes in a column.
     pub short_note: Option<String>,
     /// Whether the notes report a problem.
-    pub warns: bool,
+    pub is_warning: bool,
     /// The width taken by the axis of a token chart.
-    pub reserved: Px,
+    pub reserved_width: Px,
 }
 
 impl Heading {
@@ -191,12 +191,17 @@ impl Heading {
         let name = fitting.or(self.names.last());
         let name = name.map(|name| Label::truncated(name, at, Tone::Name, width).into());
         let at = at.shifted(Px(-115), Px(-45));
-        let badge = self.look.map(|look| Shape::Badge { at, look, class: look.solid() });
+        let badge = self.appearance.map(|appearance| Shape::Badge {
+            at,
+            appearance,
+            class: appearance.solid(),
+        });
         badge.into_iter().chain(name).collect()
     }
 
     fn note(&self, text: &str, at: Point, width: Px) -> Shape {
-        Label::truncated(text, at, if self.warns { Tone::Bad } else { Tone::Faint }, width).into()
+        Label::truncated(text, at, if self.is_warning { Tone::Bad } else { Tone::Faint }, width)
+            .into()
     }
 }
 
@@ -205,18 +210,18 @@ pub(super) struct Content {
     pub range: TimeRange,
     pub gaps: Gaps,
     pub time_format: TimeFormat,
-    pub clients: i32,
-    pub replicas: i32,
-    pub resources: i32,
+    pub client_count: i32,
+    pub replica_count: i32,
+    pub resource_count: i32,
     /// The largest number of clients that wait for the lock at the same time.
-    pub waiters: i32,
+    pub max_waiters: i32,
     /// The width of the widest heading, including its indent.
     pub heading_width: Px,
 }
 
 impl Content {
     const fn room(&self) -> Room {
-        match self.clients {
+        match self.client_count {
             0..=3 => Room::Ample,
             4..=10 => Room::Limited,
             _ => Room::Tight,

@@ -17,15 +17,16 @@ pub(super) struct Vertical;
 
 impl Strategy for Vertical {
     fn metrics(&self, layout: &Layout, content: &Content) -> Metrics {
-        let queue_rows = content.waiters.min(2);
+        let queue_rows = content.max_waiters.min(2);
         let service = if queue_rows > 1 { 66 } else { 54 };
         // The widths of a resource and of the lock service or group, and the minimum axis length.
-        let (resource, coordinator, min_length) = match (content.replicas, content.resources) {
-            (0, 0 | 1) => (100, service + 8, 440.0),
-            (0, _) => (76, service + 8, 440.0),
-            (replicas, 0) => (0, 40 + 50 * replicas, 540.0),
-            (replicas, _) => (64, 22 + 50 * replicas, 540.0),
-        };
+        let (resource, coordinator, min_length) =
+            match (content.replica_count, content.resource_count) {
+                (0, 0 | 1) => (100, service + 8, 440.0),
+                (0, _) => (76, service + 8, 440.0),
+                (replicas, 0) => (0, 40 + 50 * replicas, 540.0),
+                (replicas, _) => (64, 22 + 50 * replicas, 540.0),
+            };
         let seconds = |at: Instant| content.gaps.compress(at.micros() as f64) / 1e6;
         let length = (seconds(content.range.to) - seconds(content.range.from)) * 25.0;
         let length =
@@ -39,8 +40,9 @@ impl Strategy for Vertical {
             .fold(px(34), Px::max);
 
         // The clients share the remaining width.
-        let rest = layout.width as i32 - origin.0 / 10 - coordinator - resource * content.resources;
-        let width = (rest / content.clients.max(1)).clamp(44, 140);
+        let rest =
+            layout.width as i32 - origin.0 / 10 - coordinator - resource * content.resource_count;
+        let width = (rest / content.client_count.max(1)).clamp(44, 140);
         let line = width * 38 / 100;
         let (room, client) = match width {
             80.. => (Room::Ample, [line, 13, 20, 8, width - line - 28]),
@@ -76,14 +78,14 @@ impl Strategy for Vertical {
         }
     }
 
-    fn enclose(&self, layout: &Layout, scale: &TimeScale, lanes: Span) -> (Point, Px) {
+    fn size_and_axis(&self, layout: &Layout, scale: &TimeScale, lanes: Span) -> (Point, Px) {
         (Point::new(lanes.1.max(px(layout.width as i32)), scale.end() + px(12)), lanes.0)
     }
 
     fn heading(&self, frame: &Frame, heading: &Heading) -> Vec<Shape> {
         let left = heading.lane.0 + heading.indent + px(2);
         let right = (heading.lane.1 + heading.indent.max(Px::ZERO) - px(4)).min(frame.size.x);
-        let x = left + px(if heading.look.is_some() { 14 } else { 0 });
+        let x = left + px(if heading.appearance.is_some() { 14 } else { 0 });
         if right - x < px(16) {
             return Vec::new();
         }

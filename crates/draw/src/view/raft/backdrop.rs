@@ -47,15 +47,15 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Option<Group<'_>>, lanes: Spa
             caption(&texts, frame.span(*range), Anchor::End, "t-ok on-alone"),
         );
     }
-    if let Some(both @ TimeRange { from, to }) = change.overlap
-        && let Some(area) = frame.area(both, across)
+    if let Some(overlap @ TimeRange { from, to }) = change.overlap
+        && let Some(area) = frame.area(overlap, across)
     {
         canvas.add(Depth::Backdrop, Shape::rect(area, "wash"));
         let edges = [from, to].map(|at| frame.line_at(at, across));
         canvas.add(Depth::Shading, Shape::lines(edges, "wash-edge"));
-        let time = describe::duration(both.duration());
+        let time = describe::duration(overlap.duration());
         let texts = texts!["both would answer: {time}", "both: {time}"];
-        let inside = caption(&texts, frame.span(both), Anchor::Middle, "on-wash");
+        let inside = caption(&texts, frame.span(overlap), Anchor::Middle, "on-wash");
         let after = || caption(&texts, (frame.along(to), frame.scale.end()), Anchor::Start, "halo");
         canvas.extend(Depth::BarText, inside.or_else(after));
     }

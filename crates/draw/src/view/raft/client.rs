@@ -48,8 +48,8 @@ pub(super) fn requests(
     let Canvas { frame, info, history, .. } = *canvas;
     let (row, mut requests) = (tracks.clients[client.index()], Vec::new());
     for op in group.history.operations.iter().filter(|op| op.client == client) {
-        let (value, by) = (quoted(&op.value), op.by.map_or("", |by| info.name(by)));
-        let mut request = Request::to_register(group, op);
+        let (value, by) = (quoted(&op.value), op.responder.map_or("", |by| info.name(by)));
+        let mut request = Request::from_register_op(group, op);
         request.texts = match request.response {
             None => texts!["no response"],
             _ if op.is_write => texts!["{value} is written", "written"],
@@ -62,33 +62,37 @@ pub(super) fn requests(
             _ => texts!["{by} answers {value}", "{value}"],
         };
         requests.push(request);
-        if let Some(replica) = op.by.and_then(|by| tracks.replica(by))
+        if let Some(replica) = op.responder.and_then(|by| tracks.replica(by))
             && let Some(at) = op.completed_at.filter(|at| frame.shows(*at))
         {
             let line = frame.line_at(at, (row.line, tracks.group.0));
             canvas.placer.line(line.0, line.1);
-            canvas.add(Depth::BackLines, Shape::lines([line], replica.look().stroke().with("m")));
+            canvas.add(
+                Depth::BackLines,
+                Shape::lines([line], replica.appearance().stroke().with("m")),
+            );
         }
     }
     for write in history.writes.iter().filter(|write| write.client == client) {
         let Some(track) = resources.iter().find(|track| track.process == write.resource) else {
             continue;
         };
-        requests.push(Request::to_resource(history, write));
+        requests.push(Request::from_resource_write(history, write));
         let forwarded = write.sent_record.and_then(|sent| history.message(sent));
         if let Some(leader) = forwarded.and_then(|message| tracks.replica(message.from))
-            && frame.shows(write.decided)
+            && frame.shows(write.decided_at)
         {
             let line =
-                frame.line_at(write.decided, (leader.role_bar.1, track.level(history, write)));
+                frame.line_at(write.decided_at, (leader.role_bar.1, track.level(history, write)));
             canvas.placer.line(line.0, line.1);
-            canvas.add(Depth::Lines, Shape::lines([line], leader.look().stroke().with("m op")));
+            canvas
+                .add(Depth::Lines, Shape::lines([line], leader.appearance().stroke().with("m op")));
         }
     }
     draw_row(canvas, row, requests);
 }
 
-/// Draws the result of the run's decisive read in a run with another read mode.
+/// Draws the result that the decisive read gets under another read mode.
 pub(super) fn read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other: &Run, row: Row) {
     let Some(other) = Group::from_run(other) else { return };
     let (frame, is_current) = (canvas.frame, other.info.reads == group.info.reads);
@@ -102,7 +106,7 @@ pub(super) fn read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other: &Run, 
     let width = frame.scale.start() - px(24);
     canvas.add(Depth::Text, Label::truncated(other.info.reads.keyword(), at, tone, width));
     let across = (row.line - px(9), row.line + px(9));
-    if let Some(area) = other.change.overlap.and_then(|both| frame.area(both, across)) {
+    if let Some(area) = other.change.overlap.and_then(|overlap| frame.area(overlap, across)) {
         canvas.add(Depth::Backdrop, Shape::rect(area, "wash"));
         canvas.shade(area, "on-wash");
     }
@@ -113,13 +117,15 @@ pub(super) fn read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other: &Run, 
     let Some(read) = other.history.reads().find(|read| Some((read.client, read.n)) == key) else {
         return;
     };
-    let texts =
-        read.completed_at.map_or(texts!["no majority, no response", "no response"], |answered| {
-            let (value, time) = (quoted(&read.value), duration(answered.since(read.sent)));
-            let asked = if read.asked_majority { "a majority" } else { "nobody" };
+    let texts = read.completed_at.map_or(
+        texts!["no majority, no response", "no response"],
+        |completed_at| {
+            let (value, time) = (quoted(&read.value), duration(completed_at.since(read.sent_at)));
+            let asked = if read.quorum_confirmed { "a majority" } else { "nobody" };
             texts!["{value} after {time}, asks {asked}", "{value}, {time}", "{value}"]
-        });
-    let request = Request { texts, stale_since: None, ..Request::to_register(other, read) };
+        },
+    );
+    let request = Request { texts, stale_since: None, ..Request::from_register_op(other, read) };
     draw_row(canvas, row, vec![request]);
 }
 
@@ -133,29 +139,32 @@ pub(super) fn confirmed_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks
     let first = group.history.leaders().rfind(|span| span.range.from == Instant::ZERO);
     let mut values = vec![(Instant::ZERO, 0, first.map(|span| span.replica), &group.info.value)];
     let writes = group.history.operations.iter().filter(|op| op.is_write);
-    values.extend(writes.filter_map(|op| Some((op.completed_at?, op.version?, op.by, &op.value))));
+    values.extend(
+        writes.filter_map(|op| Some((op.completed_at?, op.version?, op.responder, &op.value))),
+    );
     values.sort_by_key(|(at, ..)| *at);
     // A late confirmation may be for a version that has already been replaced.
     values.dedup_by(|(_, later, ..), (_, earlier, ..)| later <= earlier);
     for (index, &(from, _, leader, value)) in values.iter().enumerate() {
         let range = TimeRange::new(from, values.get(index + 1).map_or(frame.until, |next| next.0));
-        let look =
-            leader.and_then(|id| tracks.replica(id)).map_or(Appearance::default(), Replica::look);
+        let appearance = leader
+            .and_then(|id| tracks.replica(id))
+            .map_or(Appearance::default(), Replica::appearance);
         let (value, at) = (quoted(value), frame.precise_time(from));
         let texts =
             if index == 0 { vec![value] } else { texts!["{value}, confirmed at {at}", "{value}"] };
-        canvas.bar(range, lane, look.tint());
-        canvas.bar_text(&texts, range, lane, Tone::Holder(look.hue), "t-em");
+        canvas.bar(range, lane, appearance.tint());
+        canvas.bar_text(&texts, range, lane, Tone::Holder(appearance.hue), "t-em");
     }
 }
 
 /// Draws the lines and signs of all requests in a row, and then fits their labels in between.
 fn draw_row(canvas: &mut Canvas<'_>, row: Row, mut requests: Vec<Request>) {
-    let (frame, shown) = (canvas.frame, canvas.frame.scale.range());
+    let (frame, visible) = (canvas.frame, canvas.frame.scale.range());
     let end = |request: &Request| request.response.map_or(frame.until, |(at, _)| at);
     let sign_at =
         |request: &Request| frame.orientation.point(frame.along(end(request)) + px(12), row.line);
-    requests.retain(|request| request.sent <= shown.to && shown.from <= end(request));
+    requests.retain(|request| request.sent <= visible.to && visible.from <= end(request));
     for request in &requests {
         let line = frame.line(TimeRange::new(request.sent, end(request)), row.line);
         let class = if request.response.is_some() { "asks" } else { "asks open" };
@@ -175,26 +184,26 @@ fn draw_row(canvas: &mut Canvas<'_>, row: Row, mut requests: Vec<Request>) {
 }
 
 impl Request {
-    /// Describes an operation on the group's register, without texts.
-    fn to_register(group: Group<'_>, op: &RegisterOperation) -> Self {
+    /// Converts an operation on the group's register, leaving `texts` empty.
+    fn from_register_op(group: Group<'_>, op: &RegisterOperation) -> Self {
         let stale = group.change.stale_reads.iter().find(|(read, _)| *read == op.sent_record);
-        let mut answered =
+        let mut completed =
             group.history.operations.iter().filter(|other| other.completed_at.is_some());
         let supersedes = |other: &RegisterOperation| {
             other.version > op.version && other.completed_at < op.completed_at
         };
         let sign = match stale {
             Some(_) => Sign::Stale,
-            None if !op.is_write && answered.any(supersedes) => Sign::Concurrent,
+            None if !op.is_write && completed.any(supersedes) => Sign::Concurrent,
             None => Sign::Accepted,
         };
         let (response, stale_since) =
             (op.completed_at.map(|at| (at, sign)), stale.map(|(_, at)| *at));
-        Self { sent: op.sent, response, stale_since, texts: Vec::new() }
+        Self { sent: op.sent_at, response, stale_since, texts: Vec::new() }
     }
 
-    /// Describes a write that a leader forwarded to an external resource.
-    fn to_resource(history: &History, write: &Operation) -> Self {
+    /// Converts a write that a leader forwarded to an external resource.
+    fn from_resource_write(history: &History, write: &Operation) -> Self {
         // The client may have sent it long before the leader forwarded it.
         let original = write.sent_record.and_then(|sent| {
             let name = history.message(sent)?.name;
@@ -213,8 +222,8 @@ impl Request {
                 texts!["{outcome}, term {term}", "{outcome}"]
             }
         };
-        let sent = original.map_or(write.sent, |message| message.sent);
-        Self { sent, response: Some((write.decided, sign)), stale_since: None, texts }
+        let sent = original.map_or(write.sent_at, |message| message.sent_at);
+        Self { sent, response: Some((write.decided_at, sign)), stale_since: None, texts }
     }
 
     const fn tone(&self) -> Tone {
@@ -240,7 +249,7 @@ impl Request {
                 tone,
                 placements,
                 within,
-                crossings: usize::MAX,
+                max_crossings: usize::MAX,
             });
             // Hide the lines of other clients' responses behind the text.
             let crossed = area.filter(|area| canvas.placer.crossings(*area) > 0);
@@ -256,9 +265,9 @@ impl Request {
         let (long, short) = self.texts.split_at(self.texts.len() - 1);
         if !place(Site::Response(sign), long) {
             // A label before the request takes the place of the line that shows staleness.
-            let by = staleness
+            let suffix = staleness
                 .map_or(String::new(), |range| format!(" by {}", duration(range.duration())));
-            let long: Vec<_> = long.iter().map(|text| format!("{text}{by}")).collect();
+            let long: Vec<_> = long.iter().map(|text| format!("{text}{suffix}")).collect();
             if place(Site::Request(start), &long)
                 || (!place(Site::Response(sign), short) && place(Site::Request(start), short))
             {

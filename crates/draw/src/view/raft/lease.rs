@@ -13,24 +13,25 @@ const MAX_TICKS: u64 = 100;
 
 /// Draws the lease, which starts when the last acknowledged round of heartbeats was sent.
 pub(super) fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
-    let (frame, change, bar, look) = (canvas.frame, group.change, leader.lease_bar, leader.look());
+    let (frame, change, bar, appearance) =
+        (canvas.frame, group.change, leader.lease_bar, leader.appearance());
     let Some(range) = change.lease.map(|lease| lease.range) else { return };
     let name = canvas.info.name(leader.process);
     let earlier = TimeRange::new(change.old.range.from, range.from);
     if group.info.reads != ReadMode::Lease {
-        canvas.bar(earlier, bar, look.tint().with("unused"));
-        canvas.bar(range, bar, look.tint().with("unused"));
+        canvas.bar(earlier, bar, appearance.tint().with("unused"));
+        canvas.bar(range, bar, appearance.tint().with("unused"));
         let texts = texts!["{name}'s lease: reads do not use it", "not used"];
         return canvas.bar_text(&texts, range, bar, Tone::Faint, "");
     }
-    canvas.bar(earlier, bar, look.tint().with("past"));
-    canvas.bar(range, bar, look.tint());
-    ruler(canvas, group, leader, range, bar.1, look.stroke());
+    canvas.bar(earlier, bar, appearance.tint().with("past"));
+    canvas.bar(range, bar, appearance.tint());
+    ruler(canvas, group, leader, range, bar.1, appearance.stroke());
 
-    let is_given_up = group.history.lease_releases(leader.process).any(|at| at == range.to);
+    let is_released = group.history.lease_releases(leader.process).any(|at| at == range.to);
     let end = frame.precise_time(range.to);
-    let mut ending = if is_given_up { texts!["given up {end}"] } else { texts!["ends {end}"] };
-    let mut clear = range;
+    let mut ending = if is_released { texts!["given up {end}"] } else { texts!["ends {end}"] };
+    let mut caption_range = range;
     if let Some(misuse) = misuse(group, range) {
         let hatch = frame.area(misuse, bar).map(|area| Shape::hatched(area, Hatch::Late, "bare"));
         canvas.extend(Depth::Bars, hatch);
@@ -46,17 +47,24 @@ pub(super) fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica)
         canvas.bar_text(&texts, rest, bar, Tone::Bad, "halo t-em");
         let before = TimeRange::new(range.from, misuse.from);
         let after = TimeRange::new(misuse.to, range.to.min(frame.until));
-        clear = if after.duration() > before.duration() { after } else { before };
+        caption_range = if after.duration() > before.duration() { after } else { before };
     }
-    let length = duration(range.duration());
+    let span = duration(range.duration());
     let texts = texts![
-        "{name}'s lease: {length} from the start of the last round a majority acknowledged",
-        "{name}'s lease: {length} from the last answered round",
+        "{name}'s lease: {span} from the start of the last round a majority acknowledged",
+        "{name}'s lease: {span} from the last answered round",
         "{name}'s lease",
     ];
-    caption(canvas, clear, center(bar) - px(1), &texts, &ending, Tone::Holder(look.hue));
+    caption(
+        canvas,
+        caption_range,
+        center(bar) - px(1),
+        &texts,
+        &ending,
+        Tone::Holder(appearance.hue),
+    );
 
-    if !is_given_up && has_full_duration(leader, range, group.info.lease) {
+    if !is_released && has_full_duration(leader, range, group.info.lease) {
         let title = "The end of the lease. Drag it to change how much drift the lease allows for";
         let nominal = true_duration(leader, group.info.election_timeout);
         end_handle(canvas, leader, range, RateSetting::Allowance, nominal, title.to_owned());
@@ -93,7 +101,7 @@ pub(super) fn promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Repl
     let short = format!("{name} votes for nobody else");
     let (long, actual) = (format!("{short} for {}", duration(timeout)), duration(range.duration()));
     let texts = if range.from == Instant::ZERO {
-        // It began before the run, so its length is not visible.
+        // The promise started before the run, so its duration is not visible.
         vec![short]
     } else if range.duration() == timeout {
         texts!["{long} after a heartbeat", "{long}", "{short}"]
@@ -117,7 +125,7 @@ fn true_duration(replica: &Replica, local: Duration) -> Duration {
     Duration::from_micros(local.micros() * MILLION / replica.clock_speed())
 }
 
-/// Returns whether `range` has its full length. Only then does its end depend on a clock rate.
+/// Returns whether `range` lasts its full duration. Only then does its end depend on a clock rate.
 fn has_full_duration(replica: &Replica, range: TimeRange, local: Duration) -> bool {
     range.duration().micros().abs_diff(true_duration(replica, local).micros()) < 1000
 }

@@ -17,33 +17,34 @@ pub(super) fn heartbeats(
     sender: &Replica,
     replicas: &[Replica],
 ) {
-    let (frame, shown) = (canvas.frame, canvas.frame.scale.range());
-    let spacing = frame.along(shown.from + group.info.heartbeat) - frame.scale.start();
+    let (frame, visible) = (canvas.frame, canvas.frame.scale.range());
+    let spacing = frame.along(visible.from + group.info.heartbeat) - frame.scale.start();
     let lease_start = group.change.lease.map(|lease| (lease.leader, lease.range.from));
-    let (mut delivered, mut lost, mut counted) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut delivered, mut lost, mut lease_round) = (Vec::new(), Vec::new(), Vec::new());
     let sent = canvas.history.messages.iter().filter(|message| message.from == sender.process);
-    for message in sent.filter(|message| shown.contains(message.sent)) {
+    for message in sent.filter(|message| visible.contains(message.sent_at)) {
         let Payload::Raft(RaftMessage::AppendEntries { .. }) = message.payload else { continue };
         let Some(to) = replicas.iter().position(|to| to.process == message.to) else { continue };
         let link = match replicas.get(to + 1) {
             Some(next) if next.lane <= sender.lane => (next.link.1, next.link.0),
             _ => replicas[to].link,
         };
-        let arrival = message.arrival.filter(|arrival| arrival.lost.is_none());
+        let arrival = message.arrival.filter(|arrival| arrival.loss.is_none());
         let (lines, end, across) = match arrival {
-            Some(arrival) if lease_start == Some((message.from, message.sent)) => {
-                (&mut counted, arrival.at, link.1)
+            Some(arrival) if lease_start == Some((message.from, message.sent_at)) => {
+                (&mut lease_round, arrival.at, link.1)
             }
             _ if spacing < MIN_SPACING => continue,
             Some(arrival) => (&mut delivered, arrival.at, link.1),
-            None => (&mut lost, message.sent, center(link)),
+            None => (&mut lost, message.sent_at, center(link)),
         };
-        lines.push((frame.point(message.sent, link.0), frame.point(end.min(shown.to), across)));
+        lines
+            .push((frame.point(message.sent_at, link.0), frame.point(end.min(visible.to), across)));
     }
-    let stroke = sender.look().stroke();
+    let stroke = sender.appearance().stroke();
     canvas.add(Depth::BackLines, Shape::lines(delivered, stroke.with("beat")));
     canvas.add(Depth::BackLines, Shape::lines(lost, "beat unheard"));
-    canvas.add(Depth::BackLines, Shape::lines(counted, stroke.with("beat counted")));
+    canvas.add(Depth::BackLines, Shape::lines(lease_round, stroke.with("beat counted")));
 }
 
 /// Draws the partitions between the leader and a follower as draggable lines.

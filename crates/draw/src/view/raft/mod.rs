@@ -144,7 +144,7 @@ impl CoordinatorLanes for Tracks<'_> {
                 lease::promise(canvas, group, replica);
             }
         }
-        canvas.select(None);
+        canvas.select_lane(None);
         backdrop::draw(canvas, group, self.group);
         let Some(group) = group else { return };
         client::confirmed_values(canvas, group, self);
@@ -165,7 +165,7 @@ impl<'a> Group<'a> {
 }
 
 impl Replica {
-    const fn look(&self) -> Appearance {
+    const fn appearance(&self) -> Appearance {
         Appearance::nth(self.index as u8)
     }
 

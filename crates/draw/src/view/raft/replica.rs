@@ -26,10 +26,10 @@ pub(super) fn lane(canvas: &mut Canvas<'_>, replica: &Replica, drifts: bool) {
         baseline: center(bar) - px(1),
         indent: bar.0 - replica.lane.0 - px(14),
         names: vec![name.to_owned()],
-        look: Some(replica.look()),
+        appearance: Some(replica.appearance()),
         notes: vec![long],
         short_note: Some(short),
-        warns: drifts,
+        is_warning: drifts,
         ..Heading::default()
     };
     canvas.begin_lane(process, name, center(bar), heading, name.to_owned());
@@ -50,7 +50,7 @@ pub(super) fn lane(canvas: &mut Canvas<'_>, replica: &Replica, drifts: bool) {
 
 /// Draws the bar of a replica's roles, and its leader transfers.
 pub(super) fn roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
-    let (bar, look) = (replica.role_bar, replica.look());
+    let (bar, appearance) = (replica.role_bar, replica.appearance());
     let roles = group.history.roles.iter().filter(|span| span.replica == replica.process);
     let mut remaining = roles.clone();
     while let Some(span) = remaining.next() {
@@ -70,8 +70,8 @@ pub(super) fn roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica
                         "no majority"
                     ]
                 };
-                canvas.bar(span.range, bar, look.tint());
-                canvas.bar_text(&texts, uncovered, bar, Tone::Holder(look.hue), "");
+                canvas.bar(span.range, bar, appearance.tint());
+                canvas.bar_text(&texts, uncovered, bar, Tone::Holder(appearance.hue), "");
             }
             ReplicaRole::Follower => {
                 let texts = texts!["Follower, term {term}", "term {term}"];
@@ -96,7 +96,7 @@ pub(super) fn roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica
             uncovered(canvas, replica, range),
             bar,
             Tone::Name,
-            look.on_solid(),
+            appearance.on_solid(),
         );
         // A scenario has at most one transfer per replica.
         if let Some(index) = group.info.transfers.iter().position(|from| *from == replica.process) {
@@ -128,8 +128,9 @@ fn uncovered(canvas: &Canvas<'_>, replica: &Replica, mut range: TimeRange) -> Ti
 }
 
 fn leader(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica, span: &RoleSpan) {
-    let (frame, bar, look, term) = (canvas.frame, replica.role_bar, replica.look(), span.term);
-    canvas.bar(span.range, bar, look.solid());
+    let (frame, bar, appearance, term) =
+        (canvas.frame, replica.role_bar, replica.appearance(), span.term);
+    canvas.bar(span.range, bar, appearance.solid());
     let (start, mut end) = frame.span(uncovered(canvas, replica, span.range));
     // The color fades once the leader stops relying on its lease.
     if let Some(until) = group.change.relied_until
@@ -138,16 +139,22 @@ fn leader(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica, span: &R
         let rest = TimeRange::new(until, span.range.to);
         let texts = texts!["still leader, must ask a majority first", "must ask first"];
         canvas.bar(rest, bar, "paper");
-        canvas.bar(rest, bar, look.tint());
-        canvas.bar_text(&texts, uncovered(canvas, replica, rest), bar, Tone::Holder(look.hue), "");
+        canvas.bar(rest, bar, appearance.tint());
+        canvas.bar_text(
+            &texts,
+            uncovered(canvas, replica, rest),
+            bar,
+            Tone::Holder(appearance.hue),
+            "",
+        );
         end = end.min(frame.along(until));
     }
     if end - start > px(24) {
         let at = frame.orientation.point(start + px(14), center(bar));
-        canvas.add(Depth::BarText, Shape::Badge { at, look, class: look.on_solid() });
+        canvas.add(Depth::BarText, Shape::Badge { at, appearance, class: appearance.on_solid() });
     }
     let (texts, along) =
         (texts!["Leader, term {term}", "term {term}"], (start + px(25), end - px(9)));
     let label = frame.fit(&texts, along, center(bar), Anchor::Start, Tone::Name);
-    canvas.extend(Depth::BarText, label.map(|label| label.with_class(look.on_solid())));
+    canvas.extend(Depth::BarText, label.map(|label| label.with_class(appearance.on_solid())));
 }

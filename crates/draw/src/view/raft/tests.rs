@@ -8,12 +8,12 @@ use crate::view::gesture::{RateSetting, TimelineItem};
 use crate::view::tests::{gallery_run, gallery_runs, has_text, points, rects, run_json};
 use crate::view::{Appearance, Area, Depth, Lane, Layout, Point, Scene, Shape, Sign, Tone, px};
 
-fn wide(run: &Run) -> Scene {
+fn wide_scene(run: &Run) -> Scene {
     Scene::new(run, &Layout::full(1300))
 }
 
 fn gallery(name: &str) -> Scene {
-    wide(&gallery_run(name))
+    wide_scene(&gallery_run(name))
 }
 
 fn edited(name: &str, edit: impl FnOnce(&mut Value)) -> Run {
@@ -56,7 +56,7 @@ fn concurrent_read_is_neither_stale_nor_fresh() {
 fn crash_ends_the_lease_but_not_the_promises() {
     let crash = json!({ "at": "700ms", "crash": { "process": "A" } });
     let add_crash = |file: &mut Value| file["faults"].as_array_mut().unwrap().push(crash);
-    let scene = wide(&edited("drift-within-allowance", add_crash));
+    let scene = wide_scene(&edited("drift-within-allowance", add_crash));
     assert!(has_text(&scene, "ends 0.70") && has_text(&scene, "nobody can lead before 1.15"));
 }
 
@@ -72,7 +72,7 @@ fn leader_transfer_has_a_label_and_a_handle() {
 #[test]
 fn clock_is_red_only_if_it_exceeds_the_allowance() {
     let red = |rates: [i32; 3]| {
-        let scene = wide(&edited("fast-follower-clock", |file| {
+        let scene = wide_scene(&edited("fast-follower-clock", |file| {
             for (index, rate) in rates.into_iter().enumerate() {
                 file["group"]["replicas"][index]["clock"] = json!({ "rate_ppm": rate });
             }
@@ -150,7 +150,7 @@ fn three_replicas_fit_in_an_embed_and_on_a_phone() {
 fn expired_lease_is_drawn_even_if_a_new_one_follows() {
     let clock = json!({ "rate_ppm": 300_000 });
     let scene =
-        wide(&edited("leader-paused", |file| file["group"]["replicas"][1]["clock"] = clock));
+        wide_scene(&edited("leader-paused", |file| file["group"]["replicas"][1]["clock"] = clock));
     assert!(has_text(&scene, "ends 1.11") && has_text(&scene, "used 0.54\u{a0}s after expiry"));
 }
 
@@ -163,7 +163,7 @@ fn unused_lease_is_labeled() {
 /// C still hears from A and denies B its vote.
 #[test]
 fn failed_election_is_labeled_and_only_one_promise_ends() {
-    let scene = wide(&edited("fast-follower-clock", |file| {
+    let scene = wide_scene(&edited("fast-follower-clock", |file| {
         file["faults"].as_array_mut().unwrap().retain(|fault| !fault.to_string().contains("\"C\""));
     }));
     assert!(has_text(&scene, "gets no majority"));

@@ -63,9 +63,9 @@ pub(super) fn values(canvas: &mut Canvas<'_>, mut ops: Vec<(Point, &Operation)>)
             1 => [220, 120, 70].map(|width| quoted(first, width)).into(),
             _ if labeled.contains(&values) => texts!["same values", "again"],
             n => {
-                let word = if n == 2 { "and" } else { "to" };
+                let separator = if n == 2 { "and" } else { "to" };
                 let both =
-                    |width| format!("{} {word} {}", quoted(first, width), quoted(last, width));
+                    |width| format!("{} {separator} {}", quoted(first, width), quoted(last, width));
                 vec![both(160), both(100), format!("{n} writes")]
             }
         };

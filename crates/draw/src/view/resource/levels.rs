@@ -36,7 +36,7 @@ impl Levels {
         let mut tokens: Vec<_> = grants.clone().filter_map(|grant| grant.token).collect();
         tokens.extend(writes.clone().filter_map(|write| write.token));
         if tokens.is_empty() {
-            return Self::new(grants.map(|grant| grant.ordinal.0.get().into()).collect(), true);
+            return Self::new(grants.map(|grant| grant.id.0.get().into()).collect(), true);
         }
         if info.compares_tokens(resource) {
             tokens.extend(writes.clone().next().map(|write| write.highest_before));
@@ -62,7 +62,7 @@ impl Levels {
     /// Returns the level of an operation: its own token, or that of its client's grant.
     pub(super) fn token_of(&self, history: &History, op: &Operation) -> FencingToken {
         match op.grant.and_then(|grant| history.grants.get(grant.index())) {
-            Some(grant) if self.ordinals => FencingToken(grant.ordinal.0.get().into()),
+            Some(grant) if self.ordinals => FencingToken(grant.id.0.get().into()),
             grant => op.token.or_else(|| grant?.token).unwrap_or_default(),
         }
     }

@@ -70,31 +70,31 @@ impl ResourceTrack {
             describe::resource_checks(info.checks(resource)).replace("token", canvas.token_name());
         let summary = format!("{}: {checks}", describe::heading(info, resource));
         let heading = canvas.heading(resource, self.lane, center(self.lane) - px(6), vec![checks]);
-        let heading = Heading { reserved: self.levels.width() + px(10), ..heading };
+        let heading = Heading { reserved_width: self.levels.width() + px(10), ..heading };
         let first = writes(history, resource).next().filter(|_| !is_fenced);
         let line = first.map_or(center(self.lane), |write| self.level(history, write));
         canvas.begin_lane(resource, info.name(resource), line, heading, summary);
         canvas.separator();
         fault::draw(canvas, resource);
-        fold::draw(canvas, info.name(resource), |canvas, row| {
-            let is_here = row.bracket.to == resource && row.bracket.result == FoldKind::Written;
-            canvas.operation(row.first).filter(|_| is_here).map(|op| self.level(history, op))
+        fold::draw(canvas, info.name(resource), |canvas, fold| {
+            let is_here = fold.bracket.to == resource && fold.bracket.result == FoldKind::Written;
+            canvas.operation(fold.first).filter(|_| is_here).map(|op| self.level(history, op))
         });
 
         let reads =
             history.reads.iter().filter(|op| op.resource == resource && op.sent_record.is_some());
-        let mut drawn = Vec::new();
-        for op in writes(history, resource).chain(reads).filter(|op| frame.shows(op.decided)) {
+        let mut signs = Vec::new();
+        for op in writes(history, resource).chain(reads).filter(|op| frame.shows(op.decided_at)) {
             if !op.sent_record.is_some_and(|sent| canvas.folds.hides(sent)) {
-                let at = frame.point(op.decided, self.level(history, op));
+                let at = frame.point(op.decided_at, self.level(history, op));
                 operation(canvas, op, at);
                 labels::outcome(canvas, op, at);
-                drawn.push((at, op));
+                signs.push((at, op));
             }
         }
         match self.values {
             Some(band) => self.stored_values(canvas, band),
-            None => labels::values(canvas, drawn),
+            None => labels::values(canvas, signs),
         }
         if canvas.shows_tokens(resource) {
             self.chart(canvas, is_fenced);
@@ -119,20 +119,20 @@ impl ResourceTrack {
     /// Draws the highest token seen or, without a fence, the highest token accepted.
     fn chart(&self, canvas: &mut Canvas<'_>, is_fenced: bool) {
         let Canvas { frame, history, metrics, .. } = *canvas;
-        let (levels, shown) = (&self.levels, frame.scale.range());
+        let (levels, visible) = (&self.levels, frame.scale.range());
         let first = writes(history, self.process).next().filter(|_| is_fenced);
-        let mut steps = Vec::from_iter(first.map(|write| (shown.from, write.highest_before)));
+        let mut steps = Vec::from_iter(first.map(|write| (visible.from, write.highest_before)));
         for write in writes(history, self.process) {
             let token =
                 if is_fenced { write.highest_after } else { levels.token_of(history, write) };
             let counts = is_fenced || write.outcome == Outcome::Accepted;
             if counts && steps.last().is_none_or(|(_, highest)| *highest < token) {
-                steps.push((write.decided, token));
+                steps.push((write.decided_at, token));
             }
         }
         let mut line = Vec::new();
         for (index, &(from, token)) in steps.iter().enumerate() {
-            let to = steps.get(index + 1).map_or(shown.to, |next| next.0);
+            let to = steps.get(index + 1).map_or(visible.to, |next| next.0);
             let level = levels.across(token);
             line.extend([from, to].map(|at| frame.orientation.point(frame.along(at), level)));
             if is_fenced {
@@ -144,7 +144,7 @@ impl ResourceTrack {
             canvas.placer.block(Area::between(pair[0], pair[1]).grown(px(2)));
         }
         if first.is_some() {
-            let (start, end) = frame.line(shown, self.floor);
+            let (start, end) = frame.line(visible, self.floor);
             let (points, hatch) = ([&line[..], &[end, start]].concat(), Some(metrics.fence_hatch));
             canvas.add(Depth::Shading, Shape::Polyline { points, class: "".into(), hatch });
             let noun = canvas.token_name();
@@ -168,7 +168,7 @@ impl ResourceTrack {
         }
         canvas.add(Depth::Bars, Shape::polyline(line, if is_fenced { "step" } else { "no-fence" }));
         for (token, across) in levels.ticks() {
-            canvas.add(Depth::Shading, Shape::lines([frame.line(shown, across)], "level"));
+            canvas.add(Depth::Shading, Shape::lines([frame.line(visible, across)], "level"));
             canvas
                 .add(Depth::Text, canvas.strategy.level_label(frame, across, &levels.text(token)));
         }
@@ -179,14 +179,16 @@ impl ResourceTrack {
         let (frame, name) = (canvas.frame, canvas.info.name(self.process));
         let accepted =
             writes(canvas.history, self.process).filter(|op| op.outcome == Outcome::Accepted);
-        let ends = accepted.clone().skip(1).map(|next| next.decided).chain([frame.until]);
+        let ends = accepted.clone().skip(1).map(|next| next.decided_at).chain([frame.until]);
         for (write, end) in accepted.zip(ends) {
-            let Some(area) = frame.area(TimeRange::new(write.decided, end), band) else { continue };
-            let look = Appearance::for_client(write.client);
-            let mut shapes = vec![Shape::rect(area, look.tint())];
-            let label = labels::wrapped(&write.value, area, Tone::Holder(look.hue));
+            let Some(area) = frame.area(TimeRange::new(write.decided_at, end), band) else {
+                continue;
+            };
+            let appearance = Appearance::for_client(write.client);
+            let mut shapes = vec![Shape::rect(area, appearance.tint())];
+            let label = labels::wrapped(&write.value, area, Tone::Holder(appearance.hue));
             shapes.extend(label.iter().flat_map(|label| label.lines()).map(Shape::Text));
-            let (from, to) = (frame.time(write.decided), frame.time(end));
+            let (from, to) = (frame.time(write.decided_at), frame.time(end));
             let title = format!("{name} holds “{}”, from {from} to {to}", write.value);
             canvas.add(Depth::Bars, Figure::new(shapes).title(title));
         }
@@ -205,7 +207,7 @@ pub(super) fn highest_accepted(history: &History, op: &Operation) -> Option<Fenc
 
 /// Draws the sign of a read or write.
 pub(super) fn operation(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
-    let Operation { decided, outcome, stale, late, .. } = *op;
+    let Operation { decided_at: decided, outcome, stale, late, .. } = *op;
     let (kind, radius, sign) = match Sign::from_outcome(outcome, stale) {
         sign if op.is_write => ("write", px(8), sign),
         Sign::Accepted => ("read", px(6), Sign::Read),

@@ -39,13 +39,13 @@ fn a_write_based_on_an_outdated_read_loses_an_update() {
 #[test]
 fn a_read_with_a_lost_response_does_not_prevent_a_lost_update() {
     // B writes at 1 s. A reads again at 2 s, but the response may be lost.
-    let run = |faults: Value, lost: u32| {
+    let run = |faults: Value, lost_updates: u32| {
         assert_scenario(json!({
             "clients": [
                 { "name": "A", "lease": { "request_timeout": "1s" }, "steps": [ {"read": {}}, {"wait_until": "2s"}, {"read": {}},
                     {"wait_until": "4s"}, {"write": {"value": "a", "depends_on_read": true}} ] },
                 { "name": "B", "starts": "900ms", "steps": [ {"write": "b"} ] } ],
-            "faults": faults, "expect": { "lost_updates": lost }
+            "faults": faults, "expect": { "lost_updates": lost_updates }
         }))
     };
     run(json!([]), 0);
@@ -122,7 +122,7 @@ fn retrying_an_external_call_duplicates_its_effect() {
     run("external", "violated", 1);
     let report = run("none", "safe", 0);
     assert!(report.sentence.ends_with(
-        "; but payments accepted “charge” from A again, which may be the same effect twice."
+        "; however, payments accepted “charge” from A again, which may be the same effect twice."
     ));
 }
 

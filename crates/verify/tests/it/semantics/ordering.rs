@@ -46,7 +46,7 @@ fn a_write_after_a_pinned_pause_is_sent_before_the_deadline_fires() {
 
 #[test]
 fn a_wait_due_before_the_deadline_is_handled_first_on_waking() {
-    // The wait is due at 2.2 s, the deadline at 3.2 s, the process wakes at 6 s.
+    // The wait is due at 2.2 s and the deadline at 3.2 s. The process resumes at 6 s.
     assert_scenario(json!({
         "service": { "ttl": "3s" },
         "clients": [ { "name": "A", "lease": { "learns_of_loss": "deadline" },
@@ -69,7 +69,7 @@ fn a_deadline_due_before_the_wait_is_handled_first_on_waking() {
 
 #[test]
 fn a_deadline_comes_before_a_step_due_at_the_same_instant() {
-    // Both at 10.2 s: timers fire before steps.
+    // Both are due at 10.2 s, and timers fire before steps.
     assert_scenario(json!({
         "clients": [ { "name": "A", "lease": { "learns_of_loss": "deadline" },
             "steps": [ {"acquire": {}}, {"wait": "10s"}, {"write": "a"} ] } ],

@@ -4,7 +4,7 @@ use super::assert_scenario;
 use serde_json::json;
 
 /// Runs a scenario in which B takes over the lock at 10.1 s and writes, and then A writes at 13 s.
-fn late_writer(resource: serde_json::Value, expect: serde_json::Value) {
+fn assert_late_write(resource: serde_json::Value, expect: serde_json::Value) {
     assert_scenario(json!({
         "resources": [ resource ],
         "clients": [
@@ -16,7 +16,7 @@ fn late_writer(resource: serde_json::Value, expect: serde_json::Value) {
 
 #[test]
 fn a_fence_rejects_a_stale_token() {
-    late_writer(
+    assert_late_write(
         json!({ "name": "storage", "check": "token" }),
         json!({ "writes": [ {"value": "a1", "outcome": "accepted"}, {"value": "b", "outcome": "accepted"},
             {"value": "a2", "outcome": "rejected", "reason": "stale token"} ], "stale_writes_rejected": 1, "verdict": "safe" }),
@@ -26,7 +26,7 @@ fn a_fence_rejects_a_stale_token() {
 #[test]
 fn an_unchecked_resource_accepts_a_stale_write() {
     for check in ["none", "external"] {
-        late_writer(
+        assert_late_write(
             json!({ "name": "storage", "check": check }),
             json!({ "data": { "storage": ["a1", "b", "a2"] }, "stale_writes_accepted": 1, "verdict": "violated" }),
         );
@@ -35,7 +35,7 @@ fn an_unchecked_resource_accepts_a_stale_write() {
 
 #[test]
 fn token_equality_rejects_the_new_holder() {
-    late_writer(
+    assert_late_write(
         json!({ "name": "storage", "check": "token-equal" }),
         json!({ "writes": [ {"outcome": "accepted"}, {"client": "B", "outcome": "rejected", "reason": "token differs"},
             {"client": "A", "outcome": "accepted"} ], "rightful_writes_refused": 1, "verdict": "degraded" }),
@@ -44,7 +44,7 @@ fn token_equality_rejects_the_new_holder() {
 
 #[test]
 fn a_version_check_rejects_a_blind_write() {
-    late_writer(
+    assert_late_write(
         json!({ "name": "storage", "check": "version" }),
         json!({ "writes": [ {"outcome": "accepted"}, {"client": "B", "outcome": "rejected", "reason": "version changed"},
             {"client": "A", "outcome": "accepted"} ] }),

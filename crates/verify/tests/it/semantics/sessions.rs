@@ -31,7 +31,7 @@ fn next_grant_at(at: &str) -> Value {
 }
 
 /// Asserts the tokens that A gets when it acquires, releases, and reacquires after `wait`.
-fn tokens(service: Value, wait: &str, faults: Value, tokens: [u64; 2], lacks_or_has: &str) {
+fn assert_tokens(service: Value, wait: &str, faults: Value, tokens: [u64; 2], lacks_or_has: &str) {
     assert_scenario(json!({
         "service": service, "until": "100s", "faults": faults,
         "clients": [ { "name": "A", "steps":
@@ -46,8 +46,8 @@ fn etcd_checks_for_expired_leases_twice_a_second() {
     let etcd = json!({ "system": "etcd", "ttl": "10s" });
     crash_holder(etcd.clone(), &[], next_grant_at("10.5s"));
     // A new leader restarts the TTL and adds one second.
-    let down = json!({ "service": "restart", "at": "8s", "for": "1s" });
-    crash_holder(etcd.clone(), &[down], next_grant_at("20.5s"));
+    let restart = json!({ "service": "restart", "at": "8s", "for": "1s" });
+    crash_holder(etcd.clone(), &[restart], next_grant_at("20.5s"));
     let change = json!({ "service": "leader-change", "at": "8.3s" });
     crash_holder(etcd, &[change], next_grant_at("19.5s"));
 }
@@ -66,8 +66,8 @@ fn etcd_has_a_min_ttl_of_two_seconds() {
 
 #[test]
 fn etcd_tokens_have_gaps_and_never_reset() {
-    tokens(json!({ "system": "etcd" }), "1s", json!([]), [2, 4], "lacks");
-    tokens(json!({ "system": "etcd" }), "70s", json!([]), [2, 4], "lacks");
+    assert_tokens(json!({ "system": "etcd" }), "1s", json!([]), [2, 4], "lacks");
+    assert_tokens(json!({ "system": "etcd" }), "70s", json!([]), [2, 4], "lacks");
 }
 
 #[test]
@@ -158,12 +158,12 @@ fn zookeeper_expires_sessions_on_tick_boundaries() {
 #[test]
 fn zookeeper_tokens_depend_on_their_source() {
     let zookeeper = |token: &str| json!({ "system": "zookeeper", "token_from": token });
-    tokens(zookeeper("czxid"), "1s", json!([]), [6, 9], "lacks");
+    assert_tokens(zookeeper("czxid"), "1s", json!([]), [6, 9], "lacks");
     let change = json!([ { "service": "leader-change", "at": "600ms" } ]);
-    tokens(zookeeper("czxid"), "1s", change, [6, (1 << 32) + 1], "lacks");
-    tokens(zookeeper("sequence"), "10s", json!([]), [0, 1], "lacks");
-    tokens(zookeeper("sequence"), "70s", json!([]), [0, 0], "has");
-    tokens(zookeeper("version"), "1s", json!([]), [0, 0], "has");
+    assert_tokens(zookeeper("czxid"), "1s", change, [6, (1 << 32) + 1], "lacks");
+    assert_tokens(zookeeper("sequence"), "10s", json!([]), [0, 1], "lacks");
+    assert_tokens(zookeeper("sequence"), "70s", json!([]), [0, 0], "has");
+    assert_tokens(zookeeper("version"), "1s", json!([]), [0, 0], "has");
 }
 
 #[test]
@@ -178,8 +178,8 @@ fn a_partitioned_session_is_suspended_and_then_lost() {
         }))
     };
     run(json!({ "in_flight": "cancel" }), "0s");
-    let lost = run(json!({ "in_flight": "cancel", "on_doubt": "ignore" }), "17.2s");
-    let state = |millis| lost.history.session_at(ProcessId(0), at(millis));
+    let report = run(json!({ "in_flight": "cancel", "on_doubt": "ignore" }), "17.2s");
+    let state = |millis| report.history.session_at(ProcessId(0), at(millis));
     let states = [100, 40_100, 40_300, 80_300].map(state);
     let [connected, in_doubt] = [SessionState::Connected, SessionState::InDoubt].map(Some);
     assert_eq!(states, [None, connected, in_doubt, Some(SessionState::Lost)]);
@@ -192,13 +192,13 @@ fn consul_frees_a_lock_long_after_the_ttl() {
     let mut expect = next_grant_at("35.305s");
     expect["findings"] = json!({ "has": ["expired-late", "lock-delay"] });
     let report = crash_holder(consul.clone(), &[], expect);
-    let reason_at = |millis| report.history.blocker_at(at(millis));
-    let grant = report.history.grants[0].ordinal;
-    assert_eq!(reason_at(5000), Some(LockBlocker::Held { grant, until: Some(at(10_100)) }));
+    let blocker_at = |millis| report.history.blocker_at(at(millis));
+    let grant = report.history.grants[0].id;
+    assert_eq!(blocker_at(5000), Some(LockBlocker::Held { grant, until: Some(at(10_100)) }));
     let (since, until) = (at(10_100), Some(at(20_105)));
-    assert_eq!(reason_at(15_000), Some(LockBlocker::Overdue { grant, since, until }));
-    assert_eq!(reason_at(25_000), Some(LockBlocker::LockDelay { until: at(35_105) }));
-    assert_eq!(reason_at(35_200), None);
+    assert_eq!(blocker_at(15_000), Some(LockBlocker::Overdue { grant, since, until }));
+    assert_eq!(blocker_at(25_000), Some(LockBlocker::LockDelay { until: at(35_105) }));
+    assert_eq!(blocker_at(35_200), None);
     let waiter_count = |millis| report.history.waiters_at(at(millis)).count();
     assert_eq!([1000, 1100, 20_200, 20_400].map(waiter_count), [0, 1, 1, 0]);
     // The log does not record when the lock delay started, so a restart resets it.

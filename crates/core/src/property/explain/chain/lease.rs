@@ -4,7 +4,7 @@ use crate::id::{ProcessId, RecordId};
 use crate::property::RawFinding;
 use crate::property::explain::chain::Priority::{self, Essential, Helpful, Optional};
 use crate::property::explain::chain::{Chain, Facts, MAX_LINKS, Pause};
-use crate::property::explain::findings::both_believed;
+use crate::property::explain::findings::describe_overlap;
 use crate::protocol::{GrantEnd, LossSignal, Note, Outcome, Payload, ReleaseChecks, RequestKind};
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::{Belief, Grant, Operation};
@@ -12,70 +12,71 @@ use crate::trace::{Record, RecordKind, describe};
 
 impl Chain<'_> {
     /// Summarizes an uneventful run: each grant, its first write and its end.
-    pub(super) fn all_grants(&mut self) {
+    pub(super) fn add_all_grants(&mut self) {
         let facts = self.facts;
         for grant in facts.history.grants.iter().take(MAX_LINKS) {
-            self.granted(Essential, grant);
+            self.add_grant(Essential, grant);
             let accepted = facts.history.writes.iter().filter(|op| op.outcome == Outcome::Accepted);
-            let mut writes = accepted.filter(|write| write.grant == Some(grant.ordinal));
+            let mut writes = accepted.filter(|write| write.grant == Some(grant.id));
             if let Some(first) = writes.next() {
                 let (resource, name) = (facts.name(first.resource), facts.name(first.client));
-                let (n, token) = (1 + writes.count(), facts.with_token(first));
-                let write = if n == 1 { "write" } else { &format!("first of {n} writes") };
+                let (count, token) = (1 + writes.count(), facts.with_token(first));
+                let write = if count == 1 { "write" } else { &format!("first of {count} writes") };
                 let accepted = format!("{resource} accepted {name}'s {write}{token}");
                 self.add(Helpful, first.record, format!("{accepted}; {name} held the lease"));
             }
-            let beliefs = facts.history.beliefs().filter(|belief| belief.grant == grant.ordinal);
+            let beliefs = facts.history.beliefs().filter(|belief| belief.grant == grant.id);
             for belief in beliefs.filter(|belief| facts.ended_by_loss_or_exit(belief)) {
-                self.stopped_believing(Helpful, belief);
+                self.add_belief_end(Helpful, belief);
             }
             if !matches!(grant.ended, Some((_, GrantEnd::Reacquired))) {
-                self.ended(Optional, grant, "");
+                self.add_grant_end(Optional, grant, "");
             }
         }
     }
 
     /// Explains why several clients believed at the same time that they held the lease.
-    pub(super) fn overlap(&mut self, found: &RawFinding) {
-        let (facts, range) = (self.facts, found.range());
+    pub(super) fn add_overlap(&mut self, finding: &RawFinding) {
+        let (facts, range) = (self.facts, finding.range());
         let beliefs = facts.history.beliefs().filter(|belief| belief.range.overlaps(range));
-        for belief in beliefs.filter(|belief| found.clients.contains(belief.client)) {
+        for belief in beliefs.filter(|belief| finding.clients.contains(belief.client)) {
             let Some(grant) = facts.history.grant(belief.grant) else { continue };
-            self.granted(Essential, grant);
+            self.add_grant(Essential, grant);
             let (name, until) = (facts.name(belief.client), belief.range.to);
             if let Some((ended_at, _)) =
                 grant.ended.filter(|(ended_at, _)| *ended_at < range.to.min(until))
             {
-                let learned = grant.end_record.and_then(|end| facts.loss_learned(grant, end));
-                let unnoticed = match self.decisive_pause(grant, ended_at, until) {
+                let detected_loss =
+                    grant.end_record.and_then(|end| facts.loss_detected_before(grant, end));
+                let suffix = match self.add_decisive_pause(grant, ended_at, until) {
                     Some(true) => format!("; {name} was paused and could not notice"),
-                    _ if learned.is_some() => String::new(),
+                    _ if detected_loss.is_some() => String::new(),
                     _ => format!("; {name} did not know"),
                 };
-                self.ended(Essential, grant, &unnoticed);
+                self.add_grant_end(Essential, grant, &suffix);
             }
             if belief.range.from == range.from {
-                let both = both_believed(&facts, found);
+                let both = describe_overlap(&facts, finding);
                 let clause = format!("{name} learned of its grant; from then on, {both}");
                 self.add(Helpful, belief.start_record, clause);
             }
             if until == range.to {
-                self.stopped_believing(Helpful, belief);
+                self.add_belief_end(Helpful, belief);
             }
         }
     }
 
-    pub(super) fn stopped_believing(&mut self, priority: Priority, belief: &Belief) {
-        let Some(record) = belief.ended else { return };
-        let (name, why) =
-            (self.facts.name(belief.client), self.facts.why_stopped_believing(record));
-        self.add(priority, record, format!("{name} stopped believing it held the lease: {why}"));
+    pub(super) fn add_belief_end(&mut self, priority: Priority, belief: &Belief) {
+        let Some(record) = belief.end_record else { return };
+        let (name, reason) = (self.facts.name(belief.client), self.facts.belief_end_reason(record));
+        self.add(priority, record, format!("{name} stopped believing it held the lease: {reason}"));
     }
 
-    pub(super) fn granted(&mut self, priority: Priority, grant: &Grant) {
+    pub(super) fn add_grant(&mut self, priority: Priority, grant: &Grant) {
         let time = |at| self.facts.time(at);
-        let with = grant.token.map_or(String::new(), |token| format!(" with token {token}"));
-        let until = match (grant.first_expiry, grant.expires) {
+        let token_phrase =
+            grant.token.map_or(String::new(), |token| format!(" with token {token}"));
+        let until = match (grant.first_expiry, grant.expires_at) {
             (Some(first), Some(last)) if last > first => {
                 // Some services keep a lease past its stated expiry.
                 let renewed = match grant.renewals.first().filter(|(at, _)| *at > first) {
@@ -89,165 +90,192 @@ impl Chain<'_> {
         };
         let (service, name) =
             (describe::service(self.facts.run_info), self.facts.name(grant.client));
-        let clause = format!("{service} granted {name} the lease{with}, {until}");
+        let clause = format!("{service} granted {name} the lease{token_phrase}, {until}");
         self.add(priority, grant.record, clause);
     }
 
     /// Adds "A's lease expired{suffix}", if the grant ended.
-    pub(super) fn ended(&mut self, priority: Priority, grant: &Grant, suffix: &str) {
-        let (Some((at, by)), Some(record)) = (grant.ended, grant.end_record) else { return };
+    pub(super) fn add_grant_end(&mut self, priority: Priority, grant: &Grant, suffix: &str) {
+        let (Some((at, cause)), Some(record)) = (grant.ended, grant.end_record) else { return };
         let (facts, name) = (self.facts, self.facts.name(grant.client));
-        let next = facts.history.grants.get(grant.ordinal.index() + 1).filter(|next| next.at == at);
-        let taker = next.map_or("another client", |next| facts.name(next.client));
-        let clause = match (by, facts.foreign_release(grant)) {
-            (_, Some(sent))
+        let next = facts.history.grants.get(grant.id.index() + 1).filter(|next| next.at == at);
+        let successor = next.map_or("another client", |next| facts.name(next.client));
+        let clause = match (cause, facts.foreign_release(grant)) {
+            (_, Some(release))
                 if let RecordKind::Sent { payload: Payload::Release { checks, .. }, .. } =
-                    sent.kind =>
+                    release.kind =>
             {
                 let service = describe::service(facts.run_info);
-                let why = match checks {
+                let reason = match checks {
                     ReleaseChecks::Nothing => &format!("{service} did not check the owner"),
                     _ => "both have the same identity",
                 };
                 format!(
-                    "{}'s release freed {name}'s lease, because {why}",
-                    facts.name(sent.process)
+                    "{}'s release freed {name}'s lease, because {reason}",
+                    facts.name(release.process)
                 )
             }
             (GrantEnd::Expiry, _) => format!("{name}'s lease expired"),
             (GrantEnd::Release, _) => format!("{name} released the lease"),
-            (GrantEnd::Reacquired, _) if taker == name => {
+            (GrantEnd::Reacquired, _) if successor == name => {
                 format!("{name} was granted the lease again")
             }
             (GrantEnd::Reacquired, _) => {
-                format!("{taker} was granted {name}'s lease, because both have the same identity")
+                format!(
+                    "{successor} was granted {name}'s lease, because both have the same identity"
+                )
             }
-            (GrantEnd::Takeover, _) => format!("{taker} took over {name}'s lease"),
-            _ => format!("{name}'s lease ended: {}", describe::grant_end(by)),
+            (GrantEnd::Takeover, _) => format!("{successor} took over {name}'s lease"),
+            _ => format!("{name}'s lease ended: {}", describe::grant_end(cause)),
         };
         self.add(priority, record, clause + suffix);
     }
 
     /// Adds the grant behind an operation and, if the operation was late, how the lease was lost.
-    pub(super) fn lease_of(&mut self, priority: Priority, operation: &Operation) {
+    pub(super) fn add_lease(&mut self, priority: Priority, operation: &Operation) {
         let facts = self.facts;
         let Some(grant) = facts.grant(operation.grant) else { return };
-        self.granted(priority, grant);
-        let Some((ended_at, by)) = grant.ended.filter(|_| operation.late) else { return };
-        let (name, sent) = (facts.name(grant.client), operation.sent);
-        let learned = facts.loss_learned(grant, operation.sent_record.unwrap_or(operation.record));
-        let paused =
-            if sent < ended_at { None } else { self.decisive_pause(grant, ended_at, sent) };
-        let unnoticed = match paused {
-            _ if sent < ended_at => self.in_flight(operation, ended_at),
-            Some(true) => format!("; {name} was paused and could not notice"),
-            _ if learned.is_some() => String::new(),
-            _ => facts.step_at(grant, ended_at),
+        self.add_grant(priority, grant);
+        let Some((ended_at, cause)) = grant.ended.filter(|_| operation.late) else { return };
+        let (name, sent_at) = (facts.name(grant.client), operation.sent_at);
+        let detected_loss =
+            facts.loss_detected_before(grant, operation.sent_record.unwrap_or(operation.record));
+        let paused = if sent_at < ended_at {
+            None
+        } else {
+            self.add_decisive_pause(grant, ended_at, sent_at)
         };
-        let mut is_explained = sent < ended_at || paused.is_some() || learned.is_some();
-        if let Some((how, record)) = learned {
-            let how = describe::loss_sign(how);
-            let clause = format!("{name} learned that its lease was gone ({how}), but continued");
+        let suffix = match paused {
+            _ if sent_at < ended_at => self.explain_in_flight(operation, ended_at),
+            Some(true) => format!("; {name} was paused and could not notice"),
+            _ if detected_loss.is_some() => String::new(),
+            _ => facts.describe_step_at(grant, ended_at),
+        };
+        let mut is_explained = sent_at < ended_at || paused.is_some() || detected_loss.is_some();
+        if let Some((signal, record)) = detected_loss {
+            let signal = describe::loss_signal(signal);
+            let clause =
+                format!("{name} learned that its lease was gone ({signal}), but continued");
             self.add(Helpful, record, clause);
         }
         let steps = facts.history.clock_steps.iter().filter(|step| step.process == grant.client);
-        for step in steps.filter(|step| (grant.at..=sent).contains(&step.at)) {
+        for step in steps.filter(|step| (grant.at..=sent_at).contains(&step.at)) {
             is_explained = true;
-            let by = describe::clock_step(step.by);
-            self.add(Helpful, step.record, format!("{name}'s wall clock was set {by}"));
+            let offset = describe::clock_step(step.by);
+            self.add(Helpful, step.record, format!("{name}'s wall clock was set {offset}"));
         }
-        self.lost_renewal(if is_explained { Optional } else { Helpful }, grant, ended_at);
+        self.add_lost_renewal(if is_explained { Optional } else { Helpful }, grant, ended_at);
         let release = facts.foreign_release(grant);
         if let Some(release) = release {
-            self.late_release(release.process, release.at, release.number);
+            self.add_late_release(release.process, release.at, release.number);
         }
-        let released_by_holder = by == GrantEnd::Release && release.is_none();
-        self.ended(Essential, grant, if released_by_holder { "" } else { &unnoticed });
+        let released_by_holder = cause == GrantEnd::Release && release.is_none();
+        self.add_grant_end(Essential, grant, if released_by_holder { "" } else { &suffix });
     }
 
     /// Describes where an operation was when the lease ended. Adds any pause that delayed it.
-    fn in_flight(&mut self, operation: &Operation, ended_at: Instant) -> String {
+    fn explain_in_flight(&mut self, operation: &Operation, ended_at: Instant) -> String {
         let (facts, noun) = (self.facts, self.facts.noun(operation));
-        let arrived = facts.trace.get(operation.record).cause.map(|cause| facts.trace.get(cause));
-        let stalled = facts.pauses(operation.resource).find(|pause| {
+        let delivery = facts.trace.get(operation.record).cause.map(|cause| facts.trace.get(cause));
+        let stall = facts.pauses(operation.resource).find(|pause| {
             let range = pause.span.range;
-            arrived.is_some_and(|record| range.contains(record.at)) && range.to <= operation.decided
+            delivery.is_some_and(|record| range.contains(record.at))
+                && range.to <= operation.decided_at
         });
-        if let Some(pause) = stalled {
-            self.pause(Essential, pause, "");
+        if let Some(pause) = stall {
+            self.add_pause(Essential, pause, "");
             format!("; {} was paused, and the {noun} waited there", facts.name(operation.resource))
-        } else if operation.decided == ended_at {
+        } else if operation.decided_at == ended_at {
             format!("; the {noun} arrived at the same instant")
         } else {
-            let took = describe::duration(operation.decided.since(operation.sent));
-            format!("; the {noun} was in flight, and the network took {took} to deliver it")
+            let latency = describe::duration(operation.decided_at.since(operation.sent_at));
+            format!("; the {noun} was in flight, and the network took {latency} to deliver it")
         }
     }
 
     /// Adds the pause in which the lease ended, or else the longest one before `until`. Returns
     /// whether the worker was paused at `ended_at`, or `None` if there was no pause.
-    fn decisive_pause(&mut self, grant: &Grant, ended_at: Instant, until: Instant) -> Option<bool> {
+    fn add_decisive_pause(
+        &mut self,
+        grant: &Grant,
+        ended_at: Instant,
+        until: Instant,
+    ) -> Option<bool> {
         let facts = self.facts;
         let held = TimeRange::new(grant.at, until);
         let pauses = || facts.pauses(grant.client).filter(|pause| pause.span.range.overlaps(held));
         let at_end =
             |pause: &Pause<'_>| pause.span.range.contains(ended_at) && pause.affects_worker();
-        let length = |pause: &Pause<'_>| pause.span.range.duration();
-        let pause = pauses().find(at_end).or_else(|| pauses().max_by_key(length))?;
-        let (at, began) = (pause.span.range.from, pause.span.start_record);
-        let checked = facts.notes_between(grant.client, at, at).any(|noted| {
-            noted.record < began && matches!(noted.note, Note::Checked { holds: true, .. })
+        let duration = |pause: &Pause<'_>| pause.span.range.duration();
+        let pause = pauses().find(at_end).or_else(|| pauses().max_by_key(duration))?;
+        let (at, start_record) = (pause.span.range.from, pause.span.start_record);
+        let checked = facts.notes_between(grant.client, at, at).any(|entry| {
+            entry.record < start_record && matches!(entry.note, Note::Checked { holds: true, .. })
         });
         let suffix = ", just after a check confirmed that it held the lease";
-        self.pause(Essential, pause, if checked { suffix } else { "" });
+        self.add_pause(Essential, pause, if checked { suffix } else { "" });
         Some(pause.stops_worker_at(ended_at))
     }
 
     /// Adds the first renewal message that was lost after the last successful renewal.
-    fn lost_renewal(&mut self, priority: Priority, grant: &Grant, ended_at: Instant) {
+    fn add_lost_renewal(&mut self, priority: Priority, grant: &Grant, ended_at: Instant) {
         let last = grant.renewals.last().map_or(grant.record, |(_, record)| *record);
-        let lost = (self.facts.history.messages.iter())
-            .filter(|sent| (sent.name.kind, sent.name.client) == (RequestKind::Renew, grant.client))
+        let losses = (self.facts.history.messages.iter())
+            .filter(|message| {
+                (message.name.kind, message.name.client) == (RequestKind::Renew, grant.client)
+            })
             .flat_map(|message| message.arrivals())
             .filter(|arrival| arrival.record > last && arrival.at <= ended_at)
-            .filter_map(|arrival| Some((arrival.record, describe::loss_cause(arrival.lost?))));
-        if let Some((record, why)) = lost.min() {
+            .filter_map(|arrival| Some((arrival.record, describe::loss_cause(arrival.loss?))));
+        if let Some((record, reason)) = losses.min() {
             let name = self.facts.name(grant.client);
-            self.add(priority, record, format!("one of {name}'s renewal messages was lost {why}"));
+            self.add(
+                priority,
+                record,
+                format!("one of {name}'s renewal messages was lost {reason}"),
+            );
         }
     }
 
-    fn late_release(&mut self, client: ProcessId, at: Instant, record: RecordId) {
+    fn add_late_release(&mut self, client: ProcessId, at: Instant, record: RecordId) {
         let facts = self.facts;
-        let own = facts.history.grants.iter().rfind(|own| own.client == client && own.at < at);
-        let although = match own.and_then(|own| own.ended).filter(|(ended_at, _)| *ended_at < at) {
+        let grant =
+            facts.history.grants.iter().rfind(|grant| grant.client == client && grant.at < at);
+        let suffix = match grant
+            .and_then(|grant| grant.ended)
+            .filter(|(ended_at, _)| *ended_at < at)
+        {
             Some((end, _)) => format!(", although its own lease had ended at {}", facts.time(end)),
             None => String::new(),
         };
-        self.add(Helpful, record, format!("{} sent its release{although}", facts.name(client)));
+        self.add(Helpful, record, format!("{} sent its release{suffix}", facts.name(client)));
     }
 }
 
 impl<'a> Facts<'a> {
     /// Returns the request with which another client released a grant.
     fn foreign_release(&self, grant: &Grant) -> Option<&'a Record> {
-        let sent = self.trace.originating_request(self.trace.get(grant.end_record?))?;
-        (grant.ended?.1 == GrantEnd::Release && sent.process != grant.client).then_some(sent)
+        let release = self.trace.originating_request(self.trace.get(grant.end_record?))?;
+        (grant.ended?.1 == GrantEnd::Release && release.process != grant.client).then_some(release)
     }
 
     /// Returns how the holder learned that its lease was gone, if it did before the given record.
-    fn loss_learned(&self, lost: &Grant, before: RecordId) -> Option<(LossSignal, RecordId)> {
-        let notes = self.history.clients[lost.client.index()].notes.iter();
-        notes.take_while(|noted| noted.record < before).find_map(|noted| match noted.note {
-            Note::LossDetected { grant, signal: how } if grant == lost.ordinal => {
-                Some((how, noted.record))
+    fn loss_detected_before(
+        &self,
+        lost_grant: &Grant,
+        before: RecordId,
+    ) -> Option<(LossSignal, RecordId)> {
+        let notes = self.history.clients[lost_grant.client.index()].notes.iter();
+        notes.take_while(|entry| entry.record < before).find_map(|entry| match entry.note {
+            Note::LossDetected { grant, signal } if grant == lost_grant.id => {
+                Some((signal, entry.record))
             }
             _ => None,
         })
     }
 
     /// Describes what the holder was doing when its lease ended unnoticed.
-    fn step_at(&self, grant: &Grant, ended_at: Instant) -> String {
+    fn describe_step_at(&self, grant: &Grant, ended_at: Instant) -> String {
         let (name, client) = (self.name(grant.client), grant.client.index());
         let mut steps = self.history.clients[client].steps.iter();
         let Some(current) = steps.rfind(|step| (grant.at..=ended_at).contains(&step.at)) else {

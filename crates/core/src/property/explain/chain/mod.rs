@@ -31,26 +31,26 @@ enum Priority {
 /// Returns the most important links, in chronological order.
 pub(super) fn explain(facts: Facts<'_>, subject: Subject<'_>) -> Vec<ChainLink> {
     let mut chain = Chain { facts, links: Vec::new() };
-    let (found, operation) = match subject {
-        Subject::Finding(found) => (Some(found), facts.operation(found.records[1])),
+    let (finding, operation) = match subject {
+        Subject::Finding(finding) => (Some(finding), facts.operation(finding.records[1])),
         Subject::Write(write) => (None, Some(write)),
         Subject::Nothing => (None, None),
     };
     if let Some(operation) = operation {
-        chain.operation(found, operation);
+        chain.add_operation(finding, operation);
     }
-    match (facts.raft(), found) {
-        (Some(raft), _) => chain.raft(raft, operation),
+    match (facts.raft(), finding) {
+        (Some(raft), _) => chain.add_raft(raft, operation),
         _ if operation.is_some() => {}
-        (None, Some(found)) if found.id == FindingId::Overlap => chain.overlap(found),
-        (None, Some(found)) => chain.waiting(found),
-        (None, None) => chain.all_grants(),
+        (None, Some(finding)) if finding.id == FindingId::Overlap => chain.add_overlap(finding),
+        (None, Some(finding)) => chain.add_wait(finding),
+        (None, None) => chain.add_all_grants(),
     }
-    let mut kept: Vec<_> = chain.links.into_iter().enumerate().collect();
-    kept.sort_by_key(|(_, (priority, _))| *priority);
-    kept.truncate(MAX_LINKS);
-    kept.sort_by_key(|(index, (_, link))| (link.at, link.record, *index));
-    kept.into_iter().map(|(_, (_, link))| link).collect()
+    let mut links: Vec<_> = chain.links.into_iter().enumerate().collect();
+    links.sort_by_key(|(_, (priority, _))| *priority);
+    links.truncate(MAX_LINKS);
+    links.sort_by_key(|(index, (_, link))| (link.at, link.record, *index));
+    links.into_iter().map(|(_, (_, link))| link).collect()
 }
 
 impl Chain<'_> {
@@ -73,9 +73,9 @@ impl Chain<'_> {
     }
 
     /// Adds "A was paused for 11.0 s (GC pause){suffix}".
-    fn pause(&mut self, priority: Priority, Pause { info, span }: Pause<'_>, suffix: &str) {
+    fn add_pause(&mut self, priority: Priority, Pause { info, span }: Pause<'_>, suffix: &str) {
         let subject = describe::pause_subject(info, self.facts.name(span.process));
-        let effect = describe::pause_effect(info, span.ends.since(span.range.from));
+        let effect = describe::pause_effect(info, span.ends_at.since(span.range.from));
         self.add(priority, span.start_record, format!("{subject} was {effect}{suffix}"));
     }
 }

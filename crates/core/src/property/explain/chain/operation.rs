@@ -11,11 +11,11 @@ use crate::trace::describe;
 use crate::trace::history::Operation;
 
 impl Chain<'_> {
-    pub(super) fn operation(&mut self, found: Option<&RawFinding>, operation: &Operation) {
-        let (facts, id) = (self.facts, found.map(|found| found.id));
-        let evidence = found.and_then(|found| found.records[0]);
+    pub(super) fn add_operation(&mut self, finding: Option<&RawFinding>, operation: &Operation) {
+        let (facts, id) = (self.facts, finding.map(|finding| finding.id));
+        let evidence = finding.and_then(|finding| finding.records[0]);
         let (name, resource) = (facts.name(operation.client), facts.name(operation.resource));
-        self.lease_of(Essential, operation);
+        self.add_lease(Essential, operation);
         let (source, role) = match id {
             Some(StaleRead) => (facts.copy_source(operation), "its copy dates from then"),
             Some(LostUpdate) => {
@@ -29,7 +29,7 @@ impl Chain<'_> {
         }
         if id == Some(FindingId::WrittenWithoutLock) {
             if let Some(holder) = evidence.and_then(|record| facts.history.grant_of(record)) {
-                self.granted(Essential, holder);
+                self.add_grant(Essential, holder);
             }
             let denial = facts.history.denials.iter().rfind(|denial| {
                 (denial.client, denial.request) == (operation.client, RequestKind::Acquire)
@@ -49,16 +49,16 @@ impl Chain<'_> {
         };
         if let Some(earlier) = earlier {
             if earlier.grant != operation.grant {
-                self.lease_of(Helpful, earlier);
+                self.add_lease(Helpful, earlier);
             }
-            self.accepted(Essential, earlier);
+            self.add_accepted(Essential, earlier);
         }
-        self.sent(operation);
-        self.decided(id, operation);
+        self.add_request(operation);
+        self.add_decision(id, operation);
     }
 
     /// Adds an accepted operation and its effect on the fence.
-    pub(super) fn accepted(&mut self, priority: Priority, operation: &Operation) {
+    pub(super) fn add_accepted(&mut self, priority: Priority, operation: &Operation) {
         let (facts, resource, noun) = (self.facts, operation.resource, self.facts.token_noun());
         let raised = operation.highest_after > operation.highest_before;
         let fence = match operation.token.filter(|_| raised) {
@@ -70,28 +70,29 @@ impl Chain<'_> {
             }
             _ => String::new(),
         };
-        let (request, token) = (facts.request(operation), facts.with_token(operation));
+        let (request, token) = (facts.describe_request(operation), facts.with_token(operation));
         let clause = format!("{} accepted {request}{token}{fence}", facts.name(resource));
         self.add(priority, operation.record, clause);
     }
 
     /// Adds the request, and what its sender believed at the time.
-    fn sent(&mut self, operation: &Operation) {
-        let Operation { client, sender, sent, .. } = *operation;
+    fn add_request(&mut self, operation: &Operation) {
+        let Operation { client, sender, sent_at, .. } = *operation;
         let (facts, Some(record)) = (self.facts, operation.sent_record) else { return };
-        let woke =
-            facts.pauses(sender).any(|pause| pause.affects_worker() && pause.span.ends == sent);
+        let just_resumed = facts
+            .pauses(sender)
+            .any(|pause| pause.affects_worker() && pause.span.ends_at == sent_at);
         let believed = facts.history.clients[client.index()].beliefs.iter().any(|belief| {
             Some(belief.grant) == operation.grant
                 && belief.start_record < record
-                && belief.ended.is_none_or(|ended| record < ended)
+                && belief.end_record.is_none_or(|end_record| record < end_record)
         });
         let ended = facts.grant(operation.grant).and_then(|grant| grant.ended);
         let ended_at = ended.map_or(Instant::MAX, |(ended_at, _)| ended_at);
-        let misled = facts.notes_between(client, ended_at, sent).any(|noted| {
-            noted.record < record && noted.note == Note::Checked { at_service: false, holds: true }
+        let misled = facts.notes_between(client, ended_at, sent_at).any(|entry| {
+            entry.record < record && entry.note == Note::Checked { at_service: false, holds: true }
         });
-        let verb = match (operation.late && sent >= ended_at, woke, believed) {
+        let verb = match (operation.late && sent_at >= ended_at, just_resumed, believed) {
             (true, ..) if misled => "found its lease still valid by its own clock and sent",
             (true, true, true) => "resumed, still believing it held the lease, and sent",
             (true, true, false) => {
@@ -107,27 +108,28 @@ impl Chain<'_> {
         self.add(Helpful, record, format!("{} {verb} {owner} {noun}{token}", facts.name(sender)));
     }
 
-    fn decided(&mut self, id: Option<FindingId>, operation: &Operation) {
+    fn add_decision(&mut self, id: Option<FindingId>, operation: &Operation) {
         let (facts, name) = (self.facts, self.facts.name(operation.client));
-        let (resource, request) = (facts.name(operation.resource), facts.request(operation));
-        let (accepted, why) =
-            (format!("{resource} accepted {request}"), facts.why_accepted(operation));
+        let (resource, request) =
+            (facts.name(operation.resource), facts.describe_request(operation));
+        let (accepted, reason) =
+            (format!("{resource} accepted {request}"), facts.acceptance_reason(operation));
         let clause = match (operation.outcome, id) {
             (_, Some(StaleRead)) => {
                 format!("{name} read its own copy of {resource}, which missed that write")
             }
             (_, Some(LostUpdate)) => {
-                format!("{accepted}, because {why}; the update in between was lost")
+                format!("{accepted}, because {reason}; the update in between was lost")
             }
             (_, Some(DuplicateEffect)) => {
                 // A token check would not have stopped the current holder.
                 let is_stale = facts.superseding_operation(operation).is_some();
-                let why = if is_stale { &why } else { "it does not detect duplicates" };
-                format!("{accepted} too, because {why}: the same effect happened again")
+                let reason = if is_stale { &reason } else { "it does not detect duplicates" };
+                format!("{accepted} too, because {reason}: the same effect happened again")
             }
-            (Outcome::Accepted, _) => format!("{accepted}, because {why}"),
+            (Outcome::Accepted, _) => format!("{accepted}, because {reason}"),
             (Outcome::Rejected, _) => {
-                format!("{resource} rejected {request}: {}", facts.why_rejected(operation))
+                format!("{resource} rejected {request}: {}", facts.rejection_reason(operation))
             }
             (Outcome::Deduplicated, _) => format!(
                 "{resource} recognized the key of {request} and returned the original result"

@@ -2,7 +2,7 @@
 
 use crate::property::explain::chain::Priority::{Essential, Helpful, Optional};
 use crate::property::explain::chain::{Chain, MAX_LINKS};
-use crate::property::explain::raft::Raft;
+use crate::property::explain::raft::RaftFacts;
 use crate::protocol::{Note, Outcome, Payload, RaftMessage, RaftNote, ReadMode};
 use crate::time::{Duration, Instant};
 use crate::trace::RecordKind;
@@ -10,27 +10,28 @@ use crate::trace::describe::{duration, list, quoted};
 use crate::trace::history::{Operation, RegisterOperation, RoleSpan};
 
 impl Chain<'_> {
-    /// Adds the group's part of the story. `subject` is the operation that is already explained.
-    pub(super) fn raft(&mut self, raft: Raft<'_>, subject: Option<&Operation>) {
+    /// Adds the links about the group. `subject` is the operation that is already explained.
+    pub(super) fn add_raft(&mut self, raft: RaftFacts<'_>, subject: Option<&Operation>) {
         let (facts, read) = (self.facts, raft.key_read());
-        let Some((old, next)) = raft.change_of_leader() else { return };
-        let served = subject.map(|op| op.sent).or_else(|| raft.response_sent_at(read?));
-        let until = next.map(|next| next.range.from).or(served).unwrap_or(facts.history.end);
-        self.faults(raft, until);
+        let Some((old, next)) = raft.old_and_next_leader() else { return };
+        let served_at = subject.map(|op| op.sent_at).or_else(|| raft.response_sent_at(read?));
+        let until = next.map(|next| next.range.from).or(served_at).unwrap_or(facts.history.end);
+        self.add_faults(raft, until);
         if let Some(next) = next {
-            self.election(raft, old, next);
+            self.add_election(raft, old, next);
         }
         if let Some(lease) = raft.last_lease(old, until) {
-            let which = if next.is_some() { "the last" } else { "a" };
+            let article = if next.is_some() { "the last" } else { "a" };
             let (name, end) = (facts.name(old.replica), facts.time(lease.range.to));
-            let mut clause = format!("{name} sent {which} heartbeat that a majority acknowledged");
+            let mut clause =
+                format!("{name} sent {article} heartbeat that a majority acknowledged");
             if raft.info.reads == ReadMode::Lease {
-                let ran = if raft.truncated_lease(old, *lease) == *lease {
+                let verb = if raft.truncated_lease(old, *lease) == *lease {
                     "ran"
                 } else {
                     "was due to run"
                 };
-                clause += &format!("; its lease {ran} until {end}");
+                clause += &format!("; its lease {verb} until {end}");
             }
             self.add_at(Optional, lease.range.from, lease.record, clause);
         }
@@ -38,33 +39,33 @@ impl Chain<'_> {
             return;
         }
         let accepted = facts.history.writes.iter().filter(|op| op.outcome == Outcome::Accepted);
-        accepted.rev().take(MAX_LINKS).for_each(|write| self.accepted(Optional, write));
+        accepted.rev().take(MAX_LINKS).for_each(|write| self.add_accepted(Optional, write));
         let until = read.and_then(|read| read.completed_at).unwrap_or(facts.history.end);
         let mut writes = raft.group.operations.iter().filter(|op| op.is_write);
         if let Some(write) = writes.rfind(|write| write.completed_at.is_some_and(|at| at <= until))
-            && let Some((by, record)) = write.by.zip(write.response_record)
+            && let Some((replica, record)) = write.responder.zip(write.response_record)
         {
-            let (by, client) = (facts.name(by), facts.name(write.client));
-            let committed = format!("{by} had committed {}", quoted(&write.value));
+            let (replica, client) = (facts.name(replica), facts.name(write.client));
+            let committed = format!("{replica} had committed {}", quoted(&write.value));
             self.add(Essential, record, format!("{committed} and confirmed it to {client}"));
         }
         if let Some(read) = read {
-            self.register_read(raft, read);
+            self.add_register_read(raft, read);
         }
     }
 
     /// Adds the pauses, leader transfers and faults up to `until`.
-    fn faults(&mut self, raft: Raft<'_>, until: Instant) {
+    fn add_faults(&mut self, raft: RaftFacts<'_>, until: Instant) {
         let facts = self.facts;
         let pauses = facts.run_info.nodes().flat_map(|replica| facts.pauses(replica));
         for pause in pauses.filter(|pause| pause.span.range.from <= until) {
             let from = pause.span.range.from;
-            let checked = raft.group.checks.iter().any(|&(replica, at, is_valid)| {
+            let checked = raft.group.lease_checks.iter().any(|&(replica, at, is_valid)| {
                 let just_before = at <= from && from.since(at) < Duration::from_millis(2);
                 is_valid && replica == pause.span.process && just_before
             });
             let suffix = if checked { ", just after it had found its lease valid" } else { "" };
-            self.pause(Helpful, pause, suffix);
+            self.add_pause(Helpful, pause, suffix);
         }
         for transfer in raft.group.transfers.iter().filter(|transfer| transfer.at <= until) {
             let verb = match (raft.info.reads, transfer.keeps_lease) {
@@ -85,13 +86,15 @@ impl Chain<'_> {
         }
     }
 
-    fn election(&mut self, raft: Raft<'_>, old: &RoleSpan, next: &RoleSpan) {
-        let (facts, name, elected) = (self.facts, self.facts.name(next.replica), next.range.from);
+    fn add_election(&mut self, raft: RaftFacts<'_>, old: &RoleSpan, next: &RoleSpan) {
+        let (facts, name, elected_at) =
+            (self.facts, self.facts.name(next.replica), next.range.from);
         let promise = raft.group.promises.iter().rfind(|promise| {
             (promise.replica, promise.leader) == (next.replica, old.replica)
-                && promise.range.from <= elected
+                && promise.range.from <= elected_at
         });
-        if let Some(promise) = promise.filter(|last| !last.is_released && last.range.to <= elected)
+        if let Some(promise) =
+            promise.filter(|last| !last.is_canceled && last.range.to <= elected_at)
         {
             let (timeout, actual) = (raft.info.election_timeout, promise.range.duration());
             // A promise made before the run started is only partly in the history.
@@ -124,35 +127,40 @@ impl Chain<'_> {
         );
     }
 
-    fn register_read(&mut self, raft: Raft<'_>, read: &RegisterOperation) {
+    fn add_register_read(&mut self, raft: RaftFacts<'_>, read: &RegisterOperation) {
         let facts = self.facts;
         let RecordKind::Sent { to, .. } = facts.trace.get(read.sent_record).kind else { return };
-        let (client, to, sent) = (facts.name(read.client), facts.name(to), facts.time(read.sent));
-        let asked = format!("{client} asked {to} for the value");
+        let (client, to, sent_at) =
+            (facts.name(read.client), facts.name(to), facts.time(read.sent_at));
+        let request_clause = format!("{client} asked {to} for the value");
         let Some(response) = read.response_record else {
-            return self.add(Essential, read.sent_record, format!("{asked} but got no response"));
+            return self.add(
+                Essential,
+                read.sent_record,
+                format!("{request_clause} but got no response"),
+            );
         };
-        let served = facts.trace.records[..response.index()].iter().rfind(|record| {
+        let serve_record = facts.trace.records[..response.index()].iter().rfind(|record| {
             let RecordKind::Note { note: Note::Raft(note), .. } = record.kind else { return false };
             let RaftNote::ReadServed { client, n, .. } = note else { return false };
-            (Some(record.process), client, n) == (read.by, read.client, read.n)
+            (Some(record.process), client, n) == (read.responder, read.client, read.n)
         });
-        let Some(served) = served else { return };
-        let how = if read.asked_majority {
+        let Some(serve_record) = serve_record else { return };
+        let quorum_phrase = if read.quorum_confirmed {
             "after asking a majority"
         } else {
             "without asking a majority"
         };
-        let answered = format!("{} {how}", raft.answer(read));
+        let response_clause = format!("{} {quorum_phrase}", raft.describe_response(read));
         // A prompt response shares a sentence with its request.
-        let clause = if served.at.since(read.sent) >= raft.info.heartbeat {
-            self.add(Essential, read.sent_record, asked);
-            answered
-        } else if sent == facts.time(served.at) {
-            format!("{client} asked {to}; {answered}")
+        let clause = if serve_record.at.since(read.sent_at) >= raft.info.heartbeat {
+            self.add(Essential, read.sent_record, request_clause);
+            response_clause
+        } else if sent_at == facts.time(serve_record.at) {
+            format!("{client} asked {to}; {response_clause}")
         } else {
-            format!("{answered}; {client} had asked {to} at {sent}")
+            format!("{response_clause}; {client} had asked {to} at {sent_at}")
         };
-        self.add(Essential, served.number, clause);
+        self.add(Essential, serve_record.number, clause);
     }
 }

@@ -9,21 +9,22 @@ use crate::time::{Instant, TimeRange};
 use crate::trace::history::Grant;
 
 impl Chain<'_> {
-    pub(super) fn waiting(&mut self, found: &RawFinding) {
-        let (facts, history, range) = (self.facts, self.facts.history, found.range());
+    pub(super) fn add_wait(&mut self, finding: &RawFinding) {
+        let (facts, history, range) = (self.facts, self.facts.history, finding.range());
         let held = |grant: &&Grant| grant.held.iter().any(|held| held.overlaps(range));
         for grant in history.grants.iter().filter(held).take(2) {
-            self.idle_holder(grant, range);
-            if found.id == FindingId::HeldWithoutKnowing && found.clients.contains(grant.client) {
-                self.unaware_holder(grant, range);
+            self.add_idle_holder(grant, range);
+            if finding.id == FindingId::HeldWithoutKnowing && finding.clients.contains(grant.client)
+            {
+                self.add_unaware_holder(grant, range);
             }
-            self.ended(Optional, grant, "");
+            self.add_grant_end(Optional, grant, "");
         }
-        if found.id == FindingId::Unavailability
-            && let WaitCause::WaiterPaused(client) = facts.wait_cause(found)
+        if finding.id == FindingId::Unavailability
+            && let WaitCause::WaiterPaused(client) = facts.wait_cause(finding)
             && let Some(pause) = facts.pause_within(client, range)
         {
-            self.pause(Essential, pause, "");
+            self.add_pause(Essential, pause, "");
         }
         for fault in history.faults.iter().take_while(|fault| fault.at < range.to) {
             // A crash has its own link.
@@ -41,13 +42,13 @@ impl Chain<'_> {
         let waits = history.clients.iter().flat_map(|client| &client.waits);
         let first =
             waits.filter(|wait| wait.range.overlaps(range)).map(|wait| wait.start_record).min();
-        if let Some(began) = first.map(|record| facts.trace.get(record)) {
-            let (at, name) = (facts.time(began.at), facts.name(began.process));
+        if let Some(start) = first.map(|record| facts.trace.get(record)) {
+            let (at, name) = (facts.time(start.at), facts.name(start.process));
             let sentence = format!("From {at} on, {name} waited for the lock.");
-            self.push(Essential, began.at, began.number, sentence);
+            self.push(Essential, start.at, start.number, sentence);
         }
         if let Some(next) = history.grants.iter().find(|grant| grant.at >= range.to) {
-            self.granted(Helpful, next);
+            self.add_grant(Helpful, next);
         } else if let Some(last) = facts.trace.records.last() {
             let end = facts.time(history.end);
             let sentence =
@@ -57,19 +58,20 @@ impl Chain<'_> {
     }
 
     /// Adds why a holder could not work, and what kept its lease alive.
-    fn idle_holder(&mut self, grant: &Grant, range: TimeRange) {
+    fn add_idle_holder(&mut self, grant: &Grant, range: TimeRange) {
         let (facts, name) = (self.facts, self.facts.name(grant.client));
-        self.granted(Essential, grant);
+        self.add_grant(Essential, grant);
         if let Some(pause) = facts.pause_within(grant.client, range) {
-            self.pause(Essential, pause, "");
+            self.add_pause(Essential, pause, "");
         }
-        if let Some((record, _, how)) = facts.terminations(grant.client, grant.at, range.to).min() {
-            self.add(Essential, record, format!("{name} {how} and did not release the lease"));
+        if let Some((record, _, verb)) = facts.terminations(grant.client, grant.at, range.to).min()
+        {
+            self.add(Essential, record, format!("{name} {verb} and did not release the lease"));
         }
         let mut renewals = grant.renewals.iter().filter(|(at, _)| range.contains(*at));
         if let Some(&(first, record)) = renewals.next() {
-            let (at, n) = (facts.time(first), 1 + renewals.count());
-            let times = if n == 1 { "once" } else { &format!("{n} times") };
+            let (at, count) = (facts.time(first), 1 + renewals.count());
+            let times = if count == 1 { "once" } else { &format!("{count} times") };
             let thread = format!("{name}'s renewal thread, which was still running");
             let sentence = format!("From {at} on, {thread}, renewed the lease {times}.");
             self.push(Helpful, first, record, sentence);
@@ -77,15 +79,15 @@ impl Chain<'_> {
     }
 
     /// Adds why a holder did not know of its lease: it had given it up, or its request timed out.
-    fn unaware_holder(&mut self, grant: &Grant, range: TimeRange) {
+    fn add_unaware_holder(&mut self, grant: &Grant, range: TimeRange) {
         let (facts, name) = (self.facts, self.facts.name(grant.client));
-        let beliefs = facts.history.beliefs().filter(|belief| belief.grant == grant.ordinal);
-        let timeouts = facts.notes_between(grant.client, Instant::ZERO, range.to).filter(|noted| {
-            matches!(noted.note, Note::TimedOut { request, .. }
+        let beliefs = facts.history.beliefs().filter(|belief| belief.grant == grant.id);
+        let timeouts = facts.notes_between(grant.client, Instant::ZERO, range.to).filter(|entry| {
+            matches!(entry.note, Note::TimedOut { request, .. }
                 if request.kind == RequestKind::Acquire)
         });
         if let Some(belief) = beliefs.max_by_key(|belief| belief.start_record) {
-            self.stopped_believing(Essential, belief);
+            self.add_belief_end(Essential, belief);
         } else if let Some(timeout) = timeouts.last() {
             let clause = format!("{name} stopped waiting for the response to its request");
             self.add(Essential, timeout.record, clause);

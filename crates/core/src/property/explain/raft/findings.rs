@@ -1,7 +1,7 @@
 //! Sentences about a Raft group's leaders and register.
 
 use crate::property::explain::findings::FindingFormatter;
-use crate::property::explain::raft::Raft;
+use crate::property::explain::raft::RaftFacts;
 use crate::property::monitors::counterexample;
 use crate::property::{FindingId, RawFinding};
 use crate::protocol::ReadMode;
@@ -9,27 +9,27 @@ use crate::time::{Duration, TimeRange};
 use crate::trace::describe::{duration, quoted};
 use crate::trace::history::{RegisterOperation, RoleSpan};
 
-impl Raft<'_> {
+impl RaftFacts<'_> {
     /// Returns the clause for a finding about the group itself, or `None` for any other finding.
     pub(crate) fn clause(
         self,
         formatter: &FindingFormatter<'_>,
-        found: &RawFinding,
+        finding: &RawFinding,
     ) -> Option<String> {
-        let elected = |record| self.group.leaders().find(|leader| Some(leader.record) == record);
+        let leader_for = |record| self.group.leaders().find(|leader| Some(leader.record) == record);
         let name = |leader: &RoleSpan| self.facts.name(leader.replica);
-        let ([old, new], span) = (found.records.map(elected), formatter.span(found));
-        Some(match found.id {
+        let ([old, new], span) = (finding.records.map(leader_for), formatter.span(finding));
+        Some(match finding.id {
             FindingId::TwoLeaders => {
                 let [old, new] =
                     [old?, new?].map(|role| format!("{} (term {})", name(role), role.term));
-                let acted = if self.info.writes_externally { "written" } else { "answered reads" };
-                format!("{span}, {old} and {new} would both have {acted} without asking a majority")
+                let verb = if self.info.writes_externally { "written" } else { "answered reads" };
+                format!("{span}, {old} and {new} would both have {verb} without asking a majority")
             }
             FindingId::NoLeader | FindingId::Unavailability => {
                 let end = match new {
                     Some(new) => &format!("; then {} was elected", name(new)),
-                    None if found.range().to < self.facts.history.end => {
+                    None if finding.range().to < self.facts.history.end => {
                         "; then contact was restored"
                     }
                     None => "; this lasted until the end of the run",
@@ -37,23 +37,23 @@ impl Raft<'_> {
                 format!("{span}, no leader could reach a majority{end}")
             }
             _ => {
-                let [read, missed] = self.stale_read(found)?;
-                let (answer, newer) = (self.answer(read), quoted(&missed.value));
-                let known = match missed.is_write {
+                let [read, missed] = self.stale_read(finding)?;
+                let (response, newer) = (self.describe_response(read), quoted(&missed.value));
+                let observation = match missed.is_write {
                     true => format!("{newer} had been confirmed"),
                     false => format!("{} had read {newer}", self.facts.name(missed.client)),
                 };
-                let gap = read.sent.since(missed.completed_at?);
+                let gap = read.sent_at.since(missed.completed_at?);
                 let gap = if gap < Duration::from_millis(1) { "just" } else { &duration(gap) };
                 let proof = if formatter.with_times { &self.proof(read) } else { "" };
-                format!("{answer}, but {known} {gap} before the read was sent{proof}")
+                format!("{response}, but {observation} {gap} before the read was sent{proof}")
             }
         })
     }
 
     /// Describes the response to a read: "A answered “x = 1”".
-    pub(crate) fn answer(self, read: &RegisterOperation) -> String {
-        let replica = read.by.map_or("a replica", |replica| self.facts.name(replica));
+    pub(crate) fn describe_response(self, read: &RegisterOperation) -> String {
+        let replica = read.responder.map_or("a replica", |replica| self.facts.name(replica));
         format!("{replica} answered {}", quoted(&read.value))
     }
 
@@ -65,11 +65,11 @@ impl Raft<'_> {
         }
         let describe = |op: &RegisterOperation| {
             let (client, value) = (self.facts.name(op.client), quoted(&op.value));
-            let sent = self.facts.time(op.sent);
+            let sent_at = self.facts.time(op.sent_at);
             match (op.is_write, op.completed_at.map(|at| self.facts.time(at))) {
                 (true, Some(at)) => format!("{client}'s write of {value}, confirmed at {at}"),
                 (true, None) => format!("{client}'s write of {value}"),
-                (false, _) => format!("{client}'s read, sent at {sent}, which returned {value}"),
+                (false, _) => format!("{client}'s read, sent at {sent_at}, which returned {value}"),
             }
         };
         let list: Vec<_> = operations.iter().map(describe).collect();
@@ -77,19 +77,21 @@ impl Raft<'_> {
     }
 
     /// Returns the headline of a run without notable findings.
-    pub(crate) fn why_safe(self) -> String {
+    pub(crate) fn safe_headline(self) -> String {
         let name = |process| self.facts.name(process);
         match self.key_read() {
-            Some(read) if read.completed_at.is_some() => self.answer(read) + &self.why_fresh(read),
-            Some(read) if let Some(asked) = self.unreachable_replica(read) => {
+            Some(read) if read.completed_at.is_some() => {
+                self.describe_response(read) + &self.freshness_reason(read)
+            }
+            Some(read) if let Some(target) = self.unreachable_replica(read) => {
                 format!(
                     "no read was answered: {} could not reach {}",
                     name(read.client),
-                    name(asked)
+                    name(target)
                 )
             }
-            Some(read) if let Some(asked) = self.leader_without_quorum(read) => {
-                format!("no read was answered: {} could not reach a majority", name(asked))
+            Some(read) if let Some(target) = self.leader_without_quorum(read) => {
+                format!("no read was answered: {} could not reach a majority", name(target))
             }
             Some(_) => "no read was answered before the run ended".to_owned(),
             None if self.info.writes_externally => {
@@ -99,26 +101,27 @@ impl Raft<'_> {
         }
     }
 
-    fn why_fresh(self, read: &RegisterOperation) -> String {
+    fn freshness_reason(self, read: &RegisterOperation) -> String {
         let concurrent = self.group.operations.iter().find(|write| {
             let is_newer = write.is_write && write.version > read.version;
             is_newer
-                && write.response_record.is_some_and(|known| Some(known) < read.response_record)
+                && write.response_record.is_some_and(|record| Some(record) < read.response_record)
         });
         if let Some(newer) = concurrent.map(|write| quoted(&write.value)) {
             return format!(". That is allowed: the read was sent before {newer} was confirmed");
         }
-        let (at, end) = (read.completed_at.unwrap_or(read.sent), self.facts.history.end);
-        let answered = |role: &&RoleSpan| role.range.contains(at) && Some(role.replica) == read.by;
-        let leader = self.group.leaders().find(answered);
+        let (at, end) = (read.completed_at.unwrap_or(read.sent_at), self.facts.history.end);
+        let is_responder =
+            |role: &&RoleSpan| role.range.contains(at) && Some(role.replica) == read.responder;
+        let leader = self.group.leaders().find(is_responder);
         // The whole read must be covered, because the leader may have relied on an earlier check.
-        let covers = |range: &TimeRange| range.contains(read.sent) && range.contains(at);
+        let covers = |range: &TimeRange| range.contains(read.sent_at) && range.contains(at);
         match leader.and_then(|leader| self.exclusive_ranges(leader, end).into_iter().find(covers))
         {
             _ if self.info.reads == ReadMode::Local => {
                 " from its own copy, and nobody knew of a newer value".to_owned()
             }
-            _ if read.asked_majority => {
+            _ if read.quorum_confirmed => {
                 ", after a majority had confirmed its leadership".to_owned()
             }
             Some(range) if range.to >= end => ", when nobody else could be elected".to_owned(),

@@ -43,30 +43,30 @@ impl LeaderChange {
 
 /// The facts of a run with a Raft group.
 #[derive(Clone, Copy)]
-pub(crate) struct Raft<'a> {
+pub(crate) struct RaftFacts<'a> {
     facts: Facts<'a>,
     pub(super) info: &'a GroupInfo,
     pub(super) group: &'a GroupHistory,
 }
 
 impl<'a> Facts<'a> {
-    pub(crate) fn raft(self) -> Option<Raft<'a>> {
+    pub(crate) fn raft(self) -> Option<RaftFacts<'a>> {
         let (info, group) = self.run_info.group.as_ref().zip(self.history.group.as_ref())?;
-        Some(Raft { facts: self, info, group })
+        Some(RaftFacts { facts: self, info, group })
     }
 }
 
-impl<'a> Raft<'a> {
+impl<'a> RaftFacts<'a> {
     /// Returns a finding's stale read, and the operation that had revealed a newer value.
-    fn stale_read(self, found: &RawFinding) -> Option<[&'a RegisterOperation; 2]> {
-        let [missed, read] = (found.id == FindingId::StaleRead).then_some(found.records)?;
-        let answered =
+    fn stale_read(self, finding: &RawFinding) -> Option<[&'a RegisterOperation; 2]> {
+        let [missed, read] = (finding.id == FindingId::StaleRead).then_some(finding.records)?;
+        let operation_for =
             |record| self.group.operations.iter().find(|op| op.response_record == record);
-        Some([answered(read)?, answered(missed)?])
+        Some([operation_for(read)?, operation_for(missed)?])
     }
 
     fn stale_reads(self) -> impl Iterator<Item = [&'a RegisterOperation; 2]> {
-        self.facts.monitors.findings().iter().filter_map(move |found| self.stale_read(found))
+        self.facts.monitors.findings().iter().filter_map(move |finding| self.stale_read(finding))
     }
 
     /// Returns the target of a read if every attempt to reach it was lost.
@@ -78,7 +78,7 @@ impl<'a> Raft<'a> {
         };
         let mut attempts = messages().filter(|message| key(message) == key(first));
         attempts
-            .all(|message| message.arrival.is_some_and(|message| message.lost.is_some()))
+            .all(|message| message.arrival.is_some_and(|arrival| arrival.loss.is_some()))
             .then_some(first.to)
     }
 
@@ -88,27 +88,32 @@ impl<'a> Raft<'a> {
             return None;
         };
         let needs_quorum = !matches!(self.info.reads, ReadMode::Local);
-        let leads =
-            self.group.leaders().any(|role| role.replica == to && role.range.contains(read.sent));
-        let paused = self.facts.history.pauses_of(to).any(|pause| pause.ends > read.sent);
-        let answered =
-            self.group.leases.iter().any(|lease| lease.leader == to && lease.acked_at > read.sent);
-        (needs_quorum && leads && !paused && !answered).then_some(to)
+        let is_leader = self
+            .group
+            .leaders()
+            .any(|role| role.replica == to && role.range.contains(read.sent_at));
+        let paused = self.facts.history.pauses_of(to).any(|pause| pause.ends_at > read.sent_at);
+        let reached_quorum = self
+            .group
+            .leases
+            .iter()
+            .any(|lease| lease.leader == to && lease.acked_at > read.sent_at);
+        (needs_quorum && is_leader && !paused && !reached_quorum).then_some(to)
     }
 
     pub(super) fn response_sent_at(self, operation: &RegisterOperation) -> Option<Instant> {
-        let arrived = self.facts.trace.get(operation.response_record?);
-        let RecordKind::Delivered { message, .. } = arrived.kind else { return None };
+        let delivery = self.facts.trace.get(operation.response_record?);
+        let RecordKind::Delivered { message, .. } = delivery.kind else { return None };
         Some(self.facts.trace.get(message).at)
     }
 
     /// Shortens a lease if its leader gave it up for a transfer, stepped down or crashed.
     pub(super) fn truncated_lease(self, leader: &RoleSpan, mut lease: LeaseSpan) -> LeaseSpan {
-        let given_up =
+        let released_at =
             self.group.lease_releases(leader.replica).find(|at| lease.range.contains(*at));
         // A role that lasts until the end of the run is not a step-down.
-        let stepped_down = Some(leader.range.to).filter(|at| *at < self.facts.history.end);
-        for at in given_up.into_iter().chain(stepped_down) {
+        let stepped_down_at = Some(leader.range.to).filter(|at| *at < self.facts.history.end);
+        for at in released_at.into_iter().chain(stepped_down_at) {
             lease.range.to = lease.range.to.min(at.max(lease.range.from));
         }
         lease
@@ -116,20 +121,22 @@ impl<'a> Raft<'a> {
 
     /// Returns the leader's last lease acknowledged at or before `before`.
     pub(super) fn last_lease(self, leader: &RoleSpan, before: Instant) -> Option<&'a LeaseSpan> {
-        let own = |lease: &&LeaseSpan| lease.leader == leader.replica && lease.term == leader.term;
-        self.group.leases.iter().rev().filter(own).find(|lease| lease.acked_at <= before)
+        let is_same_term =
+            |lease: &&LeaseSpan| lease.leader == leader.replica && lease.term == leader.term;
+        self.group.leases.iter().rev().filter(is_same_term).find(|lease| lease.acked_at <= before)
     }
 
     /// Returns the time of a read served on an expired lease, preferring [`Self::key_read`].
     fn served_after_expiry(self, leader: &RoleSpan) -> Option<Instant> {
-        let by_leader = |read: &&RegisterOperation| read.by == Some(leader.replica);
-        let others = self.group.reads().filter(|read| !read.asked_majority).filter(by_leader);
-        let mut answers = self
+        let by_leader = |read: &&RegisterOperation| read.responder == Some(leader.replica);
+        let others = self.group.reads().filter(|read| !read.quorum_confirmed).filter(by_leader);
+        let mut response_times = self
             .key_read()
             .into_iter()
             .chain(others)
             .filter_map(|read| self.response_sent_at(read));
-        answers.find(|at| self.last_lease(leader, *at).is_some_and(|lease| lease.range.to < *at))
+        response_times
+            .find(|at| self.last_lease(leader, *at).is_some_and(|lease| lease.range.to < *at))
     }
 
     /// Returns the periods before `until` in which too few replicas were free to vote for another
@@ -162,17 +169,18 @@ impl<'a> Raft<'a> {
 
     /// Returns the periods in which a replica was the leader, bound by a promise, or down.
     fn vote_blocked_ranges(self, replica: ProcessId, leader: &RoleSpan) -> Vec<TimeRange> {
-        let leads = (replica == leader.replica).then_some(leader.range);
+        let leadership = (replica == leader.replica).then_some(leader.range);
         let promises = self.group.promises.iter();
         let promises = promises
             .filter(|promise| promise.replica == replica && promise.leader == leader.replica);
         let outages = self.facts.history.outages_of(replica).map(|outage| outage.range);
         let outages = outages.filter(|range| range.from >= leader.range.from);
-        let all = leads.into_iter().chain(promises.map(|promise| promise.range)).chain(outages);
-        let mut all: Vec<_> = all.collect();
-        all.sort_by_key(|range| range.from);
+        let ranges =
+            leadership.into_iter().chain(promises.map(|promise| promise.range)).chain(outages);
+        let mut ranges: Vec<_> = ranges.collect();
+        ranges.sort_by_key(|range| range.from);
         let mut merged: Vec<TimeRange> = Vec::new();
-        for range in all {
+        for range in ranges {
             match merged.last_mut().filter(|last| range.from <= last.to) {
                 Some(last) => last.to = last.to.max(range.to),
                 None => merged.push(range),
@@ -184,20 +192,20 @@ impl<'a> Raft<'a> {
     /// Returns the read that determines the verdict: the first stale one, or the last answered.
     pub(super) fn key_read(self) -> Option<&'a RegisterOperation> {
         let stale = self.stale_reads().next().map(|[read, _]| read);
-        let answered = || self.group.reads().rfind(|read| read.completed_at.is_some());
-        stale.or_else(answered).or_else(|| self.group.reads().next_back())
+        let last_completed = || self.group.reads().rfind(|read| read.completed_at.is_some());
+        stale.or_else(last_completed).or_else(|| self.group.reads().next_back())
     }
 
     /// Returns the old leader and its successor, if any, around [`Self::key_read`].
-    pub(super) fn change_of_leader(self) -> Option<(&'a RoleSpan, Option<&'a RoleSpan>)> {
+    pub(super) fn old_and_next_leader(self) -> Option<(&'a RoleSpan, Option<&'a RoleSpan>)> {
         let leaders: Vec<_> = self.group.leaders().collect();
-        let answered = self.key_read().and_then(|read| {
+        let responder_index = self.key_read().and_then(|read| {
             let at = self.response_sent_at(read)?;
             let is_responder =
-                |role: &&RoleSpan| Some(role.replica) == read.by && role.range.from <= at;
+                |role: &&RoleSpan| Some(role.replica) == read.responder && role.range.from <= at;
             leaders.iter().rposition(is_responder)
         });
-        match answered.unwrap_or(0) {
+        match responder_index.unwrap_or(0) {
             0 => Some((leaders.first()?, leaders.get(1).copied())),
             // The last leader served the read.
             index if leaders.get(index + 1).is_none() => {
@@ -208,11 +216,12 @@ impl<'a> Raft<'a> {
     }
 
     pub(crate) fn leader_change(self) -> Option<LeaderChange> {
-        let (old, next) = self.change_of_leader()?;
-        let late = self.served_after_expiry(old);
-        let until = next.map(|next| next.range.from).or(late);
+        let (old, next) = self.old_and_next_leader()?;
+        let late_read_at = self.served_after_expiry(old);
+        let until = next.map(|next| next.range.from).or(late_read_at);
         let records = [Some(old.record), next.map(|next| next.record)];
-        let overlap = self.facts.monitors.findings().iter().find(|found| found.records == records);
+        let overlap =
+            self.facts.monitors.findings().iter().find(|finding| finding.records == records);
         let stale_reads = (self.stale_reads())
             .filter_map(|[read, missed]| Some((read.sent_record, missed.completed_at?)));
         Some(LeaderChange {

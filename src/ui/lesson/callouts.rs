@@ -1,6 +1,6 @@
 //! Placement of the numbered marks that link the text to the drawing.
 
-use crate::ui::lesson::drawing::process_named;
+use crate::ui::lesson::drawing::find_process;
 use leaseline::scenario::Mark;
 use leaseline::trace::RunInfo;
 use leaseline_draw::view::gesture::TimelineItem;
@@ -11,7 +11,7 @@ const RADIUS: Px = px(10);
 
 /// Returns the position of each mark's number, or `None` if the item is not visible.
 pub(super) fn positions(scene: &Scene, marks: &[Mark], run_info: &RunInfo) -> Vec<Option<Point>> {
-    let mut occupied = occupied(scene);
+    let mut occupied = occupied_areas(scene);
     let bounds = scene.frame.bounds();
     let mut positions = Vec::new();
     for mark in marks {
@@ -28,7 +28,7 @@ pub(super) fn positions(scene: &Scene, marks: &[Mark], run_info: &RunInfo) -> Ve
 }
 
 /// Returns the areas that a number must not cover.
-fn occupied(scene: &Scene) -> Vec<Area> {
+fn occupied_areas(scene: &Scene) -> Vec<Area> {
     let area = |shape: &Shape| match shape {
         Shape::Text(label) => Some(label.area()),
         Shape::Sign { at, radius, .. } | Shape::Circle { at, radius, .. } => {
@@ -52,17 +52,17 @@ fn candidates(scene: &Scene, mark: &Mark, run_info: &RunInfo) -> Option<Vec<Poin
     });
     Some(match mark {
         Mark::Process(name) => {
-            around(scene.lane(process_named(run_info, name)?)?.labels().next()?.area())
+            positions_around(scene.lane(find_process(run_info, name)?)?.labels().next()?.area())
         }
-        Mark::Message(name) => near_arrow(scene, scene.message(*name)?),
+        Mark::Message(name) => positions_near_arrow(scene, scene.message(*name)?),
         Mark::Pause(client, n) => {
-            let process = process_named(run_info, client)?;
+            let process = find_process(run_info, client)?;
             let area = scene.handle(TimelineItem::Pause { process, index: n - 1 })?.area;
             let (along, across) = orientation.spans(area);
             let start = orientation.point(along.0 + px(8), across.1 + px(12));
-            [vec![start], inside(scene, area)].concat()
+            [vec![start], positions_inside(scene, area)].concat()
         }
-        Mark::Grant(n) => inside(scene, grants.find(|(number, _)| number == n)?.1),
+        Mark::Grant(n) => positions_inside(scene, grants.find(|(number, _)| number == n)?.1),
         Mark::Instant(at) => {
             let row = |across| {
                 [0, -13, 13].map(|offset| orientation.point(frame.along(*at) + px(offset), across))
@@ -71,21 +71,21 @@ fn candidates(scene: &Scene, mark: &Mark, run_info: &RunInfo) -> Option<Vec<Poin
         }
         // Overlaps belong to the background, so they are found first.
         Mark::Beliefs => scene.figures().find_map(|figure| match figure.subject {
-            Subject::Overlap(area) | Subject::Belief(area) => Some(inside(scene, area)),
+            Subject::Overlap(area) | Subject::Belief(area) => Some(positions_inside(scene, area)),
             _ => None,
         })?,
         Mark::Tokens => {
             // The text is about the first client's last write.
             let tag =
                 scene.lanes.iter().find_map(|lane| lane.figures().filter_map(token_tag).last());
-            around(tag.or_else(|| Some(grants.next()?.1))?)
+            positions_around(tag.or_else(|| Some(grants.next()?.1))?)
         }
     })
 }
 
-fn near_arrow(scene: &Scene, arrow: Arrow) -> Vec<Point> {
-    if arrow.fate == Delivery::InFlight {
-        return around(Area::around(arrow.from, px(3)));
+fn positions_near_arrow(scene: &Scene, arrow: Arrow) -> Vec<Point> {
+    if arrow.delivery == Delivery::InFlight {
+        return positions_around(Area::around(arrow.from, px(3)));
     }
     if !arrow.involves_resource {
         let sides =
@@ -101,17 +101,17 @@ fn near_arrow(scene: &Scene, arrow: Arrow) -> Vec<Point> {
         })
     };
     // The arrow ends at the edge of its operation's sign.
-    let own = signs().find(|sign| sign.distance(arrow.to) < 12.0).unwrap_or(arrow.to);
-    let mut positions = around(Area::around(own, px(8)));
+    let target = signs().find(|sign| sign.distance(arrow.to) < 12.0).unwrap_or(arrow.to);
+    let mut positions = positions_around(Area::around(target, px(8)));
     // A number between two signs would be ambiguous.
     positions.sort_by_key(|at| {
-        signs().any(|sign| sign != own && sign.distance(*at) <= 1.6 * own.distance(*at))
+        signs().any(|sign| sign != target && sign.distance(*at) <= 1.6 * target.distance(*at))
     });
     positions
 }
 
 /// Returns candidate positions around a small area.
-fn around(area: Area) -> Vec<Point> {
+fn positions_around(area: Area) -> Vec<Point> {
     let (middle, gap) = (area.middle(), px(11));
     let (left, right) = (area.x - gap, area.right() + gap);
     let (top, bottom) = (area.y - gap, area.bottom() + gap);
@@ -128,12 +128,12 @@ fn around(area: Area) -> Vec<Point> {
 }
 
 /// Returns candidate positions inside a large area, starting at its end, and then around it.
-fn inside(scene: &Scene, area: Area) -> Vec<Point> {
+fn positions_inside(scene: &Scene, area: Area) -> Vec<Point> {
     let (orientation, middle) = (scene.frame.orientation, area.middle());
     let ((start, end), _) = orientation.spans(area);
     let at = |along| orientation.point(along, orientation.across(middle));
     let mut positions = vec![at(end - px(14)), middle, at(start + px(14))];
     positions.retain(|at| area.covers(Area::around(*at, px(8))));
-    positions.extend(around(area));
+    positions.extend(positions_around(area));
     positions
 }

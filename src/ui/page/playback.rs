@@ -45,5 +45,5 @@ pub(super) fn use_playback(
 }
 
 fn prefers_reduced_motion() -> bool {
-    super::media("(prefers-reduced-motion: reduce)")
+    super::matches_media("(prefers-reduced-motion: reduce)")
 }
