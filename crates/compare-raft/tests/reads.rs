@@ -1,7 +1,6 @@
 //! Checks that the Raft model and raft-rs agree on stale reads, in both raft-rs read modes.
 
-use leaseline::property::Report;
-use leaseline::scenario::{Document, compile, simulate};
+use leaseline::scenario::Document;
 use leaseline_compare_raft::{ELECTION_TICKS, Fault, Group, ReadResult};
 use raft::ReadOnlyOption;
 
@@ -75,8 +74,7 @@ fn read_from_model(read_mode: &str, leader_fault: Fault, ticks: usize) -> ReadRe
         }}"#
     );
     let document = Document::parse(&text).unwrap_or_else(|errors| panic!("{errors}\n{text}"));
-    let plan = compile(&document.scenario).expect("the scenario compiles").plan;
-    let report = Report::new(&plan.run_info, &plan.config(), &simulate(&plan));
+    let report = document.scenario.run().expect("the scenario compiles").report;
     let group = report.history.group.expect("a Raft group");
     let read = group.reads().next_back().expect("at least one read");
     match (read.completed_at, report.metrics.stale_reads) {

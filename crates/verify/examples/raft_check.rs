@@ -5,9 +5,8 @@
 
 use leaseline_verify::raft_schedules;
 
-use leaseline::property::Report;
 use leaseline::protocol::{ReadMode, SafetyRule};
-use leaseline::scenario::{Scenario, Simulator, compile, json, print, simulate};
+use leaseline::scenario::{Scenario, Simulator, json, print};
 use leaseline::setting::Keyword as _;
 use leaseline::time::{Duration, Instant};
 use raft_schedules::{DroppedAssumptions, plan, run_and_check, scenario};
@@ -69,10 +68,7 @@ fn counterexample(assumption: &str, count: u64) -> Option<Scenario> {
 }
 
 fn has_stale_read(scenario: &Scenario) -> bool {
-    let Ok(compiled) = compile(scenario) else { return false };
-    let plan = compiled.plan;
-    let report = Report::new(&plan.run_info, &plan.config(), &simulate(&plan));
-    report.metrics.stale_reads > 0
+    scenario.run().is_ok_and(|run| run.report.metrics.stale_reads > 0)
 }
 
 /// Greedily removes parts of the scenario while it still has a stale read.

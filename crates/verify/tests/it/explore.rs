@@ -4,9 +4,7 @@ use leaseline::explore::{Answer, Budget, Conclusion, Explorer, Options, Remedy};
 use leaseline::id::ProcessId;
 use leaseline::kernel::MessageFault;
 use leaseline::property::{FindingId, Report, Verdict};
-use leaseline::scenario::{
-    Document, Fault, Pause, PauseStart, Scenario, compile, gallery_entry, simulate,
-};
+use leaseline::scenario::{Document, Fault, Pause, PauseStart, Scenario, compile, gallery_entry};
 use leaseline::time::Duration;
 
 use leaseline_verify::brute_force::{
@@ -35,8 +33,7 @@ fn explore(scenario: &Scenario) -> Conclusion {
 fn round_trip_report(scenario: &Scenario) -> Report {
     let text = leaseline::scenario::print(scenario).to_string();
     let document = Document::parse(&text).unwrap_or_else(|errors| panic!("{errors}\n{text}"));
-    let plan = compile(&document.scenario).expect("a valid scenario").plan;
-    Report::new(&plan.run_info, &plan.config(), &simulate(&plan))
+    document.scenario.run().expect("a valid scenario").report
 }
 
 /// Scenarios that run quickly, with their expected answers.

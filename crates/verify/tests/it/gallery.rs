@@ -1,18 +1,15 @@
 //! Checks that every gallery scenario and variant meets its expectations.
 
-use leaseline::property::{Expectation, Report, Severity, compare};
+use leaseline::Run;
+use leaseline::property::{Expectation, Severity, compare};
 use leaseline::resource::Check;
-use leaseline::scenario::{
-    Document, Scenario, compile, gallery, simulate, unmatched_faults, write_outcome,
-};
+use leaseline::scenario::{Document, Scenario, compile, gallery, unmatched_faults, write_outcome};
 use leaseline::time::{Duration, Instant};
 use leaseline_verify::files;
 
 /// Returns the differences between a run and its expectation.
 fn differences(document: &Document) -> Vec<String> {
-    let plan = compile(&document.scenario).expect("a document is valid").plan;
-    let trace = simulate(&plan);
-    let report = Report::new(&plan.run_info, &plan.config(), &trace);
+    let Run { plan, trace, report, .. } = document.scenario.run().expect("a document is valid");
     let expect = document.expect.as_ref().expect("every gallery scenario has an expectation");
     let mismatches = compare(expect, &report, &plan.run_info);
     let mut differences: Vec<String> = mismatches.iter().map(ToString::to_string).collect();
@@ -47,8 +44,7 @@ fn every_scenario_and_variant_meets_its_expectation() {
 
 /// Runs a scenario. Returns a summary of its outcome and any mismatches with `expect`.
 fn outcome(scenario: &Scenario, expect: &Expectation) -> (String, Vec<String>) {
-    let plan = compile(scenario).expect("a valid scenario").plan;
-    let report = Report::new(&plan.run_info, &plan.config(), &simulate(&plan));
+    let Run { plan, report, .. } = scenario.run().expect("a valid scenario");
     let history = &report.history;
     let grants = history.grants.iter().map(|grant| (grant.client, grant.token, grant.at));
     let writes = history.writes.iter();

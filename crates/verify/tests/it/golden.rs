@@ -2,21 +2,13 @@
 //!
 //! To update, run `INSTA_UPDATE=always cargo test --test it golden` and review `git diff`.
 
+use leaseline::Run;
 use leaseline::property::Report;
 use leaseline::scenario::{self, Document, Scenario};
-use leaseline::trace::{RunInfo, Trace, ascii};
-
-pub(crate) struct Run {
-    pub(crate) run_info: RunInfo,
-    pub(crate) trace: Trace,
-    pub(crate) report: Report,
-}
+use leaseline::trace::ascii;
 
 pub(crate) fn run(scenario: &Scenario) -> Run {
-    let plan = scenario::compile(scenario).expect("a gallery scenario compiles").plan;
-    let trace = scenario::simulate(&plan);
-    let report = Report::new(&plan.run_info, &plan.config(), &trace);
-    Run { run_info: plan.run_info, trace, report }
+    scenario.run().expect("a gallery scenario compiles")
 }
 
 /// Formats the verdict, its explanation and the findings.
@@ -33,7 +25,7 @@ pub(crate) fn format_report(report: &Report) -> String {
 
 /// Renders only the lanes of the timeline.
 fn lanes(run: &Run) -> String {
-    let text = ascii(&run.run_info, &run.trace, &run.report.history);
+    let text = ascii(&run.plan.run_info, &run.trace, &run.report.history);
     text.split_once("\n\n").map_or(text.clone(), |(lanes, _)| format!("{lanes}\n"))
 }
 
@@ -46,7 +38,7 @@ fn golden_timelines_of_the_gallery() {
     for entry in scenario::gallery() {
         let document = Document::parse(entry.json).expect("a gallery scenario is valid");
         let base = run(&document.scenario);
-        let timeline = ascii(&base.run_info, &base.trace, &base.report.history);
+        let timeline = ascii(&base.plan.run_info, &base.trace, &base.report.history);
         let mut text = format!("{}\n{timeline}", format_report(&base.report));
         for variant in &document.variants {
             let run = run(&variant.scenario);
@@ -69,7 +61,7 @@ fn timelines_stay_within_100_columns() {
             document.variants.iter().map(|variant| &variant.scenario).chain([&document.scenario])
         {
             let run = run(scenario);
-            for line in ascii(&run.run_info, &run.trace, &run.report.history).lines() {
+            for line in ascii(&run.plan.run_info, &run.trace, &run.report.history).lines() {
                 assert!(line.chars().count() <= 100, "{}: {line}", entry.name);
             }
         }

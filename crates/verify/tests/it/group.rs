@@ -1,28 +1,20 @@
 //! Tests Raft groups with scenario files, hand-computed schedules and random schedules.
 
-use leaseline::property::{Report, compare};
+use leaseline::Run;
+use leaseline::property::compare;
 use leaseline::protocol::{ReadMode, ReplicaRole};
-use leaseline::scenario::{Document, Scenario, Simulator, compile, gallery, print, simulate};
+use leaseline::scenario::{Document, Scenario, Simulator, gallery, print};
 use leaseline::time::Instant;
-use leaseline::trace::{self, RunInfo, Trace};
+use leaseline::trace::{self};
 use leaseline_draw::view::{Layout, Scene, px};
 
 use leaseline_verify::files;
 use leaseline_verify::raft_schedules::{DroppedAssumptions, plan, run_and_check};
 
-struct Run {
-    run_info: RunInfo,
-    trace: Trace,
-    report: Report,
-}
-
 fn run(scenario: &Scenario) -> Run {
-    let compiled = compile(scenario).expect("the scenario compiles");
-    assert_eq!(compiled.warnings, [""; 0]);
-    let plan = compiled.plan;
-    let trace = simulate(&plan);
-    let report = Report::new(&plan.run_info, &plan.config(), &trace);
-    Run { run_info: plan.run_info, trace, report }
+    let run = scenario.run().expect("the scenario compiles");
+    assert_eq!(run.warnings, [""; 0]);
+    run
 }
 
 /// Returns every Raft scenario in the gallery and `scenarios/group/`, with its name.
@@ -54,7 +46,7 @@ fn every_scenario_and_variant_meets_its_expectations() {
         for (name, scenario, expect) in [base].into_iter().chain(variants) {
             let expect = expect.unwrap_or_else(|| panic!("{file} {name} has no `expect` block"));
             let run = run(scenario);
-            let differences = compare(expect, &run.report, &run.run_info);
+            let differences = compare(expect, &run.report, &run.plan.run_info);
             failures.extend(
                 differences.iter().map(|difference| format!("{file} {name}: {difference}")),
             );
@@ -114,7 +106,7 @@ fn schedules_match_hand_computed_times() {
         let text = files::read(&format!("scenarios/{}.json", schedule.file));
         let run = run(&Document::parse(&text).expect("a valid scenario").scenario);
         let group = run.report.history.group.expect("a Raft group");
-        let [a, b, c] = run.run_info.nodes().collect::<Vec<_>>()[..] else {
+        let [a, b, c] = run.plan.run_info.nodes().collect::<Vec<_>>()[..] else {
             panic!("three replicas")
         };
         let name = schedule.file;
@@ -157,7 +149,7 @@ fn format_run(run: &Run) -> String {
         text += &format!("[{}] {}\n", finding.id.keyword(), finding.sentence);
     }
     text.push('\n');
-    let listing = trace::listing(&run.run_info, &run.trace, &run.report.history);
+    let listing = trace::listing(&run.plan.run_info, &run.trace, &run.report.history);
     let heartbeat_patterns = [
         ": heartbeat, term",
         ": acknowledged, term",

@@ -3,7 +3,7 @@
 use leaseline::explore::{Answer, Budget, Clocks, Conclusion, Options};
 use leaseline::property::{FindingId, Report, Verdict};
 use leaseline::protocol::ReadMode;
-use leaseline::scenario::{Document, Fault, Scenario, compile, gallery_entry, print, simulate};
+use leaseline::scenario::{Document, Fault, Scenario, gallery_entry, print};
 
 use leaseline_verify::files;
 
@@ -24,8 +24,7 @@ fn explore(scenario: &Scenario, clocks: Option<Clocks>) -> Conclusion {
 fn replay_counterexample(conclusion: &Conclusion) -> (Scenario, Report) {
     let counterexample = conclusion.counterexample.as_ref().expect("a counterexample");
     let scenario = Document::from_value(print(counterexample)).expect("a valid scenario").scenario;
-    let plan = compile(&scenario).expect("a valid scenario").plan;
-    let report = Report::new(&plan.run_info, &plan.config(), &simulate(&plan));
+    let report = scenario.run().expect("a valid scenario").report;
     (scenario, report)
 }
 

@@ -1,7 +1,7 @@
 //! Raft edge cases that the gallery does not cover.
 
 use leaseline::property::{FindingId, Report};
-use leaseline::scenario::{Document, compile, simulate};
+use leaseline::scenario::Document;
 use leaseline::time::Instant;
 
 /// Runs a scenario built from two JSON fragments: the group's keys and the top-level keys.
@@ -11,8 +11,7 @@ fn report(group: &str, rest: &str) -> Report {
             "group": {{ "value": "x = 1", {group} }}, {rest} }}"#
     );
     let document = Document::parse(&text).unwrap_or_else(|errors| panic!("{errors}"));
-    let plan = compile(&document.scenario).expect("the scenario compiles").plan;
-    Report::new(&plan.run_info, &plan.config(), &simulate(&plan))
+    document.scenario.run().expect("the scenario compiles").report
 }
 
 fn responses(report: &Report) -> Vec<(&str, Option<Instant>)> {

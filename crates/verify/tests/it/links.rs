@@ -2,9 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::property::Report;
 use leaseline::scenario::link::{LinkError, MAX_LINK_LEN, decode, encode};
-use leaseline::scenario::{Document, compile, gallery, simulate};
+use leaseline::scenario::{Document, gallery};
 use proptest::prelude::*;
 
 use leaseline_verify::hostile_links;
@@ -15,9 +14,7 @@ use leaseline_verify::strategy::scenarios;
 const PUBLISHED: &str = include_str!("links.txt");
 
 fn verdict(document: &Document) -> &'static str {
-    let plan = compile(&document.scenario).expect("a scenario that runs").plan;
-    let trace = simulate(&plan);
-    Report::new(&plan.run_info, &plan.config(), &trace).verdict.keyword()
+    document.scenario.run().expect("a scenario that runs").report.verdict.keyword()
 }
 
 proptest! {

@@ -1,5 +1,6 @@
 //! Property tests for the metrics, intervals, token order and expectations of random runs.
 
+use leaseline::Run;
 use leaseline::id::ProcessId;
 use leaseline::property::{Finding, FindingId, Metric, Report, compare};
 use leaseline::protocol::Outcome;
@@ -15,11 +16,8 @@ use leaseline_verify::strategy::lock_scenarios;
 /// Longer traces are skipped: they add little coverage, and the reference is slow.
 const MAX_RECORDS: usize = 200;
 
-fn run(scenario: &Scenario) -> (Plan, Trace, Report) {
-    let plan = scenario::compile(scenario).expect("random scenarios are valid").plan;
-    let trace = scenario::simulate(&plan);
-    let report = Report::new(&plan.run_info, &plan.config(), &trace);
-    (plan, trace, report)
+fn run(scenario: &Scenario) -> Run {
+    scenario.run().expect("random scenarios are valid")
 }
 
 /// The round trip exceeds the request timeout, so the client keeps retrying. The last grant
@@ -30,7 +28,7 @@ fn a_lock_regranted_at_the_last_instant_is_held_unknowingly() {
         "network": { "links": [ { "between": ["A", "service"], "one_way": "5s" } ] },
         "clients": [ { "name": "A", "starts": "1.001s", "steps": [ { "acquire": {} } ] } ] }"#;
     let scenario = Document::parse(text).expect("a valid scenario").scenario;
-    let (plan, trace, report) = run(&scenario);
+    let Run { plan, trace, report, .. } = run(&scenario);
     assert_eq!(report.verdict, reference(&plan.run_info, &plan.config(), &trace).verdict);
     assert!(report.findings.iter().any(|finding| finding.id == FindingId::HeldWithoutKnowing));
 }
@@ -40,7 +38,7 @@ proptest! {
 
     #[test]
     fn metrics_match_the_reference_implementation(scenario in lock_scenarios()) {
-        let (plan, trace, report) = run(&scenario);
+        let Run { plan, trace, report, .. } = run(&scenario);
         if trace.records.len() > MAX_RECORDS {
             return Ok(());
         }
@@ -69,7 +67,7 @@ proptest! {
 
     #[test]
     fn intervals_are_well_formed(scenario in lock_scenarios()) {
-        let (plan, _, report) = run(&scenario);
+        let Run { plan, report, .. } = run(&scenario);
         let until = plan.until();
         for grant in &report.history.grants {
             prop_assert!(grant.held.first().is_some_and(|first| first.from == grant.at));
@@ -86,7 +84,7 @@ proptest! {
 
     #[test]
     fn a_fence_never_accepts_a_lower_token_than_it_has_seen(scenario in lock_scenarios()) {
-        let (plan, _, report) = run(&scenario);
+        let Run { plan, report, .. } = run(&scenario);
         let has_fence = |resource: &ProcessId| plan.run_info.checks(*resource).iter().any(|check| check.is_fence());
         for resource in plan.run_info.resources().filter(has_fence) {
             let mut highest = None;
@@ -102,7 +100,7 @@ proptest! {
 
     #[test]
     fn reports_render_and_refer_to_existing_records(scenario in lock_scenarios()) {
-        let (plan, trace, report) = run(&scenario);
+        let Run { plan, trace, report, .. } = run(&scenario);
         let exists = |id: leaseline::id::RecordId| id.index() < trace.records.len();
         prop_assert!(report.chain.len() <= 7);
         prop_assert!(!report.chain.is_empty() || report.history.grants.is_empty());
@@ -120,7 +118,7 @@ proptest! {
 
     #[test]
     fn a_run_meets_the_expectations_generated_from_it(scenario in lock_scenarios()) {
-        let (plan, trace, report) = run(&scenario);
+        let Run { plan, trace, report, .. } = run(&scenario);
         let mut printed = scenario::print(&scenario);
         printed["expect"] = expectation(&plan, &trace, &report);
         let text = printed.to_string();
@@ -128,7 +126,7 @@ proptest! {
         prop_assume!(text.len() <= 200_000);
         let document = Document::parse(&text);
         let document = document.map_err(|errors| TestCaseError::fail(errors.to_string()))?;
-        let (plan, _, rerun) = run(&document.scenario);
+        let Run { plan, report: rerun, .. } = run(&document.scenario);
         let expect = document.expect.as_ref().expect("an `expect` block");
         let differences = compare(expect, &rerun, &plan.run_info);
         prop_assert!(differences.is_empty(), "{}", differences[0]);

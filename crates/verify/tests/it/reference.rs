@@ -24,10 +24,10 @@ pub(crate) struct Reference {
 }
 
 pub(crate) fn reference(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Reference {
-    Run { run_info, config, records: &trace.records }.reference()
+    Checker { run_info, config, records: &trace.records }.reference()
 }
 
-struct Run<'a> {
+struct Checker<'a> {
     run_info: &'a RunInfo,
     config: &'a MonitorConfig,
     records: &'a [Record],
@@ -36,7 +36,7 @@ struct Run<'a> {
 /// The maximal intervals in which a condition holds, each with the clients involved.
 type Intervals = Vec<(Instant, Instant, BTreeSet<ProcessId>)>;
 
-impl<'a> Run<'a> {
+impl<'a> Checker<'a> {
     fn reference(&self) -> Reference {
         let overlaps = self.intervals(|at| {
             let believers: BTreeSet<_> =

@@ -2,6 +2,7 @@
 //! `INSTA_UPDATE=always cargo test --test it systems` and review the new file in
 //! `crates/verify/tests/it/systems/`.
 
+use leaseline::Run;
 use leaseline::id::ProcessId;
 use leaseline::lease::System;
 use leaseline::protocol::Outcome;
@@ -9,7 +10,7 @@ use leaseline::scenario::Document;
 use leaseline::trace::ascii;
 use serde_json::json;
 
-use crate::golden::{Run, format_report, run};
+use crate::golden::{format_report, run};
 
 /// Runs a scenario in which A releases the lock, B acquires it and crashes, and A reacquires it.
 fn run_contended(system: System, until: &str) -> Run {
@@ -53,7 +54,7 @@ fn golden_traces_of_every_lock_service() {
         // Run again without the idle time at the end.
         let seconds = finished_at.micros() / 1_000_000 + 1;
         let run = run_contended(*system, &format!("{seconds}s"));
-        let timeline = ascii(&run.run_info, &run.trace, &run.report.history);
+        let timeline = ascii(&run.plan.run_info, &run.trace, &run.report.history);
         let text = format!("{}\n{timeline}", format_report(&run.report));
         settings.bind(|| insta::assert_snapshot!(keyword, text.replace('\u{a0}', " ")));
     }

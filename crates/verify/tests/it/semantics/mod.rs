@@ -11,8 +11,9 @@ mod ordering;
 mod resources;
 mod sessions;
 
+use leaseline::Run;
 use leaseline::property::{Report, compare};
-use leaseline::scenario::{Document, compile, simulate};
+use leaseline::scenario::Document;
 use serde_json::{Value, json};
 
 /// Runs a scenario, asserts that it meets its `expect` block, and returns the report.
@@ -31,13 +32,10 @@ fn assert_scenario(mut scenario: Value) -> Report {
         Ok(document) => document,
         Err(errors) => panic!("the scenario is not valid:\n{errors}"),
     };
-    let compiled = match compile(&document.scenario) {
-        Ok(compiled) => compiled,
+    let Run { plan, trace, report, .. } = match document.scenario.run() {
+        Ok(run) => run,
         Err(errors) => panic!("the scenario does not compile:\n{errors}"),
     };
-    let plan = compiled.plan;
-    let trace = simulate(&plan);
-    let report = Report::new(&plan.run_info, &plan.config(), &trace);
     let expectation = document.expect.expect("an `expect` block");
     let mismatches = compare(&expectation, &report, &plan.run_info);
     if !mismatches.is_empty() {
