@@ -3,8 +3,8 @@
 use serde_json::{Map, Value};
 
 use crate::codec::{quoted, quoted_list};
-use crate::property::{Metrics, Monitors, Report, Verdict};
-use crate::scenario::{Document, Errors, Plan, Scenario, Simulator, compile, duration, simulate};
+use crate::property::{Metrics, Monitors, Verdict};
+use crate::scenario::{Document, Errors, Plan, Scenario, Simulator, compile, duration};
 use crate::time::{Duration, Instant};
 
 /// A scenario with one or more timing parameters to vary.
@@ -76,11 +76,6 @@ impl Sweep {
     /// Fails if the values make the scenario invalid.
     pub fn run(&self, times: &[Duration]) -> Result<SweepOutcome, Errors> {
         let plan = self.plan(times)?;
-        if plan.coordinator.raft().is_some() {
-            // The Raft checks need the full trace.
-            let report = Report::new(&plan.run_info, &plan.config(), &simulate(&plan));
-            return Ok(SweepOutcome { verdict: report.verdict, metrics: report.metrics });
-        }
         let mut monitors = Monitors::new(&plan.run_info, &plan.config());
         Simulator::default().run(&plan, &mut monitors);
         monitors.finish();
