@@ -47,10 +47,9 @@ impl ShownScenario {
             let mut longer = Scenario::clone(&self.scenario);
             edit.apply(&mut longer).ok()?;
             let run = Run::from_scenario(&longer).ok()?;
-            let writes = run.report.history.writes.iter().filter(|write| write.decided_at >= end);
-            let mut clients: Vec<_> = writes.map(|write| write.client).collect();
-            clients.sort_by_key(|client| *client);
-            clients.dedup();
+            if run.report.history.writes.iter().all(|write| write.decided_at < end) {
+                return None;
+            }
             let run_info = &run.plan.run_info;
             let unfinished = run_info.clients().zip(&self.run().report.history.clients);
             let unfinished = unfinished.filter(|(_, client)| client.program_end.is_none());
@@ -63,7 +62,7 @@ impl ShownScenario {
             };
             let end = self.plan().run_info.time.instant(end);
             let sentence = format!("The run was cut off at {end}, before {names} had finished.");
-            (!clients.is_empty()).then_some(CutOff { sentence, edit })
+            Some(CutOff { sentence, edit })
         })
     }
 }

@@ -1,7 +1,7 @@
 //! The exploration results: whether the design is protected, and which remedies would help.
 
 use crate::app::{Advice, App, Card, Command, Edit, ShownScenario, describe};
-use crate::ui::panel::click;
+use crate::ui::panel::{click, show_record};
 use leaseline::explore::{Answer, READ_FIRST_ID, format_count};
 use leaseline::property::Verdict;
 use leaseline::scenario::Scenario;
@@ -227,13 +227,7 @@ fn checklist_items((shown, dispatch): &(Shared<ShownScenario>, Callback<Command>
     let items = shown.checklist();
     let followed_count = items.iter().filter(|entry| entry.followed).count();
     let item = |entry: &Advice| {
-        let show_event = entry.event.map(|(at, record)| {
-            let dispatch = dispatch.clone();
-            Callback::from(move |_: MouseEvent| {
-                dispatch.emit(Command::SetPlayhead(at));
-                dispatch.emit(Command::Highlight(Some(record)));
-            })
-        });
+        let show_event = entry.event.map(|(at, record)| show_record(dispatch, at, Some(record)));
         html! {
             <li key={entry.advice}>
                 { answer_icon(entry.followed.then_some(Answer::Protected), 16) }

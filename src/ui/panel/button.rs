@@ -12,7 +12,7 @@ pub(crate) fn click(dispatch: &Callback<Command>, command: Command) -> Callback<
 }
 
 /// Returns a click handler that moves the playhead to a record and highlights it.
-pub(super) fn show_record(
+pub(crate) fn show_record(
     dispatch: &Callback<Command>,
     at: Instant,
     record: Option<RecordId>,

@@ -9,7 +9,7 @@ mod notice;
 mod state;
 mod verdict;
 
-pub(crate) use button::{click, icon_button};
+pub(crate) use button::{click, icon_button, show_record};
 pub(crate) use code::code_cards;
 pub(crate) use events::{EventTableProps, event_table};
 pub(crate) use findings::findings;

@@ -139,7 +139,8 @@ impl Observer<Payload, Note> for InjectionPoints {
             RecordKind::Note { .. } => None,
             _ => return,
         };
-        if let (RecordKind::Sent { .. }, Some(name)) = (&record.kind, name.filter(has_name)) {
+        let named = name.filter(|name| RequestKind::NAMED.contains(&name.kind));
+        if let (RecordKind::Sent { .. }, Some(name)) = (&record.kind, named) {
             self.messages.push((name, at, at));
         }
         if process.index() < self.client_count {
@@ -148,10 +149,4 @@ impl Observer<Payload, Note> for InjectionPoints {
             self.node_events.push((process, at, name));
         }
     }
-}
-
-/// Returns whether a fault in a scenario file can refer to the message.
-fn has_name(name: &MessageName) -> bool {
-    use RequestKind::{Acquire, Check, Read, Release, Renew, Write};
-    matches!(name.kind, Acquire | Renew | Release | Check | Read | Write)
 }

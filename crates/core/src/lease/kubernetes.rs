@@ -116,8 +116,8 @@ fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
         let message = with_values(message, duration, deadline);
         return Some(ConfigError { settings: &["renew_deadline", "ttl"], message });
     }
-    let periods = [("retry_every", Some(lease.retry.interval)), ("renew_every", lease.renew_every)];
-    let (_, period) = periods.into_iter().find(|(_, period)| {
+    let periods = [Some(lease.retry.interval), lease.renew_every];
+    let period = periods.into_iter().find(|period| {
         let with_jitter = period.map(|period| Duration::from_micros(period.micros() * 6 / 5));
         !is_longer(deadline, with_jitter)
     })?;

@@ -68,16 +68,6 @@ pub(super) fn default_nodes(n: usize) -> Vec<Node> {
     names.iter().map(|&name| Node { name: name.into(), ..Node::default() }).collect()
 }
 
-/// The request kinds that can appear in a message name.
-pub(super) const MESSAGE_KINDS: [RequestKind; 6] = [
-    RequestKind::Acquire,
-    RequestKind::Renew,
-    RequestKind::Release,
-    RequestKind::Check,
-    RequestKind::Read,
-    RequestKind::Write,
-];
-
 /// The names of a scenario's processes.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Names<'a> {
@@ -140,8 +130,9 @@ impl<'a> Names<'a> {
                 quoted_list(&clients, "or")
             ));
         };
-        let Some(kind) = MESSAGE_KINDS.into_iter().find(|known| known.keyword() == kind) else {
-            let kinds = MESSAGE_KINDS.map(RequestKind::keyword);
+        let Some(kind) = RequestKind::NAMED.into_iter().find(|known| known.keyword() == kind)
+        else {
+            let kinds = RequestKind::NAMED.map(RequestKind::keyword);
             return Err(format!("must name one of these kinds: {}", kinds.join(", ")));
         };
         Ok(MessageName { client, kind, n, attempt, reply })

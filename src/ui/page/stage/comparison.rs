@@ -44,14 +44,10 @@ fn records(run: &Run, indices: Vec<usize>) -> Vec<RecordId> {
 pub(super) type Comparison = (Rc<Scene>, Rc<Vec<RecordId>>, Rc<Vec<RecordId>>);
 
 /// Lays out the other run and finds the decisions that differ.
-pub(super) fn lay_out_comparison(
-    run: &Run,
-    other: &ComparedRun,
-    layout: &Layout,
-) -> Option<Comparison> {
+pub(super) fn lay_out_comparison(run: &Run, other: &ComparedRun, layout: &Layout) -> Comparison {
     let (ours, theirs) = differing_writes(&run.report, &other.run.report);
     let scene = Rc::new(Scene::new(&other.run, layout));
-    Some((scene, Rc::new(records(run, ours)), Rc::new(records(&other.run, theirs))))
+    (scene, Rc::new(records(run, ours)), Rc::new(records(&other.run, theirs)))
 }
 
 /// Renders the other run and its verdict on the same time axis.

@@ -115,7 +115,7 @@ pub(super) fn Stage(props: &StageProps) -> Html {
     let outlines = use_outlines(props, &scene, layout);
     let comparison = use_memo((props.shown.clone(), props.compared.clone(), layout), |inputs| {
         let (shown, compared, layout) = inputs;
-        lay_out_comparison(shown.run(), compared.as_ref().as_ref()?, layout)
+        Some(lay_out_comparison(shown.run(), compared.as_ref().as_ref()?, layout))
     });
     let timeline_props = TimelineProps {
         scene: scene.clone(),
