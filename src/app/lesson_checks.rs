@@ -81,6 +81,9 @@ pub(super) fn describe_actual(expected: &Expectation, run: &Run) -> Option<Strin
         format!("{}{action} at {}", run_info.name(process), run.plan.run_info.time.instant(at))
     };
     let mut clauses = match metric {
+        None if expected.grants.is_some() && history.grants.is_empty() => {
+            vec!["Nobody got the lock".to_owned()]
+        }
         None if expected.grants.is_some() => {
             let grants = history.grants.iter();
             grants.map(|grant| at(grant.client, " got the lock", grant.at)).collect()
@@ -217,6 +220,20 @@ mod tests {
     use super::*;
     use crate::app::LESSONS;
     use crate::app::version::built_in;
+
+    #[test]
+    fn distinguishes_missing_grants_from_missing_writes() {
+        let text =
+            r#"{ "leaseline": 1, "clients": [{ "name": "A", "steps": [{ "work": "1s" }] }] }"#;
+        let document = leaseline::Document::parse(text).expect("a valid scenario");
+        let run = Run::from_scenario(&document.scenario).expect("the scenario runs");
+        let grants =
+            Expectation { grants: Some(vec![ExpectedGrant::default()]), ..Expectation::default() };
+        assert_eq!(describe_actual(&grants, &run).as_deref(), Some("Nobody got the lock."));
+        let writes =
+            Expectation { writes: Some(vec![ExpectedWrite::default()]), ..Expectation::default() };
+        assert_eq!(describe_actual(&writes, &run).as_deref(), Some("Nobody wrote."));
+    }
 
     #[test]
     fn describes_every_task_as_a_checklist() {
