@@ -21,8 +21,8 @@ const MAX_LINES: usize = 11;
 
 /// Runs all snippets for a system.
 pub fn run(system: &'static System) -> Result<Vec<Snippet>> {
-    let n_servers = leaseline::lease::System::ALL.iter().find(|model| model.keyword == system.key);
-    let server_count = n_servers.map_or(1, |model| model.nodes.0);
+    let model = leaseline::lease::System::ALL.iter().find(|model| model.keyword == system.key);
+    let server_count = model.map_or(1, |model| model.nodes.0);
     let cluster = Cluster::start(system, server_count, &Service::default())?;
     let database = Cluster::start_storage()?;
     let storage = database.addresses().remove(0);

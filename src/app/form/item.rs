@@ -35,11 +35,11 @@ pub(crate) fn item_title(kind: &str, index: usize, value: &Value) -> String {
         Some((key, Value::String(short))) => format!("{}: {short}", key.replace('_', " ")),
         Some((key, inner)) => {
             let detail_keys = ["value", "message", "process", "how", "times"];
-            let about = detail_keys.iter().find_map(|key| inner.get(key));
-            let about = about
+            let detail = detail_keys.iter().find_map(|key| inner.get(key));
+            let detail = detail
                 .map(|detail| detail.as_str().map_or_else(|| detail.to_string(), str::to_owned));
-            let about = about.map_or_else(String::new, |detail| format!(": {detail}"));
-            format!("{}{about}", key.replace('_', " "))
+            let detail = detail.map_or_else(String::new, |detail| format!(": {detail}"));
+            format!("{}{detail}", key.replace('_', " "))
         }
         None => match (text("at"), text("after")) {
             (Some(at), _) => format!("{} at {at}", noun(kind)),

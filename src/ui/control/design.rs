@@ -184,17 +184,17 @@ fn remedies(app: &App, state: Option<&DesignState>, dispatch: &Callback<Command>
 fn fence_row(
     app: &App,
     enabled: bool,
-    (tested, all_tested, causes_harm): (Option<&Proposal>, bool, bool),
+    (proposal, all_tested, causes_harm): (Option<&Proposal>, bool, bool),
     dispatch: &Callback<Command>,
 ) -> Html {
     let onclick = click(dispatch, Command::Edit(Edit::Fencing(!enabled)));
     let explanation = match enabled && causes_harm {
         true => Some("This is already on, but it is not enough.".to_owned()),
-        false => tested.map(|proposal| proposal.sentence.clone()),
+        false => proposal.map(|proposal| proposal.sentence.clone()),
     };
     let answer = match enabled {
         true => (!causes_harm).then_some(Answer::Protected),
-        false => tested.map(|proposal| proposal.answer),
+        false => proposal.map(|proposal| proposal.answer),
     };
     let name = app.shown().first_fenceable_resource().unwrap_or("storage");
     html! {

@@ -68,17 +68,17 @@ fn slider(
     current_ppm: i32,
     dispatch: &Callback<Command>,
 ) -> Html {
-    let ((least, most), percent) = (setting.bounds(), current_ppm / PPM_PER_PERCENT);
+    let ((min, max), percent) = (setting.bounds(), current_ppm / PPM_PER_PERCENT);
     let oninput = dispatch.reform(move |event: InputEvent| {
         let value = event.target_unchecked_into::<HtmlInputElement>().value();
         Command::Preview(set_rate(setting, value.parse().unwrap_or_default()))
     });
     let onchange = dispatch.reform(|_: Event| Command::Commit);
-    let sign = if percent > 0 && least < 0 { "+" } else { "" };
+    let sign = if percent > 0 && min < 0 { "+" } else { "" };
     html! {
         <label class="field">
             <span class="label">{ label }</span>
-            <input type="range" min={least.to_string()} max={most.to_string()} step="1"
+            <input type="range" min={min.to_string()} max={max.to_string()} step="1"
                 value={percent.to_string()} {oninput} {onchange} />
             <span class="unit">{ format!("{sign}{percent}\u{a0}%") }</span>
         </label>

@@ -40,9 +40,9 @@ pub(super) fn use_drops(enabled: bool, dispatch: &Callback<Command>) {
 }
 
 fn paste(event: &Event, dispatch: &Callback<Command>) {
-    let on = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     let in_field =
-        on.is_some_and(|target| target.matches("input, textarea, select").unwrap_or(false));
+        target.is_some_and(|target| target.matches("input, textarea, select").unwrap_or(false));
     if !in_field {
         open_data(event.dyn_ref().and_then(ClipboardEvent::clipboard_data), dispatch);
     }

@@ -28,12 +28,12 @@ pub(super) fn menu(app: &App, dispatch: &Callback<Command>) -> Html {
     let choices = [Choice::new("", "Add…")].into_iter().chain(choices).collect();
     let dispatch = dispatch.clone();
     let onchoose = Callback::from(move |value: String| {
-        let Some(chosen) = additions.iter().find(|addition| addition.test_id == value) else {
+        let Some(addition) = additions.iter().find(|addition| addition.test_id == value) else {
             return;
         };
-        dispatch.emit(Command::Edit(chosen.edit.clone()));
-        if chosen.selection.is_some() {
-            dispatch.emit(Command::Select(chosen.selection));
+        dispatch.emit(Command::Edit(addition.edit.clone()));
+        if addition.selection.is_some() {
+            dispatch.emit(Command::Select(addition.selection));
         }
     });
     compact_menu("Add a pause or a fault", "add", "", choices, onchoose)

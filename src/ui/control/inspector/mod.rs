@@ -51,11 +51,11 @@ pub(crate) fn inspector(app: &App, dispatch: &Callback<Command>) -> Html {
 fn toggle(
     label: &'static str,
     testid: &'static str,
-    on: bool,
+    is_pressed: bool,
     onclick: Callback<MouseEvent>,
 ) -> Html {
     html! {
         <button type="button" class="button" data-testid={testid} {onclick}
-            aria-pressed={if on { "true" } else { "false" }}>{ label }</button>
+            aria-pressed={if is_pressed { "true" } else { "false" }}>{ label }</button>
     }
 }

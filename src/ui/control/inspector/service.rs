@@ -122,14 +122,14 @@ fn setting_field(
     dispatch: &Callback<Command>,
 ) -> Html {
     let service = &shown.scenario.service;
-    let chosen =
+    let configured =
         service.settings.iter().find(|(key, _)| *key == setting.key).map(|(_, value)| *value);
     let path = Path::default().key("service").key(setting.key);
     let label = describe::capitalized(&setting.key.replace('_', " "));
     let default_label = describe::default(default);
     match setting.kind {
         Kind::Keyword(keywords) => {
-            let current = chosen.unwrap_or(default).to_string();
+            let current = configured.unwrap_or(default).to_string();
             let choices = keywords().into_iter().map(|keyword| {
                 let note = if Value::Keyword(keyword) == default { " (default)" } else { "" };
                 Choice::new(keyword, format!("{}{note}", keyword.replace('-', " ")))
@@ -140,7 +140,7 @@ fn setting_field(
             menu(label, setting.key, &current, choices.collect(), choose)
         }
         Kind::Duration { .. } => {
-            let duration = chosen.and_then(Duration::from_value);
+            let duration = configured.and_then(Duration::from_value);
             let field = TimeField {
                 label: label.into(),
                 placeholder: default_label,

@@ -131,12 +131,12 @@ pub(super) fn Stage(props: &StageProps) -> Html {
         id: AttrValue::Static("ll"),
     };
     html! {
-        <div ref={node} class="stage" tabindex="-1" onpointerdown={stage.on(StageState::pointer_down)}
-            onpointermove={stage.on(StageState::pointer_move)} onpointerup={stage.on(StageState::pointer_up)}
-            onpointercancel={stage.on(StageState::pointer_cancel)} onlostpointercapture={stage.on(StageState::pointer_cancel)}
-            onpointerover={stage.on(StageState::pointer_over)} onpointerleave={stage.on(StageState::pointer_leave)}
-            onkeydown={stage.on(StageState::key_down)} ondblclick={stage.on(StageState::double_click)}
-            {onfocusin} onfocusout={stage.on(StageState::focus_out)}>
+        <div ref={node} class="stage" tabindex="-1" onpointerdown={stage.callback(StageState::pointer_down)}
+            onpointermove={stage.callback(StageState::pointer_move)} onpointerup={stage.callback(StageState::pointer_up)}
+            onpointercancel={stage.callback(StageState::pointer_cancel)} onlostpointercapture={stage.callback(StageState::pointer_cancel)}
+            onpointerover={stage.callback(StageState::pointer_over)} onpointerleave={stage.callback(StageState::pointer_leave)}
+            onkeydown={stage.callback(StageState::key_down)} ondblclick={stage.callback(StageState::double_click)}
+            {onfocusin} onfocusout={stage.callback(StageState::focus_out)}>
             { part(timeline_props, timeline) }
             { for props.lesson.iter().map(|lesson| lesson.overlay(&scene, props.shown.run(), &props.dispatch)) }
             { for props.compared.iter().zip(comparison.iter()).map(|(compared, comparison)| {

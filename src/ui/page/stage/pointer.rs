@@ -30,7 +30,7 @@ pub(super) struct StageState {
 
 impl StageState {
     /// Binds an event handler to this state.
-    pub(super) fn on<E: 'static>(self: &Rc<Self>, handler: fn(&Self, &E)) -> Callback<E> {
+    pub(super) fn callback<E: 'static>(self: &Rc<Self>, handler: fn(&Self, &E)) -> Callback<E> {
         let stage = self.clone();
         Callback::from(move |event| handler(&stage, &event))
     }

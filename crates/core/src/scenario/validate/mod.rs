@@ -238,8 +238,8 @@ impl<'a> Validator<'a> {
     }
 
     fn duration(&mut self, path: &Path<'_>, duration: Option<Duration>) {
-        if let Some(length) = duration.filter(|duration| *duration > HORIZON) {
-            self.errors.add(path, format!("must be at most 30 days (found \"{length}\")"));
+        if let Some(duration) = duration.filter(|duration| *duration > HORIZON) {
+            self.errors.add(path, format!("must be at most 30 days (found \"{duration}\")"));
         }
     }
 
