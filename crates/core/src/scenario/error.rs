@@ -13,6 +13,8 @@ pub struct Error {
     pub message: String,
     /// The byte range in the source text, if the scenario was parsed from text.
     pub range: Option<Range<usize>>,
+    /// Whether the text is not valid JSON.
+    pub(super) is_syntax: bool,
 }
 
 /// All errors in a file, displayed one per line.
@@ -30,7 +32,12 @@ impl Errors {
     /// Adds an error, unless there are already 100.
     pub fn add(&mut self, path: impl fmt::Display, message: impl Into<String>) {
         if !self.is_full() {
-            self.0.push(Error { path: path.to_string(), message: message.into(), range: None });
+            self.0.push(Error {
+                path: path.to_string(),
+                message: message.into(),
+                range: None,
+                is_syntax: false,
+            });
         }
     }
 
@@ -53,7 +60,7 @@ impl Errors {
 impl Error {
     /// Formats the error for callers that print their own line number.
     pub fn without_line_number(&self) -> String {
-        if self.path.starts_with("line ") { self.message.clone() } else { self.to_string() }
+        if self.is_syntax { self.message.clone() } else { self.to_string() }
     }
 }
 

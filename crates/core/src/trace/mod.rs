@@ -114,8 +114,8 @@ pub struct FaultInfo {
     pub duration: Option<Duration>,
     /// Whether the fault takes no time, like a clock step or a lost record.
     pub is_instantaneous: bool,
-    /// Whether it crashes a client. The drawing marks those faults separately.
-    pub crashes_client: bool,
+    /// The process that it crashes, if any.
+    pub crashed: Option<ProcessId>,
     /// The directed links that it cuts, as `(from, to)`.
     pub cuts: Vec<(ProcessId, ProcessId)>,
     /// Whether it resets the lock service's token counter.

@@ -3,7 +3,7 @@
 use leaseline::id::{ProcessId, RecordId};
 use leaseline::time::TimeRange;
 use leaseline::trace::history::FaultSpan;
-use leaseline::trace::{FaultInfo, describe};
+use leaseline::trace::{FaultInfo, Role, describe};
 
 use super::gesture::TimelineItem;
 use super::{Area, Canvas, Depth, Figure, Handle, Priority, Shape, Site, Tone, px};
@@ -47,7 +47,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId) {
         };
         let Some(area) = area else { continue };
         // A client's crash is already marked on its line, so the bar only serves as a handle.
-        if !info.crashes_client {
+        if info.crashed.is_none_or(|process| canvas.info.role(process) != Role::Client) {
             canvas.label(
                 Priority::Fault,
                 Site::Fault(area),

@@ -9,7 +9,7 @@ use crate::scenario::compile::Compiler;
 use crate::scenario::names::SERVICE;
 use crate::scenario::{Cut, Fault};
 use crate::time::{Duration, Instant, Offset};
-use crate::trace::{FaultInfo, Role};
+use crate::trace::FaultInfo;
 
 impl<'a> Compiler<'a> {
     /// Compiles all faults, checking message faults against the programs of `clients`.
@@ -159,8 +159,10 @@ impl<'a> Compiler<'a> {
             FaultKind::Custom(_) | FaultKind::ClockStep(..) => (None, true),
             _ => (duration, false),
         };
-        let is_client = |process| self.run_info.role(process) == Role::Client;
-        let crashes_client = matches!(kind, FaultKind::Crash(process, _) if is_client(process));
+        let crashed = match kind {
+            FaultKind::Crash(process, _) => Some(process),
+            _ => None,
+        };
         let cuts = match &kind {
             FaultKind::Partition(links) => links.clone(),
             _ => Vec::new(),
@@ -172,7 +174,7 @@ impl<'a> Compiler<'a> {
             at,
             duration: reported_duration,
             is_instantaneous,
-            crashes_client,
+            crashed,
             forgets_tokens: false,
         });
         self.kernel.faults.push(FaultSetup { at, duration, kind });

@@ -52,6 +52,7 @@ fn syntax_error(json: &str, start: usize, error: &serde_json::Error) -> Errors {
     let mut errors =
         Errors::single(format!("line {line}, column {column}"), format!("invalid JSON: {reason}"));
     errors.0[0].range = Some(start + at..start + end);
+    errors.0[0].is_syntax = true;
     errors
 }
 

@@ -94,7 +94,7 @@ fn losing_the_record_clears_the_newest_token() {
         at: tenths(150),
         duration: Some(Duration::ZERO),
         is_instantaneous: true,
-        crashes_client: false,
+        crashed: None,
         forgets_tokens: true,
     };
     builder.run_info.faults = vec![info];

@@ -78,8 +78,8 @@ impl Chain<'_> {
         }
         for fault in facts.history.faults.iter().rev().filter(|fault| fault.at <= until) {
             let Some(info) = facts.run_info.faults.get(usize::from(fault.fault)) else { continue };
-            let clause = match info.description.strip_prefix("crash of ") {
-                Some(crashed) => format!("{crashed} crashed"),
+            let clause = match info.crashed {
+                Some(crashed) => format!("{} crashed", facts.name(crashed)),
                 None => format!("a {} started", info.description),
             };
             self.add(Helpful, fault.start_record, clause);
