@@ -26,9 +26,9 @@ pub struct KeyId(pub u16);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct IdentityId {
     /// The interned name. Several clients may share one.
-    pub name: u8,
+    pub(crate) name: u8,
     /// The restart count, if the client gets a new identity on each restart; otherwise 0.
-    pub incarnation: u16,
+    pub(crate) incarnation: u16,
 }
 
 /// The index of a step in a program whose repeats are unrolled.
@@ -73,7 +73,7 @@ impl StepId {
 
 impl RecordId {
     /// Returns the id of the record that follows `count` earlier ones.
-    pub const fn after(count: u32) -> Self {
+    pub(crate) const fn after(count: u32) -> Self {
         Self(NonZeroU32::MIN.saturating_add(count))
     }
 
@@ -85,7 +85,7 @@ impl RecordId {
 
 impl GrantId {
     /// Returns the id of the grant that follows `count` earlier ones.
-    pub const fn after(count: u32) -> Self {
+    pub(crate) const fn after(count: u32) -> Self {
         Self(NonZeroU32::MIN.saturating_add(count))
     }
 

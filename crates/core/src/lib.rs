@@ -46,6 +46,8 @@
 //! | [`explore`] | The search for harmful schedules and for remedies |
 //! | [`time`], [`id`], [`setting`] | Basic types |
 
+#![warn(clippy::missing_errors_doc)]
+
 pub mod client;
 mod codec;
 mod copy;

@@ -61,9 +61,9 @@ impl fmt::Display for Value {
 
 impl Kind {
     /// A duration greater than zero.
-    pub const POSITIVE: Self = Self::Duration { allow_zero: false, allow_never: false };
+    pub(crate) const POSITIVE: Self = Self::Duration { allow_zero: false, allow_never: false };
     /// A duration that may be zero.
-    pub const NON_NEGATIVE: Self = Self::Duration { allow_zero: true, allow_never: false };
+    pub(crate) const NON_NEGATIVE: Self = Self::Duration { allow_zero: true, allow_never: false };
     /// A duration greater than zero, or "never".
     pub const POSITIVE_OR_NEVER: Self = Self::Duration { allow_zero: false, allow_never: true };
 }

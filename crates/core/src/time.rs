@@ -57,12 +57,6 @@ impl Instant {
         self.0
     }
 
-    /// Returns the seconds since the start of the run. For drawing only: the simulation avoids
-    /// floats.
-    pub fn seconds(self) -> f64 {
-        self.0 as f64 / SECOND as f64
-    }
-
     /// Returns the time elapsed since `earlier`, or zero if `earlier` is later.
     pub const fn since(self, earlier: Self) -> Duration {
         Duration(self.0.saturating_sub(earlier.0))
@@ -130,7 +124,7 @@ impl LocalTime {
     }
 
     /// Returns the first multiple of `interval` after `self`, or `self` for a zero interval.
-    pub const fn next_multiple(self, interval: Duration) -> Self {
+    pub(crate) const fn next_multiple(self, interval: Duration) -> Self {
         match interval.0 as i64 {
             0 => self,
             interval => Self((self.0.div_euclid(interval) + 1).saturating_mul(interval)),
@@ -138,23 +132,20 @@ impl LocalTime {
     }
 
     /// Returns the time elapsed since `earlier`, or zero if the clock went backward.
-    pub const fn since(self, earlier: Self) -> Duration {
+    pub(crate) const fn since(self, earlier: Self) -> Duration {
         let elapsed = self.0 - earlier.0;
         Duration(if elapsed > 0 { elapsed as u64 } else { 0 })
     }
 }
 
 impl Offset {
-    /// No offset.
-    pub const ZERO: Self = Self(0);
-
     /// Creates an offset from microseconds. Negative means behind.
-    pub const fn from_micros(micros: i64) -> Self {
+    pub(crate) const fn from_micros(micros: i64) -> Self {
         Self(micros)
     }
 
     /// Returns the offset in microseconds.
-    pub const fn micros(self) -> i64 {
+    pub(crate) const fn micros(self) -> i64 {
         self.0
     }
 }
@@ -176,7 +167,7 @@ impl TimeRange {
     }
 
     /// Returns whether each interval starts before the other one ends.
-    pub fn overlaps(self, other: Self) -> bool {
+    pub(crate) fn overlaps(self, other: Self) -> bool {
         self.from < other.to && other.from < self.to
     }
 

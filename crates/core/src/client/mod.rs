@@ -15,7 +15,7 @@ mod settings;
 mod steps;
 
 pub(crate) use context::Wiring;
-pub use program::MAX_REPEAT_DEPTH;
+pub(crate) use program::MAX_REPEAT_DEPTH;
 pub use settings::{Else, Op, OpKind, Settings, TokenChoice, WriteElse, WriteOp};
 
 use crate::copy::clone_in_place;

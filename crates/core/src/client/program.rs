@@ -12,7 +12,7 @@ use crate::protocol::{ExitCause, InFlight, MessageName, Note, Payload, RequestKi
 use crate::time::{Duration, Instant, LocalTime};
 
 /// The maximum nesting depth of repeats.
-pub const MAX_REPEAT_DEPTH: usize = 8;
+pub(crate) const MAX_REPEAT_DEPTH: usize = 8;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Phase {

@@ -36,9 +36,9 @@ pub struct Op {
     /// The action to perform.
     pub kind: OpKind,
     /// The 1-based number in its message names (`write#2`), or 0 if it sends nothing.
-    pub n: u16,
+    pub(crate) n: u16,
     /// The index of the top-level scenario step that it was compiled from.
-    pub source: u16,
+    pub(crate) source: u16,
 }
 
 /// The action of an [`Op`].
@@ -112,7 +112,7 @@ pub struct WriteOp {
     /// The resource to write to.
     pub to: ResourceId,
     /// The resource that applies the write. Differs from `to` if a Raft leader forwards it.
-    pub store: ResourceId,
+    pub(crate) store: ResourceId,
     /// The value to write.
     pub value: ValueId,
     /// The idempotency key.
@@ -120,12 +120,12 @@ pub struct WriteOp {
     /// The fencing token to send.
     pub token: TokenChoice,
     /// Whether the value was computed from the last read.
-    pub depends_on_read: bool,
+    pub(crate) depends_on_read: bool,
     /// The reaction to a rejection.
-    pub on_failure: WriteElse,
+    pub(crate) on_failure: WriteElse,
     /// The jump target for [`WriteElse::Again`]: the read that the write depends on, or the write
     /// itself.
-    pub retry_from: u16,
+    pub(crate) retry_from: u16,
 }
 
 keyword_enums! {

@@ -6,7 +6,7 @@ use crate::time::Instant;
 
 /// An action that a process asks the kernel to perform. Effects are applied in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Effect<P, N> {
+pub(crate) enum Effect<P, N> {
     /// Records a note in the trace.
     Note(N),
     /// Records a note together with a local time, which the kernel converts to true time.
@@ -56,7 +56,7 @@ pub enum Effect<P, N> {
 
 /// An event that the kernel delivers to a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Wake<P> {
+pub(crate) enum Wake<P> {
     /// A message arrived.
     Message {
         /// The sender.

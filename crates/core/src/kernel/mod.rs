@@ -14,11 +14,11 @@ mod setup;
 mod simulation;
 mod throttle;
 
-pub use effect::{Effect, Wake};
-pub use process::{Readings, TIMER_SLOTS, When};
+pub(crate) use effect::{Effect, Wake};
+pub use process::Readings;
+pub(crate) use process::{TIMER_SLOTS, When};
 pub(crate) use random::splitmix64;
 pub use readings::readings_at;
 pub use record::{Label, LossCause, Observer, Record, RecordKind};
 pub use setup::{FaultKind, FaultSetup, MessageFault, PauseSetup, ProcessSetup, Setup, Thread};
 pub(crate) use simulation::Kernel;
-pub use simulation::RECORD_LIMIT;

@@ -6,13 +6,13 @@ use crate::kernel::{PauseSetup, ProcessSetup, Thread};
 use crate::time::{Duration, Instant, LocalTime};
 
 /// The number of timers per process.
-pub const TIMER_SLOTS: usize = 8;
+pub(crate) const TIMER_SLOTS: usize = 8;
 
 const MILLION: i64 = 1_000_000;
 
 /// The condition on which a timer fires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum When {
+pub(crate) enum When {
     /// The monotonic clock reaches this time.
     Monotonic(LocalTime),
     /// The wall clock reaches this time.

@@ -94,7 +94,7 @@ pub enum RecordKind<P, N> {
         /// A related time, such as an expiry, converted from local to true time.
         refers_to: Option<Instant>,
     },
-    /// The run stopped because it reached [`RECORD_LIMIT`](super::RECORD_LIMIT).
+    /// The run stopped because it reached the limit of 100,000 records.
     Truncated,
 }
 

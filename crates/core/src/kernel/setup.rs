@@ -26,7 +26,7 @@ pub struct Setup {
     /// The processes, by [`ProcessId`].
     pub processes: Vec<ProcessSetup>,
     /// The latency from process `i` to process `j`, at index `i * processes.len() + j`.
-    pub one_way: Vec<Duration>,
+    pub(crate) one_way: Vec<Duration>,
     /// The pauses of all processes.
     pub pauses: Vec<PauseSetup>,
     /// The faults that start at a fixed time.
@@ -34,13 +34,18 @@ pub struct Setup {
     /// Faults of individual messages. Must be sorted by label; labels may repeat.
     pub message_faults: Vec<(Label, MessageFault)>,
     /// Messages that keep their label over several hops, and the process at the far end.
-    pub relayed: Vec<(RangeInclusive<Label>, ProcessId)>,
+    pub(crate) relayed: Vec<(RangeInclusive<Label>, ProcessId)>,
 }
 
 impl Setup {
     /// Returns whether a message's fault applies between two processes. It applies only once to a
     /// relayed message: a drop on the first hop, a delay or duplicate on the hop at the far end.
-    pub fn fault_applies(&self, label: Label, fault: MessageFault, hop: [ProcessId; 2]) -> bool {
+    pub(crate) fn fault_applies(
+        &self,
+        label: Label,
+        fault: MessageFault,
+        hop: [ProcessId; 2],
+    ) -> bool {
         let relayed = self.relayed.iter().find(|(labels, _)| labels.contains(&label));
         fault == MessageFault::Drop || relayed.is_none_or(|(_, end)| hop.contains(end))
     }
@@ -50,13 +55,13 @@ impl Setup {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ProcessSetup {
     /// The drift of both clocks in parts per million; positive is fast.
-    pub rate_ppm: i32,
+    pub(crate) rate_ppm: i32,
     /// The initial offset of the wall clock; positive is ahead.
-    pub offset: Offset,
+    pub(crate) offset: Offset,
     /// Steps of the wall clock, in order.
-    pub clock_steps: Vec<(Instant, Offset)>,
+    pub(crate) clock_steps: Vec<(Instant, Offset)>,
     /// A process that hosts this one, and whose pauses and crashes also affect it.
-    pub hosted_by: Option<ProcessId>,
+    pub(crate) hosted_by: Option<ProcessId>,
 }
 
 /// A pause of one process.

@@ -17,7 +17,7 @@ pub struct Description {
     /// The name used in sentences, after "the".
     pub title: &'static str,
     /// The name of the server in sentences. Defaults to "the lock service".
-    pub server: Option<&'static str>,
+    pub(crate) server: Option<&'static str>,
     /// A Markdown summary of how the system grants, renews and ends leases.
     pub description: &'static str,
     /// The default TTL.
@@ -29,19 +29,19 @@ pub struct Description {
     /// Whether a write to the system's own store can check the lock atomically (`lock-key`).
     pub supports_lock_key: bool,
     /// The kind of entity that owns a lock.
-    pub owner: Owner,
+    pub(crate) owner: Owner,
     /// Whether the lock is released when the holder's connection closes.
-    pub releases_on_disconnect: bool,
+    pub(crate) releases_on_disconnect: bool,
     /// The errors that the standard client library reports.
-    pub errors: ErrorNames,
+    pub(crate) errors: ErrorNames,
     /// Returns the defaults of the standard client library, given the TTL that the server grants.
     pub client_defaults: fn(Ttl) -> LeaseSettings,
     /// Returns the error with which the server or client library would reject these settings.
-    pub validate: fn(&LeaseSettings) -> Option<ConfigError>,
+    pub(crate) validate: fn(&LeaseSettings) -> Option<ConfigError>,
     /// System-specific settings and their defaults.
     pub settings: &'static [(Setting, Value)],
     /// System-specific faults.
-    pub faults: &'static [ServiceFault],
+    pub(crate) faults: &'static [ServiceFault],
     /// The default and maximum number of nodes.
     pub nodes: (usize, usize),
     /// Pseudocode for handling a lock request.
@@ -65,12 +65,12 @@ pub enum Owner {
 
 /// A configuration error reported by a lock service or its client library.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ConfigError {
+pub(crate) struct ConfigError {
     /// The keys involved. The error points at the first one that the client sets, or else at the
     /// service's TTL.
-    pub settings: &'static [&'static str],
+    pub(crate) settings: &'static [&'static str],
     /// The system's own message, with the offending values.
-    pub message: String,
+    pub(crate) message: String,
 }
 
 /// A line of pseudocode and the value shown next to it while it executes.
@@ -102,7 +102,7 @@ pub struct ServiceFault {
     /// The way the kernel applies the fault.
     pub effect: FaultEffect,
     /// Whether the fault can reset the token counter.
-    pub resets_tokens: bool,
+    pub(crate) resets_tokens: bool,
 }
 
 /// The effect of a service fault on a node.

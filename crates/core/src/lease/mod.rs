@@ -19,9 +19,8 @@ mod tests;
 
 use std::cell::{Cell, RefCell};
 
-pub use description::{
-    CodeLine, CodeValue, ConfigError, Description, FaultEffect, Owner, ServiceFault, System,
-};
+pub(crate) use description::ConfigError;
+pub use description::{CodeLine, CodeValue, Description, FaultEffect, Owner, ServiceFault, System};
 pub use node::Settings;
 pub use raft_term::systems_using;
 

@@ -18,7 +18,8 @@ pub use expectation::{
     ExpectedWrite, Mismatch, Protection, compare,
 };
 pub use explain::LeaderChange;
-pub use monitors::{ClientSet, Monitors, RawFinding, is_linearizable};
+pub(crate) use monitors::ClientSet;
+pub use monitors::{Monitors, RawFinding, is_linearizable};
 pub use report::{
     ChainLink, Finding, FindingId, Metric, Metrics, Overlap, Report, ReportHeader, Severity,
     Verdict,

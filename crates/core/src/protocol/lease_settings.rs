@@ -104,7 +104,7 @@ macro_rules! lease_overrides {
             }
 
             /// Sets `key`, if it exists. A value of the wrong type clears the setting.
-            pub fn set(&mut self, key: &str, value: Value) {
+            pub(crate) fn set(&mut self, key: &str, value: Value) {
                 match key {
                     $(stringify!($key) => self.$key = SettingType::from_value(value),)*
                     _ => {}
@@ -120,7 +120,7 @@ macro_rules! lease_overrides {
             }
 
             /// Returns complete settings, using `defaults` for those that are unset.
-            pub fn or(&self, defaults: &LeaseSettings) -> LeaseSettings {
+            pub(crate) fn or(&self, defaults: &LeaseSettings) -> LeaseSettings {
                 let mut settings = *defaults;
                 $(settings.$($path).+ = self.$key.unwrap_or(defaults.$($path).+);)*
                 settings
@@ -366,7 +366,7 @@ impl ClockKind {
 
 impl ReleaseChecks {
     /// Returns whether a release succeeds, given whether its owner and grant match the lock's.
-    pub const fn allow(self, owner_matches: bool, grant_matches: bool) -> bool {
+    pub(crate) const fn allow(self, owner_matches: bool, grant_matches: bool) -> bool {
         match self {
             Self::Nothing => true,
             Self::Owner => owner_matches,

@@ -23,4 +23,4 @@ pub use raft::{
 };
 
 /// The buffer in which a state machine returns its effects to the kernel.
-pub type Effects = Vec<crate::kernel::Effect<Payload, Note>>;
+pub(crate) type Effects = Vec<crate::kernel::Effect<Payload, Note>>;

@@ -178,14 +178,14 @@ pub struct Decision {
     pub key: Option<KeyId>,
     /// The version in the response. Each accepted write increments the version.
     pub version: u32,
-    /// See [`WriteRequest::lock_denied`](super::WriteRequest::lock_denied).
+    /// Whether the writer's last lock request was denied or timed out.
     pub lock_denied: bool,
-    /// See [`WriteRequest::computed_from`](super::WriteRequest::computed_from).
+    /// For a read-modify-write, the version that was read, or 0 if no read succeeded.
     pub computed_from: Option<u32>,
     /// The result.
     pub outcome: Outcome,
     /// The reason, if the operation was rejected.
-    pub reason: Option<Reason>,
+    pub(crate) reason: Option<Reason>,
     /// The token that the resource compared against before the operation.
     pub highest_before: FencingToken,
     /// The token that it compares against afterward.

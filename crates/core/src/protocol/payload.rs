@@ -208,24 +208,24 @@ pub enum Payload {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct LockRecord {
     /// An opaque, unordered version, or `None` if the record does not exist.
-    pub version: Option<Label>,
+    pub(crate) version: Option<Label>,
     /// The holder, if any.
-    pub identity: Option<IdentityId>,
+    pub(crate) identity: Option<IdentityId>,
     /// The time for which the record must stay unchanged before a takeover.
-    pub ttl: Ttl,
+    pub(crate) ttl: Ttl,
 }
 
 /// A compare-and-swap of a [`LockRecord`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct RecordWrite {
     /// The new holder.
-    pub identity: IdentityId,
+    pub(crate) identity: IdentityId,
     /// The expected version, or `None` to create the record.
-    pub replaces: Option<Label>,
+    pub(crate) replaces: Option<Label>,
     /// The grant being renewed, or `None` to acquire the lock.
-    pub renews: Option<GrantId>,
+    pub(crate) renews: Option<GrantId>,
     /// The TTL to store.
-    pub ttl: Ttl,
+    pub(crate) ttl: Ttl,
 }
 
 /// A write to a resource.
@@ -236,16 +236,16 @@ pub struct WriteRequest {
     /// The fencing token.
     pub token: Option<FencingToken>,
     /// The value to write.
-    pub value: ValueId,
+    pub(crate) value: ValueId,
     /// The last version that the writer saw, or 0.
-    pub version: u32,
+    pub(crate) version: u32,
     /// The idempotency key.
-    pub key: Option<KeyId>,
+    pub(crate) key: Option<KeyId>,
     /// Whether the writer's last lock request was denied or timed out. Used only by monitors.
-    pub lock_denied: bool,
+    pub(crate) lock_denied: bool,
     /// For a read-modify-write, the version that was read, or 0 if no read succeeded. Used only by
     /// monitors.
-    pub computed_from: Option<u32>,
+    pub(crate) computed_from: Option<u32>,
 }
 
 /// The reason that a lock service denied a request.
@@ -269,11 +269,11 @@ pub enum DenialReason {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ErrorNames {
     /// The error when the lock is already held.
-    pub held: &'static str,
+    pub(crate) held: &'static str,
     /// The error for a renewal or release by a client that is not the holder.
-    pub lost: &'static str,
+    pub(crate) lost: &'static str,
     /// The error for a write that the service's own store rejects.
-    pub write: &'static str,
+    pub(crate) write: &'static str,
     /// The names of session states.
     pub session: SessionNames,
 }
@@ -291,7 +291,7 @@ pub struct SessionNames {
 
 impl ErrorNames {
     /// No specific errors.
-    pub const NONE: Self = Self {
+    pub(crate) const NONE: Self = Self {
         held: "",
         lost: "",
         write: "",
@@ -299,7 +299,7 @@ impl ErrorNames {
     };
 
     /// Returns the error reported for a denial.
-    pub const fn for_denial(&self, reason: DenialReason) -> &'static str {
+    pub(crate) const fn for_denial(&self, reason: DenialReason) -> &'static str {
         match reason {
             DenialReason::Held | DenialReason::LockDelay => self.held,
             DenialReason::Expired | DenialReason::NotHolder => self.lost,
@@ -340,7 +340,7 @@ keyword_enums! {
 
 impl Reason {
     /// Returns whether this rejection proves to a client that it has lost its lease.
-    pub const fn implies_loss(self) -> bool {
+    pub(crate) const fn implies_loss(self) -> bool {
         matches!(self, Self::StaleToken | Self::NotTheHolder)
     }
 }
@@ -391,7 +391,7 @@ impl RequestKind {
         [Self::Acquire, Self::Renew, Self::Release, Self::Check, Self::Read, Self::Write];
 
     /// Returns the name used in scenario files.
-    pub const fn keyword(self) -> &'static str {
+    pub(crate) const fn keyword(self) -> &'static str {
         match self {
             Self::Acquire => "acquire",
             Self::Renew => "renew",
@@ -424,7 +424,7 @@ impl RequestKind {
 
 impl MessageName {
     /// Returns the name of the first attempt of a request.
-    pub const fn new(client: ProcessId, kind: RequestKind, n: u16) -> Self {
+    pub(crate) const fn new(client: ProcessId, kind: RequestKind, n: u16) -> Self {
         Self { client, kind, n, attempt: 1, reply: false }
     }
 
@@ -445,7 +445,7 @@ impl MessageName {
     }
 
     /// Returns whether `label` has the given kind, without unpacking it.
-    pub const fn has_kind(label: Label, kind: RequestKind) -> bool {
+    pub(crate) const fn has_kind(label: Label, kind: RequestKind) -> bool {
         label.0 >> 40 & 0xff == kind as u64
     }
 

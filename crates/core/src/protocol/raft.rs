@@ -56,9 +56,9 @@ pub enum ReplicaRole {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LogPosition {
     /// The index, starting at 1.
-    pub index: u32,
+    pub(crate) index: u32,
     /// The term in which the entry was proposed.
-    pub term: u32,
+    pub(crate) term: u32,
 }
 
 /// An entry of the replicated log.

@@ -30,7 +30,13 @@ pub struct Group {
 
 impl Group {
     /// Resets replica `me` for a new run.
-    pub fn reset(&mut self, settings: &Settings, me: ProcessId, now: Readings, out: &mut Effects) {
+    pub(crate) fn reset(
+        &mut self,
+        settings: &Settings,
+        me: ProcessId,
+        now: Readings,
+        out: &mut Effects,
+    ) {
         let index = settings.index_of(me);
         if self.replicas.len() <= index {
             self.replicas.resize_with(index + 1, Replica::default);
@@ -39,7 +45,7 @@ impl Group {
     }
 
     /// Handles an event at replica `me`.
-    pub fn wake(
+    pub(crate) fn wake(
         &mut self,
         settings: &Settings,
         me: ProcessId,

@@ -38,11 +38,11 @@ pub struct Settings {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ReplicaStart {
     /// The time since the last message from the leader.
-    pub since_heartbeat: Duration,
+    pub(crate) since_heartbeat: Duration,
     /// Overrides the first randomized election timeout.
-    pub first_timeout: Option<Duration>,
+    pub(crate) first_timeout: Option<Duration>,
     /// The time and target of a leadership transfer. Ignored unless the replica is the leader then.
-    pub transfer: Option<(Instant, ProcessId)>,
+    pub(crate) transfer: Option<(Instant, ProcessId)>,
 }
 
 impl Settings {
@@ -64,14 +64,14 @@ impl Settings {
     ///
     /// [`ReadMode::LeaseWithoutClock`] disables [`SafetyRule::QuietRestart`]: as in raft-rs, a
     /// restarted replica knows of no leader and may vote immediately.
-    pub fn enforces(&self, rule: SafetyRule) -> bool {
+    pub(crate) fn enforces(&self, rule: SafetyRule) -> bool {
         let is_unsupported =
             rule == SafetyRule::QuietRestart && self.reads == ReadMode::LeaseWithoutClock;
         !is_unsupported && !self.disabled_rules.contains(&rule)
     }
 
     /// Returns the lease duration: the election timeout divided by the drift bound (thesis §6.4.1).
-    pub fn lease_duration(&self) -> Duration {
+    pub(crate) fn lease_duration(&self) -> Duration {
         const MILLION: u64 = 1_000_000;
         let rate = MILLION + u64::from(self.drift_allowance_ppm);
         Duration::from_micros(self.election_timeout.micros() * MILLION / rate)

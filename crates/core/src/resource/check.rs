@@ -106,7 +106,7 @@ impl Checks {
     }
 
     /// Returns the first check that tracks the highest token.
-    pub fn fence(&self) -> Option<Check> {
+    pub(crate) fn fence(&self) -> Option<Check> {
         self.0.iter().copied().find(|check| check.is_fence())
     }
 }

@@ -41,7 +41,7 @@ clone_in_place!(Resource { highest, first_token, raised_by, version, results, fe
 
 impl Resource {
     /// Resets the resource for a new run.
-    pub fn reset(&mut self, settings: &Settings) {
+    pub(crate) fn reset(&mut self, settings: &Settings) {
         self.highest = settings.highest_token;
         self.first_token = None;
         self.raised_by = None;
@@ -51,7 +51,7 @@ impl Resource {
     }
 
     /// Handles one event. `holds` reports whether a grant is current, for [`Check::LockKey`].
-    pub fn wake(
+    pub(crate) fn wake(
         &mut self,
         settings: &Settings,
         now: Readings,

@@ -36,7 +36,7 @@ impl Coordinator {
     /// Returns how long a silent holder or leader can delay its successor.
     ///
     /// A lock without a `ttl` never fails over, so there is nothing to wait for and this is zero.
-    pub fn failover_time(&self, ttl: Option<Duration>) -> Duration {
+    pub(crate) fn failover_time(&self, ttl: Option<Duration>) -> Duration {
         match self {
             Self::Lock(service) => ttl.map_or(Duration::ZERO, |ttl| {
                 (service.system.machine)().failover_time(service, ttl)

@@ -23,14 +23,14 @@ pub struct Errors(pub Vec<Error>);
 
 impl Errors {
     /// Creates a list with one error.
-    pub fn single(path: impl fmt::Display, message: impl Into<String>) -> Self {
+    pub(crate) fn single(path: impl fmt::Display, message: impl Into<String>) -> Self {
         let mut errors = Self::default();
         errors.add(path, message);
         errors
     }
 
     /// Adds an error, unless there are already 100.
-    pub fn add(&mut self, path: impl fmt::Display, message: impl Into<String>) {
+    pub(crate) fn add(&mut self, path: impl fmt::Display, message: impl Into<String>) {
         if !self.is_full() {
             self.0.push(Error {
                 path: path.to_string(),
@@ -42,7 +42,7 @@ impl Errors {
     }
 
     /// Returns `Ok(value)` if there are no errors, and `Err(self)` otherwise.
-    pub fn into_result<T>(self, value: T) -> Result<T, Self> {
+    pub(crate) fn into_result<T>(self, value: T) -> Result<T, Self> {
         if self.0.is_empty() { Ok(value) } else { Err(self) }
     }
 

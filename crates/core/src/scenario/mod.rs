@@ -28,17 +28,16 @@ mod validate;
 
 pub use crate::codec::closest;
 pub use crate::setting::Keyword;
-pub use compile::defaults::lease as lease_settings;
-pub use compile::{Compiled, compile, service_fault, unmatched_faults};
+pub(crate) use compile::defaults::lease as lease_settings;
+pub(crate) use compile::service_fault;
+pub use compile::{Compiled, compile, unmatched_faults};
 pub use coordinator::Coordinator;
 pub use document::{Document, Variant};
 pub use duration::duration as parse_duration;
 pub use error::{Error, Errors};
 pub use format::{print, schema};
 pub use gallery::{DEFAULT_SCENARIO, Entry, gallery, gallery_entry, picture_name};
-pub use lesson::{
-    Answer, Lesson, LessonStep, Mark, Paragraph, Span, Task, parse_mark, verify_lesson,
-};
+pub use lesson::{Answer, Lesson, LessonStep, Mark, Paragraph, Span, Task, verify_lesson};
 pub use model::{
     Action, CheckMethod, CheckStep, Client, Clock, ClockStep, Cut, Fault, FenceOn, FollowerStart,
     Group, GroupStart, Link, Network, Node, Pause, PauseCause, PauseStart, Resource, Scenario,
@@ -53,9 +52,7 @@ pub use run::Run;
 pub use simulate::{Quiescence, Simulator, simulate};
 pub use start_time::{StartTime, elapsed_since_start, time_of_day as parse_time_of_day};
 pub use sweep::{Axis, Sweep, SweepOutcome};
-pub use validate::{
-    MAX_CLIENTS, MAX_FAULTS, MAX_PAUSES, MAX_RATE_PPM, MAX_RESOURCES, MAX_STEPS, MAX_STRING_BYTES,
-    MAX_TOKEN, settings_error,
-};
+pub(crate) use validate::MAX_RATE_PPM;
+pub use validate::{MAX_FAULTS, MAX_STEPS, settings_error};
 
 use crate::codec::quoted;

@@ -32,7 +32,7 @@ pub(super) enum FlatKind<'a> {
 
 impl Action {
     /// Returns the action's keyword in the file format.
-    pub const fn keyword(&self) -> &'static str {
+    pub(crate) const fn keyword(&self) -> &'static str {
         match self {
             Self::Acquire { .. } => "acquire",
             Self::TryAcquire { .. } => "try_acquire",

@@ -44,9 +44,9 @@ clone_in_place!(Simulator {
 #[derive(Clone, Copy, Debug)]
 pub struct Quiescence {
     /// The last instant at which a fault starts or ends.
-    pub last_fault: Instant,
+    pub(crate) last_fault: Instant,
     /// The wait after which a client is assumed to be blocked forever.
-    pub timeout: Duration,
+    pub(crate) timeout: Duration,
 }
 
 /// Runs a plan once and returns all its records.

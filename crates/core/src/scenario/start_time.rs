@@ -29,7 +29,7 @@ pub struct StartTime {
 
 impl StartTime {
     /// Returns the local time of day, as the time since midnight.
-    pub const fn time(&self) -> Duration {
+    pub(crate) const fn time(&self) -> Duration {
         let (hour, minute, second, micros) = self.timestamp.to_hms_micro();
         let seconds = (hour as u64 * 60 + minute as u64) * 60 + second as u64;
         Duration::from_micros(seconds * 1_000_000 + micros as u64)

@@ -32,9 +32,9 @@ pub struct RunInfo {
     /// The number of lock service nodes or Raft replicas.
     pub node_count: usize,
     /// The written values, by [`ValueId`].
-    pub values: Vec<String>,
+    pub(crate) values: Vec<String>,
     /// The idempotency keys, by [`KeyId`].
-    pub keys: Vec<String>,
+    pub(crate) keys: Vec<String>,
     /// All pauses. Records refer to them by index.
     pub pauses: Vec<PauseInfo>,
     /// All timed faults. Records refer to them by index.
@@ -73,9 +73,9 @@ pub struct GroupInfo {
     /// Whether the leader forwards writes to an external resource.
     pub writes_externally: bool,
     /// Whether a restarted replica forgets its promise not to vote for a new leader.
-    pub forgets_promises: bool,
+    pub(crate) forgets_promises: bool,
     /// Whether leases use the wall clock, so that clock steps shift their expiry.
-    pub leases_by_wall_clock: bool,
+    pub(crate) leases_by_wall_clock: bool,
     /// Each replica's clock drift, in parts per million. Positive means fast.
     pub rates_ppm: Vec<i32>,
     /// The outgoing leader of each transfer, in scenario order.
@@ -119,7 +119,7 @@ pub struct FaultInfo {
     /// The directed links that it cuts, as `(from, to)`.
     pub cuts: Vec<(ProcessId, ProcessId)>,
     /// Whether it resets the lock service's token counter.
-    pub forgets_tokens: bool,
+    pub(crate) forgets_tokens: bool,
 }
 
 /// The metadata of a step in a client's program.
@@ -130,7 +130,7 @@ pub struct StepInfo {
     /// The label from the scenario, if any.
     pub label: Option<String>,
     /// The index of the top-level scenario step that it was expanded from.
-    pub source: usize,
+    pub(crate) source: usize,
 }
 
 /// The parameters of the monitors.
@@ -184,7 +184,7 @@ impl RunInfo {
     }
 
     /// Returns the number of resources.
-    pub fn resource_count(&self) -> usize {
+    pub(crate) fn resource_count(&self) -> usize {
         self.names.len() - self.client_count - self.node_count
     }
 

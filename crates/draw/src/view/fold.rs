@@ -48,7 +48,7 @@ pub struct Fold {
     /// The sender, recipient and result.
     pub bracket: Bracket,
     /// The time from the first hidden request until the last one completes.
-    pub range: TimeRange,
+    pub(crate) range: TimeRange,
     /// The number of hidden requests.
     pub hidden_count: usize,
     /// The record of the first hidden request.
@@ -148,12 +148,12 @@ impl FoldKind {
 
 impl Bracket {
     /// Serializes the key for the `data-fold` attribute.
-    pub fn encode(&self) -> String {
+    pub(crate) fn encode(&self) -> String {
         let result = FoldKind::ALL.iter().position(|kind| *kind == self.result);
         format!("{} {} {}", self.client.0, self.to.0, result.unwrap_or_default())
     }
 
-    /// Parses the output of [`Bracket::encode`].
+    /// Parses a bracket from its attribute in the rendered SVG.
     pub fn parse(text: &str) -> Option<Self> {
         let mut parts = text.split(' ').map(|part| part.parse::<u8>().ok());
         let mut next = || parts.next().flatten();

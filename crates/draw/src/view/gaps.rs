@@ -15,7 +15,7 @@ pub struct Gaps {
 impl Gaps {
     /// Finds the idle intervals that are longer than the rest of the run combined. `event_times`
     /// may be in any order, and `until` is the end of the run.
-    pub fn from_events(mut event_times: Vec<Instant>, until: Instant) -> Self {
+    pub(crate) fn from_events(mut event_times: Vec<Instant>, until: Instant) -> Self {
         event_times.retain(|at| *at < until);
         event_times.extend([Instant::ZERO, until]);
         event_times.sort_by_key(|at| *at);
@@ -48,18 +48,13 @@ impl Gaps {
     }
 
     /// Iterates over the gaps in chronological order.
-    pub fn iter(&self) -> impl Iterator<Item = TimeRange> + use<> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = TimeRange> + use<> {
         self.list.into_iter().flatten()
     }
 
     /// Returns `true` if there are no gaps.
     pub fn is_empty(&self) -> bool {
         self.list[0].is_none()
-    }
-
-    /// Returns whether an instant lies strictly inside a gap.
-    pub fn contains(&self, at: Instant) -> bool {
-        self.iter().any(|gap| gap.from < at && at < gap.to)
     }
 
     /// Converts true time to time on the collapsed axis, both in microseconds.
@@ -112,7 +107,6 @@ mod tests {
         let gaps: Vec<_> = suspended().iter().collect();
         assert_eq!(gaps.len(), 1);
         assert!(gaps[0].from > at(14) && gaps[0].to < at(1804));
-        assert!(suspended().contains(at(900)) && !suspended().contains(at(14)));
     }
 
     #[test]

@@ -201,7 +201,7 @@ impl Grip {
     }
 
     /// Returns a change that keeps the original times.
-    pub const fn unchanged(&self) -> Change {
+    pub(crate) const fn unchanged(&self) -> Change {
         let Self { item, start, duration, .. } = *self;
         Change { item, start, duration }
     }
@@ -287,14 +287,6 @@ impl Gesture {
         match self {
             Self::Idle => None,
             Self::Pressed { grip, .. } | Self::Dragging { grip, .. } => Some(grip),
-        }
-    }
-
-    /// Returns the pending change during a drag.
-    pub const fn change(&self) -> Option<&Change> {
-        match self {
-            Self::Dragging { change, .. } => Some(change),
-            _ => None,
         }
     }
 }

@@ -53,17 +53,17 @@ pub struct Label {
     /// The displayed text.
     pub text: String,
     /// The anchor point on the first baseline.
-    pub at: Point,
+    pub(crate) at: Point,
     /// The alignment relative to `at`.
-    pub anchor: Anchor,
+    pub(crate) anchor: Anchor,
     /// The color and font.
-    pub tone: Tone,
+    pub(crate) tone: Tone,
     /// Additional CSS classes.
-    pub class: Class,
+    pub(crate) class: Class,
     /// Whether the text is rotated clockwise by 90° around its anchor.
-    pub rotated: bool,
+    pub(crate) rotated: bool,
     /// The complete text, if `text` is abbreviated.
-    pub full: Option<String>,
+    pub(crate) full: Option<String>,
 }
 
 /// A candidate position for a label.

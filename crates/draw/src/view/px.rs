@@ -58,12 +58,12 @@ impl Px {
     }
 
     /// Divides by two, rounding toward zero.
-    pub const fn half(self) -> Self {
+    pub(crate) const fn half(self) -> Self {
         Self(self.0 / 2)
     }
 
     /// Interpolates linearly between `self` (at 0) and `other` (at 1).
-    pub fn lerp(self, other: Self, fraction: f64) -> Self {
+    pub(crate) fn lerp(self, other: Self, fraction: f64) -> Self {
         Self::nearest(self.get() + (other.get() - self.get()) * fraction)
     }
 }
@@ -92,7 +92,7 @@ impl Point {
 
 impl Area {
     /// Creates a rectangle from two opposite corners, in any order.
-    pub fn between(a: Point, b: Point) -> Self {
+    pub(crate) fn between(a: Point, b: Point) -> Self {
         let (x, y) = (a.x.min(b.x), a.y.min(b.y));
         Self { x, y, w: a.x.max(b.x) - x, h: a.y.max(b.y) - y }
     }
@@ -103,12 +103,12 @@ impl Area {
     }
 
     /// Returns a rectangle of the given size, centered on `middle`.
-    pub fn centered(middle: Point, w: Px, h: Px) -> Self {
+    pub(crate) fn centered(middle: Point, w: Px, h: Px) -> Self {
         Self { x: middle.x - w.half(), y: middle.y - h.half(), w, h }
     }
 
     /// Returns the rectangle with a margin added on every side.
-    pub fn grown(self, margin: Px) -> Self {
+    pub(crate) fn grown(self, margin: Px) -> Self {
         Self {
             x: self.x - margin,
             y: self.y - margin,
@@ -149,13 +149,13 @@ impl Area {
     }
 
     /// Returns whether the segment from `a` to `b` touches the rectangle.
-    pub fn intersects_line(self, a: Point, b: Point) -> bool {
+    pub(crate) fn intersects_line(self, a: Point, b: Point) -> bool {
         self.clip_line(a, b).is_some()
     }
 
     /// Returns the fractions of the segment from `a` to `b` at which it enters and leaves the
     /// rectangle, or `None` if it misses (Liang-Barsky clipping).
-    pub fn clip_line(self, a: Point, b: Point) -> Option<(f64, f64)> {
+    pub(crate) fn clip_line(self, a: Point, b: Point) -> Option<(f64, f64)> {
         let (mut entry, mut exit) = (0.0_f64, 1.0_f64);
         let sides = [(a.x, b.x, self.x, self.right()), (a.y, b.y, self.y, self.bottom())];
         for (from, to, low, high) in sides {

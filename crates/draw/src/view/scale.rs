@@ -24,12 +24,12 @@ impl TimeScale {
     }
 
     /// Returns the scale with `gaps` collapsed.
-    pub const fn with_gaps(self, gaps: Gaps) -> Self {
+    pub(crate) const fn with_gaps(self, gaps: Gaps) -> Self {
         Self { gaps, ..self }
     }
 
     /// Returns the collapsed intervals.
-    pub const fn gaps(&self) -> &Gaps {
+    pub(crate) const fn gaps(&self) -> &Gaps {
         &self.gaps
     }
 
@@ -55,7 +55,7 @@ impl TimeScale {
     }
 
     /// Returns the coordinate of an instant, which may lie beyond either end of the axis.
-    pub fn x_from_instant(&self, at: Instant) -> Px {
+    pub(crate) fn x_from_instant(&self, at: Instant) -> Px {
         let (span, from) = self.compressed_range();
         let fraction = (self.gaps.compress(at.micros() as f64) - from) / span;
         // Clamp distant instants to prevent overflow.
@@ -75,7 +75,7 @@ impl TimeScale {
     }
 
     /// Converts a signed distance in pixels to microseconds, assuming it spans no gap.
-    pub fn micros_in(&self, pixels: f64) -> f64 {
+    pub(crate) fn micros_in(&self, pixels: f64) -> f64 {
         pixels / self.length.get() * self.compressed_range().0
     }
 

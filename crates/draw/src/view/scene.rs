@@ -36,11 +36,11 @@ pub struct Scene {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lane {
     /// The process that the lane shows.
-    pub process: ProcessId,
+    pub(crate) process: ProcessId,
     /// The name used in test ids and to match lanes between scenes.
     pub name: String,
     /// The whole lane, including its heading.
-    pub area: Area,
+    pub(crate) area: Area,
     /// The position of the lane's main line across the time axis.
     pub line: Px,
     pub(crate) stack: Stack,
@@ -51,7 +51,7 @@ pub struct Lane {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Handle {
     /// The item that a drag edits.
-    pub item: TimelineItem,
+    pub(crate) item: TimelineItem,
     /// The item's bounding box.
     pub area: Area,
     /// The time that the item covers in this run. Empty for a point in time.

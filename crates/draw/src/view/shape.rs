@@ -77,15 +77,15 @@ pub struct Figure {
     /// The thing depicted.
     pub subject: Subject,
     /// The `data-testid` attribute.
-    pub test_id: Option<String>,
+    pub(crate) test_id: Option<String>,
     /// The CSS class of the group.
-    pub class: Option<&'static str>,
+    pub(crate) class: Option<&'static str>,
     /// The tooltip.
-    pub title: Option<String>,
+    pub(crate) title: Option<String>,
     /// The record whose causes and effects are highlighted on hover.
-    pub record: Option<RecordId>,
+    pub(crate) record: Option<RecordId>,
     /// The shapes, from back to front.
-    pub shapes: Vec<Shape>,
+    pub(crate) shapes: Vec<Shape>,
 }
 
 /// The meaning of a figure, for code that annotates or reacts to the drawing.
@@ -136,7 +136,7 @@ pub enum Subject {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Arrow {
     /// The message.
-    pub name: MessageName,
+    pub(crate) name: MessageName,
     /// The tail.
     pub from: Point,
     /// The head.
@@ -223,7 +223,7 @@ pub struct Appearance {
     /// An index into the palette of `www/drawing.css`.
     pub hue: u8,
     /// 0 square, 1 circle, 2 triangle, 3 diamond, 4 house, 5 hexagon.
-    pub badge: u8,
+    pub(crate) badge: u8,
 }
 
 /// CSS classes from `www/drawing.css`: fixed names, and optionally a variant of a hue.

@@ -17,7 +17,7 @@ mod messages;
 mod timers;
 
 /// The maximum number of records in a run.
-pub const RECORD_LIMIT: u32 = 100_000;
+const RECORD_LIMIT: u32 = 100_000;
 
 /// The state of a simulation. Reuses its buffers across runs.
 #[derive(Debug)]

@@ -177,7 +177,7 @@ struct Range<T> {
 
 impl<T: Copy> Bounds<T> {
     /// Returns bounds that contain only `value`.
-    pub const fn exactly(value: T) -> Self {
+    pub(crate) const fn exactly(value: T) -> Self {
         Self { min: Some(value), max: Some(value) }
     }
 

@@ -30,7 +30,7 @@ use coordinator::CoordinatorMonitor;
 use interval::Interval;
 use resources::{Classification, Resources};
 
-pub use client_set::ClientSet;
+pub(crate) use client_set::ClientSet;
 pub(super) use linearizable::counterexample;
 pub use linearizable::is_linearizable;
 
@@ -41,19 +41,19 @@ type Evidence = [Option<RecordId>; 2];
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RawFinding {
     /// The kind of finding.
-    pub id: FindingId,
+    pub(crate) id: FindingId,
     /// The time at which it occurred or started.
-    pub at: Instant,
+    pub(crate) at: Instant,
     /// The duration; `None` if it is instantaneous.
-    pub duration: Option<Duration>,
+    pub(crate) duration: Option<Duration>,
     /// The clients involved.
-    pub clients: ClientSet,
+    pub(crate) clients: ClientSet,
     /// The grant involved, if any.
-    pub grant: Option<GrantId>,
+    pub(crate) grant: Option<GrantId>,
     /// The offending read or write, such as `B.write#2`.
-    pub request: Option<MessageName>,
+    pub(crate) request: Option<MessageName>,
     /// The evidence: an earlier event and the offending one.
-    pub records: Evidence,
+    pub(crate) records: Evidence,
 }
 
 /// All monitors, reusable across runs.
@@ -108,7 +108,7 @@ impl Monitors {
     }
 
     /// Overrides the end time passed to [`Monitors::reset`].
-    pub fn set_end(&mut self, until: Instant) {
+    pub(crate) fn set_end(&mut self, until: Instant) {
         self.until = until;
     }
 
@@ -149,12 +149,12 @@ impl Monitors {
     }
 
     /// Returns the run's metrics.
-    pub const fn metrics(&self) -> &Metrics {
+    pub(crate) const fn metrics(&self) -> &Metrics {
         &self.metrics
     }
 
     /// Returns all findings, in no particular order.
-    pub fn findings(&self) -> &[RawFinding] {
+    pub(crate) fn findings(&self) -> &[RawFinding] {
         &self.findings
     }
 

@@ -253,7 +253,7 @@ impl Metric {
     }
 
     /// Returns whether the metric counts findings with [`Severity::Harm`].
-    pub fn is_harm(self) -> bool {
+    pub(crate) fn is_harm(self) -> bool {
         let counts = |id: &FindingId| {
             let mut metrics = Metrics::default();
             metrics.count(*id);

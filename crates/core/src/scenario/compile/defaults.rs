@@ -58,7 +58,7 @@ impl Service {
 }
 
 /// Returns a client's lease settings with defaults filled in.
-pub fn lease(scenario: &Scenario, overrides: &LeaseOverrides) -> LeaseSettings {
+pub(crate) fn lease(scenario: &Scenario, overrides: &LeaseOverrides) -> LeaseSettings {
     let ttl = overrides.ttl.unwrap_or(service_ttl(scenario));
     let mut lease = overrides.or(&scenario.service.default_client(ttl));
     // Setting a deadline implies that the client enforces it.

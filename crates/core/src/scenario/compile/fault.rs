@@ -213,7 +213,7 @@ impl<'a> Compiler<'a> {
 
 /// Translates a lock service fault into kernel faults. A restart with a duration adds a temporary
 /// crash; any state is lost at the start of the downtime.
-pub fn service_fault(
+pub(crate) fn service_fault(
     fault: &ServiceFault,
     node: ProcessId,
     at: Instant,

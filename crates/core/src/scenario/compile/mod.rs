@@ -7,7 +7,7 @@ mod group;
 mod network;
 mod until;
 
-pub use fault::service_fault;
+pub(crate) use fault::service_fault;
 
 use crate::id::{FencingToken, ProcessId};
 use crate::kernel::ProcessSetup;

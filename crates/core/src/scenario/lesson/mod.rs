@@ -13,7 +13,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 
 pub(super) use resolve::resolve;
-pub use text::{Mark, Paragraph, Span, parse_mark};
+pub use text::{Mark, Paragraph, Span};
 pub use verify::verify_lesson;
 
 use crate::codec::pairs;

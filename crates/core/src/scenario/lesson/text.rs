@@ -78,7 +78,7 @@ pub(super) fn parse_spans(text: &str, scenario: &Scenario) -> Result<Paragraph, 
 /// # Errors
 ///
 /// Fails if `text` is malformed, or names a process or pause that `scenario` does not have.
-pub fn parse_mark(text: &str, scenario: &Scenario) -> Result<Mark, String> {
+fn parse_mark(text: &str, scenario: &Scenario) -> Result<Mark, String> {
     let names = Names::new(scenario);
     match text {
         "belief" => return Ok(Mark::Beliefs),

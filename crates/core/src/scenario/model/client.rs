@@ -273,7 +273,7 @@ keyword_enums! {
 
 impl PauseCause {
     /// Returns whether the monotonic clock stops during such a pause.
-    pub const fn stops_clock(self) -> bool {
+    pub(crate) const fn stops_clock(self) -> bool {
         matches!(self, Self::VmMigration | Self::Suspend)
     }
 }

@@ -24,23 +24,23 @@ pub(super) use group::{MAX_TERM, REPLICAS};
 use service::name_error;
 
 /// The maximum number of clients.
-pub const MAX_CLIENTS: usize = 64;
+pub(crate) const MAX_CLIENTS: usize = 64;
 /// The maximum number of resources.
-pub const MAX_RESOURCES: usize = 8;
+pub(crate) const MAX_RESOURCES: usize = 8;
 /// The maximum number of steps, summed over all clients after unrolling repeats.
 pub const MAX_STEPS: u64 = 1000;
 /// The maximum number of pauses, summed over all processes.
-pub const MAX_PAUSES: usize = 256;
+pub(crate) const MAX_PAUSES: usize = 256;
 /// The maximum number of faults.
 pub const MAX_FAULTS: usize = 256;
 /// The maximum length of a string, in bytes.
-pub const MAX_STRING_BYTES: usize = 4 * 1024;
+pub(crate) const MAX_STRING_BYTES: usize = 4 * 1024;
 /// The maximum length of a process name, in characters. It must fit in a lane's label.
 pub(in crate::scenario) const MAX_NAME_CHARS: usize = 40;
 /// The maximum clock drift in either direction, in parts per million.
-pub const MAX_RATE_PPM: i32 = 500_000;
+pub(crate) const MAX_RATE_PPM: i32 = 500_000;
 /// The maximum token in a scenario. Larger integers lose precision in JavaScript.
-pub const MAX_TOKEN: u64 = (1 << 53) - 1;
+pub(crate) const MAX_TOKEN: u64 = (1 << 53) - 1;
 
 /// Returns all validation errors.
 pub(super) fn check(scenario: &Scenario) -> Errors {

@@ -112,7 +112,7 @@ impl EventFormatter<'_> {
     }
 
     /// Formats a message's name, value and arrival time. Returns `None` for other records.
-    pub fn details(&self, record: &Record) -> Option<String> {
+    pub(crate) fn details(&self, record: &Record) -> Option<String> {
         let (label, payload, arrives_at) = match &record.kind {
             RecordKind::Sent { label, payload, arrives_at, .. } => {
                 (label, Some(payload), Some(arrives_at))
@@ -424,7 +424,7 @@ fn describe_response(errors: &ErrorNames, payload: &Payload, holder: Option<&str
 }
 
 /// Describes why a client stopped believing it held the lease.
-pub const fn belief_end(reason: BeliefEnd) -> &'static str {
+pub(crate) const fn belief_end(reason: BeliefEnd) -> &'static str {
     match reason {
         BeliefEnd::Released => "it released the lease",
         BeliefEnd::Lost(signal) => loss_signal(signal),

@@ -7,7 +7,8 @@ mod event;
 mod group;
 mod time;
 
-pub use event::{EventFormatter, belief_end, request, token_of};
+pub(crate) use event::belief_end;
+pub use event::{EventFormatter, request, token_of};
 pub use time::{TimeFormat, duration, percent, time_of_day};
 
 use crate::id::ProcessId;
@@ -66,7 +67,7 @@ pub fn lower_first(text: &str) -> String {
 }
 
 /// Returns the lock service's name for use within a sentence.
-pub fn service(run_info: &RunInfo) -> &'static str {
+pub(crate) fn service(run_info: &RunInfo) -> &'static str {
     run_info.service.unwrap_or("the lock service")
 }
 
@@ -177,13 +178,13 @@ pub fn pause_effect(pause: &PauseInfo, span: Duration) -> String {
 }
 
 /// Describes a wall clock step: "back by 20.0 s".
-pub fn clock_step(offset: Offset) -> String {
+pub(crate) fn clock_step(offset: Offset) -> String {
     let direction = if offset.micros() < 0 { "back" } else { "forward" };
     format!("{direction} by {}", duration(Duration::from_micros(offset.micros().unsigned_abs())))
 }
 
 /// Describes why a message was lost, starting with "because".
-pub const fn loss_cause(cause: LossCause) -> &'static str {
+pub(crate) const fn loss_cause(cause: LossCause) -> &'static str {
     match cause {
         LossCause::Partition => "because of a partition",
         LossCause::Dropped => "because the network dropped it",
@@ -204,7 +205,7 @@ pub const fn exit_cause(cause: ExitCause) -> &'static str {
 }
 
 /// Describes an exit as a verb phrase: "exited because its check failed".
-pub fn exited(cause: ExitCause) -> String {
+pub(crate) fn exited(cause: ExitCause) -> String {
     match cause {
         ExitCause::Step => "exited".to_owned(),
         cause => format!("exited because {}", exit_cause(cause)),
@@ -212,7 +213,7 @@ pub fn exited(cause: ExitCause) -> String {
 }
 
 /// Describes how a client learned that it had lost its lease.
-pub const fn loss_signal(signal: LossSignal) -> &'static str {
+pub(crate) const fn loss_signal(signal: LossSignal) -> &'static str {
     match signal {
         LossSignal::RenewalDenied => "its renewal was denied",
         LossSignal::CheckFailed => "its check failed",
@@ -247,7 +248,7 @@ pub fn denial(errors: &ErrorNames, reason: DenialReason, holder: Option<&str>) -
 }
 
 /// Returns " ({error})", or an empty string if `error` is empty.
-pub fn parenthesized(error: &str) -> String {
+pub(crate) fn parenthesized(error: &str) -> String {
     if error.is_empty() { String::new() } else { format!(" ({error})") }
 }
 

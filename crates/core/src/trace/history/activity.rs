@@ -10,7 +10,7 @@ pub struct Activity {
     /// The state of its program.
     pub status: ClientStatus,
     /// The index of the most recent pause that is still in effect.
-    pub pause: Option<u16>,
+    pub(crate) pause: Option<u16>,
 }
 
 /// The state of a client's program.

@@ -15,7 +15,7 @@ use crate::trace::{MonitorConfig, Record, RecordKind, Role, RunInfo, Trace};
 
 impl History {
     /// Builds the history of a stored run.
-    pub fn new(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
+    pub(crate) fn new(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
         let (end, is_cut_short) = match trace.records.last() {
             Some(Record { at, kind: RecordKind::Truncated, .. }) => (*at, true),
             _ => (config.until, false),

@@ -20,7 +20,7 @@ pub struct GroupHistory {
     /// The leader transfers, in chronological order.
     pub transfers: Vec<LeaderTransfer>,
     /// Each lease check: the replica, the time, and whether the lease was valid.
-    pub lease_checks: Vec<(ProcessId, Instant, bool)>,
+    pub(crate) lease_checks: Vec<(ProcessId, Instant, bool)>,
     /// The clients' reads and writes, in the order they were first sent.
     pub operations: Vec<RegisterOperation>,
     /// The committed writes, in log order.
@@ -52,7 +52,7 @@ pub struct Promise {
     /// The period in which the promise is binding.
     pub range: TimeRange,
     /// Whether a leader transfer or a restart canceled the promise.
-    pub is_canceled: bool,
+    pub(crate) is_canceled: bool,
 }
 
 /// A leader lease obtained from one heartbeat round.
@@ -61,13 +61,13 @@ pub struct LeaseSpan {
     /// The leader that holds the lease.
     pub leader: ProcessId,
     /// Its term.
-    pub term: u32,
+    pub(crate) term: u32,
     /// The period from the start of the round to the lease's expiry.
     pub range: TimeRange,
     /// The time at which the round reached a quorum.
     pub acked_at: Instant,
     /// The record of that quorum.
-    pub record: RecordId,
+    pub(crate) record: RecordId,
 }
 
 /// The start of a leader transfer.
@@ -101,7 +101,7 @@ pub struct RegisterOperation {
     /// The time at which the response reached the client, if it did.
     pub completed_at: Option<Instant>,
     /// The record of the response's delivery.
-    pub response_record: Option<RecordId>,
+    pub(crate) response_record: Option<RecordId>,
     /// The replica that responded.
     pub responder: Option<ProcessId>,
     /// The log index of the value written or read; 0 is the initial value.
@@ -116,17 +116,17 @@ pub struct RegisterOperation {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CommittedWrite {
     /// The log index.
-    pub index: u32,
+    pub(crate) index: u32,
     /// The requesting client.
-    pub client: ProcessId,
+    pub(crate) client: ProcessId,
     /// The request's sequence number, as in `A.write#2`.
-    pub n: u16,
+    pub(crate) n: u16,
     /// The time at which it was first applied.
     pub at: Instant,
     /// The first replica to apply it.
-    pub replica: ProcessId,
+    pub(crate) replica: ProcessId,
     /// That replica's record of applying it.
-    pub record: RecordId,
+    pub(crate) record: RecordId,
 }
 
 impl GroupHistory {

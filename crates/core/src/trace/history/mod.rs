@@ -34,7 +34,7 @@ pub struct History {
     /// The time at which the run ended.
     pub end: Instant,
     /// Whether the run ended early because it reached the record limit.
-    pub is_truncated: bool,
+    pub(crate) is_truncated: bool,
     /// All grants. Grant `n` is at index `n - 1`.
     pub grants: Vec<Grant>,
     /// All writes, in the order the resources handled them.
@@ -52,9 +52,9 @@ pub struct History {
     /// The timed faults, ordered by start time.
     pub faults: Vec<FaultSpan>,
     /// The periods in which processes were down.
-    pub outages: Vec<Outage>,
+    pub(crate) outages: Vec<Outage>,
     /// All wall clock steps, in chronological order.
-    pub clock_steps: Vec<ClockStep>,
+    pub(crate) clock_steps: Vec<ClockStep>,
     /// The history of the Raft group, if the run has one.
     pub group: Option<GroupHistory>,
     /// The clients that waited at the lock service, in arrival order.
@@ -149,7 +149,7 @@ impl History {
     }
 
     /// Returns the grant that `record` created.
-    pub fn grant_of(&self, record: RecordId) -> Option<&Grant> {
+    pub(crate) fn grant_of(&self, record: RecordId) -> Option<&Grant> {
         let index = self.grants.binary_search_by_key(&record, |grant| grant.record).ok()?;
         self.grants.get(index)
     }
@@ -240,7 +240,7 @@ impl History {
     }
 
     /// Returns the operation for the record of a decision or local read.
-    pub fn operation(&self, record: RecordId) -> Option<&Operation> {
+    pub(crate) fn operation(&self, record: RecordId) -> Option<&Operation> {
         [&self.writes, &self.reads].into_iter().find_map(|operations| {
             let index = operations.binary_search_by_key(&record, |operation| operation.record);
             index.ok().map(|index| &operations[index])

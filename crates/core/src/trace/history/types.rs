@@ -39,9 +39,9 @@ pub struct Grant {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ServiceState {
     /// The time of the change.
-    pub since: Instant,
+    pub(crate) since: Instant,
     /// The active grant, or the latest one if mutual exclusion has failed.
-    pub grant: Option<GrantId>,
+    pub(crate) grant: Option<GrantId>,
     /// That grant's current expiry, if it has one.
     pub expires_at: Option<Instant>,
     /// The newest token issued, unless the lock service has lost it.
@@ -82,13 +82,13 @@ pub struct Waiter {
     /// Whether it is served in arrival order.
     pub in_queue: bool,
     /// The token reserved for it, if any.
-    pub token: Option<FencingToken>,
+    pub(crate) token: Option<FencingToken>,
     /// The period of waiting.
     pub range: TimeRange,
     /// The record that started the wait.
     pub record: RecordId,
     /// Whether the wait ended before the run did.
-    pub has_ended: bool,
+    pub(crate) has_ended: bool,
 }
 
 /// The state of a session, from the client's point of view.
@@ -110,7 +110,7 @@ pub struct SessionChange {
     /// The new state.
     pub state: SessionState,
     /// The corresponding record.
-    pub record: RecordId,
+    pub(crate) record: RecordId,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -179,7 +179,7 @@ pub struct ClientHistory {
     /// The periods in which it believed it held the lease.
     pub beliefs: Vec<Belief>,
     /// The periods in which it waited for the lock.
-    pub waits: Vec<Wait>,
+    pub(crate) waits: Vec<Wait>,
     /// Its notes, except those about steps and waits.
     pub notes: Vec<ClientNote>,
     /// The time at which its program finished or exited, unless it restarted afterward.
@@ -213,18 +213,18 @@ pub struct Belief {
     /// The record that started the belief.
     pub start_record: RecordId,
     /// The record that ended the belief; `None` if it lasted until the end of the run.
-    pub end_record: Option<RecordId>,
+    pub(crate) end_record: Option<RecordId>,
 }
 
 /// An interval in which one client waited for the lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Wait {
     /// The period of waiting.
-    pub range: TimeRange,
+    pub(crate) range: TimeRange,
     /// The record that started the wait.
-    pub start_record: RecordId,
+    pub(crate) start_record: RecordId,
     /// Whether the wait ended before the run did.
-    pub has_ended: bool,
+    pub(crate) has_ended: bool,
 }
 
 /// A note recorded by a client.
@@ -235,7 +235,7 @@ pub struct ClientNote {
     /// The note.
     pub note: Note,
     /// The corresponding record.
-    pub record: RecordId,
+    pub(crate) record: RecordId,
 }
 
 /// A message and its delivery or loss.
@@ -293,7 +293,7 @@ pub struct DeniedRequest {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PauseSpan {
     /// The paused process.
-    pub process: ProcessId,
+    pub(crate) process: ProcessId,
     /// The index into [`RunInfo::pauses`](crate::trace::RunInfo::pauses).
     pub pause: u16,
     /// The period of the pause, clipped to the run.
@@ -312,7 +312,7 @@ pub struct FaultSpan {
     /// The index into [`RunInfo::faults`](crate::trace::RunInfo::faults).
     pub fault: u16,
     /// The start time.
-    pub at: Instant,
+    pub(crate) at: Instant,
     /// The record that started the fault.
     pub start_record: RecordId,
 }
@@ -321,11 +321,11 @@ pub struct FaultSpan {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Outage {
     /// The crashed process.
-    pub process: ProcessId,
+    pub(crate) process: ProcessId,
     /// From the crash to the restart, or to the end of the run.
     pub range: TimeRange,
     /// The record of the crash.
-    pub start_record: RecordId,
+    pub(crate) start_record: RecordId,
     /// Whether the process restarted.
     pub has_ended: bool,
 }
@@ -334,18 +334,18 @@ pub struct Outage {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClockStep {
     /// The affected process.
-    pub process: ProcessId,
+    pub(crate) process: ProcessId,
     /// The true time of the step.
-    pub at: Instant,
+    pub(crate) at: Instant,
     /// The size of the step; negative if the clock was set back.
-    pub by: Offset,
+    pub(crate) by: Offset,
     /// The corresponding record.
-    pub record: RecordId,
+    pub(crate) record: RecordId,
 }
 
 impl Operation {
     /// Returns the ordinal of the sender's grant or, for a forwarded write, the leader's term.
-    pub fn epoch(&self) -> Option<u64> {
+    pub(crate) fn epoch(&self) -> Option<u64> {
         let term = self.token.filter(|_| self.sender != self.client).map(|token| token.0);
         self.grant.map(|grant| grant.0.get().into()).or(term)
     }
@@ -369,7 +369,11 @@ impl Grant {
 
 impl ClientHistory {
     /// Returns the client's notes in `from..=to`.
-    pub fn notes_between(&self, from: Instant, to: Instant) -> impl Iterator<Item = &ClientNote> {
+    pub(crate) fn notes_between(
+        &self,
+        from: Instant,
+        to: Instant,
+    ) -> impl Iterator<Item = &ClientNote> {
         let first = self.notes.partition_point(|note| note.at < from);
         self.notes[first..].iter().take_while(move |note| note.at <= to)
     }
