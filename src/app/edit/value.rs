@@ -186,7 +186,7 @@ fn get_or_insert<'a>(
 }
 
 /// Returns `node` as an object, expanding `null` or a string short form first.
-fn make_object<'a>(node: &'a mut Value, field: Field) -> Option<&'a mut Map<String, Value>> {
+fn make_object(node: &mut Value, field: Field) -> Option<&mut Map<String, Value>> {
     match (node.as_str(), field.short_key()) {
         (Some(text), Some(key)) => {
             *node = Value::Object([(key.to_owned(), text.into())].into_iter().collect())

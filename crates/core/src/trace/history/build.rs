@@ -123,15 +123,7 @@ impl Builder<'_> {
                 self.stop_believing(record);
                 self.stop_waiting(record);
             }
-            RecordKind::Restarted => {
-                let mut outages = self.history.outages.iter_mut().rev();
-                if let Some(outage) = outages.find(|outage| outage.process == process) {
-                    (outage.range.to, outage.has_ended) = (at, true);
-                }
-                if let Some(client) = self.history.clients.get_mut(process.index()) {
-                    client.program_end = None;
-                }
-            }
+            RecordKind::Restarted => self.on_restart(process, at),
             RecordKind::ClockStepped { by } => {
                 self.history.clock_steps.push(ClockStep { process, at, by, record: record_id });
             }
@@ -146,6 +138,21 @@ impl Builder<'_> {
             },
             _ => {}
         }
+        self.track_activity(record);
+    }
+
+    fn on_restart(&mut self, process: ProcessId, at: Instant) {
+        let mut outages = self.history.outages.iter_mut().rev();
+        if let Some(outage) = outages.find(|outage| outage.process == process) {
+            (outage.range.to, outage.has_ended) = (at, true);
+        }
+        if let Some(client) = self.history.clients.get_mut(process.index()) {
+            client.program_end = None;
+        }
+    }
+
+    fn track_activity(&mut self, record: &Record) {
+        let (process, at) = (record.process, record.at);
         if let Some(progress) = self.progress.get_mut(process.index()) {
             progress.observe(record);
             let activity = progress.activity();
