@@ -4,8 +4,15 @@ use serde_json::{Map, Value};
 
 use crate::codec::{quoted, quoted_list};
 use crate::property::{Metrics, Monitors, Verdict};
-use crate::scenario::{Document, Errors, Plan, Scenario, Simulator, compile, duration};
+use crate::scenario::{
+    Document, Errors, Pause, Plan, Scenario, Simulator, compile, duration,
+};
 use crate::time::{Duration, Instant};
+
+// JSON Pointers to the lists of processes that can be paused.
+const CLIENTS: &str = "/clients";
+const NODES: &str = "/service/nodes";
+const REPLICAS: &str = "/group/replicas";
 
 /// A scenario with one or more timing parameters to vary.
 #[derive(Clone, Debug)]
@@ -90,9 +97,12 @@ impl Sweep {
             }
         }
         // Validation rejects zero-length pauses, so drop them.
-        for client in value.get_mut("clients").and_then(Value::as_array_mut).into_iter().flatten() {
-            if let Some(pauses) = client.get_mut("pauses").and_then(Value::as_array_mut) {
-                pauses.retain(|pause| pause["for"] != "0s");
+        for list in [CLIENTS, NODES, REPLICAS] {
+            let Some(Value::Array(processes)) = value.pointer_mut(list) else { continue };
+            for process in processes {
+                if let Some(Value::Array(pauses)) = process.get_mut("pauses") {
+                    pauses.retain(|pause| pause["for"] != "0s");
+                }
             }
         }
         let mut plan = compile(&Document::from_value(value)?.scenario)?.plan;
@@ -116,13 +126,11 @@ impl Sweep {
                 (pointers, compile(scenario).ok().and_then(|compiled| compiled.plan.ttl))
             }
             "pause" => {
-                let (client, index) = find_pause(scenario, kind, selector)?;
-                let pointer = format!("/clients/{client}/pauses/{index}/for");
-                (vec![pointer], Some(scenario.clients[client].pauses[index].duration))
+                let (pointer, pause) = find_pause(scenario, kind, selector)?;
+                (vec![pointer + "/for"], Some(pause.duration))
             }
             "pause-start" => {
-                let (client, index) = find_pause(scenario, kind, selector)?;
-                let pointer = format!("/clients/{client}/pauses/{index}");
+                let (pointer, pause) = find_pause(scenario, kind, selector)?;
                 // A pause cannot have both `after` and `at`.
                 let object = self.value.pointer_mut(&pointer).and_then(Value::as_object_mut);
                 if let Some(object) = object
@@ -130,13 +138,12 @@ impl Sweep {
                 {
                     object.insert("at".to_owned(), "0s".into());
                 }
-                let start = scenario.clients[client].pauses[index].start.at();
-                let start = start.map(|at| at.since(Instant::ZERO));
+                let start = pause.start.at().map(|at| at.since(Instant::ZERO));
                 (vec![pointer + "/at"], start)
             }
             _ if name.starts_with('/') => (vec![name.to_owned()], self.time_at(name)?),
             _ => {
-                let message = "must be ttl, pause[:CLIENT], pause-start[:CLIENT] or a JSON Pointer \
+                let message = "must be ttl, pause[:NAME], pause-start[:NAME] or a JSON Pointer \
                                to a time, such as /clients/0/lease/renew_every";
                 return Err(message.to_owned());
             }
@@ -164,18 +171,23 @@ impl Sweep {
     }
 }
 
-/// Resolves a selector such as `A` or `A#2` to a client index and a pause index. The selector is
+/// Resolves a selector such as `A` or `A#2` to a pause and its JSON Pointer. The selector is
 /// optional if the scenario has only one pause.
-fn find_pause(
-    scenario: &Scenario,
+fn find_pause<'a>(
+    scenario: &'a Scenario,
     kind: &str,
     selector: Option<&str>,
-) -> Result<(usize, usize), String> {
-    let mut pauses: Vec<(String, (usize, usize))> = Vec::new();
-    for (i, client) in scenario.clients.iter().enumerate() {
-        for index in 0..client.pauses.len() {
+) -> Result<(String, &'a Pause), String> {
+    let node_list = if scenario.group.is_some() { REPLICAS } else { NODES };
+    let clients = scenario.clients.iter().enumerate();
+    let clients = clients.map(|(i, client)| (CLIENTS, i, &client.name, &client.pauses));
+    let nodes = scenario.nodes().iter().enumerate();
+    let nodes = nodes.map(|(i, node)| (node_list, i, &node.name, &node.pauses));
+    let mut pauses = Vec::new();
+    for (list, i, name, own_pauses) in clients.chain(nodes) {
+        for (index, pause) in own_pauses.iter().enumerate() {
             let number = if index == 0 { String::new() } else { format!("#{}", index + 1) };
-            pauses.push((format!("{}{number}", client.name), (i, index)));
+            pauses.push((format!("{name}{number}"), (format!("{list}/{i}/pauses/{index}"), pause)));
         }
     }
     let pause = match (selector, pauses.as_slice()) {
@@ -187,8 +199,8 @@ fn find_pause(
     };
     let names: Vec<String> = pauses.iter().map(|(name, _)| format!("{kind}:{name}")).collect();
     let names: Vec<&str> = names.iter().map(String::as_str).collect();
-    pause.map(|(_, indexes)| *indexes).ok_or_else(|| match names.as_slice() {
-        [] => "no client has a pause; add one first".to_owned(),
+    pause.map(|(_, pause)| pause.clone()).ok_or_else(|| match names.as_slice() {
+        [] => "the scenario has no pause; add one first".to_owned(),
         names => format!("must specify a pause: {}", quoted_list(names, "or")),
     })
 }
@@ -239,6 +251,14 @@ mod tests {
         assert_eq!(renewals, ["violated"]);
         let ends = verdicts(&unfenced(), "/until", &["15s", "16s"]);
         assert_eq!(ends, ["safe", "violated"]);
+    }
+
+    #[test]
+    fn sweeps_the_pause_of_a_replica() {
+        let entry = gallery_entry("leader-paused").expect("a gallery scenario");
+        let document = Document::parse(entry.json).expect("a valid scenario");
+        assert_eq!(verdicts(&document, "pause", &["0s", "1.4s"]), ["safe", "violated"]);
+        assert_eq!(verdicts(&document, "pause-start:A", &["252.5ms", "2s"]), ["violated", "safe"]);
     }
 
     #[test]
