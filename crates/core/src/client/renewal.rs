@@ -93,7 +93,7 @@ impl Renewal {
 
     /// Sends `payload` as the next attempt of `request`.
     pub(super) fn resend(&mut self, cx: &mut Context<'_>, mut request: Request, payload: Payload) {
-        request.name.attempt += 1;
+        request.name.attempt = request.name.attempt.saturating_add(1);
         request.sent_at = cx.now;
         self.send(cx, request, payload);
     }
