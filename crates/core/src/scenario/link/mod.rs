@@ -37,6 +37,9 @@ pub enum LinkError {
          save it as a file instead"
     )]
     TooLarge(usize),
+    /// The scenario exceeds the file size limit before compression. Holds its size in bytes.
+    #[error("the scenario is too large ({0} bytes of JSON; the limit is {FILE_LIMIT})")]
+    JsonTooLarge(usize),
     /// The fragment is missing or empty.
     #[error("the URL contains no scenario: expected `#1.` followed by letters and digits")]
     NoScenario,
@@ -73,7 +76,7 @@ pub enum LinkError {
 ///
 /// # Errors
 ///
-/// Returns [`LinkError::TooLarge`] if the scenario does not fit.
+/// Returns [`LinkError::TooLarge`] or [`LinkError::JsonTooLarge`] if the scenario does not fit.
 pub fn encode(scenario: &Scenario) -> Result<String, LinkError> {
     encode_json(&print(scenario))
 }
@@ -82,17 +85,19 @@ pub fn encode(scenario: &Scenario) -> Result<String, LinkError> {
 ///
 /// # Errors
 ///
-/// Returns [`LinkError::TooLarge`] if the document does not fit.
+/// Returns [`LinkError::TooLarge`] or [`LinkError::JsonTooLarge`] if the document does not fit.
 pub fn encode_lesson(document: &Document) -> Result<String, LinkError> {
     encode_json(&document.value)
 }
 
 fn encode_json(value: &serde_json::Value) -> Result<String, LinkError> {
     let json = value.to_string();
+    if json.len() > FILE_LIMIT {
+        return Err(LinkError::JsonTooLarge(json.len()));
+    }
     let payload = URL_SAFE_NO_PAD.encode(compress_to_vec(json.as_bytes(), COMPRESSION_LEVEL));
     let link = format!("{VERSION}.{payload}");
-    // `decode` enforces both limits.
-    if link.len() > MAX_LINK_LEN || json.len() > FILE_LIMIT {
+    if link.len() > MAX_LINK_LEN {
         return Err(LinkError::TooLarge(link.len()));
     }
     Ok(link)
@@ -295,6 +300,13 @@ mod tests {
             .collect();
         let error = encode(&scenario).unwrap_err();
         assert!(matches!(error, LinkError::TooLarge(n) if n > MAX_LINK_LEN), "{error}");
+    }
+
+    #[test]
+    fn oversized_json_is_reported_even_if_it_compresses_well() {
+        let scenario = Scenario { summary: "a".repeat(FILE_LIMIT), ..default_scenario() };
+        let error = encode(&scenario).unwrap_err();
+        assert!(matches!(error, LinkError::JsonTooLarge(n) if n > FILE_LIMIT), "{error}");
     }
 
     #[test]
