@@ -169,7 +169,7 @@ fn text(
 }
 
 /// Converts input to JSON. Invalid input is kept as a string for the scenario parser to report.
-fn parse_input(text: &str, kind: FieldKind) -> Option<Value> {
+pub(super) fn parse_input(text: &str, kind: FieldKind) -> Option<Value> {
     let text = text.trim();
     if text.is_empty() {
         return None;
@@ -183,7 +183,7 @@ fn parse_input(text: &str, kind: FieldKind) -> Option<Value> {
 }
 
 /// Appends `s` to a bare number, which means seconds everywhere on the page.
-pub(super) fn with_default_unit(text: &str) -> String {
+fn with_default_unit(text: &str) -> String {
     if describe::parse_seconds(text).is_some() { format!("{text}s") } else { text.to_owned() }
 }
 
@@ -228,6 +228,7 @@ mod tests {
     fn bare_number_means_seconds_and_empty_input_removes_the_key() {
         assert_eq!(parse_input(" 2.5 ", FieldKind::Time), Some(json!("2.5s")));
         assert_eq!(parse_input("250ms", FieldKind::Time), Some(json!("250ms")));
+        assert_eq!(parse_input("7", FieldKind::String), Some(json!("7")));
         assert_eq!(parse_input("7", FieldKind::Integer), Some(json!(7)));
         assert_eq!(
             parse_input("many", FieldKind::Integer),

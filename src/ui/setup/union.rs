@@ -1,6 +1,7 @@
 //! Forms for steps and faults, which are unions tagged by key.
 
-use crate::app::{Path, form};
+use crate::app::Path;
+use crate::app::form::{self, FieldKind};
 use crate::ui::setup::{FormContext, field, object};
 use leaseline::lease::FaultEffect;
 use serde_json::Value;
@@ -10,9 +11,9 @@ use yew::prelude::*;
 pub(super) fn step(context: &FormContext, path: &Path) -> Html {
     let action = variant_key(context, path);
     let payload = match action {
-        _ if path.field().property(action).kind() == form::FieldKind::Time => {
+        _ if path.field().property(action).kind() == FieldKind::Time => {
             let label = if action == "wait_until" { "Until" } else { "For" };
-            text(context, &path.key(action), label)
+            text(context, &path.key(action), label, FieldKind::Time)
         }
         "release" | "exit" => Html::default(),
         action => object::form(context, &path.key(action), false),
@@ -22,7 +23,7 @@ pub(super) fn step(context: &FormContext, path: &Path) -> Html {
         <div class="form">
             { menu(context, path, "Action", action, &path.field().variants(), move |keyword| form::new_step(keyword, &client)) }
             { payload }
-            { text(context, &path.key("label"), "Label") }
+            { text(context, &path.key("label"), "Label", FieldKind::String) }
         </div>
     }
 }
@@ -43,13 +44,13 @@ pub(super) fn fault(context: &FormContext, path: &Path) -> Html {
                 <>
                     { menu(context, path, "What happens", keyword, &keywords, form::new_service_fault) }
                     if current.is_some_and(|fault| fault.effect == FaultEffect::StepClock) {
-                        { text(context, &path.key("by"), "By") }
+                        { text(context, &path.key("by"), "By", FieldKind::Time) }
                     }
                 </>
             }
         }
         "partition" if context.text(&path.key(fault)).is_some() => {
-            text(context, &path.key(fault), "Isolate")
+            text(context, &path.key(fault), "Isolate", FieldKind::Process)
         }
         // A partition has either `between`, or `from` and `to`.
         "partition" => {
@@ -67,8 +68,8 @@ pub(super) fn fault(context: &FormContext, path: &Path) -> Html {
             { menu(context, path, "Fault", fault, &path.field().variants(), move |keyword| form::new_fault(keyword, &client)) }
             { payload }
             if is_timed {
-                { text(context, &path.key("at"), "At") }
-                if fault != "crash" { { text(context, &path.key("for"), "For") } }
+                { text(context, &path.key("at"), "At", FieldKind::Time) }
+                if fault != "crash" { { text(context, &path.key("for"), "For", FieldKind::Time) } }
             }
         </div>
     }
@@ -95,10 +96,10 @@ fn menu(
     field::choice(path, label, current, &choices, move |keyword| set(Some(make(&keyword))))
 }
 
-fn text(context: &FormContext, path: &Path, label: &str) -> Html {
+fn text(context: &FormContext, path: &Path, label: &str, kind: FieldKind) -> Html {
     let value = context.text(path).unwrap_or_default();
     let set = context.setter(path);
     field::text_input(context, path, label, (value, ""), move |text| {
-        set((!text.trim().is_empty()).then(|| object::with_default_unit(text.trim()).into()));
+        set(object::parse_input(&text, kind));
     })
 }
