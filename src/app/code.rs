@@ -220,10 +220,11 @@ fn resource(run: &Run, process: ProcessId, at: Instant, now: Option<Instant>) ->
         let is_rejected = decision.outcome != Outcome::Accepted;
         let accept_line = lines.len() - 2;
         let active_checks = checks.iter().filter(|check| !check.is_noop());
-        let failed_check = active_checks.clone().position(|check| is_rejected_by(*check, decision));
+        let failed_check = active_checks.clone().position(|check| is_stopped_by(*check, decision));
         let line = failed_check.filter(|_| is_rejected).map_or(accept_line, |index| index + 1);
         let is_fenced = checks.iter().any(|check| check.is_fence());
         let values = match (is_fenced, decision.token, highest) {
+            _ if decision.outcome == Outcome::Deduplicated => "key already seen".to_owned(),
             (true, Some(token), Some(highest)) if is_rejected && token < highest => {
                 format!("{token} < {highest}")
             }
@@ -260,7 +261,7 @@ const fn check_lines(check: Check) -> (&'static str, &'static str) {
 }
 
 /// Returns `true` if `check` rejected or deduplicated the operation.
-fn is_rejected_by(check: Check, operation: &Operation) -> bool {
+fn is_stopped_by(check: Check, operation: &Operation) -> bool {
     match operation.reason {
         None => check == Check::IdempotencyKey,
         Some(Reason::VersionChanged) => check == Check::Version,
@@ -326,6 +327,17 @@ mod tests {
         let mut lines =
             code(app.shown().run(), Instant::ZERO).into_iter().flat_map(|card| card.lines);
         assert!(lines.any(|line| line.text.contains(", lease.token, data.version);")));
+    }
+
+    #[test]
+    fn deduplicated_write_is_attributed_to_its_key() {
+        let mut app = page("external-api");
+        let check = crate::app::Edit::Check { resource: 0, check: Check::IdempotencyKey };
+        app.apply(crate::app::Command::Edit(check));
+        let at = app.shown().run().report.history.writes[1].decided_at;
+        let lines = highlighted_in(&app, at);
+        let lookup = lines.iter().find(|(line, _)| line.contains("results.get"));
+        assert_eq!(lookup.expect("the lookup is highlighted").1, "key already seen");
     }
 
     #[test]
