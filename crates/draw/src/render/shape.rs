@@ -113,6 +113,7 @@ pub(super) fn text(label: &Label, class: Class) -> Html {
         Tone::Strong => "t-strong",
         Tone::Holder(hue) => &format!("h{hue}-ink"),
         Tone::Bad => "t-bad",
+        Tone::BadStrong => "t-bad t-em",
         Tone::Outcome => "t-outcome",
         Tone::Fence => "t-fence",
         Tone::FenceStrong => "t-fence-strong",

@@ -6,7 +6,7 @@ use leaseline::Run;
 use leaseline::id::{ProcessId, RecordId};
 use leaseline::time::TimeRange;
 use leaseline::trace::history::{History, Operation, StepStart};
-use leaseline::trace::{Role, RunInfo, describe};
+use leaseline::trace::{RunInfo, describe};
 
 use super::gesture::TimelineItem;
 use super::orientation::Strategy;
@@ -118,11 +118,7 @@ impl<'a> Canvas<'a> {
         baseline: Px,
         notes: Vec<String>,
     ) -> Heading {
-        let mut names = vec![describe::heading(self.info, process)];
-        names.push(match self.info.role(process) {
-            Role::Service if self.info.node_count <= 1 => "Lock".to_owned(),
-            _ => self.info.name(process).to_owned(),
-        });
+        let names = vec![describe::heading(self.info, process), self.info.name(process).to_owned()];
         let is_detailed = self.layout.density == Density::Full && self.layout.layers.remarks;
         let notes = if is_detailed { notes } else { Vec::new() };
         Heading { lane, baseline, names, notes, ..Heading::default() }

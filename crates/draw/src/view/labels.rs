@@ -21,6 +21,8 @@ pub enum Tone {
     Holder(u8),
     /// A fault or problem.
     Bad,
+    /// An emphasized fault or problem.
+    BadStrong,
     /// A stale or rejected operation.
     Outcome,
     /// A label on the fence.
@@ -88,7 +90,7 @@ pub(super) struct LabelRequest {
 impl Tone {
     pub(super) const fn font(self) -> Font {
         match self {
-            Self::Strong | Self::FenceStrong => Font::STRONG,
+            Self::Strong | Self::BadStrong | Self::FenceStrong => Font::STRONG,
             Self::Outcome => Font::OUTCOME,
             Self::Name => Font::NAME,
             Self::Number => Font::SMALL,

@@ -19,7 +19,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     let mut notes = vec![granted.or(requested).map_or("leases never expire".to_owned(), ttl)];
     notes.extend(granted.and(requested).map(|ttl| format!("asked: {}", describe::duration(ttl))));
     let heading = canvas.heading(service, tracks.service, center(bar), notes);
-    let heading = Heading { short_note: granted.map(ttl), ..heading };
+    // The lane represents the whole service, even if that has several nodes.
+    let names = vec![describe::service_heading(canvas.info), "Lock".to_owned()];
+    let heading = Heading { names, short_note: granted.map(ttl), ..heading };
     let summary = "Lock service: who really holds the lease".to_owned();
     canvas.begin_lane(service, "service", center(bar), heading, summary);
     canvas.separator();

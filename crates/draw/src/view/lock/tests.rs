@@ -224,6 +224,16 @@ fn truncated_names_stay_distinct() {
     assert_eq!(narrow[2], "Lock");
 }
 
+#[test]
+fn service_lane_is_not_named_after_its_first_node() {
+    let run = run_json(
+        r#"{ "leaseline": 1, "service": { "system": "redlock" },
+             "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }] }"#,
+    );
+    let scene = Scene::new(&run, &Layout::full(1034));
+    assert_eq!(scene.lanes[1].labels().next().unwrap().text, "Redis");
+}
+
 /// The first write stays visible because the verdict's explanation refers to it.
 #[test]
 fn only_uneventful_repeats_are_folded() {

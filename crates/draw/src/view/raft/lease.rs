@@ -44,7 +44,7 @@ pub(super) fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica)
             texts!["used {excess} after expiry", "{excess}"]
         };
         let rest = TimeRange::new(misuse.to.max(range.to), frame.scale.range().to);
-        canvas.bar_text(&texts, rest, bar, Tone::Bad, "halo t-em");
+        canvas.bar_text(&texts, rest, bar, Tone::BadStrong, "halo");
         let before = TimeRange::new(range.from, misuse.from);
         let after = TimeRange::new(misuse.to, range.to.min(frame.until));
         caption_range = if after.duration() > before.duration() { after } else { before };
