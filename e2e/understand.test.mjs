@@ -123,8 +123,9 @@ test("the event table can be filtered", async (t) => {
   await idle(page);
   assert.ok((await rows()).every((row) => /Client\sB/.test(row)));
   await page.getByTestId("filter-process").selectOption("");
-  await page.getByTestId("filter-text").fill("LATE");
+  await page.getByTestId("filter-text").fill("RESUMES");
   await idle(page);
+  assert.deepEqual((await rows()).map((row) => /resumes/.test(row)), [true]);
   await page.getByTestId("filter-text").fill("");
   await idle(page);
   assert.deepEqual(await rows(), all);
