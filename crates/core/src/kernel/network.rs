@@ -86,6 +86,7 @@ impl Network {
     }
 
     /// Computes the latency and faults of a message that is sent now.
+    #[inline]
     pub(crate) fn delivery(
         &self,
         setup: &Setup,

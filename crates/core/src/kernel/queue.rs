@@ -212,6 +212,7 @@ impl Queue {
     }
 
     /// Takes the next event that is due at or before `until`.
+    #[inline(always)]
     pub(crate) fn pop(&mut self, until: Instant) -> Option<(Key, Event)> {
         let first = self.near.last().or_else(|| self.heap.peek().map(|first| &first.0))?;
         if first.key.at() > until || first.key.at() == NEVER {

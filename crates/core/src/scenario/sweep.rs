@@ -4,9 +4,7 @@ use serde_json::{Map, Value};
 
 use crate::codec::{quoted, quoted_list};
 use crate::property::{Metrics, Monitors, Verdict};
-use crate::scenario::{
-    Document, Errors, Pause, Plan, Scenario, Simulator, compile, duration,
-};
+use crate::scenario::{Document, Errors, Pause, Plan, Scenario, Simulator, compile, duration};
 use crate::time::{Duration, Instant};
 
 // JSON Pointers to the lists of processes that can be paused.
