@@ -231,7 +231,10 @@ fn service_lane_is_not_named_after_its_first_node() {
              "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }] }"#,
     );
     let scene = Scene::new(&run, &Layout::full(1034));
-    assert_eq!(scene.lanes[1].labels().next().unwrap().text, "Redis");
+    assert_eq!(
+        scene.lanes[1].labels().next().unwrap().text,
+        leaseline::trace::describe::service_heading(&run.plan.run_info)
+    );
 }
 
 /// The first write stays visible because the verdict's explanation refers to it.
