@@ -196,7 +196,7 @@ fn statement(run: &Run, op: &Op) -> String {
         OpKind::Release => "lock.release(lease);".to_owned(),
         OpKind::Exit => "exit();".to_owned(),
         OpKind::RepeatStart { .. } => "// start of loop".to_owned(),
-        OpKind::RoundDue { .. } => "// next iteration".to_owned(),
+        OpKind::AwaitIteration { .. } => "// next iteration".to_owned(),
     }
 }
 

@@ -7,8 +7,8 @@ use leaseline::scenario::{Document, Lesson};
 use serde_json::Value;
 
 impl Source {
-    /// Returns a link target that starts the lesson at step index `first`. Without `answers`, even
-    /// a gallery lesson is encoded in the link, since the gallery's copy includes them.
+    /// Returns a link target that starts the lesson at step index `first`. If `answers` is false,
+    /// the lesson is always encoded in the link. Linking to the gallery would reveal the answers.
     pub(crate) fn lesson_target(
         &self,
         first: usize,

@@ -11,7 +11,8 @@ use leaseline::scenario::{self, Document, Errors};
 use std::rc::Rc;
 
 impl Version {
-    /// Creates a version from a decoded link. A match in the gallery restores its variants.
+    /// Creates a version from a decoded link. If the scenario matches a gallery entry, that entry's
+    /// variants are restored.
     pub(crate) fn from_link(document: Document) -> Result<Self, Errors> {
         if document.lesson.is_some() {
             return Self::from_document(document);
@@ -67,7 +68,8 @@ impl Version {
 
 impl App {
     /// Returns whether a shared link includes the custom lesson, or `None` if there is none. Edits
-    /// made after leaving the lesson count as a solution, which is shared without it by default.
+    /// made after leaving the lesson count as a solution. By default, a link to a solution omits
+    /// the lesson.
     pub(crate) fn shares_lesson(&self) -> Option<bool> {
         self.document.version().custom_lesson()?;
         let is_solution = self.document.is_edited() && self.suspended_lesson().is_some();

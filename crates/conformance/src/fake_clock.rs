@@ -58,7 +58,8 @@ fn process_tree(root: u32) -> Result<Vec<u32>> {
     Ok(pids)
 }
 
-/// Returns x86-64 code for each vDSO function that makes the system call and adds `seconds`.
+/// Returns an x86-64 replacement for each vDSO time function. Each replacement makes the system
+/// call and adds `seconds`.
 fn replacement_functions(seconds: i32) -> [(&'static str, Vec<u8>); 3] {
     let seconds = seconds.to_le_bytes();
     let code = |before: &[u8], after: &[u8]| [before, &seconds[..], after].concat();

@@ -93,7 +93,7 @@ impl Program {
         self.is_busy
     }
 
-    /// Returns whether a loss will stop or restart the program after the current step.
+    /// Returns whether losing the lease will stop or restart the program after the current step.
     pub(super) fn is_interrupted(&self) -> bool {
         self.phase == Phase::Stopping || self.restarts_after_step
     }
@@ -103,7 +103,8 @@ impl Program {
         cx.settings.program.get(usize::from(self.pc)).map(|op| &op.kind)
     }
 
-    /// Starts the pauses pinned to the last step, and returns whether the next step can start now.
+    /// Starts the pauses pinned to the step that just completed, and returns whether the next step
+    /// can start now.
     pub(super) fn prepare_step(&mut self, cx: &mut Context<'_>) -> bool {
         if self.phase != Phase::Running || self.is_busy {
             return false;
@@ -130,7 +131,7 @@ impl Program {
     ) -> Option<&'a OpKind> {
         let op = self.op(cx);
         match op {
-            Some(OpKind::RepeatStart { .. } | OpKind::RoundDue { .. }) => {}
+            Some(OpKind::RepeatStart { .. } | OpKind::AwaitIteration { .. }) => {}
             Some(_) => cx.note(Note::StepStarted { step: StepId(self.pc), due }),
             None => {
                 self.phase = Phase::Idle;
@@ -175,7 +176,8 @@ impl Program {
         cx.cancel_timer(slot::STEP);
     }
 
-    /// Returns whether the current step runs to completion after a loss. An acquire never does.
+    /// Returns whether the current step runs to completion after losing the lease. An acquire never
+    /// does.
     pub(super) fn must_finish_step(&self, cx: &Context<'_>) -> bool {
         let is_acquire =
             matches!(self.op(cx), Some(OpKind::Acquire { .. } | OpKind::TryAcquire { .. }));
@@ -200,7 +202,7 @@ impl Program {
         cx.out.push(Effect::Step);
     }
 
-    /// Starts over after a loss.
+    /// Starts over after losing the lease.
     pub(super) fn restart(&mut self, cx: &mut Context<'_>) {
         self.phase = Phase::Running;
         cx.note(Note::ProgramRestarted);
@@ -228,7 +230,7 @@ impl Program {
     }
 
     /// Waits until `offset` after the start of the repeat at `depth`.
-    pub(super) fn await_round(&mut self, cx: &mut Context<'_>, depth: u8, offset: Duration) {
+    pub(super) fn await_iteration(&mut self, cx: &mut Context<'_>, depth: u8, offset: Duration) {
         let due = self.repeat_starts[usize::from(depth)] + offset;
         if due <= cx.now.monotonic {
             self.complete_step(cx);

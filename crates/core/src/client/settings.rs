@@ -98,7 +98,7 @@ pub enum OpKind {
         slot: u8,
     },
     /// Waits for the next round of a periodic repeat. Does not appear in the trace.
-    RoundDue {
+    AwaitIteration {
         /// The nesting depth of the repeat.
         slot: u8,
         /// The offset from the start of the repeat.

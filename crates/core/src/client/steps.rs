@@ -75,7 +75,7 @@ impl Client {
             }
             OpKind::Exit => self.exit(cx, ExitCause::Step),
             OpKind::RepeatStart { slot } => self.program.start_repeat(cx, slot),
-            OpKind::RoundDue { slot, after } => self.program.await_round(cx, slot, after),
+            OpKind::AwaitIteration { slot, after } => self.program.await_iteration(cx, slot, after),
         }
     }
 

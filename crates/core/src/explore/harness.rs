@@ -306,7 +306,7 @@ fn program_time(plan: &Plan, client: ProcessId) -> Duration {
             last_round = Duration::ZERO;
             Duration::ZERO
         }
-        OpKind::RoundDue { after, .. } => {
+        OpKind::AwaitIteration { after, .. } => {
             after.saturating_sub(std::mem::replace(&mut last_round, after))
         }
         OpKind::Acquire { retry_every, .. } => {

@@ -52,8 +52,9 @@ const INSTANT_BITS: u32 = 42;
 const CLASS_BITS: u32 = 3;
 const ORDINAL_BITS: u32 = 38;
 
-/// The largest time that a key can hold, about 51 days. Later events saturate to it and are never
-/// due: handling them early would requeue timers and deferred events forever.
+/// The largest time that a key can hold, about 51 days. Later times are clamped to this value, and
+/// their events never fire. Otherwise, a clamped event would fire too early and be requeued
+/// forever.
 const NEVER: Instant = Instant::from_micros((1 << INSTANT_BITS) - 1);
 
 impl Key {

@@ -121,7 +121,7 @@ pub enum RaftMessage {
         term: u32,
         /// Whether this is a pre-vote, which changes no state (thesis §9.6).
         pre_vote: bool,
-        /// Whether the leader asked for this campaign, which overrides promises.
+        /// Whether this is a leader transfer, which overrides a replica's promise not to vote.
         is_transfer: bool,
         /// The candidate's last entry (Raft §5.4.1).
         last_log: LogPosition,
@@ -152,7 +152,7 @@ pub enum RaftNote {
         /// The current term.
         term: u32,
     },
-    /// The replica will not vote before the record's `refers_to`.
+    /// The replica promised not to vote until the time in the record's `refers_to` field.
     Promised {
         /// The leader that it heard from.
         leader: ProcessId,

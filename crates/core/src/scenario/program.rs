@@ -24,7 +24,7 @@ pub(super) enum FlatKind<'a> {
         slot: u8,
     },
     /// Delays the next round until `after` has elapsed since the repeat started.
-    RoundDue {
+    AwaitIteration {
         slot: u8,
         after: Duration,
     },
@@ -120,7 +120,7 @@ fn push<'a>(flat: &mut Vec<FlatOp<'a>>, step: &'a Step, source: u16, slot: u8) {
     for round in 0..*times {
         if let Some(every) = every.filter(|_| round > 0) {
             let after = every.times(u64::from(round));
-            flat.push(FlatOp { kind: FlatKind::RoundDue { slot, after }, n: 0, source });
+            flat.push(FlatOp { kind: FlatKind::AwaitIteration { slot, after }, n: 0, source });
         }
         for step in steps {
             push(flat, step, source, slot.saturating_add(1));

@@ -115,7 +115,9 @@ impl<'a> Compiler<'a> {
         let step = match op.kind {
             FlatKind::Step(step) => step,
             FlatKind::RepeatStart { slot } => return OpKind::RepeatStart { slot },
-            FlatKind::RoundDue { slot, after } => return OpKind::RoundDue { slot, after },
+            FlatKind::AwaitIteration { slot, after } => {
+                return OpKind::AwaitIteration { slot, after };
+            }
         };
         match &step.action {
             Action::Acquire { retry_every, give_up_after } => {
@@ -188,7 +190,7 @@ pub(super) fn intern(table: &mut Vec<String>, text: &str) -> u16 {
 fn step_info(op: &FlatOp<'_>) -> StepInfo {
     let (kind, label) = match op.kind {
         FlatKind::Step(step) => (step.action.keyword(), step.label.clone()),
-        FlatKind::RepeatStart { .. } | FlatKind::RoundDue { .. } => ("repeat", None),
+        FlatKind::RepeatStart { .. } | FlatKind::AwaitIteration { .. } => ("repeat", None),
     };
     StepInfo { kind, label, source: usize::from(op.source) }
 }

@@ -58,7 +58,7 @@ fn unrolls_repeats_and_numbers_requests_in_program_order() {
     ))
     .plan;
     let program = &plan.clients[0].program;
-    let round = |slot, after| OpKind::RoundDue { slot, after: Duration::from_seconds(after) };
+    let round = |slot, after| OpKind::AwaitIteration { slot, after: Duration::from_seconds(after) };
     assert_eq!(program[2].kind, OpKind::RepeatStart { slot: 0 });
     assert_eq!(program[6].kind, round(0, 1));
     assert_eq!(program[10].kind, round(0, 2));

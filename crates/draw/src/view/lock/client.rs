@@ -58,7 +58,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ClientTrack, lease_bar: Span
     }
 }
 
-/// Returns the latency to the client's first peer. Faults only add delay, so this is the minimum.
+/// Returns the latency to the client's first peer. Uses the fastest message, because faults can
+/// only add delay.
 fn latency(history: &History, client: ProcessId) -> Option<Duration> {
     let sent = history.messages.iter().filter(|message| message.from == client);
     let peer = sent.clone().next()?.to;
@@ -151,7 +152,8 @@ fn belief_band(canvas: &mut Canvas<'_>, track: &ClientTrack, belief: &Belief, le
     }
 }
 
-/// Labels changes of the session state, and marks correct beliefs while the session is in doubt.
+/// Labels changes of the session state, and shades the periods when the session is in doubt but the
+/// client still holds the lease.
 fn session(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     let Canvas { frame, info, history, .. } = *canvas;
     let changes = history.session_changes(track.process);
