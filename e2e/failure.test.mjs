@@ -22,7 +22,7 @@ test("an internal error preserves the scenario and offers a reload", async (t) =
   await page.getByTestId("pause-length").fill("11");
   const card = page.locator(".failure");
   await card.waitFor();
-  assert.match(await card.innerText(), /not of your scenario/);
+  assert.match(await card.innerText(), /not in your scenario/);
   const file = await card.getByRole("link", { name: "Save the scenario" }).getAttribute("href");
   const saved = JSON.parse(decodeURIComponent(file.slice(file.indexOf(",") + 1)));
   assert.equal(saved.clients[0].pauses[0].for, "3s");

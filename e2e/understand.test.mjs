@@ -153,7 +153,7 @@ test("compared runs share an axis, and their differences are marked", async (t) 
   await page.getByTestId("pause-length").fill("3");
   await page.getByTestId("pause-length").press("Enter");
   await idle(page);
-  await compare(/before/);
+  await compare(/previous/);
   assert.match(await beside.innerText(), /The previous run/);
   await compare(/original/);
   const outlines = page.getByTestId("as-written");
