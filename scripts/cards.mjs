@@ -5,7 +5,7 @@ import path from "node:path";
 
 const read = (file) => (existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : null);
 
-/** Resolves a shared snippet to the versions that were run for another lock service. */
+/** Expands a reference to another lock service's snippet into that service's tested versions. */
 const resolveSnippet = (snippet) =>
   snippet.as_run_for ? read(`crates/conformance/answers/${snippet.as_run_for}.json`).snippets.filter((entry) => entry.title === snippet.title) : [snippet];
 

@@ -60,5 +60,5 @@ const page = hashExplorerFiles(injectGallery(html, gallery), staging);
 writeFileSync(file, addContentSecurityPolicy(setPreviewUrls(page, process.env.LEASELINE_HOME)));
 writeCases(staging, leaseline);
 writeCards(staging);
-// Must run last, because its version is a hash of the other files.
+// Must run last, because the service worker's version is a hash of the files that it caches.
 writeServiceWorker(staging);

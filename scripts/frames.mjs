@@ -143,7 +143,7 @@ async function measure(browser, url, scenario) {
 }
 
 const server = await serve();
-// The first visit would open a lesson.
+// Name the scenario, because the bare URL opens a lesson on the first visit.
 const defaultUrl = `${server.url}?scenario=paused-holder`;
 const browser = await launch();
 try {

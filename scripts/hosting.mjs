@@ -35,7 +35,7 @@ export function hashExplorerFiles(html, dir) {
   return replaceOrThrow(html, loader, `${name}.js`);
 }
 
-/** Makes the Open Graph URLs absolute if `home` is set. */
+/** Makes the Open Graph URLs absolute if `home`, the site's public URL, is set. */
 export function setPreviewUrls(html, home) {
   if (!home) return html;
   const url = new URL(home);
@@ -46,7 +46,8 @@ export function setPreviewUrls(html, home) {
 }
 
 /**
- * Writes the service worker with its precache list. Call this last: the version hashes those files.
+ * Writes the service worker with its list of files to precache. Call this last, because the
+ * worker's version is a hash of those files.
  */
 export function writeServiceWorker(dir) {
   const isPrecached = (file) => /\.(wasm|js|css|webmanifest)$|^icon|favicon|^cards\//.test(file) && file !== "embed.js" && file !== "sw.js";

@@ -38,6 +38,6 @@ writeFileSync(
 );
 const notFoundPage = path.join(builds[names.indexOf(current)], "404.html");
 if (existsSync(notFoundPage)) writeFileSync(path.join(site, "404.html"), readFileSync(notFoundPage));
-// Pages would otherwise leave out files that begin with an underscore.
+// Without this file, GitHub Pages omits files whose names begin with an underscore.
 writeFileSync(path.join(site, ".nojekyll"), "");
 console.log(`${site}: ${names.join(", ")}; the root redirects to ${current}`);

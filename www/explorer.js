@@ -36,7 +36,7 @@ window.leaselineExplorer = (onResponse) => {
       connect(worker);
     };
   } catch {
-    runOnMainThread(); // a sandboxed frame
+    runOnMainThread(); // `new Worker` throws in a sandboxed frame
   }
   return (request) => send(request);
 };

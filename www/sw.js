@@ -17,7 +17,7 @@ addEventListener("activate", (event) => {
   event.waitUntil(caches.keys().then((names) => Promise.all(names.filter(isOutdated).map((name) => caches.delete(name)))));
 });
 
-/** Returns the cached response to a request. All queries share one HTML page. */
+/** Returns the cached response to a request. Page navigations ignore the query string. */
 const fromCache = async (request) =>
   (await caches.open(CACHE_PREFIX + VERSION)).match(request, { ignoreSearch: request.mode === "navigate" });
 

@@ -84,7 +84,7 @@ let language = "Go";
 
 function code({ snippets }) {
   const inLanguage = (selected) => {
-    // Fall back to another language if the snippet is missing in this one.
+    // Fall back to any language if the snippet is missing in the selected language.
     const findSnippet = (title) => snippets.find((sample) => sample.title === title && sample.language === selected) ?? snippets.find((sample) => sample.title === title);
     const all = [...new Set(snippets.map((sample) => sample.title))].map(findSnippet);
     const [get, check] = [true, false].map((getsToken) => all.filter((sample) => (sample.title === "Get the token") === getsToken));

@@ -1,4 +1,5 @@
-// A static file server without fallbacks or rewrites. It serves from a subdirectory, as hosts may.
+// A static file server without fallbacks or rewrites. Like some real hosts, it serves the site
+// under a URL prefix instead of at the root.
 import { createServer } from "node:http";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
@@ -29,7 +30,8 @@ export async function serve(root = DIST, { gzip = false } = {}) {
       if (!file?.startsWith(root)) throw new Error("outside");
       const plain = await readFile(file);
       const body = gzip ? gzipSync(plain, { level: 9 }) : plain;
-      // As on GitHub Pages. A sandboxed frame needs it, because it has no origin.
+      // Send the same CORS header as GitHub Pages. A sandboxed frame has an opaque origin, so all
+      // of its requests are cross-origin.
       response.writeHead(200, { "access-control-allow-origin": "*", "content-type": TYPES[path.extname(file)] ?? "application/octet-stream", ...(gzip && { "content-encoding": "gzip" }) });
       response.end(body);
     } catch {

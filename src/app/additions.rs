@@ -20,7 +20,7 @@ pub(crate) struct Addition {
     pub edit: Edit,
     /// The item to select after the edit.
     pub selection: Option<Selection>,
-    /// Whether the item starts at the requested instant.
+    /// Whether the item starts at the instant that was passed to [`additions`].
     pub is_timed: bool,
 }
 
@@ -98,8 +98,8 @@ fn fault(app: &App, at: Instant, test_id: &str, label: String, mut value: Value)
     }
 }
 
-/// Returns a partition and a leader transfer between the initial leader and the selected follower,
-/// or each follower if none is selected.
+/// Returns a partition and a leader transfer between the initial leader and the selected follower.
+/// If no follower is selected, returns both options for every follower.
 fn replica_faults(app: &App, at: Instant, selected: ProcessId) -> Vec<Addition> {
     let run_info = &app.shown().plan().run_info;
     let group = app.scenario().group.as_ref();
@@ -116,7 +116,7 @@ fn replica_faults(app: &App, at: Instant, selected: ProcessId) -> Vec<Addition> 
     let pairs = others.flat_map(|other| {
         let partition = json!({ "partition": { "between": [leader, other] }, "for": "1s" });
         let label = format!("Partition between {leader} and {other}");
-        // A leader can have only one transfer, so a new one replaces it.
+        // A leader can have only one transfer, so a new transfer replaces the existing one.
         let index = group.transfers.iter().position(|transfer| transfer.from == leader);
         let path = Path::default().key("group").key("transfers");
         let transfer = json!({ "at": at.to_string(), "from": leader, "to": other });

@@ -38,7 +38,8 @@ impl ShownScenario {
         if clients.iter().all(|client| client.program_end.is_some()) {
             return None;
         }
-        // Without `until`, the end is estimated from the steps and pauses. Try that first.
+        // First try removing `until`, so that the end is estimated from the steps and pauses. If
+        // that reveals no more writes, try doubling the length of the run.
         let doubled = Instant::ZERO + end.since(Instant::ZERO).times(2).min(HORIZON);
         let path = Path::default().key("until");
         let edits = [ValueEdit::Remove, ValueEdit::Put(doubled.to_string().into())];

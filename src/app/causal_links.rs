@@ -41,8 +41,10 @@ impl CausalLinks {
     }
 }
 
-/// Returns each record's traced cause and its implicit one. The end of a pause implicitly depends
-/// on its start, and an operation on the grant whose token it carries.
+/// Returns up to two direct causes of each record: the cause in the trace, and an implicit cause.
+///
+/// The end of a pause implicitly depends on the start of that pause. A read or write implicitly
+/// depends on the grant whose token it carries.
 fn causes(trace: &Trace) -> Vec<[Option<RecordId>; 2]> {
     let mut pauses: Vec<(u16, RecordId)> = Vec::new();
     let mut grants: Vec<(GrantId, RecordId)> = Vec::new();

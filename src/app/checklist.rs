@@ -15,7 +15,7 @@ use leaseline::trace::history::{Operation, PauseSpan};
 pub(crate) struct Advice {
     /// The recommendation.
     pub advice: &'static str,
-    /// Whether the scenario follows it.
+    /// Whether the scenario follows the recommendation.
     pub followed: bool,
     /// An explanation of the result.
     pub evidence: String,
@@ -45,16 +45,15 @@ impl ShownScenario {
         writes.find(|write| write.late && write.outcome == Outcome::Accepted)
     }
 
-    fn describe_write(&self, describe_write: &Operation) -> String {
+    fn describe_write(&self, write: &Operation) -> String {
         let run_info = &self.plan().run_info;
-        let (resource, client) =
-            (run_info.name(describe_write.resource), run_info.name(describe_write.client));
-        let verb = match describe_write.outcome {
+        let (resource, client) = (run_info.name(write.resource), run_info.name(write.client));
+        let verb = match write.outcome {
             Outcome::Accepted => "accepted",
             Outcome::Rejected => "rejected",
             Outcome::Deduplicated => "deduplicated",
         };
-        let at = self.plan().run_info.time.instant(describe_write.decided_at);
+        let at = self.plan().run_info.time.instant(write.decided_at);
         describe::capitalized(&format!("{resource} {verb} {client}'s write at {at}"))
     }
 
@@ -90,7 +89,7 @@ impl ShownScenario {
         }
     }
 
-    /// Returns `true` if the resource checks idempotency keys and every write to it has one.
+    /// Returns `true` if the resource checks idempotency keys and every write to it carries a key.
     fn deduplicates(&self, resource: ProcessId) -> bool {
         let (clients, role) = (&self.plan().clients, self.plan().run_info.role(resource));
         let mut writes =

@@ -142,7 +142,7 @@ fn client(run: &Run, client: ProcessId, at: Instant) -> Code {
     Code { title, lines }
 }
 
-/// Returns the line that renews the client's lease, if it renews at all.
+/// Returns the line that renews the client's lease, or `None` if the client never renews.
 fn keep_alive(run: &Run, client: ProcessId, at: Instant) -> Option<Line> {
     let lease = &run.plan.clients.get(client.index())?.lease;
     let interval = describe::duration(lease.renew_every?);

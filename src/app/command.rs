@@ -52,7 +52,7 @@ pub(crate) enum Command {
     SetPlayhead(Instant),
     /// Moves the playhead to the next or previous event.
     StepEvent(Direction),
-    /// Like `StepEvent`, but also stops at requests that are folded into a bracket.
+    /// Like `StepEvent`, but also stops at repeated requests that are drawn as one bracket.
     StepThrough(Direction),
     /// Starts or stops playback.
     Play(bool),
@@ -66,7 +66,7 @@ pub(crate) enum Command {
     Highlight(Option<RecordId>),
     /// Sets the visible time range. `None` shows the whole run.
     SetWindow(Option<TimeRange>),
-    /// Zooms in (above 1) or out around the playhead.
+    /// Zooms around the playhead. A factor above 1 zooms in.
     Zoom(f64),
     /// Shifts the visible range by a fraction of its length. Negative values pan left.
     Pan(f64),

@@ -10,7 +10,8 @@ use std::rc::Rc;
 
 /// The open scenario: its committed version, its undo history and the edit in progress.
 ///
-/// Every scenario in it compiles. Methods that return an error leave it unchanged.
+/// Every scenario that the document holds compiles. A method that returns an error leaves the
+/// document unchanged.
 #[derive(Clone, Debug)]
 pub(crate) struct OpenDocument {
     version: Version,
@@ -105,7 +106,8 @@ impl OpenDocument {
         Ok(())
     }
 
-    /// Commits the edit in progress as one undo step, and returns it if it changed anything.
+    /// Commits the edit in progress as one undo step. Returns the edit, or `None` if the scenario
+    /// did not change.
     pub(super) fn commit(&mut self) -> Option<Edit> {
         let Preview { edit, .. } = self.preview.take()?;
         let scenario = self.shown.scenario.clone();

@@ -14,7 +14,7 @@ use std::rc::Rc;
 /// A snapshot of the open scenario or lesson step.
 ///
 /// The keys must stay stable: browsers hold drafts from earlier releases, and `index.html` reads
-/// them to choose its placeholder.
+/// a draft to choose the placeholder that it shows while the app loads.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Draft {
     #[serde(rename = "draft")]
@@ -76,7 +76,8 @@ impl Draft {
             }
             app.apply(Command::Lesson(LessonCommand::Open(self.lesson.clone(), index)));
         }
-        // An attempt that the lesson still remembers is at least as recent as the draft's.
+        // If the lesson has restored its own copy of the user's attempt at the task, keep that
+        // copy. It is at least as recent as the attempt in the draft.
         if let Some(attempt) = attempt.filter(|_| !app.document.is_edited()) {
             app.apply(Command::Edit(Edit::Replace(attempt, "Restored your changes".to_owned())));
         }
@@ -121,9 +122,11 @@ impl App {
         let mut app = Self::new(route);
         let draft = match (entry, latest) {
             _ if route.settings.is_embedded() => None,
-            // If the URL is current, keep its playhead and its errors.
+            // Skip the draft if the URL describes the same state. Opening the draft would reset
+            // the playhead and clear any error about the URL.
             (Some(entry), _) => Some(entry).filter(|entry| **entry != Draft::new(&app)),
-            // Unlike the link, the draft includes the original that "Reset" returns to.
+            // Prefer a draft of the linked scenario, because only the draft includes the original
+            // that "Reset" returns to.
             _ if route.link.is_some() => latest.filter(|latest| latest.matches_link(&app)),
             _ if route.has_target() => None,
             (None, Some(latest)) => Some(latest),

@@ -26,7 +26,8 @@ pub(crate) struct Row {
     pub token: Option<FencingToken>,
     /// The outcome, if any.
     pub decision: Option<EventOutcome>,
-    /// The categories for filtering. Empty if the row only reports a program's progress.
+    /// The categories for filtering. Empty if the row only reports a client's progress through its
+    /// program.
     pub kinds: Vec<EventKind>,
     /// The first and last record that the row covers.
     pub records: (RecordId, RecordId),
@@ -115,7 +116,8 @@ impl Events {
             let memberships = records.iter().map(|record| folds.find(request_of(trace, record)?));
             let memberships: Vec<_> = memberships.collect();
             let first = memberships.iter().flatten().next().copied()?;
-            // A lost renewal also produces client notes that belong to no request.
+            // When a renewal is lost, the client also records notes that belong to no request.
+            // Those notes must not keep the row from being folded.
             let allows_notes = first.1.bracket.result == FoldKind::RenewalLost;
             memberships
                 .iter()
@@ -235,7 +237,7 @@ fn importance(record: &Record) -> Importance {
             Note::StepStarted { .. } | Note::WaitStarted | Note::WaitEnded => Importance::Redundant,
             Note::BeliefEnded { reason: BeliefEnd::Released | BeliefEnd::Lost(_), .. }
             | Note::ProgramEnded => Importance::Minor,
-            // The exit, the crash and the new grant have records of their own.
+            // Any other belief ends with an exit, a crash or a new grant, which has its own record.
             Note::BeliefEnded { .. } => Importance::Redundant,
             _ => Importance::Major,
         },
@@ -243,7 +245,8 @@ fn importance(record: &Record) -> Importance {
     }
 }
 
-/// Builds the rows for one process at one instant, with at most one decision per row.
+/// Builds the rows for one process at one instant. Each row has at most one decision, which is a
+/// record with an [`EventOutcome`].
 fn rows<'a>(
     formatter: &'a EventFormatter<'a>,
     group: &'a [Record],

@@ -10,7 +10,7 @@ use leaseline::trace::describe;
 use leaseline_draw::view::gesture::RateSetting;
 use serde_json::Value;
 
-/// Runs the scenario once per read mode. The result is empty if it has no group.
+/// Runs the scenario once per read mode. The result is empty if the scenario has no Raft group.
 pub(crate) fn read_mode_runs(shown: &ShownScenario) -> Vec<(ReadMode, Run)> {
     let scenarios = shown.scenario.with_each_read_mode().into_iter();
     scenarios
@@ -22,7 +22,7 @@ pub(crate) fn read_mode_runs(shown: &ShownScenario) -> Vec<(ReadMode, Run)> {
 pub(crate) fn describe_read_cost(run: &Run) -> Option<String> {
     let group = run.report.history.group.as_ref()?;
     let read = group.reads().next_back()?;
-    // With several readers, name the client, since the verdict may refer to a different one.
+    // With several readers, name the client, since the verdict may be about another client's read.
     let subject = match group.reads().all(|other| other.client == read.client) {
         true => "The last read".to_owned(),
         false => describe::capitalized(&format!("{}'s read", run.plan.run_info.name(read.client))),

@@ -44,7 +44,7 @@ pub(crate) enum LessonCommand {
     Hint,
     /// Clears all progress and goes to the first step.
     Restart,
-    /// Opens the workbench with the scenario on display.
+    /// Leaves the lesson for the workbench (the full editor), keeping the scenario on display.
     Leave,
 }
 
@@ -126,7 +126,8 @@ impl OpenLesson {
         self.index
     }
 
-    /// Returns `true` if the lesson is past the step it was opened at. Embeds hide earlier steps.
+    /// Returns `true` if the lesson is past the step it was opened at. An embedded lesson does not
+    /// let the user go back beyond that step.
     pub(crate) fn can_go_back_when_embedded(&self) -> bool {
         self.index > self.first_index
     }
@@ -200,7 +201,8 @@ impl OpenLesson {
     }
 
     /// Returns the user's answer and the correct answer to the previous step's question. The user's
-    /// answer is omitted if it was correct or its reply was already shown.
+    /// answer is omitted if it was correct or its reply was already shown. Returns `None` unless
+    /// the question has exactly one correct answer.
     pub(crate) fn previous_answers(&self) -> Option<(Option<&Answer>, &Answer)> {
         let before = self.index.checked_sub(1)?;
         let step = &self.steps()[before];
@@ -227,7 +229,7 @@ impl OpenLesson {
         self.steps()[..=self.index].iter().any(|step| has_mark(step, &Mark::Tokens))
     }
 
-    /// Returns `true` if the clients' beliefs are drawn.
+    /// Returns `true` if the timeline shows when each client believes that it holds the lock.
     pub(crate) fn shows_beliefs(&self) -> bool {
         has_mark(self.step(), &Mark::Beliefs)
     }
@@ -279,7 +281,7 @@ impl OpenLesson {
         Version::new(self.source.clone(), variant).ok()
     }
 
-    /// Returns the step's end time, if it hides the rest of the run.
+    /// Returns the step's end time, if the step hides the part of the run between then and `end`.
     pub(crate) fn until(&self, end: Instant) -> Option<Instant> {
         let hides_rest = self.step().task.is_none() && self.tried_answer().is_none();
         self.step().until.filter(|until| hides_rest && *until < end)

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 impl Source {
     /// Returns a link target that starts the lesson at step index `first`. If `answers` is false,
-    /// the lesson is always encoded in the link. Linking to the gallery would reveal the answers.
+    /// even a gallery lesson is encoded in the link, because the gallery's copy has the answers.
     pub(crate) fn lesson_target(
         &self,
         first: usize,
@@ -40,7 +40,8 @@ fn drop_steps_before(lesson: &Lesson, steps: &mut Vec<Value>, first: usize) {
     steps.drain(..first.min(steps.len() - 1));
 }
 
-/// Removes a task's answer but keeps its paths, which determine what the user may edit.
+/// Removes a task's answer. The paths in the answer determine what the user may edit, so they are
+/// moved to `change` unless the task already has that key.
 fn strip_answer(step: &mut Value) {
     let Some(Value::Object(task)) = step.get_mut("task") else { return };
     let Some(Value::Array(answer)) = task.shift_remove("answer") else { return };

@@ -67,9 +67,10 @@ impl Version {
 }
 
 impl App {
-    /// Returns whether a shared link includes the custom lesson, or `None` if there is none. Edits
-    /// made after leaving the lesson count as a solution. By default, a link to a solution omits
-    /// the lesson.
+    /// Returns whether a shared link includes the custom lesson, or `None` without such a lesson.
+    ///
+    /// If the user has left the lesson and the scenario is edited, the edits are assumed to be
+    /// their solution to a task. By default, a link to a solution omits the lesson.
     pub(crate) fn shares_lesson(&self) -> Option<bool> {
         self.document.version().custom_lesson()?;
         let is_solution = self.document.is_edited() && self.suspended_lesson().is_some();
@@ -88,7 +89,7 @@ impl App {
         }
     }
 
-    /// Returns the link target for the current state. In a lesson, it omits the user's edits.
+    /// Returns the link target for the current state. A link to a lesson omits the user's edits.
     pub(crate) fn link_target(&self) -> Result<LinkTarget, LinkError> {
         match self.lesson() {
             None => self.document.version().link_target(),

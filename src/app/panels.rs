@@ -1,4 +1,4 @@
-//! The panels around the timeline. None of this is part of the scenario.
+//! The state of the panels around the timeline. It is not part of the scenario.
 
 use crate::app::MapAxes;
 use crate::app::command::Command;
@@ -131,7 +131,7 @@ pub(crate) struct Filter {
     pub process: Option<ProcessId>,
     /// Only events of this kind.
     pub kind: Option<EventKind>,
-    /// Only events whose text contains this.
+    /// Only events whose text contains this string, ignoring ASCII case.
     pub text: String,
 }
 
@@ -164,11 +164,11 @@ pub(crate) enum Card {
 pub(crate) struct Embed {
     /// The publishing tool.
     pub tool: Tool,
-    /// The settings of the frame.
+    /// The display options of the embedded frame.
     pub settings: Settings,
     /// Whether the frame shows the lesson, if there is one.
     pub lesson: bool,
-    /// The index of the first step. `None` uses the current step.
+    /// The index of the lesson step at which the frame starts. `None` uses the current step.
     pub step: Option<usize>,
     /// Whether the link includes the answers to tasks.
     pub answers: bool,

@@ -2,7 +2,7 @@
 
 use leaseline::time::{Duration, Instant};
 
-/// The ratio of simulated time to wall-clock time, in quarters: 4 is 1×.
+/// The playback speed in quarters of real time: `Speed(4)` plays at 1×.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Speed(u32);
 

@@ -63,8 +63,8 @@ proptest! {
         prop_assert_eq!(total, report.metrics.believed_after_expiry);
     }
 
-    /// This holds even with `renew_as: overwrite`, which ends the holder's grant before taking the
-    /// lease. Only beliefs can overlap.
+    /// Grants do not overlap even with `renew_as: overwrite`, which ends the holder's grant before
+    /// taking the lease. Only the clients' beliefs that they hold the lock can overlap.
     #[test]
     fn no_two_grants_hold_at_the_same_time(scenario in lock_scenarios()) {
         let run = Run::from_scenario(&scenario).expect("random scenarios are valid");

@@ -17,7 +17,7 @@ pub(crate) enum Selection {
     Pause(PauseRef),
     /// A message.
     Message(MessageName),
-    /// A step of a client's program, numbered as in the run.
+    /// A step of a client's program, numbered with loops unrolled.
     Step {
         /// The client's index.
         client: usize,
@@ -236,7 +236,7 @@ pub(crate) fn item_span(
             let delay = edit::message_faults(scenario, name).delay;
             Some((at - delay, delay))
         }
-        // These spans depend on the layout.
+        // The scenario alone does not determine a span for these items.
         TimelineItem::Message(_) | TimelineItem::LeaseEnd(_) => None,
         TimelineItem::Step { process, step } => {
             let client = scenario.clients.get(process.index())?;

@@ -61,7 +61,8 @@ pub struct Snippet {
     pub height: u32,
 }
 
-/// The frame height in pixels. It fits two clients, or one in an exercise. Taller content scrolls.
+/// The frame height in pixels. It fits a timeline with two clients, or an exercise with one client.
+/// Taller content scrolls.
 pub const HEIGHT: u32 = 520;
 
 /// The frame height for a lesson, in pixels. It fits a question with four answers.

@@ -170,7 +170,8 @@ fn playback_starts_at_zero_unless_the_playhead_was_moved() {
     assert!(app.viewport.playhead > Instant::ZERO);
 }
 
-/// Events after the playhead are dimmed, so the outcome would otherwise be hard to see.
+/// Events after the playhead are dimmed. If the playhead stayed put, an edit could move the
+/// decisive event into the dimmed part.
 #[test]
 fn playhead_tracks_the_verdict_until_moved() {
     let longer = || Command::Edit(pause_for(13_000));
@@ -247,7 +248,8 @@ fn page_load_prefers_url_then_draft_then_first_lesson() {
     assert_eq!((step(&frame), frame.scenario()), (None, page().scenario()));
 }
 
-/// The draft can equal the fallback scenario, which must not count as matching the link.
+/// A broken link falls back to the default scenario. A draft of that same scenario must not count
+/// as matching the link, because opening the draft would clear the notice.
 #[test]
 fn broken_link_is_reported_despite_a_draft() {
     let broken = Route { link: Some("#1.broken".to_owned()), ..Route::default() };

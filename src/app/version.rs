@@ -96,12 +96,14 @@ impl Version {
             .map_err(|errors| errors.to_string())
     }
 
-    /// Returns the JSON document that holds the lesson. Unedited variants share the original's.
+    /// Returns the JSON document that holds the lesson. For an unedited version, even a variant,
+    /// that is the original document.
     fn lesson_document(&self) -> Value {
         if self.edited { self.to_json() } else { self.source.document.value.clone() }
     }
 
-    /// Returns the document with the lesson, or `None` if there is none or an edit invalidated it.
+    /// Returns the document that holds the lesson. Returns `None` if there is no lesson or an edit
+    /// has made the lesson invalid.
     pub(crate) fn lesson_source(&self) -> Option<Rc<Source>> {
         if !self.edited {
             return Some(self.source.clone()).filter(|source| source.document.lesson.is_some());

@@ -23,10 +23,11 @@ pub(crate) struct Viewport {
     pub collapses_gaps: bool,
     /// The kinds of repeated requests that are drawn as one bracket.
     pub folding: Folding,
-    /// May refer to a removed item, so that undoing the removal selects it again.
+    /// The selected item. It is kept after the item is removed, so that undo selects it again.
     pub(super) selection: Option<Selection>,
     window: Option<TimeRange>,
-    /// Until the user moves it, the playhead tracks the moment that decides the verdict.
+    /// Whether the playhead follows the moment that decides the verdict. Cleared when the user
+    /// moves the playhead or starts playback.
     tracks_verdict: bool,
 }
 
@@ -65,7 +66,7 @@ impl Viewport {
         self.highlighted = None;
     }
 
-    /// Moves the playhead to the moment that decides the verdict, unless the user has placed it.
+    /// Moves the playhead to the moment that decides the verdict, if `tracks_verdict` is still set.
     pub(super) fn track_verdict(&mut self, run: &Run) {
         if self.tracks_verdict {
             self.playhead = run.report.initial_instant();
@@ -79,7 +80,8 @@ impl Viewport {
         self.tracks_verdict = false;
     }
 
-    /// Seeks to the adjacent event. With `unfold`, it also stops inside brackets.
+    /// Seeks to the next or previous event. With `unfold`, repeated requests that are drawn as one
+    /// bracket count as separate events.
     pub(super) fn step(&mut self, run: &Run, direction: Direction, unfold: bool) {
         let events = run.visible_events(unfold || self.is_unfolded());
         self.seek(match direction {
@@ -88,7 +90,7 @@ impl Viewport {
         });
     }
 
-    /// Starts or stops playback. It starts over unless the user left the playhead mid-run.
+    /// Starts or stops playback. Playback starts at zero unless the user left the playhead mid-run.
     pub(super) fn play(&mut self, playing: bool) {
         if playing && (self.tracks_verdict || self.playhead >= self.end) {
             self.playhead = Instant::ZERO;
@@ -130,7 +132,7 @@ impl Viewport {
         TimeRange::new(Instant::ZERO, self.end)
     }
 
-    /// Maps the window onto an axis of arbitrary length.
+    /// Returns a scale for computing zoom and pan. Its width in pixels is arbitrary.
     fn scale(&self) -> TimeScale {
         TimeScale::new(self.window().unwrap_or(self.full_range()), Px::ZERO, px(1000))
     }

@@ -46,7 +46,7 @@ pub(crate) fn install_idle_hook(is_idle: fn() -> bool) {
     let Some(window) = window() else { return };
     let idle = Closure::<dyn Fn() -> Promise>::new(move || {
         wasm_bindgen_futures::future_to_promise(async move {
-            // One frame to draw the last change, and one until it is on the screen.
+            // Wait two idle frames: one to render the last change, and one to paint it.
             let mut idle_frames = 0;
             while idle_frames < 2 {
                 next_frame().await;

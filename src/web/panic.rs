@@ -42,7 +42,8 @@ fn show_failure(message: &str, app: Option<&App>) -> Option<()> {
         let href = format!("data:application/json,{}", js_sys::encode_uri_component(&json));
         add_link("Save the scenario", &href)?.set_attribute("download", "scenario.json").ok()?;
     }
-    // Following the link would drop the URL fragment and leave the entry that holds the draft.
+    // Reload instead of following the link. Following it would drop the URL fragment and navigate
+    // away from the history entry that holds the draft.
     let (reload, location) = (add_link("Reload the page", "")?, document.location()?);
     let options = EventListenerOptions::enable_prevent_default();
     EventListener::new_with_options(&reload, "click", options, move |event| {

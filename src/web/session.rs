@@ -1,11 +1,11 @@
 //! Saves drafts so that they survive a reload, a crash, a closed tab, and Back or Forward.
 //!
 //! Each history entry holds its own draft. Browsers rate-limit history updates, so edits first go
-//! to a write-ahead log in `sessionStorage`, keyed by entry. A log record overrides its entry and
-//! is removed once the entry has caught up. `localStorage` holds the latest draft from any tab, for
-//! the next visit.
+//! to a write-ahead log in `sessionStorage`, keyed by history entry. A draft in the log takes
+//! precedence over the entry's draft, and is removed once the entry has been updated.
+//! `localStorage` holds the latest draft from any tab, for the next visit.
 //!
-//! Both storage writes are synchronous. No edit depends on a timer or an unload event.
+//! Both storage writes are synchronous, so saving never depends on a timer or an unload event.
 
 use crate::app::{App, Draft, Navigation};
 use crate::web::url;
@@ -33,7 +33,7 @@ struct Entry {
 thread_local! {
     /// The log key and the state of an update that has not reached its history entry yet.
     static PENDING: RefCell<Option<(String, Shared<App>)>> = const { RefCell::new(None) };
-    /// Runs for `THROTTLE_MS` after each update.
+    /// The timer that holds back the next history update for `THROTTLE_MS`.
     static THROTTLE: RefCell<Option<Timeout>> = const { RefCell::new(None) };
     /// The most recently saved state.
     static SAVED: RefCell<Option<Shared<App>>> = const { RefCell::new(None) };
@@ -73,7 +73,8 @@ pub(crate) fn save(app: &Shared<App>, navigation: Navigation) {
     }
     let draft = Draft::new(app);
     write(local_storage(), LATEST_DRAFT_KEY, &draft);
-    // An entry without a draft was just created for a link that was pasted into the address bar.
+    // If the current entry has no draft, the browser has just created it for a link pasted into
+    // the address bar. Fill in that entry instead of pushing another.
     if navigation == Navigation::Push && entry_draft().is_some_and(|current| current != draft) {
         flush();
         if write_entry(app, Navigation::Push, true) {
@@ -90,7 +91,8 @@ pub(crate) fn save(app: &Shared<App>, navigation: Navigation) {
 
 /// Stops saving after a panic, and returns the last saved state.
 ///
-/// Rolls back any edit in progress. It probably caused the panic and would do so on every reload.
+/// Rolls back any edit in progress, because that edit probably caused the panic and would cause it
+/// again on every reload.
 pub(super) fn close() -> Option<Shared<App>> {
     IS_CLOSED.set(true);
     let app = SAVED.take()?;
@@ -155,7 +157,8 @@ fn entry() -> Option<Entry> {
     serde_json::from_str(&history_state()?).ok()
 }
 
-/// Returns the log key of the current entry. An unwritten entry is identified by its URL.
+/// Returns the log key of the current history entry. If the entry has no state yet, the key is
+/// derived from its URL.
 fn entry_key() -> String {
     entry().map_or_else(|| format!("leaseline.entry.{}", url::href()), |entry| entry.key)
 }

@@ -90,7 +90,7 @@ fn write_outcomes(names: &[String]) -> Result<()> {
     names.iter().zip(&texts).try_for_each(|(name, text)| write_file(Path::new(name), text))
 }
 
-/// Describes the search's coverage if the design is protected.
+/// Returns a summary of what the search covered, or a mismatch if the answer is not `Protected`.
 fn expect_protected(conclusion: &Conclusion) -> Result<String, Mismatch> {
     if conclusion.answer != Answer::Protected {
         return Err(Mismatch {

@@ -54,7 +54,7 @@ impl<'a> Input<'a> {
         Ok(Self { name, variant, document })
     }
 
-    /// Returns the base scenario, followed by each variant's.
+    /// Returns the base scenario, followed by the scenario of each variant.
     pub(crate) fn scenarios(&self) -> impl Iterator<Item = (Option<&Variant>, &Scenario)> {
         let variants =
             self.document.variants.iter().map(|variant| (Some(variant), &variant.scenario));

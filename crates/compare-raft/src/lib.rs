@@ -127,7 +127,7 @@ impl Group {
         }
     }
 
-    /// Writes to the new leader and returns its commit index, or `None` if none is elected yet.
+    /// Writes to the new leader and returns its commit index, or `None` if there is no new leader.
     pub fn write(&mut self) -> Option<u64> {
         let leader = (1..self.nodes.len()).find(|index| self.is_leader(*index))?;
         self.nodes[leader].raft.propose(vec![], b"x = 2".to_vec()).ok()?;

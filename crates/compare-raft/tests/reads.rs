@@ -28,7 +28,7 @@ fn read_from_model(read_mode: &str, leader_fault: Fault, ticks: usize) -> ReadRe
         Fault::Pause => format!(r#"{{ "at": "{start_ms}ms", "for": "{duration_ms}ms" }}"#),
         _ => String::new(),
     };
-    // Clients can still reach A.
+    // Cut only the links between replicas, so that clients can still reach A.
     let cut = |links: [&str; 2]| {
         links
             .map(|link| format!(r#"{{ "at": "{start_ms}ms", "partition": {{ {link} }} }}"#))
@@ -89,8 +89,10 @@ fn read_at_each_tick(read: impl Fn(usize) -> ReadResult) -> Vec<ReadResult> {
     (1..3 * ELECTION_TICKS).map(read).collect()
 }
 
-/// Returns whether reads are stale at the same ticks, give or take one. `NoResponse` counts as
-/// `Fresh`, because only the simulated client retries a read that a deposed leader drops.
+/// Returns whether reads are stale at the same ticks, give or take one tick.
+///
+/// `NoResponse` counts as `Fresh`. When a deposed leader drops a read, the simulated client retries
+/// and may get a fresh value, whereas the raft-rs harness never retries.
 fn are_stale_at_the_same_ticks(left: &[ReadResult], right: &[ReadResult]) -> bool {
     let is_stale = |read: &ReadResult| *read == ReadResult::Stale;
     let stale_near = |results: &[ReadResult], tick: usize| {

@@ -35,7 +35,8 @@ impl Cluster {
         (self.system.leader)(&Vec::from_iter(self.nodes.iter().map(|node| node.address.clone())))
     }
 
-    /// Returns the client addresses. The leader comes last, so that connections survive its crash.
+    /// Returns the addresses that clients connect to. The leader comes last, so that clients prefer
+    /// a follower and keep their connections if the leader crashes.
     pub fn addresses(&self) -> Vec<String> {
         let mut addresses: Vec<_> = self.nodes.iter().map(|node| node.address.clone()).collect();
         addresses.rotate_left(self.leader().unwrap_or_default() + 1);

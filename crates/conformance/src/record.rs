@@ -58,7 +58,8 @@ fn save(key: &str, recording: &Recording) -> Result<()> {
     Ok(fs::write(files::root().join(Recording::path(key)), text)?)
 }
 
-/// Prints what changed since the last recording, because a title may no longer be true.
+/// Prints the responses that changed since the last recording. A behavior's title describes the
+/// outcome, so a change may mean that the title needs rewriting.
 fn report_changes(key: &str, observations: &[Observation]) {
     for old in Recording::load(key).behaviors {
         let new = observations.iter().filter(|new| new.id == old.id);

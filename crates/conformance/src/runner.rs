@@ -45,7 +45,7 @@ pub fn run(
     for (index, client) in script.clients.iter().enumerate() {
         let mut addresses = cluster.addresses_for(&client.name, &script.faults);
         if behavior.followers_frozen.is_some() {
-            // Only the leader will respond, so put it first.
+            // Only the leader will respond, so move its address from last to first.
             addresses.reverse();
         }
         let storage = storage.as_ref().and_then(|storage| storage.addresses().pop());

@@ -23,8 +23,10 @@ pub fn free_port() -> u16 {
     }
 }
 
-/// Builds a command that runs in a new session and is killed when the spawning thread exits.
-/// In the suite's session, the kernel would resume a stopped process when the shell exits.
+/// Builds a command that runs in a new Unix session and is killed when the spawning thread exits.
+///
+/// If the process shared this program's session, a pause could end early: when the shell exits, the
+/// kernel sends SIGCONT to stopped processes in the orphaned process group.
 pub fn in_new_session(program: &str) -> Command {
     let mut command = Command::new("setpriv");
     command.args(["--pdeathsig", "KILL", "setsid", program]);
@@ -86,7 +88,7 @@ impl Node {
         self.process.as_ref().map_or(Ok(()), |process| signal(process.id().into(), name))
     }
 
-    /// Sets the server's wall clock ahead of the machine's.
+    /// Offsets the server's wall clock from the machine's. A negative value sets the clock back.
     pub fn set_clock(&self, seconds_ahead: i32) -> Result<()> {
         let process = self.process.as_ref();
         process.map_or(Ok(()), |process| fake_clock::set_offset(process.id(), seconds_ahead))

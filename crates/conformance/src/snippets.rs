@@ -1,5 +1,5 @@
-//! Runs the example code from each system's card against real servers. The examples get a fencing
-//! token and check it on writes.
+//! Runs the example code from each system's reference card against real servers. The examples get a
+//! fencing token and check it on writes.
 //!
 //! A snippet is the code between the markers `shown, with PACKAGE` and `end`. The rest of the
 //! program sets up the connection and prints the results as numbers.

@@ -1,6 +1,8 @@
-//! Times a million runs of the paused holder, each with a different pause, on all cores.
+//! Times a million runs of the `paused-holder` scenario, each with a different pause, on all cores.
 //!
-//! Like the search, it simulates the prefix before a pause once and reuses it for every duration.
+//! Like the explorer, this example simulates the run up to the start of a pause only once, and
+//! reuses that state for every duration.
+//!
 //! Run it with `cargo run --release --example million_runs`. An optional argument sets the number
 //! of runs in thousands, which is useful under a profiler.
 

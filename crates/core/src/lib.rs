@@ -2,7 +2,7 @@
 //!
 //! Client A acquires a 10-second lease, then pauses for 15 seconds. The lease expires, and B
 //! acquires it and writes. A wakes up, unaware of the pause, and writes too. Only a fencing token
-//! keeps it from overwriting B's data:
+//! keeps A from overwriting B's data:
 //!
 //! ```
 //! use leaseline::{Answer, Check, Document, Options, Verdict};
@@ -40,7 +40,7 @@
 //! | [`scenario`] | The file format, validation, the built-in gallery and links |
 //! | [`kernel`] | The discrete-event simulator: clocks, network, pauses and faults |
 //! | [`client`], [`lease`], [`raft`], [`resource`] | The simulated processes |
-//! | [`protocol`] | The messages they exchange and the events they record |
+//! | [`protocol`] | The messages that processes exchange and the events they record |
 //! | [`trace`] | Recorded runs and the history derived from them |
 //! | [`property`] | Monitors, findings, verdicts and explanations |
 //! | [`explore`] | The search for harmful schedules and for remedies |

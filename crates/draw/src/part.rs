@@ -8,7 +8,7 @@ use std::rc::Rc;
 use yew::virtual_dom::{Key, VComp};
 use yew::{Component, Context, Html, Properties};
 
-/// Renders `props` with `draw`, and re-renders only when they change.
+/// Renders `props` with `draw`, and re-renders only when either of them changes.
 pub fn part<P: PartialEq + 'static>(props: P, draw: fn(&P) -> Html) -> Html {
     VComp::new::<Memo>(memo(props, draw), None).into()
 }
@@ -49,7 +49,7 @@ impl<P: PartialEq + 'static> Draw for View<P> {
     }
 
     fn dyn_eq(&self, other: &dyn Draw) -> bool {
-        // Several functions may draw the same type of properties.
+        // Different functions may take the same type of properties, so compare the functions too.
         let other = other.as_any().downcast_ref::<Self>();
         other.is_some_and(|other| {
             std::ptr::fn_addr_eq(other.draw, self.draw) && other.props == self.props

@@ -47,7 +47,7 @@ pub fn svg(picture: &Picture<'_>) -> String {
     let scene = Rc::clone(&picture.scene);
     let drawing = TimelineProps::picture(scene, unique_id(picture));
     let props = TimelineProps { playhead: picture.playhead, ..drawing };
-    // Yew escapes markup, but follows the rules of HTML, which allows more characters.
+    // Yew escapes text for HTML, which allows some characters that XML forbids.
     let body: String = render_to_string(props, timeline).chars().map(xml_char).collect();
     let (open, content) = body.split_once('>').unwrap_or((&body, ""));
     let mut text = String::with_capacity(body.len() + 16_384);
@@ -66,7 +66,7 @@ pub fn svg(picture: &Picture<'_>) -> String {
 
 /// Returns a prefix for element ids, so that several pictures can be inlined in one document.
 fn unique_id(picture: &Picture<'_>) -> String {
-    // FNV-1a, because the standard library's hash may change.
+    // Use FNV-1a, because the standard library's hash may change between Rust releases.
     let mut hash = 0xcbf2_9ce4_8422_2325_u64;
     let playhead = picture.playhead.map_or(0, Instant::micros);
     let size = picture.scene.frame.size;
@@ -197,7 +197,7 @@ mod tests {
             }
         }
         for (name, run) in gallery_runs().into_iter().chain(stress_runs()) {
-            // The theme changes only the colors.
+            // One theme is enough here, because themes differ only in color.
             for (width, layout) in [layouts[0], layouts[2]] {
                 check(format!("{name} {width}"), picture(&run, layout, Theme::Light));
             }

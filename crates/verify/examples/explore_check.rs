@@ -1,9 +1,9 @@
 //! Checks `leaseline explore` against a brute-force search of every gallery scenario. The search
 //! tries every pause, crash, delay, drop and duplicate on a 100 ms grid and within a microsecond of
-//! each event, plus a million random pairs.
+//! each event, plus a million random pairs of these changes.
 //!
 //! Usage: `./dev explore-check [SCENARIO [SAMPLE_SIZE]]`. A full run takes hours. `SAMPLE_SIZE`
-//! limits it to a random sample of single changes and pairs.
+//! limits the search to a random sample of single changes and pairs.
 
 use leaseline_verify::brute_force;
 

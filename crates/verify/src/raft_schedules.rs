@@ -138,7 +138,7 @@ fn steps(rng: &mut Rng, client: &str) -> Vec<Step> {
 }
 
 /// Compiles a random [`scenario`] and drops, delays or duplicates some messages between replicas.
-/// The scenario format cannot refer to these messages.
+/// These faults are added to the plan because the scenario format cannot name such messages.
 pub fn plan(rng: &mut Rng, read_mode: ReadMode, dropped: &DroppedAssumptions) -> Plan {
     let mut plan = compile(&scenario(rng, read_mode, dropped)).expect("a valid scenario").plan;
     let first = plan.run_info.service().0;
@@ -204,7 +204,8 @@ pub fn run_and_check(simulator: &mut Simulator, plan: &Plan) -> RunStats {
     let report = Report::new(&plan.run_info, &plan.config(), &trace);
     let group = report.history.group.as_ref().expect("a Raft group");
     let is_stale = report.findings.iter().any(|finding| finding.id == FindingId::StaleRead);
-    // The converse does not hold: concurrent writes need not linearize in log order.
+    // A non-linearizable history implies a stale read, but not the reverse: staleness is judged by
+    // log order, and concurrent writes may linearize in a different order.
     assert!(
         is_linearizable(group) || is_stale,
         "the history is not linearizable, but no stale read was reported"

@@ -41,7 +41,7 @@ pub fn document(coordinator: Coordinator, choices: &[u32]) -> Document {
     })
 }
 
-/// Removes the keys that the generator has marked as omitted.
+/// Removes keys with a `null` value, which is how the generator marks an omitted key.
 fn remove_nulls(value: &mut Value) {
     match value {
         Value::Array(items) => items.iter_mut().for_each(remove_nulls),

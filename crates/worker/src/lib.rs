@@ -14,7 +14,7 @@ pub use message::{
     DesignState, MapRequest, Proposal, RequestId, WorkerRequest, WorkerResponse, decode, encode,
 };
 
-/// The number of records simulated per step, which takes less than a millisecond.
+/// The number of records simulated per step. A step takes less than a millisecond.
 const STEP_RECORDS: u64 = 5_000;
 /// The time between updates within a phase, in milliseconds.
 const UPDATE_INTERVAL_MS: f64 = 150.0;
@@ -61,7 +61,8 @@ impl Worker {
     /// Does a small amount of work and passes any responses to `send`. The current time, `now_ms`,
     /// limits the rate of updates.
     pub fn step(&mut self, now_ms: f64, mut send: impl FnMut(WorkerResponse)) {
-        // The first design update is quicker and more urgent than the map.
+        // Explore before computing the map: the first `Design` response is faster to produce, and
+        // the page needs it sooner.
         if let Some(job) = self.job.as_mut().filter(|_| !self.is_paused) {
             if let Some(state) = job.step(now_ms) {
                 send(WorkerResponse::Design(job.id, state));

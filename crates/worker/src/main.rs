@@ -13,7 +13,7 @@ const SLICE_MS: f64 = 8.0;
 
 struct Scheduler {
     worker: Worker,
-    /// Posting to this port schedules a slice. Unlike a timer, it has no minimum delay.
+    /// Posting to this port schedules a call to `run_slice`, without a timer's minimum delay.
     wake_port: JsValue,
     is_scheduled: bool,
 }
@@ -61,7 +61,8 @@ fn main() {
     post(&page_port(), "".into());
 }
 
-/// Returns the worker's global scope, or the port that the page provides on its own thread.
+/// Returns the endpoint for messages to and from the page. In a web worker, this is the global
+/// scope. On the page's own thread, it is a port that the page provides.
 fn page_port() -> JsValue {
     let global = JsValue::from(js_sys::global());
     let port = property(&global, "leaselinePort");

@@ -123,7 +123,8 @@ fn a_harmful_pair_replaces_the_safeguards_with_remedies() {
     assert_eq!((best.id.as_str(), best.answer), ("token", Answer::Protected));
 }
 
-/// The search finds this scenario's nearest counterexample late.
+/// The search reaches this scenario's closest counterexample late, so a budget that is too small
+/// would miss it.
 #[test]
 fn the_budget_covers_every_single_move() {
     let mut page = Page::exploring(gallery("stop-before-expiry", None));

@@ -1,4 +1,4 @@
-//! Relates the worker's results to the scenario on display.
+//! Relates the results of the explorer, which runs in a web worker, to the scenario on display.
 
 mod safety_map;
 
@@ -19,7 +19,8 @@ pub(crate) struct SafetyMap {
     pub cells: Vec<Cell>,
 }
 
-/// Returns a pause and its shortest harmful duration, if the counterexample only extends it.
+/// Returns a pause and the shortest duration at which it causes harm. Returns `None` unless the
+/// explorer's counterexample is `scenario` with just that pause lengthened.
 pub(crate) fn pause_limit(
     design: &DesignState,
     scenario: &Scenario,

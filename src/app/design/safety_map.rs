@@ -1,4 +1,7 @@
 //! Locates a scenario on its safety map and converts map positions into edits.
+//!
+//! A safety map is a grid that shows the run's outcome as two values vary, such as a pause's start
+//! and duration.
 
 use crate::app::edit::{MessageEdit, message_faults};
 use crate::app::{App, Edit, PauseEdit, PauseRef, Run, Selection, describe};
@@ -101,13 +104,14 @@ impl MapPosition {
                 let column = (x.clamp(0.0, 1.0) * writes.len() as f64) as usize;
                 let column = column.min(writes.len() - 1);
                 let write = writes[column];
-                // The delay identifies the column, so switching columns needs a nonzero one.
+                // The current column is found by looking for the delayed write. A move to another
+                // column would therefore be lost if the delay were zero.
                 let changes_column = (self.fraction.0 * writes.len() as f64) as usize != column;
                 let duration = if changes_column { duration.max(MIN_DURATION) } else { duration };
                 // The request's scenario has this client's write delays removed.
                 let mut new = Scenario::clone(&self.request.scenario);
                 let delay = MessageEdit::Delay(duration);
-                // At the fault limit, the write stays undelayed.
+                // If the scenario has no room for another fault, the write stays undelayed.
                 let _ = Edit::Message(write, delay).apply(&mut new);
                 let client =
                     new.clients.get(write.client.index()).map_or("", |client| &client.name);
@@ -211,7 +215,8 @@ fn round_to_cells(total: u64, cell_count: usize) -> Duration {
     Duration::from_millis(step * cell_count as u64)
 }
 
-/// One client's writes and their send times in a copy of the scenario without their delays.
+/// One client's writes and their send times. The times come from `undelayed`, a copy of the
+/// scenario in which none of these writes is delayed.
 #[derive(Debug)]
 struct ClientWrites {
     writes: Vec<(MessageName, Instant)>,

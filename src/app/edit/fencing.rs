@@ -6,8 +6,8 @@ use crate::app::run::ShownScenario;
 use leaseline::resource::{Check, Checks};
 use leaseline::scenario::Scenario;
 
-/// Returns `true` if the switch applies to a resource. It skips external APIs and resources that
-/// are protected by other means.
+/// Returns `true` if the switch applies to a resource with these checks. The switch skips external
+/// APIs and resources that are protected only by other means.
 fn can_fence(checks: &Checks) -> bool {
     is_fenced(checks) || checks.only() == Some(Check::None)
 }
@@ -17,8 +17,9 @@ fn is_fenced(checks: &Checks) -> bool {
 }
 
 impl ShownScenario {
-    /// Returns whether every resource that the switch applies to checks tokens, or `None` if there
-    /// is no such resource or no token to check.
+    /// Returns the state of the switch, which is on if all resources that it applies to check
+    /// tokens. Returns `None` if there is no such resource, or if fencing is off and the lock
+    /// service issues no tokens.
     pub(crate) fn fencing(&self) -> Option<bool> {
         let all_checks = self.plan().resources.iter().map(|resource| &resource.checks);
         let mut checks = all_checks.filter(|checks| can_fence(checks)).peekable();
@@ -33,7 +34,8 @@ impl ShownScenario {
         fenceable.next().map(|(resource, _)| self.plan().run_info.name(resource))
     }
 
-    /// Explains why the switch is unavailable, if it is.
+    /// Explains why the switch is unavailable. Returns `None` if the switch is available or the
+    /// scenario has no resources.
     pub(crate) fn no_fencing_reason(&self) -> Option<String> {
         let run_info = &self.plan().run_info;
         let (resource, settings) = run_info.resources().zip(&self.plan().resources).next()?;

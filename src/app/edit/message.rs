@@ -86,7 +86,8 @@ impl MessageEdit {
     }
 }
 
-/// Returns `true` if two names refer to the same message. `.try1` is optional.
+/// Returns `true` if two names refer to the same message. A first attempt can be named with or
+/// without `.try1`.
 fn is_same_message(one: &str, other: &str) -> bool {
     let normalize = |name: &str| match name.strip_suffix(".reply") {
         Some(name) => (name.strip_suffix(".try1").unwrap_or(name).to_owned(), true),

@@ -49,7 +49,7 @@ pub(crate) enum Edit {
     WorkBefore {
         /// The client's index.
         client: usize,
-        /// The step, numbered as in the run.
+        /// The step's index in the client's program, with loops unrolled.
         step: StepId,
         /// The duration of the preceding work or wait, or the start time for the first step.
         duration: Duration,
@@ -60,7 +60,7 @@ pub(crate) enum Edit {
     RemoveFault(usize),
     /// Sets the lock service's TTL.
     Ttl(Ttl),
-    /// Sets the lock service's system.
+    /// Switches to another lock service.
     System(System),
     /// Sets what a resource checks.
     Check {

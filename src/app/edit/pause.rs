@@ -26,9 +26,10 @@ pub(crate) enum PauseEdit {
     Duration(Duration),
     /// Sets the start and the end. Unpins the pause.
     Range(TimeRange),
-    /// Pins the start to the end of a step, given by its label or its kind and number.
+    /// Pins the pause, so that it starts when a step ends. The string is the step's label, or the
+    /// step's kind and number.
     Pin(String),
-    /// Sets the cause. Only `cpu-throttle` keeps the time slices.
+    /// Sets the cause. Any cause but `cpu-throttle` clears the `run` and `stall` durations.
     Cause(PauseCause),
     /// Sets the threads that are paused.
     Scope(Thread),

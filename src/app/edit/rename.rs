@@ -4,10 +4,12 @@ use crate::app::form::{Field, FieldKind};
 use leaseline::scenario::{Scenario, print};
 use serde_json::Value;
 
-/// Serializes the scenario with a process renamed. The schema identifies the references.
+/// Serializes the scenario with a process renamed. The JSON Schema determines which strings refer
+/// to a process.
 pub(super) fn rename(scenario: &Scenario, old: &str, new: &str) -> Value {
     let mut scenario = scenario.clone();
     // A client's identity defaults to its name, and other clients may share that identity.
+    // Rename the shared identity too, so that those clients still match the renamed one.
     if scenario.clients.iter().any(|client| client.name == old && client.identity.is_none()) {
         let identities = scenario.clients.iter_mut().flat_map(|client| &mut client.identity);
         identities

@@ -17,7 +17,7 @@ pub(crate) enum WorkBefore {
 }
 
 impl WorkBefore {
-    /// Returns the duration of the work or wait, or zero if there is none.
+    /// Returns the duration of the work or wait, the client's start time, or zero for `Nothing`.
     pub(crate) const fn duration(self) -> Duration {
         match self {
             Self::Start(duration) | Self::Work(duration) => duration,

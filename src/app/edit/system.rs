@@ -8,8 +8,8 @@ use leaseline::resource::Check;
 use leaseline::scenario::{Fault, Resource, Scenario, settings_error};
 use leaseline::setting::{Kind, Value};
 
-/// Sets the system and drops the settings and faults that it does not support. If it issues no
-/// tokens, fencing is turned off, because resources would reject every write.
+/// Switches to `system` and drops the settings and faults that it does not support. If `system`
+/// issues no tokens, fencing is turned off, because fenced resources would reject every write.
 pub(super) fn set(scenario: &mut Scenario, system: System) {
     let service = &mut scenario.service;
     service.system = system;

@@ -30,7 +30,7 @@ pub(crate) enum ValueEdit {
     Put(Value),
     /// Removes the key or the item.
     Remove,
-    /// Inserts an item before this one, or at the end of the list.
+    /// Inserts an item at the path's index, or appends it if the index is past the end.
     Insert(Value),
     /// Swaps the item with the next one.
     SwapWithNext,
@@ -115,7 +115,8 @@ impl ValueEdit {
             value = rename(scenario, old, new);
         }
         if path.0.first() == Some(&Key::Name("began".to_owned())) {
-            // Serialize times as offsets, so that events shift along with the start time.
+            // Without `began`, times are serialized as offsets instead of times of day. Events
+            // then shift along with the new start time.
             value = print(&Scenario { began: None, ..scenario.clone() });
         }
         self.apply_unchecked(path, &mut value)?;
@@ -185,7 +186,8 @@ fn get_or_insert<'a>(
     }
 }
 
-/// Returns `node` as an object, expanding `null` or a string short form first.
+/// Returns `node` as an object. `null` first becomes an empty object, and a string that abbreviates
+/// an object is expanded.
 fn make_object(node: &mut Value, field: Field) -> Option<&mut Map<String, Value>> {
     match (node.as_str(), field.short_key()) {
         (Some(text), Some(key)) => {

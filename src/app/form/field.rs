@@ -5,7 +5,8 @@ use std::sync::LazyLock;
 use serde::Deserialize;
 use serde_json::Value;
 
-/// The generated file, which a test keeps current. Embedding it keeps schemars out of the download.
+/// The generated schema file, which a test keeps up to date. Embedding the file instead of
+/// generating it at run time keeps `schemars` out of the WebAssembly binary.
 static SCHEMA: LazyLock<Value> = LazyLock::new(|| {
     include_str!("../../../docs/scenario.schema.json").parse().expect("the schema is JSON")
 });
@@ -32,7 +33,7 @@ pub(crate) enum FieldKind {
     Boolean,
     /// One of the field's [choices](Field::choices).
     Choice,
-    /// Any number of the items' choices.
+    /// A list of any number of the [choices](Field::choices) that its item schema allows.
     Choices,
     /// The name that a process is given.
     Name,
@@ -63,7 +64,7 @@ impl Field {
         self.0["$ref"].as_str().unwrap_or_default().trim_start_matches("#/$defs/")
     }
 
-    /// Looks up a keyword in the field and then in its type.
+    /// Looks up a JSON Schema keyword in the field, and then in the type that its `$ref` names.
     fn get(self, keyword: &str) -> &'static Value {
         self.0.get(keyword).unwrap_or_else(|| &SCHEMA["$defs"][self.type_name()][keyword])
     }
@@ -120,7 +121,7 @@ impl Field {
         }
     }
 
-    /// Returns whether the value has a form of its own.
+    /// Returns `true` for an object or a list of objects, which is edited in a nested form.
     pub(crate) fn is_nested(self) -> bool {
         matches!(self.kind(), FieldKind::Object | FieldKind::Array)
     }

@@ -126,7 +126,8 @@ pub(crate) fn copy_item(kind: &str, item: &Value, processes: &[String]) -> Value
     copy
 }
 
-/// Returns the first unused letter if `stem` is empty, or else `stem`, numbered if necessary.
+/// Returns an unused process name. An empty `stem` yields the first unused letter. Any other `stem`
+/// is returned as is, or with a number appended if it is taken.
 fn unused_name(processes: &[String], stem: &str) -> String {
     let is_free = |name: &String| !processes.contains(name);
     let letters = ('A'..='Z').map(String::from).filter(|_| stem.is_empty());

@@ -15,7 +15,7 @@ pub(crate) use item::{
     process_names,
 };
 
-/// Returns the keys of an object, without the settings of other systems.
+/// Returns the keys of an object, omitting settings that belong only to other lock services.
 pub(crate) fn keys(object: Field, system: System) -> impl Iterator<Item = (&'static str, Field)> {
     object.properties().filter(move |(key, _)| {
         let has_key =
@@ -24,12 +24,13 @@ pub(crate) fn keys(object: Field, system: System) -> impl Iterator<Item = (&'sta
     })
 }
 
-/// Returns `true` if `system` supports `check`. Only some stores can guard writes by lock key.
+/// Returns `true` if `system` supports `check`. Only some lock services support the lock key check.
 pub(crate) fn can_check(system: System, check: Check) -> bool {
     check != Check::LockKey || system.supports_lock_key
 }
 
-/// Returns the default of `key` in the object under `parent`, if it depends on the system.
+/// Returns the default value of `key` in the object named `parent`. Returns `None` unless the
+/// default depends on the lock service.
 pub(crate) fn default_text(parent: &str, key: &str, service: &Service) -> Option<String> {
     let system = service.system;
     let value = match parent {

@@ -29,7 +29,7 @@ impl App {
         }
     }
 
-    /// Marks the lesson as restored from an earlier visit.
+    /// Marks the lesson as restored from an earlier visit, unless it is still at its first step.
     pub(crate) fn mark_lesson_resumed(&mut self) {
         if let Some(lesson) = &mut self.lesson {
             lesson.is_resumed = lesson.index > 0;

@@ -7,7 +7,7 @@ use yew::prelude::*;
 /// Renders a menu of all available comparisons.
 pub(crate) fn compare_menu(app: &App, dispatch: &Callback<Command>) -> Html {
     let comparisons = app.document.comparisons();
-    // Identified by position, because a variant may have any name.
+    // Option values are indexes, because a variant's name could collide with any other value.
     let choices = comparisons.iter().enumerate().map(|(index, (compare, label))| {
         let is_none = *compare == Compare::Nothing;
         let label = if is_none { "Compare with…".to_owned() } else { label.clone() };

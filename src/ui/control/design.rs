@@ -40,7 +40,8 @@ pub(crate) fn design_panel(
     }
 }
 
-/// Renders the answer before any results arrive. A violation in the current run already decides it.
+/// Renders the answer before any search results arrive. If the current run causes harm, the design
+/// is already known to be unsafe.
 fn initial_answer(app: &App, retry: Option<&Callback<MouseEvent>>) -> Html {
     let causes_harm = app.shown().run().report.verdict == Verdict::Violated;
     let answer = causes_harm.then_some(Answer::Unsafe).or(retry.map(|_| Answer::NotKnown));
@@ -114,7 +115,7 @@ fn answer(
                     if let Some(onclick) = show_counterexample {
                         <button type="button" class="button" data-testid="show-harm" {onclick}>{ "Show me" }</button>
                     }
-                    // A check exported from an unsafe design would pass as long as it stays unsafe.
+                    // A check exported from an unsafe design would treat the harm as expected.
                     if answer == Some(Answer::Protected) {
                         <button type="button" class="button" data-testid="to-ci" onclick={click(dispatch, open_export)}>{ "Check it in CI" }</button>
                     }
@@ -143,7 +144,8 @@ fn remedies(app: &App, state: Option<&DesignState>, dispatch: &Callback<Command>
     let (effective, others): (Vec<_>, Vec<_>) = others
         .partition(|proposal| matches!(proposal.answer, Answer::Protected | Answer::NotKnown));
     let is_protected = state.is_some_and(|state| state.answer == Some(Answer::Protected));
-    // In a protected design, each proposal removes a safeguard. List the necessary safeguards.
+    // In a protected design, each proposal removes a safeguard. A safeguard is necessary if the
+    // design is unprotected without it, so list the proposals in `others` instead.
     let (effective, others) = if is_protected { (others, Vec::new()) } else { (effective, others) };
     let all_tested = state.is_some_and(|state| state.remedies_complete);
     let causes_harm =
@@ -244,8 +246,8 @@ fn checklist_items((shown, dispatch): &(Shared<ShownScenario>, Callback<Command>
     }
 }
 
-/// Renders a remedy. An insufficient one gets its button only after all are tested, because until
-/// then a better remedy could replace it under the pointer.
+/// Renders a remedy. An insufficient remedy gets its button only after all remedies are tested.
+/// Until then, a new result could replace the row just as the user clicks.
 fn remedy(
     proposal: &Proposal,
     all_tested: bool,

@@ -22,7 +22,7 @@ pub(crate) struct TimeField {
     pub step: Duration,
     /// The edit to apply when the field is emptied. With `None`, the field keeps its value.
     pub on_clear: Option<Edit>,
-    /// The start of the run, if the value is shown as a time of day.
+    /// The time of day at which the run starts. If set, the value is shown as a time of day.
     pub start_time: Option<Duration>,
 }
 
@@ -85,7 +85,8 @@ pub(crate) fn time_field(
     let is_invalid = input_text
         .as_deref()
         .is_some_and(|text| parse_valid(text).is_none() && !(can_clear && text.trim().is_empty()));
-    // Emulate `<input type="number">`, which supports neither decimal commas nor times of day.
+    // Emulate the arrow keys of `<input type="number">`. That input type cannot be used here,
+    // because it supports neither decimal commas nor times of day.
     let onkeydown = {
         let (dispatch, onpreview) = (dispatch.clone(), onpreview.clone());
         Callback::from(move |event: KeyboardEvent| {

@@ -147,7 +147,7 @@ pub(crate) fn scenario_menus((version, dispatch): &(Version, Callback<Command>))
     }
 }
 
-/// Lists the variants of the open scenario below it.
+/// Inserts the open scenario's variants into the scenario menu, below that scenario's entry.
 fn insert_variants(scenarios: &mut Vec<Choice>, current_name: &str, variants: &[Choice]) {
     let Some(index) = scenarios.iter().position(|choice| *choice.value == *current_name) else {
         return;
@@ -160,7 +160,7 @@ fn insert_variants(scenarios: &mut Vec<Choice>, current_name: &str, variants: &[
     scenarios.splice(index + 1..index + 1, indented.collect::<Vec<_>>());
 }
 
-/// Returns the gallery entries grouped by question, plus links to the lessons and incidents.
+/// Returns the gallery entries under their group headings, plus links to the lessons and incidents.
 fn gallery_choices() -> Vec<Choice> {
     let entries = gallery_titles().into_iter().zip(gallery());
     let mut choices: Vec<_> = entries

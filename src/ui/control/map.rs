@@ -166,8 +166,8 @@ fn write_ticks(send_times: &[Instant]) -> Vec<(f64, Duration)> {
     ticks.map(|(n, at)| (middle(n), at.since(Instant::ZERO))).collect()
 }
 
-/// The distance in pixels that starts a drag. The map shifts as remedies load, and a stray click
-/// must not change the pause.
+/// The distance in pixels that the pointer must move to start a drag. The map shifts as remedies
+/// load above it, so a click can land on the map by accident and must not edit the scenario.
 const DRAG_THRESHOLD: f64 = 4.0;
 
 thread_local! {

@@ -77,7 +77,7 @@ pub(crate) fn compact_menu(
 }
 
 /// Returns a `change` handler that reports the selection and resets the menu to `value`, because
-/// the app may reject the change. If it is accepted, the next render shows it.
+/// the app may reject the change. If the app accepts it, the next render shows the new value.
 pub(crate) fn on_select(value: &str, onchoose: impl Fn(String) + 'static) -> Callback<Event> {
     let value = value.to_owned();
     Callback::from(move |event: Event| {

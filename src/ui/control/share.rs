@@ -79,7 +79,7 @@ pub(crate) fn embed_card(app: &App, base_url: &str, dispatch: &Callback<Command>
             // In a lesson, the task determines what readers can edit.
             let lesson_settings = Settings { ui: Ui::Min, edit: true, ..settings };
             let settings = if shows_lesson { lesson_settings } else { settings };
-            // A single-step lesson is an exercise and needs only a timeline's height.
+            // A single-step lesson is shown as an exercise, which fits the default frame height.
             let step_count =
                 lesson.filter(|_| shows_lesson).map_or(0, |lesson| lesson.steps.len() - first_step);
             let height = if step_count > 1 { LESSON_HEIGHT } else { HEIGHT };

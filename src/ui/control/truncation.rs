@@ -10,7 +10,7 @@ pub(crate) fn truncation_notice(shown: &ShownScenario, dispatch: &Callback<Comma
     let (dispatch, edit) = (dispatch.clone(), truncation.edit.clone());
     let onclick = Callback::from(move |_: MouseEvent| {
         dispatch.emit(Command::Edit(edit.clone()));
-        // Events after the playhead are faded, so move it to the new end.
+        // Move the playhead to the new end, because events after the playhead are faded.
         dispatch.emit(Command::SetPlayhead(Instant::MAX));
     });
     html! {

@@ -69,13 +69,14 @@ fn candidates(scene: &Scene, mark: &Mark, run_info: &RunInfo) -> Option<Vec<Poin
             };
             [frame.lanes.0 + px(12), frame.lanes.1 - px(12)].map(row).concat()
         }
-        // Overlaps belong to the background, so they are found first.
+        // Prefer an overlap to a single belief. Overlaps are found first, because they belong to
+        // the scene's background.
         Mark::Beliefs => scene.figures().find_map(|figure| match figure.subject {
             Subject::Overlap(area) | Subject::Belief(area) => Some(positions_inside(scene, area)),
             _ => None,
         })?,
         Mark::Tokens => {
-            // The text is about the first client's last write.
+            // Lessons discuss the token on the first client's last write, so mark that tag.
             let tag =
                 scene.lanes.iter().find_map(|lane| lane.figures().filter_map(token_tag).last());
             positions_around(tag.or_else(|| Some(grants.next()?.1))?)
@@ -100,10 +101,10 @@ fn positions_near_arrow(scene: &Scene, arrow: Arrow) -> Vec<Point> {
             _ => None,
         })
     };
-    // The arrow ends at the edge of its operation's sign.
+    // The arrow stops at the edge of the operation's icon (its sign). Find that icon's center.
     let target = signs().find(|sign| sign.distance(arrow.to) < 12.0).unwrap_or(arrow.to);
     let mut positions = positions_around(Area::around(target, px(8)));
-    // A number between two signs would be ambiguous.
+    // Try positions near another sign last, because a number there would be ambiguous.
     positions.sort_by_key(|at| {
         signs().any(|sign| sign != target && sign.distance(*at) <= 1.6 * target.distance(*at))
     });

@@ -22,7 +22,7 @@ pub(crate) struct LessonDrawing {
     pub marks: Vec<Mark>,
     /// The draggable handles.
     pub handles: Rc<Vec<(TimelineItem, Part)>>,
-    /// The start of the reveal animation. `None` disables it.
+    /// The instant from which an animation reveals the run. `None` disables the animation.
     pub animate_from: Option<Instant>,
     /// Whether arrows show where to drag.
     pub drag_hints: bool,

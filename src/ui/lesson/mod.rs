@@ -1,4 +1,4 @@
-//! Lessons: a question, the text of one step, and the drawing beside it.
+//! Lesson components, which show the text of one step at a time beside a timeline.
 
 mod callouts;
 mod drawing;

@@ -31,8 +31,8 @@ impl LessonDrawing {
         }
     }
 
-    /// Renders a question mark on the lane that receives the message in question. It sits just
-    /// after `now`, because the real arrival time would give away the answer.
+    /// Renders a question mark on the lane that receives `question_message`. The question mark sits
+    /// just after `now`, because the real arrival time would give away the answer.
     fn question_mark(&self, scene: &Scene) -> Option<Html> {
         let (now, name) = (self.now?, self.question_message?);
         let history = &self.complete.run().report.history;
@@ -77,7 +77,8 @@ impl LessonDrawing {
         Some(html! { <rect {key} {class} x={area.x} y={area.y} width={area.w} height={area.h} /> })
     }
 
-    /// Renders the remainder of the current lease, which is known in advance.
+    /// Renders the current lease from `now` to its expiry. Unlike later events, the expiry time is
+    /// already known at `now`, so showing it gives nothing away.
     fn time_left(&self, scene: &Scene, run: &Run) -> Option<Html> {
         let now = self.now?;
         let grant = run.report.history.holder_at(now)?;
@@ -109,7 +110,7 @@ fn number(n: usize, at: Point, answer: Option<usize>, dispatch: &Callback<Comman
     let on_answer = answer.map(|answer| {
         dispatch.reform(move |_: MouseEvent| Command::Lesson(LessonCommand::Answer(answer)))
     });
-    // Otherwise the timeline would capture the pointer and swallow the click.
+    // Keep the press from reaching the timeline, which would capture the pointer and the click.
     let onpointerdown =
         answer.map(|_| Callback::from(|event: PointerEvent| event.stop_propagation()));
     html! {

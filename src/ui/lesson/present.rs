@@ -71,7 +71,7 @@ fn key_command(event: &KeyboardEvent, panels: &PanelState) -> Option<Command> {
         "Escape" => Some(stop_presenting(panels)),
         "ArrowRight" | "PageDown" => Some(Command::Lesson(LessonCommand::Next)),
         "ArrowLeft" | "PageUp" => Some(Command::Lesson(LessonCommand::Back)),
-        // On a button, Space activates it and the arrows move between answers.
+        // Leave the keys below to a focused button: Space clicks, Up and Down move between answers.
         _ if target_matches("button,a,[role=button]") => None,
         "ArrowDown" | " " => Some(Command::Lesson(LessonCommand::Next)),
         "ArrowUp" => Some(Command::Lesson(LessonCommand::Back)),

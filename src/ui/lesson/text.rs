@@ -70,7 +70,7 @@ fn introduction(lesson: &OpenLesson) -> String {
     format!("A story in {} short steps.{task_note}", count(steps.len()))
 }
 
-/// Renders a step's text. If the step has a question, it is the last paragraph.
+/// Renders a step's text. If the step offers answers, its last paragraph is the question.
 pub(super) fn paragraphs(step: &LessonStep, numbers: &mut MarkCounter) -> Html {
     let question_index = (!step.ask.is_empty()).then(|| step.say.len().saturating_sub(1));
     let paragraph = |(n, paragraph)| {

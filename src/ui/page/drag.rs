@@ -144,7 +144,7 @@ impl Drag {
         Some(Command::Drag(gesture_edit(part, change.snapped_to(part, snap_points))))
     }
 
-    /// Ends the drag. Returns whether there was one.
+    /// Ends the drag and commits its edit, if any. Returns whether `pointer` was dragging.
     pub(super) fn release(&mut self, pointer: i32, dispatch: &Callback<Command>) -> bool {
         if self.screen_map.is_none_or(|screen_map| screen_map.pointer != pointer) {
             return false;
@@ -173,7 +173,8 @@ impl Drag {
         self.last_dragged.is_some()
     }
 
-    /// Cancels the drag. Returns whether there was one.
+    /// Cancels the pointer drag and any uncommitted key presses. Returns whether either was in
+    /// progress. A `pointer` of `None` matches any pointer.
     pub(super) fn cancel(&mut self, pointer: Option<i32>, dispatch: &Callback<Command>) -> bool {
         let was_debouncing = self.debounce.take().is_some();
         let held = self.screen_map.is_some_and(|held| pointer.is_none_or(|id| id == held.pointer));

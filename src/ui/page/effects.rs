@@ -33,7 +33,8 @@ where
     });
 }
 
-/// Applies the theme. Without the attribute, the style sheet follows the system setting.
+/// Sets the root's `data-theme` attribute. `Theme::Auto` removes the attribute, so that the style
+/// sheet follows the system setting.
 #[hook]
 pub(super) fn use_theme(theme: Theme) {
     use_effect_with(theme, |&theme| {
@@ -41,7 +42,7 @@ pub(super) fn use_theme(theme: Theme) {
     });
 }
 
-/// Follows Back and Forward, and opens links that are entered in the address bar.
+/// Handles the browser's Back and Forward buttons, and links entered in the address bar.
 #[hook]
 pub(super) fn use_popstate(dispatch: &Callback<Command>) {
     let dispatch = dispatch.clone();
@@ -97,7 +98,8 @@ pub(super) type PanelSnapshots = [Shared<App>; 3];
 pub(super) fn use_throttled(app: &Shared<App>) -> PanelSnapshots {
     let (state, rerender) = (use_mut_ref(|| Throttle::new(app)), use_force_update());
     let mut throttle = state.borrow_mut();
-    // A render without a new run means that the idle timer fired.
+    // During a drag, a render without a new run means that the idle timer fired. The `else` branch
+    // then brings all panels up to date.
     if app.document.is_dragging() && throttle.newest != *app.shown() {
         throttle.newest = app.shown().clone();
         throttle.change_count += 1;
@@ -136,14 +138,14 @@ impl Throttle {
 }
 
 /// Handles the undo and redo shortcuts. Text fields keep their native undo, except time fields,
-/// where it would register as a new edit.
+/// where a native undo would register as a new edit to the scenario.
 #[hook]
 pub(super) fn use_undo_keys(dispatch: &Callback<Command>) {
     let dispatch = dispatch.clone();
     use_window_event("keydown", move |event: &KeyboardEvent| {
         let Some(command) = undo_key(event) else { return };
         event.prevent_default();
-        // A focused field would keep showing the typed text.
+        // Blur the time field, because it keeps showing the typed text while it has focus.
         if let Some(field) = event.target_dyn_into::<HtmlInputElement>()
             && field.matches(TIME_INPUT) == Ok(true)
         {

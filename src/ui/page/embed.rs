@@ -55,7 +55,7 @@ enum Outgoing {
 #[hook]
 pub(super) fn use_parent(app: &App, dispatch: &Callback<Command>) {
     let report = &app.shown().run().report;
-    // Dragging past a solution does not solve the task.
+    // Judge the task by the committed run, so that dragging past a solution does not count.
     let committed = use_committed_run(app);
     let task = app.lesson().and_then(|lesson| TaskState::new(lesson.step(), &committed));
     let change = Outgoing::Change {

@@ -31,8 +31,8 @@ struct Connection {
     design: Option<(RequestId, Rc<Scenario>)>,
     map: Option<(RequestId, MapRequest)>,
     is_paused: bool,
-    /// An update that is held back during a drag, so that the layout does not shift under the
-    /// pointer.
+    /// An update that is held back during a drag or playback, so that the layout does not shift
+    /// under the pointer.
     deferred: Option<DesignUpdate>,
 }
 
@@ -55,7 +55,7 @@ pub(super) fn use_explorer(app: &App) -> ExplorerResults {
     let query = is_visible
         .then(|| (scenario.clone(), MapPosition::new(app).map(|position| position.request)));
     let is_paused = app.document.is_previewing() || app.viewport.playback.playing;
-    // Let the worker start while this thread renders.
+    // Send requests now instead of in an effect, so that the worker searches during this render.
     connection.borrow_mut().sync(query.as_ref(), is_paused);
     let setters = Setters { design: design.setter(), map: map.setter(), failed: failed.setter() };
     use_effect_with((query, is_paused, failed.clone()), move |(query, is_paused, failed)| {

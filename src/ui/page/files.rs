@@ -18,7 +18,7 @@ pub(super) fn use_drops(enabled: bool, dispatch: &Callback<Command>) {
     let dispatch = dispatch.clone();
     use_effect_with(enabled, move |enabled| {
         let listeners = web_sys::window().filter(|_| *enabled).map(|window| {
-            // Otherwise the browser would leave the page to show the file.
+            // Prevent the default drop action, which leaves the page to show the file.
             let options = EventListenerOptions::enable_prevent_default;
             let drag_listener =
                 EventListener::new_with_options(&window, "dragover", options(), |event| {
@@ -80,7 +80,7 @@ pub(super) fn open_selected_file(event: &Event, dispatch: &Callback<Command>) {
     if let Some(file) = input.files().and_then(|files| files.get(0)) {
         open_file(file, dispatch.clone());
     }
-    // Otherwise picking the same file again after a change would do nothing.
+    // Clear the input, or picking the same file again would not fire a `change` event.
     input.set_value("");
 }
 

@@ -92,7 +92,8 @@ impl Key {
         (!has_modifier).then(|| Self { name: event.key(), shift: event.shift_key(), shortcuts })
     }
 
-    /// Returns the command that steps the playhead. Shift stops at each request in a bracket.
+    /// Returns the command that steps the playhead. With Shift, the playhead also stops at each of
+    /// the repeated requests that the timeline folds into a bracket.
     const fn step(&self, direction: Direction) -> Command {
         if self.shift { Command::StepThrough(direction) } else { Command::StepEvent(direction) }
     }

@@ -66,7 +66,8 @@ pub fn Page() -> Html {
     };
     use_lesson_focus(app);
     use_clicker(app, &context.dispatch);
-    // This must be the last effect: after a slow render, Yew yields before running effects.
+    // Dropping the guard lets the page report that it is idle, so this must be the last effect.
+    // Dropping it during the render is too early, because Yew may yield before running effects.
     use_effect(move || drop(render_guard));
     let body = match (app.settings.is_embedded(), app.panels.layout.presenting) {
         _ if let Some(open_lesson) = app.lesson() => lesson::lesson(app, open_lesson, &context),

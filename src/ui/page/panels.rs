@@ -57,12 +57,12 @@ pub(super) fn run_header(app: &App, context: &PageContext) -> Html {
 
 pub(super) fn stage(app: &App, context: &PageContext) -> Html {
     let (shown, settings) = (app.shown(), app.settings);
-    // During a gesture, the run from before the gesture is outlined.
     let compared = (*context.compared).as_ref().map(|other| other.run.clone());
     let help = app.panels.layout.update(|panels| panels.help = true);
     let limit =
         context.explorer.design.as_ref().and_then(|design| pause_limit(design, app.scenario()));
     let limit = limit.and_then(|(at, duration)| Some((Selection::Pause(at).item()?, duration)));
+    // Outline the comparison run if there is one, or else the run from before the current gesture.
     let outlined =
         compared.or_else(|| app.document.is_previewing().then(|| context.committed.clone()));
     html! {
@@ -91,7 +91,7 @@ pub(super) fn lower_panels(lower_panels: &LowerPanelsProps) -> Html {
 
 /// Renders the event at the playhead.
 pub(super) fn event_line(app: &App, committed: &Shared<Run>) -> Html {
-    // Listing a long run's events is slow, so defer it until the gesture ends.
+    // Listing a long run's events is slow, so use the committed run until the gesture ends.
     let run = app.shown().run();
     let is_long = run.trace.records.len() > 500;
     let run = if is_long { committed.clone() } else { run.clone() };

@@ -26,7 +26,7 @@ pub(super) fn use_store() -> (Shared<App>, Callback<Command>, Option<Pending>) {
 
 /// Applies a command and saves the result right away, because rendering can be delayed or panic.
 fn execute(previous: &App, command: Command) -> Shared<App> {
-    // After Back or Forward, the browser is already on the right entry.
+    // After Back or Forward, the browser is already on the right history entry, so do not push one.
     let traversal = matches!(command, Command::OpenDraft(_)).then_some(Navigation::Replace);
     let mut app = previous.clone();
     app.apply(command);

@@ -16,7 +16,8 @@ pub(crate) fn verdict(run: &Shared<Run>) -> Html {
 /// Renders the verdict sentence and the longest period of unavailability.
 pub(crate) fn outcome(run: &Shared<Run>) -> Html {
     let downtime = run.report.metrics.longest_unavailable;
-    // A leader without a majority may still answer reads from its lease.
+    // Do not say that a group could not work: a leader without a majority may still serve reads
+    // under its lease.
     let subject = match run.report.history.group {
         Some(_) => "No leader heard from a majority",
         None => "No client could work",
@@ -119,7 +120,7 @@ fn resource_contents(run: &Run) -> impl Iterator<Item = Html> + '_ {
 
 /// Renders a one-sentence verdict for an alternative run.
 pub(crate) fn alternative_verdict(condition: &str, testid: &'static str, other: &Run) -> Html {
-    // A run that serves no reads is safe but unavailable.
+    // A run that answers none of its reads is safe but unavailable, so show it as degraded.
     let reads = other.report.history.group.iter().flat_map(|group| group.reads());
     let all_unanswered =
         reads.map(|read| read.completed_at.is_none()).reduce(|all, unanswered| all && unanswered);

@@ -49,7 +49,7 @@ struct Range {
     step: Option<Duration>,
 }
 
-/// A limit that keeps a tiny step from running for hours.
+/// The maximum number of runs. Without a limit, a sweep with a tiny step could take hours.
 const MAX_RUNS: usize = 100_000;
 /// The maximum numbers of columns and rows if no step is given. A table must fit in a terminal.
 const TABLE_SIZE: [u64; 2] = [12, 24];
@@ -71,7 +71,7 @@ struct Grid {
     /// The scenario's own value of each parameter.
     original: Vec<Option<Duration>>,
     columns: Vec<Duration>,
-    /// A single placeholder if there is no second parameter.
+    /// The values of the second parameter, or a single placeholder if there is only one parameter.
     rows: Vec<Duration>,
     /// The outcomes in row-major order.
     outcomes: Vec<SweepOutcome>,

@@ -27,7 +27,7 @@ fn relative_links_resolve() {
     }
 }
 
-/// ARCHITECTURE.md's table names only files that exist, and every module of `src`.
+/// The tables in ARCHITECTURE.md must list only paths that exist, and cover every module of `src`.
 #[test]
 fn architecture_table_matches_the_source_tree() {
     let text = files::read("ARCHITECTURE.md");

@@ -43,7 +43,7 @@ impl LockClient {
     }
 }
 
-// Once the lock is granted, a connection error means that it is lost.
+// The lock ends with its connection, so after a grant, a connection error counts as a lost lock.
 impl Client for LockClient {
     fn acquire(&mut self, _: Duration) -> Result<Acquisition> {
         self.session.matches_row("SELECT pg_advisory_lock(1)", &[])?;

@@ -34,7 +34,7 @@ pub const SYSTEM: System = System {
     inject: |addresses, _| Ok(connect(&addresses[0])?.batch_execute("DELETE FROM lease")?),
 };
 
-/// Returns the path of a server binary. Debian installs them in versioned directories, off `PATH`.
+/// Returns the path of a server binary, which Debian installs in a versioned directory off `PATH`.
 fn binary_path(name: &str) -> Result<String> {
     let mut versions: Vec<_> = std::fs::read_dir("/usr/lib/postgresql")?
         .filter_map(|entry| Some(entry.ok()?.path()))

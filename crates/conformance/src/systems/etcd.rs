@@ -1,5 +1,5 @@
 //! etcd over its HTTP gateway. As in `clientv3/concurrency`, each client attaches a key to its
-//! lease. The key's creation revision is both its queue position and its token.
+//! lease. The key's creation revision is both the client's queue position and its token.
 
 use std::path::Path;
 use std::time::{Duration, Instant};

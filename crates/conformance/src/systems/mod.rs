@@ -33,8 +33,8 @@ pub struct System {
     pub leader: fn(&[String]) -> Result<usize>,
     /// Creates a client with the given name.
     pub connect: fn(&[String], &str, &Service) -> Box<dyn Client>,
-    /// Injects the named fault. `evict` deletes the holder's key, `failover` promotes a replica,
-    /// and the others also delete the token counter.
+    /// Injects the named fault. `failover` promotes a replica. The other faults delete the holder's
+    /// lock, which in some systems also resets the token counter.
     pub inject: fn(&[String], &str) -> Result<()>,
 }
 
@@ -63,7 +63,9 @@ pub enum Acquisition {
     Denied,
 }
 
-/// Sends the same requests as the system's standard client library. An error means no response.
+/// A lock client that sends the same requests as the system's standard client library.
+///
+/// Methods return an error if no usable response arrives. A denial is not an error.
 pub trait Client {
     /// Requests the lock, or polls a queued request. May block until the lock is granted.
     fn acquire(&mut self, ttl: Duration) -> Result<Acquisition>;

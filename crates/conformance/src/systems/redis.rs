@@ -72,7 +72,8 @@ fn replication_info(server: &mut Connection) -> Result<String> {
     Ok(cmd("INFO").arg("replication").query(server)?)
 }
 
-/// Succeeds once a replica has synced, and then disconnects it to simulate replication lag.
+/// Succeeds if the server is a primary or a replica that has synced. A synced replica is then
+/// disconnected from its primary to simulate replication lag.
 fn is_ready(address: &str) -> Result<()> {
     const CLOSED_PORT: u16 = 1;
     let mut server = connect(address)?;

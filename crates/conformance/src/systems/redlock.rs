@@ -29,7 +29,8 @@ pub(super) const SYSTEM: System = System {
     ..REDIS
 };
 
-/// A child process that runs the library. It shares the client's process group and pauses with it.
+/// A child process that runs the library. It shares the client's process group, so pausing the
+/// client also pauses the library.
 #[derive(Debug)]
 struct Library {
     process: Child,

@@ -38,7 +38,7 @@ fn plan(json: &str) -> Plan {
     compile(&document.scenario).expect("a valid scenario").plan
 }
 
-/// Runs the paused holder in four ways.
+/// Times `paused-holder` in the hand-written loop and in the simulator with three observers.
 fn paused_holder(c: &mut Criterion) {
     let plan = plan(PAUSED_HOLDER);
     let mut group = c.benchmark_group("flagship");

@@ -76,7 +76,8 @@ impl Acquisition {
         self.was_denied = false;
     }
 
-    /// Records a failed attempt and releases any independent nodes that accepted it.
+    /// Records a failed attempt. If the service has independent nodes, as in Redlock, tells them
+    /// to undo the attempt, because some may have accepted it.
     pub(super) fn fail(&mut self, cx: &mut Context<'_>, request: &Request) {
         self.was_denied = true;
         if cx.settings.fanout > 1 {

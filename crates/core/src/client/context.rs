@@ -29,13 +29,13 @@ pub(crate) struct Wiring {
     pub(crate) me: ProcessId,
     /// The lock service node or Raft replica that the client connects to.
     pub(crate) service: ProcessId,
-    /// The other resources have consecutive ids.
+    /// The address of the first resource. The other resources have consecutive ids.
     pub(crate) first_resource: ProcessId,
     pub(crate) resource_count: u8,
 }
 
 impl Wiring {
-    /// Returns the address of a resource. The id after the last one denotes the Raft register.
+    /// Returns the address of a resource. The id `resource_count` denotes the Raft register.
     pub(super) fn resource(&self, resource: ResourceId) -> ProcessId {
         if resource.0 == self.resource_count {
             return self.service;
@@ -73,7 +73,7 @@ impl<'a> Context<'a> {
         self.out.push(Effect::Note(note));
     }
 
-    /// Sends a message. If the lock service has independent nodes, a message to it goes to all.
+    /// Sends a message. A message to a lock service with independent nodes goes to every node.
     #[inline]
     pub(super) fn send(
         &mut self,

@@ -15,12 +15,13 @@ use crate::protocol::{
 };
 use crate::time::LocalTime;
 
-/// The latest grant. It outlives the client's belief in it, because late requests still carry it.
+/// The latest grant. It is kept after the client stops believing that it holds the lock, because
+/// later requests still carry the grant's id and token.
 #[derive(Clone, Copy, Debug)]
 struct HeldGrant {
     grant: GrantId,
     token: Option<FencingToken>,
-    /// On the deadline clock. `None` if the lease never expires.
+    /// The end of the lease on the client's deadline clock, or `None` if there is no deadline.
     deadline: Option<LocalTime>,
     is_believed: bool,
     /// Whether the service has confirmed the release.
@@ -118,7 +119,8 @@ impl Lease {
         }
     }
 
-    /// Starts the deadline timer, if it counts from the first attempt to renew.
+    /// Marks the start of a renewal. With [`CountedFrom::Renewal`], the first attempt since the
+    /// last success starts the deadline timer.
     pub(super) fn start_renewal(&mut self, cx: &mut Context<'_>) {
         let settings = &cx.lease().deadline;
         let is_first = !mem::replace(&mut self.is_renewing, true);
@@ -161,7 +163,8 @@ impl Lease {
         }
     }
 
-    /// Forgets everything except a persisted, unexpired lease. Returns whether there is one.
+    /// Forgets everything after a crash, except a persisted, unexpired lease. Returns whether a
+    /// lease was restored.
     pub(super) fn recover(&mut self, cx: &mut Context<'_>) -> bool {
         let is_persisted = cx.lease().loss.after_restart == AfterRestart::Believe;
         self.held = self.held.filter(|held| {
@@ -178,7 +181,8 @@ impl Lease {
         self.is_restored
     }
 
-    /// Returns `true` once if a restored lease makes an acquire unnecessary.
+    /// Returns whether a restored lease makes an acquire step unnecessary. Only the first call
+    /// after a restart can return `true`.
     pub(super) fn take_restored(&mut self) -> bool {
         mem::take(&mut self.is_restored) && self.held.is_some_and(|held| held.is_believed)
     }
@@ -197,7 +201,7 @@ impl Lease {
         }
     }
 
-    /// Returns whether the service has turned out to store only a lock record.
+    /// Returns whether the service has responded with a lock record, leaving expiry to its clients.
     pub(super) const fn uses_record(&self) -> bool {
         self.observed.is_some()
     }

@@ -45,7 +45,7 @@ pub(super) struct Program {
     is_busy: bool,
     restarts_after_step: bool,
     request: Option<Request>,
-    /// An index into [`Settings::pinned_pauses`].
+    /// The index in [`Settings::pinned_pauses`] of the next pause to start.
     next_pin: u16,
     /// The number of attempts so far, by step.
     attempts: Vec<u16>,
@@ -176,8 +176,8 @@ impl Program {
         cx.cancel_timer(slot::STEP);
     }
 
-    /// Returns whether the current step runs to completion after losing the lease. An acquire never
-    /// does.
+    /// Returns whether the current step must run to completion after the client loses its lease.
+    /// An acquire step is always canceled instead.
     pub(super) fn must_finish_step(&self, cx: &Context<'_>) -> bool {
         let is_acquire =
             matches!(self.op(cx), Some(OpKind::Acquire { .. } | OpKind::TryAcquire { .. }));

@@ -8,7 +8,7 @@ use crate::kernel::{Thread, When};
 use crate::protocol::{CountedFrom, MessageName, Payload, RenewedBy, RenewsUntil, RequestKind};
 use crate::time::LocalTime;
 
-/// The schedule of renewals and the outstanding one. Times are on the monotonic clock.
+/// The renewal schedule and the outstanding renewal request. Times are on the monotonic clock.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Renewal {
     is_active: bool,
@@ -66,14 +66,14 @@ impl Renewal {
         self.worker_due.is_some_and(|due| due <= cx.now.monotonic)
     }
 
-    /// Sets a timer for the worker's next renewal once it has no steps left.
+    /// Sets a timer for the worker's next renewal, since there are no steps left to trigger it.
     pub(super) fn handle_idle(&self, cx: &mut Context<'_>) {
         if let Some(due) = self.worker_due {
             cx.set_timer(slot::RENEW, Thread::Worker, When::Monotonic(due.max(cx.now.monotonic)));
         }
     }
 
-    /// Sends a renewal unless one is outstanding. Without a `payload`, the loop ends.
+    /// Sends a renewal unless one is outstanding. Stops renewing if `payload` is `None`.
     pub(super) fn renew(
         &mut self,
         cx: &mut Context<'_>,
@@ -113,7 +113,8 @@ impl Renewal {
         response: MessageName,
     ) -> Option<&mut Request> {
         let request = self.request.as_mut()?;
-        // With pipelined renewals any response will do, unless the send time matters.
+        // With a renewal timeout, several renewals can be in flight. A response to any of them
+        // will do if the deadline counts from the response, because the send time is not needed.
         let accepts_any = response.kind == RequestKind::Renew
             && cx.lease().retry.renewal_timeout.is_some()
             && cx.lease().deadline.counted_from == CountedFrom::Reply;

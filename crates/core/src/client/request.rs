@@ -12,7 +12,7 @@ pub(super) struct Request {
     pub(super) name: MessageName,
     /// The time of the latest attempt.
     pub(super) sent_at: Readings,
-    /// Greater than one only for a request to several resources.
+    /// The number of responses still expected. Exceeds 1 only for a request to several resources.
     pub(super) responses_left: u8,
     retries_left: u16,
     votes: Votes,
@@ -23,7 +23,7 @@ pub(super) struct Request {
 struct Votes {
     yes_count: u8,
     no_count: u8,
-    /// Carried by the vote that completes the quorum, and by all later ones.
+    /// The grant, once known. Nodes include it in their votes only after a quorum has accepted.
     grant: Option<GrantId>,
 }
 

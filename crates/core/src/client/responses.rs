@@ -147,7 +147,7 @@ impl Client {
         }
     }
 
-    /// Completes the current step, or takes its `else` branch if it failed.
+    /// Completes the current step, or takes its `else` branch if the step failed.
     fn finish_step(&mut self, cx: &mut Context<'_>, succeeded: bool) {
         if !self.program.is_busy() {
             // The response revealed a loss, which canceled the step.

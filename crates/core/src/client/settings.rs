@@ -35,9 +35,9 @@ pub struct Settings {
 pub struct Op {
     /// The action to perform.
     pub kind: OpKind,
-    /// The 1-based number in its message names (`write#2`), or 0 if it sends nothing.
+    /// The 1-based number in the operation's message names (`write#2`), or 0 if it sends nothing.
     pub(crate) n: u16,
-    /// The index of the top-level scenario step that it was compiled from.
+    /// The index of the top-level scenario step that this operation was compiled from.
     pub(crate) source: u16,
 }
 

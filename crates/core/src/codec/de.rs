@@ -1,4 +1,5 @@
-//! The strict deserializer. All types share it, so each derive is instantiated only once.
+//! The strict deserializer. All scenario types share it, so each derived `Deserialize`
+//! implementation is monomorphized only once.
 
 use std::{fmt, iter, slice, vec};
 
@@ -11,7 +12,7 @@ use super::{FLATTEN, describe_value, quoted_list, unknown};
 type Keys = &'static [&'static str];
 type Result<T> = std::result::Result<T, Error>;
 
-/// Deserializes a type of the format, stopping at the first error.
+/// Deserializes a value of the scenario format, stopping at the first error.
 pub(crate) fn from_value<T: DeserializeOwned>(value: &Value) -> Result<T> {
     T::deserialize(Deserializer::new(value))
 }
@@ -72,7 +73,8 @@ struct Deserializer<'a> {
     is_field: bool,
     /// For a flattened field, the keys of the enclosing struct.
     siblings: Keys,
-    /// Whether the value is the content of a variant. serde reads struct variants as maps.
+    /// Whether the value is the content of an enum variant. serde reads a struct variant as a map,
+    /// so this flag is needed to treat the map's entries as struct fields.
     is_variant: bool,
 }
 
@@ -85,8 +87,8 @@ impl<'a> Deserializer<'a> {
         Error::custom(format!("must be {description} (found {})", describe_value(self.value)))
     }
 
-    /// Returns the entries named in `fields`, in that order, and then all others. If one field is
-    /// flattened, it receives the others.
+    /// Returns the entries named in `fields`, in that order, followed by the remaining entries.
+    /// If there is a flattened field, the remaining entries go to that field instead.
     fn entries(self, fields: Keys) -> Result<Entries<'a>> {
         let object = self.value.as_object().ok_or_else(|| self.expected("an object"))?;
         let mut entries = Vec::new();

@@ -26,7 +26,7 @@ pub(crate) use message::{describe_value, one_of, quoted, quoted_list, unknown};
 /// The name of a field whose keys appear directly in the enclosing object.
 pub(crate) const FLATTEN: &str = "$flatten";
 
-/// Serializes a type of the format.
+/// Serializes a value of the scenario format, inlining its [`FLATTEN`] fields.
 pub(crate) fn to_value(value: &impl Serialize) -> Value {
     let mut value = serde_json::to_value(value).expect("the format has only string keys");
     flatten(&mut value);

@@ -71,13 +71,13 @@ pub(super) struct Blocked {
 
 /// The role that a scenario's own pauses and faults play in its harm.
 pub(super) enum Cause {
-    /// The same harm occurs without them. Holds the summary of the fault-free run.
+    /// The fault-free run does the same harm. Contains that run's summary.
     Design(String),
-    /// A different harm occurs without them. Holds the summary of the fault-free run.
+    /// The fault-free run does a different harm. Contains that run's summary.
     OtherHarm(String),
-    /// The harm needs both them and the clock drift of the named replicas.
+    /// The harm needs both the scenario's faults and the clock drift of the named replicas.
     FaultsAndDrift(Vec<String>),
-    /// They alone cause it.
+    /// The scenario's pauses and faults alone cause the harm.
     Faults,
 }
 
@@ -113,7 +113,7 @@ impl Search {
 
     /// Returns the answer so far.
     pub(super) fn answer(&self) -> Answer {
-        // Pauses that barely outlast a lease say little about its safety.
+        // If the injected pauses barely outlast the lease, finding no harm proves little.
         let is_too_short = self
             .original()
             .strategy
@@ -169,7 +169,7 @@ impl Search {
         }
     }
 
-    /// Finds the cause of the scenario's harm by rerunning it without each suspect.
+    /// Finds the cause of the harm by running the scenario without its faults, then without drift.
     fn cause(&self, example: &Counterexample) -> Cause {
         let fault_free = self.harness(Baseline::FaultFree);
         let summary = || {

@@ -25,8 +25,9 @@ impl Counterexample {
     /// rarity, the number of new faults, then their size. Removing the scenario's own faults counts
     /// as one change.
     ///
-    /// Extending a pause therefore beats adding one, however short. If two events coincide, a
-    /// one-microsecond pause can reorder them, but that explains nothing.
+    /// Extending an existing pause therefore ranks as nearer than adding even a tiny new pause.
+    /// That is deliberate: a one-microsecond pause can reorder two simultaneous events, but such a
+    /// counterexample teaches the user nothing.
     pub(super) fn distance(&self) -> (usize, u8, usize, Duration, &[Move]) {
         let change_count = self.moves.len() + self.baseline as usize;
         let rarity = self.moves.iter().map(Move::rarity).sum();
@@ -51,7 +52,7 @@ impl Counterexample {
             let Some(duration) = self.moves[index].duration().map(Duration::micros) else {
                 continue;
             };
-            // Shrink an existing pause toward its original duration, and anything else toward zero.
+            // Shrink an existing pause toward its original duration, and anything else toward 1 ms.
             let target = match self.moves[index] {
                 Move::Resize { original, .. } => original.micros(),
                 _ => MILLISECOND.min(duration),

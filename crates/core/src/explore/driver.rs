@@ -35,7 +35,8 @@ pub struct Explorer {
 pub enum Phase {
     /// Searching schedules with one move.
     Singles,
-    /// Removing each safeguard of a provisionally protected design, to see whether it is needed.
+    /// Removing each safeguard in turn to see whether the design needs it. Applies only to a
+    /// provisional search in which single moves left the design protected.
     Safeguards,
     /// Searching schedules with two moves, because no single move does harm.
     Pairs,
@@ -145,7 +146,7 @@ impl Explorer {
             Phase::Pairs => {
                 self.merge_shards();
                 if self.search.answer() != Answer::Protected {
-                    // The safeguards, if any, turned out to be insufficient.
+                    // Safeguard trials explain why a design is protected, so they no longer apply.
                     self.trials.clear();
                 }
                 if remedies {

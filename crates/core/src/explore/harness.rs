@@ -45,7 +45,7 @@ struct Snapshot {
 }
 
 impl Harness {
-    /// Compiles the scenario and extends it until every client can finish.
+    /// Compiles the scenario and postpones its end so that every client has time to finish.
     pub(super) fn new(scenario: Scenario) -> Result<Self, Errors> {
         let mut plan = compile(&scenario)?.plan;
         let end = plan.until();
@@ -107,7 +107,7 @@ impl Harness {
         scenario
     }
 
-    /// Runs a variation of the scenario until every client can finish.
+    /// Runs a variation of the scenario long enough for every client to finish.
     pub(super) fn report(&self, variation: &Scenario) -> Option<Report> {
         let mut plan = compile(variation).ok()?.plan;
         plan.kernel.until = self.snapshot.until;

@@ -53,7 +53,7 @@ impl Cell {
 /// Runs the scenario once per cell and returns the outcomes row by row, shortest duration first.
 ///
 /// `max_x` is the largest start time or TTL, and `max_y` the longest pause or delay. Returns `None`
-/// if the pause does not exist.
+/// if the target pause does not exist, or if the target is `Writes` and the scenario is invalid.
 pub fn safety_map(
     scenario: &Scenario,
     target: &MapTarget,

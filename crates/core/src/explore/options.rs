@@ -21,7 +21,7 @@ pub struct Options {
     /// Whether to evaluate remedies for a harmful or blocked design. On by default.
     pub remedies: bool,
     /// Whether to answer from single moves, and revise the answer only if the search of pairs is
-    /// conclusive. This also lists the safeguards of a protected design.
+    /// conclusive. A provisional search also lists the safeguards of a protected design.
     pub provisional: bool,
     /// The limit on the work done.
     pub budget: Budget,
@@ -97,7 +97,7 @@ impl Options {
     }
 }
 
-/// Returns a pause duration that outlasts every duration that matters in the scenario.
+/// Returns a duration that outlasts the scenario's leases, pauses, delays and retention times.
 fn default_max_duration(scenario: &Scenario, plan: &Plan) -> Duration {
     const WITHOUT_TTL: Duration = Duration::from_seconds(30);
     let Strategy { time_scale, checks_progress, .. } = Strategy::from_plan(plan);

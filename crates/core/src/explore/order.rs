@@ -19,7 +19,8 @@ use crate::trace::{Record, RecordKind, Role, RunInfo};
 #[derive(Debug, Default)]
 pub(super) struct EventOrder {
     lanes: Vec<Lane>,
-    /// Reads of local copies, and write responses. Their order decides whether a read is stale.
+    /// Reads of clients' cached copies, and responses to writes, across all clients. Their order
+    /// decides whether a read is stale.
     copies: Lane,
     client_count: usize,
     node_count: usize,
@@ -48,6 +49,7 @@ clone_in_place!(EventOrder {
 /// Timer slots per process, including its alarm.
 const SLOTS: usize = TIMER_SLOTS + 1;
 
+/// A sequence of events, usually at one process, with hashes of their order.
 #[derive(Debug, Default)]
 struct Lane {
     events: Vec<Event>,
@@ -111,11 +113,12 @@ impl EventOrder {
         self.lanes.iter().fold(self.leadership, |sum, lane| mix(sum, lane.outcome))
     }
 
-    /// Estimates how many microseconds a move can grow before the order changes, or returns `None`
-    /// if it never does.
+    /// Estimates how many microseconds a move can grow before the order changes. Returns `None` if
+    /// the order is not expected to change at all.
     ///
-    /// `longer` is the same run with the move extended by a microsecond, which reveals the events
-    /// that shift with it. The order changes when one of those reaches a fixed event.
+    /// `longer` is the same run with the move extended by a microsecond. Comparing the two runs
+    /// shows which events shift with the move and which are fixed. The order changes when a
+    /// shifting event reaches a fixed event.
     pub(super) fn slack(&self, longer: &Self) -> Option<u64> {
         let lane_slack = |(this, other): (&Lane, &Lane)| this.slack(other);
         let copies = [(&self.copies, &longer.copies)];
@@ -168,7 +171,8 @@ impl Lane {
     }
 
     fn slack(&self, longer: &Self) -> Option<u64> {
-        // Scan backward, tracking the next fixed event and the next one that is not read-only.
+        // Scan backward. `next` is the time of the next fixed event, and `next_change` is the time
+        // of the next fixed event that is not read-only.
         let (mut next, mut next_change) = (None, None);
         let mut slack = None;
         let is_same_event = |(event, later): &(&Event, &Event)| event.hash == later.hash;
@@ -214,7 +218,8 @@ impl Observer<Payload, Note> for EventOrder {
             lane.add_outcome(hash, effect);
         }
         match record.kind {
-            // A write is judged by who holds the lease at that instant.
+            // Whether a write is stale depends on who holds the lease at that instant, so the
+            // decision must also be ordered against the coordinator's events.
             RecordKind::Note { note: Note::Decided(_), .. } => {
                 // Any node may have recorded the grant.
                 let lane_count = if self.is_raft { 1 } else { self.node_count };
@@ -236,7 +241,8 @@ impl Observer<Payload, Note> for EventOrder {
     }
 }
 
-/// Returns whether a record is a role change, a crash, a restart or a resource's decision.
+/// Returns whether a record is a role change, a leader transfer, a crash, a restart or a resource's
+/// decision.
 fn changes_roles(kind: &RecordKind) -> bool {
     match kind {
         RecordKind::Note { note: Note::Raft(note), .. } => {
@@ -259,11 +265,11 @@ fn is_first_request(role: Role, kind: &RecordKind) -> bool {
     }
 }
 
-/// Returns a record's time-independent hash and its effect, or `None` if another record implies it.
+/// Returns a record's time-independent hash and its effect, or `None` if the record is redundant.
 fn classify(role: Role, kind: &RecordKind) -> Option<(u64, Effect)> {
     let mut hasher = Mixer(0);
     let effect = match *kind {
-        // Servers only send responses.
+        // A server sends a message only in reaction to an event that has its own record.
         RecordKind::Sent { .. } if role != Role::Client => return None,
         RecordKind::Sent { label, arrives_at, .. } => {
             (1_u8, label, arrives_at.is_none()).hash(&mut hasher);
@@ -308,10 +314,10 @@ fn classify(role: Role, kind: &RecordKind) -> Option<(u64, Effect)> {
 
 fn message_effect(role: Role, label: Label) -> Effect {
     match (role, MessageName::from_label(label).kind) {
-        // The client's reaction has its own record.
+        // If the message changes the client's state, a separate record shows the change.
         (Role::Client, _) => Effect::Deferred,
         (_, RequestKind::Peer | RequestKind::FenceOut) => Effect::Mutating,
-        // The server's reaction also has its own record.
+        // Likewise, a separate record shows any change to the server's state.
         _ => Effect::ReadOnly,
     }
 }
@@ -336,10 +342,10 @@ const fn mix(this: u64, other: u64) -> u64 {
     mixed ^ mixed >> 32
 }
 
-/// A fast hasher for values that are never stored.
+/// A fast hasher. Its hashes are never persisted, so the algorithm is free to change.
 ///
-/// Every event of every run is hashed, so this uses one multiplication per integer, where the
-/// FNV-1a of trace fingerprints uses one per byte.
+/// Every event of every run is hashed, so speed matters. `Mixer` multiplies once per integer,
+/// whereas FNV-1a, which trace fingerprints use, multiplies once per byte.
 struct Mixer(u64);
 
 impl Hasher for Mixer {

@@ -48,8 +48,8 @@ impl InjectionPoints {
 
     /// Removes redundant points.
     ///
-    /// A waiting client may retry a thousand times, and nothing changes between denials. This keeps
-    /// its first attempt, its last attempt, and one per `interval` in between.
+    /// A waiting client may retry a thousand times, and nothing changes between denials. Only the
+    /// first attempt, the last attempt, and one attempt per `interval` in between are kept.
     pub(super) fn prune(&mut self, interval: Duration) {
         let mut kept: Vec<MessageName> = Vec::new();
         let mut last_kept: Option<(MessageName, Instant)> = None;
@@ -125,7 +125,8 @@ impl Observer<Payload, Note> for InjectionPoints {
                     RaftNote::RoleChanged { role: ReplicaRole::Leader, .. } => {
                         self.leaders.push((process, at));
                     }
-                    // Each replica's last heartbeat decides whether it grants its vote.
+                    // Whether a replica grants its vote depends on when it last received a
+                    // heartbeat, so those times are injection points too.
                     RaftNote::RoleChanged { role: ReplicaRole::Candidate, .. } => {
                         let last_heartbeat = (0..).map(ProcessId).zip(&mut self.last_heartbeat);
                         let last = last_heartbeat

@@ -221,8 +221,8 @@ impl Starved {
     }
 }
 
-/// Returns a run's first harm. If one write does several kinds, the most specific wins: a lost
-/// update over a stale write.
+/// Returns a run's first harm. If one write does several kinds of harm, returns the most specific:
+/// for example, a lost update rather than a stale write.
 fn first_harm(monitors: &Monitors) -> Option<RawFinding> {
     // Monitors do not report findings in time order.
     let first = monitors.harms().min_by_key(|finding| finding.at)?;

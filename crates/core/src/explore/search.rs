@@ -21,7 +21,7 @@ use crate::time::{Duration, Instant};
 pub(super) enum Baseline {
     /// The scenario as written.
     Original = 0,
-    /// The scenario without its own pauses and faults, which can mask a weakness.
+    /// The scenario without its own pauses and faults, since they can mask a weakness.
     FaultFree = 1,
 }
 
@@ -70,7 +70,8 @@ enum Stage {
 struct Seed {
     baseline: Baseline,
     first: Move,
-    /// The move's start. By symmetry, the second move need not start any earlier.
+    /// The start of the first move. The second move need not start earlier, because that would
+    /// give the same pair in the opposite order.
     from: Instant,
 }
 

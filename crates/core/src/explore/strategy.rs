@@ -15,7 +15,8 @@ pub(super) struct Strategy {
     /// Whether clients wait for each other. If so, the search crashes clients, waits for recovery
     /// from every fault, and reports clients that never get their turn.
     pub(super) checks_progress: bool,
-    /// Whether the latest of several equivalent moves starts a pair, instead of the earliest.
+    /// Whether the first move of a pair is the latest of several equivalent moves, rather than the
+    /// earliest.
     pub(super) prefers_late_seeds: bool,
 }
 
@@ -36,7 +37,8 @@ impl Strategy {
                 // predict where the outcome changes.
                 grid_step: Some((group.heartbeat.micros() / 2).max(1)),
                 checks_progress: false,
-                // A group recovers, so faults just before a request are the most dangerous.
+                // A group recovers from a fault over time, so faults just before a request are the
+                // most dangerous.
                 prefers_late_seeds: true,
             },
         }

@@ -19,7 +19,8 @@ pub(super) struct Sweep {
     current_order: EventOrder,
     /// The previous run's signature, when sweeping on a grid.
     last_signature: Option<u64>,
-    /// The shortest duration known to change the order, with its result. It usually comes next.
+    /// The shortest duration known to change the order, with its result. The sweep usually visits
+    /// that duration next, so keeping the result saves a run.
     lookahead: Option<(u64, RunSummary)>,
     lookahead_order: EventOrder,
 }
@@ -37,7 +38,7 @@ impl Sweep {
         }
     }
 
-    /// Runs the moves in `prefix` plus the next duration that changes the event order.
+    /// Runs `prefix` plus the family's move, at the next duration that changes the event order.
     pub(super) fn next(
         &mut self,
         runner: &mut Runner,
@@ -127,7 +128,8 @@ fn last_with_same_order(mut low: u64, guess: u64, is_same: &mut dyn FnMut(u64) -
     if low >= guess || is_same(guess) {
         return guess.max(low);
     }
-    // The guess is usually off by one, because two events coincide there.
+    // Two events coincide at `guess` and may already have swapped, so the answer is usually
+    // `guess - 1`. Try that before bisecting.
     let mut high = guess;
     let mut middle = guess - 1;
     while middle > low {

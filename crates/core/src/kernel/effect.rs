@@ -82,7 +82,7 @@ pub(crate) enum Wake<P> {
     },
     /// The wall clock was stepped. Delivered even while the process is paused or down.
     ClockStepped,
-    /// The process crashed. It should only record the consequences.
+    /// The process crashed. Its handler should only record the consequences of the crash.
     Crashed,
     /// The process restarted after a crash.
     Restarted,

@@ -19,7 +19,7 @@ pub(crate) enum When {
     Wall(LocalTime),
     /// True time reaches this instant. Only for times that a scenario specifies.
     True(Instant),
-    /// The worker thread has run for this long, not counting pauses.
+    /// The worker thread has run for this long, not counting pauses (a "CPU timer").
     Running(Duration),
 }
 
@@ -35,14 +35,15 @@ pub struct Readings {
 /// The state of a timer slot.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Timer {
-    /// Queued events from other generations are stale.
+    /// Identifies the timer's latest queued event. Events with another generation are ignored.
     pub(crate) generation: u32,
-    /// The time of the queued event. Postponing a timer keeps that event, which requeues itself
-    /// when it comes up. This is cheaper, because most timeouts are reset long before they fire.
+    /// The time of the queued event. If the timer is postponed, that event stays in the queue and
+    /// is requeued when it comes up. Most timeouts are reset long before they fire, so this is
+    /// cheaper than queuing a new event on every reset.
     pub(crate) queued_for: Option<Instant>,
     /// The expected firing time, or `None` while the timer is waiting for its thread to resume.
     pub(crate) due: Option<Instant>,
-    /// Breaks ties in the order in which timers were set.
+    /// Makes timers that are due at the same instant fire in the order in which they were set.
     pub(crate) ordinal: u64,
     pub(crate) is_set: bool,
     pub(crate) when: When,
@@ -69,7 +70,8 @@ impl Timer {
 /// The state of one process.
 #[derive(Clone, Debug)]
 pub(crate) struct Process {
-    /// The number of crashes. Events from earlier epochs are dropped.
+    /// The number of crashes so far. Steps and deferred messages carry this count, so that the
+    /// kernel can drop those from before the last crash. Unrelated to the monitors' epochs.
     pub(crate) epoch: u16,
     pub(crate) is_down: bool,
     /// See [`ProcessSetup::hosted_by`].
@@ -85,6 +87,7 @@ pub(crate) struct Process {
     pub(crate) wall_offset: i64,
     /// The total duration in microseconds of all suspensions before `last_suspension`.
     suspended_before: u64,
+    /// The start and end of the latest suspension (a pause that stops the monotonic clock).
     last_suspension: (Instant, Instant),
     pub(crate) timers: [Timer; TIMER_SLOTS],
     pub(crate) alarm: Timer,
@@ -296,7 +299,8 @@ impl Process {
         self.throttles.remove_ended(now);
     }
 
-    /// Cancels all timers after a crash. The alarm stays set, because it only serves the trace.
+    /// Cancels all timers after a crash. The alarm stays set, because its only purpose is to
+    /// record events in the trace, such as an expiry while the process is down.
     pub(crate) fn cancel_timers(&mut self) {
         for timer in &mut self.timers {
             timer.generation += 1;

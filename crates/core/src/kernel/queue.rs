@@ -52,9 +52,10 @@ const INSTANT_BITS: u32 = 42;
 const CLASS_BITS: u32 = 3;
 const ORDINAL_BITS: u32 = 38;
 
-/// The largest time that a key can hold, about 51 days. Later times are clamped to this value, and
-/// their events never fire. Otherwise, a clamped event would fire too early and be requeued
-/// forever.
+/// The largest time that a key can hold, about 51 days. Later times are clamped to this value.
+///
+/// Events at this time are never popped. If they were, a clamped timer would come up before it
+/// was due, be requeued at the same clamped time, and loop forever.
 const NEVER: Instant = Instant::from_micros((1 << INSTANT_BITS) - 1);
 
 impl Key {
@@ -198,7 +199,8 @@ impl Queue {
         self.insert(Entry { key, event });
     }
 
-    /// Adds a step. If the current event was deferred, the step inherits its original time.
+    /// Adds a program step. If the current event was deferred, the step counts as deferred too
+    /// and inherits that event's original time.
     pub(crate) fn push_step(&mut self, now: Instant, current: Option<Key>, event: Event) {
         match current {
             Some(key) if key.is_deferred() => {

@@ -1,4 +1,4 @@
-//! Stateless pseudorandom numbers, so that one draw never shifts another.
+//! Stateless pseudorandom numbers, so that an extra draw never changes the results of other draws.
 
 /// Returns output number `index`, counting from 0, of the SplitMix64 generator with this `seed`.
 pub(crate) const fn splitmix64(seed: u64, index: u64) -> u64 {

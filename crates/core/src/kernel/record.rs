@@ -63,7 +63,7 @@ pub enum RecordKind<P, N> {
         /// The end of the pause.
         until: Instant,
     },
-    /// A pause ended. An overlapping one may still be active.
+    /// A pause ended. An overlapping pause may still be active.
     PauseEnded {
         /// An index into [`Setup::pauses`](super::Setup::pauses).
         pause: u16,
@@ -103,7 +103,7 @@ pub enum RecordKind<P, N> {
 pub enum LossCause {
     /// The link was partitioned when the message was sent or when it arrived.
     Partition,
-    /// A message fault dropped it.
+    /// A message fault dropped the message.
     Dropped,
     /// The receiver had crashed.
     ReceiverDown,

@@ -33,13 +33,16 @@ pub struct Setup {
     pub faults: Vec<FaultSetup>,
     /// Faults of individual messages. Must be sorted by label; labels may repeat.
     pub message_faults: Vec<(Label, MessageFault)>,
-    /// Messages that keep their label over several hops, and the process at the far end.
+    /// Messages that keep their label over several hops, such as writes that a Raft leader
+    /// forwards. Each entry is a range of labels and the final destination of the request.
     pub(crate) relayed: Vec<(RangeInclusive<Label>, ProcessId)>,
 }
 
 impl Setup {
-    /// Returns whether a message's fault applies between two processes. It applies only once to a
-    /// relayed message: a drop on the first hop, a delay or duplicate on the hop at the far end.
+    /// Returns whether a message's fault applies on the given hop.
+    ///
+    /// A fault must affect a relayed message only once. A drop takes effect on the first hop. A
+    /// delay or duplicate applies only on the hop to or from the request's final destination.
     pub(crate) fn fault_applies(
         &self,
         label: Label,
@@ -60,7 +63,7 @@ pub struct ProcessSetup {
     pub(crate) offset: Offset,
     /// Steps of the wall clock, in order.
     pub(crate) clock_steps: Vec<(Instant, Offset)>,
-    /// A process that hosts this one, and whose pauses and crashes also affect it.
+    /// The process's host, if any. The host's pauses and crashes also affect the hosted process.
     pub(crate) hosted_by: Option<ProcessId>,
 }
 

@@ -1,4 +1,7 @@
-//! CPU throttling. A single throttle is computed in closed form; overlapping ones slice by slice.
+//! CPU throttling, in which a thread alternates between running (a "slice") and stalling.
+//!
+//! CPU time under a single throttle has a closed form. Overlapping throttles require iterating
+//! over the slices.
 
 use crate::kernel::{PauseSetup, Thread};
 use crate::time::{Duration, Instant};
@@ -42,7 +45,8 @@ impl Throttle {
     /// Returns the time at which the `remaining` CPU time, which must be positive, is used up.
     fn finishes_at(&self, now: Instant, remaining: Duration) -> Instant {
         let target = self.elapsed_cpu(now) + remaining.micros();
-        // Subtract one, because a slice includes its end.
+        // Count the slices that are followed by a stall. Work that ends exactly at the end of a
+        // slice does not wait for the next stall, hence the `- 1`.
         let slices = (target - 1) / self.run;
         let elapsed =
             Duration::from_micros(slices.saturating_mul(self.stall).saturating_add(target));
@@ -52,7 +56,8 @@ impl Throttle {
         self.until + remaining.saturating_sub(self.cpu_time(now, self.until))
     }
 
-    /// Returns the end of the current stall, if any. A slice includes its end.
+    /// Returns the end of the current stall, if any. At the instant a slice ends, the thread
+    /// still counts as running.
     fn stalled_until(&self, now: Instant) -> Option<Instant> {
         let elapsed = now.since(self.from).micros();
         if elapsed % self.period() <= self.run || now >= self.until {
@@ -143,7 +148,7 @@ impl Throttles {
         }
     }
 
-    /// Returns the worker's first throttle and whether it has more.
+    /// Returns the worker's first throttle, and whether other throttles also apply to the worker.
     fn for_worker(&self) -> (Option<&Throttle>, bool) {
         let mut throttles = self.0.iter().filter(|throttle| throttle.applies_to(Thread::Worker));
         (throttles.next(), throttles.next().is_some())
@@ -238,8 +243,8 @@ mod tests {
             throttle(0, 1000, 10, 90, Thread::Any),
             throttle(105, 200, 50, 50, Thread::Worker),
         ]);
-        // The first runs in [100, 110], [200, 210], [300, 310]; the second in [105, 155],
-        // [205, 255] and is over at 305.
+        // The first throttle allows [100, 110], [200, 210] and [300, 310]. The second allows
+        // [105, 155] and [205, 255], and ends at 305.
         assert_eq!(throttles.cpu_time(at(105), at(305)), micros(5 + 5));
         assert_eq!(throttles.finishes_at(at(105), micros(6)), at(206));
         assert_eq!(throttles.finishes_at(at(105), micros(11)), at(306));

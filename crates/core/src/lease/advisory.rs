@@ -95,7 +95,8 @@ impl Machine for AdvisoryLock {
                 self.close_holder(GrantEnd::AdminRelease, out);
                 self.serve_next(node, out);
             }
-            // A restart.
+            // The only other fault that reaches the state machine is a restart. Like a crash, it
+            // closes every connection.
             Wake::Fault { .. } | Wake::Crashed => {
                 self.close_holder(GrantEnd::Disconnected, out);
                 for waiter in self.queue.drain(..) {
@@ -156,7 +157,7 @@ impl AdvisoryLock {
                 self.end(GrantEnd::Release, out);
                 self.serve_next(node, out);
             }
-            // Any statement shows that the connection is open.
+            // The lock never expires, so a renewal only confirms that the connection still has it.
             Payload::Renew { grant, .. } => match own {
                 Some(_) => {
                     out.push(Effect::Note(Note::Renewed { grant }));
@@ -206,7 +207,7 @@ impl AdvisoryLock {
         Some(holder)
     }
 
-    /// Closes the holder's connection. A client that monitors it notices.
+    /// Closes the holder's connection, and notifies the holder if it is watching the lock.
     fn close_holder(&mut self, by: GrantEnd, out: &mut Effects) {
         if let Some(Holder { client, grant, .. }) = self.end(by, out).filter(|holder| holder.watch)
         {

@@ -33,7 +33,7 @@ impl Node<'_> {
         1 << (self.me.0 - self.settings.first_node.0)
     }
 
-    /// Records that this node accepted `attempt`. Returns the grant if a majority has.
+    /// Records that this node accepted `attempt`. Returns the grant once a majority has accepted.
     pub(super) fn record_vote(
         &self,
         attempt: Label,
@@ -56,7 +56,7 @@ impl Node<'_> {
             let grant = self.next_grant();
             (ballot.grant, ballot.holds) = (Some(grant), true);
             note_until(Note::Granted { grant, client, token: None }, until, out);
-            // The key may already have expired on an earlier node.
+            // The key may already have expired on a node that voted earlier.
             self.check_quorum(ballot, GrantEnd::Expiry, out);
         }
         ballot.grant

@@ -208,7 +208,8 @@ impl CasStore {
         self.row = Some(Row { ttl: ttl.map_or(Ttl::Never, Ttl::After), ..row });
         self.deleted = None;
         self.writes += 1;
-        // The note refers to the earliest possible takeover.
+        // Nothing expires on the server, so the note's expiry time is the earliest time at which
+        // another client could take over.
         note_until(note, ttl.map(|ttl| When::Monotonic(node.now.monotonic + ttl)), out);
     }
 
@@ -229,7 +230,8 @@ impl CasStore {
 
     fn apply_fault(&mut self, fault: &str, out: &mut Effects) {
         if fault == ADMIN_RELEASE.keyword {
-            // This version cannot collide with a message label.
+            // A version is normally the label of the request that wrote it. This write has no
+            // request, so use the write count, which cannot collide with a message label.
             self.free(Label(self.writes), GrantEnd::AdminRelease, out);
         } else if fault == DELETE_RECORD.keyword {
             self.end(GrantEnd::RecordDeleted, out);

@@ -140,12 +140,12 @@ impl Hooks for Consul {
     }
 
     fn on_new_leader(&self, server: &mut Sessions, node: &Node<'_>, out: &mut Effects) {
-        // The blocking query with which the holder watches its key fails.
+        // The holder watches its key with a blocking query, which fails when the leader changes.
         let holder = server.holder().map(|index| server.sessions[index]);
         if let Some(Session { watch: true, grant: Some(grant), requester, .. }) = holder {
             server.notify(requester, Payload::WatchFailed { grant }, out);
         }
-        // Replaying an invalidation starts its lock delay again.
+        // A restarted server replays past session invalidations, which restarts the lock delay.
         if server.replays_log && server.delayed_until.is_some() {
             server.delay_lock(node.now.monotonic, out);
         }

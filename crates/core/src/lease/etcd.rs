@@ -91,7 +91,8 @@ impl Hooks for WallClockExpiry {
         server.set_expiry_timer(out);
     }
 
-    /// A lease that comes up before its TTL has passed is checked again 7 s later.
+    /// After a forward clock step, the server may check a lease before its TTL has passed. It then
+    /// checks that lease again 7 s later.
     fn on_scan(&self, server: &mut Sessions, now: Readings) {
         // Just under 7 s, so that the scan at exactly 7 s finds the lease.
         const RETRY_INTERVAL: Duration = Duration::from_micros(6_999_999);

@@ -5,8 +5,8 @@
 //!
 //! Most systems share one of three state machines: `record` (the server checks an expiry time),
 //! `sessions` (the lock belongs to a session) and `cas_store` (clients decide when the lock has
-//! expired). They configure it with `Rules`, and implement `Hooks` for behavior that only they
-//! have.
+//! expired). A system configures its state machine with `Rules`, and implements `Hooks` for any
+//! behavior of its own.
 
 mod ballots;
 mod cas_store;

@@ -25,12 +25,12 @@ pub(crate) trait Machine: fmt::Debug + Send + CloneMachine {
     /// Called when a resource in the service's own store accepts a write.
     fn store_changed(&mut self) {}
 
-    /// Returns the TTL granted to a client that requests the given one.
+    /// Returns the TTL that the service grants when a client asks for `requested`.
     fn granted_ttl(&self, _: &Settings, requested: Ttl) -> Ttl {
         requested
     }
 
-    /// Returns the longest time that a silent holder can keep the lock if the service is healthy.
+    /// Returns the longest time a healthy service lets a holder keep the lock without renewing.
     fn failover_time(&self, _: &Settings, ttl: Duration) -> Duration {
         ttl
     }
@@ -64,7 +64,7 @@ pub struct Settings {
     pub first_node: ProcessId,
     /// The number of nodes.
     pub node_count: u8,
-    /// The values of the system-specific settings, in the order of their description.
+    /// The values of the system-specific settings, in the order in which the system lists them.
     pub values: Vec<Value>,
     /// The keyword of each service fault, with its index in
     /// [`Setup::faults`](crate::kernel::Setup::faults).
@@ -136,13 +136,13 @@ impl Requester {
     }
 }
 
-/// Sends an unsolicited event to a client. `n` numbers the message.
+/// Sends an unsolicited event to a client. `n` is the number in the message's name.
 pub(super) fn notify_client(client: ProcessId, n: u16, payload: Payload, out: &mut Effects) {
     let label = MessageName::new(client, RequestKind::Event, n).label();
     out.push(Effect::Send { to: client, thread: Thread::Any, label, payload });
 }
 
-/// Records a note that holds until the given time, or indefinitely.
+/// Adds `note` to the trace, along with the time at which the lease is due to expire, if any.
 pub(super) fn note_until(note: Note, until: Option<When>, out: &mut Effects) {
     out.push(match until {
         Some(when) => Effect::NoteUntil(note, when),

@@ -25,7 +25,8 @@ pub(super) const DESCRIPTION: Description = Description {
     owner: Owner::Name,
     releases_on_disconnect: false,
     errors: ErrorNames { lost: "ErrLeadershipLost", write: "ErrNotLeader", ..ErrorNames::NONE },
-    // With check quorum, a leader steps down after an election timeout without a quorum.
+    // With `CheckQuorum`, a leader steps down if it has not heard from a quorum for an election
+    // timeout.
     client_defaults: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
         lease.renew_every = ttl.duration().map(|ttl| Duration::from_micros(ttl.micros() / 5));

@@ -84,7 +84,7 @@ impl Rules {
     };
 }
 
-/// Behavior that only one system has. `()` has none.
+/// System-specific behavior. A system that needs only the defaults uses `()`.
 pub(super) trait Hooks: fmt::Debug + Sync {
     /// Returns the time from which a TTL counts, given both parties' clocks.
     fn ttl_start(&self, server: LocalTime, _client: LocalTime) -> LocalTime {
@@ -127,7 +127,7 @@ pub(super) struct Lease {
     identity: IdentityId,
     client: ProcessId,
     ttl: Ttl,
-    /// On the clock named by [`Rules::clock`]. `None` if the lease never expires.
+    /// The expiry time on [`Rules::clock`], or `None` if the lease never expires.
     pub(super) expires: Option<LocalTime>,
     /// The reentrancy count.
     hold_count: u32,
@@ -247,7 +247,7 @@ impl Record {
         })
     }
 
-    /// Returns the stored state. Expiry is not a write, so it is left out.
+    /// Returns the replicated state. `has_ended` is cleared, because expiring is not a write.
     fn snapshot(&self) -> Snapshot {
         let lease = self.lease.map(|lease| Lease { has_ended: false, ..lease });
         Snapshot { lease, next_token: self.next_token, latest_token: self.latest_token }
@@ -383,7 +383,7 @@ impl Record {
         request.requester.respond(Payload::Renewed { grant }, out);
     }
 
-    /// Writes the record unconditionally, which revives the old grant.
+    /// Writes the record unconditionally. If `grant` has already ended, the write revives it.
     fn overwrite(&mut self, now: Readings, request: Request, grant: GrantId, out: &mut Effects) {
         let Request { requester, expires, .. } = request;
         let current = self.live_lease(now).copied();
@@ -429,7 +429,8 @@ impl Record {
     ) -> bool {
         if let Some(lease) = self.live_lease(now).copied().filter(&is_match) {
             self.end(GrantEnd::Release, out);
-            // Delete the record, so that the next grant does not report a loss.
+            // Delete the record. Otherwise the next `acquire` would tell this holder that it has
+            // lost the lease.
             self.lease = None;
             for client in self.subscribers.drain(..) {
                 notify_client(client, lease.grant.0.get() as u16, Payload::LockFree, out);
@@ -456,7 +457,7 @@ impl Record {
         if is_expired { DenialReason::Expired } else { DenialReason::NotHolder }
     }
 
-    /// Records the end of the lease, once, if it has expired.
+    /// Notes the end of an expired lease in the trace, unless it has already been noted.
     pub(super) fn note_expiry(&mut self, now: Readings, out: &mut Effects) {
         if self.live_lease(now).is_none() {
             let is_broken = self.lease.is_some_and(|lease| lease.is_broken);
@@ -537,7 +538,8 @@ impl Record {
             self.end(GrantEnd::StateLost, out);
         }
         (self.next_token, self.latest_token) = (next_token, latest_token);
-        // An older lease already ended in the trace.
+        // If the replica has an earlier lease, the trace already shows its end. Mark that lease as
+        // ended so that the end is not noted twice.
         self.lease = lease.map(|lease| Lease { has_ended: !is_same(&lease), ..lease });
         match lease.filter(|lease| self.is_unexpired(now, lease)) {
             Some(lease) if is_same(&lease) => {
@@ -552,7 +554,7 @@ impl Record {
         }
     }
 
-    /// Records a note that holds until `expires`, and sets the alarm for that time.
+    /// Adds `note` to the trace along with the expiry time, and sets the alarm for that time.
     fn note_until(&self, note: Note, expires: Option<LocalTime>, out: &mut Effects) {
         let expires = expires.filter(|_| self.rules.at_expiry != AtExpiry::Preemptible);
         note_until(note, expires.map(|at| self.rules.clock.at(at)), out);
@@ -567,7 +569,7 @@ impl Record {
     }
 }
 
-/// Notifies the holder of a lost lease, if it subscribed.
+/// Tells the holder that it has lost the lease, if the holder is watching the lock.
 fn notify_loss(lease: &Lease, out: &mut Effects) {
     if lease.watch {
         let (n, payload) = (lease.grant.0.get() as u16, Payload::LeaseLost { grant: lease.grant });

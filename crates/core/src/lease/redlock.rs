@@ -1,7 +1,7 @@
 //! Redlock: a client holds the lock if it sets the same key on a majority of independent Redis
 //! servers before the TTL runs out.
 //!
-//! The 1% drift allowance is that of node-redlock and redsync.
+//! The 1% allowance for clock drift matches node-redlock and redsync.
 
 use crate::id::GrantId;
 use crate::kernel::{Effect, Label, Wake, When};
@@ -76,7 +76,7 @@ struct Server {
 #[derive(Clone, Copy, Debug)]
 struct Key {
     attempt: Label,
-    /// On the server's wall clock. `None` if the key never expires.
+    /// The expiry time on the server's wall clock, or `None` if the key never expires.
     expires: Option<LocalTime>,
 }
 

@@ -40,9 +40,9 @@ pub(super) struct Rules {
     pub(super) max_ttl: Duration,
     /// TTLs are rounded up to a multiple of this.
     pub(super) ttl_unit: Duration,
-    /// The number of TTLs that a silent session survives.
+    /// The number of TTLs that a session survives without a renewal.
     pub(super) ttl_multiplier: u64,
-    /// Sessions expire only at multiples of this, unless it is zero.
+    /// Sessions expire only at multiples of this interval. Zero means that they expire on time.
     pub(super) scan_interval: Duration,
     /// The extra time that a new leader gives every session.
     pub(super) failover_grace: Duration,
@@ -82,7 +82,7 @@ impl Rules {
     }
 }
 
-/// Behavior that only one system has. `()` has none.
+/// System-specific behavior. A system that needs only the defaults uses `()`.
 pub(super) trait Hooks: fmt::Debug + Sync {
     /// Called at the start of a run, after the state has been reset.
     fn on_reset(&self, _: &mut Sessions) {}
@@ -175,7 +175,7 @@ enum Status {
 pub(super) struct Sessions {
     make_rules: fn(&Settings) -> Rules,
     pub(super) rules: Rules,
-    /// Oldest first.
+    /// The open sessions, oldest first.
     pub(super) sessions: Vec<Session>,
     /// The end of the latest lock delay.
     pub(super) delayed_until: Option<LocalTime>,
@@ -347,8 +347,8 @@ impl Sessions {
                 session.requester = requester;
                 self.acquire(node, index, waits, out);
             }
-            // The old leader serves only renewals. Other requests need a quorum and reach the new
-            // one.
+            // The deposed leader serves only renewals. Other requests need a quorum, so they go
+            // to the new leader.
             Payload::Renew { grant, .. } if self.at_old_leader == Some(grant) => {
                 requester.respond(Payload::Renewed { grant }, out);
             }
@@ -403,7 +403,7 @@ impl Sessions {
         self.sessions.iter().rposition(is_match)
     }
 
-    /// Returns the TTL of a new session, and tells the client if it is not the requested one.
+    /// Returns the TTL of a new session, and notifies the client if it differs from `requested`.
     fn negotiate_ttl(&self, requester: Requester, requested: Ttl, out: &mut Effects) -> Ttl {
         let granted = self.rules.granted_ttl(requested);
         if granted != requested {
@@ -430,7 +430,8 @@ impl Sessions {
                 self.create_entry(now, index);
                 self.grant(node, index, out);
             }
-            // The request passes the lock-delay check now, but commits after the session has ended.
+            // The holder's session is being closed, but the lock delay has not started yet. The
+            // request passes the lock-delay check now and commits once that session has ended.
             _ if is_ending && !is_delayed && !self.rules.is_fair => {
                 self.sessions[index].create_revision = self.next_revision();
                 self.sessions[index].status = Status::Committing { waits };
@@ -455,7 +456,8 @@ impl Sessions {
                 requester.respond(Payload::Queued, out);
             }
             _ => {
-                // The client keeps polling, which keeps the session alive.
+                // The lock is free, but the lock delay is still running. The client keeps polling,
+                // which keeps its session alive.
                 let session = &mut self.sessions[index];
                 session.status = Status::Idle;
                 session.extend(&self.rules, node.now, Duration::ZERO);
@@ -596,7 +598,8 @@ impl Sessions {
         }
     }
 
-    /// Serves the requests that arrived during the commit. The first one bypasses the lock delay.
+    /// Serves the requests that arrived while the end of the holder's session was being committed.
+    /// The earliest request gets the lock despite the lock delay.
     fn serve_committing(&mut self, node: &Node<'_>, out: &mut Effects) {
         let committing = self.sessions.iter().enumerate();
         let committing =
@@ -645,8 +648,8 @@ impl Sessions {
                 self.replays_log = fault == "restart";
                 let at_old_leader = holder.filter(|_| fault == OLD_LEADER.keyword);
                 self.at_old_leader = at_old_leader.and_then(|index| self.sessions[index].grant);
-                // If the fault includes downtime, the crash cancels this timer and the restart
-                // takes its place.
+                // If the fault includes downtime, the crash cancels this timer, and
+                // `Wake::Restarted` calls `become_leader` instead.
                 out.push(timer(slot::NEW_LEADER, node.now.monotonic + Duration::from_micros(1)));
             }
             ("admin-release", Some(index)) => self.close(node, index, GrantEnd::AdminRelease, out),
@@ -691,7 +694,7 @@ impl Session {
         self.ttl.duration().map(|ttl| self.renewed_at + ttl)
     }
 
-    /// Records a note that holds until the TTL runs out.
+    /// Adds `note` to the trace, along with the time at which the TTL runs out.
     fn note(&self, note: Note, out: &mut Effects) {
         note_until(note, self.ttl_end().map(When::Monotonic), out);
     }

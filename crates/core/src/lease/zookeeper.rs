@@ -34,7 +34,8 @@ pub(super) const DESCRIPTION: Description = Description {
         `ignore`, a client keeps working until its session is LOST, after four thirds of the \
         timeout. The lock is reentrant: each acquire needs a matching release.",
     ttl: Ttl::After(Duration::from_seconds(60)),
-    // The zxid of the first lock node on a fresh server, after its parents are created.
+    // The transaction id (zxid) of the first lock node on a fresh server, after the node's parents
+    // have been created.
     first_token: 6,
     releases_on_disconnect: false,
     has_independent_nodes: false,
@@ -127,13 +128,14 @@ fn rules(settings: &Settings) -> Rules {
 struct ZooKeeper;
 
 impl Hooks for ZooKeeper {
-    /// Sequence numbers start at 0, and the first session takes the zxid before the first token.
+    /// Sequence numbers start at 0. The zxid starts one below the first token, because opening the
+    /// first session uses up a zxid.
     fn on_reset(&self, server: &mut Sessions) {
         server.counter_base = 0;
         server.revision = server.revision.saturating_sub(1);
     }
 
-    /// Creating a session is a transaction.
+    /// Creating a session is a transaction, so it uses up a zxid.
     fn on_open(&self, server: &mut Sessions) {
         server.next_revision();
     }
@@ -146,7 +148,7 @@ impl Hooks for ZooKeeper {
         }
     }
 
-    /// Curator's mutex is reentrant. A retry of the same step does not count.
+    /// Curator's mutex is reentrant: each `acquire` step adds a hold, but a retry does not.
     fn on_reentry(&self, session: &mut Session, requester: Requester) {
         let step = |requester: Requester| MessageName::from_label(requester.label).n;
         session.hold_count += u32::from(step(session.requester) != step(requester));

@@ -14,7 +14,7 @@ pub enum Note {
     StepStarted {
         /// The index of the step.
         step: StepId,
-        /// The scheduled time, which is earlier than the record if a pause delayed the step.
+        /// The scheduled time. It is earlier than the record's time if a pause delayed the step.
         due: Instant,
     },
     /// A client completed its last step. Its process stays alive.
@@ -56,7 +56,7 @@ pub enum Note {
     },
     /// A client checked its lease.
     Checked {
-        /// Whether it asked the lock service instead of its own clock.
+        /// Whether the client asked the lock service instead of reading its own clock.
         at_service: bool,
         /// Whether the check passed.
         holds: bool,
@@ -188,7 +188,7 @@ pub struct Decision {
     pub(crate) reason: Option<Reason>,
     /// The token that the resource compared against before the operation.
     pub highest_before: FencingToken,
-    /// The token that it compares against afterward.
+    /// The token that the resource compares against after the operation.
     pub highest_after: FencingToken,
 }
 
@@ -254,13 +254,13 @@ keyword_enums! {
         Release = "release",
         /// The same identity acquired the lock again.
         Reacquired = "reacquired",
-        /// Another client took it, or an overwrite displaced it.
+        /// Another client took over the lock, or a renewal in `overwrite` mode replaced the grant.
         Takeover = "takeover",
         /// An administrator revoked the grant.
         AdminRelease = "admin-release",
-        /// The service lost the record.
+        /// The service lost the lock record.
         Evicted = "evict",
-        /// The record was deleted, together with its token counter.
+        /// The lock record was deleted, together with its token counter.
         RecordDeleted = "delete-record",
         /// The service lost its state in a crash or failover.
         StateLost = "state-lost",

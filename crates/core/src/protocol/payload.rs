@@ -92,7 +92,8 @@ pub enum Payload {
         /// The grant concerned.
         grant: GrantId,
     },
-    /// Confirms the release of one hold on a reentrant lock that has more.
+    /// Confirms one release of a reentrant lock. The client acquired the lock more often than it
+    /// has released it, and therefore still holds it.
     StillHeld {
         /// The grant concerned.
         grant: GrantId,
@@ -483,7 +484,7 @@ mod tests {
         let (client, kind) = (ProcessId(1), RequestKind::Write);
         let name = MessageName { client, kind, n: 2, attempt: 1, reply: false };
         assert_eq!(name.format("B"), "B.write#2");
-        // A token request has attempt number 0.
+        // A token request that precedes the write's first attempt has attempt number 0.
         assert_eq!(MessageName { attempt: 0, ..name }.format("B"), "B.write#2");
         let retry = MessageName { attempt: 3, ..name }.response();
         assert_eq!(retry.format("B"), "B.write#2.try3.reply");

@@ -95,7 +95,7 @@ pub enum RaftMessage {
     AppendEntries {
         /// The leader's term.
         term: u32,
-        /// The number of the leader's broadcast within its term.
+        /// The sequence number of this broadcast within the leader's term.
         round: u32,
         /// The entry that precedes `entry`.
         prev_log: LogPosition,
@@ -154,7 +154,7 @@ pub enum RaftNote {
     },
     /// The replica promised not to vote until the time in the record's `refers_to` field.
     Promised {
-        /// The leader that it heard from.
+        /// The leader that the replica heard from.
         leader: ProcessId,
     },
     /// A quorum acknowledged a round. The record's `refers_to`, if any, is the end of the lease.

@@ -49,7 +49,8 @@ impl Replica {
         last_log: LogPosition,
     ) {
         if !is_transfer && self.has_promised(cx) {
-            // The request is ignored, including its term. Leader leases depend on this.
+            // Ignore the request without adopting its term. Leader leases rely on no new leader
+            // being elected while a quorum has promised not to vote.
             return;
         }
         if term > self.term && !pre_vote {
@@ -65,7 +66,8 @@ impl Replica {
         let granted = is_up_to_date && can_vote;
         if granted && !pre_vote {
             self.voted_for = Some(from);
-            // A leader transfer cancels the promise.
+            // A promise not to vote can still be active here only during a leadership transfer,
+            // which cancels the promise.
             self.volatile.promised_until = cx.now;
             self.volatile.election_start = cx.now;
             self.set_election_timer(cx);
@@ -209,8 +211,8 @@ impl Replica {
         cx.note(RaftNote::RoleChanged { role, term: self.term });
     }
 
-    /// Starts the scheduled transfer. The lease must end first, because the transferee does not
-    /// wait for it to expire (thesis §6.4.1).
+    /// Starts the scheduled leadership transfer. The leader must give up its lease first, because
+    /// the transferee does not wait for the lease to expire (thesis §6.4.1).
     pub(super) fn transfer_leader(&mut self, cx: &mut Context<'_>) {
         let start = &cx.settings.replicas[cx.settings.index_of(cx.me)];
         let Some((_, to)) = start.transfer else { return };
@@ -222,7 +224,7 @@ impl Replica {
         cx.note(RaftNote::TransferStarted { to, keeps_lease });
         self.volatile.leader_state.transferee = Some(to);
         self.volatile.leader_state.is_transferring = true;
-        // The transferee gets a full election timeout.
+        // The next quorum check aborts the transfer, so postpone it by a full election timeout.
         cx.set_timer(slot::CHECK_QUORUM, cx.now + cx.settings.election_timeout);
         self.maybe_send_timeout_now(cx);
     }

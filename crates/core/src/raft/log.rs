@@ -152,7 +152,7 @@ impl Replica {
         let mut match_index = self.volatile.leader_state.match_index;
         match_index[cx.settings.index_of(cx.me)] = self.log.len() as u32;
         match_index[..replica_count].sort_unstable();
-        // A quorum has matched at least the median.
+        // The match indexes are sorted, so a quorum stores every entry up to the median.
         let index = match_index[(replica_count - 1) / 2];
         if index > self.volatile.commit_index && self.position(index).term == self.term {
             self.commit_to(cx, index);
@@ -174,8 +174,8 @@ impl Replica {
         }
     }
 
-    /// Applies a write unless it is a duplicate (Raft §8). Returns the index of the client's latest
-    /// applied write.
+    /// Applies a write unless it is a duplicate (Raft §8). Returns the log index of the client's
+    /// latest applied write.
     fn apply_write(&mut self, client: ProcessId, n: u16) -> u32 {
         let volatile = &mut self.volatile;
         if volatile.sessions.len() <= client.index() {

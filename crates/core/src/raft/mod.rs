@@ -57,7 +57,7 @@ impl Group {
         replica.wake(&mut Context::new(settings, me, now, out), wake);
     }
 
-    /// Returns the replicas in order, followed by any left over from a larger group.
+    /// Returns the replicas in order, followed by any left over from an earlier, larger run.
     pub fn replicas(&self) -> &[Replica] {
         &self.replicas
     }

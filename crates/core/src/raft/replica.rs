@@ -16,14 +16,14 @@ pub(super) mod slot {
     pub(crate) const ELECTION: u8 = 0;
     pub(crate) const HEARTBEAT: u8 = 1;
     pub(crate) const CHECK_QUORUM: u8 = 2;
-    /// The current batch of reads has been processed.
+    /// Fires when the current batch of reads has been processed.
     pub(crate) const BATCH: u8 = 3;
     pub(crate) const TRANSFER: u8 = 4;
 }
 
 pub(super) const MAX_REPLICAS: usize = 7;
-/// The number of rounds whose send time is kept. Acknowledging an older one does not extend the
-/// lease.
+/// The number of recent rounds (`AppendEntries` broadcasts) whose send time is kept. The lease
+/// counts from the send time, so acknowledging an older round does not extend the lease.
 const ROUND_HISTORY: usize = 64;
 
 /// The inputs and the effect buffer for handling one event.
@@ -81,7 +81,7 @@ impl<'a> Context<'a> {
 /// A member of a Raft group.
 #[derive(Clone, Debug, Default)]
 pub struct Replica {
-    // Persistent state, which survives a crash.
+    // The term, the vote and the log are persistent: they survive a crash.
     pub(super) term: u32,
     pub(super) voted_for: Option<ProcessId>,
     pub(super) log: Vec<LogEntry>,
@@ -98,11 +98,11 @@ pub(super) struct Volatile {
     pub(super) leader: Option<ProcessId>,
     /// The start of the current election timeout, usually the last message from the leader.
     pub(super) election_start: LocalTime,
-    /// Vote requests are ignored until this time. The promise outlives news of a higher term,
-    /// because the old leader's lease may still be valid.
+    /// Vote requests are ignored until this time. The replica keeps this promise even if it learns
+    /// of a higher term, because the old leader's lease may still be valid.
     pub(super) promised_until: LocalTime,
     pub(super) randomized_election_timeout: Duration,
-    /// Also the last applied index: entries are applied as soon as they commit.
+    /// The highest committed index. Also the last applied index, as entries are applied on commit.
     pub(super) commit_index: u32,
     /// The index of the entry that last wrote the register, or 0.
     pub(super) version: u32,
@@ -114,9 +114,10 @@ pub(super) struct Volatile {
     pub(super) leader_state: LeaderState,
     /// Requests waiting for a leader.
     pub(super) waiting: Vec<Request>,
-    /// The reads being processed.
+    /// The reads, and writes to the external resource, that are being processed.
     pub(super) batch: Vec<Request>,
-    /// Whether the lease was valid when the batch started.
+    /// Whether the lease was valid when the batch started. Used only if
+    /// [`SafetyRule::CheckForEachRead`] is disabled.
     pub(super) batch_has_lease: bool,
     /// Peer messages that arrived during the batch.
     pub(super) inbox: Vec<(ProcessId, RaftMessage)>,
@@ -129,6 +130,7 @@ pub(super) struct LeaderState {
     pub(super) match_index: [u32; MAX_REPLICAS],
     /// The latest round that each replica has acknowledged.
     pub(super) acked_round: [u32; MAX_REPLICAS],
+    /// The number of rounds (`AppendEntries` broadcasts) started in this term.
     pub(super) round: u32,
     /// A ring buffer of the send times of recent rounds, on the lease clock.
     pub(super) sent_at: [LocalTime; ROUND_HISTORY],
@@ -137,11 +139,11 @@ pub(super) struct LeaderState {
     /// The replicas that have responded since the last quorum check, as a bit set.
     pub(super) recent_active: u8,
     pub(super) lease_until: Option<LocalTime>,
-    /// Cleared for the rest of the term by a transfer, even an aborted one: its `TimeoutNow` may
-    /// still be in flight.
+    /// Whether lease reads are allowed. A leadership transfer clears this flag for the rest of the
+    /// term, even if the transfer is aborted, because its `TimeoutNow` may still be in flight.
     pub(super) may_use_lease: bool,
     pub(super) transferee: Option<ProcessId>,
-    /// Proposals are held back while this is set.
+    /// Whether a leadership transfer is in progress. New proposals wait until it ends.
     pub(super) is_transferring: bool,
     /// The index of this term's no-op. Until it commits, the commit index may be stale.
     pub(super) noop_index: u32,
@@ -271,8 +273,8 @@ impl Replica {
         }
     }
 
-    /// Recovers from a crash. The replica may have forgotten a promise, so it does not vote for one
-    /// election timeout.
+    /// Recovers from a crash. The replica may have forgotten a promise not to vote, so it withholds
+    /// its vote for one election timeout, unless [`SafetyRule::QuietRestart`] is disabled.
     fn restart(&mut self, cx: &mut Context<'_>) {
         let withholds_votes = cx.settings.enforces(SafetyRule::QuietRestart);
         let until = cx.now + cx.settings.election_timeout;

@@ -76,7 +76,8 @@ impl Replica {
                 let MessageName { client, n, .. } = MessageName::from_label(request.label);
                 let index = self.propose(Command::Write { client, n, value: write.value });
                 self.volatile.leader_state.proposals.push((index, request));
-                // Before the first round, the entry goes out together with the no-op.
+                // A newly elected leader (round 0) is about to broadcast its no-op, and that
+                // broadcast will include this entry.
                 if self.volatile.leader_state.round > 0 {
                     self.broadcast_append(cx);
                 }
@@ -93,7 +94,7 @@ impl Replica {
         }
     }
 
-    /// Adds a read or an external write to the current batch, starting one if necessary.
+    /// Adds a read or a write to the external resource to the batch. Starts a batch if necessary.
     fn add_to_batch(&mut self, cx: &mut Context<'_>, request: Request) {
         if self.volatile.batch.is_empty() {
             let checks_once = !cx.settings.enforces(SafetyRule::CheckForEachRead);
@@ -153,8 +154,8 @@ impl Replica {
         }
     }
 
-    /// Extends the lease and serves pending reads once a quorum has acknowledged `round`. That
-    /// proves that there was no newer leader when the round was sent (thesis §6.4).
+    /// Extends the lease and serves pending reads once a quorum has acknowledged `round`. The
+    /// acknowledgments prove that there was no newer leader when the round was sent (thesis §6.4).
     pub(super) fn maybe_confirm_round(&mut self, cx: &mut Context<'_>, round: u32) {
         let leader_state = &mut self.volatile.leader_state;
         if round > leader_state.confirmed_round {

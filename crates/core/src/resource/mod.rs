@@ -31,6 +31,6 @@ pub struct Settings {
     pub highest_token: FencingToken,
     /// The time for which idempotency keys are kept. `None` keeps them forever.
     pub retention: Option<Duration>,
-    /// Whether reads that carry a token are checked and raise the fence, like writes.
+    /// Whether reads that carry a token are checked and raise the highest token seen, like writes.
     pub fence_on_reads: bool,
 }

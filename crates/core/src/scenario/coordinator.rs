@@ -17,7 +17,7 @@ pub enum Coordinator {
 }
 
 impl Coordinator {
-    /// Returns the settings of the lock service, if this is one.
+    /// Returns the settings of the lock service, or `None` for a Raft group.
     pub const fn lock(&self) -> Option<&lease::Settings> {
         match self {
             Self::Lock(service) => Some(service),
@@ -25,7 +25,7 @@ impl Coordinator {
         }
     }
 
-    /// Returns the settings of the Raft group, if this is one.
+    /// Returns the settings of the Raft group, or `None` for a lock service.
     pub const fn raft(&self) -> Option<&raft::Settings> {
         match self {
             Self::Lock(_) => None,
@@ -35,7 +35,7 @@ impl Coordinator {
 
     /// Returns how long a silent holder or leader can delay its successor.
     ///
-    /// A lock without a `ttl` never fails over, so there is nothing to wait for and this is zero.
+    /// Returns zero for a lock without a `ttl`: it never expires, so waiting would not help.
     pub(crate) fn failover_time(&self, ttl: Option<Duration>) -> Duration {
         match self {
             Self::Lock(service) => ttl.map_or(Duration::ZERO, |ttl| {
@@ -92,7 +92,7 @@ impl Nodes {
         coordinator.lock().is_some_and(|settings| self.service.holds(settings, now, grant))
     }
 
-    /// Reports a write that was accepted because its grant [`holds`](Self::holds).
+    /// Notifies the lock service that its own store accepted a write under a `lock-key` check.
     pub(super) fn store_changed(&mut self) {
         self.service.store_changed();
     }

@@ -67,7 +67,7 @@ impl Document {
         Self::validated(value, Errors::default())
     }
 
-    /// Deserializes and validates a file, adding to the errors of the JSON parser.
+    /// Deserializes and validates a file. `errors` holds any errors from the JSON parser.
     fn validated(value: Value, mut errors: Errors) -> Result<Self, Errors> {
         let Some(file) = errors.collect(File::from_value(&value)) else { return Err(errors) };
         let File { scenario, variants, expect, lesson, .. } = file;

@@ -53,8 +53,8 @@ fn parse_magnitude(text: &str, sign: &str) -> Result<Duration, String> {
     if duration > HORIZON { Err(too_long()) } else { Ok(duration) }
 }
 
-/// Formats the error for a number without a unit. A small number probably means seconds, and a
-/// large round one milliseconds.
+/// Formats the error for a number without a unit. A small number probably means seconds, while a
+/// large round number probably means milliseconds.
 fn needs_unit(sign: &str, number: &str) -> String {
     let (seconds, alternative) = match number.parse::<u64>() {
         Ok(n @ 10_000..) if n % 1000 == 0 => (format!("{}s", n / 1000), Some("ms")),
@@ -75,7 +75,7 @@ fn micros(number: &str, size: u64) -> Result<u64, String> {
     let total = whole.parse::<u64>().ok().and_then(|n| n.checked_mul(size)).ok_or_else(too_long)?;
     let fraction = fraction.trim_end_matches('0');
     let too_precise = || "must be a whole number of microseconds".to_owned();
-    // No unit has more than 12 decimal places above a microsecond.
+    // In any unit, a fraction with more than 12 digits is not a whole number of microseconds.
     let scale = 10_u128.checked_pow(fraction.len() as u32).filter(|_| fraction.len() <= 12);
     let scale = scale.ok_or_else(too_precise)?;
     let parts = fraction.parse::<u128>().unwrap_or(0) * u128::from(size);

@@ -6,8 +6,8 @@ use std::ops::Range;
 /// An error such as `clients[1].pauses[0].for: must be longer than 0s (found "0s")`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Error {
-    /// The path of the value, such as `clients[1].name`. It is empty for the whole file, and a line
-    /// and column for a syntax error.
+    /// The path of the value, such as `clients[1].name`. It is empty if the error concerns the
+    /// whole file. For a syntax error, it holds the line and column instead.
     pub path: String,
     /// A description of the problem, including the actual and the allowed values.
     pub message: String,
@@ -51,7 +51,7 @@ impl Errors {
         self.0.len() >= 100
     }
 
-    /// Returns the value of `result`, or adds its errors.
+    /// Returns the value of `result`, or appends its errors to `self` and returns `None`.
     pub(super) fn collect<T>(&mut self, result: Result<T, Self>) -> Option<T> {
         result.map_err(|errors| self.0.extend(errors.0)).ok()
     }

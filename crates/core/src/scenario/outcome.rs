@@ -34,7 +34,7 @@ pub fn write_outcome(text: &str) -> Result<String, Errors> {
     for (range, new) in edits.into_iter().rev() {
         updated.replace_range(range, &new);
     }
-    // The result may exceed the file size limit.
+    // Parse again, because the edits may have pushed the file over the size limit.
     Document::parse(&updated).map(|_| updated)
 }
 
@@ -78,7 +78,7 @@ fn expectation(Run { plan, report, .. }: &Run) -> Expectation {
         let data = |resource| (name(resource), history.data_at(resource, Instant::MAX));
         expect.data = run_info.resources().map(data).collect();
     }
-    // Any other verdict implies that these counts are zero.
+    // Record the harm counts only for a violation. With any other verdict, they are all zero.
     if report.verdict == Verdict::Violated {
         for metric in Metric::ALL.into_iter().filter(|metric| metric.is_harm()) {
             expect.metrics.push((metric, Bounds::exactly(report.metrics.get(metric))));

@@ -41,7 +41,7 @@ keyword_enums! {
 }
 
 /// One operation of a JSON Patch. Unknown keys are ignored, as RFC 6902 requires.
-// `PatchOperation` deserializes too, but its errors lack a path and mention Rust types.
+// `PatchOperation` could be deserialized directly, but its errors lack a path and name Rust types.
 #[derive(Clone, Debug, PartialEq, Deserialize, JsonSchema)]
 pub struct Operation {
     /// The kind of operation.
@@ -139,7 +139,7 @@ pub(super) fn apply(
     let entries = file.as_object().into_iter().flatten();
     let entries = entries.filter(|(key, _)| !DOCUMENT_KEYS.contains(&key.as_str()));
     let mut scenario: Value = entries.map(|(key, value)| (key, value.clone())).collect();
-    // Each copy can double the size, so operations are charged before they run.
+    // Each `copy` can double the scenario's size, so check the budget before running an operation.
     let mut budget = 2 * FILE_LIMIT;
     for (i, (operation, compiled)) in patch.iter().zip(compile(patch, location)?).enumerate() {
         let remaining = operation.cost(&scenario).and_then(|cost| budget.checked_sub(cost));

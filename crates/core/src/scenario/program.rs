@@ -145,7 +145,7 @@ fn find_path(steps: &[Step], remaining: &mut usize) -> Option<Vec<usize>> {
             continue;
         };
         for _ in 0..*times {
-            // Each round of a timed repeat starts with one timing operation.
+            // With `every`, each round starts with a `RepeatStart` or `AwaitIteration` operation.
             if every.is_some() {
                 *remaining = remaining.checked_sub(1)?;
             }

@@ -19,7 +19,7 @@ pub struct Run {
 }
 
 impl Scenario {
-    /// Returns the format of instants in text about this scenario.
+    /// Returns the format for displaying this scenario's instants: elapsed time or time of day.
     pub fn time_format(&self) -> TimeFormat {
         TimeFormat { start: self.began.as_ref().map(StartTime::time) }
     }

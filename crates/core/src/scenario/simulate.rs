@@ -12,9 +12,10 @@ use crate::scenario::coordinator::Nodes;
 use crate::time::{Duration, Instant};
 use crate::trace::{Role, Trace};
 
-/// Runs plans, reusing its buffers: a warm run of a lock service does not allocate.
+/// Runs plans, reusing its buffers. Once they have grown, a lock service run does not allocate.
 ///
-/// A simulator can be cloned in the middle of a run, so plans that diverge late can share a prefix.
+/// A simulator can be cloned in the middle of a run. If several plans differ only in later events,
+/// their common beginning needs to be simulated only once.
 #[derive(Debug, Default)]
 pub struct Simulator {
     kernel: Kernel<Payload>,
@@ -121,7 +122,7 @@ impl Simulator {
             self.nodes.reset(&plan.coordinator, node, now, &mut self.effects);
             self.kernel.apply(&plan.kernel, node, &mut self.effects, observer);
         }
-        // Surplus machines are kept for later plans.
+        // Never shrink these lists: a later plan can reuse the extra clients and resources.
         if self.clients.len() < plan.clients.len() {
             self.clients.resize_with(plan.clients.len(), Client::default);
         }

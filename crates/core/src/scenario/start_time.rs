@@ -85,8 +85,8 @@ impl StartTime {
 
 /// Returns the time from `start` to `time_of_day`, both measured from midnight.
 ///
-/// An earlier time of day refers to the next day. If that is 12 hours or more after `start`, it is
-/// probably a mistake, and the result is `None`.
+/// A `time_of_day` earlier than `start` refers to the next day. Returns `None` if such a time would
+/// be 12 hours or more after `start`, because it is then probably a mistake.
 pub fn elapsed_since_start(time_of_day: Duration, start: Duration) -> Option<Duration> {
     let elapsed = (time_of_day.micros() + DAY - start.micros()) % DAY;
     (time_of_day >= start || elapsed < DAY / 2).then_some(Duration::from_micros(elapsed))

@@ -61,7 +61,8 @@ impl Sweep {
             let axis = axis.map_err(|error| format!("{}: {error}", quoted(name)))?;
             sweep.axes.push(axis);
         }
-        // Let the run grow, so that a longer pause cannot push a violation past its end.
+        // Treat `until` as a minimum, so that a longer pause cannot push a violation past the end
+        // of the run.
         if let Some(object) = sweep.value.as_object_mut().filter(|_| !names.contains(&"/until")) {
             object.shift_remove("until");
             sweep.until = document.scenario.until.unwrap_or_default();
@@ -149,8 +150,10 @@ impl Sweep {
         Ok(Axis { name: name.to_owned(), original, pointers })
     }
 
-    /// Returns the time at `pointer`, or `None` if it is omitted. To check that the key accepts a
-    /// time, inserts an invalid one and inspects the parser's error.
+    /// Returns the time at `pointer`, or `None` if the scenario omits that key.
+    ///
+    /// Fails unless the key accepts a time. To find out, this sets the key to an invalid string and
+    /// checks whether the parser's error asks for a duration.
     fn time_at(&self, pointer: &str) -> Result<Option<Duration>, String> {
         let mut value = self.value.clone();
         if !set_at(&mut value, pointer, "no time".into()) {
@@ -236,7 +239,7 @@ mod tests {
             .expect("a valid scenario")
     }
 
-    /// Includes a violation that occurs after the scenario's own `until`.
+    /// With the 90 s pause, the violation occurs after the scenario's own `until`.
     #[test]
     fn a_sweep_finds_where_the_verdict_changes() {
         let pauses = verdicts(&unfenced(), "pause:A", &["0s", "7.6s", "7.7s", "90s"]);

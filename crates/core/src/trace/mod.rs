@@ -41,7 +41,7 @@ pub struct RunInfo {
     pub faults: Vec<FaultInfo>,
     /// The clients' programs, indexed by client and then by step.
     pub steps: Vec<Vec<StepInfo>>,
-    /// The checks of each resource, in order. Each has at least one.
+    /// The checks of each resource, in order. Every resource has at least one check.
     pub checks: Vec<Vec<Check>>,
     /// The kind of each resource.
     pub kinds: Vec<Kind>,
@@ -93,7 +93,7 @@ pub struct PauseInfo {
     pub cause: &'static str,
     /// The paused thread; [`Thread::Any`] is the whole process.
     pub scope: Thread,
-    /// Whether it is pinned to a step and moves with it.
+    /// Whether the pause is pinned to a program step, and so moves with that step.
     pub pinned: bool,
     /// Whether the process's monotonic clock stops during the pause.
     pub stops_clock: bool,
@@ -112,7 +112,7 @@ pub struct FaultInfo {
     pub at: Instant,
     /// The configured duration; `None` if the fault is permanent or instantaneous.
     pub duration: Option<Duration>,
-    /// Whether the fault takes no time, like a clock step or a lost record.
+    /// Whether the fault takes no time, like a clock step or a lost lock record.
     pub is_instantaneous: bool,
     /// The process that it crashes, if any.
     pub crashed: Option<ProcessId>,

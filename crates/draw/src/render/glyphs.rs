@@ -1,4 +1,6 @@
-//! Badges and signs. They differ in shape, so color is never the only cue.
+//! Badges, which identify clients and replicas, and signs, which show the results of operations.
+//!
+//! Each glyph has its own shape, so color is never the only cue.
 
 use yew::{Html, html};
 

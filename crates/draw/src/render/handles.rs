@@ -63,7 +63,7 @@ fn fault_grips(handle: &Handle, frame: &Frame) -> Html {
     }
 }
 
-/// Outlines the selected item. Pauses have their own ring.
+/// Outlines the selected item, unless it is a lease end or a pause. [`pause`] outlines pauses.
 pub(super) fn selection(handle: &Handle) -> Html {
     match handle.item {
         TimelineItem::Pause { .. } | TimelineItem::LeaseEnd(_) => Html::default(),
@@ -96,7 +96,7 @@ pub(super) fn pause(props: &PauseProps) -> Html {
                 .as_ref()
                 .is_none_or(|enabled_parts| enabled_parts.contains(&(pause.item, part)))
     };
-    // Thin blocks have close neighbors, which leave no room for a wide ring.
+    // A thin pause lies close to other shapes, so its selection ring gets no margin.
     let (_, (near, far)) = frame.orientation.spans(pause.area);
     let ring = pause.area.grown(px(if far - near < px(28) { 0 } else { 5 }));
     let (hit, ring) = (rect(pause.area, Px::ZERO, "hit"), rect(ring, px(6), "ring ring-body"));
@@ -199,7 +199,7 @@ pub(super) fn slider(group: &mut VTag, frame: &Frame, name: &str, [min, now, max
     group.add_attribute("aria-valuetext", frame.time(now));
 }
 
-/// Formats seconds without linking in float formatting.
+/// Formats an instant in seconds. Uses integers to keep float formatting code out of the binary.
 fn seconds(at: Instant) -> String {
     let text = format!("{}.{:06}", at.micros() / 1_000_000, at.micros() % 1_000_000);
     text.trim_end_matches('0').trim_end_matches('.').to_owned()

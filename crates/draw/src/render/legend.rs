@@ -79,7 +79,7 @@ const REGISTER: &[Entry] = &[
     ),
 ];
 
-/// Renders the legend for a run. `id` is that of the drawing, whose hatches the legend reuses.
+/// Renders the legend for a run. It reuses the hatches of the drawing whose id prefix is `id`.
 pub fn legend(info: &RunInfo, id: &str) -> Html {
     let sections = match &info.group {
         None => [LOCK, RESOURCE, &[("tokens rejected from here on", FENCE)]],

@@ -35,8 +35,8 @@ pub use shape::plain;
 pub struct TimelineProps {
     /// The scene to render.
     pub scene: Rc<Scene>,
-    /// While a pause is dragged, the scene from before the drag. Its other handles are kept,
-    /// because updating them is slow and they cannot be reached anyway.
+    /// The scene from before the drag, while a pause is being dragged. All handles except those of
+    /// pauses come from this scene: updating them is slow, and they cannot be used during a drag.
     pub before_drag: Option<Rc<Scene>>,
     /// The inspected instant. Everything after it is dimmed.
     pub playhead: Option<Instant>,
@@ -93,7 +93,7 @@ pub fn timeline(props: &TimelineProps) -> Html {
     };
     let chip = playhead.map(|at| frame.playhead_chip(at).0);
     let limit = props.limit.and_then(|(item, duration)| scene.limit(item, duration));
-    // Text comes after the veil, so that it stays legible.
+    // Text is drawn over the veil that dims the future, so that the text stays legible.
     html! {
         <svg class={frame.orientation.svg_class()} data-testid="timeline" width={w} height={h}
             viewBox={format!("0 0 {w} {h}")} role={if *editable { "group" } else { "img" }}
@@ -132,7 +132,8 @@ pub fn timeline(props: &TimelineProps) -> Html {
     }
 }
 
-/// Returns the shapes of each lane at each of `depths`, with keys that are stable during a drag.
+/// Returns the sections at `depths`, with keys that are stable during a drag. A section holds the
+/// shapes of one lane, or of the background, at one depth.
 fn sections(
     scene: &Scene,
     depths: &'static [Depth],
@@ -141,7 +142,7 @@ fn sections(
     slots.enumerate().filter_map(|(key, shapes)| Some((key, Rc::clone(shapes?).into())))
 }
 
-/// Renders one section. The `<g>` gives Yew a stable first element to track its position by.
+/// Renders one section. Yew locates a component by its first element, which the `<g>` keeps stable.
 fn section((shapes, renderer): &(Shared<Vec<Shape>>, Renderer)) -> Html {
     html! { <g>{ renderer.shapes(shapes) }</g> }
 }

@@ -27,7 +27,8 @@ pub(super) fn future(frame: &Frame, at: Instant) -> Area {
 pub(super) fn veil(scene: &Scene, playhead: Instant) -> Html {
     let area @ Area { x, y, w, h } = future(&scene.frame, playhead);
     let mut d = format!("M{x} {y}h{w}v{h}h{}Z", -w);
-    // An operation at the playhead has already happened, so its sign gets a hole.
+    // The sign of a completed operation can extend past the playhead. Cut a hole in the veil so
+    // that the sign is not dimmed.
     let r = Px(95);
     for figure in scene.figures() {
         if let Subject::Operation { at, decided, .. } = figure.subject
@@ -41,7 +42,7 @@ pub(super) fn veil(scene: &Scene, playhead: Instant) -> Html {
     html! { <path class="veil" fill-rule="evenodd" {d} /> }
 }
 
-/// Repeats the text on solid bars in a color that is legible on the veil.
+/// Redraws the text and badges of solid bars in a color that is legible on the veil.
 pub(super) fn dimmed_text(shapes: &Shared<Vec<Shape>>) -> Html {
     let dimmed = shapes.iter().flat_map(Shape::parts).filter_map(|shape| match shape {
         Shape::Text(label) => Some(text(label, label.class.dimmed()?)),

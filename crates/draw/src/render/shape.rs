@@ -87,7 +87,7 @@ impl Renderer {
     }
 }
 
-/// Renders shapes outside a timeline. They must not be hatched.
+/// Renders shapes that have no hatch. Hatches need the id prefix of a timeline.
 pub fn plain(shapes: &[Shape]) -> Html {
     Renderer::default().shapes(shapes)
 }

@@ -16,7 +16,7 @@ use super::{
     Layout, Metrics, Placer, Px, SceneOptions, Shape, Site, Span, Subject, Tone, center, px,
 };
 
-/// Bounds the work of label placement. A drawing has no room for more anyway.
+/// The maximum number of labels placed in one pass. This bounds the work, and more would not fit.
 const MAX_LABELS: usize = 400;
 
 /// The order in which labels claim space.
@@ -49,7 +49,7 @@ pub(super) struct Canvas<'a> {
     pub placer: Placer,
     /// Reads and writes, sorted by the record of their request.
     operations: Vec<&'a Operation>,
-    /// Shaded areas, each with the class that outlines text in its color.
+    /// Shaded areas, each with the CSS class that outlines text in the area's color.
     shaded: Vec<(Area, &'static str)>,
     requests: Vec<(Priority, Option<usize>, LabelRequest)>,
     background: Stack,
@@ -96,7 +96,7 @@ impl<'a> Canvas<'a> {
         (self.background, self.lanes)
     }
 
-    /// Returns a resource's first decision on a request.
+    /// Returns the operation that a request caused, or the first one if the request was duplicated.
     pub(super) fn operation(&self, request: RecordId) -> Option<&'a Operation> {
         let index = self.operations.partition_point(|op| op.sent_record < Some(request));
         self.operations.get(index).copied().filter(|op| op.sent_record == Some(request))
@@ -159,7 +159,7 @@ impl<'a> Canvas<'a> {
         self.current.map_or(self.frame.lanes, across)
     }
 
-    /// Draws a line at the start of the current lane, unless labels may cross it.
+    /// Draws a line between the current lane and the previous one, unless labels may span lanes.
     pub(super) fn separator(&mut self) {
         let (frame, edge) = (self.frame, self.lane().0);
         if self.metrics.strict_lanes && edge > frame.lanes.0 {

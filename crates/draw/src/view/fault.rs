@@ -25,7 +25,8 @@ pub(super) fn find<'a>(
         let info = canvas.info.faults.get(usize::from(span.fault));
         let Some(info) = info.filter(|info| filter(span, info)) else { continue };
         let end = info.duration.map_or(until, |duration| (info.at + duration).min(until));
-        // Several processes can record one fault, and a slow restart includes a crash.
+        // One scenario entry can have several spans: several processes may record it, and a slow
+        // restart also records a crash. Keep only the last span.
         faults.retain(|fault| fault.info.index != info.index);
         faults.push(Fault { info, range: TimeRange::new(info.at, end), record: span.start_record });
     }
@@ -46,7 +47,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId) {
             frame.area(fault.range, across)
         };
         let Some(area) = area else { continue };
-        // A client's crash is already marked on its line, so the bar only serves as a handle.
+        // A client's crash is already labeled on the client's line, so its bar needs no label.
         if info.crashed.is_none_or(|process| canvas.info.role(process) != Role::Client) {
             canvas.label(
                 Priority::Fault,

@@ -1,4 +1,6 @@
 //! Folds consecutive requests of the same kind and result into one bracket.
+//!
+//! A bracket is a line that spans the hidden requests, with a button that expands them.
 
 use std::collections::BTreeMap;
 
@@ -115,7 +117,7 @@ impl<'a> Classifier<'a> {
         let folds_all_kinds = self.folding != Folding::Denials;
         let arrival = request.arrival?;
         if let Some(cause) = arrival.loss {
-            // A message dropped by its own fault stays visible.
+            // Only renewals lost in a partition are folded. Any other lost request stays visible.
             let is_cut = cause == LossCause::Partition && folds_all_kinds;
             let is_renewal = request.name.kind == RequestKind::Renew;
             return (is_cut && is_renewal).then_some((request, FoldKind::RenewalLost, arrival.at));
@@ -222,7 +224,7 @@ impl Folds {
         }
     }
 
-    /// Returns the index and the fold that hide a request, given its send record.
+    /// Returns the fold that hides a request, and the fold's index. `request` is the send record.
     pub fn find(&self, request: &Record) -> Option<(usize, Fold)> {
         let position = self.hidden.binary_search_by_key(&request.number, |(record, _)| *record);
         let (_, index) = self.hidden[position.ok()?];

@@ -5,7 +5,7 @@ use leaseline::trace::describe::TimeFormat;
 
 use super::{Anchor, Area, Label, Orientation, Point, Px, Span, TimeScale, Tone, center};
 
-/// Maps times and positions across the time axis to screen coordinates.
+/// Maps an instant, together with a position across the time axis, to screen coordinates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Frame {
     /// The direction of the time axis.

@@ -13,8 +13,10 @@ pub struct Gaps {
 }
 
 impl Gaps {
-    /// Finds the idle intervals that are longer than the rest of the run combined. `event_times`
-    /// may be in any order, and `until` is the end of the run.
+    /// Finds the idle intervals to collapse. Going from longest to shortest, an interval qualifies
+    /// if it covers at least half of the time that is not yet collapsed.
+    ///
+    /// `event_times` may be in any order, and `until` is the end of the run.
     pub(crate) fn from_events(mut event_times: Vec<Instant>, until: Instant) -> Self {
         event_times.retain(|at| *at < until);
         event_times.extend([Instant::ZERO, until]);

@@ -1,7 +1,8 @@
 //! A state machine that turns pointer positions along the time axis into edits.
 //!
 //! Every draggable item is a time interval. A press becomes a drag only after a few pixels, so a
-//! click selects an item without changing it. Times snap to ticks, and the ends never cross.
+//! click selects an item without changing it. Times snap to multiples of a *tick*, which is
+//! independent of the tick marks on the axis. An item's start never moves past its end.
 
 use crate::view::{TimeScale, snap};
 use leaseline::id::{ProcessId, StepId};
@@ -32,9 +33,9 @@ pub enum TimelineItem {
     },
     /// A fault, by its index in the scenario.
     Fault(usize),
-    /// A leader transfer, by its index in the group.
+    /// A leader transfer, by its index in the group's list of transfers.
     Transfer(usize),
-    /// The end of a leader's lease, or of a follower's promise to it.
+    /// The end of a leader's lease, or of a follower's promise not to vote for anyone else.
     LeaseEnd(LeaseEnd),
 }
 
@@ -206,7 +207,7 @@ impl Grip {
         Change { item, start, duration }
     }
 
-    /// Returns whether the duration may be zero. Pauses and faults must remain grabbable.
+    /// Returns whether the duration may be zero. An empty pause or fault could not be grabbed.
     const fn can_be_empty(&self) -> bool {
         matches!(self.item, TimelineItem::Message(_) | TimelineItem::Step { .. })
     }
@@ -227,7 +228,8 @@ impl Grip {
                 (start, end.since(start))
             }
             Part::End => {
-                // Snap the value that users look at: a delay's duration, but a pause's end.
+                // Snap the value that users look at: the duration of a delay or step, and the end
+                // time of any other item.
                 let end = if self.can_be_empty() {
                     self.start + shifted(Instant::ZERO + self.duration).since(Instant::ZERO)
                 } else {

@@ -1,7 +1,8 @@
 //! Labels and their placement.
 //!
 //! A request lists alternative texts and positions, best first. The [`Placer`] serves requests in
-//! order and drops those that do not fit; the tooltip of the labeled figure has the same content.
+//! order and drops those that do not fit. A dropped label's information is still available in the
+//! tooltip of its figure.
 
 use super::{Area, Class, Font, Point, Px, px};
 
@@ -141,7 +142,7 @@ impl Label {
 }
 
 impl LabelRequest {
-    /// Creates a request for a label that up to two lines may cross.
+    /// Creates a request that allows up to two lines to cross the label.
     pub(super) const fn new(
         texts: Vec<String>,
         tone: Tone,

@@ -18,7 +18,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId, across: Span) {
     let pauses: Vec<_> =
         canvas.history.pauses_of(process).map(|pause| (pause, info(pause))).collect();
     for (index, &(pause, info)) in pauses.iter().enumerate() {
-        // Each thread gets half of the block.
+        // A pause of a single thread covers only that thread's half of the block.
         let (from, to, thread) = match info.scope {
             Thread::Worker => (across.0, center(across) - px(1), "worker: "),
             Thread::Renewer => (center(across) + px(1), across.1, "renewal thread: "),

@@ -5,7 +5,7 @@ use std::ops::{Add, AddAssign, Neg, Sub};
 
 /// A coordinate or a length in tenths of a pixel.
 ///
-/// Integers make scenes comparable for equality, and keep float formatting out of the page.
+/// Integers make scenes comparable for equality, and keep float formatting code out of the binary.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Px(pub i32);
 

@@ -122,7 +122,7 @@ pub fn tick_for_range(range: Duration) -> Duration {
     tick
 }
 
-/// Clamps without `f64::clamp`, whose panic message links in 12 kB of float formatting.
+/// Clamps `value`. `f64::clamp` would add 12 kB of float formatting code for its panic message.
 fn bounded(value: f64, low: f64, high: f64) -> f64 {
     value.max(low).min(high)
 }

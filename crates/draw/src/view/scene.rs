@@ -26,7 +26,7 @@ pub struct Scene {
     pub lanes: Vec<Lane>,
     /// Shapes that belong to no lane.
     pub(crate) background: Stack,
-    /// Stored separately because the playhead hides some of them.
+    /// The labels of the time axis, stored separately because the playhead hides some of them.
     pub(crate) tick_labels: Rc<Vec<Label>>,
     /// A description for screen readers.
     pub(crate) summary: String,

@@ -211,7 +211,7 @@ pub(crate) enum Depth {
     BarText,
     Pauses,
     Marks,
-    /// The axis and the leader lines of labels.
+    /// The axis, and the lines that connect labels to the things they annotate.
     Guides,
     Text,
     Folds,
@@ -222,7 +222,7 @@ pub(crate) enum Depth {
 pub struct Appearance {
     /// An index into the palette of `www/drawing.css`.
     pub hue: u8,
-    /// 0 square, 1 circle, 2 triangle, 3 diamond, 4 house, 5 hexagon.
+    /// The badge's shape: 0 square, 1 circle, 2 triangle, 3 diamond, 4 house, 5 hexagon.
     pub(crate) badge: u8,
 }
 

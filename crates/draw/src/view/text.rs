@@ -1,7 +1,7 @@
 //! Estimates text widths without a browser.
 //!
 //! The metrics are those of Helvetica, Arial and Liberation Sans, scaled up to cover the widest
-//! font in the stack in `www/tokens.css`.
+//! of the fonts that `--sans` lists in `www/tokens.css`.
 
 use crate::view::Px;
 

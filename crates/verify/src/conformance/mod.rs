@@ -96,7 +96,8 @@ impl Votes {
 impl Observation {
     /// Describes how `actual` differs from the recorded responses, one sentence per request.
     ///
-    /// Tokens are compared by order only, because some are revisions of a whole store.
+    /// Tokens are compared by order only. Some systems use a store-wide revision as the token, so
+    /// its exact value depends on unrelated writes.
     pub fn differences(&self, actual: &[Response]) -> Vec<String> {
         let (recorded, Time(tolerance)) = (&self.answers, self.within);
         let find =

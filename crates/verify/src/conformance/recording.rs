@@ -100,7 +100,7 @@ pub struct Probe {
     pub title: String,
 }
 
-/// Example code for a system's card, and its result.
+/// Example code for a system's reference card, and the result of running the code.
 #[derive(Debug, Deserialize, Serialize)]
 pub struct Snippet {
     /// The heading on the card.
@@ -130,8 +130,8 @@ pub struct Response {
 }
 
 impl Response {
-    /// Appends the response, replacing those to earlier attempts. A renewal is kept only if its
-    /// result differs from the previous one.
+    /// Appends the response to `list`, replacing any earlier response to the same request.
+    /// Skips a renewal response that has the same result as the client's previous renewal.
     pub fn push_to(self, list: &mut Vec<Self>) {
         if let Some((client, _)) = self.to.split_once(".renew") {
             let renewals = format!("{client}.renew");
@@ -181,7 +181,7 @@ impl Arrival {
         }
     }
 
-    /// Returns the smallest range that covers both.
+    /// Returns the smallest range that covers both `self` and `other`.
     pub fn union(self, other: Self) -> Self {
         let (a, b) = (self.bounds(), other.bounds());
         let (min, max) = (Time(a[0].min(b[0])), Time(a[1].max(b[1])));
@@ -189,7 +189,7 @@ impl Arrival {
     }
 }
 
-/// A duration in the scenario format that converts to and from real time.
+/// A duration in the scenario format that converts to and from [`std::time::Duration`].
 #[derive(Clone, Copy, Debug, Default, Deserialize, Serialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Time(pub Duration);

@@ -20,7 +20,7 @@ use leaseline_draw::view::{Layout, Scene};
 /// The number of trace records that the search may simulate per phase.
 const EXPLORE_BUDGET: u64 = 2_000;
 
-/// The fuzzer's next action. The last one reported identifies the source of a hang or crash.
+/// The fuzzer's next action. After a hang or crash, the last action reported is the culprit.
 #[derive(Clone, Copy, Debug)]
 pub enum Progress<'a> {
     /// Parsing this input.

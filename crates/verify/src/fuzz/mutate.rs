@@ -1,7 +1,8 @@
 //! Structure-aware mutation of scenario files.
 //!
-//! Most mutations keep the file's shape valid, so that they reach the simulator. They splice in
-//! another file's value for the same key, or replace a value with an extreme of the same type.
+//! Most mutations keep the file's shape valid, so that the input reaches the simulator. A typical
+//! mutation splices in another file's value for the same key, or replaces a value with an extreme
+//! of the same type.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -45,7 +46,7 @@ impl Corpus {
     }
 }
 
-/// Returns a file or a link. It depends only on `seed` and the contents of `scenarios/`.
+/// Generates a file or a link. The same `seed`, `is_valid` and `scenarios/` give the same result.
 ///
 /// Mutations accumulate as long as `is_valid` accepts them. Only the last one may break the file.
 pub fn input(seed: u64, is_valid: impl Fn(&str) -> bool) -> String {
@@ -58,7 +59,7 @@ pub fn input(seed: u64, is_valid: impl Fn(&str) -> bool) -> String {
     if rng.bool()
         && let Some(map) = file.as_object_mut()
     {
-        // These refer to the scenario, so they would make most of its mutations invalid.
+        // These keys refer to parts of the scenario, and most mutations would break the references.
         map.retain(|key, _| !["variants", "lesson", "expect"].contains(&key.as_str()));
     }
     for remaining in (0..rng.u8(1..12)).rev() {
@@ -164,7 +165,7 @@ fn mutate(rng: &mut Rng, file: &mut Value) {
     }
 }
 
-/// Sets many durations to valid extremes, because an overflow usually takes more than one.
+/// Sets many durations to valid extremes, because a single extreme rarely causes an overflow.
 fn distort_time(rng: &mut Rng, file: &mut Value) {
     let one_in = rng.u8(1..6);
     for (pointer, value) in descendants(&file.clone()) {

@@ -14,7 +14,7 @@ fn models_match_recorded_responses() {
     assert!(differences.is_empty(), "\n{}", differences.join("\n"));
 }
 
-/// A behavior proves nothing if the model also passes it without the rule under test.
+/// A `Behavior` test case proves nothing if the model still passes with the tested rule disabled.
 #[test]
 fn each_behavior_fails_without_the_rule_it_tests() {
     for system in RECORDED_SYSTEMS {

@@ -12,7 +12,7 @@ use leaseline_verify::files;
 const SCHEMA: &str = "docs/scenario.schema.json";
 const FORMAT: &str = "docs/scenario-format.md";
 
-/// Asserts that the contents of `file` equal `text`. With `UPDATE_DOCS=1`, overwrites it instead.
+/// Asserts that the contents of `file` equal `text`. With `UPDATE_DOCS=1`, overwrites the file.
 #[track_caller]
 pub(crate) fn assert_up_to_date(file: &str, text: &str) {
     if files::read(file) != text {

@@ -62,7 +62,7 @@ struct Schedule {
     file: &'static str,
     /// The last heartbeat to reach a quorum: send time, acknowledgment time and lease expiry.
     lease: [u64; 3],
-    /// The expiry of each follower's promise to the old leader.
+    /// The expiry of each follower's promise not to vote to replace the old leader.
     promises: [u64; 2],
     /// The times at which the next leader starts its pre-vote and wins the election.
     election: [u64; 2],

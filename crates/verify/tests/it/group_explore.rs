@@ -38,8 +38,8 @@ fn without_partition_durations(mut faults: Vec<Fault>) -> Vec<Fault> {
     faults
 }
 
-/// One scenario per assumption, with the clock bounds to explore. Each scenario is the
-/// counterexample that the explorer finds from its "undisturbed" variant.
+/// One scenario per leader lease assumption, with the clock bounds to explore. Exploring a
+/// scenario's "undisturbed" variant must yield the scenario itself as the counterexample.
 const COUNTEREXAMPLES: [(&str, Option<Clocks>); 7] = [
     ("vote-in-spite-of-leader", None),
     ("forgotten-promise", None),
@@ -68,7 +68,7 @@ fn dropping_any_lease_assumption_allows_a_stale_read() {
     }
 }
 
-/// The same partitions are harmless without clock drift.
+/// The scenario's partitions are harmless without clock drift, so the clock is a cause too.
 #[test]
 fn a_fast_clock_is_reported_as_a_cause() {
     let scenario = document("fast-follower-clock").scenario;
@@ -76,7 +76,8 @@ fn a_fast_clock_is_reported_as_a_cause() {
     assert!(sentence.starts_with("The faults and B's clock are the cause"), "{sentence}");
 }
 
-/// The explorer finds a pause between the leader's check and a read or an external write.
+/// The explorer finds a pause after the leader checks its lease, but before it serves a read or
+/// writes to an external resource.
 #[test]
 fn skipping_the_per_request_check_violates_safety() {
     for (file, variant, violation) in [

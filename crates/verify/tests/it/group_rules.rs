@@ -23,7 +23,8 @@ fn responses(report: &Report) -> Vec<(&str, Option<Instant>)> {
         .collect()
 }
 
-/// C sees a newer term before its promise to A expires. A's lease depends on that promise.
+/// C has promised not to vote for another leader for a while, and A's lease depends on that
+/// promise. C sees a newer term before the promise expires.
 #[test]
 fn a_replica_keeps_its_promise_after_seeing_a_newer_term() {
     let report = report(
@@ -46,7 +47,7 @@ fn a_replica_keeps_its_promise_after_seeing_a_newer_term() {
 }
 
 /// C has both writes, B has only the first, and D and E are down. The first write is on three of
-/// five replicas, although C's match index skips past it.
+/// five replicas and must commit, although C's match index jumps straight to the second write.
 #[test]
 fn a_write_on_a_quorum_commits_even_if_later_writes_do_not() {
     let report = report(
@@ -65,7 +66,7 @@ fn a_write_on_a_quorum_commits_even_if_later_writes_do_not() {
     assert!(responses[0].1.is_some() && responses[1].1.is_none(), "{responses:?}");
 }
 
-/// Otherwise the successor would campaign with an incomplete log and lose the election.
+/// If the leader accepted a write, its successor would campaign with an incomplete log and lose.
 #[test]
 fn a_leader_accepts_no_writes_during_a_transfer() {
     let report = report(

@@ -12,7 +12,7 @@ fn may_use(module: &str, dependency: &str) -> bool {
         return BASE[..index].contains(&dependency);
     }
     match module {
-        // Processes share only the protocol, so none can see state that a real process could not.
+        // These modules share only `BASE`, so a simulated process cannot inspect another's state.
         "client" | "lease" | "raft" | "resource" => BASE.contains(&dependency),
         // A trace describes each resource's checks.
         "trace" => BASE.contains(&dependency) || dependency == "resource",

@@ -13,7 +13,8 @@ use serde_json::{Value, json};
 use crate::reference::reference;
 use leaseline_verify::strategy::lock_scenarios;
 
-/// Longer traces are skipped: they add little coverage, and the reference is slow.
+/// The longest trace to compare. Longer traces add little coverage, and the reference
+/// implementation is slow.
 const MAX_RECORDS: usize = 200;
 
 fn run(scenario: &Scenario) -> Run {
@@ -165,7 +166,7 @@ fn expectation(plan: &Plan, trace: &Trace, report: &Report) -> Value {
     let mut holders = serde_json::Map::new();
     for grant in report.history.grants.iter().filter(|grant| !grant.held[0].is_empty()) {
         let at = grant.at;
-        // Skip a grant that does not hold the lock at its own start time.
+        // Skip a grant unless the history reports it as the current grant at its start time.
         if report.history.holder_at(at).is_some_and(|holder| holder.id == grant.id) {
             let name = plan.run_info.name(grant.client);
             holders.insert(format!("{}us", at.since(Instant::ZERO).micros()), json!(name));

@@ -127,7 +127,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Returns whether a write was deduplicated against one with a different value.
+    /// Returns whether a write was dropped as a duplicate of a write with a different value.
     fn swallows_a_write(&self) -> bool {
         self.decisions().any(|(record, decision)| {
             let same_key = self.decisions().filter(|(earlier, other)| {
@@ -174,8 +174,10 @@ impl<'a> Checker<'a> {
         metrics
     }
 
-    /// Returns whether an earlier write had the same key. For a keyless external call, also matches
-    /// the same request, or another client's write of a value that is new to this client.
+    /// Returns whether a write repeats an earlier accepted write with the same idempotency key.
+    ///
+    /// An external call without a key is a duplicate if the same request was already accepted, or
+    /// if another client has written the same value and this client has not.
     fn is_duplicate(&self, record: &Record, decision: &Decision) -> bool {
         let has_earlier_write = |predicate: &dyn Fn(&Decision) -> bool| {
             let mut writes = self.accepted_records(record.process, |d| d.is_write && predicate(d));
@@ -201,6 +203,9 @@ impl<'a> Checker<'a> {
 
     /// Returns whether the resource had already accepted a write under a later grant. If the
     /// operation was not accepted, a read that raised the fence also counts.
+    ///
+    /// An accepted operation is not stale if it is a read, passed an idempotency key check, or was
+    /// computed from a read that saw the later grant's writes.
     fn is_stale(&self, record: &Record, decision: &Decision) -> bool {
         let Some(grant) = decision.grant else { return false };
         let is_accepted = decision.outcome == Outcome::Accepted;

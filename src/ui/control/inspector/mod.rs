@@ -29,7 +29,7 @@ pub(crate) fn inspector(app: &App, dispatch: &Callback<Command>) -> Html {
         }
         Some(Selection::Service) => service::fields(app, dispatch),
         Some(Selection::Resource(resource)) => lane::resource(shown, dispatch, resource),
-        // Replica settings are in the group's own bar.
+        // Any other process is a replica, whose settings are rendered by `group_fields`.
         Some(Selection::Process(_)) | None => Html::default(),
     };
     let toggle_legend = app.panels.layout.update(|panels| {

@@ -81,7 +81,7 @@ fn pin_menu(
     pause_ref: PauseRef,
     start: &PauseStart,
 ) -> Html {
-    // A node has no steps.
+    // Only clients have steps, so other processes can pause only at a fixed time.
     let Some(client) = shown.scenario.clients.get(pause_ref.process) else {
         return Html::default();
     };
@@ -96,7 +96,7 @@ fn pin_menu(
         // A name without a number refers to the first step of its kind.
         PauseStart::After(step) => format!("{step}#1"),
     };
-    // An unpinned pause keeps the start time that it had in this run.
+    // When the user switches to a fixed time, use the time at which the pause started in this run.
     let run = shown.run();
     let actual_start = run.report.history.pauses.iter().find_map(|span| {
         let info = &run.plan.run_info.pauses[usize::from(span.pause)];

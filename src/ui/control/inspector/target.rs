@@ -34,7 +34,8 @@ pub(super) fn menu(
     compact_menu("Edit", "selected", &value, choices, onchoose)
 }
 
-/// Lists the lanes, pauses, faults and leader transfers. Lock service nodes have no lanes.
+/// Lists the lanes, pauses, faults and leader transfers. The lock service is a single entry,
+/// because its nodes have no lanes of their own.
 fn targets(shown: &ShownScenario) -> Vec<(Selection, String)> {
     let mut targets = Vec::new();
     for process in editable_processes(&shown.scenario) {

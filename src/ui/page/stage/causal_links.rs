@@ -1,4 +1,6 @@
 //! Highlighting the causes and effects of a mark, and moving between marks.
+//!
+//! Here, a mark is an SVG element that represents a trace record, not a lesson's numbered mark.
 
 use crate::app::{CausalLinks, Run};
 use leaseline::id::RecordId;
@@ -17,8 +19,8 @@ pub(super) fn record_of(element: &Element) -> Option<RecordId> {
     Some(RecordId(std::num::NonZeroU32::new(number)?))
 }
 
-/// Highlights the marks of a record's causes and effects. This sets attributes in the document,
-/// because redrawing everything for a pointer move would be slow.
+/// Highlights the marks of a record's causes and effects. Sets DOM attributes directly, because
+/// rerendering the timeline on every pointer move would be slow.
 #[hook]
 pub(super) fn use_causal_links(node: &NodeRef, run: &Shared<Run>, highlighted: Option<RecordId>) {
     let node = node.clone();

@@ -18,7 +18,7 @@ pub(super) fn use_outlines(
     scene: &Rc<Scene>,
     layout: Layout,
 ) -> Rc<OriginalOverlay> {
-    // During a drag neither this run nor the layout changes, so it is laid out once.
+    // Neither the outlined run nor the layout changes during a drag, so this scene is built once.
     let other = use_memo((props.outlined.clone(), layout), |(outlined, layout)| {
         outlined.as_ref().map(|run| Scene::new(run, layout))
     });
@@ -40,10 +40,11 @@ fn records(run: &Run, indices: Vec<usize>) -> Vec<RecordId> {
     indices.into_iter().map(|index| run.report.history.writes[index].record).collect()
 }
 
-/// The other run's scene, then the differing decisions in the current run and in the other run.
+/// The other run's scene and two lists of writes whose outcomes differ between the runs: first the
+/// current run's records, then the other run's.
 pub(super) type Comparison = (Rc<Scene>, Rc<Vec<RecordId>>, Rc<Vec<RecordId>>);
 
-/// Lays out the other run and finds the decisions that differ.
+/// Lays out the other run and finds the writes whose outcomes differ.
 pub(super) fn lay_out_comparison(run: &Run, other: &ComparedRun, layout: &Layout) -> Comparison {
     let (ours, theirs) = differing_writes(&run.report, &other.run.report);
     let scene = Rc::new(Scene::new(&other.run, layout));

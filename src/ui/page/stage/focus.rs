@@ -35,10 +35,11 @@ pub(super) fn use_focus_recovery(
     focused
 }
 
-/// Cancels a drag when the timeline unmounts or rotates, which invalidates its coordinates.
+/// Cancels a drag when the timeline unmounts or changes orientation, because the drag's screen
+/// coordinates no longer apply.
 #[hook]
 pub(super) fn use_gesture_cleanup(stage: &Rc<StageState>) {
-    // Opening another scenario discards the preview in the middle of a drag.
+    // The app can discard the preview mid-drag, such as when another scenario opens. End the drag.
     let was_previewing = use_mut_ref(|| false).replace(stage.props.previewing);
     if was_previewing && !stage.props.previewing {
         stage.drag.borrow_mut().discard();

@@ -89,16 +89,16 @@ impl StageState {
     pub(super) fn pointer_down(&self, event: &PointerEvent) {
         let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
         let Some(target) = target else { return };
-        // This touch is either a scroll or a tap. Taps are handled on release.
+        // A touch outside a draggable handle is a scroll or a tap. Taps are handled on release.
         let may_scroll = event.pointer_type() == "touch" && !is_touch_draggable(&target);
         if may_scroll {
-            // Otherwise the browser would move the focus after a tap, as after a click.
+            // Keep the browser from moving focus after a tap, because `tap` sets the focus itself.
             return event.prevent_default();
         }
         if !self.start_drag(event) {
             return;
         }
-        // This prevents text selection but also focusing, so set focus explicitly.
+        // Prevent text selection. That also stops the browser from moving focus, so move it here.
         event.prevent_default();
         focus_closest(&target);
         // Capture now, because the pointer may leave the drawing before the next event.
@@ -123,7 +123,7 @@ impl StageState {
                 drag.start(screen_map, grip, at, self.snap_points(item));
                 self.pinned_range.set(Some(screen_map.scale.range()));
                 self.props.dispatch.emit(Command::Select(Some(Selection::from(item))));
-                // Highlighting marks at each step would make the drag slow.
+                // Clear the highlight, because updating it on every frame would slow the drag.
                 self.props.dispatch.emit(Command::Highlight(None));
             }
             _ if self.props.lesson.is_some() => return false,
@@ -143,7 +143,7 @@ impl StageState {
         true
     }
 
-    /// Expands the bracket at `target`. Returns whether one was expanded.
+    /// Expands the bracket of repeated requests at `target`. Returns whether a bracket was opened.
     pub(super) fn unfold(&self, target: Option<web_sys::EventTarget>) -> bool {
         let target = target.and_then(|target| target.dyn_into::<Element>().ok());
         let fold = target.and_then(|target| target.closest("[data-fold]").ok().flatten());
@@ -189,8 +189,8 @@ impl StageState {
         }
     }
 
-    /// Selects and highlights the tapped item, unless it was dragged. Looks it up by position,
-    /// because pointer capture can make the stage the event's target.
+    /// Highlights the touched item, and selects it unless it was dragged. Finds the item by
+    /// position, because pointer capture can make the stage the event's target.
     fn tap(&self, event: &PointerEvent, was_dragged: bool) {
         let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
         let document = self.element().and_then(|element| element.owner_document());
@@ -230,7 +230,7 @@ impl StageState {
             lane.is_some_and(|lane| lane.pauses().any(|pause| pause.range.contains(at)))
         };
         let at = screen_map.scale.instant_from_x(screen_map.along(x, y));
-        // The event's target is the stage, which has captured the pointer.
+        // Find the lane by position, because pointer capture makes the stage the event's target.
         let Some(process) = self.scene.lane_at(screen_map.point(x, y)) else { return };
         let can_pause =
             matches!(Selection::from_lane(&self.props.shown, process), Selection::Process(_));
@@ -282,7 +282,8 @@ impl StageState {
         }
     }
 
-    /// Handles focus loss. The drag may already be borrowed if a gesture removed the element.
+    /// Handles focus loss. `self.drag` may already be borrowed, because this handler also runs when
+    /// a gesture removes the focused element.
     pub(super) fn focus_out(&self, event: &FocusEvent) {
         if let Ok(mut drag) = self.drag.try_borrow_mut() {
             drag.commit_nudges(&self.props.dispatch);

@@ -1,6 +1,7 @@
 //! The part of ZooKeeper's wire protocol that a lock needs.
 //!
-//! A session outlives its connections: its ID and password resume it until it expires.
+//! A session outlives its connections. Until the session expires, a client can resume it with the
+//! session ID and password.
 
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
@@ -102,7 +103,7 @@ impl Session {
         Self::connect(address, timeout, 0, &[0; 16])
     }
 
-    /// Resumes the session on a new connection. Returns `None` if it has expired.
+    /// Resumes the session on a new connection. Returns `None` if the session has expired.
     pub fn resume(&self, address: &str) -> Result<Option<Self>> {
         let resumed = Self::connect(address, self.timeout, self.id, &self.password)?;
         Ok((!resumed.timeout.is_zero()).then_some(resumed))

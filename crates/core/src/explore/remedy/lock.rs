@@ -127,7 +127,7 @@ fn compare_and_set(site: &mut Site<'_>) -> Option<String> {
     Some(title)
 }
 
-/// Adds a read to each client that writes without reading. Returns whether any changed.
+/// Adds a read to each client that writes without reading. Returns whether any read was added.
 pub(super) fn insert_reads(site: &mut Site<'_>) -> bool {
     let writes = site.writes_to_resource();
     let name = site.resource().name.clone();
@@ -246,7 +246,8 @@ fn release_only_if_held(site: &mut Site<'_>) -> Option<String> {
     changed.then(|| "Release the lease only if the client still holds it".to_owned())
 }
 
-/// Returns a third of the TTL, which tolerates lost renewals, rounded down to seconds if possible.
+/// Returns a third of the TTL, so that the lease survives a lost renewal. Intervals longer than a
+/// second are rounded down to whole seconds.
 fn renewal_interval(ttl: Duration) -> Duration {
     let millis = ttl.micros() / 3000;
     Duration::from_millis(if millis > 1000 { millis / 1000 * 1000 } else { millis.max(1) })

@@ -177,7 +177,8 @@ impl Trial {
         Self { id, title, purpose, search, readers: None, is_done: false, result: None }
     }
 
-    /// Returns `None` for a remedy that blocks a client, and for a safeguard that is not needed.
+    /// Returns the trial's result, or `None` if the remedy blocks a client or the removed safeguard
+    /// is not needed.
     fn evaluate(&self) -> Option<Remedy> {
         let conclusion = self.search.conclusion();
         let Conclusion { answer, coverage, .. } = conclusion;

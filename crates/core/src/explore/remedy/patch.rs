@@ -4,8 +4,8 @@ use serde_json::{Map, Value, json};
 
 use crate::scenario::{Scenario, print};
 
-/// The depth below which values are replaced whole. A generic diff would not do: the patch must
-/// apply to the author's file, which may spell nested values differently from the printer.
+/// The number of nesting levels to compare. Deeper values are replaced whole, since the patch must
+/// apply to the author's file, which may write them in a different form than `print` does.
 const DEPTH: u8 = 3;
 
 /// Returns the operations that turn `from` into `to`.

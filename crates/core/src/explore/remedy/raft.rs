@@ -49,7 +49,7 @@ fn check_each_read(site: &mut Site<'_>) -> Option<String> {
 
 fn enable_all_rules(site: &mut Site<'_>) -> Option<String> {
     let group = site.scenario.group.as_mut()?;
-    // `check_each_read` covers this case.
+    // If `CheckForEachRead` is the only disabled rule, `check_each_read` offers the same remedy.
     if group.without.iter().all(|rule| *rule == SafetyRule::CheckForEachRead) {
         return None;
     }

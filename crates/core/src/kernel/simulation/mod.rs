@@ -272,7 +272,7 @@ impl<P: Copy> Kernel<P> {
                 }
                 Effect::StartPause { pause } => {
                     self.start_pause(setup, pause, observer);
-                    // The following step is due now, even if the current event was deferred.
+                    // Keep the next step from inheriting a deferred event's original time.
                     self.current = None;
                 }
             }
@@ -320,7 +320,7 @@ impl<P: Copy> Kernel<P> {
         number
     }
 
-    /// Ends the trace with a single `Truncated` record and discards later ones.
+    /// Ends the trace with a `Truncated` record. Later calls record nothing.
     #[cold]
     fn truncate<N: Copy, O: Observer<P, N>>(
         &mut self,

@@ -49,7 +49,7 @@ impl<P: Copy> Kernel<P> {
         Some((process, Wake::Timer { slot }))
     }
 
-    /// Returns the end of the last pause as the cause of a deferred event.
+    /// Returns the record that ended the last pause, or `None` if the event was not deferred.
     pub(super) fn cause_of_deferred(&self, key: Key, process: ProcessId) -> Option<RecordId> {
         if key.is_deferred() { self.processes[process.index()].resumed_by } else { None }
     }
@@ -112,7 +112,7 @@ impl<P: Copy> Kernel<P> {
         self.queue_timer(process, slot);
     }
 
-    /// Queues an event for a timer, unless one is already queued for that time or earlier.
+    /// Queues an event for a timer, unless the timer has an event queued at or before its due time.
     pub(super) fn queue_timer(&mut self, process: ProcessId, slot: u8) {
         let timer = &mut self.processes[process.index()].timers[slot as usize];
         let Some(due) = timer.due else { return };

@@ -104,15 +104,15 @@ impl Comparison<'_> {
         }
     }
 
-    fn check_bounds(&mut self, path: &str, check_bounds: Bounds, actual: u64, is_duration: bool) {
-        if check_bounds.contains(actual, if is_duration { TOLERANCE_MICROS } else { 0 }) {
+    fn check_bounds(&mut self, path: &str, bounds: Bounds, actual: u64, is_duration: bool) {
+        if bounds.contains(actual, if is_duration { TOLERANCE_MICROS } else { 0 }) {
             return;
         }
         let format_value = |value: u64| match is_duration {
             true => Duration::from_micros(value).to_string(),
             false => value.to_string(),
         };
-        self.add(path, check_bounds.describe(format_value), format_value(actual));
+        self.add(path, bounds.describe(format_value), format_value(actual));
     }
 
     fn check_instant(&mut self, path: &str, bounds: Bounds<Instant>, actual: Instant) {
@@ -286,7 +286,8 @@ impl Comparison<'_> {
         }
     }
 
-    /// Checks that the expected holder (or a free lock) occurs within the tolerance around `at`.
+    /// Checks that `expected` holds the lock at some instant within the tolerance around `at`.
+    /// `None` expects the lock to be free.
     fn check_holder(&mut self, at: Instant, expected: Option<&str>, report: &Report) {
         let tolerance = Duration::from_micros(TOLERANCE_MICROS);
         let (from, to) = (at - tolerance, at + tolerance);

@@ -70,7 +70,7 @@ impl<'a> Facts<'a> {
         })
     }
 
-    /// Formats an instant. Raft elections are too quick for tenths of a second.
+    /// Formats an instant. Raft runs use hundredths of a second, because elections are fast.
     pub(crate) fn time(&self, at: Instant) -> String {
         let format = self.run_info.time;
         if self.run_info.group.is_some() { format.hundredths(at) } else { format.instant(at) }
@@ -204,8 +204,10 @@ impl<'a> Facts<'a> {
         key.is_some() && earlier.map(|other| self.key_of(other.record)).any(|other| other == key)
     }
 
-    /// Returns the earlier operation that made this one stale or caused its rejection: the one that
-    /// set the fence or changed the version, or else the first one of a later epoch.
+    /// Returns the earlier operation that made `operation` stale or caused its rejection.
+    ///
+    /// For a rejection, this is the operation that set the fence or changed the version. Otherwise,
+    /// it is the first operation accepted under a later grant or term.
     pub(crate) fn superseding_operation(&self, operation: &Operation) -> Option<&'a Operation> {
         let all = self.history.writes.iter().chain(&self.history.reads);
         let earlier = all.filter(|other| {
@@ -261,7 +263,7 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// Returns whether any client not named in a finding was waiting for the lock during it.
+    /// Returns whether a client that the finding does not name waited during the finding's range.
     pub(crate) fn others_waited(&self, finding: &RawFinding) -> bool {
         let range = finding.range();
         let others = self.run_info.clients().filter(|client| !finding.clients.contains(*client));
@@ -304,7 +306,7 @@ impl<'a> Facts<'a> {
         exit_cause.filter(|_| reason == BeliefEnd::Exited).unwrap_or(describe::belief_end(reason))
     }
 
-    /// Returns the read that a write is based on: the last one to complete before it was sent.
+    /// Returns the read that a write is based on: the last to complete before the write was sent.
     pub(crate) fn last_read(&self, write: &Operation) -> Option<&'a Operation> {
         let version = |record| self.decision(record).map(|decision| decision.version);
         let base_version = self.decision(write.record).and_then(|decision| decision.computed_from);

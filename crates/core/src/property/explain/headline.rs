@@ -47,13 +47,15 @@ fn select_subject<'a>(
         Verdict::Violated => {
             let harms = || findings.iter().filter(|raw| raw.id.severity() == Severity::Harm);
             let worst = harms().min_by_key(|raw| raw.id);
-            // Prefer the consequence of a write, such as a lost update, to its staleness.
+            // One write can cause several findings. Prefer its consequence, such as a lost update,
+            // to the fact that it was stale. Consequences come later in `FindingId`.
             let is_same_operation =
                 |raw: &&RawFinding| worst.is_some_and(|worst| worst.records[1] == raw.records[1]);
             harms().filter(is_same_operation).max_by_key(|raw| raw.id).map(Subject::Finding)
         }
         Verdict::Degraded => {
-            // Readers care most about late writes. Unavailability is shown next to the headline.
+            // Late writes take precedence, because they matter most to the user and unavailability
+            // is shown next to the headline anyway.
             let is_late_rejection =
                 |write: &&Operation| write.outcome == Outcome::Rejected && write.late;
             let rejected =
@@ -132,7 +134,7 @@ fn uneventful_headline(facts: &Facts<'_>) -> String {
     if history.grants.is_empty() {
         return "nobody was granted the lease, and nobody wrote".to_owned();
     }
-    // If a check stopped a client, that is why nothing was written.
+    // An early exit, such as after a failed check, explains why nothing was written.
     let notes = history.clients.iter().zip(facts.run_info.clients()).flat_map(|(client, id)| {
         client.notes.iter().map(move |entry| (entry.record, id, entry.note))
     });

@@ -1,5 +1,5 @@
 //! Detects periods in which clients wait for a lock that is free, or whose holder is dead, paused
-//! or unaware that it holds it.
+//! or unaware that it holds the lock.
 
 use crate::copy::clone_in_place;
 use crate::id::RecordId;
@@ -93,7 +93,7 @@ impl Availability {
         }
     }
 
-    /// Accounts for the time up to a record, and returns the state for it to change.
+    /// Accounts for the time up to `record`, and returns the client sets for the caller to update.
     pub(crate) fn update(&mut self, record: &Record) -> &mut Clients {
         self.advance(record.at, Some(record.number));
         &mut self.clients
@@ -119,7 +119,8 @@ impl Availability {
             too_long(interval)
                 || without_ttl && !interval.clients.intersection(still_held).is_empty()
         };
-        // Compare times, because a record at the last instant may not have changed anything.
+        // Compare times instead of testing `end_record`: a record at the run's last instant sets
+        // `end_record` even if the condition still holds.
         let lasts_to_end = |interval: &Interval| interval.range.to == at;
         let is_stuck =
             |interval: &Interval| too_long(interval) || without_ttl && lasts_to_end(interval);

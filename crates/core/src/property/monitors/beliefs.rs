@@ -13,11 +13,11 @@ pub(crate) struct Beliefs {
     /// The grant that each client believes it holds, and the record that started the belief.
     by_client: Vec<Option<(GrantId, RecordId)>>,
     believing: ClientSet,
-    /// The clients that believe in a grant that has ended.
+    /// The clients that believe they hold a grant that has ended.
     mistaken: ClientSet,
     cursor: Cursor,
     pub(crate) overlaps: Intervals,
-    /// The total time that clients believed in grants that had ended.
+    /// The total time that clients spent in `mistaken`.
     pub(crate) after_expiry: Duration,
 }
 
@@ -59,7 +59,8 @@ impl Beliefs {
         }
     }
 
-    /// Rechecks every belief in `grant`. Clients that share a session also share the grant.
+    /// Rechecks every client that believes it holds `grant`. There can be several, because clients
+    /// that share a session also share the grant.
     pub(crate) fn on_grant_changed(&mut self, grant: GrantId, at: Instant, grants: &GrantTable) {
         for index in 0..self.by_client.len() {
             if self.by_client[index].is_some_and(|(believed_grant, _)| believed_grant == grant) {

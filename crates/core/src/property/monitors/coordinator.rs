@@ -13,7 +13,8 @@ use crate::trace::{Record, RunInfo};
 /// The authority behind an operation: a grant's ordinal or a leader's term. Higher is newer.
 pub(crate) type Epoch = u64;
 
-/// A struct instead of an enum, so that all buffers are reused from run to run.
+/// The monitors for both kinds of coordinator. A run uses only one kind, but an enum would drop
+/// the other kind's buffers instead of keeping them for later runs.
 #[derive(Debug, Default)]
 pub(super) struct CoordinatorMonitor {
     pub(super) is_raft: bool,

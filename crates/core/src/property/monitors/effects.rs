@@ -19,7 +19,7 @@ pub(crate) struct Effects {
     by_value: Vec<(Option<RecordId>, ClientSet)>,
     /// The last accepted write, indexed by write step and client.
     by_step: Vec<Option<RecordId>>,
-    /// The id of the empty string, which does not identify an effect.
+    /// The id of the empty string. Two writes are not the same effect just because both are empty.
     empty_value: Option<ValueId>,
 }
 

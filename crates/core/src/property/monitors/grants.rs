@@ -57,7 +57,8 @@ impl GrantTable {
         self.grants.iter().skip(grant.index() + 1).find(|state| state.client != client)
     }
 
-    /// Adds a grant. If its token does not exceed the highest so far, returns that token's record.
+    /// Adds a grant. If an earlier token is at least as high as `token`, returns the record of the
+    /// grant with the highest token.
     pub(crate) fn add(
         &mut self,
         client: ProcessId,

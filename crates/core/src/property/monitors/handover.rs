@@ -10,7 +10,7 @@ const MIN_HERD_SIZE: u32 = 3;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Handover {
-    /// The current grant, with the validity period and record of its last grant or renewal.
+    /// The current grant, its validity period, and the record that created or last renewed it.
     lease: Option<(GrantId, TimeRange, RecordId)>,
     /// The current lock-delay and the clients that waited during it.
     delay: Option<RawFinding>,

@@ -1,5 +1,5 @@
 //! Detects periods in which a Raft group has no leader with a quorum, or two leaders that would
-//! both act without one.
+//! both act without contacting a quorum.
 
 use crate::copy::clone_in_place;
 use crate::id::{ProcessId, RecordId};
@@ -117,12 +117,14 @@ impl Leaders {
         self.longest_gap = self.longest_gap.max(gap.duration());
     }
 
-    /// Returns when a leader stopped acting without a quorum, or `None` if it never started.
+    /// Returns the time until which a leader would have acted without contacting a quorum, or
+    /// `None` if it always needed a quorum.
     pub(super) fn lease_reliance_end(&self, term: &Term) -> Option<Instant> {
         let Term { range, lease, .. } = term;
         match self.settings.reads {
             ReadMode::ReadIndex | ReadMode::Log | ReadMode::Local => None,
-            // A new leader needs one quorum to learn the commit index.
+            // A newly elected leader serves no reads until its first quorum, which tells it the
+            // commit index. The initial leader already knows that index.
             ReadMode::LeaseWithoutClock => {
                 (range.from == Instant::ZERO || lease.expires_at.is_some()).then_some(range.to)
             }

@@ -1,4 +1,4 @@
-//! Monitors observe a run and collect findings. They reuse their buffers, so a sweep can check
+//! Monitors observe a run and collect findings. They reuse their buffers, so the explorer can check
 //! thousands of runs without allocating or storing a trace.
 
 mod availability;
@@ -173,7 +173,8 @@ impl Monitors {
         &self.resources.classifications
     }
 
-    /// Returns when a term's leader stopped acting without a quorum, if it ever did so.
+    /// Returns the time until which a term's leader would have acted without contacting a quorum,
+    /// or `None` if it always needed a quorum.
     pub(crate) fn lease_reliance_end(&self, term: u32) -> Option<Instant> {
         let leaders = &self.coordinator.leaders;
         leaders.lease_reliance_end(leaders.terms.iter().find(|other| other.number == term)?)

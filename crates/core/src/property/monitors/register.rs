@@ -24,9 +24,10 @@ clone_in_place!(Register { node_count, writes_externally, newest, clients, respo
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Client {
-    /// The attempt in flight. The client ignores responses to any other.
+    /// The attempt in flight. The client ignores responses to earlier attempts.
     pending: Option<MessageName>,
-    /// The number of the current read, and the newest version when it was first sent.
+    /// The current read's sequence number, and the newest version that any client had observed
+    /// when the read was first sent.
     read: Option<(u16, Observation)>,
 }
 

@@ -15,14 +15,14 @@ use crate::trace::{Record, RecordKind, RunInfo};
 pub(crate) struct Classification {
     /// The record of the decision or of the local read.
     pub(crate) record: RecordId,
-    /// Whether a later epoch superseded it (see `Resources::superseded_by`) or, for a local read,
-    /// whether it missed a confirmed write.
+    /// Whether a later epoch superseded the operation (see `Resources::superseded_by`). A read of
+    /// a local copy is stale if it missed a confirmed write.
     pub(crate) stale: bool,
-    /// Whether it was handled after its epoch ended.
+    /// Whether the operation was handled after its epoch ended.
     pub(crate) late: bool,
 }
 
-/// The monitor of all resources. Every run passes through it, whatever its coordinator.
+/// The monitor of all resources, used with both lock services and Raft groups.
 #[derive(Debug, Default)]
 pub(crate) struct Resources {
     resources: Vec<ResourceState>,
@@ -34,7 +34,8 @@ pub(crate) struct Resources {
     client_count: usize,
     node_count: usize,
     pub(super) classifications: Vec<Classification>,
-    /// The decisions of the current instant. A later record of that instant can make them late.
+    /// The decisions of the current instant, not yet classified as late. A later record of the
+    /// same instant may still end their epoch.
     pending: Vec<PendingDecision>,
 }
 
@@ -53,13 +54,13 @@ clone_in_place!(Resources {
 #[derive(Clone, Copy, Debug, Default)]
 struct ResourceState {
     checks_keys: bool,
-    /// The latest epoch in which a write was accepted, and the record of the first one.
+    /// The latest epoch in which a write was accepted, and the record of that epoch's first write.
     written: Option<(Epoch, RecordId)>,
     /// Like `written`, but includes reads that raised the fence.
     fenced: Option<(Epoch, RecordId)>,
     /// The last accepted write and its client.
     last: Option<(ProcessId, AcceptedWrite)>,
-    /// The last accepted write by a different client than that of `last`.
+    /// The last accepted write by any client other than the one in `last`.
     last_by_other: Option<AcceptedWrite>,
 }
 
@@ -77,7 +78,8 @@ pub(crate) struct AcceptedWrite {
     pub(crate) version: u32,
 }
 
-/// An accepted write's position in send order. Request names increase until the program restarts.
+/// An accepted write's position in send order. A client's request names sort in the order they
+/// were sent, as long as its program does not restart.
 #[derive(Clone, Copy, Debug)]
 struct SentWrite {
     epoch: Epoch,
@@ -110,7 +112,8 @@ impl Resources {
         self.pending.clear();
     }
 
-    /// Checks a record. Must be called before the coordinator observes it.
+    /// Checks a record. Must be called before `coordinator` observes the record, because pending
+    /// decisions are classified using the coordinator's state at the previous instant.
     #[inline]
     pub(super) fn observe(
         &mut self,
@@ -223,7 +226,8 @@ impl Resources {
         }
     }
 
-    /// Returns an accepted write that the same client sent later in the same epoch.
+    /// Tracks `write`. Returns an already accepted write that the same client sent after `write`
+    /// in the same epoch, if there is one.
     fn later_own_write(&mut self, resource: ResourceId, write: SentWrite) -> Option<RecordId> {
         let SentWrite { epoch, request, .. } = write;
         let newest =
@@ -243,7 +247,7 @@ impl Resources {
         }
     }
 
-    /// Returns the accepted operation of a later epoch that makes this one stale.
+    /// Returns the accepted operation of a later epoch that makes `decision`'s operation stale.
     ///
     /// An accepted write is not stale if nothing is lost: later epochs have only read, the resource
     /// deduplicates by key, or the write was computed from everything that later epochs wrote.

@@ -571,7 +571,8 @@ fn lock_without_a_ttl_is_lost_when_its_holder_crashes() {
     assert_eq!(ids(&stuck), ["held-by-a-stuck-worker"]);
 }
 
-/// The response was lost or late, or the holder had abandoned the lease.
+/// A holder is unaware if the response to its lock request is lost or late, or if it has given
+/// the lease up.
 #[test]
 fn unaware_holder_blocks_other_clients() {
     let unaware = |granted_at, ends_at| {

@@ -191,7 +191,7 @@ pub struct Metrics {
     pub overlap: Duration,
     /// The longest period of unavailability.
     pub longest_unavailable: Duration,
-    /// The time spent believing in an ended lease, summed over clients.
+    /// The time that clients believed they held a lease that had ended, summed over clients.
     pub believed_after_expiry: Duration,
 }
 
@@ -264,7 +264,7 @@ impl Metric {
 }
 
 impl Metrics {
-    /// Counts a finding, if its kind is counted.
+    /// Increments the counter for this kind of finding. Some kinds have no counter.
     pub(crate) const fn count(&mut self, id: FindingId) {
         let counter = match id {
             FindingId::StaleWriteAccepted => &mut self.stale_writes_accepted,
@@ -332,8 +332,10 @@ impl Report {
         }
     }
 
-    /// Returns the instant that the drawing initially shows: that of the decisive event. Raft runs
-    /// use the end instead, because read results are drawn after the response and would be dimmed.
+    /// Returns the instant that the drawing initially shows: the last event of the causal chain.
+    ///
+    /// For a Raft group, returns the end of the run instead. The drawing dims everything after the
+    /// instant shown, and a read's result is drawn after its response.
     pub fn initial_instant(&self) -> Instant {
         let last = self.chain.last().filter(|_| self.history.group.is_none());
         last.map_or(self.history.end, |link| link.at)

@@ -96,7 +96,7 @@ fn the_object_has_the_formats_keys_in_order() {
         crate::property::ReportHeader { title: "Paused holder", variant: None, warnings: &[] };
     let object = builder.report().to_json(&builder.run_info, &builder.trace, &header);
     let text = serde_json::to_string_pretty(&object).expect("serializable");
-    // The hash changes with every new kind of record.
+    // Mask the hash, because it changes with every new kind of record.
     let hash = format!("{:016x}", builder.trace.fingerprint());
     insta::assert_snapshot!("flagship-json", text.replace(&hash, "(hash)"));
 }

@@ -150,8 +150,8 @@ impl<'a> Compiler<'a> {
         }
     }
 
-    /// Resolves a resource name. The default is the group's register, which is indexed after all
-    /// resources, or else the first resource.
+    /// Resolves a resource name. The default is the Raft group's register if there is a group, and
+    /// the first resource otherwise. The register's ID follows the IDs of all declared resources.
     fn resource(&self, name: Option<&str>) -> ResourceId {
         let register = self.scenario.resources.len() as u8;
         let default = ResourceId(if self.scenario.group.is_some() { register } else { 0 });

@@ -47,8 +47,8 @@ pub(super) fn service(service: &Service, first_node: ProcessId, node_count: u8) 
 }
 
 impl Service {
-    /// Returns the default settings of a client that requests `ttl`. Its timers derive from the
-    /// granted TTL, which may differ depending on the service's settings.
+    /// Returns the default settings of a client that requests `ttl`. The client's timers are based
+    /// on the TTL that the service grants, which may differ from the requested TTL.
     pub fn default_client(&self, ttl: Ttl) -> LeaseSettings {
         // The node IDs do not affect the TTL.
         let settings = service(self, ProcessId(0), 1);

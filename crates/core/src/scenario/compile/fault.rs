@@ -57,7 +57,8 @@ impl<'a> Compiler<'a> {
         self.kernel.message_faults.sort_by_key(|(label, _)| *label);
     }
 
-    /// Marks all attempts and responses of the writes that a Raft leader forwards as relayed.
+    /// Finds the writes that a Raft leader forwards to a resource, and marks their messages as
+    /// relayed. This covers every attempt of each write, and the responses.
     pub(super) fn forwarded_writes(&mut self, clients: &[Settings]) {
         for (client, settings) in self.run_info.clients().zip(clients) {
             for op in &settings.program {

@@ -15,7 +15,7 @@ impl Compiler<'_> {
     /// Fills in the delay of every link.
     ///
     /// A resource inside the lock service's store is reached over the lock service's link, unless
-    /// it has one of its own.
+    /// the scenario declares a link to the resource itself.
     pub(super) fn network(&mut self) {
         let n = self.run_info.names.len();
         let network = &self.scenario.network;

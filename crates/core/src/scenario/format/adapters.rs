@@ -1,4 +1,4 @@
-//! Types for `#[serde(with)]`. schemars reads the same attribute, so each also has a schema.
+//! Adapters for `#[serde(with)]`. schemars reads that attribute too, so each adapter has a schema.
 
 use std::marker::PhantomData;
 
@@ -91,7 +91,7 @@ pub(crate) trait Abbreviate: Serialize + DeserializeOwned + JsonSchema + Partial
     fn expand(short: Self::Short) -> Self;
 }
 
-// Accepts both forms of a value, and prints the short one if it loses nothing.
+// Accepts the short or the long form of a value. Prints the short form if no information is lost.
 #[derive(JsonSchema)]
 #[schemars(with = "ShortOrLong<T::Short, T>")]
 pub(crate) struct Shorthand<T: Abbreviate>(PhantomData<T>);

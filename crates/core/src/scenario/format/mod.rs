@@ -90,7 +90,7 @@ pub(super) struct VariantKeys {
 impl File {
     /// Deserializes a file without validating it.
     pub(super) fn from_value(value: &Value) -> Result<Self, Errors> {
-        // These two keys determine how the rest is parsed.
+        // Read `leaseline` and `began` first, because they determine how the rest is parsed.
         match value.get("leaseline") {
             None if value.is_object() => return Err(Errors::single("leaseline", "is missing")),
             Some(version) if *version != VERSION => {

@@ -70,7 +70,7 @@ pub(super) fn ttl(value: &Value) -> Result<Ttl, String> {
 }
 
 fn instant(value: &Value) -> Result<Instant, String> {
-    // Valid times of day have already been replaced.
+    // Valid times of day were converted to elapsed times earlier, so any that remain are invalid.
     if value.as_str().is_some_and(|text| text.contains(':')) {
         return Err(format!(
             "must be an elapsed time, such as \"7.25s\"; a timestamp or a time of day, such as \
@@ -90,7 +90,7 @@ fn offset(value: &Value) -> Result<Offset, String> {
 fn with_unit<T>(value: &Value, parse: fn(&str) -> Result<T, String>) -> Result<T, String> {
     let result = match value {
         Value::String(text) => parse(text),
-        // Always fails, with a message that suggests a unit.
+        // Parsing a bare number always fails, but the error message suggests a unit.
         Value::Number(number) => parse(&number.to_string()),
         _ => Err("must be a duration, such as \"10s\"".into()),
     };

@@ -98,7 +98,8 @@ impl SystemSettings {
     pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
         deserializer: D,
     ) -> Result<Settings, D::Error> {
-        // Naming the sibling key as a field makes it the first entry.
+        // The valid settings depend on the sibling key `system`. Listing it as a field makes
+        // `crate::codec` pass it to `from_map` before any other key.
         let Self(settings) =
             deserializer.deserialize_struct("", &["system"], MapVisitor(PhantomData))?;
         Ok(settings)
@@ -119,7 +120,7 @@ impl<'de> FromMap<'de> for SystemSettings {
             } else if let Some(other) = System::ALL.iter().find(|other| find(other).is_some()) {
                 let message =
                     format!("is a setting of the {}, not of the {}", other.title, system.title);
-                // Failing on the value gives the error the key's path.
+                // Fail while parsing the value, so that the error's path includes this key.
                 return map.next_value_seed(Parse(&|_| Err(message.clone())));
             } else {
                 return Err(A::Error::unknown_field(&key, keys(system)));

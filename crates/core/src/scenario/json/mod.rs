@@ -17,7 +17,7 @@ pub(super) const FILE_LIMIT: usize = 256 * 1024;
 pub(super) struct Parsed {
     pub(super) value: Value,
     pub(super) position: Position,
-    /// Duplicate keys. They do not stop parsing, so other errors are reported with them.
+    /// Duplicate-key errors. They are not fatal, so they can be reported along with later errors.
     pub(super) errors: Errors,
 }
 

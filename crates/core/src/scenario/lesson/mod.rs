@@ -1,7 +1,8 @@
 //! Lessons, which walk through a scenario with questions and tasks.
 //!
-//! The types are generic over their text. They deserialize with plain strings, whose marks are then
-//! resolved against the scenario that each step shows.
+//! The types are generic over how they store text. They are deserialized with plain strings. The
+//! markup in those strings is then parsed, and its links ([`Mark`]s) are resolved against the
+//! scenario that each step shows.
 
 mod resolve;
 mod text;

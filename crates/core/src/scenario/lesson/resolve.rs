@@ -7,7 +7,7 @@ use crate::scenario::lesson::{Answer, Lesson, LessonStep, Task};
 use crate::scenario::names::{Names, SERVICE};
 use crate::scenario::{Errors, Scenario, Variant, patch, validate};
 
-/// Bounds the cost of checking a lesson, which simulates the scenario for each step.
+/// The maximum number of steps in a lesson. Verifying a lesson runs the scenario for each step.
 const MAX_STEPS: usize = 100;
 
 pub(in crate::scenario) fn resolve(

@@ -33,7 +33,7 @@ pub enum Mark {
     Grant(usize),
     /// An instant: `15s`.
     Instant(Instant),
-    /// The clients' beliefs.
+    /// The periods during which clients believe that they hold the lock: `belief`.
     Beliefs,
     /// The fencing tokens.
     Tokens,

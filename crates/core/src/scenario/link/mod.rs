@@ -119,7 +119,7 @@ pub fn decode(link: &str) -> Result<Document, LinkError> {
     if let Some(character) = payload.chars().find(|c| !in_alphabet(*c)) {
         return Err(LinkError::InvalidCharacter(describe_char(character)));
     }
-    // All characters are valid, so only the end can be wrong.
+    // All characters are valid base64url, so decoding can fail only at the end of the payload.
     let bytes = URL_SAFE_NO_PAD.decode(payload).map_err(|_| LinkError::Truncated)?;
     let json = inflate(&bytes)?;
     let json = str::from_utf8(&json).map_err(|_| LinkError::Damaged)?;
@@ -203,7 +203,7 @@ fn describe_char(character: char) -> String {
         '=' | '+' | '/' => format!("`{character}` (links use `-` and `_`, and no padding)"),
         _ if character.is_control() => format!("the control character {}", code_point(character)),
         _ if character.is_ascii() => format!("`{character}`"),
-        // It could look like another character, or reverse the direction of the text.
+        // A non-ASCII character could look like another one, or reverse the direction of the text.
         _ => format!("the character {}", code_point(character)),
     }
 }
@@ -244,7 +244,7 @@ mod tests {
             format!("#{link}"),
             format!("https://example.org/v1/?ui=min&theme=dark#{link}"),
             format!("  #{link}\n"),
-            // Copied out of a sentence, some escaped by the browser.
+            // Links copied with trailing punctuation, which the browser may have percent-encoded.
             format!("https://example.org/#{link}."),
             format!("#{link}) "),
             format!("#{link}\">"),

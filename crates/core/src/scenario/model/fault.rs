@@ -77,7 +77,8 @@ pub enum Fault {
     },
 }
 
-// In a file, the keys that several kinds of fault share are siblings of the kind's key.
+// A fault as it appears in a file. Keys that several kinds share, such as `at`, sit next to the key
+// that names the kind: `{ "at": "1s", "crash": { "process": "A" } }`.
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline, extend("dependentRequired" = {
@@ -159,7 +160,8 @@ impl Kind {
                 Some(FaultEffect::Stall | FaultEffect::Restart) => &["at", "for", "node"],
                 Some(FaultEffect::StepClock) => &["at", "by", "node"],
                 Some(FaultEffect::Notify) => &["at", "node"],
-                // Validation reports the name, and lists the faults of the scenario's system.
+                // The fault is unknown. Allow every key, so that validation can report the name and
+                // list the faults that the scenario's lock service supports.
                 None => &["at", "for", "by", "node"],
             },
         }

@@ -2,7 +2,7 @@
 //!
 //! The parser, the printer, the JSON Schema and the setup form all follow from these declarations,
 //! and the doc comments become the schema's descriptions. An omitted key stays `None` or empty, so
-//! printing adds nothing; defaults are filled in when the scenario is compiled.
+//! it is also omitted when the scenario is printed. Defaults are filled in during compilation.
 
 mod client;
 mod fault;
@@ -30,8 +30,9 @@ use crate::time::{Duration, Instant, Offset};
 type Token = Integer<0, MAX_TOKEN>;
 type Rate = Integer<{ -MAX_RATE_PPM as i64 }, { MAX_RATE_PPM as u64 }>;
 
-/// Declares [`Scenario`] and a private twin that carries its derives. `Scenario`'s own serde
-/// implementations wrap the derived ones, adding the format version and times of day.
+/// Declares [`Scenario`] and `ScenarioKeys`, a private struct with the same fields that derives the
+/// serde and schema code. `Scenario`'s own serde implementations wrap the derived code, adding the
+/// format version and times of day.
 macro_rules! scenario {
     ($(
         $(#[doc = $doc:literal])+ $(#[serde $serde:tt])? $(#[schemars $schemars:tt])?

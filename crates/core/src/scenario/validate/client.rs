@@ -148,7 +148,8 @@ impl<'a> Validator<'a> {
         }
     }
 
-    /// Limits throttling slices, because the kernel steps through each one when pauses overlap.
+    /// Limits the number of run/stall periods (slices) in a process's `cpu-throttle` pauses. When
+    /// such pauses overlap, the kernel has to step through every slice.
     pub(super) fn throttling(&mut self, path: &Path<'_>, pauses: &[Pause]) {
         const MAX_SLICES: u64 = 1_000_000;
         let throttled =
@@ -170,8 +171,10 @@ impl<'a> Validator<'a> {
     }
 }
 
-/// Checks a client's settings against the constraints of the real system. Returns the offending key
-/// (`None` for the service's TTL) and an error message if the system would reject them.
+/// Checks a client's lease settings against the constraints of the real lock service.
+///
+/// If the service or its client library would reject the settings, returns the offending key and an
+/// error message. The key is `None` if the cause is the TTL inherited from the service.
 pub fn settings_error(
     scenario: &Scenario,
     client: usize,

@@ -51,7 +51,8 @@ pub(super) fn check(scenario: &Scenario) -> Errors {
         errors: Errors::default(),
     };
     validator.limits(scenario);
-    // The other rules unroll repeats and compare items pairwise, which only the limits keep cheap.
+    // The other rules unroll repeats and compare items pairwise. Skip them if the scenario exceeds
+    // a size limit, because they could take too long.
     if validator.errors.0.is_empty() {
         validator.scenario(scenario);
     }
@@ -114,7 +115,7 @@ impl<'a> Validator<'a> {
         let pauses: usize = processes.map(|process| scenario.pauses(process).len()).sum();
         let mut limit = |key, n: u64, max: u64, noun: &str| {
             if n > max {
-                // Nested repeats saturate.
+                // Nested repeats can make the step count saturate at `u64::MAX`.
                 let found = if n == u64::MAX { "too many to count".into() } else { n.to_string() };
                 let message = format!("must have at most {max} {noun} (found {found})");
                 self.errors.add(Path::Root.key(key), message);

@@ -58,7 +58,7 @@ impl Validator<'_> {
         self.report_unknown(path, name, "node", &known);
     }
 
-    /// Checks a value against the setting's declared range. `path` is that of the enclosing object.
+    /// Checks a value against the setting's declared range. `path` points to the enclosing object.
     pub(super) fn setting(&mut self, path: &Path<'_>, setting: &Setting, value: Option<Value>) {
         let path = path.key(setting.key);
         match (setting.kind, value) {

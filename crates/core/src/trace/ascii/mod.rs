@@ -283,7 +283,7 @@ fn queue_rows(run_info: &RunInfo, scale: &Scale, history: &History) -> Vec<Row> 
     rows
 }
 
-/// Draws a resource's decisions, labeled with the token whenever it changes.
+/// Draws a resource's decisions, labeling each token that differs from the last one shown.
 fn resource_row(run_info: &RunInfo, scale: &Scale, history: &History, resource: ProcessId) -> Row {
     let mut row = Row::new(scale);
     let reads = history.reads.iter().filter(|read| read.sent_record.is_some());

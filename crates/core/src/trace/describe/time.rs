@@ -91,7 +91,7 @@ fn in_units(mut seconds: u64) -> String {
     parts.join("\u{a0}")
 }
 
-/// Formats parts per million as a percentage, without the sign: "5", "0.05".
+/// Formats parts per million as a percentage, without the percent sign: "5", "0.05".
 pub fn percent(ppm: u32) -> String {
     let (whole, rest) = (ppm / 10_000, ppm % 10_000);
     let text = format!("{whole}.{rest:04}");

@@ -75,8 +75,8 @@ impl Progress {
         }
     }
 
-    fn on_note(&mut self, on_note: Note) {
-        match on_note {
+    fn on_note(&mut self, note: Note) {
+        match note {
             Note::StepStarted { step, .. } => {
                 self.step = Some(step);
                 self.pending = None;

@@ -67,10 +67,11 @@ impl Builder<'_> {
         match record.kind {
             RecordKind::Sent { to, label, payload, arrives_at } => {
                 let name = MessageName::from_label(label);
-                // Match by name, not cause: another client's release can trigger a response.
+                // Find a response's request by name. Following the record's cause would not work,
+                // because another client's release can trigger the response.
                 let request_name = MessageName { reply: false, ..name };
                 let mut earlier = self.history.messages.iter().rev();
-                // Search only for responses. For a request, the scan would never match.
+                // Only a response has a request to find, so skip the scan for other messages.
                 let is_request =
                     |message: &&Message| message.name == request_name && message.to == process;
                 let request = if name.reply { earlier.find(is_request) } else { None };
@@ -236,8 +237,8 @@ impl Builder<'_> {
     fn on_queue_note(&mut self, record: &Record, note: &Note, refers_to: Option<Instant>) {
         let (at, record, end) = (record.at, record.number, self.history.end);
         match *note {
-            // A client that retries while awaiting a notification keeps its entry. In a queue,
-            // every entry counts, because a restarted client can have two.
+            // A client that retries while awaiting a notification keeps its existing entry. A FIFO
+            // queue always gets a new entry, because a restarted client can be queued twice.
             Note::Queued { client, token, is_fifo }
                 if is_fifo || self.history.waiters_at(at).all(|waiter| waiter.client != client) =>
             {

@@ -66,7 +66,7 @@ pub struct LeaseSpan {
     pub range: TimeRange,
     /// The time at which the round reached a quorum.
     pub acked_at: Instant,
-    /// The record of that quorum.
+    /// The record of the round reaching a quorum.
     pub(crate) record: RecordId,
 }
 
@@ -176,7 +176,7 @@ struct Builder<'a> {
     rounds: Vec<Vec<(u32, Instant)>>,
     /// The log index and value of each committed write.
     values: Vec<(u32, String)>,
-    /// Each client's attempt in flight. The client ignores responses to any other.
+    /// Each client's attempt in flight. The client ignores responses to earlier attempts.
     pending: Vec<Option<MessageName>>,
     group: GroupHistory,
 }
@@ -194,7 +194,8 @@ impl Builder<'_> {
                     rounds.push((round, at));
                 }
             }
-            // A follower votes despite its promise only during a leader transfer.
+            // A vote ends the follower's promises. Only during a leader transfer does a follower
+            // vote while a promise is still binding.
             RecordKind::Sent {
                 payload:
                     Payload::Raft(RaftMessage::RequestVoteResponse {
@@ -281,7 +282,8 @@ impl Builder<'_> {
             RaftNote::LeaseChecked { valid } => self.group.lease_checks.push((replica, at, valid)),
             RaftNote::Applied { index, entry } => {
                 let Command::Write { client, n, value } = entry.command else { return };
-                // Ignore duplicates and later applications by other replicas.
+                // Keep only the first time a write is applied. Every replica applies it, and the
+                // log may contain it more than once.
                 if self.group.writes.iter().any(|write| (write.client, write.n) == (client, n)) {
                     return;
                 }

@@ -1,8 +1,8 @@
 //! An index over a run's records: grants, beliefs, waits, operations and client activity.
 //!
 //! Query the [`History`] of a stored run instead of scanning its records. Lease state comes from
-//! the lock service's notes and is never derived from a TTL. Sweeps store no records, so they use
-//! only the monitors in `property`.
+//! the lock service's notes and is never derived from a TTL. The explorer's runs store no records,
+//! so they have no history and use only the monitors in `property`.
 
 mod activity;
 mod build;
@@ -123,7 +123,8 @@ impl History {
                     SessionState::Connected
                 }
                 Note::InDoubt { .. } => SessionState::InDoubt,
-                // The client only assumes the loss, so the session state does not change.
+                // After a silence, the client only assumes that its lease is lost. Nothing has
+                // confirmed the loss, so the session state does not change.
                 Note::LossDetected { signal: LossSignal::Silence, .. } => continue,
                 Note::LossDetected { .. } => SessionState::Lost,
                 _ => continue,
@@ -135,7 +136,8 @@ impl History {
         changes
     }
 
-    /// Returns a client's session state, or `None` if it neither believes in nor has lost a lease.
+    /// Returns a client's session state. Returns `None` before its first lease, and while it is
+    /// connected but does not believe that it holds a lease.
     pub fn session_at(&self, client: ProcessId, at: Instant) -> Option<SessionState> {
         let changes = self.session_changes(client);
         let last = last_at(&changes, at, |change| change.at)?.state;

@@ -85,7 +85,7 @@ fn overwrite_revives_an_old_grant() {
 }
 
 #[test]
-fn losing_the_record_clears_the_newest_token() {
+fn losing_the_lock_record_clears_the_newest_token() {
     let mut builder = TraceBuilder::new(300);
     let info = FaultInfo {
         cuts: Vec::new(),

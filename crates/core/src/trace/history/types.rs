@@ -160,10 +160,10 @@ pub struct Operation {
     pub highest_before: FencingToken,
     /// The resource's highest token after the operation.
     pub highest_after: FencingToken,
-    /// Whether a later epoch superseded it or, for a local read, whether it missed a write. Set by
-    /// the monitors.
+    /// Whether an operation under a later grant or term superseded it. A read of a local copy is
+    /// stale if it missed a confirmed write. Set by the monitors.
     pub stale: bool,
-    /// Whether it was handled after its epoch ended. Set by the monitors.
+    /// Whether it was handled after its grant or term ended. Set by the monitors.
     pub late: bool,
     /// The record of the decision or local read.
     pub record: RecordId,
@@ -330,7 +330,7 @@ pub struct Outage {
     pub has_ended: bool,
 }
 
-/// A step of a process's wall clock.
+/// A sudden jump (a "step") of a process's wall clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClockStep {
     /// The affected process.

@@ -67,7 +67,7 @@ fn latency(history: &History, client: ProcessId) -> Option<Duration> {
     to_peer.filter_map(|message| Some(message.arrives_at?.since(message.sent_at))).min()
 }
 
-/// Draws the client's steps and its line, which is interrupted while it is paused or down.
+/// Draws the client's steps and line. The line has gaps where the client is paused or down.
 fn activity(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     let Canvas { frame, info, history, .. } = *canvas;
     let client = track.process;
@@ -113,7 +113,8 @@ fn activity(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     }
 }
 
-/// Draws a belief, hatching the part that outlasts the lease.
+/// Draws an interval in which the client believes it holds the lease. The part that outlasts the
+/// lease is hatched.
 fn belief_band(canvas: &mut Canvas<'_>, track: &ClientTrack, belief: &Belief, lease_bar: Span) {
     let (frame, name, appearance) =
         (canvas.frame, canvas.info.name(belief.client), Appearance::for_client(belief.client));

@@ -69,7 +69,8 @@ fn label(
     let (gap, tone) =
         if priority == Priority::Fault { (10, Tone::Strong) } else { (6, Tone::Plain) };
     let rows = if canvas.metrics.room == Room::Ample { 3 } else { 1 };
-    // An earlier position would seem to describe the pause, or the time before joining the queue.
+    // If the client has just resumed or is in the wait queue, put the label after the event.
+    // A label before the event would seem to describe the pause, or the time before queuing.
     let mut wakeups = history.pauses_of(track.process).map(|pause| pause.range.to);
     let after = wakeups
         .any(|wakeup| wakeup <= at && frame.along(at) - frame.along(wakeup) < px(40))
@@ -84,7 +85,8 @@ fn received_at(message: &Message) -> Option<Instant> {
     message.arrivals().find(|arrival| arrival.loss.is_none()).map(|arrival| arrival.at)
 }
 
-/// Labels denied lock requests. A long series under one holder gets a single label.
+/// Labels denied lock requests. A long series of denials gets at most one label, as long as the
+/// lock's holder stays the same.
 fn denials(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     let history = canvas.history;
     let holder = |at| history.holder_at(at).map(|grant| grant.client);
@@ -134,7 +136,7 @@ fn delayed_write(canvas: &mut Canvas<'_>, track: &ClientTrack, at: Instant) {
     }
 }
 
-/// Returns the label for a note. Most notes have none.
+/// Returns the alternative texts of a note's label. Most notes have no label.
 fn note_texts(canvas: &Canvas<'_>, note: &Note) -> Vec<String> {
     let layers = canvas.layout.layers;
     match *note {

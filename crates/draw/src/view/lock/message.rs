@@ -80,7 +80,7 @@ fn route(
     let is_resource = |process| matches!(canvas.info.role(process), Role::Resource(_));
     let (from, to) = (frame.point(message.sent_at, across.0), frame.point(end, across.1));
     let to = match delivery {
-        // A short stub shows that the message was sent at all.
+        // The message was lost as it was sent. Draw a short stub to keep it visible.
         Delivery::Lost if end == message.sent_at => {
             frame.orientation.shift(from.lerp(to, 0.4), px(6), Px::ZERO)
         }

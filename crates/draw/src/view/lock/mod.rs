@@ -16,7 +16,7 @@ use super::resource::ResourceTrack;
 use super::scene::CoordinatorLanes;
 use super::{Canvas, Metrics, Priority, Px, Span, px};
 
-/// Positions across the time axis.
+/// The positions of the clients' and the lock service's lanes across the time axis.
 pub(super) struct Tracks {
     clients: Vec<ClientTrack>,
     service: Span,
@@ -71,7 +71,7 @@ impl CoordinatorLanes for Tracks {
         for (message, arrow) in arrows {
             message::token_tag(canvas, message, arrow, self.lease_bar);
         }
-        // Only outcomes take precedence over the labels of overlaps.
+        // Overlaps place their labels immediately, so outcome labels must claim space first.
         canvas.place_labels(Priority::Outcome);
         if canvas.layout.layers.beliefs {
             overlap::draw(canvas, &self.clients);

@@ -191,7 +191,7 @@ fn lock_delays(canvas: &mut Canvas<'_>, bar: Span) {
     }
 }
 
-/// Draws the waiting clients. Those without a row of their own share the last one.
+/// Draws the waiting clients, one per row. If there are too few rows, the last row is shared.
 fn queue(canvas: &mut Canvas<'_>, rows: &[Span]) {
     let Canvas { frame, info, history, .. } = *canvas;
     for entry in history.queue_slots(rows.len()) {

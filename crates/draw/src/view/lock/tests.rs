@@ -135,8 +135,8 @@ fn external_api_has_no_token_chart() {
     assert!(["step", "no-fence", "level"].iter().all(|class| points(&scene, *class).is_empty()));
 }
 
-/// A pauses while holding the lock, and B and C wait for it. B's round trip is longer than the
-/// retry interval of a polling client.
+/// Runs a scenario in which A pauses while holding the lock, and B and C wait for the lock.
+/// B's round trip is longer than the retry interval of a polling client.
 fn three_clients(system: System) -> Run {
     run_json(&format!(
         r#"{{"leaseline":1,"title":"","until":"100s","service":{{"system":"{}"}},

@@ -164,7 +164,7 @@ impl Strategy for Horizontal {
     }
 
     fn label_bounds(&self, frame: &Frame, lane: Span) -> Area {
-        // The time after a truncated run stays blank.
+        // If the run ends before the axis does, keep labels out of the blank space after the run.
         let end = frame.along(frame.until);
         let end = if end < frame.scale.end() { end } else { end + px(20) };
         frame.orientation.area((frame.scale.start(), end), (lane.0 + px(1), lane.1 - px(1)))
@@ -175,7 +175,8 @@ impl Strategy for Horizontal {
     }
 }
 
-/// Returns positions above a point. Higher rows get a leader line unless something is in its way.
+/// Returns positions above a point. Higher rows are tried first with a line that connects the label
+/// to the point, and then without, in case the line is blocked.
 fn above(at: Point, rows: i32, gap: i32) -> Vec<Placement> {
     let sides =
         |gap: i32, dy| [Placement::near(at, gap, dy, Start), Placement::near(at, -gap, dy, End)];

@@ -95,7 +95,8 @@ impl Orientation {
     }
 }
 
-/// Sizes a drawing and positions its text, which cannot simply be transposed like other shapes.
+/// Sizes a drawing and positions its text for one orientation. Other shapes only need their x and y
+/// swapped, but text needs its own rules.
 pub(super) trait Strategy {
     fn metrics(&self, layout: &Layout, content: &Content) -> Metrics;
 
@@ -132,7 +133,7 @@ pub(super) trait Strategy {
 #[derive(Clone, Copy)]
 pub(super) enum Site {
     /// A point on a client's line. The label keeps a distance of `gap` pixels and may use one of
-    /// `rows` rows. With `after`, it must not extend into earlier time.
+    /// `rows` rows. If `after` is true, the label must come after `at` on the time axis.
     Event {
         at: Point,
         rows: i32,
@@ -169,15 +170,15 @@ pub(super) enum Site {
 #[derive(Default)]
 pub(super) struct Heading {
     pub lane: Span,
-    /// The baseline of the name in a row.
+    /// The baseline of the name in a horizontal layout.
     pub baseline: Px,
-    /// The offset of the name in a column. It may extend into a neighboring lane.
+    /// The offset of the name in a vertical layout. The name may extend into a neighboring lane.
     pub indent: Px,
     /// Alternative names, from longest to shortest.
     pub names: Vec<String>,
     pub appearance: Option<Appearance>,
     pub notes: Vec<String>,
-    /// Replaces the notes in a column.
+    /// The note shown instead of `notes` in a vertical layout.
     pub short_note: Option<String>,
     /// Whether the notes report a problem.
     pub is_warning: bool,
@@ -250,27 +251,29 @@ pub(super) struct Metrics {
     /// The lengths of minor and major ticks.
     pub tick_lengths: [i32; 2],
     pub room: Room,
-    /// A client's lane: edge to line, half a pause, line to belief band, band, band to edge.
+    /// The sizes in a client's lane: from the lane's start to the client's line, half the thickness
+    /// of a pause, from the line to the belief band, the band's thickness, and the margin after it.
     pub client: [i32; 5],
     pub paused_client: [i32; 5],
-    /// The distance from a client's line to its brackets of denials and of renewals, unless the
-    /// lane ends first.
+    /// The distances from a client's line to its brackets of denials and of renewals. Brackets are
+    /// clamped to the lane.
     pub fold_offsets: [i32; 2],
-    /// The lock service's lane: edge to bar, bar, bar to edge.
+    /// The lock service's lane: margin before the lease bar, bar thickness, margin after the bar.
     pub service: [i32; 3],
-    /// The wait queue: number of rows, distance from the bar, row size, last row to edge.
+    /// The wait queue: number of rows, gap after the lease bar, row thickness, trailing margin.
     pub queue: [i32; 4],
-    /// A token chart: edge to first level, level spacing, maximum extent, last level to edge.
+    /// A token chart: leading margin, level spacing, maximum extent of all levels, trailing margin.
     pub chart: [i32; 4],
     /// Whether higher tokens have lower coordinates.
     pub chart_inverted: bool,
     pub fence_hatch: Hatch,
-    /// A resource without tokens: edge to signs, signs to value band, band, band to edge.
+    /// The lane of a resource without tokens: margin before the signs, distance from the signs to
+    /// the band of stored values, band thickness, trailing margin.
     pub values: [i32; 4],
     pub raft: RaftMetrics,
     /// Whether labels stay inside their lane and off the fence. Such lanes get separators.
     pub strict_lanes: bool,
-    /// Whether to omit the words around counts and terms.
+    /// Whether to show axis times, fold counts and Raft terms as numbers without units or words.
     pub terse: bool,
     /// Whether to draw tokens on messages and the comparison of read modes.
     pub extras: bool,
@@ -279,9 +282,9 @@ pub(super) struct Metrics {
 /// The dimensions of a Raft group's lanes.
 #[derive(Clone, Copy)]
 pub(super) struct RaftMetrics {
-    /// The strip of confirmed values: edge to strip, strip, strip to first client.
+    /// The strip of confirmed values: leading margin, thickness, gap before the first client.
     pub strip: [i32; 3],
-    /// A client's lane: edge to line, whole lane.
+    /// A client's lane: distance from its start to the client's line, and total thickness.
     pub client: [i32; 2],
     /// The space after the clients, before the first role bar, and after the last.
     pub padding: [i32; 3],

@@ -159,7 +159,8 @@ impl Strategy for Vertical {
         frame.orientation.area((HEADER, frame.along(frame.until)), across)
     }
 
-    /// Messages run almost parallel to the text and would strike it out.
+    /// Allows one crossing for outcomes and faults, and none for other labels. Message arrows run
+    /// almost parallel to the text, so a crossing looks like a strikethrough.
     fn max_crossings(&self, priority: Priority) -> usize {
         usize::from(priority <= Priority::Fault)
     }

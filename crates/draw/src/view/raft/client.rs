@@ -92,7 +92,8 @@ pub(super) fn requests(
     draw_row(canvas, row, requests);
 }
 
-/// Draws the result that the decisive read gets under another read mode.
+/// Draws one row of the comparison of read modes: the result that this run's key read
+/// (`LeaderChange::key_read`) gets in the `other` run.
 pub(super) fn read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other: &Run, row: Row) {
     let Some(other) = Group::from_run(other) else { return };
     let (frame, is_current) = (canvas.frame, other.info.reads == group.info.reads);
@@ -112,7 +113,7 @@ pub(super) fn read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other: &Run, 
     }
 
     let key = group.history.reads().find(|read| Some(read.sent_record) == group.change.key_read);
-    // Record numbers differ between runs.
+    // Record numbers differ between runs, so match the read by its client and sequence number.
     let key = key.map(|read| (read.client, read.n));
     let Some(read) = other.history.reads().find(|read| Some((read.client, read.n)) == key) else {
         return;
@@ -204,7 +205,7 @@ impl Request {
 
     /// Converts a write that a leader forwarded to an external resource.
     fn from_resource_write(history: &History, write: &Operation) -> Self {
-        // The client may have sent it long before the leader forwarded it.
+        // Find the client's request, which may have been sent long before the leader forwarded it.
         let original = write.sent_record.and_then(|sent| {
             let name = history.message(sent)?.name;
             let mut sent = history.messages.iter().filter(|message| message.from == write.client);
@@ -264,7 +265,8 @@ impl Request {
         // The shortest text omits the value, so it is the last resort.
         let (long, short) = self.texts.split_at(self.texts.len() - 1);
         if !place(Site::Response(sign), long) {
-            // A label before the request takes the place of the line that shows staleness.
+            // A label before the request leaves no room for the line that shows how stale the read
+            // is, so add that duration to the text.
             let suffix = staleness
                 .map_or(String::new(), |range| format!(" by {}", duration(range.duration())));
             let long: Vec<_> = long.iter().map(|text| format!("{text}{suffix}")).collect();

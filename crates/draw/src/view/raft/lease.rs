@@ -8,7 +8,7 @@ use super::{Group, MILLION, Replica};
 use crate::view::gesture::{LeaseEnd, RateSetting, TimelineItem};
 use crate::view::{Anchor, Canvas, Class, Depth, Font, Handle, Hatch, Px, Shape, Tone, center, px};
 
-/// More ticks would merge into a gray band.
+/// The maximum number of ticks on a bar. More would merge into a gray band.
 const MAX_TICKS: u64 = 100;
 
 /// Draws the lease, which starts when the last acknowledged round of heartbeats was sent.
@@ -74,7 +74,8 @@ pub(super) fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica)
 /// Returns the time in which the leader relied on a lease that had expired or lost its majority.
 fn misuse(group: Group<'_>, lease: TimeRange) -> Option<TimeRange> {
     let mut end = group.change.relied_until.unwrap_or(lease.to);
-    // Without a successor, the leader may get a new lease after its late response.
+    // Without a successor, the leader may get a new lease after its late response. Relying on the
+    // new lease is not misuse, so end the range at the response.
     if let (None, Some(response)) = (group.change.next, group.change.until) {
         end = end.min(response);
     }
@@ -125,7 +126,8 @@ fn true_duration(replica: &Replica, local: Duration) -> Duration {
     Duration::from_micros(local.micros() * MILLION / replica.clock_speed())
 }
 
-/// Returns whether `range` lasts its full duration. Only then does its end depend on a clock rate.
+/// Returns whether `range` lasts for `local` on the replica's clock, to within 1 ms. If a lease or
+/// promise was cut short, its end does not depend on a clock rate and cannot be dragged.
 fn has_full_duration(replica: &Replica, range: TimeRange, local: Duration) -> bool {
     range.duration().micros().abs_diff(true_duration(replica, local).micros()) < 1000
 }

@@ -60,7 +60,7 @@ pub(super) fn partitions(canvas: &mut Canvas<'_>, leader: ProcessId, follower: &
         }
         let [follower, leader] = [follower.process, leader].map(|id| canvas.info.name(id));
         let texts = texts!["{follower} is cut off from {leader}"];
-        // On a short line, the handle at its end would cover the text.
+        // If the line is too short, move the text past its end, where the handle cannot cover it.
         let ((from, to), end) = (frame.span(fault.range), frame.scale.end());
         let label =
             [(from, to - px(10)), (to, end), (from, end)].into_iter().find_map(|(from, to)| {

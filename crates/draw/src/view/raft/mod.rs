@@ -1,7 +1,8 @@
 //! The lanes of a Raft group and its clients.
 //!
-//! The leader's lease faces its followers' promises not to vote for anyone else. The background is
-//! green while a majority is bound by a promise, and yellow while two leaders would serve reads.
+//! The leader's lease is drawn next to its followers' promises not to vote for anyone else. The
+//! background is green while a majority is bound by a promise, and yellow while two leaders would
+//! serve reads.
 
 mod backdrop;
 mod client;
@@ -24,12 +25,12 @@ use super::{Appearance, Canvas, Metrics, Px, Span, center, px};
 
 const MILLION: u64 = 1_000_000;
 
-/// Positions across the time axis.
+/// The positions of the clients' and replicas' lanes across the time axis.
 pub(super) struct Tracks<'a> {
     /// The strip of confirmed values, unless the group writes to an external resource.
     strip: Option<Span>,
     clients: Vec<Row>,
-    /// The leader whose lease is drawn comes first.
+    /// The replicas in drawing order, starting with the leader whose lease is drawn.
     replicas: Vec<Replica>,
     /// The lanes of all replicas.
     group: Span,
@@ -174,8 +175,10 @@ impl Replica {
         MILLION.saturating_add_signed(self.rate_ppm.into()).max(1)
     }
 
-    /// Returns whether this clock is to blame for a promise that can expire before the lease. Of
-    /// the leader and the follower, the one with the larger error is to blame.
+    /// Returns whether this replica's clock causes more drift than the lease allows for.
+    ///
+    /// If a follower's clock runs too fast relative to the leader's, its promise can expire before
+    /// the lease. Whichever of the two clocks has the larger error counts as the cause.
     fn exceeds_allowance(&self, group: Group<'_>, replicas: &[Self]) -> bool {
         let [leader, followers @ ..] = replicas else { return false };
         let limit = leader.clock_speed() * (MILLION + u64::from(group.info.drift_allowance_ppm));

@@ -11,7 +11,7 @@ use crate::view::{
     Anchor, Area, Canvas, Depth, Handle, Heading, Shape, Tone, center, fault, pause, px,
 };
 
-/// Begins a replica's lane. `drifts` highlights its clock rate as unsafe.
+/// Begins a replica's lane. If `drifts` is true, the clock rate is highlighted as unsafe.
 pub(super) fn lane(canvas: &mut Canvas<'_>, replica: &Replica, drifts: bool) {
     let Replica { process, role_bar: bar, .. } = *replica;
     let (frame, name) = (canvas.frame, canvas.info.name(process));

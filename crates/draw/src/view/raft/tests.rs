@@ -171,7 +171,7 @@ fn failed_election_is_labeled_and_only_one_promise_ends() {
     assert_eq!(points(&scene, Appearance::nth(0).stroke().with("post")), []);
 }
 
-/// Only early-reader gets a response.
+/// With this pause, the client named `early-reader` is the only reader that gets a response.
 #[test]
 fn explanation_and_headline_refer_to_the_same_read() {
     let pauses = json!([{ "at": "950ms", "for": "1.3s" }]);

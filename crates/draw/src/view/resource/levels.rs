@@ -59,7 +59,8 @@ impl Levels {
         (self.low, self.high, self.spacing) = (low, high, spacing);
     }
 
-    /// Returns the level of an operation: its own token, or that of its client's grant.
+    /// Returns the token at which an operation is plotted: its own, or else its grant's. If the
+    /// levels are ordinals, returns the grant's number instead.
     pub(super) fn token_of(&self, history: &History, op: &Operation) -> FencingToken {
         match op.grant.and_then(|grant| history.grants.get(grant.index())) {
             Some(grant) if self.ordinals => FencingToken(grant.id.0.get().into()),

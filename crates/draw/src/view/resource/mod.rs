@@ -1,4 +1,7 @@
 //! A resource's lane: a chart of tokens over time, with a sign for each operation.
+//!
+//! If the resource checks tokens, the chart shows its *fence*: the highest token seen so far.
+//! Writes with a lower token are rejected.
 
 mod labels;
 mod levels;
@@ -22,7 +25,7 @@ pub(super) struct ResourceTrack {
     pub process: ProcessId,
     pub lane: Span,
     pub levels: Levels,
-    /// The edge of the fence's shading below the lowest token.
+    /// The position, below the lowest token, at which the shading under the fence ends.
     floor: Px,
     /// The band of stored values, which replaces the chart if there are no tokens.
     values: Option<Span>,

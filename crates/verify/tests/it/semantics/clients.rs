@@ -180,7 +180,7 @@ fn stop_after_delays_the_reaction_to_a_lost_lease() {
             "expect": { "writes": writes, "overlap": overlap }
         }));
     };
-    // A's deadline is at 3.2 s and its write is due at 4.2 s. B's belief starts at 3.2 s.
+    // A's deadline is at 3.2 s and its write is due at 4.2 s. B learns of its own grant at 3.2 s.
     run("2s", json!([ { "client": "A", "at": "4300ms" } ]), "2s");
     run("500ms", json!([]), "500ms");
 }

@@ -110,9 +110,10 @@ fn overlapping_throttles_merge_their_stalls() {
         }));
     };
     let second = |at: &str, scope: &str| json!({ "at": at, "for": "500ms", "cause": "cpu-throttle", "scope": scope });
-    // In phase, the second throttle has no effect: 1.5 s of work is done by 15.2 s.
+    // If both throttles stall at the same times, the second has no effect: 1.5 s of work is done
+    // by 15.2 s.
     run(second("1200ms", "process"), "15800ms");
-    // Out of phase, it blocks five 10 ms slices.
+    // Shifted by 50 ms, the second throttle blocks five of the 10 ms slices in which A would run.
     run(second("1250ms", "process"), "15850ms");
     // Throttling the renewer does not affect the worker.
     run(second("1250ms", "renewer"), "15800ms");

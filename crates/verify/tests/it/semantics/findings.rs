@@ -142,7 +142,7 @@ fn reusing_an_idempotency_key_drops_the_second_value() {
 
 #[test]
 fn overlap_is_the_total_time_with_concurrent_beliefs() {
-    // A's belief starts at 0.2 s and B's at 10.2 s. Both last until the end of the run.
+    // A believes that it holds the lock from 0.2 s, and B from 10.2 s, both until the run ends.
     assert_scenario(json!({
         "until": "25s",
         "clients": [ { "name": "A", "steps": [ {"acquire": {}} ] }, { "name": "B", "starts": "10s", "steps": [ {"acquire": {}} ] } ],

@@ -89,7 +89,8 @@ fn an_idempotency_key_deduplicates_during_its_retention_period() {
 
 #[test]
 fn the_first_failing_check_decides_the_outcome() {
-    // B charges at 10.4 s with token 2. A repeats that at 13 s, with token 1, and charges again.
+    // B sends charge "one" with token 2. At 13 s, A repeats that charge with token 1 and then sends
+    // a new charge, "two".
     let run = |check: serde_json::Value, outcomes: [&str; 3], findings: serde_json::Value| {
         let charge = |value: &str| json!({"write": {"value": value, "idempotency_key": value}});
         assert_scenario(json!({
@@ -113,7 +114,8 @@ fn the_first_failing_check_decides_the_outcome() {
 
 #[test]
 fn a_rejected_write_does_not_raise_the_fence() {
-    // B has a newer token but the wrong version, so A's token stays valid.
+    // B has a newer token but the wrong version. If a version check rejects B's write, the fence
+    // does not rise, and A's token stays valid.
     let run = |check: serde_json::Value, last: &str| {
         assert_scenario(json!({
             "resources": [ { "name": "storage", "check": check } ],

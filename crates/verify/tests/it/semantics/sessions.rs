@@ -12,7 +12,7 @@ fn at(millis: u64) -> Instant {
     Instant::ZERO + Duration::from_millis(millis)
 }
 
-/// Runs a scenario with extra `faults` in which A crashes while B waits for its lock.
+/// Runs a scenario in which A crashes while B waits for the lock. `faults` are added to the crash.
 fn crash_holder(service: Value, faults: &[Value], expect: Value) -> leaseline::property::Report {
     // A crashes before its first renewal.
     let crash = json!({ "crash": { "process": "A" }, "at": "1500ms" });
@@ -188,7 +188,8 @@ fn a_partitioned_session_is_suspended_and_then_lost() {
 #[test]
 fn consul_frees_a_lock_long_after_the_ttl() {
     let consul = json!({ "system": "consul", "ttl": "10s" });
-    // Twice the TTL, 5 ms to commit the expiry, and a 15 s lock delay. B retries every 5 s.
+    // The lock is free after twice the TTL, plus 5 ms to commit the expiry, plus a 15 s lock delay.
+    // B retries every 5 s.
     let mut expect = next_grant_at("35.305s");
     expect["findings"] = json!({ "has": ["expired-late", "lock-delay"] });
     let report = crash_holder(consul.clone(), &[], expect);
@@ -201,7 +202,7 @@ fn consul_frees_a_lock_long_after_the_ttl() {
     assert_eq!(blocker_at(35_200), None);
     let waiter_count = |millis| report.history.waiters_at(at(millis)).count();
     assert_eq!([1000, 1100, 20_200, 20_400].map(waiter_count), [0, 1, 1, 0]);
-    // The log does not record when the lock delay started, so a restart resets it.
+    // Consul's log does not record when the lock delay began, so a restart starts the delay over.
     let restart = json!({ "service": "restart", "at": "34s" });
     crash_holder(consul, &[restart], next_grant_at("50.305s"));
 }

@@ -1,4 +1,4 @@
-//! Links about a lease: how it was granted, how it ended, and why its holder did not notice.
+//! Chain links about a lease: how it was granted, how it ended, and why its holder did not notice.
 
 use crate::id::{ProcessId, RecordId};
 use crate::property::RawFinding;
@@ -173,7 +173,8 @@ impl Chain<'_> {
         self.add_grant_end(Essential, grant, if released_by_holder { "" } else { &suffix });
     }
 
-    /// Describes where an operation was when the lease ended. Adds any pause that delayed it.
+    /// Describes where an operation was when the lease ended. If it waited at a paused resource,
+    /// also adds a link for that pause.
     fn explain_in_flight(&mut self, operation: &Operation, ended_at: Instant) -> String {
         let (facts, noun) = (self.facts, self.facts.noun(operation));
         let delivery = facts.trace.get(operation.record).cause.map(|cause| facts.trace.get(cause));

@@ -1,4 +1,4 @@
-//! The causal chain: the events that led to the verdict, in at most seven sentences.
+//! The causal chain: the events that led to the verdict, in at most seven sentences ("links").
 
 mod lease;
 mod operation;
@@ -63,7 +63,7 @@ impl Chain<'_> {
         self.push(priority, at, record, format!("At {} {clause}.", self.facts.time(at)));
     }
 
-    /// Adds a full sentence. A duplicate keeps the higher priority.
+    /// Adds a full sentence. If the link already exists, it gets the higher of the two priorities.
     fn push(&mut self, priority: Priority, at: Instant, record: RecordId, sentence: String) {
         let link = ChainLink { at, sentence, record };
         match self.links.iter_mut().find(|(_, other)| *other == link) {

@@ -1,4 +1,4 @@
-//! Links about one read or write at a resource, under a lock or through a Raft leader.
+//! Chain links about one read or write at a resource, under a lock or through a Raft leader.
 
 use crate::property::FindingId::{self, DuplicateEffect, LostUpdate, StaleRead, WriteSwallowed};
 use crate::property::RawFinding;
@@ -122,7 +122,8 @@ impl Chain<'_> {
                 format!("{accepted}, because {reason}; the update in between was lost")
             }
             (_, Some(DuplicateEffect)) => {
-                // A token check would not have stopped the current holder.
+                // Mention the resource's check only for a stale write. A token check would not
+                // have stopped a duplicate from the current holder.
                 let is_stale = facts.superseding_operation(operation).is_some();
                 let reason = if is_stale { &reason } else { "it does not detect duplicates" };
                 format!("{accepted} too, because {reason}: the same effect happened again")

@@ -1,4 +1,4 @@
-//! Links about a Raft group: the change of leader, and the read that decides the verdict.
+//! Chain links about a Raft group: the change of leader, and the read that decides the verdict.
 
 use crate::property::explain::chain::Priority::{Essential, Helpful, Optional};
 use crate::property::explain::chain::{Chain, MAX_LINKS};
@@ -10,7 +10,8 @@ use crate::trace::describe::{duration, list, quoted};
 use crate::trace::history::{Operation, RegisterOperation, RoleSpan};
 
 impl Chain<'_> {
-    /// Adds the links about the group. `subject` is the operation that is already explained.
+    /// Adds the links about the group. `subject` is the operation at a resource that the headline
+    /// is about, if any. The caller has already added the links for that operation.
     pub(super) fn add_raft(&mut self, raft: RaftFacts<'_>, subject: Option<&Operation>) {
         let (facts, read) = (self.facts, raft.key_read());
         let Some((old, next)) = raft.old_and_next_leader() else { return };
@@ -97,7 +98,8 @@ impl Chain<'_> {
             promise.filter(|last| !last.is_canceled && last.range.to <= elected_at)
         {
             let (timeout, actual) = (raft.info.election_timeout, promise.range.duration());
-            // A promise made before the run started is only partly in the history.
+            // A promise made before the run started is clipped at time zero, so its shorter
+            // duration does not indicate clock drift.
             let drifted = timeout != actual && promise.range.from > Instant::ZERO;
             let actual =
                 if drifted { &format!(" ({} of true time)", duration(actual)) } else { "" };

@@ -1,4 +1,4 @@
-//! Links that explain why clients waited too long for the lock.
+//! Chain links that explain why clients waited too long for the lock.
 
 use crate::property::explain::chain::Chain;
 use crate::property::explain::chain::Priority::{Essential, Helpful, Optional};
@@ -27,7 +27,7 @@ impl Chain<'_> {
             self.add_pause(Essential, pause, "");
         }
         for fault in history.faults.iter().take_while(|fault| fault.at < range.to) {
-            // A crash has its own link.
+            // Skip crashes, because `add_idle_holder` already reports a holder's crash.
             if history.outages_of(fault.process).all(|outage| outage.range.from != fault.at) {
                 let Some(info) = facts.run_info.faults.get(usize::from(fault.fault)) else {
                     continue;
@@ -57,7 +57,7 @@ impl Chain<'_> {
         }
     }
 
-    /// Adds why a holder could not work, and what kept its lease alive.
+    /// Explains why a holder could not work, and what kept its lease alive.
     fn add_idle_holder(&mut self, grant: &Grant, range: TimeRange) {
         let (facts, name) = (self.facts, self.facts.name(grant.client));
         self.add_grant(Essential, grant);
@@ -78,7 +78,8 @@ impl Chain<'_> {
         }
     }
 
-    /// Adds why a holder did not know of its lease: it had given it up, or its request timed out.
+    /// Explains why a holder was unaware of its lease: it gave the lease up, or its lock request
+    /// timed out.
     fn add_unaware_holder(&mut self, grant: &Grant, range: TimeRange) {
         let (facts, name) = (self.facts, self.facts.name(grant.client));
         let beliefs = facts.history.beliefs().filter(|belief| belief.grant == grant.id);

@@ -114,7 +114,8 @@ impl RaftFacts<'_> {
         let is_responder =
             |role: &&RoleSpan| role.range.contains(at) && Some(role.replica) == read.responder;
         let leader = self.group.leaders().find(is_responder);
-        // The whole read must be covered, because the leader may have relied on an earlier check.
+        // Elections must be impossible from the request to the response, because the leader may
+        // have checked its lease at any point in between.
         let covers = |range: &TimeRange| range.contains(read.sent_at) && range.contains(at);
         match leader.and_then(|leader| self.exclusive_ranges(leader, end).into_iter().find(covers))
         {

@@ -19,12 +19,13 @@ pub struct LeaderChange {
     pub next: Option<RoleSpan>,
     /// The old leader's last lease before `until`.
     pub lease: Option<LeaseSpan>,
-    /// The cutoff for leases and promises: the next election or, failing that, a read served after
-    /// the lease expired.
+    /// The time up to which leases and promises are relevant: the successor's election or, if there
+    /// is no successor, the time of a read that was served on an expired lease.
     pub until: Option<Instant>,
     /// The time until which the old leader served reads without a quorum, if it ever did.
     pub relied_until: Option<Instant>,
-    /// The periods in which no other replica could be elected. A long silence leaves a gap.
+    /// The periods in which no other replica could be elected. Gaps occur when the followers hear
+    /// nothing from the leader for so long that their promises expire.
     pub exclusive_ranges: Vec<TimeRange>,
     /// The period in which both leaders would have served reads without a quorum.
     pub overlap: Option<TimeRange>,
@@ -69,7 +70,7 @@ impl<'a> RaftFacts<'a> {
         self.facts.monitors.findings().iter().filter_map(move |finding| self.stale_read(finding))
     }
 
-    /// Returns the target of a read if every attempt to reach it was lost.
+    /// Returns the replica that a read was sent to, if every attempt was lost.
     pub(super) fn unreachable_replica(self, read: &RegisterOperation) -> Option<ProcessId> {
         let messages = || self.facts.history.messages.iter();
         let first = messages().find(|message| message.record == read.sent_record)?;
@@ -82,7 +83,7 @@ impl<'a> RaftFacts<'a> {
             .then_some(first.to)
     }
 
-    /// Returns the target of a read if it was the leader but could not reach a quorum.
+    /// Returns the replica that a read was sent to, if it was a leader that reached no quorum.
     pub(super) fn leader_without_quorum(self, read: &RegisterOperation) -> Option<ProcessId> {
         let RecordKind::Sent { to, .. } = self.facts.trace.get(read.sent_record).kind else {
             return None;
@@ -207,7 +208,7 @@ impl<'a> RaftFacts<'a> {
         });
         match responder_index.unwrap_or(0) {
             0 => Some((leaders.first()?, leaders.get(1).copied())),
-            // The last leader served the read.
+            // The last leader served the read. It has no successor, so use its predecessor.
             index if leaders.get(index + 1).is_none() => {
                 Some((leaders[index - 1], Some(leaders[index])))
             }
@@ -232,7 +233,8 @@ impl<'a> RaftFacts<'a> {
                 .map(|lease| self.truncated_lease(old, *lease)),
             until,
             relied_until: self.facts.monitors.lease_reliance_end(old.term),
-            // A leader transfer cancels the followers' promises.
+            // Stop at the next election: a leader transfer elects the successor before the
+            // followers' promises expire.
             exclusive_ranges: self
                 .exclusive_ranges(old, next.map_or(self.facts.history.end, |next| next.range.from)),
             overlap: overlap.map(RawFinding::range),
