@@ -24,6 +24,7 @@ pub(crate) fn fault_time(fault: &Fault) -> Option<(Instant, Option<Duration>)> {
         | Fault::Slow { at, duration, .. }
         | Fault::Service { at, duration, .. } => Some((*at, *duration)),
         Fault::Crash { at, restart_after, .. } => Some((*at, *restart_after)),
+        Fault::ForgetFence { at, .. } => Some((*at, None)),
     }
 }
 
@@ -36,6 +37,7 @@ impl FaultEdit {
             | Fault::Slow { at, duration, .. }
             | Fault::Service { at, duration, .. } => (at, duration),
             Fault::Crash { at, restart_after, .. } => (at, restart_after),
+            Fault::ForgetFence { at, .. } => (at, &mut None),
         };
         match self {
             Self::Move(to) => *at = clamp_instant(to),

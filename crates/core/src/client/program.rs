@@ -33,6 +33,8 @@ pub(super) struct Versions {
     pub(super) read: u32,
     /// The result of the last read or accepted write.
     pub(super) latest: u32,
+    /// Whether the last read has no result: it was rejected, timed out or is still in progress.
+    pub(super) lacks_read: bool,
 }
 
 /// The state of the worker thread, which runs one step and one request at a time.
@@ -160,10 +162,12 @@ impl Program {
         }
     }
 
-    /// Completes the current step and continues at `target`.
+    /// Completes the current step and continues at `target`, unless a lost lease stops or restarts
+    /// the program.
     pub(super) fn jump(&mut self, cx: &mut Context<'_>, target: u16) {
+        let is_interrupted = self.is_interrupted();
         self.complete_step(cx);
-        if self.phase == Phase::Running {
+        if !is_interrupted {
             self.pc = target;
         }
     }
@@ -243,12 +247,18 @@ impl Program {
         self.versions[resource.index()]
     }
 
+    /// Discards the result of the previous read of `resource`.
+    pub(super) fn start_read(&mut self, resource: ResourceId) {
+        self.versions[resource.index()].lacks_read = true;
+    }
+
     /// Stores the version returned by the current read or write.
     pub(super) fn store_version(&mut self, cx: &Context<'_>, version: u32) {
         match self.op(cx) {
             Some(OpKind::Write(write)) => self.versions[write.store.index()].latest = version,
             Some(OpKind::Read { from, .. }) => {
-                self.versions[from.index()] = Versions { read: version, latest: version };
+                self.versions[from.index()] =
+                    Versions { read: version, latest: version, lacks_read: false };
             }
             _ => {}
         }

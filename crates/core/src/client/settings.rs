@@ -115,6 +115,8 @@ pub struct WriteOp {
     pub(crate) store: ResourceId,
     /// The value to write.
     pub value: ValueId,
+    /// The amount to add to the number that the client last read or wrote.
+    pub add: Option<i64>,
     /// The idempotency key.
     pub key: Option<KeyId>,
     /// The fencing token to send.

@@ -2,7 +2,7 @@
 
 use crate::client::context::Context;
 use crate::client::request::Request;
-use crate::client::{Client, Else, OpKind, TokenChoice};
+use crate::client::{Client, Else, OpKind, TokenChoice, WriteElse, WriteOp};
 use crate::id::{ProcessId, ResourceId};
 use crate::kernel::When;
 use crate::protocol::{
@@ -58,7 +58,15 @@ impl Client {
                 cx.note(Note::CacheRead { resource: from, version });
                 self.program.complete_step(cx);
             }
-            OpKind::Read { cached: false, .. } => self.request(cx, RequestKind::Read),
+            OpKind::Read { from, cached: false } => {
+                self.program.start_read(from);
+                self.request(cx, RequestKind::Read);
+            }
+            OpKind::Write(ref write)
+                if write.depends_on_read && self.program.versions(write.store).lacks_read =>
+            {
+                self.skip_write(cx, write);
+            }
             OpKind::Write(ref write) if write.token == TokenChoice::Reread => {
                 self.request(cx, RequestKind::Token);
             }
@@ -76,6 +84,19 @@ impl Client {
             OpKind::Exit => self.exit(cx, ExitCause::Step),
             OpKind::RepeatStart { slot } => self.program.start_repeat(cx, slot),
             OpKind::AwaitIteration { slot, after } => self.program.await_iteration(cx, slot, after),
+        }
+    }
+
+    /// Takes the `else` branch of a write whose value cannot be computed because its read failed.
+    fn skip_write(&mut self, cx: &mut Context<'_>, write: &WriteOp) {
+        cx.note(Note::WriteSkipped);
+        let retry_op = &cx.settings.program[usize::from(write.retry_from)].kind;
+        // Without a new request to the resource, trying again would loop forever.
+        let can_reread = matches!(retry_op, OpKind::Read { cached: false, .. });
+        match write.on_failure {
+            WriteElse::Again if can_reread => self.program.jump(cx, write.retry_from),
+            WriteElse::Again | WriteElse::Continue => self.program.complete_step(cx),
+            WriteElse::Exit => self.exit(cx, ExitCause::ReadFailed),
         }
     }
 
@@ -131,6 +152,8 @@ impl Client {
             }
             (RequestKind::Write, OpKind::Write(write)) => {
                 let versions = self.program.versions(write.store);
+                // Successive additions build on each other, like updates to a local variable.
+                let base = if write.add.is_some() { versions.latest } else { versions.read };
                 let request = WriteRequest {
                     grant,
                     token: self.program.token(write.token, token),
@@ -138,7 +161,7 @@ impl Client {
                     version: versions.latest,
                     key: write.key,
                     lock_denied: self.acquisition.was_denied(),
-                    computed_from: write.depends_on_read.then_some(versions.read),
+                    computed_from: write.depends_on_read.then_some(base),
                 };
                 return Some((cx.wiring.resource(write.to), Payload::Write(request)));
             }

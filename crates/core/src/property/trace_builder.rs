@@ -91,6 +91,8 @@ impl TraceBuilder {
             steps: vec![Vec::new(); 3],
             checks: vec![vec![Check::Token]],
             kinds: vec![Kind::Log],
+            numeric: Default::default(),
+            additions: Default::default(),
             service: None,
             errors: ErrorNames::NONE,
             time: Default::default(),

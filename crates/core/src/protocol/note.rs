@@ -157,6 +157,11 @@ pub enum Note {
 
     /// An event at a Raft replica.
     Raft(RaftNote),
+
+    /// A client did not send a write, because the read that the write depends on had failed.
+    WriteSkipped,
+    /// A resource restarted and lost its fence.
+    FenceForgotten,
 }
 
 /// A resource's decision about one read or write.
@@ -180,7 +185,7 @@ pub struct Decision {
     pub version: u32,
     /// Whether the writer's last lock request was denied or timed out.
     pub lock_denied: bool,
-    /// For a read-modify-write, the version that was read, or 0 if no read succeeded.
+    /// For a read-modify-write, the version that was read, or 0 if the program has no read.
     pub computed_from: Option<u32>,
     /// The result.
     pub outcome: Outcome,
@@ -243,6 +248,8 @@ pub enum ExitCause {
     WriteRejected,
     /// The lease was lost.
     Loss,
+    /// The read that a write depends on failed.
+    ReadFailed,
 }
 
 keyword_enums! {

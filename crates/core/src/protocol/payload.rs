@@ -244,8 +244,8 @@ pub struct WriteRequest {
     pub(crate) key: Option<KeyId>,
     /// Whether the writer's last lock request was denied or timed out. Used only by monitors.
     pub(crate) lock_denied: bool,
-    /// For a read-modify-write, the version that was read, or 0 if no read succeeded. Used only by
-    /// monitors.
+    /// For a read-modify-write, the version that was read, or 0 if the program has no read. Used
+    /// only by monitors.
     pub(crate) computed_from: Option<u32>,
 }
 

@@ -59,6 +59,10 @@ impl Resource {
         holds: impl Fn(GrantId) -> bool,
         out: &mut Effects,
     ) {
+        if let Wake::Fault { .. } = wake {
+            self.forget_fence();
+            return out.push(Effect::Note(Note::FenceForgotten));
+        }
         let Wake::Message { from, thread, label, payload } = wake else { return };
         let request = MessageName::from_label(label);
         let response = match payload {
@@ -227,6 +231,14 @@ impl Resource {
             self.results.retain(|result| result.key != key);
             self.results.push(StoredResult { key, at: now.monotonic, version: self.version });
         }
+    }
+
+    /// Forgets all tokens and fenced-out clients. The data and the idempotency keys are durable.
+    pub fn forget_fence(&mut self) {
+        self.highest = FencingToken::default();
+        self.first_token = None;
+        self.raised_by = None;
+        self.fenced_out = 0;
     }
 
     fn raise_fence(&mut self, client: ProcessId, token: FencingToken) {

@@ -17,6 +17,32 @@ keyword_enums! {
         Register = "register",
         /// Appends every value.
         Log = "log",
+        /// Performs an action for every write, such as a charge or an email. The written value
+        /// identifies the action, which must happen at most once.
+        Effects = "effects",
+    }
+}
+
+/// The settings of a register that holds a number.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Numeric {
+    /// The number before the first write.
+    pub initial: i64,
+    /// The unit for display, which may be empty.
+    pub unit: String,
+}
+
+impl Numeric {
+    /// Formats an amount. A currency sign precedes the digits (`-$20`), and any other unit follows
+    /// them (`20 seats`).
+    pub fn format(&self, amount: i64) -> String {
+        let sign = if amount < 0 { "-" } else { "" };
+        match self.unit.as_str() {
+            unit @ ("" | "$" | "€" | "£" | "¥" | "₹") => {
+                format!("{sign}{unit}{}", amount.unsigned_abs())
+            }
+            unit => format!("{amount} {unit}"),
+        }
     }
 }
 

@@ -12,6 +12,7 @@ mod error;
 mod format;
 mod gallery;
 pub mod json;
+mod kind;
 mod lesson;
 pub mod link;
 mod model;

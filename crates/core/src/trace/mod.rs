@@ -9,10 +9,12 @@ mod listing;
 pub use ascii::ascii;
 pub use listing::listing;
 
+use std::collections::BTreeMap;
+
 use crate::id::{KeyId, ProcessId, RecordId, ResourceId, ValueId};
 use crate::kernel::{self, Observer, Thread};
 use crate::protocol::{ErrorNames, Note, Payload, ReadMode};
-use crate::resource::{Check, Kind};
+use crate::resource::{Check, Kind, Numeric};
 use crate::time::{Duration, Instant};
 
 /// A kernel record with Leaseline's payload and note types.
@@ -45,6 +47,10 @@ pub struct RunInfo {
     pub checks: Vec<Vec<Check>>,
     /// The kind of each resource.
     pub kinds: Vec<Kind>,
+    /// The registers that hold a number.
+    pub(crate) numeric: BTreeMap<ProcessId, Numeric>,
+    /// The amount of each write with `add`, by client and write number.
+    pub(crate) additions: BTreeMap<(ProcessId, u16), i64>,
     /// The lock service's display name; `None` for a generic service.
     pub service: Option<&'static str>,
     /// The error names that clients report for denied requests and rejected writes.
@@ -224,6 +230,11 @@ impl RunInfo {
     /// Returns whether a resource keeps only the last value written.
     pub fn keeps_one_value(&self, resource: ProcessId) -> bool {
         self.kinds[self.resource_index(resource)] == Kind::Register
+    }
+
+    /// Returns the settings of a register that holds a number, or `None` for any other resource.
+    pub fn numeric(&self, resource: ProcessId) -> Option<&Numeric> {
+        self.numeric.get(&resource)
     }
 
     /// Returns whether a resource compares the tokens of writes.

@@ -20,6 +20,9 @@ impl<'a> Compiler<'a> {
         let mut program: Vec<Op> = Vec::with_capacity(flat.len());
         for op in &flat {
             let kind = self.op(op, &program);
+            if let OpKind::Write(WriteOp { add: Some(amount), .. }) = kind {
+                self.run_info.additions.insert((process, op.n), amount);
+            }
             program.push(Op { kind, n: op.n, source: op.source });
         }
         self.run_info.steps.push(flat.iter().map(step_info).collect());
@@ -165,13 +168,16 @@ impl<'a> Compiler<'a> {
         let reads_store = |op: &Op| matches!(op.kind, OpKind::Read { from, .. } if from == store);
         let retry_from = preceding.iter().rposition(reads_store).unwrap_or(preceding.len());
         let key = write.idempotency_key.as_deref();
+        let amount = write.add.filter(|_| write.value.is_empty()).map(|add| format!("{add:+}"));
+        let value = amount.as_ref().unwrap_or(&write.value);
         WriteOp {
             to,
             store,
-            value: ValueId(intern(&mut self.run_info.values, &write.value)),
+            value: ValueId(intern(&mut self.run_info.values, value)),
+            add: write.add,
             key: key.map(|key| KeyId(intern(&mut self.run_info.keys, key))),
             token: write.token.unwrap_or(TokenChoice::Own),
-            depends_on_read: write.depends_on_read.unwrap_or(false),
+            depends_on_read: write.depends_on_read.unwrap_or(write.add.is_some()),
             on_failure: write.or.unwrap_or(WriteElse::Continue),
             retry_from: retry_from as u16,
         }

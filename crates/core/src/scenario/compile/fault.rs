@@ -40,6 +40,11 @@ impl<'a> Compiler<'a> {
                     let kind = FaultKind::Crash(crashed, *restart_after);
                     self.push(index, *at, None, kind, format!("crash of {process}"));
                 }
+                Fault::ForgetFence { resource, at } => {
+                    let kind = FaultKind::Custom(self.process(resource));
+                    let description = format!("restart of {resource} without its fence");
+                    self.push(index, *at, None, kind, description);
+                }
                 Fault::Service { fault, node, at, duration, by } => {
                     let node = node.as_deref().unwrap_or(SERVICE);
                     let node = self.process(node);

@@ -13,7 +13,7 @@ use crate::id::{FencingToken, ProcessId};
 use crate::kernel::ProcessSetup;
 use crate::lease;
 use crate::protocol::MessageName;
-use crate::resource::{self, Kind};
+use crate::resource::{self, Numeric};
 use crate::scenario::compile::network::is_hosted;
 use crate::scenario::names::Names;
 use crate::scenario::{Clock, Coordinator, Errors, FenceOn, Plan, Scenario, validate};
@@ -146,17 +146,24 @@ impl<'a> Compiler<'a> {
     }
 
     fn resources(&mut self) -> Vec<resource::Settings> {
-        let settings = |resource: &crate::scenario::Resource| resource::Settings {
-            checks: resource.check.clone().unwrap_or_default(),
-            kind: resource.kind.unwrap_or(Kind::Log),
-            highest_token: FencingToken(resource.highest_token.unwrap_or(0)),
-            retention: resource.retention,
-            fence_on_reads: resource.fence_on == Some(FenceOn::ReadsAndWrites),
-        };
-        let resources: Vec<_> = self.scenario.resources.iter().map(settings).collect();
+        let settings =
+            |(index, resource): (usize, &crate::scenario::Resource)| resource::Settings {
+                checks: resource.check.clone().unwrap_or_default(),
+                kind: self.scenario.resource_kind(index),
+                highest_token: FencingToken(resource.highest_token.unwrap_or(0)),
+                retention: resource.retention,
+                fence_on_reads: resource.fence_on == Some(FenceOn::ReadsAndWrites),
+            };
+        let resources: Vec<_> = self.scenario.resources.iter().enumerate().map(settings).collect();
         self.run_info.checks =
             resources.iter().map(|resource| resource.checks.as_slice().to_vec()).collect();
         self.run_info.kinds = resources.iter().map(|resource| resource.kind).collect();
+        for (process, resource) in self.run_info.resources().zip(&self.scenario.resources) {
+            if let Some(initial) = resource.initial {
+                let unit = resource.unit.clone().unwrap_or_default();
+                self.run_info.numeric.insert(process, Numeric { initial, unit });
+            }
+        }
         resources
     }
 

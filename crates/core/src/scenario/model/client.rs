@@ -8,6 +8,7 @@ use crate::codec::is_default;
 use crate::kernel::Thread;
 use crate::protocol::LeaseOverrides;
 use crate::scenario::format::{EmptyObject, Integer, RunsOrStops, Shorthand};
+use crate::scenario::model::Amount;
 use crate::scenario::validate::MAX_STEPS;
 use crate::scenario::{Clock, ProcessName};
 use crate::setting::{Keyword, keyword_enums};
@@ -140,8 +141,12 @@ pub struct CheckStep {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Write {
-    /// The value to write.
+    /// The value to write. With `add`, it is only a label and may be omitted.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub value: String,
+    /// The amount to add to the number last read. The resource must have `initial`.
+    #[serde(default, with = "Amount", skip_serializing_if = "Option::is_none")]
+    pub add: Option<i64>,
     /// The resource (default: the group's register, or else the first resource).
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kind" = "resource"))]
@@ -152,10 +157,12 @@ pub struct Write {
     /// The fencing token to send (default `own`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub token: Option<TokenChoice>,
-    /// Whether the value was computed from the last read (default `false`).
+    /// Whether the value was computed from the last read (default: only with `add`). Such a write
+    /// is not sent if that read failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub depends_on_read: Option<bool>,
-    /// The reaction to a rejection (default `continue`).
+    /// The reaction to a rejection, or to a failed read that the write depends on (default
+    /// `continue`).
     #[serde(rename = "else", skip_serializing_if = "Option::is_none")]
     pub or: Option<WriteElse>,
 }

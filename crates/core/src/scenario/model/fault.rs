@@ -62,6 +62,13 @@ pub enum Fault {
         /// The time of the crash.
         at: Instant,
     },
+    /// Restarts a resource, which keeps its data but forgets its fence.
+    ForgetFence {
+        /// The resource.
+        resource: ProcessName,
+        /// The time of the restart.
+        at: Instant,
+    },
     /// Injects one of the lock service's own [faults](System::faults).
     Service {
         /// The name of the fault.
@@ -83,7 +90,7 @@ pub enum Fault {
 #[serde(deny_unknown_fields)]
 #[schemars(inline, extend("dependentRequired" = {
     "partition": ["at"], "slow": ["at"], "crash": ["at"], "service": ["at"],
-    "for": ["at"], "by": ["service"], "node": ["service"],
+    "forget_fence": ["at"], "for": ["at"], "by": ["service"], "node": ["service"],
 }))]
 struct FaultKeys {
     /// The start time. Message faults have none.
@@ -141,6 +148,12 @@ enum Kind {
         #[serde(skip_serializing_if = "Option::is_none")]
         restart_after: Option<Duration>,
     },
+    /// Restarts a resource, which keeps its data but forgets its fence.
+    ForgetFence {
+        /// The resource.
+        #[schemars(extend("x-kind" = "resource"))]
+        resource: ProcessName,
+    },
     /// Injects one of the lock service's own faults.
     Service(#[schemars(extend("enum" = service_faults()))] String),
 }
@@ -155,7 +168,7 @@ impl Kind {
         match self {
             Self::Delay { .. } | Self::Drop { .. } | Self::Duplicate { .. } => &[],
             Self::Partition(_) | Self::Slow(_) => &["at", "for"],
-            Self::Crash { .. } => &["at"],
+            Self::Crash { .. } | Self::ForgetFence { .. } => &["at"],
             Self::Service(name) => match effect(name) {
                 Some(FaultEffect::Stall | FaultEffect::Restart) => &["at", "for", "node"],
                 Some(FaultEffect::StepClock) => &["at", "by", "node"],
@@ -197,6 +210,7 @@ impl<'de> Deserialize<'de> for Fault {
             Kind::Crash { process, restart_after } => {
                 Self::Crash { process, restart_after, at: at? }
             }
+            Kind::ForgetFence { resource } => Self::ForgetFence { resource, at: at? },
             Kind::Service(fault)
                 if by.is_none() && effect(&fault) == Some(FaultEffect::StepClock) =>
             {
@@ -222,6 +236,7 @@ impl From<Fault> for FaultKeys {
             Fault::Crash { process, restart_after, at } => {
                 timed(at, None, Kind::Crash { process, restart_after })
             }
+            Fault::ForgetFence { resource, at } => timed(at, None, Kind::ForgetFence { resource }),
             Fault::Service { fault, node, at, duration, by } => {
                 Self { by, node, ..timed(at, duration, Kind::Service(fault)) }
             }

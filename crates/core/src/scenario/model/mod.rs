@@ -22,12 +22,15 @@ use crate::lease::System;
 use crate::protocol::{ReadMode, Ttl};
 use crate::resource::{Checks, Kind};
 use crate::scenario::format::{Integer, Shorthand, SystemSettings};
-use crate::scenario::validate::{MAX_CLIENTS, MAX_FAULTS, MAX_RATE_PPM, MAX_RESOURCES, MAX_TOKEN};
+use crate::scenario::validate::{
+    MAX_AMOUNT, MAX_CLIENTS, MAX_FAULTS, MAX_RATE_PPM, MAX_RESOURCES, MAX_TOKEN,
+};
 use crate::scenario::{ProcessName, StartTime};
 use crate::setting::{self, keyword_enums};
 use crate::time::{Duration, Instant, Offset};
 
 type Token = Integer<0, MAX_TOKEN>;
+type Amount = Integer<{ -MAX_AMOUNT }, { MAX_AMOUNT as u64 }>;
 type Rate = Integer<{ -MAX_RATE_PPM as i64 }, { MAX_RATE_PPM as u64 }>;
 
 /// Declares [`Scenario`] and `ScenarioKeys`, a private struct with the same fields that derives the
@@ -233,9 +236,16 @@ pub struct Resource {
     /// The checks that a request must pass, in order (default `none`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub check: Option<Checks>,
-    /// Whether the resource keeps the last value or every value (default `log`).
+    /// Whether a write replaces the value, appends to a log, or has an effect such as a charge
+    /// (default `log`; `register` with `initial`; `effects` if the resource is `external`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kind: Option<Kind>,
+    /// The number that a register holds at the start, such as a balance.
+    #[serde(default, with = "Amount", skip_serializing_if = "Option::is_none")]
+    pub initial: Option<i64>,
+    /// The unit in which that number is displayed, such as `$` or `seats`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unit: Option<String>,
     /// The highest token seen before the run (default 0).
     #[serde(default, with = "Token", skip_serializing_if = "Option::is_none")]
     pub highest_token: Option<u64>,

@@ -108,10 +108,11 @@ impl<'a> Validator<'a> {
             self.text(&path.key("idempotency_key"), key);
         }
         self.resource(path, "to", write.to.as_deref());
+        self.addition(path, write);
     }
 
     /// Checks that the named resource exists, or that there is a default one.
-    fn resource(&mut self, path: &Path<'_>, key: &str, name: Option<&str>) {
+    pub(super) fn resource(&mut self, path: &Path<'_>, key: &str, name: Option<&str>) {
         let known: Vec<&str> = self.names.resources().collect();
         match name {
             Some(name) if self.names.resource(name).is_none() => {

@@ -42,6 +42,10 @@ impl Validator<'_> {
                     self.errors.add(path.key("restart_after"), message);
                 }
             }
+            Fault::ForgetFence { resource, at } => {
+                self.span(path, *at, None);
+                self.resource(&path.key("forget_fence"), "resource", Some(resource));
+            }
             Fault::Service { .. } if self.has_group => {
                 let message = "requires a lock service; in a Raft group, pause or crash a replica";
                 self.errors.add(path.key("service"), message);

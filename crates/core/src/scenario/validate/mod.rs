@@ -39,12 +39,15 @@ pub(crate) const MAX_STRING_BYTES: usize = 4 * 1024;
 pub(in crate::scenario) const MAX_NAME_CHARS: usize = 40;
 /// The maximum clock drift in either direction, in parts per million.
 pub(crate) const MAX_RATE_PPM: i32 = 500_000;
+/// The maximum magnitude of a register's initial number, and of an amount added to it.
+pub(crate) const MAX_AMOUNT: i64 = 1_000_000_000;
 /// The maximum token in a scenario. Larger integers lose precision in JavaScript.
 pub(crate) const MAX_TOKEN: u64 = (1 << 53) - 1;
 
 /// Returns all validation errors.
 pub(super) fn check(scenario: &Scenario) -> Errors {
     let mut validator = Validator {
+        scenario,
         names: Names::new(scenario),
         has_group: scenario.group.is_some(),
         system: scenario.service.system,
@@ -64,6 +67,7 @@ fn total_step_count(scenario: &Scenario) -> u64 {
 }
 
 struct Validator<'a> {
+    scenario: &'a Scenario,
     names: Names<'a>,
     /// Whether a Raft group replaces the lock service.
     has_group: bool,

@@ -1,10 +1,10 @@
 //! Rules for resources and for combining their checks.
 
-use crate::resource::{Check, Checks};
+use crate::resource::{Check, Checks, Kind};
 use crate::scenario::error::Path;
-use crate::scenario::{Keyword as _, Resource, quoted};
+use crate::scenario::{Keyword as _, Resource, Write, quoted};
 
-use super::Validator;
+use super::{MAX_AMOUNT, Validator};
 
 impl Validator<'_> {
     pub(super) fn resource_settings(&mut self, path: &Path<'_>, resource: &Resource) {
@@ -14,6 +14,42 @@ impl Validator<'_> {
         self.token(&path.key("highest_token"), resource.highest_token);
         self.positive(&path.key("retention"), resource.retention);
         self.clock(&path.key("clock"), &resource.clock);
+        self.amount(&path.key("initial"), resource.initial);
+        self.non_empty(&path.key("unit"), resource.unit.as_deref());
+        if let (Some(_), Some(kind @ (Kind::Log | Kind::Effects))) =
+            (resource.initial, resource.kind)
+        {
+            let found = quoted(kind.as_keyword());
+            let message = format!("requires the kind \"register\" (found {found})");
+            self.errors.add(path.key("initial"), message);
+        }
+        if resource.unit.is_some() && resource.initial.is_none() {
+            self.errors.add(path.key("unit"), "requires \"initial\", the number to display");
+        }
+    }
+
+    /// Checks that a write with `add` goes to a register that holds a number.
+    pub(super) fn addition(&mut self, path: &Path<'_>, write: &Write) {
+        if write.add.is_none() {
+            return;
+        }
+        self.amount(&path.key("add"), write.add);
+        let target = self.scenario.resource_written_by(write);
+        if target.is_none_or(|index| self.scenario.resources[index].initial.is_none()) {
+            let message = "requires a resource with \"initial\", the number to add to";
+            self.errors.add(path.key("add"), message);
+        }
+        if write.depends_on_read == Some(false) {
+            let message = "must be true or omitted in a write with \"add\" (found false)";
+            self.errors.add(path.key("depends_on_read"), message);
+        }
+    }
+
+    fn amount(&mut self, path: &Path<'_>, amount: Option<i64>) {
+        if let Some(amount) = amount.filter(|amount| amount.saturating_abs() > MAX_AMOUNT) {
+            let message = format!("must be from -{MAX_AMOUNT} to {MAX_AMOUNT} (found {amount})");
+            self.errors.add(path, message);
+        }
     }
 
     fn checks(&mut self, path: &Path<'_>, checks: &Checks) {

@@ -289,6 +289,8 @@ impl EventFormatter<'_> {
             }
             Note::Exited { reason } => format!("{subject} exits: {}", exit_cause(*reason)),
             Note::ProgramRestarted => format!("{subject} restarts its program"),
+            Note::WriteSkipped => format!("{subject} skips its write because its read failed"),
+            Note::FenceForgotten => format!("{subject} restarts and forgets its fence"),
             Note::Decided(decision) => self.describe_decision(subject, decision),
             Note::FencedOut { client } => format!("{subject} fences out {}", name(*client)),
             _ => self.service_note(record, subject, note, refers_to),

@@ -200,6 +200,7 @@ pub const fn exit_cause(cause: ExitCause) -> &'static str {
         ExitCause::NotGranted => "it was not granted the lock",
         ExitCause::GaveUp => "it timed out waiting",
         ExitCause::WriteRejected => "its write was rejected",
+        ExitCause::ReadFailed => "its read failed",
         ExitCause::Loss => "it had learned that its lease was gone",
     }
 }

@@ -131,11 +131,7 @@ impl Builder<'_> {
             RecordKind::Note { ref note, refers_to } => match self.run_info.role(process) {
                 Role::Client => self.on_client_note(record, note),
                 Role::Service => self.on_service_note(record, note, refers_to),
-                Role::Resource(_) => {
-                    if let Note::Decided(decision) = note {
-                        self.on_decision(record, decision);
-                    }
-                }
+                Role::Resource(_) => self.on_resource_note(record, note),
             },
             _ => {}
         }
@@ -343,6 +339,20 @@ impl Builder<'_> {
         let last = client.and_then(|client| client.waits.last_mut());
         if let Some(wait) = last.filter(|wait| !wait.has_ended) {
             (wait.range.to, wait.has_ended) = (record.at, true);
+        }
+    }
+
+    fn on_resource_note(&mut self, record: &Record, note: &Note) {
+        match note {
+            Note::Decided(decision) => self.on_decision(record, decision),
+            Note::FenceForgotten => {
+                let index = self.run_info.resource_index(record.process);
+                let fences = &mut self.history.resources[index].fences;
+                if !fences.is_empty() {
+                    fences.push(Fence { since: record.at, highest: FencingToken::default() });
+                }
+            }
+            _ => {}
         }
     }
 

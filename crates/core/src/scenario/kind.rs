@@ -1,0 +1,73 @@
+//! Determines the kind of each resource.
+
+use std::collections::BTreeSet;
+
+use crate::resource::{Check, Kind};
+use crate::scenario::{Action, Scenario, Step, Write};
+
+impl Scenario {
+    /// Returns the kind of the resource at `index`, which decides what counts as harm.
+    ///
+    /// A declared `register` or `effects` always applies, and `initial` implies a register. Any
+    /// other resource is a log, except in two cases that describe effects:
+    ///
+    /// - The resource is `external` and declares no kind.
+    /// - Every writer writes the same values, and either every write has an idempotency key or the
+    ///   resource is `external`. Files that predate the `effects` kind describe a job this way.
+    ///
+    /// Neither case applies if a program repeats a value, because the value then names no effect.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the scenario has no resource at `index`.
+    pub fn resource_kind(&self, index: usize) -> Kind {
+        let resource = &self.resources[index];
+        match resource.kind {
+            Some(kind @ (Kind::Register | Kind::Effects)) => return kind,
+            None if resource.initial.is_some() => return Kind::Register,
+            Some(Kind::Log) | None => {}
+        }
+        let mut jobs = BTreeSet::new();
+        let (mut has_keys, mut repeats_value) = (true, false);
+        for client in &self.clients {
+            let mut values = BTreeSet::new();
+            visit_writes(&client.steps, false, &mut |write, is_repeated| {
+                if self.resource_written_by(write) == Some(index) {
+                    has_keys &= write.idempotency_key.is_some();
+                    repeats_value |= is_repeated || !values.insert(&write.value);
+                }
+            });
+            if !values.is_empty() {
+                jobs.insert(values);
+            }
+        }
+        let is_external = resource.check.as_ref().is_some_and(|all| all.contains(Check::External));
+        let is_one_job = jobs.len() == 1 && (has_keys || is_external);
+        let has_effects = is_one_job || is_external && resource.kind.is_none();
+        if has_effects && !repeats_value { Kind::Effects } else { Kind::Log }
+    }
+
+    /// Returns the index of the resource that applies `write`. Returns `None` for a Raft group's
+    /// own register and for an unknown resource.
+    pub(super) fn resource_written_by(&self, write: &Write) -> Option<usize> {
+        let name = match (&write.to, &self.group) {
+            (Some(name), _) => name,
+            (None, Some(group)) => group.writes_to.as_ref()?,
+            (None, None) => &self.resources.first()?.name,
+        };
+        self.resources.iter().position(|resource| resource.name == *name)
+    }
+}
+
+/// Calls `visit` with each write step, and with whether a repeat runs that step several times.
+fn visit_writes<'a>(steps: &'a [Step], is_repeated: bool, visit: &mut impl FnMut(&'a Write, bool)) {
+    for step in steps {
+        match &step.action {
+            Action::Write(write) => visit(write, is_repeated),
+            Action::Repeat { times, steps, .. } => {
+                visit_writes(steps, is_repeated || *times > 1, visit);
+            }
+            _ => {}
+        }
+    }
+}
