@@ -34,12 +34,17 @@ const run = (program, args) => {
   }
 };
 
-// `trunk serve` needs the fastest build. A release build reuses the tests' dev artifacts.
-const profile = process.env.TRUNK_PROFILE === "release" ? "dev" : "serve";
-const messages = run("cargo", ["build", "--bin", "leaseline", "--bin", "first-lesson", "--profile", profile, "--message-format", "json-render-diagnostics"]);
-const artifacts = messages.trim().split("\n").map((line) => JSON.parse(line));
-const executable = (name) =>
-  artifacts.find((message) => message.executable && message.target.name === name)?.executable ?? fail(`cargo did not build ${name}`);
+/** Builds the native programs that render the pictures, and returns their directory. */
+function buildPrograms() {
+  const profile = process.env.TRUNK_PROFILE === "release" ? "dev" : "serve";
+  const messages = run("cargo", ["build", "--bin", "leaseline", "--bin", "first-lesson", "--profile", profile, "--message-format", "json-render-diagnostics"]);
+  const artifact = messages.trim().split("\n").map((line) => JSON.parse(line)).find((message) => message.executable);
+  return path.dirname(artifact?.executable ?? fail("cargo built no program"));
+}
+
+// `./dev test` has already built the programs, with features that would force a rebuild here.
+const programDirectory = process.env.LEASELINE_PROGRAM_DIR ?? buildPrograms();
+const executable = (name) => path.join(programDirectory, name);
 const leaseline = (...args) => run(executable("leaseline"), args);
 
 // CSS picks the wide or the narrow drawing. In the narrow one, time runs downward.
