@@ -2,13 +2,14 @@
 //! fencing token and check it on writes.
 //!
 //! A snippet is the code between the markers `shown, with PACKAGE` and `end`. The rest of the
-//! program sets up the connection and prints the results as numbers.
+//! program sets up the connection and prints the results as numbers. A program fails if its
+//! snippet is unsafe when the client pauses between two statements; see `snippets/pauses.py`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Result, anyhow};
+use anyhow::{Result, anyhow, ensure};
 use leaseline_verify::conformance::{Probe, Snippet};
 
 use crate::cluster::Cluster;
@@ -17,7 +18,7 @@ use crate::script::Service;
 use crate::systems::System;
 
 /// The maximum number of lines that fit on a card.
-const MAX_LINES: usize = 11;
+const MAX_LINES: usize = 14;
 
 /// Runs all snippets for a system.
 pub fn run(system: &'static System) -> Result<Vec<Snippet>> {
@@ -43,28 +44,25 @@ pub fn run(system: &'static System) -> Result<Vec<Snippet>> {
             run_for_numbers(&take_lock, &addresses)?[0],
         ];
         let [old, new] = tokens;
-        let result = format!("The first holder got token {old}, and the second got {new}.");
+        ensure!(old < new, "{}: token {new} follows {old}", take_lock.display());
+        let result = format!("The first holder got token {old}, and a later one got {new}.");
         snippets.push(extract(&take_lock, "Get the token", &result)?);
         if let Some(fence) = find("database", "fence") {
             let tokens = tokens.map(|token| token.to_string());
-            let counts = run_for_numbers(&fence, &[&storage, &tokens[1], &tokens[0]])?;
-            let [first, second] = [0, 1].map(|index| format_rows(counts[index]));
-            let result = format!("Token {new} changed {first}, then token {old} changed {second}.");
+            check_only_first_applies(&fence, &[&storage, &tokens[1], &tokens[0]])?;
+            let result = format!("Token {new} was accepted, then token {old} was rejected.");
             snippets.push(extract(&fence, "Check it in a database", &result)?);
         }
         if let Some(own_store) = find(system.key, "own_store") {
-            let counts = run_for_numbers(&own_store, &[address])?;
-            let [current, former] = [0, 1].map(|index| format_outcome(counts[index]));
-            let result =
-                format!("The holder's write was {current}, and the former holder's was {former}.");
+            check_only_first_applies(&own_store, &[address])?;
+            let result = "The holder's write was applied, and the former holder's was rejected.";
             let title = format!("Check it in {} itself", system.name);
-            snippets.push(extract(&own_store, &title, &result)?);
+            snippets.push(extract(&own_store, &title, result)?);
         }
         if let Some(program) = find("database", "idempotency_key") {
-            let counts = run_for_numbers(&program, &[&storage])?;
-            let [first, second] = [0, 1].map(|index| format_rows(counts[index]));
-            let result = format!("The charge added {first}, and the retry added {second}.");
-            snippets.push(extract(&program, "Without tokens: an idempotency key", &result)?);
+            check_only_first_applies(&program, &[&storage])?;
+            let result = "The charge added 1 row, and the retry added none.";
+            snippets.push(extract(&program, "Without tokens: an idempotency key", result)?);
         }
     }
     Ok(snippets)
@@ -87,16 +85,11 @@ pub fn run_probes(system: &'static System) -> Result<Vec<Probe>> {
     programs.into_iter().map(probe).collect()
 }
 
-fn format_rows(count: u64) -> String {
-    match count {
-        0 => "none".to_owned(),
-        1 => "1 row".to_owned(),
-        count => format!("{count} rows"),
-    }
-}
-
-fn format_outcome(count: u64) -> &'static str {
-    if count == 0 { "rejected" } else { "applied" }
+/// Runs a program that writes twice, and fails unless only the first write is applied.
+fn check_only_first_applies(program: &Path, arguments: &[&str]) -> Result<()> {
+    let applied = run_for_numbers(program, arguments)?;
+    ensure!(applied == [1, 0], "{}: expected [1, 0], found {applied:?}", program.display());
+    Ok(())
 }
 
 /// Returns the path of the Python interpreter that has the client libraries installed.
@@ -112,7 +105,9 @@ fn output(program: &Path, arguments: &[&str]) -> Result<String> {
         command.env("GO111MODULE", "off").env("GOPATH", "/usr/share/gocode").arg("run");
         command
     } else {
-        Command::new(python())
+        let mut command = Command::new(python());
+        command.env("PYTHONPATH", package_path("snippets")).env("PYTHONDONTWRITEBYTECODE", "1");
+        command
     };
     let output = command.arg(program).args(arguments).output()?;
     let text = String::from_utf8_lossy(&output.stdout).into_owned();

@@ -3,6 +3,7 @@ holder's, and the previous holder's late one. Argument: Consul's address."""
 
 import sys
 from base64 import b64encode
+from unittest.mock import patch
 
 import consul
 
@@ -18,8 +19,10 @@ def write(value, session):
     try:
         client.txn.put([{"KV": is_mine}, {"KV": put}])
         return True
-    except consul.ConsulException:  # 409: nothing was written
-        return False
+    except consul.ConsulException as error:
+        if str(error).startswith("409"):
+            return False  # the transaction was rolled back
+        raise  # the outcome is unknown: the write may have been applied
 # end
 
 
@@ -33,3 +36,9 @@ old = acquire()
 client.kv.put("locks/report", "", release=old)
 new = acquire()
 print(int(write(b"new", new)), int(write(b"old", old)))
+with patch.object(client.txn, "put", side_effect=consul.ConsulException("500 leadership lost")):
+    try:
+        write(b"new", new)
+        sys.exit("an unknown outcome must be an error")
+    except consul.ConsulException:
+        pass

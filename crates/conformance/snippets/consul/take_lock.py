@@ -4,17 +4,32 @@ import sys
 
 import consul
 
+import pauses
+
 host, port = sys.argv[1].split(":")
-# shown, with py-consul
 client = consul.Consul(host, int(port))
-session = client.session.create(ttl=30)
-if not client.kv.put("locks/report", "client A", acquire=session):
-    sys.exit("another client holds the lock")
-_, key = client.kv.get("locks/report", consistency="consistent")
-if key is None or key.get("Session") != session:
-    sys.exit("the lock was already lost")
-token = key["LockIndex"]  # never delete the key: that resets this to 1
-# Nothing renews the session automatically: call client.session.renew(session) every 10 s.
+
+
+# shown, with py-consul
+def acquire():
+    """Returns the session and the token, which is None if the lock is not held."""
+    session = client.session.create(ttl=30)
+    if not client.kv.put("locks/report", "", acquire=session):
+        return session, None
+    _, key = client.kv.get("locks/report", consistency="consistent")
+    if key is None or key.get("Session") != session:
+        return session, None  # the lock was already lost
+    # Nothing renews the session: call client.session.renew(session) every 10 s.
+    return session, key["LockIndex"]  # never delete the key: that resets this to 1
 # end
-print(token)
-client.kv.put("locks/report", "", release=session)
+
+
+def expire():
+    _, key = client.kv.get("locks/report", consistency="consistent")
+    if key.get("Session"):
+        client.kv.put("locks/report", "", release=key["Session"])
+
+
+print(acquire()[1])
+expire()
+pauses.check_tokens(lambda: acquire()[1], lambda: acquire()[1], expire)

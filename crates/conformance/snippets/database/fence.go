@@ -1,5 +1,5 @@
-// Writes with fencing tokens to PostgreSQL and prints how many rows each write changed.
-// Arguments: PostgreSQL's address, then the tokens.
+// Updates a row in PostgreSQL with fencing tokens and prints whether each update was applied.
+// Arguments: PostgreSQL's address, the newer token, then the older token.
 package main
 
 import (
@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"strconv"
 
 	_ "github.com/lib/pq"
 )
@@ -18,16 +19,40 @@ func must(err error) {
 }
 
 // shown, with golang-github-lib-pq-dev
-func write(db *sql.DB, body, token string) int64 {
-	result, err := db.Exec(
-		"UPDATE report SET body = $1, fence = $2 WHERE id = $3 AND fence <= $2", body, token, 1)
+// Returns false if a later holder took over.
+func update(db *sql.DB, id, token int64, change func(string) string) bool {
+	// The read raises the fence, so no earlier holder can write after it.
+	var body string
+	must(db.QueryRow(`UPDATE report SET fence = GREATEST(fence, $1)
+		WHERE id = $2 RETURNING body`, token, id).Scan(&body))
+	result, err := db.Exec(`UPDATE report SET body = $1
+		WHERE id = $2 AND fence = $3`, change(body), id, token)
+	must(err) // the write may have been applied
+	written, err := result.RowsAffected()
 	must(err)
-	changed, err := result.RowsAffected()
-	must(err)
-	return changed // 0: a later holder has written
+	return written == 1
 }
 
 // end
+
+// Runs an update until it has read the row. The returned function resumes the update.
+func pauseAfterRead(db *sql.DB, argument string) func() bool {
+	token, err := strconv.ParseInt(argument, 10, 64)
+	must(err)
+	paused, resumed, done := make(chan bool), make(chan bool), make(chan bool)
+	go func() {
+		done <- update(db, 1, token, func(body string) string {
+			close(paused)
+			<-resumed
+			return body + argument
+		})
+	}()
+	<-paused
+	return func() bool {
+		close(resumed)
+		return <-done
+	}
+}
 
 func main() {
 	db, err := sql.Open("postgres", "postgres://postgres@"+os.Args[1]+"/postgres?sslmode=disable")
@@ -40,8 +65,11 @@ func main() {
 		_, err = db.Exec(statement)
 		must(err)
 	}
-	for _, token := range os.Args[2:] {
-		fmt.Print(write(db, "with token "+token, token), " ")
+	newer, older := os.Args[2], os.Args[3]
+	resumeOld, resumeNew := pauseAfterRead(db, older), pauseAfterRead(db, newer)
+	if resumeOld() {
+		log.Fatal("the former holder wrote between its successor's read and write")
 	}
-	fmt.Println()
+	written := map[bool]int{true: 1}
+	fmt.Println(written[resumeNew()], written[pauseAfterRead(db, older)()])
 }

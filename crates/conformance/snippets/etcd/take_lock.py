@@ -4,17 +4,27 @@ import sys
 
 from etcd3gw import Etcd3Client
 
+import pauses
+
 host, port = sys.argv[1].split(":")
-# shown, with etcd3gw
 client = Etcd3Client(host, port)
-lock = client.lock("report", ttl=30)
-if not lock.acquire():
-    sys.exit("another client holds the lock")
-found = client.get(lock.key, metadata=True)
-if not found or found[0][0] != lock.uuid.encode():
-    sys.exit("the lock was already lost")
-token = int(found[0][1]["create_revision"])
-# Nothing renews the lock automatically: call lock.refresh() every 10 s.
+
+
+# shown, with etcd3gw
+def acquire():
+    """Returns the lock and the token, which is None if the lock is not held."""
+    lock = client.lock("report", ttl=30)
+    if not lock.acquire():
+        return lock, None
+    found = client.get(lock.key, metadata=True)
+    if not found or found[0][0] != lock.uuid.encode():
+        return lock, None  # the lock was already lost
+    # Nothing renews the lock automatically: call lock.refresh() every 10 s.
+    return lock, int(found[0][1]["create_revision"])
 # end
+
+
+lock, token = acquire()
 print(token)
 lock.release()
+pauses.check_tokens(lambda: acquire()[1], lambda: acquire()[1], lambda: client.delete(lock.key))

@@ -3,7 +3,6 @@ package main
 
 import (
 	"crypto/rand"
-	"encoding/hex"
 	"fmt"
 	"log"
 	"os"
@@ -23,17 +22,22 @@ func main() {
 	// shown, with golang-github-gomodule-redigo-dev
 	take := redis.NewScript(2, `
 		if redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2]) then
-			return redis.call('INCR', KEYS[2]) end -- Redis itself has no token`)
-	me := make([]byte, 16) // unique among all clients
+			return redis.call('INCR', KEYS[2]) end -- a crash or failover can undo this`)
+	release := redis.NewScript(1, ` -- a plain DEL could delete the next holder's lock
+		if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('DEL', KEYS[1]) end`)
+	me := make([]byte, 16) // new for every acquisition
 	_, err = rand.Read(me)
 	must(err)
-	token, err := redis.Int64(take.Do(client, "lock:report", "token:report", hex.EncodeToString(me), 30000))
+	token, err := redis.Int64(take.Do(client, "lock:report", "token:report", me, 30000))
 	if err == redis.ErrNil {
 		log.Fatal("another client holds the lock")
 	}
 	must(err)
+	defer release.Do(client, "lock:report", me)
 	// end
 	fmt.Println(token)
-	_, err = client.Do("DEL", "lock:report")
+	_, err = release.Do(client, "lock:report", "a former holder")
+	must(err)
+	_, err = redis.Bytes(client.Do("GET", "lock:report"))
 	must(err)
 }

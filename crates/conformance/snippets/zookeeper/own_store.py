@@ -4,6 +4,7 @@ holder's, and the previous holder's late one. Argument: ZooKeeper's address."""
 import sys
 
 from kazoo.client import KazooClient
+from kazoo.exceptions import NoNodeError
 
 client = KazooClient(hosts=sys.argv[1])
 client.start()
@@ -16,8 +17,12 @@ def write(value, lock_node):
     transaction = client.transaction()
     transaction.check(lock_node, version=0)
     transaction.set_data("/report", value)
-    results = transaction.commit()
-    return not any(isinstance(result, Exception) for result in results)
+    checked, written = transaction.commit()
+    if isinstance(checked, NoNodeError):
+        return False
+    if isinstance(written, Exception):
+        raise written
+    return True
 # end
 
 

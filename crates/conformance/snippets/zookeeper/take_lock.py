@@ -4,17 +4,30 @@ import sys
 
 from kazoo.client import KazooClient
 
-address = sys.argv[1]
-# shown, with kazoo
-client = KazooClient(hosts=address)
+import pauses
+
+client = KazooClient(hosts=sys.argv[1])
 client.start()
-lock = client.Lock("/locks/report", "client A")
-lock.acquire()
-stat = client.exists(f"{lock.path}/{lock.node}")
-if stat is None:
-    sys.exit("the lock was already lost")
-token = stat.czxid
+
+
+# shown, with kazoo
+def acquire():
+    """Returns the lock and the token, which is None if the lock is not held."""
+    lock = client.Lock("/locks/report")
+    if not lock.acquire(blocking=False):
+        return lock, None
+    stat = client.exists(f"{lock.path}/{lock.node}")
+    return lock, stat and stat.czxid  # no node: the lock was already lost
 # end
+
+
+def expire():
+    for node in client.get_children("/locks/report"):
+        client.delete(f"/locks/report/{node}")
+
+
+lock, token = acquire()
 print(token)
 lock.release()
+pauses.check_tokens(lambda: acquire()[1], lambda: acquire()[1], expire)
 client.stop()

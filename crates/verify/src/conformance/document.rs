@@ -9,6 +9,8 @@ servers and runs each client of a scenario as a real process. It pauses processe
 kills servers, shifts their clocks, and records every response. The model runs the same scenario.
 Two responses match if their results and token order agree and their times are within the tolerance
 set in `crates/conformance/behaviors/`. The suite also runs the example code for these systems.
+The Python examples that get a token, or that write to PostgreSQL or Redis, are paused before each
+line while a rival takes over. The Go database example is paused between its read and its write.
 [corrections.md](corrections.md) lists common assumptions that proved wrong.
 
 Times are measured from the start of the run. A range gives the minimum and maximum over several

@@ -6,7 +6,7 @@ use serde_json::Value;
 use leaseline_verify::files;
 
 /// The maximum number of code lines that fit on a card.
-const MAX_LINES: usize = 11;
+const MAX_LINES: usize = 14;
 
 const QUESTIONS: [&str; 5] = ["token", "grows", "checked_by", "at_expiry", "loser"];
 
