@@ -43,6 +43,7 @@
 //! | [`protocol`] | The messages that processes exchange and the events they record |
 //! | [`trace`] | Recorded runs and the history derived from them |
 //! | [`property`] | Monitors, findings, verdicts and explanations |
+//! | [`guarantee`] | The analysis that decides whether a design is safe under any timing |
 //! | [`explore`] | The search for harmful schedules and for remedies |
 //! | [`time`], [`id`], [`setting`] | Basic types |
 
@@ -52,6 +53,7 @@ pub mod client;
 mod codec;
 mod copy;
 pub mod explore;
+pub mod guarantee;
 pub mod id;
 pub mod kernel;
 pub mod lease;

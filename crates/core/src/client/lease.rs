@@ -21,6 +21,8 @@ use crate::time::LocalTime;
 struct HeldGrant {
     grant: GrantId,
     token: Option<FencingToken>,
+    /// The grant and token that the program uses for its reads and writes.
+    captured: (GrantId, Option<FencingToken>),
     /// The end of the lease on the client's deadline clock, or `None` if there is no deadline.
     deadline: Option<LocalTime>,
     is_believed: bool,
@@ -55,8 +57,10 @@ impl Lease {
         self.held.map(|held| held.grant)
     }
 
-    pub(super) fn token(&self) -> Option<FencingToken> {
-        self.held?.token
+    /// Returns the grant and token that the program's reads and writes carry.
+    pub(super) fn captured(&self) -> (Option<GrantId>, Option<FencingToken>) {
+        let (grant, token) = self.held.map(|held| held.captured).unzip();
+        (grant, token.flatten())
     }
 
     pub(super) fn loss(&self) -> Option<LossSignal> {
@@ -88,6 +92,7 @@ impl Lease {
         self.held = Some(HeldGrant {
             grant,
             token,
+            captured: (grant, token),
             deadline,
             is_believed: true,
             is_released: false,
@@ -95,6 +100,22 @@ impl Lease {
         });
         cx.note(Note::BeliefStarted { grant, token });
         self.reset_timers(cx, deadline);
+    }
+
+    /// Adopts a grant that a renewal obtained. A library that retakes a lock record in its renewal
+    /// loop does not tell the program, which therefore keeps its earlier token.
+    pub(super) fn adopt_from_renewal(
+        &mut self,
+        cx: &mut Context<'_>,
+        sent_at: Readings,
+        grant: GrantId,
+        token: Option<FencingToken>,
+    ) {
+        let earlier = self.held.filter(|_| self.uses_record());
+        self.adopt(cx, sent_at, grant, token);
+        if let (Some(held), Some(earlier)) = (&mut self.held, earlier) {
+            held.captured = earlier.captured;
+        }
     }
 
     /// Extends the deadline after a renewal that was requested at `sent_at`.

@@ -227,7 +227,7 @@ impl Client {
             Payload::Granted { grant, token } => {
                 self.acquisition.succeed();
                 self.lease.observe_write(cx, &request);
-                self.lease.adopt(cx, request.sent_at, grant, token);
+                self.lease.adopt_from_renewal(cx, request.sent_at, grant, token);
             }
             _ if !self.lease.uses_record() => {
                 self.handle_reported_loss(cx, LossSignal::RenewalDenied)

@@ -28,6 +28,7 @@ impl Client {
     fn execute(&mut self, cx: &mut Context<'_>, op: &OpKind) {
         match *op {
             OpKind::Acquire { .. } | OpKind::TryAcquire { .. } if self.lease.take_restored() => {
+                self.acquisition.succeed();
                 self.program.complete_step(cx);
             }
             OpKind::Acquire { give_up_after, .. } => {
@@ -145,7 +146,8 @@ impl Client {
 
     /// Returns the destination and payload of the current step's request.
     fn build_request(&self, cx: &Context<'_>, kind: RequestKind) -> Option<(ProcessId, Payload)> {
-        let (identity, grant, token) = (cx.identity, self.lease.grant(), self.lease.token());
+        let identity = cx.identity;
+        let (grant, token) = self.lease.captured();
         let payload = match (kind, self.program.op(cx)?) {
             (RequestKind::Read, OpKind::Read { from, .. }) => {
                 return Some((cx.wiring.resource(*from), Payload::Read { grant, token }));
@@ -173,10 +175,10 @@ impl Client {
                 wall: cx.now.wall,
             },
             (RequestKind::Token, _) => Payload::GetLatestToken,
-            (RequestKind::Check, _) => Payload::Check { identity, grant: grant? },
+            (RequestKind::Check, _) => Payload::Check { identity, grant: self.lease.grant()? },
             (RequestKind::Release, _) => {
                 let checks = cx.lease().ownership.release_checks;
-                Payload::Release { identity, grant: grant?, checks }
+                Payload::Release { identity, grant: self.lease.grant()?, checks }
             }
             _ => return None,
         };

@@ -62,7 +62,7 @@ pub(super) fn families(
         Coordinator::Raft(_) => collector.replicas(&harness.plan, &points, bounds.clocks),
         Coordinator::Lock(service) => {
             let faults = service.system.faults();
-            for fault in faults.filter(|fault| bounds.resets_tokens || !fault.resets_tokens) {
+            for fault in faults.filter(|fault| bounds.resets_tokens || !fault.resets_tokens()) {
                 for &(node, at, _) in &points.node_events {
                     collector.service(fault, node, at);
                 }

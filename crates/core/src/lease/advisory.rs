@@ -1,8 +1,9 @@
 //! A SQL advisory lock, such as PostgreSQL's `pg_advisory_lock`, which lasts as long as its
 //! connection.
 
-use crate::id::{FencingToken, GrantId, ProcessId};
+use crate::id::{FencingToken, GrantId, IdentityId, ProcessId};
 use crate::kernel::{Effect, Wake};
+use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::ADMIN_RELEASE;
 use crate::lease::{
     CodeLine, CodeValue, Description, Effects, Machine, Node, Owner, Requester, notify_client,
@@ -27,6 +28,10 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
+    promises: |settings| {
+        let tokens = if settings.is("sequence", "yes") { Tokens::Counter } else { Tokens::Absent };
+        Promises::new(tokens, Compares::Grant)
+    },
     owner: Owner::Session,
     releases_on_disconnect: true,
     errors: ErrorNames { held: "false", lost: "false", ..ErrorNames::NONE },
@@ -63,6 +68,7 @@ struct AdvisoryLock {
 #[derive(Clone, Copy, Debug)]
 struct Holder {
     client: ProcessId,
+    identity: IdentityId,
     grant: GrantId,
     token: Option<FencingToken>,
     /// The reentrancy count.
@@ -73,6 +79,7 @@ struct Holder {
 #[derive(Clone, Copy, Debug)]
 struct Waiter {
     requester: Requester,
+    identity: IdentityId,
     watch: bool,
 }
 
@@ -123,19 +130,20 @@ impl AdvisoryLock {
         let client = requester.client;
         let own = self.holder.as_mut().filter(|holder| holder.client == client);
         match payload {
-            Payload::Acquire { watch, waits, .. } => {
+            Payload::Acquire { identity, watch, waits, .. } => {
                 // A connection runs one statement at a time, so a new request cancels the old one.
                 dequeue(&mut self.queue, client, out);
-                if let Some(holder) = own {
+                // A restarted client has a new connection, which does not hold the lock.
+                if let Some(holder) = own.filter(|holder| holder.identity == identity) {
                     holder.hold_count += 1;
                     requester.respond(
                         Payload::Granted { grant: holder.grant, token: holder.token },
                         out,
                     );
                 } else if self.holder.is_none() {
-                    self.grant(node, Waiter { requester, watch }, out);
+                    self.grant(node, Waiter { requester, identity, watch }, out);
                 } else if waits {
-                    self.queue.push(Waiter { requester, watch });
+                    self.queue.push(Waiter { requester, identity, watch });
                     out.push(Effect::Note(Note::Queued { client, token: None, is_fifo: true }));
                     requester.respond(Payload::Queued, out);
                 } else {
@@ -184,12 +192,17 @@ impl AdvisoryLock {
         }
     }
 
-    fn grant(&mut self, node: &Node<'_>, Waiter { requester, watch }: Waiter, out: &mut Effects) {
+    fn grant(
+        &mut self,
+        node: &Node<'_>,
+        Waiter { requester, identity, watch }: Waiter,
+        out: &mut Effects,
+    ) {
         let token = Some(self.next_token).filter(|_| node.settings.is("sequence", "yes"));
         self.latest_token = token;
         self.next_token = FencingToken(self.next_token.0.saturating_add(1));
         let (grant, client) = (node.next_grant(), requester.client);
-        self.holder = Some(Holder { client, grant, token, hold_count: 1, watch });
+        self.holder = Some(Holder { client, identity, grant, token, hold_count: 1, watch });
         out.push(Effect::Note(Note::Granted { grant, client, token }));
         requester.respond(Payload::Granted { grant, token }, out);
     }

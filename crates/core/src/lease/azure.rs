@@ -1,6 +1,7 @@
 //! A lease on an Azure Storage blob (the Lease Blob operation). The blob checks the lease id on
 //! every write.
 
+use crate::lease::promises::{Compares, Promises, TokenReset, Tokens};
 use crate::lease::record::{AtExpiry, Hooks, Record, Rules};
 use crate::lease::{
     CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect, Node, Owner, ServiceFault,
@@ -19,7 +20,7 @@ const BREAK_LEASE: ServiceFault = ServiceFault {
     description: "an administrator breaks the lease: it cannot be renewed, and no other client can \
         acquire it until the break period ends",
     effect: FaultEffect::Notify,
-    resets_tokens: false,
+    token_reset: TokenReset::Never,
 };
 
 pub(super) const DESCRIPTION: Description = Description {
@@ -33,11 +34,13 @@ pub(super) const DESCRIPTION: Description = Description {
         writer's lease. Ids are not ordered, so they cannot serve as fencing tokens elsewhere. An \
         expired lease can still be renewed, as long as the blob has not been leased or modified \
         since. Acquiring again with the current id starts a new lease. A lease that an \
-        administrator breaks lasts until the break period ends.",
+        administrator breaks lasts until the break period ends. A client keeps its id, so a late \
+        write from its earlier lease is accepted once it holds the lease again.",
     ttl: Ttl::After(MAX_TTL),
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
+    promises: |_| Promises::new(Tokens::Absent, Compares::Identity),
     owner: Owner::Process,
     releases_on_disconnect: false,
     errors: ErrorNames {

@@ -4,6 +4,7 @@
 
 use crate::id::{FencingToken, GrantId, IdentityId, ProcessId};
 use crate::kernel::{Effect, Label, Wake, When};
+use crate::lease::promises::Credentials;
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD};
 use crate::lease::{Effects, Machine, Node, Requester, Settings, note_until};
 use crate::protocol::{
@@ -60,11 +61,13 @@ pub(super) struct CasStore {
     /// The record as it was before a deletion. Its holder may recreate it.
     deleted: Option<Row>,
     writes: u64,
+    credentials: Credentials,
 }
 
 impl Machine for CasStore {
     fn reset(&mut self, _: &Node<'_>, _: &mut Effects) {
         (self.row, self.deleted, self.writes) = (None, None, 0);
+        self.credentials.clear();
     }
 
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
@@ -78,14 +81,21 @@ impl Machine for CasStore {
         }
     }
 
-    fn holds(&self, _: &Node<'_>, grant: GrantId) -> bool {
-        self.holder().is_some_and(|holder| holder.grant == grant)
+    fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool {
+        self.holder()
+            .is_some_and(|holder| self.credentials.matches(node.settings, grant, holder.grant))
     }
 }
 
 impl CasStore {
     pub(super) fn machine(rules: Rules) -> Box<dyn Machine> {
-        Box::new(Self { rules, row: None, deleted: None, writes: 0 })
+        Box::new(Self {
+            rules,
+            row: None,
+            deleted: None,
+            writes: 0,
+            credentials: Credentials::default(),
+        })
     }
 
     fn holder(&self) -> Option<Holder> {
@@ -195,6 +205,7 @@ impl CasStore {
         let counts = Counts { takeovers, writes: self.writes };
         let token = (self.rules.token)(node.settings, counts);
         let (grant, client) = (node.next_grant(), requester.client);
+        self.credentials.push(write.identity, token);
         let holder = Some(Holder { grant, identity: write.identity, client, token });
         let row = Row { version: requester.label, holder, ttl: write.ttl, takeovers };
         self.store(node, row, Note::Granted { grant, client, token }, out);

@@ -2,6 +2,7 @@
 //!
 //! Sources: `session_ttl.go` and `kvs_endpoint.go` in `agent/consul`.
 
+use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD};
 use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource};
 use crate::lease::{
@@ -32,6 +33,16 @@ pub(super) const DESCRIPTION: Description = Description {
     releases_on_disconnect: false,
     has_independent_nodes: false,
     supports_lock_key: true,
+    promises: |settings| {
+        let tokens = if settings.is("index", "modify") {
+            Tokens::Durable
+        } else if settings.is("behavior", "delete") {
+            Tokens::Repeat
+        } else {
+            Tokens::Counter
+        };
+        Promises::new(tokens, Compares::Grant)
+    },
     owner: Owner::Session,
     errors: ErrorNames {
         lost: "session expired",

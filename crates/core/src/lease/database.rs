@@ -3,6 +3,7 @@
 //! Each statement compares the expiry with the database's wall clock, like `clock_timestamp()` in
 //! PostgreSQL.
 
+use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD, FAILOVER, Hooks, Record, Rules};
 use crate::lease::{CodeLine, CodeValue, Description, Owner};
 use crate::protocol::{ClockKind, ErrorNames, LeaseSettings, Ttl};
@@ -24,6 +25,7 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
+    promises: |_| Promises::new(Tokens::Counter, Compares::Token),
     owner: Owner::Name,
     releases_on_disconnect: false,
     errors: ErrorNames::NONE,

@@ -4,7 +4,8 @@
 use std::fmt;
 use std::ops::Deref;
 
-use crate::lease::Machine;
+use crate::lease::promises::{Promises, TokenReset};
+use crate::lease::{Machine, Settings};
 use crate::protocol::{ErrorNames, LeaseSettings, Ttl};
 use crate::setting::{Keyword, Setting, Value};
 
@@ -28,6 +29,8 @@ pub struct Description {
     pub has_independent_nodes: bool,
     /// Whether a write to the system's own store can check the lock atomically (`lock-key`).
     pub supports_lock_key: bool,
+    /// Returns what the tokens and the `lock-key` check promise with the given settings.
+    pub(crate) promises: fn(&Settings) -> Promises,
     /// The kind of entity that owns a lock.
     pub(crate) owner: Owner,
     /// Whether the lock is released when the holder's connection closes.
@@ -101,8 +104,20 @@ pub struct ServiceFault {
     pub description: &'static str,
     /// The way the kernel applies the fault.
     pub effect: FaultEffect,
-    /// Whether the fault can reset the token counter.
-    pub(crate) resets_tokens: bool,
+    /// The effect on the token counter.
+    pub token_reset: TokenReset,
+}
+
+impl ServiceFault {
+    /// Returns whether the fault can reset the token counter.
+    pub const fn resets_tokens(&self) -> bool {
+        !matches!(self.token_reset, TokenReset::Never)
+    }
+
+    /// Returns this token-resetting fault for a system that suffers it in normal operation.
+    pub(super) const fn ordinary(self) -> Self {
+        Self { token_reset: TokenReset::Ordinary, ..self }
+    }
 }
 
 /// The effect of a service fault on a node.
@@ -125,21 +140,21 @@ const COMMON_FAULTS: &[ServiceFault] = &[
         title: "lock service stall",
         description: "the service pauses while its clocks keep running",
         effect: FaultEffect::Stall,
-        resets_tokens: false,
+        token_reset: TokenReset::Never,
     },
     ServiceFault {
         keyword: "clock-step",
         title: "step of the lock service's clock",
         description: "the service's wall clock jumps by the amount given in `by`",
         effect: FaultEffect::StepClock,
-        resets_tokens: false,
+        token_reset: TokenReset::Never,
     },
     ServiceFault {
         keyword: "restart",
         title: "lock service restart",
         description: "the service restarts with its state intact; `for` sets the downtime",
         effect: FaultEffect::Restart,
-        resets_tokens: false,
+        token_reset: TokenReset::Never,
     },
 ];
 

@@ -1,6 +1,7 @@
 //! A DynamoDB item managed by the AWS lock client for Java, version 1.4.
 
 use crate::lease::cas_store::{CasStore, Rules};
+use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::DELETE_RECORD;
 use crate::lease::{CodeLine, CodeValue, ConfigError, Description, Owner};
 use crate::protocol::{
@@ -19,11 +20,13 @@ pub(super) const DESCRIPTION: Description = Description {
         same for a full lease duration on its own clock. The owner writes a new number every 5 s \
         and counts its lease from just before each request. The program detects a loss only if it \
         checks (`check`) or registers a session monitor (`learns_of_loss`: `deadline`). There is \
-        no token, because the version numbers are random.",
+        no token, because the version numbers are random. A transaction can check the lock item \
+        (`lock-key`), but it compares the owner name, which does not identify a grant.",
     ttl: Ttl::After(Duration::from_seconds(20)),
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
+    promises: |_| Promises::new(Tokens::Absent, Compares::Identity),
     owner: Owner::Process,
     releases_on_disconnect: false,
     errors: ErrorNames {

@@ -3,6 +3,7 @@
 //! Source: `server/lease/lessor.go`.
 
 use crate::kernel::Readings;
+use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, EVICT};
 use crate::lease::sessions::{Hooks, LEADER_CHANGE, OLD_LEADER, Rules, Sessions, TokenSource};
 use crate::lease::{CodeLine, CodeValue, Description, Effects, Owner, Settings};
@@ -29,6 +30,7 @@ pub(super) const DESCRIPTION: Description = Description {
     releases_on_disconnect: false,
     has_independent_nodes: false,
     supports_lock_key: true,
+    promises: |_| Promises::new(Tokens::Durable, Compares::Grant),
     owner: Owner::Session,
     errors: ErrorNames {
         held: "ErrLocked",

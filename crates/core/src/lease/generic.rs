@@ -1,5 +1,6 @@
 //! The textbook lock service: a holder, an expiry and a counter. It does not model a real product.
 
+use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::{
     ADMIN_RELEASE, DELETE_RECORD, EVICT, RESTART_WITHOUT_STATE, Record, Rules,
 };
@@ -21,6 +22,7 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
+    promises: |_| Promises::new(Tokens::Counter, Compares::Grant),
     owner: Owner::Name,
     releases_on_disconnect: false,
     errors: ErrorNames::NONE,

@@ -4,7 +4,11 @@
 
 use crate::id::{FencingToken, GrantId};
 use crate::kernel::{Effect, Wake};
-use crate::lease::{CodeLine, CodeValue, Description, Effects, Machine, Node, Owner, Requester};
+use crate::lease::promises::{Compares, Promises, TokenReset, Tokens};
+use crate::lease::{
+    CodeLine, CodeValue, Description, Effects, FaultEffect, Machine, Node, Owner, Requester,
+    ServiceFault,
+};
 use crate::protocol::{
     DenialReason, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, ReleaseChecks, RequestKind,
     Ttl,
@@ -12,6 +16,20 @@ use crate::protocol::{
 
 /// The last epoch of a producer id: `i16::MAX - 1`.
 const LAST_EPOCH: u64 = 32_766;
+/// A scenario that starts within this many epochs of the last one cannot assume that the epoch
+/// never wraps around.
+const WRAP_MARGIN: u64 = 1000;
+
+const EXPIRE_ID: ServiceFault = ServiceFault {
+    keyword: "expire-id",
+    title: "expiry of the transactional id",
+    description: "the coordinator forgets the `transactional.id`, as it does after 7 idle days, so \
+        the next producer gets epoch 0",
+    effect: FaultEffect::Notify,
+    token_reset: TokenReset::Assumed(
+        "the epoch never restarts at 0, as it does after 7 idle days or 32,767 epochs",
+    ),
+};
 
 pub(super) const DESCRIPTION: Description = Description {
     keyword: "kafka",
@@ -27,6 +45,14 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 0,
     has_independent_nodes: false,
     supports_lock_key: true,
+    promises: |settings| {
+        let tokens = if settings.first_token.0 > LAST_EPOCH - WRAP_MARGIN {
+            Tokens::Repeat
+        } else {
+            Tokens::Counter
+        };
+        Promises::new(tokens, Compares::Grant)
+    },
     owner: Owner::Name,
     releases_on_disconnect: false,
     errors: ErrorNames {
@@ -41,7 +67,7 @@ pub(super) const DESCRIPTION: Description = Description {
     },
     validate: |_| None,
     settings: &[],
-    faults: &[],
+    faults: &[EXPIRE_ID],
     nodes: (1, 1),
     acquire_code: &[
         CodeLine("fn init_producer_id(transactional_id) {", None),
@@ -68,6 +94,12 @@ impl Machine for Coordinator {
     }
 
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
+        if let Wake::Fault { fault } = wake
+            && node.settings.fault_keyword(fault) == EXPIRE_ID.keyword
+        {
+            self.end(GrantEnd::RecordDeleted, out);
+            *self = Self::default();
+        }
         let Wake::Message { from, thread, label, payload } = wake else { return };
         let requester = Requester { client: from, thread, label };
         match payload {

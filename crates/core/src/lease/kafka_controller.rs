@@ -1,6 +1,7 @@
 //! Kafka's controller election in ZooKeeper mode: the owner of the ephemeral `/controller` node
 //! leads.
 
+use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::ADMIN_RELEASE;
 use crate::lease::sessions::{LEADER_CHANGE, Rules, Sessions};
 use crate::lease::zookeeper;
@@ -25,6 +26,7 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
+    promises: |_| Promises::new(Tokens::Durable, Compares::Grant),
     owner: Owner::Session,
     releases_on_disconnect: false,
     errors: ErrorNames {

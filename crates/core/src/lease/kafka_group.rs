@@ -1,10 +1,26 @@
 //! A Kafka consumer group with one partition. The assigned consumer holds the lock, and the group's
 //! generation is the token.
 
-use crate::lease::sessions::{LEADER_CHANGE, Rules, Sessions};
-use crate::lease::{CodeLine, CodeValue, ConfigError, Description, Owner};
+use crate::lease::promises::{Compares, Promises, TokenReset, Tokens};
+use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Sessions};
+use crate::lease::{
+    CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect, Node, Owner, ServiceFault,
+};
 use crate::protocol::{ErrorNames, LeaseSettings, OnLoss, Ttl};
-use crate::time::Duration;
+use crate::setting::{Kind, Setting, Value};
+use crate::time::{Duration, LocalTime};
+
+/// The interval at which the coordinator deletes empty groups.
+const CLEANUP_INTERVAL: Duration = Duration::from_seconds(600);
+
+const DELETE_GROUP: ServiceFault = ServiceFault {
+    keyword: "delete-group",
+    title: "cleanup of the consumer group",
+    description: "the coordinator drops the assignment and resets the generation, as it does \
+        within 10 minutes once a group without committed offsets is empty",
+    effect: FaultEffect::Notify,
+    token_reset: TokenReset::Ordinary,
+};
 
 pub(super) const DESCRIPTION: Description = Description {
     keyword: "kafka-group",
@@ -14,8 +30,11 @@ pub(super) const DESCRIPTION: Description = Description {
     description: "Clients are consumers of one partition. One is assigned the partition while the \
         others wait in the group. A consumer that sends no heartbeat within the session timeout is \
         removed, and the partition is reassigned with a higher generation. The session timeout \
-        must be between 6 s and 30 min. The coordinator rejects offset commits from an older \
-        generation (`lock-key`). Nothing else checks the generation, so a consumer's other side \
+        must be between 6 s and 30 min. The coordinator checks that an offset commit comes from a \
+        current member (`lock-key`), not that the member owns the partition. A removed consumer \
+        rejoins with its next heartbeat, as in the new consumer protocol. The generation restarts \
+        when an empty group is cleaned up. \
+        Nothing else checks the generation, so a consumer's other side \
         effects are unprotected. Here the generation increases only on reassignment; in Kafka it \
         also increases whenever a member joins or leaves. The default client sends 15 heartbeats \
         per timeout from a background thread, and keeps working until its next commit fails.",
@@ -23,6 +42,11 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
+    promises: |settings| {
+        let is_captured = settings.is("group_metadata", "captured");
+        let lock_key = if is_captured { Compares::Grant } else { Compares::Membership };
+        Promises::new(Tokens::ResetBy(DELETE_GROUP.keyword), lock_key)
+    },
     owner: Owner::Session,
     releases_on_disconnect: false,
     errors: ErrorNames {
@@ -37,8 +61,17 @@ pub(super) const DESCRIPTION: Description = Description {
         lease
     },
     validate,
-    settings: &[],
-    faults: &[LEADER_CHANGE],
+    settings: &[(
+        Setting {
+            key: "group_metadata",
+            kind: Kind::Keyword(|| vec!["current", "captured"]),
+            description: "The generation that a commit carries: the consumer's `current` one, \
+                which is valid again once the consumer rejoins, or the one `captured` with \
+                `groupMetadata()` right after `poll`",
+        },
+        Value::Keyword("current"),
+    )],
+    faults: &[LEADER_CHANGE, DELETE_GROUP],
     nodes: (1, 1),
     acquire_code: &[
         CodeLine("fn rebalance(group) {", None),
@@ -61,8 +94,27 @@ pub(super) const DESCRIPTION: Description = Description {
 const RULES: Rules = Rules {
     min_ttl: Duration::from_seconds(6),
     max_ttl: Duration::from_seconds(1800),
+    hooks: &Cleanup,
     ..Rules::PLAIN
 };
+
+/// The deletion of an empty group. Committed offsets would postpone it, but are not modeled.
+#[derive(Debug)]
+struct Cleanup;
+
+impl Hooks for Cleanup {
+    fn on_create_entry(&self, server: &mut Sessions, now: LocalTime) {
+        if server.idle_since().is_some_and(|idle| idle.next_multiple(CLEANUP_INTERVAL) <= now) {
+            server.reset_counter();
+        }
+    }
+
+    fn on_fault(&self, server: &mut Sessions, node: &Node<'_>, fault: &str, out: &mut Effects) {
+        if fault == DELETE_GROUP.keyword {
+            server.delete_lock(node, out);
+        }
+    }
+}
 
 fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
     let ttl = lease.ttl.duration()?;

@@ -2,8 +2,9 @@
 
 use crate::id::FencingToken;
 use crate::lease::cas_store::{CasStore, Rules};
+use crate::lease::promises::{Compares, Promises, TokenReset, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD};
-use crate::lease::{CodeLine, CodeValue, ConfigError, Description, Owner};
+use crate::lease::{CodeLine, CodeValue, ConfigError, Description, Owner, ServiceFault};
 use crate::protocol::{
     CountedFrom, ErrorNames, InFlight, LeaseSettings, LossDetection, ReleaseChecks, RenewAs,
     RenewsUntil, Ttl,
@@ -28,6 +29,14 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 0,
     has_independent_nodes: false,
     supports_lock_key: false,
+    promises: |settings| {
+        let tokens = if settings.is("token_field", "resource-version") {
+            Tokens::Durable
+        } else {
+            Tokens::PerOwner
+        };
+        Promises::new(tokens, Compares::Grant)
+    },
     owner: Owner::Process,
     releases_on_disconnect: false,
     errors: ErrorNames { held: "409 Conflict", lost: "409 Conflict", ..ErrorNames::NONE },
@@ -43,7 +52,13 @@ pub(super) const DESCRIPTION: Description = Description {
         },
         Value::Keyword("transitions"),
     )],
-    faults: &[ADMIN_RELEASE, DELETE_RECORD],
+    faults: &[
+        ADMIN_RELEASE,
+        ServiceFault {
+            token_reset: TokenReset::Assumed("nobody deletes the Lease object"),
+            ..DELETE_RECORD
+        },
+    ],
     nodes: (1, 1),
     acquire_code: &[
         CodeLine("lease := get()", None),

@@ -12,6 +12,7 @@ mod ballots;
 mod cas_store;
 mod description;
 mod node;
+mod promises;
 mod record;
 mod sessions;
 #[cfg(test)]
@@ -22,6 +23,7 @@ use std::cell::{Cell, RefCell};
 pub(crate) use description::ConfigError;
 pub use description::{CodeLine, CodeValue, Description, FaultEffect, Owner, ServiceFault, System};
 pub use node::Settings;
+pub use promises::{Compares, Promises, TokenReset, Tokens};
 pub use raft_term::systems_using;
 
 use crate::copy::clone_in_place;
@@ -129,7 +131,8 @@ impl Service {
         self.nodes[index_of(settings, me)].wake(&node, wake, out);
     }
 
-    /// Returns whether the first node considers `grant` current when its clocks read `now`.
+    /// Returns whether a write made under `grant` passes the first node's `lock-key` check when
+    /// that node's clocks read `now`.
     pub(crate) fn holds(&self, settings: &Settings, now: Readings, grant: GrantId) -> bool {
         let me = settings.first_node;
         let node =

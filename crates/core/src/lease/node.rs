@@ -19,7 +19,8 @@ pub(crate) trait Machine: fmt::Debug + Send + CloneMachine {
     /// Handles one event.
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects);
 
-    /// Returns whether `grant` is current. Used by resources in the service's own store.
+    /// Returns whether a write made under `grant` passes the `lock-key` check, which must compare
+    /// only the value that the system's [promises](Settings::promises) declare.
     fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool;
 
     /// Called when a resource in the service's own store accepts a write.

@@ -4,6 +4,7 @@
 
 use crate::id::{FencingToken, GrantId, ProcessId};
 use crate::kernel::{Effect, Thread, Wake, When};
+use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::{Description, Effects, Machine, Node, Owner, Requester, notify_client};
 use crate::protocol::{
     DenialReason, ErrorNames, GrantEnd, LeaseSettings, MessageName, Note, Payload, RequestKind, Ttl,
@@ -21,6 +22,7 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
+    promises: |_| Promises::new(Tokens::Repeat, Compares::Grant),
     owner: Owner::Name,
     releases_on_disconnect: false,
     errors: ErrorNames::NONE,

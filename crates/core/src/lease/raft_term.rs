@@ -1,6 +1,7 @@
 //! Raft leadership as a lock, with the term as the token. One node represents the whole group;
 //! [`crate::raft`] models the individual replicas.
 
+use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, AtExpiry, Record, Rules};
 use crate::lease::{CodeLine, CodeValue, Description, Owner};
 use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, ReadMode, Ttl};
@@ -22,6 +23,7 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
+    promises: |_| Promises::new(Tokens::Durable, Compares::Grant),
     owner: Owner::Name,
     releases_on_disconnect: false,
     errors: ErrorNames { lost: "ErrLeadershipLost", write: "ErrNotLeader", ..ErrorNames::NONE },

@@ -7,6 +7,7 @@ use std::fmt;
 
 use crate::id::{FencingToken, GrantId, IdentityId, ProcessId};
 use crate::kernel::{Effect, Readings, Wake};
+use crate::lease::promises::{Credentials, TokenReset};
 use crate::lease::{
     Effects, FaultEffect, Machine, Node, Requester, ServiceFault, Settings, note_until,
     notify_client,
@@ -22,28 +23,28 @@ pub(super) const RESTART_WITHOUT_STATE: ServiceFault = ServiceFault {
     description: "the service restarts and loses the holder and the token counter; `for` sets the \
         downtime",
     effect: FaultEffect::Restart,
-    resets_tokens: true,
+    token_reset: TokenReset::Assumed("the lock service never loses its token counter"),
 };
 pub(super) const EVICT: ServiceFault = ServiceFault {
     keyword: "evict",
     title: "loss of the lease record",
     description: "the service silently loses the lease record but keeps the token counter",
     effect: FaultEffect::Notify,
-    resets_tokens: false,
+    token_reset: TokenReset::Never,
 };
 pub(super) const ADMIN_RELEASE: ServiceFault = ServiceFault {
     keyword: "admin-release",
     title: "release by an administrator",
     description: "an administrator ends the lease; the token counter is kept",
     effect: FaultEffect::Notify,
-    resets_tokens: false,
+    token_reset: TokenReset::Never,
 };
 pub(super) const DELETE_RECORD: ServiceFault = ServiceFault {
     keyword: "delete-record",
     title: "deletion of the lease record",
     description: "the lease record is deleted, which resets the token counter",
     effect: FaultEffect::Notify,
-    resets_tokens: true,
+    token_reset: TokenReset::Assumed("nobody deletes the lease record"),
 };
 
 pub(super) const FAILOVER: ServiceFault = ServiceFault {
@@ -52,7 +53,7 @@ pub(super) const FAILOVER: ServiceFault = ServiceFault {
     description: "the primary fails, and a replica that missed the last write takes over \
         immediately",
     effect: FaultEffect::Notify,
-    resets_tokens: true,
+    token_reset: TokenReset::Assumed("no failover promotes a replica that lags behind"),
 };
 
 /// The parameters of one system.
@@ -178,6 +179,7 @@ pub(super) struct Record {
     replica: Snapshot,
     /// The time of the last clean shutdown, which saves the record to disk.
     saved_at: Option<LocalTime>,
+    credentials: Credentials,
 }
 
 /// An acquire or renew request.
@@ -200,6 +202,7 @@ impl Machine for Record {
         self.subscribers.clear();
         self.replica = self.snapshot();
         self.saved_at = None;
+        self.credentials.clear();
     }
 
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
@@ -229,7 +232,14 @@ impl Machine for Record {
     }
 
     fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool {
-        self.live_lease(node.now).is_some_and(|lease| lease.grant == grant)
+        self.live_lease(node.now)
+            .is_some_and(|lease| self.credentials.matches(node.settings, grant, lease.grant))
+    }
+
+    /// A failover keeps the simulated data. Replication is in order, so the replica must then also
+    /// have every earlier write to the record.
+    fn store_changed(&mut self) {
+        self.replica = self.snapshot();
     }
 }
 
@@ -244,6 +254,7 @@ impl Record {
             subscribers: Vec::new(),
             replica: Snapshot::default(),
             saved_at: None,
+            credentials: Credentials::default(),
         })
     }
 
@@ -353,6 +364,7 @@ impl Record {
         let grant = node.next_grant();
         let token = Some(self.next_token).filter(|_| self.rules.has_tokens);
         self.latest_token = token;
+        self.credentials.push(identity, token);
         self.next_token = FencingToken(self.next_token.0.saturating_add(1));
         let client = requester.client;
         self.lease = Some(Lease { hold_count, ..Lease::new(grant, request) });

@@ -2,6 +2,7 @@
 //!
 //! The random value identifies the grant. Scripts compare it before they extend or delete the key.
 
+use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::{
     ADMIN_RELEASE, AtExpiry, DELETE_RECORD, EVICT, FAILOVER, Hooks, RESTART_WITHOUT_STATE, Record,
     Rules,
@@ -26,6 +27,7 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
+    promises: |settings| promises(settings, Compares::Grant),
     owner: Owner::Process,
     releases_on_disconnect: false,
     errors: ErrorNames { held: "nil", lost: "0", ..ErrorNames::NONE },
@@ -36,7 +38,13 @@ pub(super) const DESCRIPTION: Description = Description {
     },
     validate: |_| None,
     settings: &[TOKEN, APPENDONLY],
-    faults: &[RESTART_WITHOUT_STATE, EVICT, ADMIN_RELEASE, DELETE_RECORD, FAILOVER],
+    faults: &[
+        RESTART_WITHOUT_STATE.ordinary(),
+        EVICT,
+        ADMIN_RELEASE,
+        DELETE_RECORD,
+        FAILOVER.ordinary(),
+    ],
     nodes: (1, 1),
     acquire_code: &[
         CodeLine("SET lock <random> NX PX <ttl>", Some(CodeValue::Granted)),
@@ -74,6 +82,15 @@ pub(super) const APPENDONLY: (Setting, Value) = (
     },
     Value::Keyword("no"),
 );
+
+/// Returns the promises of a Redis server. Replication is asynchronous, so the counter can go back
+/// even with `appendonly`.
+pub(super) fn promises(settings: &Settings, lock_key: Compares) -> Promises {
+    let rules = rules(settings);
+    let fault = if rules.is_in_memory { RESTART_WITHOUT_STATE } else { FAILOVER };
+    let tokens = if rules.has_tokens { Tokens::ResetBy(fault.keyword) } else { Tokens::Absent };
+    Promises { tokens, lock_key, loses_writes: true }
+}
 
 /// Returns the rules of a Redis server, which are the same for every client library.
 pub(super) fn rules(settings: &Settings) -> Rules {

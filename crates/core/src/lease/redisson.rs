@@ -2,10 +2,11 @@
 
 use crate::id::ProcessId;
 use crate::kernel::Readings;
+use crate::lease::promises::Compares;
 use crate::lease::record::{
     ADMIN_RELEASE, DELETE_RECORD, EVICT, FAILOVER, Hooks, RESTART_WITHOUT_STATE, Record, Rules,
 };
-use crate::lease::redis::{APPENDONLY, TOKEN, rules};
+use crate::lease::redis::{APPENDONLY, TOKEN, promises, rules};
 use crate::lease::{CodeLine, CodeValue, Description, Owner};
 use crate::protocol::{
     DenialReason, ErrorNames, LeaseSettings, LossDetection, Payload, RenewAs, Ttl,
@@ -31,6 +32,7 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
+    promises: |settings| promises(settings, Compares::Identity),
     owner: Owner::Process,
     releases_on_disconnect: false,
     errors: ErrorNames { held: "false", lost: "IllegalMonitorStateException", ..ErrorNames::NONE },
@@ -43,7 +45,13 @@ pub(super) const DESCRIPTION: Description = Description {
     },
     validate: |_| None,
     settings: &[TOKEN, APPENDONLY],
-    faults: &[RESTART_WITHOUT_STATE, EVICT, ADMIN_RELEASE, DELETE_RECORD, FAILOVER],
+    faults: &[
+        RESTART_WITHOUT_STATE.ordinary(),
+        EVICT,
+        ADMIN_RELEASE,
+        DELETE_RECORD,
+        FAILOVER.ordinary(),
+    ],
     nodes: (1, 1),
     acquire_code: &[
         CodeLine("if redis.call('exists', lock) == 0", None),

@@ -5,6 +5,7 @@
 
 use crate::id::GrantId;
 use crate::kernel::{Effect, Label, Wake, When};
+use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::{EVICT, RESTART_WITHOUT_STATE};
 use crate::lease::redis::APPENDONLY;
 use crate::lease::{CodeLine, CodeValue, Description, Effects, Machine, Node, Owner, Requester};
@@ -30,6 +31,7 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: true,
     supports_lock_key: false,
+    promises: |_| Promises::new(Tokens::Absent, Compares::Grant),
     owner: Owner::Process,
     releases_on_disconnect: false,
     errors: ErrorNames { held: "ExecutionError", lost: "ExecutionError", ..ErrorNames::NONE },
@@ -48,7 +50,7 @@ pub(super) const DESCRIPTION: Description = Description {
     },
     validate: |_| None,
     settings: &[APPENDONLY],
-    faults: &[RESTART_WITHOUT_STATE, EVICT],
+    faults: &[RESTART_WITHOUT_STATE.ordinary(), EVICT],
     nodes: (5, 9),
     acquire_code: &[
         CodeLine("start = now()", None),

@@ -7,6 +7,7 @@ use std::fmt;
 
 use crate::id::{FencingToken, GrantId, IdentityId};
 use crate::kernel::{Effect, Readings, Thread, Wake, When};
+use crate::lease::promises::{Compares, TokenReset};
 use crate::lease::{
     Effects, FaultEffect, Machine, Node, Requester, ServiceFault, Settings, note_until,
     notify_client,
@@ -20,7 +21,7 @@ pub(super) const LEADER_CHANGE: ServiceFault = ServiceFault {
     description: "another server becomes the leader and resets the TTL of every session; `for` \
         sets the time without a leader",
     effect: FaultEffect::Restart,
-    resets_tokens: false,
+    token_reset: TokenReset::Never,
 };
 
 pub(super) const OLD_LEADER: ServiceFault = ServiceFault {
@@ -30,7 +31,7 @@ pub(super) const OLD_LEADER: ServiceFault = ServiceFault {
         acknowledging the holder's renewals, which have no effect, until the next `leader-change` \
         or `restart`",
     effect: FaultEffect::Notify,
-    resets_tokens: false,
+    token_reset: TokenReset::Never,
 };
 
 /// The parameters of one system.
@@ -191,6 +192,9 @@ pub(super) struct Sessions {
     pub(super) replays_log: bool,
     /// The grant whose renewals still go to a deposed leader.
     at_old_leader: Option<GrantId>,
+    /// The owner of each grant, in order, and whether that owner has rejoined since the grant
+    /// ended. The list is kept only for [`Compares::Membership`].
+    members: Vec<(IdentityId, bool)>,
 }
 
 mod slot {
@@ -201,9 +205,11 @@ mod slot {
 impl Machine for Sessions {
     fn reset(&mut self, node: &Node<'_>, _: &mut Effects) {
         self.sessions.clear();
+        self.members.clear();
         *self = Self {
             rules: (self.make_rules)(node.settings),
             sessions: std::mem::take(&mut self.sessions),
+            members: std::mem::take(&mut self.members),
             revision: node.settings.first_token.0,
             counter_base: node.settings.first_token.0,
             last_released: node.now.monotonic,
@@ -215,6 +221,7 @@ impl Machine for Sessions {
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
         match wake {
             Wake::Message { from, thread, label, payload } => {
+                self.rejoin(&payload);
                 self.handle_request(node, Requester { client: from, thread, label }, payload, out);
             }
             Wake::Timer { slot: slot::EXPIRY } => self.expire_sessions(node, out),
@@ -232,6 +239,7 @@ impl Machine for Sessions {
     /// past the TTL.
     fn holds(&self, _: &Node<'_>, grant: GrantId) -> bool {
         self.holder().is_some_and(|index| self.sessions[index].grant == Some(grant))
+            || self.members.get(grant.index()).is_some_and(|(_, has_rejoined)| *has_rejoined)
     }
 
     fn store_changed(&mut self) {
@@ -269,6 +277,7 @@ impl Sessions {
             event_count: 0,
             replays_log: true,
             at_old_leader: None,
+            members: Vec::new(),
         }
     }
 
@@ -391,6 +400,18 @@ impl Sessions {
         }
     }
 
+    /// Makes a former holder a member again when it sends a heartbeat or a lock request.
+    fn rejoin(&mut self, request: &Payload) {
+        if !self.members.is_empty()
+            && let Payload::Acquire { identity, .. } | Payload::Renew { identity, .. } = *request
+            && self.holder().is_none_or(|index| self.sessions[index].identity != identity)
+        {
+            for (owner, has_rejoined) in &mut self.members {
+                *has_rejoined |= *owner == identity;
+            }
+        }
+    }
+
     fn session_of(&self, grant: GrantId) -> Option<usize> {
         self.sessions.iter().position(|session| session.grant == Some(grant))
     }
@@ -488,6 +509,9 @@ impl Sessions {
         session.note(Note::Granted { grant, client, token }, out);
         session.requester.respond(Payload::Granted { grant, token }, out);
         self.latest_token = token;
+        if node.settings.promises().lock_key == Compares::Membership {
+            self.members.push((session.identity, false));
+        }
     }
 
     /// Handles a keep-alive. The response to a waiter repeats any event that it may have missed.

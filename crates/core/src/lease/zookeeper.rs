@@ -2,6 +2,7 @@
 //!
 //! Sources: `ZooKeeperServer.java` and `ClientCnxn.java`.
 
+use crate::lease::promises::{Compares, Promises, TokenReset, Tokens};
 use crate::lease::record::EVICT;
 use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource};
 use crate::lease::{
@@ -40,6 +41,14 @@ pub(super) const DESCRIPTION: Description = Description {
     releases_on_disconnect: false,
     has_independent_nodes: false,
     supports_lock_key: true,
+    promises: |settings| {
+        let tokens = match rules(settings).token_source {
+            TokenSource::Revision => Tokens::Durable,
+            TokenSource::Counter => Tokens::ResetBy("delete-parent"),
+            TokenSource::Constant => Tokens::Repeat,
+        };
+        Promises::new(tokens, Compares::Grant)
+    },
     owner: Owner::Session,
     errors: ErrorNames {
         held: "",
@@ -65,7 +74,7 @@ pub(super) const DESCRIPTION: Description = Description {
                 kind: Kind::Keyword(|| vec!["czxid", "sequence", "version"]),
                 description: "The source of the token: the id of the transaction that created the \
                     node (`czxid`); the `sequence` number in its name, which resets to 0 when the \
-                    parent node is deleted after an idle minute; or the node's `version`, which is \
+                    periodic cleanup finds the parent node empty; or the node's `version`, which is \
                     always 0",
             },
             Value::Keyword("czxid"),
@@ -80,7 +89,7 @@ pub(super) const DESCRIPTION: Description = Description {
             description: "the lock's parent node is deleted with all its children, which resets \
                 the sequence numbers",
             effect: FaultEffect::Notify,
-            resets_tokens: true,
+            token_reset: TokenReset::Ordinary,
         },
     ],
     nodes: (1, 1),

@@ -143,7 +143,7 @@ impl<'a> Compiler<'a> {
             }
             self.push(index, at, setup.duration, setup.kind, description);
             if let Some(info) = self.run_info.faults.last_mut().filter(|_| is_notification) {
-                info.forgets_tokens = fault.resets_tokens;
+                info.forgets_tokens = fault.resets_tokens();
             }
         }
     }

@@ -1,0 +1,164 @@
+//! The conditions under which a guard works.
+
+use crate::guarantee::{Gap, add_distinct};
+use crate::id::ResourceId;
+use crate::kernel::MessageFault;
+use crate::lease::{System, TokenReset};
+use crate::protocol::{MessageName, RequestKind};
+use crate::scenario::{Fault, Plan, Scenario};
+use crate::trace::describe::percent;
+
+/// A condition that a guard needs but cannot enforce.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Assumption {
+    /// A stable name, which is one of [`assumption_ids`]. Assumptions about different resources
+    /// can share a name.
+    pub id: &'static str,
+    /// A clause that completes the sentence "Assumes that ...", without a period.
+    pub sentence: String,
+    /// The event that the assumption excludes.
+    pub breach: Breach,
+}
+
+/// An event that defeats a guard.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Breach {
+    /// The lock service suffers the fault with this keyword.
+    ServiceFault(&'static str),
+    /// The resource restarts and forgets its fence.
+    ResourceRestart(ResourceId),
+    /// The resource forgets an idempotency key.
+    KeysExpire(ResourceId),
+    /// A write reaches the resource after a later write by the same holder.
+    OwnWritesReordered(ResourceId),
+    /// One owner ID is granted the lock twice, for example because a lock request arrives twice.
+    IdentityReused,
+    /// One replica's clock outruns another's by more than the allowance.
+    ClockDrift {
+        /// The drift that the lease tolerates, in parts per million.
+        allowance_ppm: u32,
+    },
+    /// A replica's monotonic clock stops.
+    ClockStops,
+}
+
+/// Returns the IDs of all assumptions that the analysis can make.
+pub fn assumption_ids() -> Vec<&'static str> {
+    let general = [
+        Breach::ResourceRestart(ResourceId(0)),
+        Breach::KeysExpire(ResourceId(0)),
+        Breach::OwnWritesReordered(ResourceId(0)),
+        Breach::IdentityReused,
+        Breach::ClockDrift { allowance_ppm: 0 },
+        Breach::ClockStops,
+    ];
+    let resets = System::ALL.iter().copied().flat_map(counter_resets);
+    let mut ids = Vec::new();
+    add_distinct(&mut ids, resets.chain(general).map(Breach::id));
+    ids
+}
+
+/// Returns the token-resetting faults of `system` that a design may assume away.
+pub(super) fn counter_resets(system: System) -> impl Iterator<Item = Breach> {
+    let faults =
+        system.faults().filter(|fault| matches!(fault.token_reset, TokenReset::Assumed(_)));
+    faults.map(|fault| Breach::ServiceFault(fault.keyword))
+}
+
+impl Assumption {
+    pub(super) fn new(scenario: &Scenario, breach: Breach) -> Self {
+        let name = |resource: ResourceId| &scenario.resources[resource.index()].name;
+        let sentence = match breach {
+            Breach::ServiceFault(keyword) => {
+                match scenario.service.system.fault(keyword).map(|fault| fault.token_reset) {
+                    Some(TokenReset::Assumed(clause)) => clause.to_owned(),
+                    _ => "the token counter is never reset".to_owned(),
+                }
+            }
+            Breach::ResourceRestart(resource) => {
+                format!("the fence at {} survives every restart", name(resource))
+            }
+            Breach::KeysExpire(resource) => {
+                format!("the idempotency keys at {} are never forgotten", name(resource))
+            }
+            Breach::OwnWritesReordered(resource) => format!(
+                "each holder's writes reach {} in order: the check does not order one holder's \
+                 own writes",
+                name(resource)
+            ),
+            Breach::IdentityReused => "no owner ID is granted the lock twice".to_owned(),
+            Breach::ClockDrift { allowance_ppm } => format!(
+                "no replica's clock runs more than {}% faster than another's",
+                percent(allowance_ppm)
+            ),
+            Breach::ClockStops => {
+                "no replica's clock stops, as in a suspended virtual machine".to_owned()
+            }
+        };
+        Self { id: breach.id(), sentence, breach }
+    }
+}
+
+impl Breach {
+    const fn id(self) -> &'static str {
+        match self {
+            Self::ServiceFault(keyword) => keyword,
+            Self::ResourceRestart(_) => "durable-fence",
+            Self::KeysExpire(_) => "keys-kept",
+            Self::OwnWritesReordered(_) => "own-writes-in-order",
+            Self::IdentityReused => "fresh-identity",
+            Self::ClockDrift { .. } => "bounded-drift",
+            Self::ClockStops => "clocks-run",
+        }
+    }
+
+    /// Returns the gap that the event opens.
+    pub(super) const fn gap(self) -> Gap {
+        match self {
+            Self::ServiceFault(keyword) => Gap::TokensReset(keyword),
+            Self::ResourceRestart(_) => Gap::FenceForgotten,
+            Self::KeysExpire(_) => Gap::KeysExpire,
+            Self::OwnWritesReordered(_) => Gap::Repeats,
+            Self::IdentityReused => Gap::ComparesIdentity,
+            Self::ClockDrift { .. } => Gap::ClockDrift,
+            Self::ClockStops => Gap::ClockStops,
+        }
+    }
+
+    /// Returns whether the scenario provides for the event at any time, even after its run ends.
+    pub(super) fn occurs_in(self, scenario: &Scenario, plan: &Plan) -> bool {
+        let mut faults = scenario.faults.iter();
+        match self {
+            Self::ServiceFault(keyword) => faults
+                .any(|fault| matches!(fault, Fault::Service { fault, .. } if fault == keyword)),
+            Self::ResourceRestart(id) => {
+                let name = &scenario.resources[id.index()].name;
+                faults.any(|fault| matches!(fault, Fault::ForgetFence { resource, .. } if resource == name))
+            }
+            Self::KeysExpire(resource) => plan.resources[resource.index()].retention.is_some(),
+            // Whether a delay reorders two writes depends on timing. The guarantee against other
+            // holders stands either way.
+            Self::OwnWritesReordered(_) => false,
+            Self::IdentityReused => plan.kernel.message_faults.iter().any(|(label, fault)| {
+                let name = MessageName::from_label(*label);
+                let is_request = name.kind == RequestKind::Acquire && name != name.response();
+                is_request && matches!(fault, MessageFault::Duplicate(_))
+            }),
+            Self::ClockDrift { allowance_ppm } => {
+                const MILLION: i64 = 1_000_000;
+                let speeds = || {
+                    let nodes = plan.run_info.nodes();
+                    nodes.map(|node| {
+                        MILLION + i64::from(plan.kernel.processes[node.index()].rate_ppm)
+                    })
+                };
+                speeds().min().zip(speeds().max()).is_some_and(|(slowest, fastest)| {
+                    fastest * MILLION > slowest * (MILLION + i64::from(allowance_ppm))
+                })
+            }
+            Self::ClockStops => plan.kernel.pauses.iter().any(|pause| {
+                pause.stops_clock && plan.run_info.nodes().any(|node| node == pause.process)
+            }),
+        }
+    }
+}

@@ -1,0 +1,274 @@
+//! The conditions under which each check covers an access.
+//!
+//! A check can only reject requests, so adding one never weakens another. One sufficient check
+//! therefore covers a write, wherever that check appears in the resource's list.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::client::{TokenChoice, WriteElse, WriteOp};
+use crate::guarantee::assumption::counter_resets;
+use crate::guarantee::program::{LockState, Site};
+use crate::guarantee::{Breach, Gap, Guard, Pattern, group};
+use crate::id::{KeyId, ValueId};
+use crate::lease::{self, Compares, Owner, Tokens};
+use crate::protocol::RenewAs;
+use crate::resource::{self, Check, Kind};
+use crate::scenario::{Plan, Scenario};
+
+/// The claim that a guard covers an access unless one of some events happens.
+pub(super) struct Argument {
+    pub(super) guard: Guard,
+    pub(super) unless: Vec<Breach>,
+}
+
+impl From<Guard> for Argument {
+    fn from(guard: Guard) -> Self {
+        Self { guard, unless: Vec::new() }
+    }
+}
+
+/// A summary of all writes to one resource.
+#[derive(Clone, Default)]
+struct Writes {
+    keys_by_value: BTreeMap<ValueId, BTreeSet<Option<KeyId>>>,
+    values_by_key: BTreeMap<KeyId, BTreeSet<ValueId>>,
+    has_overwrite: bool,
+}
+
+/// A design under analysis.
+pub(super) struct Analysis<'a> {
+    scenario: &'a Scenario,
+    plan: &'a Plan,
+    /// The writes to each resource, followed by those to the Raft register.
+    writes: Vec<Writes>,
+}
+
+impl<'a> Analysis<'a> {
+    pub(super) fn new(scenario: &'a Scenario, plan: &'a Plan, sites: &[Site<'_>]) -> Self {
+        let mut writes = vec![Writes::default(); plan.resources.len() + 1];
+        for write in sites.iter().filter_map(|site| site.write) {
+            let summary = &mut writes[write.store.index()];
+            summary.has_overwrite |= !write.depends_on_read;
+            summary.keys_by_value.entry(write.value).or_default().insert(write.key);
+            if let Some(key) = write.key {
+                summary.values_by_key.entry(key).or_default().insert(write.value);
+            }
+        }
+        Self { scenario, plan, writes }
+    }
+
+    pub(super) fn pattern(&self, site: &Site<'_>) -> Pattern {
+        let kind = self.plan.resources.get(site.resource.index()).map(|resource| resource.kind);
+        match site.write {
+            None if site.message.is_none() => Pattern::CachedRead,
+            None => Pattern::Read,
+            Some(_) if kind == Some(Kind::Effects) => Pattern::Effect,
+            Some(write) if write.depends_on_read => Pattern::ReadModifyWrite,
+            Some(_) => Pattern::Overwrite,
+        }
+    }
+
+    /// Returns an event in the scenario that defeats `argument`.
+    pub(super) fn contradiction(&self, argument: &Argument) -> Option<Breach> {
+        argument.unless.iter().copied().find(|breach| breach.occurs_in(self.scenario, self.plan))
+    }
+
+    /// Returns the best argument that an access is safe.
+    pub(super) fn argue(&self, site: &Site<'_>) -> Result<Argument, Gap> {
+        let is_register = site.resource.index() == self.plan.resources.len();
+        let is_constant = self.writes[site.resource.index()].keys_by_value.is_empty();
+        match (site.write, self.plan.coordinator.raft()) {
+            (Some(write), _) if is_register => group::write(write),
+            (Some(write), _) => self.write(site, write),
+            (None, _) if site.message.is_none() && !is_constant => Err(Gap::CachedRead),
+            (None, Some(settings)) if is_register && !is_constant => group::read(settings),
+            (None, _) => Ok(Guard::NotNeeded.into()),
+        }
+    }
+
+    fn resource(&self, site: &Site<'_>) -> &resource::Settings {
+        &self.plan.resources[site.resource.index()]
+    }
+
+    fn write(&self, site: &Site<'_>, write: &WriteOp) -> Result<Argument, Gap> {
+        let resource = self.resource(site);
+        if let Some(key) = write.key.filter(|_| resource.checks.contains(Check::IdempotencyKey)) {
+            let values = &self.writes[site.resource.index()].values_by_key[&key];
+            require(values.len() == 1, Gap::KeyReused)?;
+        }
+        let is_effect = match resource.kind {
+            Kind::Effects if !write.depends_on_read => return self.at_most_once(site, write),
+            Kind::Effects => true,
+            // A key on a log entry declares that a second copy of the entry is harmful.
+            Kind::Log => write.key.is_some(),
+            Kind::Register => false,
+        };
+        let mut argument = self.in_order(site, write)?;
+        if is_effect {
+            argument.unless.extend(self.at_most_once(site, write)?.unless);
+        }
+        Ok(argument)
+    }
+
+    /// Argues that an effect is not repeated. No lock can ensure that, because even the current
+    /// holder's request can arrive twice.
+    fn at_most_once(&self, site: &Site<'_>, write: &WriteOp) -> Result<Argument, Gap> {
+        require(self.resource(site).checks.contains(Check::IdempotencyKey), Gap::NotDeduplicated)?;
+        require(write.key.is_some(), Gap::NoKey)?;
+        let keys = &self.writes[site.resource.index()].keys_by_value[&write.value];
+        require(keys.len() == 1, Gap::KeysDiffer)?;
+        let unless = vec![Breach::KeysExpire(site.resource)];
+        Ok(Argument { guard: Guard::IdempotencyKey, unless })
+    }
+
+    /// Argues that a write destroys no newer data, using the check that assumes the least.
+    fn in_order(&self, site: &Site<'_>, write: &WriteOp) -> Result<Argument, Gap> {
+        let checks = self.resource(site).checks.as_slice();
+        let attempts = checks.iter().map(|check| match check {
+            Check::None | Check::External | Check::IdempotencyKey => Err(Gap::Unchecked),
+            Check::TokenEqual => Err(Gap::LocksOut),
+            Check::Version => self.version(site, write),
+            Check::Token | Check::TokenOneWriter => self.fence(site, write),
+            Check::LockKey => self.transaction(site, write),
+        });
+        // `Ok` sorts before `Err`, and a specific gap before `Unchecked`.
+        let best = attempts.min_by_key(|attempt| match attempt {
+            Ok(argument) => Ok((self.contradiction(argument).is_some(), argument.unless.len())),
+            Err(gap) => Err(*gap == Gap::Unchecked),
+        });
+        best.unwrap_or(Err(Gap::Unchecked))
+    }
+
+    /// An accepted compare-and-set has seen every earlier write, with or without a lock.
+    fn version(&self, site: &Site<'_>, write: &WriteOp) -> Result<Argument, Gap> {
+        require(write.depends_on_read, Gap::BlindVersion)?;
+        // Overwrites rely on every accepted write raising the fence to its writer's own token.
+        let needs_fence = self.writes[site.resource.index()].has_overwrite
+            && self.resource(site).checks.fence().is_some();
+        require(!needs_fence || write.token != TokenChoice::Reread, Gap::TokenReread)?;
+        Ok(Guard::Version.into())
+    }
+
+    /// A fence accepts requests in token order, which is grant order if tokens only increase.
+    fn fence(&self, site: &Site<'_>, write: &WriteOp) -> Result<Argument, Gap> {
+        let mut unless = if let Some(service) = self.plan.coordinator.lock() {
+            self.uses_own_grant(service, site, write)?;
+            require(write.token == TokenChoice::Own, Gap::NoToken)?;
+            self.tokens_increase(service, site)?
+        } else {
+            // A Raft leader adds its term to the writes that it forwards. It forwards no reads.
+            require(write.to != write.store, Gap::NoToken)?;
+            require(!write.depends_on_read, Gap::ReadNotFenced)?;
+            Vec::new()
+        };
+        if write.depends_on_read {
+            require(self.resource(site).fence_on_reads, Gap::ReadNotFenced)?;
+            reads_under_same_grant(site)?;
+        }
+        unless.push(Breach::ResourceRestart(site.resource));
+        unless.extend(self.own_order(site, write)?);
+        let guard = if write.depends_on_read { Guard::TokenOnReads } else { Guard::Token };
+        Ok(Argument { guard, unless })
+    }
+
+    /// A transaction that finds its own grant current proves that no later holder has written,
+    /// provided that a replaced grant never becomes current again.
+    fn transaction(&self, site: &Site<'_>, write: &WriteOp) -> Result<Argument, Gap> {
+        let service = self.plan.coordinator.lock().ok_or(Gap::NoLock)?;
+        self.uses_own_grant(service, site, write)?;
+        let revives = self.plan.clients.iter().any(|client| {
+            client.lease.renew_every.is_some() && client.lease.renewal.mode == RenewAs::Overwrite
+        });
+        require(!revives, Gap::GrantRevived)?;
+        let mut unless = match service.promises().lock_key {
+            Compares::Grant => Vec::new(),
+            Compares::Token => self.tokens_increase(service, site)?,
+            Compares::Identity => {
+                // Some stores accept a write without an owner ID whenever the lock is free.
+                require(site.lock == LockState::Granted, Gap::NoLock)?;
+                require(write.token == TokenChoice::Own, Gap::NoToken)?;
+                require(!self.reuses_identity(site), Gap::ComparesIdentity)?;
+                vec![Breach::IdentityReused]
+            }
+            Compares::Membership => return Err(Gap::ComparesMembership),
+        };
+        if write.depends_on_read {
+            reads_under_same_grant(site)?;
+        }
+        // Unlike a session, an expired record can become valid again if nobody has taken over. A
+        // rejected addition can then run a second time under the same grant.
+        let reruns = write.on_failure == WriteElse::Again && service.system.owner != Owner::Session;
+        require(write.add.is_none() || !reruns, Gap::Repeats)?;
+        unless.extend(self.own_order(site, write)?);
+        Ok(Argument { guard: Guard::Transaction, unless })
+    }
+
+    /// Requires that a write presents a grant that belongs to its client alone.
+    fn uses_own_grant(
+        &self,
+        service: &lease::Settings,
+        site: &Site<'_>,
+        write: &WriteOp,
+    ) -> Result<(), Gap> {
+        let is_granted_or_rejected = match site.lock {
+            LockState::NotRequested => false,
+            // A denied client has no grant to present, unless it was granted the lock earlier.
+            LockState::Requested => !site.acquires_again,
+            LockState::Granted | LockState::Released => true,
+        };
+        require(is_granted_or_rejected, Gap::NoLock)?;
+        require(write.token != TokenChoice::Reread, Gap::TokenReread)?;
+        let has_sessions = service.system.owner == Owner::Session;
+        require(!has_sessions || !self.shares_identity(site), Gap::SharedSession)
+    }
+
+    /// Requires that later grants have higher tokens. Returns the faults to assume away.
+    fn tokens_increase(
+        &self,
+        service: &lease::Settings,
+        site: &Site<'_>,
+    ) -> Result<Vec<Breach>, Gap> {
+        // Each node has a counter of its own.
+        let node = self.plan.clients[site.client.index()].node;
+        let uses_one_node = self.plan.clients.iter().all(|client| client.node == node);
+        match service.promises().tokens {
+            Tokens::Absent => Err(Gap::NoToken),
+            Tokens::Repeat => Err(Gap::TokensRepeat),
+            Tokens::ResetBy(fault) => Err(Gap::TokensReset(fault)),
+            _ if !uses_one_node => Err(Gap::TokensRepeat),
+            Tokens::PerOwner if self.reuses_identity(site) => Err(Gap::TokensRepeat),
+            Tokens::PerOwner | Tokens::Counter => Ok(counter_resets(service.system).collect()),
+            Tokens::Durable => Ok(Vec::new()),
+        }
+    }
+
+    /// Returns the assumption needed because a grant does not order the writes made under it. For
+    /// an addition, the wrong order loses an update, which is harm and is not assumed away.
+    fn own_order(&self, site: &Site<'_>, write: &WriteOp) -> Result<Option<Breach>, Gap> {
+        if self.resource(site).checks.contains(Check::Version) {
+            return Ok(None);
+        }
+        require(write.add.is_none() || !(site.shares_grant || site.reruns), Gap::Repeats)?;
+        Ok(site.shares_grant.then_some(Breach::OwnWritesReordered(site.resource)))
+    }
+
+    fn shares_identity(&self, site: &Site<'_>) -> bool {
+        let identity = self.plan.clients[site.client.index()].identity;
+        self.plan.clients.iter().filter(|client| client.identity == identity).count() > 1
+    }
+
+    /// Returns whether the design requests several grants under the client's owner ID.
+    fn reuses_identity(&self, site: &Site<'_>) -> bool {
+        let survives_restart = !self.plan.clients[site.client.index()].new_identity_on_restart;
+        survives_restart || site.acquires_again || self.shares_identity(site)
+    }
+}
+
+fn reads_under_same_grant(site: &Site<'_>) -> Result<(), Gap> {
+    require(site.follows_read, Gap::ReadOutsideLock)?;
+    require(!site.changes_grant, Gap::TokenChanges)
+}
+
+const fn require(condition: bool, gap: Gap) -> Result<(), Gap> {
+    if condition { Ok(()) } else { Err(gap) }
+}

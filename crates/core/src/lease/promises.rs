@@ -1,0 +1,101 @@
+//! The promises that a lock service makes about its tokens and about its own check.
+
+use crate::id::{FencingToken, GrantId, IdentityId};
+use crate::lease::Settings;
+
+/// The properties of a configured lock service on which the guarantee analysis relies.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Promises {
+    /// The order of the fencing tokens.
+    pub tokens: Tokens,
+    /// The value that the `lock-key` check compares, if the system supports that check.
+    pub lock_key: Compares,
+    /// Whether an ordinary fault can lose confirmed writes to the service's own store. The
+    /// simulator does not model that loss.
+    pub loses_writes: bool,
+}
+
+impl Promises {
+    pub(super) const fn new(tokens: Tokens, lock_key: Compares) -> Self {
+        Self { tokens, lock_key, loses_writes: false }
+    }
+}
+
+/// The order of a lock service's tokens, from the weakest promise to the strongest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tokens {
+    /// The service issues no tokens.
+    Absent,
+    /// Two holders can get the same token without any fault of the service.
+    Repeat,
+    /// The [ordinary](TokenReset::Ordinary) fault with this keyword resets the counter.
+    ResetBy(&'static str),
+    /// Like [`Tokens::Counter`], but consecutive grants to one owner ID share a token.
+    PerOwner,
+    /// Each grant has a higher token than the last, unless an [assumed](TokenReset::Assumed) fault
+    /// resets the node's counter.
+    Counter,
+    /// Each grant has a higher token than the last, under all of the system's faults.
+    Durable,
+}
+
+/// The value that a write to the lock service's own store compares with the lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Compares {
+    /// A value that belongs to one grant only, such as a revision or a random number.
+    Grant,
+    /// The token, which identifies a grant only until the counter is reset.
+    Token,
+    /// The owner ID, which stays the same when its owner acquires the lock again.
+    Identity,
+    /// The writer's membership in a group, whether or not the writer holds the lock.
+    Membership,
+}
+
+/// The effect of a service fault on the token counter.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TokenReset {
+    /// The fault leaves the counter alone.
+    Never,
+    /// The fault can reset the counter, and a default installation suffers it in normal operation.
+    Ordinary,
+    /// The fault can reset the counter, but a design may assume that it does not happen. The text
+    /// completes the sentence "Assumes that ...".
+    Assumed(&'static str),
+}
+
+impl Settings {
+    /// Returns the promises that the lock service makes with these settings.
+    pub fn promises(&self) -> Promises {
+        (self.system.promises)(self)
+    }
+}
+
+/// The owner ID and token of every grant of a single-node service, in order.
+///
+/// A real write carries these values itself. A simulated write carries only the ID of its grant.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Credentials(Vec<(IdentityId, Option<FencingToken>)>);
+
+impl Credentials {
+    pub(super) fn clear(&mut self) {
+        self.0.clear();
+    }
+
+    /// Records the next grant.
+    pub(super) fn push(&mut self, identity: IdentityId, token: Option<FencingToken>) {
+        self.0.push((identity, token));
+    }
+
+    /// Returns whether the `lock-key` check takes a write made under `grant` for a write by the
+    /// holder of `current`.
+    pub(super) fn matches(&self, settings: &Settings, grant: GrantId, current: GrantId) -> bool {
+        let (identity, token) = self.0[grant.index()];
+        let (current_identity, current_token) = self.0[current.index()];
+        match settings.promises().lock_key {
+            Compares::Grant => grant == current,
+            Compares::Token => token == current_token,
+            Compares::Identity | Compares::Membership => identity == current_identity,
+        }
+    }
+}
