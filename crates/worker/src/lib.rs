@@ -42,7 +42,7 @@ impl Worker {
             WorkerRequest::SetPaused(is_paused) => self.is_paused = is_paused,
             WorkerRequest::Map(id, map) => self.map = Some((id, map)),
             WorkerRequest::Design(id, scenario) => {
-                let explorer = Explorer::new(&scenario, Options::interactive()).ok();
+                let explorer = Explorer::new(&scenario, Options::default()).ok();
                 self.job = explorer.map(|explorer| Job {
                     id,
                     explorer,
@@ -93,18 +93,15 @@ impl Job {
 
 impl From<&Explorer> for DesignState {
     fn from(explorer: &Explorer) -> Self {
-        let Conclusion { answer, sentence, coverage, counterexample, remedies } =
+        let Conclusion { answer, sentence, coverage, counterexample, remedies, .. } =
             explorer.conclusion();
         let (phase, count) = (explorer.phase(), format_count(explorer.schedules()));
         let no_harm = format!("No harm in the first {count} schedules.");
-        let is_pending = (phase, answer) == (Phase::Singles, Answer::NotKnown);
+        let is_pending = (phase, answer) == (Phase::Search, Answer::NotKnown);
         let progress = match (phase, answer) {
-            (Phase::Singles, Answer::Lucky) => Some(format!(
+            (Phase::Search, Answer::Lucky) => Some(format!(
                 "Still searching: a smaller change may be enough. {count} schedules so far."
             )),
-            (Phase::Pairs, _) => {
-                Some(format!("Still trying pairs of faults. {count} schedules so far."))
-            }
             _ => None,
         };
         let remedies = remedies.into_iter().map(|remedy| Proposal {
@@ -122,7 +119,7 @@ impl From<&Explorer> for DesignState {
             harmful: coverage.harmful,
             coverage: coverage.lines(),
             counterexample: counterexample.map(Rc::new),
-            remedies_complete: matches!(phase, Phase::Pairs | Phase::Done),
+            remedies_complete: phase == Phase::Done,
             remedies: remedies.collect(),
         }
     }

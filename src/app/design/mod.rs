@@ -52,7 +52,7 @@ mod tests {
         let document = Document::parse(gallery_entry("paused-holder").unwrap().json).unwrap();
         let mut scenario = document.variant("fencing off").unwrap().scenario;
         scenario.clients[0].pauses[0].duration = Duration::from_seconds(7);
-        let options = Options { remedies: false, ..Options::interactive() };
+        let options = Options { remedies: false, ..Options::default() };
         let mut explorer = Explorer::new(&scenario, options).unwrap();
         while explorer.step(u64::MAX) {}
         let design = DesignState::from(&explorer);

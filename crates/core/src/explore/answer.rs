@@ -4,28 +4,28 @@ use serde::{Deserialize, Serialize};
 
 use crate::explore::counterexample::Counterexample;
 use crate::explore::describe::Describer;
-use crate::explore::runner::Starved;
 use crate::explore::search::{Baseline, Search};
-use crate::explore::{Bounds, Remedy};
-use crate::id::ProcessId;
+use crate::explore::{Assumed, Coverage, Remedy, Task};
+use crate::guarantee::Assumption;
 use crate::property::{RawFinding, Verdict};
 use crate::scenario::Scenario;
 use crate::setting::keyword_enums;
+use crate::trace::describe;
 
 keyword_enums! {
     /// Whether a design is protected.
     #[derive(Serialize, Deserialize)]
     #[serde(rename_all = "kebab-case")]
     pub enum Answer {
-        /// No schedule within the bounds does harm.
+        /// The analysis covers every access, so no schedule within the assumptions does harm.
         Protected = "protected",
-        /// The scenario does no harm, but a similar schedule does.
+        /// The scenario does no harm, but another schedule of the same design does.
         Lucky = "lucky",
         /// The scenario does harm.
         Unsafe = "unsafe",
         /// No schedule does harm, but some client can never make progress.
         Blocked = "blocked",
-        /// The search is incomplete and has found no harm.
+        /// The analysis does not cover some access, but the search has found no harm.
         NotKnown = "not-known",
     }
 }
@@ -37,36 +37,14 @@ pub struct Conclusion {
     pub answer: Answer,
     /// The reason for the answer, in one or two sentences.
     pub sentence: String,
+    /// The assumptions of a protected design. Empty for every other answer.
+    pub assumes: Vec<Assumed>,
     /// The extent of the search.
     pub coverage: Coverage,
     /// The harmful schedule closest to the scenario, as a scenario of its own.
     pub counterexample: Option<Scenario>,
     /// The design changes that were evaluated, most effective first.
     pub remedies: Vec<Remedy>,
-}
-
-/// The extent of a search.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Coverage {
-    /// The number of schedules checked.
-    pub schedules: u64,
-    /// The number of schedules that do harm.
-    pub harmful: u64,
-    /// The search is complete for schedules with up to this many moves.
-    pub moves: u8,
-    /// The number of schedules that hit the simulator's record limit.
-    pub truncated: u64,
-    /// The limits on the injected faults.
-    pub bounds: Bounds,
-    pub(super) is_raft: bool,
-}
-
-/// Clients that can never make progress.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Blocked {
-    pub(super) starved: Starved,
-    /// The client whose crash blocks them, or `None` if they are blocked regardless.
-    pub(super) after_crash_of: Option<ProcessId>,
 }
 
 /// The role that a scenario's own pauses and faults play in its harm.
@@ -107,49 +85,93 @@ impl Search {
             moves: self.stats.depth,
             truncated: self.stats.truncated,
             bounds: self.bounds,
+            races: self.stats.races,
+            pairs: self.stats.pairs,
             is_raft: self.original().scenario.group.is_some(),
         }
     }
 
+    /// Returns an assumption of the design that the bounds refuse to make.
+    fn refused_assumption(&self) -> Option<&Assumption> {
+        self.guarantee.assumptions.iter().find(|assumption| self.bounds.allows(assumption.breach))
+    }
+
+    /// Returns whether the analysis rules out harm within the bounds.
+    pub(super) fn is_proven(&self) -> bool {
+        self.guarantee.is_covered() && self.refused_assumption().is_none()
+    }
+
     /// Returns the answer so far.
     pub(super) fn answer(&self) -> Answer {
-        // If the injected pauses barely outlast the lease, finding no harm proves little.
-        let is_too_short = self
-            .original()
-            .strategy
-            .time_scale
-            .is_some_and(|scale| self.bounds.max_duration < scale.times(2));
         if self.original_harm().is_some() {
             Answer::Unsafe
         } else if self.stats.nearest.is_some() {
             Answer::Lucky
-        } else if self.stats.depth < self.bounds.moves || self.stats.truncated > 0 {
-            Answer::NotKnown
-        } else if self.blocked().is_some() {
+        } else if self.blocked.is_some() && (self.is_proven() || self.is_done()) {
             Answer::Blocked
-        } else if is_too_short {
-            Answer::NotKnown
-        } else {
+        } else if self.is_proven() {
             Answer::Protected
+        } else {
+            Answer::NotKnown
         }
     }
 
-    /// Returns the answer so far with its explanation, but without remedies.
+    /// Returns the answer so far with its explanation, but without remedies, and without
+    /// counterexamples for the assumptions.
     pub(super) fn conclusion(&self) -> Conclusion {
-        let (answer, coverage) = (self.answer(), self.coverage());
-        let example = self.counterexample();
-        let original = self.original();
-        let describer = Describer { scenario: &original.scenario, plan: &original.plan, coverage };
-        let sentence = match (answer, &example, self.blocked()) {
-            (Answer::Unsafe, Some(example), _) => describer.cause(&self.cause(example)),
-            (Answer::Lucky, Some(example), _) => describer.counterexample(example),
+        let (answer, example) = (self.answer(), self.counterexample());
+        let assumptions = self.guarantee.assumptions.iter().filter(|_| answer == Answer::Protected);
+        Conclusion {
+            answer,
+            sentence: self.sentence(answer, example.as_ref()),
+            assumes: assumptions.map(|assumption| self.assumed(assumption, None)).collect(),
+            coverage: self.coverage(),
+            counterexample: example.map(|example| example.scenario(self.harness_of(&example))),
+            remedies: Vec::new(),
+        }
+    }
+
+    fn sentence(&self, answer: Answer, example: Option<&Counterexample>) -> String {
+        let harness = example.map_or(self.original(), |example| self.harness_of(example));
+        let describer = Describer::new(&self.original().scenario, harness);
+        let (reason, broken) = (&self.guarantee.reason, &self.guarantee.broken);
+        match (answer, example, self.blocked) {
+            (Answer::Unsafe, Some(example), _) => {
+                let cause = describer.cause(&self.cause(example));
+                let clauses: Vec<_> =
+                    broken.iter().map(|broken| broken.sentence.as_str()).collect();
+                if clauses.is_empty() {
+                    return cause;
+                }
+                format!("{cause} This run breaks the assumption that {}.", describe::list(&clauses))
+            }
+            (Answer::Lucky, Some(example), _) => {
+                let schedule = describer.counterexample(example);
+                // The reason states the limit that the scenario's own settings or faults impose.
+                if broken.is_empty() { schedule } else { format!("{schedule} {reason}") }
+            }
             (Answer::Blocked, _, Some(blocked)) => describer.blocked(&blocked),
-            (Answer::Protected, ..) => describer.protected(),
-            _ => describer.not_known(),
-        };
-        let counterexample =
-            example.map(|example| example.scenario(self.harness(example.baseline)));
-        Conclusion { answer, sentence, coverage, counterexample, remedies: Vec::new() }
+            (Answer::Protected, ..) => {
+                let run = self.baseline_run(Baseline::FaultFree);
+                let rejected = run.starved.write.difference(run.starved.lock);
+                match rejected.iter().next().filter(|_| !run.is_truncated) {
+                    Some(client) => format!(
+                        "{reason} With this timing, {} gets no write accepted even without faults.",
+                        harness.plan.run_info.name(client)
+                    ),
+                    None => reason.clone(),
+                }
+            }
+            _ => {
+                let gap = match self.refused_assumption().filter(|_| self.guarantee.is_covered()) {
+                    Some(refused) => {
+                        format!("The design is protected only if {}.", refused.sentence)
+                    }
+                    None => reason.clone(),
+                };
+                format!("{gap} We found no harmful schedule, but there may be one.")
+            }
+        }
     }
 
     /// Returns the harm that the unmodified scenario does before it ends.
@@ -163,7 +185,7 @@ impl Search {
         let baseline = Baseline::FaultFree;
         match (self.original_harm(), self.baseline_run(baseline).harm) {
             (Some(original), Some(harm)) if original.id == harm.id && self.has_faults() => {
-                Some(Counterexample { baseline, moves: Vec::new(), harm })
+                Some(Counterexample::new(baseline, &[], harm))
             }
             _ => self.stats.nearest.clone(),
         }
@@ -197,13 +219,5 @@ impl Search {
                 .report(&without_drift)
                 .is_some_and(|report| report.verdict != Verdict::Violated);
         if needs_drift { Cause::FaultsAndDrift(drifting) } else { Cause::Faults }
-    }
-
-    fn blocked(&self) -> Option<Blocked> {
-        let starved = self.baseline_run(Baseline::FaultFree).starved;
-        if !self.stats.all_progressed && !starved.clients().is_empty() {
-            return Some(Blocked { starved, after_crash_of: None });
-        }
-        self.stats.blocked_by_crash
     }
 }

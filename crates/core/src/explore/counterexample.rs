@@ -13,23 +13,41 @@ const MILLISECOND: u64 = 1000;
 const SECOND: u64 = 1_000_000;
 
 /// A schedule that does harm.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug)]
 pub(super) struct Counterexample {
     pub(super) baseline: Baseline,
+    /// The scenario that replaces the baseline, if a race changed the clients or their start times.
+    pub(super) staged: Option<Box<Harness>>,
     pub(super) moves: Vec<Move>,
     pub(super) harm: RawFinding,
 }
 
 impl Counterexample {
+    pub(super) fn new(baseline: Baseline, moves: &[Move], harm: RawFinding) -> Self {
+        Self { baseline, staged: None, moves: moves.to_vec(), harm }
+    }
+
+    /// Removes each move that the harm does not depend on.
+    pub(super) fn drop_needless_moves(&mut self, runner: &mut Runner, harness: &mut Harness) {
+        for index in (0..self.moves.len()).rev() {
+            let mut moves = self.moves.clone();
+            moves.remove(index);
+            if let Some(harm) = runner.run(harness, &moves).harm {
+                (self.moves, self.harm) = (moves, harm);
+            }
+        }
+    }
+
     /// Returns a sort key for the distance from the original scenario: the number of changes, their
     /// rarity, the number of new faults, then their size. Removing the scenario's own faults counts
-    /// as one change.
+    /// as one change, and so does staging a race.
     ///
     /// Extending an existing pause therefore ranks as nearer than adding even a tiny new pause.
     /// That is deliberate: a one-microsecond pause can reorder two simultaneous events, but such a
     /// counterexample teaches the user nothing.
     pub(super) fn distance(&self) -> (usize, u8, usize, Duration, &[Move]) {
-        let change_count = self.moves.len() + self.baseline as usize;
+        let change_count =
+            self.moves.len() + self.baseline as usize + usize::from(self.staged.is_some());
         let rarity = self.moves.iter().map(Move::rarity).sum();
         let magnitude = self.moves.iter().fold(Duration::ZERO, |sum, mv| sum + mv.magnitude());
         let is_new = |mv: &&Move| !matches!(mv, Move::Resize { .. });

@@ -1,75 +1,35 @@
 //! Formats the results of a search as English sentences.
 
-use crate::explore::answer::{Blocked, Cause};
+use crate::explore::answer::Cause;
 use crate::explore::counterexample::Counterexample;
+use crate::explore::harness::Harness;
 use crate::explore::moves::{Move, Start};
-use crate::explore::remedy::rule_title;
-use crate::explore::search::Baseline;
-use crate::explore::{Clocks, Coverage};
-use crate::id::ProcessId;
+use crate::explore::progress::Blocked;
+use crate::explore::staging::without_faults;
+use crate::id::{ProcessId, StepId};
 use crate::property::{FindingId, RawFinding};
-use crate::protocol::{MessageName, ReadMode, RequestKind};
+use crate::protocol::{MessageName, RequestKind};
 use crate::scenario::{Plan, Scenario};
 use crate::time::Duration;
 use crate::trace::describe;
 
 /// The context needed to explain an answer.
 pub(super) struct Describer<'a> {
-    pub(super) scenario: &'a Scenario,
-    pub(super) plan: &'a Plan,
-    pub(super) coverage: Coverage,
+    /// The scenario as written.
+    scenario: &'a Scenario,
+    /// The version of the scenario that a schedule starts from.
+    staged: &'a Scenario,
+    /// The plan of `staged`.
+    plan: &'a Plan,
 }
 
-impl Describer<'_> {
+impl<'a> Describer<'a> {
+    pub(super) fn new(scenario: &'a Scenario, harness: &'a Harness) -> Self {
+        Self { scenario, staged: &harness.scenario, plan: &harness.plan }
+    }
+
     fn name(&self, process: ProcessId) -> &str {
         self.plan.run_info.name(process)
-    }
-
-    pub(super) fn protected(&self) -> String {
-        let (clocks, rules) = (self.clock_caveat(), self.rules_caveat());
-        format!("No pause, delay, loss or crash we tried does harm{clocks}.{rules}")
-    }
-
-    /// Warns that other workloads may need the disabled safety rules. Quorum reads need none of
-    /// them.
-    fn rules_caveat(&self) -> String {
-        let group = self.plan.coordinator.raft();
-        let uses_quorum = |mode| matches!(mode, ReadMode::ReadIndex | ReadMode::Log);
-        let rules = group
-            .filter(|group| !uses_quorum(group.reads))
-            .map_or(&[][..], |group| &group.disabled_rules);
-        let rules: Vec<String> =
-            rules.iter().map(|rule| describe::lower_first(rule_title(*rule))).collect();
-        match rules.is_empty() {
-            true => String::new(),
-            false => format!(
-                " Other workloads may need the disabled safety rules: {}.",
-                describe::list(&rules)
-            ),
-        }
-    }
-
-    /// States the clock assumption that a leader lease depends on.
-    fn clock_caveat(&self) -> String {
-        let group = self.plan.run_info.group.as_ref();
-        // A token check at an external resource does not depend on clocks.
-        let group =
-            group.filter(|group| group.reads == ReadMode::Lease && !group.writes_externally);
-        if group.is_none() {
-            return String::new();
-        }
-        let Clocks { drift_ppm, may_stop } = self.coverage.bounds.clocks;
-        let allowance = group.map_or(0, |group| group.drift_allowance_ppm);
-        let stops = if may_stop { "" } else { " or stops" };
-        match drift_ppm {
-            0 => ", as long as all clocks run at the same rate".to_owned(),
-            // The drift exceeds the allowance, so another workload may be unsafe.
-            drift if drift > allowance => ", as long as the clocks run as they do here".to_owned(),
-            drift => {
-                let max = describe::percent(drift);
-                format!(", as long as no clock runs more than {max} % faster than another{stops}")
-            }
-        }
     }
 
     pub(super) fn cause(&self, cause: &Cause) -> String {
@@ -120,12 +80,7 @@ impl Describer<'_> {
 
     /// Describes the changes that lead to harm.
     pub(super) fn counterexample(&self, nearest: &Counterexample) -> String {
-        let mut changes = Vec::new();
-        if let (Baseline::FaultFree, Some((faults, verb, _))) =
-            (nearest.baseline, self.fault_phrase())
-        {
-            changes.push(format!("{faults} {verb} removed"));
-        }
+        let mut changes = self.staging();
         changes.extend(nearest.moves.iter().map(|mv| self.change(mv)));
         let harm = self.harm(&nearest.harm, nearest.moves.last());
         match changes.as_slice() {
@@ -133,9 +88,45 @@ impl Describer<'_> {
                 "If the run continues until {}, {harm}.",
                 self.plan.run_info.time.instant(nearest.harm.at)
             ),
-            [change] => format!("If {change}, {harm}."),
-            changes => format!("If {}, {harm}.", changes.join(" and ")),
+            changes => format!("If {}, {harm}.", describe::list(changes)),
         }
+    }
+
+    /// Describes how the staged scenario differs from the original, as clauses that can follow "if".
+    fn staging(&self) -> Vec<String> {
+        let Self { scenario, staged, .. } = *self;
+        let mut changes = Vec::new();
+        if let Some((faults, verb, _)) = self.fault_phrase()
+            && *staged == without_faults(staged)
+        {
+            changes.push(format!("{faults} {verb} removed"));
+        }
+        for client in staged.clients.iter().filter(|client| !client.steps.is_empty()) {
+            let (name, starts) = (&client.name, client.starts.unwrap_or_default());
+            let at = self.plan.run_info.time.instant(starts);
+            match scenario.clients.iter().find(|original| original.name == *name) {
+                None => changes.push(format!("another instance ({name}) starts at {at}")),
+                Some(original) if original.starts.unwrap_or_default() == starts => {}
+                Some(_) => changes.push(format!("{name} starts at {at}")),
+            }
+        }
+        let has_ids =
+            |scenario: &Scenario| scenario.clients.iter().any(|client| client.identity.is_some());
+        if has_ids(staged) && !has_ids(scenario) {
+            changes.push("clients reuse their owner IDs".to_owned());
+        }
+        for (resource, original) in staged.resources.iter().zip(&scenario.resources) {
+            if let (Some(retention), None) = (resource.retention, original.retention) {
+                let retention = describe::duration(retention);
+                changes.push(format!("keys at {} expire after {retention}", resource.name));
+            }
+        }
+        for (node, original) in staged.nodes().iter().zip(scenario.nodes()) {
+            if node.clock.steps != original.clock.steps {
+                changes.push(format!("{}'s clock is set back", node.name));
+            }
+        }
+        changes
     }
 
     /// Describes a move as a clause that can follow "if".
@@ -155,19 +146,8 @@ impl Describer<'_> {
                 format!("{} pauses for {duration} at {}", self.name(process), at(start))
             }
             Move::Pause { process: client, start: Start::After(step), .. } => {
-                let steps = &self.plan.run_info.steps[client.index()];
-                let kind = steps.get(step.index()).map_or("step", |step| step.kind);
-                let n =
-                    steps.iter().take(step.index() + 1).filter(|step| step.kind == kind).count();
-                let count = steps.iter().filter(|step| step.kind == kind).count();
-                let nth = match (n, count) {
-                    (_, 1) => String::new(),
-                    (n, count) if n == count => "last ".to_owned(),
-                    (1, _) => "first ".to_owned(),
-                    (n, _) => format!("{} ", ordinal(n)),
-                };
-                let kind = kind.replace('_', " ");
-                format!("{} pauses for {duration} right after its {nth}{kind}", self.name(client))
+                let step = self.step(client, step);
+                format!("{} pauses for {duration} right after its {step}", self.name(client))
             }
             Move::Delay { message, .. } => {
                 format!("{} is delayed by {duration}", self.message(message))
@@ -184,6 +164,13 @@ impl Describer<'_> {
             Move::Cut { between, at: start, .. } => {
                 let [a, b] = between.map(|replica| self.name(replica));
                 format!("the link between {a} and {b} is cut for {duration} at {}", at(start))
+            }
+            Move::Slow { between, .. } => {
+                let [a, b] = between.map(|process| self.name(process));
+                format!("messages from {a} to {b} take {duration}")
+            }
+            Move::Forget { resource, at: start } => {
+                format!("a restart of {} erases its fence at {}", self.name(resource), at(start))
             }
             Move::Isolate { replica, at: start, .. } => {
                 let name = self.name(replica);
@@ -220,6 +207,20 @@ impl Describer<'_> {
         }
     }
 
+    fn step(&self, client: ProcessId, step: StepId) -> String {
+        let steps = &self.plan.run_info.steps[client.index()];
+        let kind = steps.get(step.index()).map_or("step", |step| step.kind);
+        let n = steps.iter().take(step.index() + 1).filter(|step| step.kind == kind).count();
+        let count = steps.iter().filter(|step| step.kind == kind).count();
+        let nth = match (n, count) {
+            (_, 1) => String::new(),
+            (n, count) if n == count => "last ".to_owned(),
+            (1, _) => "first ".to_owned(),
+            (n, _) => format!("{} ", ordinal(n)),
+        };
+        format!("{nth}{}", kind.replace('_', " "))
+    }
+
     fn message(&self, name: MessageName) -> String {
         let prefix = if name.reply { "the response to " } else { "" };
         let kind = match name.kind {
@@ -249,6 +250,7 @@ impl Describer<'_> {
             FindingId::StaleWriteAccepted => format!("{owner} stale write is accepted"),
             FindingId::LostUpdate => format!("{owner} write causes a lost update"),
             FindingId::DuplicateEffect => format!("{owner} write takes effect twice"),
+            FindingId::OwnWritesReordered => format!("{owner} older write lands after a newer one"),
             FindingId::StaleRead => format!("{owner} read is stale"),
             FindingId::WrittenWithoutLock => {
                 format!("{owner} write is accepted while another client holds the lock")
@@ -263,6 +265,10 @@ impl Describer<'_> {
         } else {
             (blocked.starved.lock, "the lock")
         };
+        if let Some(holder) = blocked.after_crash_of.filter(|holder| clients.contains(*holder)) {
+            let name = self.name(holder);
+            return format!("No harm found, but nobody ever gets the lock after {name} crashes.");
+        }
         let names: Vec<_> = clients.iter().map(|client| self.name(client)).collect();
         let verb = if names.len() == 1 { "gets" } else { "get" };
         let condition = blocked
@@ -270,100 +276,6 @@ impl Describer<'_> {
             .map_or(String::new(), |client| format!(" after {} crashes", self.name(client)));
         format!("No harm found, but {} never {verb} {goal}{condition}.", describe::list(&names))
     }
-
-    pub(super) fn not_known(&self) -> String {
-        let coverage = self.coverage;
-        let n = format_count(coverage.schedules);
-        if coverage.truncated > 0 {
-            let truncated = format_count(coverage.truncated);
-            return format!(
-                "None of {n} schedules does harm, but {truncated} of them were too long to finish."
-            );
-        }
-        if coverage.moves >= coverage.bounds.moves {
-            let max_duration = describe::duration(coverage.bounds.max_duration);
-            return format!(
-                "None of {n} schedules does harm, but pauses lasted at most {max_duration}, less than \
-                 twice the {}.",
-                if coverage.is_raft { "election timeout" } else { "TTL" }
-            );
-        }
-        if coverage.moves == 0 {
-            return format!("Too many schedules to try. None of {n} does harm.");
-        }
-        format!(
-            "No single pause, delay, loss or crash does harm. There are too many pairs to try: \
-             none of {n} schedules does harm."
-        )
-    }
-}
-
-impl Coverage {
-    /// Describes what the search did and did not cover, one item per line.
-    pub fn lines(&self) -> Vec<String> {
-        let max_duration = describe::duration(self.bounds.max_duration);
-        let harmful = match self.harmful {
-            0 => "none does harm".to_owned(),
-            1 => "1 does harm".to_owned(),
-            n => format!("{} do harm", format_count(n)),
-        };
-        let mut lines = vec![format!("{} schedules: {harmful}", format_count(self.schedules))];
-        lines.extend(if self.is_raft {
-            self.raft_lines(&max_duration)
-        } else {
-            lock_lines(&max_duration)
-        });
-        lines.push(match self.moves {
-            0 => "Not all of these were tried".to_owned(),
-            1 => "One of these at a time".to_owned(),
-            _ => "Up to two of these at a time".to_owned(),
-        });
-        let excluded = match self.is_raft {
-            true if !self.bounds.clocks.may_stop => Some("pauses in which a clock stops"),
-            false if !self.bounds.resets_tokens => Some("faults that reset the token counter"),
-            _ => None,
-        };
-        lines.extend(excluded.map(|faults| format!("Not tried: {faults}")));
-        lines
-    }
-
-    fn raft_lines(&self, max_duration: &str) -> Vec<String> {
-        let Clocks { drift_ppm, may_stop } = self.bounds.clocks;
-        let mut lines = vec![
-            format!("Replica or client pauses at any event, for up to {max_duration}"),
-            format!("Partitions between two replicas or around one, for up to {max_duration}"),
-            format!("Replica crashes, permanent or for up to {max_duration}"),
-            format!("Each client message lost, duplicated, or delayed by up to {max_duration}"),
-            "Leader transfers".to_owned(),
-            format!("Clock drift of up to {} % between replicas", describe::percent(drift_ppm)),
-        ];
-        if may_stop {
-            lines.push("Pauses in which the replica's clock stops".to_owned());
-        }
-        lines
-    }
-}
-
-fn lock_lines(max_duration: &str) -> Vec<String> {
-    vec![
-        format!("Client pauses at any event or between steps, for up to {max_duration}"),
-        format!("Each message lost, duplicated, or delayed by up to {max_duration}"),
-        format!("Client crashes, permanent or for up to {max_duration}"),
-        "Lock service faults".to_owned(),
-    ]
-}
-
-/// Formats a number with thousands separators: "2,844".
-pub fn format_count(n: u64) -> String {
-    let digits = n.to_string();
-    let mut text = String::new();
-    for (index, digit) in digits.chars().enumerate() {
-        if index > 0 && (digits.len() - index).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
 }
 
 fn ordinal(n: usize) -> String {

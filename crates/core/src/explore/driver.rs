@@ -1,14 +1,15 @@
 //! Drives an exploration through its phases.
 
+use crate::explore::race::Races;
 use crate::explore::remedy::Trial;
 use crate::explore::search::Search;
-use crate::explore::{Answer, Bounds, Conclusion, Options, READ_FIRST_ID, Remedy};
+use crate::explore::{Answer, Conclusion, Options, Remedy};
 use crate::scenario::{Errors, Scenario};
 
 impl Scenario {
-    /// Searches the scenario's other schedules for harm, and evaluates remedies if there is any.
+    /// Decides whether the design is protected, and evaluates remedies if it is not.
     ///
-    /// The result is deterministic. With the default options, this can take many seconds.
+    /// The result is deterministic.
     ///
     /// # Errors
     ///
@@ -27,20 +28,19 @@ pub struct Explorer {
     phase: Phase,
     search: Search,
     shards: Vec<Search>,
+    /// The search for a counterexample to each assumption of a protected design.
+    breaches: Vec<Races>,
     trials: Vec<Trial>,
 }
 
 /// The phases of an exploration, in order. Phases that do not apply are skipped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Phase {
-    /// Searching schedules with one move.
-    Singles,
-    /// Removing each safeguard in turn to see whether the design needs it. Applies only to a
-    /// provisional search in which single moves left the design protected.
-    Safeguards,
-    /// Searching schedules with two moves, because no single move does harm.
-    Pairs,
-    /// Evaluating remedies for a harmful or blocked design.
+    /// Searching for harm. The answer is final once this phase has ended.
+    Search,
+    /// Breaking each assumption of a protected design to find a counterexample.
+    Assumptions,
+    /// Evaluating remedies, or the safeguards of a protected design.
     Remedies,
     /// Finished, or out of budget.
     Done,
@@ -65,9 +65,9 @@ impl Explorer {
     ///
     /// Returns the validation errors of an invalid scenario.
     pub fn new(scenario: &Scenario, options: Options) -> Result<Self, Errors> {
-        let bounds = Bounds { moves: 1, ..options.bounds(scenario)? };
-        let search = Search::new(scenario, bounds, options.budget)?;
-        Ok(Self { options, phase: Phase::Singles, search, shards: Vec::new(), trials: Vec::new() })
+        let search = Search::new(scenario, options.bounds(scenario)?, options.budget)?;
+        let (shards, breaches, trials) = Default::default();
+        Ok(Self { options, phase: Phase::Search, search, shards, breaches, trials })
     }
 
     /// Simulates about `records` more records on this thread. Returns whether work remains.
@@ -98,13 +98,14 @@ impl Explorer {
         self.search.schedules() + self.shards.iter().map(Task::schedules).sum::<u64>()
     }
 
-    /// Returns the results so far. Pairs are included once their phase has ended.
+    /// Returns the results so far. Pairs are included once the search has ended.
     pub fn conclusion(&self) -> Conclusion {
         let mut conclusion = self.search.conclusion();
         conclusion.remedies.extend(self.trials.iter().filter_map(|trial| trial.result.clone()));
         conclusion.remedies.sort_by_key(Remedy::rank);
-        if conclusion.remedies.iter().any(|remedy| remedy.id == READ_FIRST_ID) {
-            conclusion.sentence += " That does not hold if clients read before they write.";
+        let breaches = self.search.guarantee.assumptions.iter().zip(&self.breaches);
+        for (assumed, (assumption, races)) in conclusion.assumes.iter_mut().zip(breaches) {
+            *assumed = self.search.assumed(assumption, Some(races));
         }
         conclusion
     }
@@ -114,56 +115,40 @@ impl Explorer {
         let trials = self.trials.iter_mut().map(|trial| trial as &mut dyn Task);
         searches
             .map(|search| search as &mut dyn Task)
+            .chain(self.breaches.iter_mut().map(|races| races as &mut dyn Task))
             .chain(trials)
             .filter(|task| !task.is_done())
             .collect()
     }
 
     fn next_phase(&mut self) {
-        let Options { moves, remedies, provisional, budget, .. } = self.options;
-        let answer = self.search.answer();
-        self.phase = match self.phase {
-            Phase::Singles => {
-                if provisional && answer == Answer::Protected {
-                    self.trials = self.search.safeguard_trials(budget);
-                }
-                Phase::Safeguards
+        let Options { moves, remedies, budget, .. } = self.options;
+        let search = &mut self.search;
+        let wants_pairs = moves > 1 && search.stats.depth == 1 && search.stats.harmful == 0;
+        match self.phase {
+            Phase::Search if wants_pairs && self.shards.is_empty() => {
+                self.shards = search.shards(budget);
             }
-            Phase::Safeguards => {
-                if moves > 1 && !provisional {
-                    self.search.bounds.moves = 2;
+            Phase::Search => {
+                if !self.shards.is_empty() {
+                    search.merge(std::mem::take(&mut self.shards));
                 }
-                let is_undecided = if provisional {
-                    answer == Answer::Protected
-                } else {
-                    self.search.stats.depth == 1 && !answer.is_harmful()
+                if search.answer() == Answer::Protected {
+                    let assumptions = search.guarantee.assumptions.iter();
+                    self.breaches =
+                        assumptions.map(|assumption| search.breach(assumption, budget)).collect();
+                }
+                self.phase = Phase::Assumptions;
+            }
+            Phase::Assumptions => {
+                self.trials = match search.answer() {
+                    _ if !remedies => Vec::new(),
+                    Answer::Protected => search.safeguard_trials(budget),
+                    _ => search.remedy_trials(&self.options),
                 };
-                if moves > 1 && is_undecided {
-                    self.shards = self.search.shards(budget);
-                }
-                Phase::Pairs
+                self.phase = Phase::Remedies;
             }
-            Phase::Pairs => {
-                self.merge_shards();
-                if self.search.answer() != Answer::Protected {
-                    // Safeguard trials explain why a design is protected, so they no longer apply.
-                    self.trials.clear();
-                }
-                if remedies {
-                    self.trials.extend(self.search.remedy_trials(&self.options));
-                }
-                Phase::Remedies
-            }
-            Phase::Remedies | Phase::Done => Phase::Done,
-        };
-    }
-
-    fn merge_shards(&mut self) {
-        let shards = std::mem::take(&mut self.shards);
-        let is_conclusive = shards.iter().any(|shard| shard.stats.harmful > 0)
-            || shards.iter().all(|shard| shard.stats.depth == 2 && shard.stats.truncated == 0);
-        if !shards.is_empty() && (is_conclusive || !self.options.provisional) {
-            self.search.merge(shards);
+            Phase::Remedies | Phase::Done => self.phase = Phase::Done,
         }
     }
 }

@@ -10,7 +10,7 @@ use crate::kernel::{FaultKind, FaultSetup, Label, MessageFault, PauseSetup, Thre
 use crate::property::Report;
 use crate::raft::ReplicaStart;
 use crate::scenario::{Coordinator, Errors, Plan, Quiescence, Scenario, compile, service_fault};
-use crate::time::{Duration, Instant};
+use crate::time::{Duration, HORIZON, Instant};
 use crate::trace::PauseInfo;
 
 /// A scenario with a plan that moves can be applied to.
@@ -94,6 +94,7 @@ impl Harness {
         for mv in moves {
             self.add(mv);
         }
+        self.plan.kernel.until = self.plan.until().min(Instant::ZERO + HORIZON);
     }
 
     /// Returns the scenario that is equivalent to the plan with `moves` applied.
@@ -102,8 +103,8 @@ impl Harness {
         for mv in moves {
             mv.apply_to(&mut scenario, &self.plan.run_info);
         }
-        scenario.until =
-            Some(moves.iter().fold(self.snapshot.until, |end, mv| end + self.extra_time(mv)));
+        let end = moves.iter().fold(self.snapshot.until, |end, mv| end + self.extra_time(mv));
+        scenario.until = Some(end.min(Instant::ZERO + HORIZON));
         scenario
     }
 
@@ -112,6 +113,11 @@ impl Harness {
         let mut plan = compile(variation).ok()?.plan;
         plan.kernel.until = self.snapshot.until;
         Some(plan.run().report)
+    }
+
+    /// Returns the normal latency from one process to another.
+    pub(super) fn one_way(&self, from: ProcessId, to: ProcessId) -> Duration {
+        self.plan.kernel.one_way[from.index() * self.plan.kernel.processes.len() + to.index()]
     }
 
     /// Returns the extra time that clients may need to finish after a move.
@@ -164,6 +170,17 @@ impl Harness {
                     let kind = FaultKind::Partition(vec![(a, b), (b, a)]);
                     self.add_fault(FaultSetup { at, duration: Some(duration), kind });
                 }
+            }
+            Move::Slow { between: [a, b], at, one_way } => {
+                let kind = FaultKind::Slow(vec![(a, b), (b, a)], one_way);
+                self.add_fault(FaultSetup { at, duration: None, kind });
+            }
+            Move::Forget { resource, at } => {
+                self.add_fault(FaultSetup {
+                    at,
+                    duration: None,
+                    kind: FaultKind::Custom(resource),
+                });
             }
             Move::Suspend { replica, at, duration } => {
                 self.add_pause(replica, Start::At(at), duration, true)
@@ -271,7 +288,7 @@ fn completion_time(plan: &Plan) -> Instant {
 }
 
 /// Returns the longest wait for a lease to expire, plus one attempt to acquire it.
-fn idle_timeout(plan: &Plan) -> Duration {
+pub(super) fn idle_timeout(plan: &Plan) -> Duration {
     let attempts = plan.clients.iter().map(|client| {
         let intervals = client.program.iter().filter_map(|op| match op.kind {
             OpKind::Acquire { retry_every, .. } => retry_every,
@@ -363,6 +380,6 @@ mod tests {
                 }
             }
         }
-        assert_eq!(kinds.len(), 12, "the sample must cover every kind of move");
+        assert_eq!(kinds.len(), 12, "the sample must cover every kind of move that has a family");
     }
 }

@@ -1,13 +1,19 @@
-//! Searches a scenario's other schedules for harm, to tell a safe design from a lucky run.
+//! Tells a safe design from a lucky run.
 //!
-//! A *schedule* is the scenario plus one or two *moves*. A move injects a single fault: it pauses
-//! or crashes a process, delays, drops or duplicates a message, or cuts a link.
+//! Only the [guarantee analysis](crate::guarantee) can call a design protected. The search supplies
+//! counterexamples for the other designs, and cross-checks the analysis.
+//!
+//! A *schedule* is the scenario plus a few *moves*. A move injects a single fault: it pauses
+//! or crashes a process, delays, drops or duplicates a message, or cuts a link. Start times and
+//! extra instances of a client are not part of a design, so a schedule may change them freely.
 //!
 //! [`Scenario::explore`](crate::Scenario::explore) runs the whole search in one call. Use an
 //! [`Explorer`] to run it in slices or on several threads.
 
 mod answer;
+mod assumption;
 mod counterexample;
+mod coverage;
 mod describe;
 mod driver;
 mod families;
@@ -17,15 +23,19 @@ mod moves;
 mod options;
 mod order;
 mod points;
+mod progress;
+mod race;
 mod raft;
 mod remedy;
 mod runner;
 mod search;
+mod staging;
 mod strategy;
 mod sweep;
 
-pub use answer::{Answer, Conclusion, Coverage};
-pub use describe::format_count;
+pub use answer::{Answer, Conclusion};
+pub use assumption::Assumed;
+pub use coverage::{Coverage, format_count};
 pub use driver::{Explorer, Phase, Task};
 pub use map::{Cell, MapTarget, safety_map};
 pub use options::{Bounds, Budget, Clocks, Options};

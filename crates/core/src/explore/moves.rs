@@ -37,6 +37,10 @@ pub(super) enum Move {
     Suspend { replica: ProcessId, at: Instant, duration: Duration },
     /// Changes a replica's clock rate, in parts per million relative to true time.
     Drift { replica: ProcessId, original: i32, rate_ppm: i32 },
+    /// Slows a link down for the rest of the run.
+    Slow { between: [ProcessId; 2], at: Instant, one_way: Duration },
+    /// Restarts a resource, which forgets its fence.
+    Forget { resource: ProcessId, at: Instant },
     /// Transfers leadership.
     Transfer { at: Instant, from: ProcessId, to: ProcessId },
 }
@@ -70,10 +74,11 @@ impl Move {
             | Self::Delay { .. }
             | Self::Drop { .. }
             | Self::Cut { .. }
+            | Self::Slow { .. }
             | Self::Isolate { .. } => 0,
             Self::Duplicate { .. } | Self::Crash { .. } | Self::Transfer { .. } => 1,
             Self::Suspend { .. } | Self::Drift { .. } => 2,
-            Self::Service { .. } => 3,
+            Self::Service { .. } | Self::Forget { .. } => 3,
         }
     }
 
@@ -84,12 +89,16 @@ impl Move {
             | Self::Delay { by: duration, .. }
             | Self::Duplicate { after: duration, .. }
             | Self::Cut { duration, .. }
+            | Self::Slow { one_way: duration, .. }
             | Self::Isolate { duration, .. }
             | Self::Suspend { duration, .. } => Some(duration),
             Self::Crash { restart_after: duration, .. } | Self::Service { duration, .. } => {
                 duration
             }
-            Self::Drop { .. } | Self::Drift { .. } | Self::Transfer { .. } => None,
+            Self::Drop { .. }
+            | Self::Drift { .. }
+            | Self::Forget { .. }
+            | Self::Transfer { .. } => None,
         }
     }
 
@@ -102,12 +111,16 @@ impl Move {
             | Self::Delay { by: duration, .. }
             | Self::Duplicate { after: duration, .. }
             | Self::Cut { duration, .. }
+            | Self::Slow { one_way: duration, .. }
             | Self::Isolate { duration, .. }
             | Self::Suspend { duration, .. } => *duration = new,
             Self::Crash { restart_after: duration, .. } | Self::Service { duration, .. } => {
                 *duration = Some(new)
             }
-            Self::Drop { .. } | Self::Drift { .. } | Self::Transfer { .. } => {}
+            Self::Drop { .. }
+            | Self::Drift { .. }
+            | Self::Forget { .. }
+            | Self::Transfer { .. } => {}
         }
         self
     }
@@ -157,6 +170,17 @@ impl Move {
                     let cut = Cut::Between(link.map(name));
                     faults.push(Fault::Partition { cut, at, duration: Some(duration) });
                 }
+            }
+            Self::Slow { between, at, one_way } => {
+                faults.push(Fault::Slow {
+                    between: between.map(name),
+                    one_way,
+                    at,
+                    duration: None,
+                });
+            }
+            Self::Forget { resource, at } => {
+                faults.push(Fault::ForgetFence { resource: name(resource), at })
             }
             Self::Drift { replica, rate_ppm, .. } => {
                 if let Some(group) = &mut scenario.group {

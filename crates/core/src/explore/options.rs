@@ -5,24 +5,23 @@ use crate::explore::strategy::Strategy;
 use crate::scenario::{Errors, Fault, Plan, Scenario, compile};
 use crate::time::{Duration, HORIZON};
 
-/// Options for [`Scenario::explore`]. The defaults are those of `leaseline explore`.
+/// Options for [`Scenario::explore`]. The defaults are those of the page and the command line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Options {
     /// The longest pause or delay to inject. Defaults to three TTLs or election timeouts, or more
     /// if the scenario itself has longer pauses, delays or work.
     pub max_duration: Option<Duration>,
-    /// The maximum number of moves per schedule: 1 or 2 (the default).
+    /// The maximum number of moves to combine blindly: 1 or 2 (the default). A race around
+    /// an access uses as many moves as it needs.
     pub moves: u8,
-    /// Whether to inject faults that reset the token counter. These defeat every fence.
+    /// Whether to inject the token-resetting faults that are normally assumed not to happen.
     pub resets_tokens: bool,
     /// The clock faults to inject into Raft replicas. Defaults to the drift that the lease allows
     /// for, or to the scenario's own clock faults if they are worse.
     pub clocks: Option<Clocks>,
-    /// Whether to evaluate remedies for a harmful or blocked design. On by default.
+    /// Whether to evaluate remedies for a harmful or blocked design, and the safeguards of a
+    /// protected design. On by default.
     pub remedies: bool,
-    /// Whether to answer from single moves, and revise the answer only if the search of pairs is
-    /// conclusive. A provisional search also lists the safeguards of a protected design.
-    pub provisional: bool,
     /// The limit on the work done.
     pub budget: Budget,
 }
@@ -32,7 +31,7 @@ pub struct Options {
 /// Work is measured in simulated records rather than time, so every machine gives the same answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Budget {
-    /// Records for schedules with one move.
+    /// Records for schedules with one move. Races get a multiple of this.
     pub singles: u64,
     /// Records for schedules with two moves.
     pub pairs: u64,
@@ -40,17 +39,19 @@ pub struct Budget {
     pub shards: usize,
 }
 
-/// The limits on injected faults. An answer says nothing about schedules beyond them.
+/// The limits on injected faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bounds {
     /// The longest pause or delay.
     pub max_duration: Duration,
     /// The maximum number of moves per schedule.
     pub moves: u8,
-    /// Whether faults may reset the token counter.
+    /// Whether token-resetting faults are injected even if they are not ordinary.
     pub resets_tokens: bool,
     /// The clock faults of Raft replicas.
     pub clocks: Clocks,
+    /// The longest pause or delay in a race, which is unlimited unless the user sets a limit.
+    pub(super) max_race_duration: Duration,
 }
 
 /// Limits on clock faults, which leader leases depend on.
@@ -70,19 +71,34 @@ impl Default for Options {
             resets_tokens: false,
             clocks: None,
             remedies: true,
-            provisional: false,
-            budget: Budget { singles: 200_000_000, pairs: 16 * 13_000_000, shards: 16 },
+            budget: Budget::QUICK,
         }
     }
 }
 
-impl Options {
-    /// Returns options for a search that restarts after every edit, as on the web page.
-    pub fn interactive() -> Self {
-        let budget = Budget { singles: 60_000_000, pairs: 12_000_000, shards: 1 };
-        Self { provisional: true, budget, ..Self::default() }
+impl Budget {
+    /// The default, which is small enough to search again after every edit.
+    pub const QUICK: Self = Self { singles: 400_000, pairs: 100_000, shards: 1 };
+    /// A budget that covers every single move and many pairs, but may take minutes.
+    pub const THOROUGH: Self = Self { singles: 200_000_000, pairs: 16 * 13_000_000, shards: 16 };
+
+    /// Returns a fraction of the budget.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `divisor` is zero.
+    #[must_use]
+    pub const fn divided_by(self, divisor: u64) -> Self {
+        Self { singles: self.singles / divisor, pairs: self.pairs / divisor, ..self }
     }
 
+    /// Returns the records for races that are expected to find harm. Few races use them all.
+    pub(super) const fn races(self) -> u64 {
+        self.singles.saturating_mul(5)
+    }
+}
+
+impl Options {
     /// Fills in the defaults that depend on the scenario.
     pub(super) fn bounds(&self, scenario: &Scenario) -> Result<Bounds, Errors> {
         let plan = compile(scenario)?.plan;
@@ -90,6 +106,7 @@ impl Options {
             max_duration: self
                 .max_duration
                 .unwrap_or_else(|| default_max_duration(scenario, &plan)),
+            max_race_duration: self.max_duration.unwrap_or(HORIZON),
             moves: self.moves.clamp(1, 2),
             resets_tokens: self.resets_tokens,
             clocks: self.clocks.unwrap_or_else(|| Clocks::from_plan(&plan)),

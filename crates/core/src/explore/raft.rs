@@ -66,7 +66,7 @@ pub(super) fn moves(
 }
 
 /// Returns the slowest and fastest rates that keep a replica within `drift_ppm` of all the others.
-fn rate_limits(plan: &Plan, replica: ProcessId, drift_ppm: u32) -> [i32; 2] {
+pub(super) fn rate_limits(plan: &Plan, replica: ProcessId, drift_ppm: u32) -> [i32; 2] {
     const MILLION: i64 = 1_000_000;
     let others = plan.run_info.nodes().filter(|other| *other != replica);
     let others =

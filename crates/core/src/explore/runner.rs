@@ -4,13 +4,14 @@ use crate::copy::clone_in_place;
 use crate::explore::harness::Harness;
 use crate::explore::moves::Move;
 use crate::explore::order::EventOrder;
-use crate::id::ProcessId;
+use crate::guarantee::{Breach, Guarantee};
+use crate::id::{ProcessId, ValueId};
 use crate::kernel::Observer;
 use crate::property::{ClientSet, FindingId, Monitors, RawFinding};
 use crate::protocol::{ExitCause, Note, Outcome, Payload};
 use crate::scenario::Simulator;
 use crate::time::Instant;
-use crate::trace::{Record, RecordKind};
+use crate::trace::{Record, RecordKind, Trace};
 
 /// The result of running one schedule.
 #[derive(Clone, Copy, Debug)]
@@ -43,6 +44,11 @@ pub(super) struct Runner {
     /// The common prefix of schedules that differ only in the duration of their last move.
     checkpoint: Checkpoint,
     has_checkpoint: bool,
+    /// A finding that counts as harm although its severity is lower.
+    extra_harm: Option<FindingId>,
+    /// Whether the design assumes one grant per owner ID. If so, harm does not count in a run
+    /// that grants the lock to one client twice.
+    assumes_one_grant: bool,
     /// The total number of records simulated.
     pub(super) record_count: u64,
 }
@@ -65,17 +71,44 @@ struct Observers {
 clone_in_place!(Observers { monitors, order, progress });
 
 /// The progress that clients made in a run.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Debug, Default)]
 struct Progress {
+    /// The values that each resource has applied under an idempotency key.
+    applied: Vec<(ProcessId, ValueId)>,
     /// Clients that acquired the lock.
     granted: ClientSet,
-    /// Clients that had a write accepted or deduplicated.
+    /// Clients that had a write accepted, or skipped because its value was already applied.
     wrote: ClientSet,
     /// Clients that chose not to wait for the lock.
     declined: ClientSet,
+    /// Clients that the lock service granted the lock to, whether or not they found out.
+    grantees: ClientSet,
+    has_second_grant: bool,
 }
 
+clone_in_place!(Progress { applied, granted, wrote, declined, grantees, has_second_grant });
+
 impl Runner {
+    /// Returns a runner that reports harm within the design's assumptions, except for `breaches`.
+    pub(super) fn new(guarantee: &Guarantee, breaches: &[Breach]) -> Self {
+        let shows_order = matches!(breaches, [Breach::OwnWritesReordered(_)]);
+        let mut assumed = guarantee.assumptions.iter().map(|assumption| assumption.breach);
+        Self {
+            extra_harm: shows_order.then_some(FindingId::OwnWritesReordered),
+            assumes_one_grant: guarantee.is_covered()
+                && assumed.any(|breach| breach == Breach::IdentityReused)
+                && !breaches.contains(&Breach::IdentityReused),
+            ..Self::default()
+        }
+    }
+
+    /// Runs a schedule and returns its records.
+    pub(super) fn trace(&mut self, harness: &mut Harness, moves: &[Move]) -> Vec<Record> {
+        let mut trace = Trace::default();
+        self.run_with(harness, moves, &mut trace);
+        trace.records
+    }
+
     /// Runs a schedule from the start.
     pub(super) fn run(&mut self, harness: &mut Harness, moves: &[Move]) -> RunSummary {
         harness.apply(moves);
@@ -128,7 +161,8 @@ impl Runner {
         RunSummary {
             signature: order.signature(),
             outcome: order.outcome(),
-            harm: first_harm(monitors),
+            harm: first_harm(monitors, self.extra_harm)
+                .filter(|_| !(self.assumes_one_grant && progress.has_second_grant)),
             starved: progress.starved(harness),
             is_truncated: monitors
                 .findings()
@@ -184,11 +218,23 @@ impl Observer<Payload, Note> for Observers {
         self.order.observe(record);
         let RecordKind::Note { note, .. } = &record.kind else { return };
         match note {
+            Note::Granted { client, .. } => {
+                self.progress.has_second_grant |= self.progress.grantees.contains(*client);
+                self.progress.grantees.insert(*client);
+            }
             Note::BeliefStarted { .. } => self.progress.granted.insert(record.process),
             Note::Decided(decision)
                 if decision.is_write && decision.outcome != Outcome::Rejected =>
             {
-                self.progress.wrote.insert(decision.client);
+                let Progress { applied, wrote, .. } = &mut self.progress;
+                let write = (record.process, decision.value);
+                let is_accepted = decision.outcome == Outcome::Accepted;
+                if is_accepted && decision.key.is_some() {
+                    applied.push(write);
+                }
+                if is_accepted || applied.contains(&write) {
+                    wrote.insert(decision.client);
+                }
             }
             Note::Exited {
                 reason: ExitCause::NotGranted | ExitCause::GaveUp | ExitCause::Step,
@@ -215,20 +261,21 @@ impl Starved {
     pub(super) fn clients(&self) -> ClientSet {
         self.lock.union(self.write)
     }
-
-    pub(super) fn without(&self, clients: ClientSet) -> Self {
-        Self { lock: self.lock.difference(clients), write: self.write.difference(clients) }
-    }
 }
 
 /// Returns a run's first harm. If one write does several kinds of harm, returns the most specific:
 /// for example, a lost update rather than a stale write.
-fn first_harm(monitors: &Monitors) -> Option<RawFinding> {
+fn first_harm(monitors: &Monitors, extra_harm: Option<FindingId>) -> Option<RawFinding> {
+    let harms = || {
+        monitors
+            .harms()
+            .chain(monitors.findings().iter().filter(|finding| Some(finding.id) == extra_harm))
+    };
     // Monitors do not report findings in time order.
-    let first = monitors.harms().min_by_key(|finding| finding.at)?;
+    let first = harms().min_by_key(|finding| finding.at)?;
     let is_same_write =
         |other: &&RawFinding| other.request == first.request && other.at == first.at;
-    monitors.harms().filter(is_same_write).max_by_key(|finding| finding.id).copied()
+    harms().filter(is_same_write).max_by_key(|finding| finding.id).copied()
 }
 
 #[cfg(test)]

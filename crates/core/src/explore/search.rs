@@ -1,18 +1,22 @@
-//! Searches the schedules of one scenario: single moves first, then pairs.
+//! Searches the schedules of one scenario: races first, then single moves, then pairs.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use crate::explore::answer::Blocked;
+use crate::client::OpKind;
 use crate::explore::counterexample::Counterexample;
 use crate::explore::families::{Family, families};
 use crate::explore::harness::Harness;
 use crate::explore::moves::Move;
+use crate::explore::progress::{self, Blocked};
+use crate::explore::race::Races;
 use crate::explore::runner::{RunSummary, Runner};
+use crate::explore::staging::without_faults;
 use crate::explore::sweep::Sweep;
 use crate::explore::{Bounds, Budget, Task};
+use crate::guarantee::Guarantee;
 use crate::id::ProcessId;
-use crate::property::ClientSet;
+use crate::kernel::splitmix64;
 use crate::scenario::{Errors, Scenario};
 use crate::time::{Duration, Instant};
 
@@ -30,6 +34,11 @@ pub(super) enum Baseline {
 pub(super) struct Search {
     pub(super) bounds: Bounds,
     pub(super) stats: SearchStats,
+    pub(super) guarantee: Guarantee,
+    pub(super) blocked: Option<Blocked>,
+    /// The races, until they have ended.
+    races: Option<Races>,
+    stops_at_harm: bool,
     max_records: u64,
     runner: Runner,
     /// Each [`Baseline`] with the result of running it without moves.
@@ -52,9 +61,10 @@ pub(super) struct SearchStats {
     pub(super) nearest: Option<Counterexample>,
     /// The search is complete for schedules with up to this many moves.
     pub(super) depth: u8,
-    /// Whether some schedule let every client make progress.
-    pub(super) all_progressed: bool,
-    pub(super) blocked_by_crash: Option<Blocked>,
+    /// The number of schedules that were races, and whether the budget cut the races short.
+    pub(super) races: (u64, bool),
+    /// The number of schedules that combined two moves blindly.
+    pub(super) pairs: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -89,26 +99,70 @@ enum SeedClass {
 impl Search {
     pub(super) fn new(scenario: &Scenario, bounds: Bounds, budget: Budget) -> Result<Self, Errors> {
         let harnesses = [Harness::new(scenario.clone())?, Harness::new(without_faults(scenario))?];
+        let guarantee = Guarantee::new(scenario, &harnesses[0].plan);
         let baselines = harnesses.map(|mut harness| {
             let summary = Runner::default().run(&mut harness, &[]);
             (harness, summary)
         });
-        let max_records = if bounds.moves > 1 { budget.pairs } else { budget.singles };
-        let mut search = Self::idle(baselines, bounds, max_records);
+        let mut search = Self::idle(baselines, guarantee, bounds, budget.singles);
         search.record(Baseline::Original, &[], search.baseline_run(Baseline::Original));
         if search.has_faults() {
             search.record(Baseline::FaultFree, &[], search.baseline_run(Baseline::FaultFree));
         }
-        search.enter(Stage::Singles(Baseline::FaultFree));
+        if search.stats.nearest.is_none() {
+            search.blocked = progress::blocked(search.original());
+            search.races = Some(search.new_races(budget));
+        }
+        let first = if search.has_faults() { Baseline::Original } else { Baseline::FaultFree };
+        search.enter(Stage::Singles(first));
         Ok(search)
     }
 
-    fn idle(baselines: [(Harness, RunSummary); 2], bounds: Bounds, max_records: u64) -> Self {
+    /// Makes the search stop at its first counterexample instead of looking for the nearest.
+    pub(super) fn until_first_harm(self) -> Self {
+        Self { stops_at_harm: true, ..self }
+    }
+
+    fn new_races(&self, budget: Budget) -> Races {
+        let Guarantee { assumptions, broken, .. } = &self.guarantee;
+        let refused = assumptions.iter().filter(|assumed| self.bounds.allows(assumed.breach));
+        let breaches = refused.chain(broken).map(|assumption| assumption.breach).collect();
+        let records = if self.is_proven() { budget.singles / 4 } else { budget.races() };
+        Races::new(self.original(), &self.guarantee, self.bounds, breaches, records)
+    }
+
+    /// Returns the harness that a counterexample's moves and harm refer to.
+    pub(super) fn harness_of<'a>(&'a self, example: &'a Counterexample) -> &'a Harness {
+        example.staged.as_deref().unwrap_or(self.harness(example.baseline))
+    }
+
+    /// Returns the index of the resource that the nearest counterexample's write harms.
+    pub(super) fn harmed_resource(&self) -> Option<usize> {
+        let example = self.stats.nearest.as_ref()?;
+        let (plan, request) = (&self.harness_of(example).plan, example.harm.request?);
+        let mut program = plan.clients.get(request.client.index())?.program.iter();
+        let resource = program.find_map(|op| match &op.kind {
+            OpKind::Write(write) if op.n == request.n => Some(write.store.index()),
+            _ => None,
+        });
+        resource.filter(|index| *index < plan.resources.len())
+    }
+
+    fn idle(
+        baselines: [(Harness, RunSummary); 2],
+        guarantee: Guarantee,
+        bounds: Bounds,
+        max_records: u64,
+    ) -> Self {
         Self {
             bounds,
             stats: SearchStats::default(),
+            runner: Runner::new(&guarantee, &[]),
+            guarantee,
+            blocked: None,
+            races: None,
+            stops_at_harm: false,
             max_records,
-            runner: Runner::default(),
             baselines,
             stage: Stage::Done,
             pending: Vec::new(),
@@ -139,8 +193,12 @@ impl Search {
     pub(super) fn shards(&self, budget: Budget) -> Vec<Self> {
         let count = budget.shards.max(1);
         let shard = |index| {
-            let mut shard =
-                Self::idle(self.baselines.clone(), self.bounds, budget.pairs / count as u64);
+            let mut shard = Self::idle(
+                self.baselines.clone(),
+                self.guarantee.clone(),
+                self.bounds,
+                budget.pairs / count as u64,
+            );
             shard.stats.depth = 1;
             shard.seeds = self.seeds.iter().skip(index).step_by(count).copied().collect();
             shard.enter(Stage::Pairs(0));
@@ -151,15 +209,14 @@ impl Search {
 
     /// Merges the results of [`Search::shards`].
     pub(super) fn merge(&mut self, shards: Vec<Self>) {
-        self.bounds.moves = 2;
         let total = &mut self.stats;
         total.depth = 2;
         for Self { stats, .. } in shards {
             total.depth = total.depth.min(stats.depth);
             total.schedules += stats.schedules;
+            total.pairs += stats.schedules;
             total.harmful += stats.harmful;
             total.truncated += stats.truncated;
-            total.all_progressed |= stats.all_progressed;
             if let Some(nearest) = stats.nearest.filter(|new| total.is_nearer(new)) {
                 total.nearest = Some(nearest);
             }
@@ -253,12 +310,10 @@ impl Search {
     fn finish_stage(&mut self) {
         let is_harmless = self.stats.nearest.is_none();
         let next = match self.stage {
-            Stage::Singles(Baseline::FaultFree) if self.has_faults() => {
-                Stage::Singles(Baseline::Original)
-            }
-            Stage::Singles(_) => {
+            Stage::Singles(Baseline::Original) => Stage::Singles(Baseline::FaultFree),
+            Stage::Singles(Baseline::FaultFree) => {
                 self.stats.depth = 1;
-                if is_harmless && self.bounds.moves > 1 { Stage::Pairs(0) } else { Stage::Done }
+                Stage::Done
             }
             Stage::Pairs(index) if index == self.seeds.len() => {
                 self.stats.depth = 2;
@@ -276,32 +331,24 @@ impl Search {
             let (harness, _) = &mut self.baselines[baseline as usize];
             self.pending =
                 families(&mut self.runner, harness, first.as_slice(), from, &self.bounds);
+            // The budget may end the stage early, so shuffle the families to get a fair sample. The
+            // scenario's own pauses are tried first, because they give the nearest counterexamples.
+            let mut draws = (0..).map(|index| splitmix64(0, index));
+            self.pending.sort_by_cached_key(|family| {
+                (matches!(family.first, Move::Resize { .. }), draws.next())
+            });
         }
     }
 
     /// Adds the result of one schedule to the statistics.
     fn record(&mut self, baseline: Baseline, moves: &[Move], summary: RunSummary) {
-        let (harness, baseline_run) = &mut self.baselines[baseline as usize];
+        let (harness, _) = &mut self.baselines[baseline as usize];
         let stats = &mut self.stats;
         stats.schedules += 1;
         stats.truncated += u64::from(summary.is_truncated);
-        stats.all_progressed |= summary.starved.clients().is_empty();
-        // The design is not to blame if the scenario's own faults block a client.
-        if baseline == Baseline::FaultFree
-            && harness.strategy.checks_progress
-            && let [Move::Crash { process, restart_after: None, .. }] = *moves
-        {
-            let exempt_clients = ClientSet::only(process).union(baseline_run.starved.clients());
-            let starved = summary.starved.without(exempt_clients);
-            if !starved.clients().is_empty() {
-                stats
-                    .blocked_by_crash
-                    .get_or_insert(Blocked { starved, after_crash_of: Some(process) });
-            }
-        }
         let Some(harm) = summary.harm else { return };
         stats.harmful += 1;
-        let mut example = Counterexample { baseline, moves: moves.to_vec(), harm };
+        let mut example = Counterexample::new(baseline, moves, harm);
         if example.shortens_pause() {
             example.shrink(&mut self.runner, harness);
         }
@@ -314,6 +361,17 @@ impl Search {
 
 impl Task for Search {
     fn step(&mut self, records: u64) {
+        if let Some(races) = &mut self.races {
+            let before = races.schedules();
+            races.step(records);
+            self.stats.schedules += races.schedules() - before;
+            self.stats.races = (races.schedules(), races.is_cut_short());
+            if let Some(races) = self.races.take_if(|races| races.is_done()) {
+                self.stats.harmful += u64::from(races.found.is_some());
+                self.stats.nearest = races.found;
+            }
+            return;
+        }
         let end = self.runner.record_count.saturating_add(records);
         while !self.is_done() && self.runner.record_count < end {
             self.advance();
@@ -321,7 +379,10 @@ impl Task for Search {
     }
 
     fn is_done(&self) -> bool {
-        self.stage == Stage::Done || self.runner.record_count >= self.max_records
+        let is_settled = self.stops_at_harm && self.stats.nearest.is_some();
+        let is_exhausted =
+            self.stage == Stage::Done || self.runner.record_count >= self.max_records;
+        self.races.is_none() && (is_settled || is_exhausted)
     }
 
     fn schedules(&self) -> u64 {
@@ -333,18 +394,6 @@ impl SearchStats {
     fn is_nearer(&self, new: &Counterexample) -> bool {
         self.nearest.as_ref().is_none_or(|old| new.distance() < old.distance())
     }
-}
-
-fn without_faults(scenario: &Scenario) -> Scenario {
-    let mut scenario = scenario.clone();
-    scenario.faults.clear();
-    scenario.clients.iter_mut().for_each(|client| client.pauses.clear());
-    scenario.service.nodes.iter_mut().for_each(|node| node.pauses.clear());
-    if let Some(group) = &mut scenario.group {
-        group.replicas.iter_mut().for_each(|replica| replica.pauses.clear());
-        group.transfers.clear();
-    }
-    scenario
 }
 
 #[cfg(test)]

@@ -181,12 +181,15 @@ fn enabling_token_resets_defeats_fencing() {
 }
 
 #[test]
-fn pauses_shorter_than_two_ttls_prove_nothing() {
-    let scenario = two_clients(10, "token");
-    let max_duration = Some(Duration::from_seconds(19));
-    let conclusion = scenario.explore(Options { max_duration, ..single_moves() }).unwrap();
-    assert_eq!(conclusion.answer, Answer::NotKnown);
-    assert!(conclusion.sentence.contains("less than twice the TTL"));
+fn only_the_analysis_decides_whether_a_design_is_protected() {
+    let budget = Budget { singles: 0, pairs: 0, shards: 1 };
+    let max_duration = Some(Duration::from_millis(1));
+    for options in
+        [Options { budget, ..single_moves() }, Options { max_duration, ..single_moves() }]
+    {
+        let answer = |check| two_clients(10, check).explore(options).unwrap().answer;
+        assert_eq!((answer("token"), answer("none")), (Answer::Protected, Answer::NotKnown));
+    }
 }
 
 #[test]
@@ -197,16 +200,6 @@ fn the_result_does_not_depend_on_slicing_or_task_order() {
         let mut explorer = Explorer::new(&scenario, options).unwrap();
         while explorer.step_with(|tasks| tasks.iter_mut().rev().for_each(|task| task.step(500))) {}
         assert_eq!(explorer.conclusion(), scenario.explore(options).unwrap());
-    }
-}
-
-#[test]
-fn only_a_provisional_answer_survives_an_unfinished_search_of_pairs() {
-    let budget = Budget { pairs: 1000, ..Options::default().budget };
-    for (provisional, answer) in [(true, Answer::Protected), (false, Answer::NotKnown)] {
-        let options = Options { provisional, budget, ..Options::default() };
-        let conclusion = two_clients(10, "token").explore(options).unwrap();
-        assert_eq!((conclusion.answer, conclusion.coverage.moves), (answer, 1));
     }
 }
 

@@ -1,6 +1,7 @@
 //! One binary for all integration tests, so that the library is linked once.
 
 mod allocations;
+mod answers;
 mod cards;
 mod conformance;
 mod contrast;

@@ -5,15 +5,12 @@ mod patch;
 mod raft;
 mod safeguard;
 
-use crate::client::OpKind;
 use crate::explore::search::{Baseline, Search};
 use crate::explore::{Answer, Bounds, Budget, Conclusion, Options, Task, format_count};
-use crate::property::RawFinding;
 use crate::scenario::Scenario;
 use crate::time::Duration;
 use crate::trace::describe;
 use lock::{Candidate, Site};
-pub(super) use raft::rule_title;
 
 /// The [`Remedy::id`] of the change that makes clients read before they write.
 pub const READ_FIRST_ID: &str = "reads";
@@ -84,9 +81,10 @@ impl Search {
             None => return Vec::new(),
         };
         let (resource, purpose) = match harm {
-            Some(harm) => {
-                (self.harmed_resource(&harm), Purpose::Prevent { pause_limit: self.pause_limit() })
-            }
+            Some(_) => (
+                self.harmed_resource().unwrap_or(0),
+                Purpose::Prevent { pause_limit: self.pause_limit() },
+            ),
             None => (0, Purpose::Unblock),
         };
         let ttl = self.original().plan.ttl;
@@ -127,25 +125,6 @@ impl Search {
             .chain(reads)
             .collect()
     }
-
-    fn harmed_resource(&self, harm: &RawFinding) -> usize {
-        let scenario = &self.original().scenario;
-        if let Some(name) = scenario.group.as_ref().and_then(|group| group.writes_to.as_ref()) {
-            return scenario
-                .resources
-                .iter()
-                .position(|resource| resource.name == *name)
-                .unwrap_or(0);
-        }
-        let resource = harm.request.and_then(|request| {
-            let program = &self.original().plan.clients.get(request.client.index())?.program;
-            program.iter().find_map(|op| match &op.kind {
-                OpKind::Write(write) if op.n == request.n => Some(write.to.index()),
-                _ => None,
-            })
-        });
-        resource.unwrap_or(0)
-    }
 }
 
 impl Task for Trial {
@@ -174,6 +153,7 @@ impl Task for Trial {
 
 impl Trial {
     fn new(id: &'static str, title: String, purpose: Purpose, search: Search) -> Self {
+        let search = search.until_first_harm();
         Self { id, title, purpose, search, readers: None, is_done: false, result: None }
     }
 

@@ -1,0 +1,69 @@
+//! Shows why a protected design needs each of its assumptions.
+
+use crate::explore::describe::Describer;
+use crate::explore::race::Races;
+use crate::explore::search::Search;
+use crate::explore::{Bounds, Budget, Clocks};
+use crate::guarantee::{Assumption, Breach};
+use crate::scenario::Scenario;
+use crate::time::HORIZON;
+
+/// An assumption of a protected design, and what happens if the assumption is false.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Assumed {
+    /// A stable identifier, such as `durable-fence`.
+    pub id: &'static str,
+    /// A lowercase clause that can follow "Assumes that".
+    pub sentence: String,
+    /// A schedule that breaks the assumption and damages the data, if the search found any.
+    pub counterexample: Option<Scenario>,
+    /// The counterexample in words.
+    pub consequence: Option<String>,
+}
+
+impl Bounds {
+    /// Returns whether the bounds include the faults that break an assumption.
+    pub(super) fn allows(&self, breach: Breach) -> bool {
+        match breach {
+            Breach::ServiceFault(_) => self.resets_tokens,
+            Breach::ClockDrift { allowance_ppm } => self.clocks.drift_ppm > allowance_ppm,
+            Breach::ClockStops => self.clocks.may_stop,
+            _ => false,
+        }
+    }
+}
+
+impl Search {
+    /// Returns the races that look for harm when only `assumption` is broken.
+    pub(super) fn breach(&self, assumption: &Assumption, budget: Budget) -> Races {
+        let mut bounds = Bounds { max_race_duration: HORIZON, ..self.bounds };
+        match assumption.breach {
+            Breach::ClockDrift { allowance_ppm } => {
+                bounds.clocks.drift_ppm = allowance_ppm + Clocks::BAD.drift_ppm;
+            }
+            Breach::ClockStops => bounds.clocks.may_stop = true,
+            _ => {}
+        }
+        Races::new(
+            self.original(),
+            &self.guarantee,
+            bounds,
+            vec![assumption.breach],
+            budget.races(),
+        )
+    }
+
+    /// Describes an assumption with the result of its [`Search::breach`], if that has started.
+    pub(super) fn assumed(&self, assumption: &Assumption, races: Option<&Races>) -> Assumed {
+        let example = races.and_then(|races| races.found.as_ref());
+        let original = &self.original().scenario;
+        Assumed {
+            id: assumption.id,
+            sentence: assumption.sentence.clone(),
+            counterexample: example.map(|example| example.scenario(self.harness_of(example))),
+            consequence: example.map(|example| {
+                Describer::new(original, self.harness_of(example)).counterexample(example)
+            }),
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! Decides whether a design blocks a client forever.
+//!
+//! The answer comes from a few fixed runs that give each client the best possible chance, so it
+//! depends on neither the scenario's timing nor the search budget.
+
+use crate::client::OpKind;
+use crate::explore::harness::{Harness, idle_timeout, takeover_time};
+use crate::explore::moves::Move;
+use crate::explore::runner::{Runner, Starved};
+use crate::explore::staging::with_lineup;
+use crate::id::ProcessId;
+use crate::property::ClientSet;
+use crate::protocol::Note;
+use crate::scenario::{Action, Scenario, Step};
+use crate::time::{Duration, Instant};
+use crate::trace::RecordKind;
+
+const MOMENT: Duration = Duration::from_millis(1);
+
+/// Clients that can never make progress.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Blocked {
+    pub(super) starved: Starved,
+    /// The client whose crash blocks them, or `None` if they are blocked regardless.
+    pub(super) after_crash_of: Option<ProcessId>,
+}
+
+/// Returns the clients that the design blocks, if there are any.
+pub(super) fn blocked(original: &Harness) -> Option<Blocked> {
+    if !original.strategy.checks_progress {
+        return None;
+    }
+    let everyone: Vec<_> =
+        (0..original.plan.clients.len()).map(|client| (client, Instant::ZERO)).collect();
+    let mut scenario = with_lineup(&original.scenario, &everyone);
+    scenario.service.clock.steps.clear();
+    scenario.service.nodes.iter_mut().for_each(|node| node.clock.steps.clear());
+    for client in &mut scenario.clients {
+        client.clock.steps.clear();
+        shorten(&mut client.steps);
+    }
+    let design = Harness::new(scenario).ok()?;
+    let by_crash = design.goals.lock.iter().find_map(|holder| blocked_by_crash(&design, holder));
+    by_crash.or_else(|| {
+        // A client may fence out the clients that come after it, so both orders must fail.
+        starved_in_turns(&design, design.plan.run_info.clients().rev())?;
+        let starved = starved_in_turns(&design, design.plan.run_info.clients())?;
+        Some(Blocked { starved, after_crash_of: None })
+    })
+}
+
+/// Removes nearly all work and waiting from a program.
+fn shorten(steps: &mut [Step]) {
+    for step in steps {
+        match &mut step.action {
+            Action::Work(_) | Action::Wait(_) | Action::WaitUntil(_) => {
+                step.action = Action::Work(MOMENT);
+            }
+            Action::Repeat { every, steps, .. } => {
+                *every = None;
+                shorten(steps);
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Crashes `holder` as soon as it has the lock, and checks whether a waiting client takes over.
+fn blocked_by_crash(design: &Harness, holder: ProcessId) -> Option<Blocked> {
+    let waits = |client: &ProcessId| {
+        let mut program = design.plan.clients[client.index()].program.iter();
+        program.any(|op| matches!(op.kind, OpKind::Acquire { give_up_after: None, .. }))
+    };
+    let others = design.plan.run_info.clients().filter(|client| *client != holder);
+    let successor = others.chain([holder]).find(waits)?;
+    let later = Instant::ZERO + takeover_time(&design.plan);
+    let lineup = [(holder.index(), Instant::ZERO), (successor.index(), later)];
+    let mut harness = patient_harness(design, with_lineup(&design.scenario, &lineup), later)?;
+    let (mut runner, process) = (Runner::default(), ProcessId(0));
+    let granted = runner.trace(&mut harness, &[]).into_iter().find(|record| {
+        record.process == process
+            && matches!(record.kind, RecordKind::Note { note: Note::BeliefStarted { .. }, .. })
+    })?;
+    let crash = Move::Crash { process, at: granted.at, restart_after: None };
+    let summary = runner.run(&mut harness, &[crash]);
+    let starved = Starved { lock: ClientSet::only(successor), ..Starved::default() };
+    (summary.starved.lock.contains(ProcessId(1)) && !summary.is_truncated)
+        .then_some(Blocked { starved, after_crash_of: Some(holder) })
+}
+
+/// Runs the clients one at a time, and returns those that still make no progress. Each client is
+/// stopped after its turn, because a leader would otherwise renew its lease forever.
+fn starved_in_turns(design: &Harness, order: impl Iterator<Item = ProcessId>) -> Option<Starved> {
+    let turn = takeover_time(&design.plan) + idle_timeout(&design.plan);
+    let (mut scenario, mut crashes, mut now) = (design.scenario.clone(), Vec::new(), Instant::ZERO);
+    for process in order {
+        scenario.clients[process.index()].starts = Some(now);
+        crashes.push(Move::Crash { process, at: now + turn, restart_after: None });
+        now += turn.times(2);
+    }
+    let summary = Runner::default().run(&mut patient_harness(design, scenario, now)?, &crashes);
+    (!summary.starved.clients().is_empty() && !summary.is_truncated).then_some(summary.starved)
+}
+
+/// Returns a harness that keeps running well past `last_start`.
+fn patient_harness(design: &Harness, scenario: Scenario, last_start: Instant) -> Option<Harness> {
+    let until = Some(last_start + idle_timeout(&design.plan).times(2));
+    Harness::new(Scenario { until, ..scenario }).ok()
+}

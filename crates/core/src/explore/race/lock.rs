@@ -1,0 +1,221 @@
+//! Races between two clients for one resource.
+
+use crate::explore::harness::{Harness, idle_timeout};
+use crate::explore::moves::{Move, Start};
+use crate::explore::race::{MOMENT, Race, Races};
+use crate::explore::staging::{with_lineup, without_faults};
+use crate::guarantee::{Access, Breach, Pattern};
+use crate::id::{ProcessId, StepId};
+use crate::lease::{FaultEffect, TokenReset};
+use crate::protocol::{MessageName, Note};
+use crate::scenario::{Scenario, step_names};
+use crate::time::{Duration, Instant};
+use crate::trace::{Record, RecordKind};
+
+/// The number of the rival's operations that an access is aimed at, besides the rival's last.
+const MAX_AIMS: usize = 3;
+const SECOND: Duration = Duration::from_seconds(1);
+
+/// An access as it happens in an undisturbed run.
+struct Target {
+    client: ProcessId,
+    step: StepId,
+    message: Option<MessageName>,
+    resource: ProcessId,
+    /// The time at which the client starts the access.
+    sent: Instant,
+    /// The time of the client's latest grant before the access.
+    granted: Option<Instant>,
+}
+
+impl Races {
+    /// Tries the race with several start times for the rival. Returns `None` if it ends early.
+    pub(super) fn race_holders(&mut self, Race { access, rival }: &Race) -> Option<()> {
+        let is_external = access.resource.index() < self.original.plan.resources.len();
+        if access.pattern == Pattern::Read || !is_external {
+            return None;
+        }
+        let design = self.design();
+        let Some(rival) = *rival else { return self.hold_back(design, access, access.client, &[]) };
+        let (holder, first) = ((access.client.index(), Instant::ZERO), ProcessId(0));
+        let mut alone = self.stage(with_lineup(&design, &[holder]))?;
+        let Target { sent, granted, .. } = self.locate(&mut alone, access, first, &[])?;
+        let expiry = idle_timeout(&self.original.plan);
+        // The rival waits for the lock, arrives after the lease has expired, or starts in step.
+        for starts in [next_second(sent), next_second(sent + expiry), Instant::ZERO] {
+            self.hold_back(with_lineup(&design, &[holder, (rival, starts)]), access, first, &[]);
+        }
+        // A reset counter issues a lower token only if the holder's token was not the first, so
+        // another instance takes the first token and crashes.
+        self.token_resets().first()?;
+        let crash =
+            Move::Crash { process: ProcessId(2), at: granted? + MOMENT, restart_after: None };
+        let second = (holder.0, next_second(granted? + expiry));
+        let third = (rival, next_second(sent + second.1.since(Instant::ZERO) + expiry.times(2)));
+        self.hold_back(with_lineup(&design, &[second, third, holder]), access, first, &[crash])
+    }
+
+    /// Returns the fault-free scenario, with the settings that the allowed breaches call for.
+    fn design(&self) -> Scenario {
+        let mut design = without_faults(&self.original.scenario);
+        for breach in &self.breaches {
+            if let Breach::KeysExpire(resource) = breach {
+                let retention = self.original.strategy.time_scale.unwrap_or(SECOND);
+                design.resources[resource.index()].retention.get_or_insert(retention);
+            }
+        }
+        if self.breaches.contains(&Breach::IdentityReused) {
+            for client in &mut design.clients {
+                client.identity.get_or_insert_with(|| client.name.to_string());
+            }
+        }
+        design
+    }
+
+    /// Returns the keywords of the token-resetting faults that the races may inject.
+    fn token_resets(&self) -> Vec<&'static str> {
+        let service = self.original.plan.coordinator.lock();
+        let faults = service.into_iter().flat_map(|service| service.system.faults());
+        let allowed = faults.filter(|fault| {
+            matches!(fault.token_reset, TokenReset::Ordinary)
+                || self.breaches.contains(&Breach::ServiceFault(fault.keyword))
+        });
+        allowed.map(|fault| fault.keyword).collect()
+    }
+
+    /// Finds the access in a run with only the moves in `setup`.
+    fn locate(
+        &mut self,
+        harness: &mut Harness,
+        access: &Access,
+        client: ProcessId,
+        setup: &[Move],
+    ) -> Option<Target> {
+        let mut granted = None;
+        for Record { at, process, kind, .. } in self.runner.trace(harness, setup) {
+            let RecordKind::Note { note, .. } = kind else { continue };
+            match note {
+                Note::Granted { client: holder, .. } if holder == client => granted = Some(at),
+                Note::StepStarted { step, .. } if (process, step) == (client, access.step) => {
+                    let message = access.message.map(|message| MessageName { client, ..message });
+                    let resource = harness.plan.run_info.resource(access.resource);
+                    return Some(Target { client, step, message, resource, sent: at, granted });
+                }
+                _ => {}
+            }
+        }
+        None
+    }
+
+    /// Holds back `client`'s access in every way, with and without a reset of the token counter.
+    fn hold_back(
+        &mut self,
+        scenario: Scenario,
+        access: &Access,
+        client: ProcessId,
+        setup: &[Move],
+    ) -> Option<()> {
+        let mut harness = self.stage(scenario)?;
+        let last_start = harness.plan.clients.iter().map(|client| client.starts_at).max()?;
+        let completion = harness.plan.until().since(Instant::ZERO);
+        let long = self.capped(completion.max(self.bounds.max_duration));
+        let target = self.locate(&mut harness, access, client, setup)?;
+        let mut resets = vec![None];
+        for fault in self.token_resets() {
+            let before_rival = (last_start > target.sent + MOMENT).then(|| last_start - MOMENT);
+            let times = [target.granted.map(|at| at + MOMENT), before_rival].into_iter().flatten();
+            resets.extend(times.map(|at| Some(service_fault(&harness, fault, at))));
+        }
+        for (ouster, hold) in holds(&harness, &target, long) {
+            for reset in &resets {
+                let faults: Vec<_> = setup.iter().copied().chain(*reset).chain(ouster).collect();
+                self.aim(&mut harness, &target, &faults, hold);
+            }
+        }
+        self.return_as_holder(&mut harness, &target, last_start, long)
+    }
+
+    /// Restarts the client after its rivals are done, so that the client holds the lock again when
+    /// its old write arrives. That defeats a check of the holder's identity.
+    fn return_as_holder(
+        &mut self,
+        harness: &mut Harness,
+        target: &Target,
+        last_start: Instant,
+        long: Duration,
+    ) -> Option<()> {
+        let at = target.sent + MOMENT;
+        target.granted?;
+        let crash = |process| match process == target.client {
+            true => Move::Crash { process, at, restart_after: Some(long) },
+            false => Move::Crash { process, at: (at + long).max(last_start), restart_after: None },
+        };
+        let faults: Vec<_> = harness.plan.run_info.clients().map(crash).collect();
+        let hold = Move::Delay { message: target.message?, by: self.capped(long.times(3)) };
+        self.aim(harness, target, &faults, hold);
+        Some(())
+    }
+
+    /// Shortens `hold` so that the access lands just after each event that it could conflict with.
+    fn aim(&mut self, harness: &mut Harness, target: &Target, faults: &[Move], hold: Move) {
+        if self.should_stop() {
+            return;
+        }
+        let longest = [faults, &[hold]].concat();
+        let arrival = target.sent + harness.one_way(target.client, target.resource);
+        let window = arrival..arrival + hold.duration().unwrap_or_default();
+        let is_conflict = |record: &Record| match record.kind {
+            RecordKind::Note { note: Note::Decided(_), .. } => record.process == target.resource,
+            RecordKind::Note { note: Note::Granted { client, .. }, .. } => client == target.client,
+            _ => false,
+        };
+        let conflicts = self.runner.trace(harness, &longest).into_iter().filter(is_conflict);
+        let mut times: Vec<_> =
+            conflicts.map(|record| record.at).filter(|at| window.contains(at)).collect();
+        if times.len() > MAX_AIMS {
+            times.drain(MAX_AIMS..times.len() - 1);
+        }
+        for at in times {
+            let until = |at: Instant| hold.with_duration(at.since(arrival).micros() + 1);
+            self.attempt(harness, &[faults, &[until(at)]].concat());
+            if self.may_restart(harness, target.resource) {
+                let restart = Move::Forget { resource: target.resource, at: at + MOMENT };
+                self.attempt(harness, &[faults, &[until(at + MOMENT), restart]].concat());
+            }
+        }
+        self.attempt(harness, &longest);
+    }
+}
+
+/// Returns the ways to hold an access back for `long`, simplest first. A delayed message does not
+/// stop its sender from renewing, so some ways include a move that costs the sender its lease.
+fn holds(harness: &Harness, target: &Target, long: Duration) -> Vec<(Option<Move>, Move)> {
+    let Target { client: process, sent, .. } = *target;
+    let names = step_names(&harness.scenario.clients[process.index()]);
+    let previous = names[..target.step.index()].iter().rposition(Option::is_some);
+    let pause = |start| Move::Pause { process, start, duration: long };
+    let before = previous.map(|step| (None, pause(Start::After(StepId(step as u16)))));
+    let mut holds = Vec::from_iter(before);
+    let Some(message) = target.message else { return holds };
+    let delay = Move::Delay { message, by: long };
+    let crash = Move::Crash { process, at: sent + MOMENT, restart_after: None };
+    holds.extend([(None, delay), (Some(crash), delay)]);
+    holds.push((None, Move::Duplicate { message, after: long }));
+    if let Some(service) = harness.plan.coordinator.lock().filter(|_| harness.plan.ttl.is_none()) {
+        let faults = service.system.faults();
+        let ends_lease =
+            faults.filter(|fault| fault.effect == FaultEffect::Notify && !fault.resets_tokens());
+        holds.extend(
+            ends_lease.map(|fault| (Some(service_fault(harness, fault.keyword, sent)), delay)),
+        );
+    }
+    holds
+}
+
+fn service_fault(harness: &Harness, fault: &'static str, at: Instant) -> Move {
+    Move::Service { fault, node: harness.plan.run_info.service(), at, duration: None, by: None }
+}
+
+fn next_second(at: Instant) -> Instant {
+    Instant::from_micros((at.micros() + 1).next_multiple_of(SECOND.micros()))
+}

@@ -1,0 +1,157 @@
+//! The guided search, which stages a race around each access that the analysis reports.
+//!
+//! A race holds one access back and runs a rival in the gap. A first run shows when the rival acts,
+//! and the following runs aim the access at those instants. A race therefore takes dozens of runs,
+//! where a blind search for the same combination of faults would take millions.
+
+mod lock;
+mod raft;
+
+use crate::client::OpKind;
+use crate::explore::counterexample::Counterexample;
+use crate::explore::harness::Harness;
+use crate::explore::moves::Move;
+use crate::explore::runner::Runner;
+use crate::explore::search::Baseline;
+use crate::explore::staging::without_faults;
+use crate::explore::{Bounds, Task};
+use crate::guarantee::{Access, Breach, Guarantee};
+use crate::id::{ProcessId, ResourceId};
+use crate::scenario::Scenario;
+use crate::time::Duration;
+
+/// The maximum number of accesses that races are staged around.
+const MAX_TARGETS: usize = 32;
+/// The maximum number of other clients that race against one access.
+const MAX_RIVALS: usize = 2;
+/// The time between an event and a fault that must come just before or after that event.
+const MOMENT: Duration = Duration::from_millis(1);
+
+/// A resumable series of races, which ends at the first harm.
+#[derive(Debug)]
+pub(super) struct Races {
+    original: Harness,
+    bounds: Bounds,
+    /// The assumptions that the races may break.
+    breaches: Vec<Breach>,
+    /// The remaining races, in reverse order.
+    pending: Vec<Race>,
+    runner: Runner,
+    max_records: u64,
+    schedules: u64,
+    pub(super) found: Option<Counterexample>,
+}
+
+#[derive(Clone, Debug)]
+struct Race {
+    access: Access,
+    /// The index of the only other client that runs, or `None` to keep the scenario's clients and
+    /// start times. The index of the access's own client stands for a second instance.
+    rival: Option<usize>,
+}
+
+impl Races {
+    pub(super) fn new(
+        original: &Harness,
+        guarantee: &Guarantee,
+        bounds: Bounds,
+        breaches: Vec<Breach>,
+        max_records: u64,
+    ) -> Self {
+        let mut pending = Vec::new();
+        for access in targets(guarantee) {
+            let own = access.client.index();
+            let writes = |client: &usize| {
+                original.plan.clients[*client].program.iter().any(
+                    |op| matches!(&op.kind, OpKind::Write(write) if write.store == access.resource),
+                )
+            };
+            let others = (0..original.plan.clients.len()).filter(|client| *client != own);
+            let rivals = others.filter(writes).take(MAX_RIVALS).chain(Some(own).filter(writes));
+            let rivals = [None].into_iter().chain(rivals.map(Some));
+            pending.extend(rivals.map(|rival| Race { access: access.clone(), rival }));
+        }
+        pending.reverse();
+        let runner = Runner::new(guarantee, &breaches);
+        let original = original.clone();
+        Self { original, bounds, breaches, pending, runner, max_records, schedules: 0, found: None }
+    }
+
+    /// Returns whether the budget ran out before every race was tried.
+    pub(super) fn is_cut_short(&self) -> bool {
+        self.found.is_none() && self.should_stop()
+    }
+
+    fn should_stop(&self) -> bool {
+        self.found.is_some() || self.runner.record_count >= self.max_records
+    }
+
+    /// Compiles a staged scenario, unless the search is over or the scenario exceeds a limit.
+    fn stage(&self, scenario: Scenario) -> Option<Harness> {
+        if self.should_stop() { None } else { Harness::new(scenario).ok() }
+    }
+
+    /// Shortens a pause or delay to the limit that the user set, if any.
+    fn capped(&self, duration: Duration) -> Duration {
+        self.bounds.max_race_duration.min(duration)
+    }
+
+    /// Returns whether the races may make `resource` forget its fence.
+    fn may_restart(&self, harness: &Harness, resource: ProcessId) -> bool {
+        let index = harness.plan.run_info.resource_index(resource);
+        self.breaches.contains(&Breach::ResourceRestart(ResourceId(index as u8)))
+    }
+
+    /// Runs a schedule, and keeps a simplified copy if the schedule does harm.
+    fn attempt(&mut self, harness: &mut Harness, moves: &[Move]) {
+        let is_too_long = |mv: &Move| mv.duration() > Some(self.bounds.max_race_duration);
+        if self.should_stop() || moves.iter().any(is_too_long) {
+            return;
+        }
+        self.schedules += 1;
+        let Some(harm) = self.runner.run(harness, moves).harm else { return };
+        let is_staged = harness.scenario != without_faults(&self.original.scenario);
+        let mut example = Counterexample::new(Baseline::FaultFree, moves, harm);
+        example.drop_needless_moves(&mut self.runner, harness);
+        example.shrink(&mut self.runner, harness);
+        example.staged = is_staged.then(|| Box::new(harness.clone()));
+        self.found = Some(example);
+    }
+}
+
+impl Task for Races {
+    fn step(&mut self, records: u64) {
+        let end = self.runner.record_count.saturating_add(records);
+        while !self.should_stop()
+            && self.runner.record_count < end
+            && let Some(race) = self.pending.pop()
+        {
+            self.race_replicas(&race);
+            self.race_holders(&race);
+        }
+    }
+
+    fn is_done(&self) -> bool {
+        self.pending.is_empty() || self.should_stop()
+    }
+
+    fn schedules(&self) -> u64 {
+        self.schedules
+    }
+}
+
+/// Returns the accesses to race against, with the uncovered accesses first. Of a client's similar
+/// accesses, only the first and the last are used.
+fn targets(guarantee: &Guarantee) -> Vec<&Access> {
+    let class = |access: &Access| (access.client, access.resource, access.pattern, access.cover);
+    let gaps = guarantee.accesses.iter().filter(|access| access.cover.is_err());
+    let mut targets: Vec<&Access> = Vec::new();
+    for first in gaps.chain(&guarantee.accesses) {
+        if targets.len() < MAX_TARGETS && targets.iter().all(|known| class(known) != class(first)) {
+            let last = guarantee.accesses.iter().rfind(|other| class(other) == class(first));
+            targets.push(first);
+            targets.extend(last.filter(|last| last.step != first.step));
+        }
+    }
+    targets
+}

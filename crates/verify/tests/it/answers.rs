@@ -1,0 +1,114 @@
+//! Tests that the answer describes the design rather than one timeline.
+
+use leaseline::explore::{Answer, Budget, Conclusion, Explorer, Options};
+use leaseline::property::{FindingId, Report, Verdict};
+use leaseline::scenario::{Document, Scenario, gallery, gallery_entry, print};
+use leaseline::time::Instant;
+
+use leaseline_verify::files;
+
+fn design(name: &str) -> Scenario {
+    let text = files::read(&format!("crates/verify/tests/it/answers/{name}.json"));
+    Document::parse(&text).expect("a valid scenario").scenario
+}
+
+/// Explores on a fraction of the default budget, which is enough for the races.
+fn explore(scenario: &Scenario) -> Conclusion {
+    let budget = Budget::QUICK.divided_by(20);
+    let options = Options { moves: 1, remedies: false, budget, ..Options::default() };
+    scenario.explore(options).expect("a valid scenario")
+}
+
+/// Runs a counterexample as if a user had opened it from a file.
+fn replay(counterexample: &Scenario) -> Report {
+    let document = Document::from_value(print(counterexample)).expect("a valid scenario");
+    document.scenario.run().expect("a valid scenario").report
+}
+
+fn has_finding(report: &Report, id: FindingId) -> bool {
+    report.findings.iter().any(|finding| finding.id == id)
+}
+
+#[test]
+fn a_harmless_timeline_does_not_hide_a_gap() {
+    for (name, harm) in [
+        ("unfenced-cron-job", FindingId::StaleWriteAccepted),
+        ("late-second-client", FindingId::StaleWriteAccepted),
+        ("unfenced-redlock", FindingId::StaleWriteAccepted),
+        ("unfenced-advisory-lock", FindingId::StaleWriteAccepted),
+        ("redis-counter", FindingId::StaleWriteAccepted),
+        ("keys-on-a-register", FindingId::StaleWriteAccepted),
+        ("single-client-update", FindingId::LostUpdate),
+        ("update-with-unfenced-read", FindingId::LostUpdate),
+        ("late-update-with-unfenced-read", FindingId::LostUpdate),
+        ("lease-without-clock", FindingId::StaleRead),
+    ] {
+        let Conclusion { answer, sentence, counterexample, .. } = explore(&design(name));
+        assert_eq!(answer, Answer::Lucky, "{name}: {sentence}");
+        assert!(has_finding(&replay(&counterexample.unwrap()), harm), "{name}: {sentence}");
+    }
+}
+
+#[test]
+fn unguarded_writes_are_not_protected_even_if_no_harm_is_found() {
+    assert_eq!(explore(&design("no-lock")).answer, Answer::NotKnown);
+}
+
+#[test]
+fn a_write_that_is_always_swallowed_is_blocked() {
+    assert_eq!(explore(&design("one-key-for-two-values")).answer, Answer::Blocked);
+}
+
+#[test]
+fn the_search_moves_a_read_earlier_to_expose_a_fast_clock() {
+    let json = gallery_entry("fast-follower-clock").unwrap().json;
+    let mut scenario = Document::parse(json).unwrap().scenario;
+    scenario.group.as_mut().unwrap().without.clear();
+    let reader = scenario.clients.iter_mut().find(|client| client.name == "reader").unwrap();
+    reader.starts = Some(Instant::from_micros(1_300_000));
+    let conclusion = explore(&scenario);
+    assert_eq!(conclusion.answer, Answer::Lucky, "{}", conclusion.sentence);
+    assert!(has_finding(&replay(&conclusion.counterexample.unwrap()), FindingId::StaleRead));
+}
+
+#[test]
+fn each_assumption_has_a_counterexample() {
+    let mut leader_lease = design("lease-without-clock");
+    leader_lease.group.as_mut().unwrap().reads = Some(leaseline::protocol::ReadMode::Lease);
+    let api = Document::parse(gallery_entry("external-api").unwrap().json).unwrap();
+    for (scenario, id) in [
+        (design("database-counter"), "failover"),
+        (design("two-writes-by-one-holder"), "own-writes-in-order"),
+        (api.variant("idempotent").unwrap().scenario, "keys-kept"),
+        (leader_lease, "bounded-drift"),
+    ] {
+        let Conclusion { answer, assumes, .. } = explore(&scenario);
+        assert_eq!(answer, Answer::Protected, "{id}");
+        assert!(assumes.iter().any(|assumed| assumed.id == id), "{id}");
+        for assumed in assumes {
+            let report = replay(&assumed.counterexample.expect(assumed.id));
+            let shows_why = match assumed.id {
+                "own-writes-in-order" => has_finding(&report, FindingId::OwnWritesReordered),
+                _ => report.verdict == Verdict::Violated,
+            };
+            assert!(shows_why, "{}: {:?}", assumed.id, assumed.consequence);
+        }
+    }
+}
+
+#[test]
+fn every_gallery_design_has_a_known_answer() {
+    let mut unknown = Vec::new();
+    for entry in gallery() {
+        let document = Document::parse(entry.json).unwrap();
+        let variants = document.variants.iter().map(|variant| (&*variant.name, &variant.scenario));
+        for (variant, scenario) in variants.chain([("", &document.scenario)]) {
+            let mut explorer = Explorer::new(scenario, Options::default()).unwrap();
+            while explorer.conclusion().answer == Answer::NotKnown && explorer.step(10_000) {}
+            if explorer.conclusion().answer == Answer::NotKnown {
+                unknown.push(format!("{} {variant}", entry.name));
+            }
+        }
+    }
+    assert_eq!(unknown, [""; 0]);
+}
