@@ -61,6 +61,8 @@ struct Generator<'a> {
     clients: &'static [&'static str],
     nodes: &'static [&'static str],
     resources: &'static [&'static str],
+    /// The resource that holds a number, if any.
+    numeric: Option<&'static str>,
 }
 
 impl<'a> Generator<'a> {
@@ -74,6 +76,7 @@ impl<'a> Generator<'a> {
         }
         g.clients = &CLIENTS[..=g.below(4)];
         g.resources = if g.one_in(8) { &[] } else { &RESOURCES[..=g.below(3)] };
+        g.numeric = g.maybe_pick(g.resources);
         g
     }
 
@@ -229,10 +232,13 @@ impl<'a> Generator<'a> {
     }
 
     fn resource(&mut self, name: &str) -> Value {
+        let is_numeric = self.numeric == Some(name);
         json!({
             "name": name,
             "check": self.maybe(Self::checks),
-            "kind": self.maybe_keyword::<resource::Kind>(),
+            "kind": self.maybe_keyword::<resource::Kind>().filter(|_| !is_numeric),
+            "initial": is_numeric.then_some(100),
+            "unit": self.maybe_pick(&["$", "seats"]).filter(|_| is_numeric),
             "highest_token": self.maybe(|g| g.below(50)),
             "retention": self.maybe(Self::positive_duration),
             "fence_on": self.maybe_pick(&["writes", "reads-and-writes"]),
@@ -316,6 +322,9 @@ impl<'a> Generator<'a> {
     }
 
     fn write(&mut self) -> Value {
+        if self.numeric.is_some() && self.one_in(2) {
+            return json!({ "add": self.pick(&[50, 20, -7]), "to": self.numeric });
+        }
         if !self.one_in(2) {
             return json!(self.pick(&STRINGS));
         }
@@ -376,6 +385,9 @@ impl<'a> Generator<'a> {
             5 => {
                 let slow = json!({ "between": [from, to], "one_way": self.duration() });
                 json!({ "at": at, "for": duration, "slow": slow })
+            }
+            6 if let Some(resource) = self.maybe_pick(self.resources) => {
+                json!({ "at": at, "forget_fence": { "resource": resource } })
             }
             6 => {
                 let restart = duration.filter(|_| !self.is_group || !self.clients.contains(&from));

@@ -21,6 +21,6 @@ pub use explain::LeaderChange;
 pub(crate) use monitors::ClientSet;
 pub use monitors::{Monitors, RawFinding, is_linearizable};
 pub use report::{
-    ChainLink, Finding, FindingId, Metric, Metrics, Overlap, Report, ReportHeader, Severity,
+    ChainLink, Finding, FindingId, Harm, Metric, Metrics, Overlap, Report, ReportHeader, Severity,
     Verdict,
 };

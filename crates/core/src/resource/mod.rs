@@ -33,6 +33,11 @@ pub struct Numeric {
 }
 
 impl Numeric {
+    /// Parses a written value as a 32-bit integer, with or without the unit.
+    pub(crate) fn parse(&self, value: &str) -> Option<i64> {
+        value.replacen(&self.unit, "", 1).trim().parse::<i32>().ok().map(i64::from)
+    }
+
     /// Formats an amount. A currency sign precedes the digits (`-$20`), and any other unit follows
     /// them (`20 seats`).
     pub fn format(&self, amount: i64) -> String {

@@ -12,8 +12,9 @@ impl Scenario {
     /// other resource is a log, except in two cases that describe effects:
     ///
     /// - The resource is `external` and declares no kind.
-    /// - Every writer writes the same values, and either every write has an idempotency key or the
-    ///   resource is `external`. Files that predate the `effects` kind describe a job this way.
+    /// - The writers share one job, meaning that one of them writes all the values, and either every
+    ///   write has an idempotency key or the resource is `external`. Files that predate the
+    ///   `effects` kind describe a billing job this way.
     ///
     /// Neither case applies if a program repeats a value, because the value then names no effect.
     ///
@@ -42,7 +43,8 @@ impl Scenario {
             }
         }
         let is_external = resource.check.as_ref().is_some_and(|all| all.contains(Check::External));
-        let is_one_job = jobs.len() == 1 && (has_keys || is_external);
+        let all_values: BTreeSet<_> = jobs.iter().flatten().copied().collect();
+        let is_one_job = jobs.contains(&all_values) && (has_keys || is_external);
         let has_effects = is_one_job || is_external && resource.kind.is_none();
         if has_effects && !repeats_value { Kind::Effects } else { Kind::Log }
     }

@@ -232,6 +232,16 @@ impl RunInfo {
         self.kinds[self.resource_index(resource)] == Kind::Register
     }
 
+    /// Returns whether each write to a resource is an effect that must happen at most once.
+    pub fn has_effects(&self, resource: ProcessId) -> bool {
+        self.kinds[self.resource_index(resource)] == Kind::Effects
+    }
+
+    /// Returns the amount that a client's `n`th write adds, or `None` if that write has no `add`.
+    pub fn addition(&self, client: ProcessId, n: u16) -> Option<i64> {
+        self.additions.get(&(client, n)).copied()
+    }
+
     /// Returns the settings of a register that holds a number, or `None` for any other resource.
     pub fn numeric(&self, resource: ProcessId) -> Option<&Numeric> {
         self.numeric.get(&resource)

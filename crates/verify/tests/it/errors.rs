@@ -404,7 +404,7 @@ fn faults() {
         (
             "/faults/0",
             json!({ "at": "1s" }),
-            "faults[0]: must have \"delay\", \"drop\", \"duplicate\", \"partition\", \"slow\", \"crash\" or \"service\"",
+            "faults[0]: must have \"delay\", \"drop\", \"duplicate\", \"partition\", \"slow\", \"crash\", \"forget_fence\" or \"service\"",
         ),
         (
             "/faults/0",

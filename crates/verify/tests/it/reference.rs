@@ -149,7 +149,17 @@ impl<'a> Checker<'a> {
             let accepted = decision.outcome == Outcome::Accepted;
             let rejected = decision.outcome == Outcome::Rejected;
             let current = decision.grant.map(|grant| self.is_current(grant, record.at));
-            let is_earlier = |earlier: &&Record| earlier.number < record.number;
+            let is_addition = self.run_info.addition(decision.client, decision.request.n).is_some();
+            let loses_update = accepted
+                && !self.is_copy(record.process, decision)
+                && self
+                    .unseen_writes(record.process, decision)
+                    .iter()
+                    .any(|d| is_addition || d.client != decision.client);
+            let needs_lock = || {
+                !self.is_new_effect(record, decision)
+                    && (decision.computed_from.is_none() || loses_update)
+            };
             if self.is_stale(record, decision) {
                 metrics.stale_writes_accepted += u32::from(accepted);
                 metrics.stale_writes_rejected += u32::from(rejected);
@@ -157,15 +167,10 @@ impl<'a> Checker<'a> {
             let other_holder_count =
                 self.clients(|c| c != decision.client && self.holds(c, record.at)).count();
             let without_lock = accepted && decision.lock_denied && other_holder_count > 0;
-            metrics.writes_without_lock += u32::from(without_lock);
+            metrics.writes_without_lock += u32::from(without_lock && needs_lock());
             metrics.late_writes_accepted += u32::from(accepted && current == Some(false));
             metrics.rightful_writes_refused += u32::from(rejected && current == Some(true));
-            if let Some(read_version) = decision.computed_from.filter(|_| accepted) {
-                let missed_writes = self.accepted_records(record.process, |d| {
-                    d.is_write && d.client != decision.client && d.version > read_version
-                });
-                metrics.lost_updates += u32::from(missed_writes.filter(is_earlier).count() > 0);
-            }
+            metrics.lost_updates += u32::from(loses_update);
             let is_duplicate = accepted && self.is_duplicate(record, decision);
             metrics.duplicate_effects += u32::from(is_duplicate);
         }
@@ -174,23 +179,44 @@ impl<'a> Checker<'a> {
         metrics
     }
 
-    /// Returns whether a write repeats an earlier accepted write with the same idempotency key.
+    /// Returns whether a write is a copy of the last write that its resource accepted before it.
+    fn is_copy(&self, resource: ProcessId, write: &Decision) -> bool {
+        let identity = |d: &Decision| (d.client, d.request.n, d.computed_from);
+        let is_original = |d: &Decision| {
+            d.is_write && d.version + 1 == write.version && identity(d) == identity(write)
+        };
+        self.accepted_records(resource, is_original).next().is_some()
+    }
+
+    /// Returns the accepted writes between a write's read and the write itself, without copies.
+    fn unseen_writes(&self, resource: ProcessId, write: &Decision) -> Vec<Decision> {
+        let versions = write.computed_from.map_or(0..0, |read| read + 1..write.version);
+        let unseen = self.decisions().filter(|(record, d)| {
+            let is_applied =
+                record.process == resource && d.is_write && d.outcome == Outcome::Accepted;
+            is_applied && versions.contains(&d.version) && !self.is_copy(resource, d)
+        });
+        unseen.map(|(_, decision)| *decision).collect()
+    }
+
+    fn is_new_effect(&self, record: &Record, decision: &Decision) -> bool {
+        self.run_info.has_effects(record.process) && !self.is_duplicate(record, decision)
+    }
+
+    /// Returns whether a write repeats an effect.
     ///
-    /// An external call without a key is a duplicate if the same request was already accepted, or
-    /// if another client has written the same value and this client has not.
+    /// A log entry with a key, or in an external log, is a duplicate if the same request or the same
+    /// key and value were already accepted, or if only other clients have written its value.
     fn is_duplicate(&self, record: &Record, decision: &Decision) -> bool {
         let has_earlier_write = |predicate: &dyn Fn(&Decision) -> bool| {
             let mut writes = self.accepted_records(record.process, |d| d.is_write && predicate(d));
             writes.any(|earlier| earlier.number < record.number)
         };
-        if decision.key.is_some() {
-            return has_earlier_write(&|d| d.key == decision.key);
-        }
-        let index = self.run_info.resource_index(record.process);
-        if !self.run_info.has_check(record.process, Check::External)
-            || self.run_info.kinds[index] == Kind::Register
-        {
-            return false;
+        let is_external = self.run_info.has_check(record.process, Check::External);
+        match self.run_info.kinds[self.run_info.resource_index(record.process)] {
+            Kind::Effects => return has_earlier_write(&|d| d.value == decision.value),
+            Kind::Log if is_external || decision.key.is_some() => {}
+            Kind::Log | Kind::Register => return false,
         }
         let is_same_client = |d: &Decision| d.client == decision.client;
         let is_same_value = |d: &Decision| d.value == decision.value;
@@ -198,24 +224,27 @@ impl<'a> Checker<'a> {
             && has_earlier_write(&|d| is_same_value(d) && !is_same_client(d))
             && !has_earlier_write(&|d| is_same_value(d) && is_same_client(d));
         repeats_other_client
+            || has_earlier_write(&|d| is_same_value(d) && d.key.is_some() && d.key == decision.key)
             || has_earlier_write(&|d| is_same_client(d) && d.request.n == decision.request.n)
     }
 
     /// Returns whether the resource had already accepted a write under a later grant. If the
     /// operation was not accepted, a read that raised the fence also counts.
     ///
-    /// An accepted operation is not stale if it is a read, passed an idempotency key check, or was
+    /// An accepted operation is not stale if it is a read, is a new effect, or was
     /// computed from a read that saw the later grant's writes.
     fn is_stale(&self, record: &Record, decision: &Decision) -> bool {
         let Some(grant) = decision.grant else { return false };
         let is_accepted = decision.outcome == Outcome::Accepted;
-        let checks_key = decision.key.is_some() && self.run_info.checks_keys(record.process);
-        if is_accepted && (checks_key || !decision.is_write) {
+        if is_accepted && (!decision.is_write || self.is_new_effect(record, decision)) {
             return false;
         }
+        let first_unseen = self.unseen_writes(record.process, decision).first().map(|d| d.version);
         let mut superseding_records = self.accepted_records(record.process, |d| {
             let raised_fence = d.highest_after > d.highest_before;
-            let is_unseen = !is_accepted || decision.computed_from.is_none_or(|v| d.version > v);
+            let is_unseen = !is_accepted
+                || decision.computed_from.is_none()
+                || first_unseen.is_some_and(|first| d.version >= first);
             let supersedes = d.is_write && is_unseen || raised_fence && !is_accepted;
             d.grant.is_some_and(|g| g > grant) && supersedes
         });

@@ -178,16 +178,14 @@ impl<'a> Facts<'a> {
     /// Explains why a late write is not stale, or returns `None` if it is stale.
     pub(crate) fn not_stale_reason(&self, write: &Operation) -> Option<&'static str> {
         let later = self.superseding_operation(write).is_some_and(|later| later.is_write);
-        let is_idempotent =
-            self.run_info.checks_keys(write.resource) && self.key_of(write.record).is_some();
         match (write.stale, later) {
             (true, _) => None,
             (false, false) if write.grant.is_none() => {
                 Some("no later leader had written there yet")
             }
             (false, false) => Some("no later holder had written there yet"),
-            (false, true) if is_idempotent => {
-                Some("its idempotency key makes the order irrelevant")
+            (false, true) if self.run_info.has_effects(write.resource) => {
+                Some("that effect had not happened yet")
             }
             (false, true) => Some("it builds on what the later holder had written"),
         }

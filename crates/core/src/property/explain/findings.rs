@@ -25,7 +25,7 @@ impl Facts<'_> {
 
 impl FindingFormatter<'_> {
     /// Returns " at 12.0 s", or an empty string if times are omitted.
-    fn at(&self, at: Instant) -> String {
+    pub(super) fn at(&self, at: Instant) -> String {
         if self.with_times { format!(" at {}", self.facts.time(at)) } else { String::new() }
     }
 
@@ -183,6 +183,9 @@ impl FindingFormatter<'_> {
         let facts = &self.facts;
         let client = facts.name(write.client);
         let reason = match facts.last_read(write) {
+            _ if other.is_some_and(|other| other.client == write.client) => {
+                "it was computed from an older value".to_owned()
+            }
             Some(read) => {
                 let other_name = other.map_or("another client", |other| facts.name(other.client));
                 format!(
@@ -199,7 +202,7 @@ impl FindingFormatter<'_> {
 
     fn duplicate_effect(&self, write: &Operation, first: Option<&Operation>) -> String {
         let facts = &self.facts;
-        let effect = describe::quoted(facts.key_of(write.record).unwrap_or(&write.value));
+        let effect = describe::quoted(&write.value);
         let client_and_time =
             |op: &Operation| format!("{}{}", facts.name(op.client), self.at(op.decided_at));
         let first = first.map_or("another client".to_owned(), client_and_time);

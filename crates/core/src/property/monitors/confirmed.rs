@@ -4,7 +4,7 @@
 use crate::copy::clone_in_place;
 use crate::id::{ProcessId, RecordId, ResourceId};
 use crate::kernel::Label;
-use crate::property::monitors::resources::AcceptedWrite;
+use crate::property::monitors::updates::AcceptedWrite;
 use crate::protocol::{Decision, MessageName};
 
 #[derive(Debug, Default)]

@@ -12,7 +12,7 @@ pub(crate) struct Effects {
     key_count: usize,
     value_count: usize,
     client_count: usize,
-    resources: Vec<ResourceKind>,
+    resources: Vec<Target>,
     /// The last accepted write, indexed by resource and idempotency key.
     by_key: Vec<Option<KeyedWrite>>,
     /// The last accepted write and all writers, indexed by resource and value.
@@ -35,9 +35,8 @@ clone_in_place!(Effects {
 });
 
 #[derive(Clone, Copy, Debug)]
-struct ResourceKind {
-    /// Whether every write is a separate effect. Writes to a register are idempotent.
-    keeps_all: bool,
+struct Target {
+    kind: Kind,
     is_external: bool,
 }
 
@@ -54,8 +53,8 @@ impl Effects {
         self.empty_value = empty.map(|index| ValueId(index as u16));
         self.resources.clear();
         let kinds = run_info.resources().zip(&run_info.kinds);
-        self.resources.extend(kinds.map(|(resource, kind)| ResourceKind {
-            keeps_all: *kind != Kind::Register,
+        self.resources.extend(kinds.map(|(resource, kind)| Target {
+            kind: *kind,
             is_external: run_info.has_check(resource, Check::External),
         }));
         self.by_key.clear();
@@ -81,18 +80,24 @@ impl Effects {
         if decision.outcome != Outcome::Accepted {
             return None;
         }
-        let kind = self.resources[resource.index()];
-        let earlier = match decision.key {
-            Some(_) => same_key.map(|first| first.record),
-            None => self.same_effect(resource, decision).filter(|_| kind.keeps_all),
+        let Target { kind, is_external } = self.resources[resource.index()];
+        let earlier = match kind {
+            // Writing the same value to a register again changes nothing.
+            Kind::Register => None,
+            Kind::Effects => self.by_value[self.value_index(resource, decision.value)].0,
+            Kind::Log => {
+                let same_entry = same_key.filter(|first| first.value == decision.value);
+                same_entry.map(|first| first.record).or(self.same_effect(resource, decision))
+            }
         };
         self.record_write(record, resource, decision);
-        let is_harm = decision.key.is_some() || kind.is_external;
+        // A log entry is also an effect if it has an idempotency key or goes to an external system.
+        let is_harm = kind == Kind::Effects || decision.key.is_some() || is_external;
         let id = if is_harm { FindingId::DuplicateEffect } else { FindingId::RepeatedWrite };
         earlier.map(|earlier| (id, earlier))
     }
 
-    /// Returns the earlier write that a keyless write duplicates: one from the same step (a retry,
+    /// Returns the earlier write that a log entry duplicates: one from the same step (a retry,
     /// redelivery or restart), or one with the same value from another client. If a client repeats
     /// its own value in a different step, that is assumed to be intentional.
     fn same_effect(&self, resource: ResourceId, decision: &Decision) -> Option<RecordId> {

@@ -17,6 +17,7 @@ mod register;
 mod resources;
 #[cfg(test)]
 mod tests;
+mod updates;
 
 use crate::copy::clone_in_place;
 use crate::id::{GrantId, RecordId};

@@ -1,10 +1,11 @@
-//! Detects stale reads of a Raft group's register: reads that miss a write that some client had
-//! observed before the read was sent.
+//! Detects lost updates and stale reads in a Raft group's register. A read is stale if it misses a
+//! write that some client had observed before the read was sent.
 
 use crate::copy::clone_in_place;
-use crate::id::RecordId;
+use crate::id::{ProcessId, RecordId};
+use crate::property::monitors::updates::{AcceptedWrite, Update, Updates};
 use crate::property::{ClientSet, FindingId, RawFinding};
-use crate::protocol::{MessageName, Note, Payload, RequestKind};
+use crate::protocol::{Command, MessageName, Note, Payload, RaftNote, RequestKind};
 use crate::trace::{Record, RecordKind, RunInfo};
 
 /// A version of the register, and the delivery that first revealed it to a client.
@@ -18,9 +19,20 @@ pub(super) struct Register {
     clients: Vec<Client>,
     /// Each response that a replica sent, with the version in it.
     responses: Vec<(RecordId, u32)>,
+    /// The writes sent so far that depend on a read.
+    dependent_writes: Vec<Update>,
+    updates: Updates,
 }
 
-clone_in_place!(Register { node_count, writes_externally, newest, clients, responses });
+clone_in_place!(Register {
+    node_count,
+    writes_externally,
+    newest,
+    clients,
+    responses,
+    dependent_writes,
+    updates
+});
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Client {
@@ -29,6 +41,8 @@ struct Client {
     /// The current read's sequence number, and the newest version that any client had observed
     /// when the read was first sent.
     read: Option<(u16, Observation)>,
+    /// The number of the last write that the group applied.
+    last_applied: u16,
 }
 
 impl Register {
@@ -38,6 +52,30 @@ impl Register {
         self.clients.clear();
         self.clients.resize(run_info.client_count, Client::default());
         self.responses.clear();
+        self.dependent_writes.clear();
+        self.updates = Updates::default();
+    }
+
+    /// Tracks a write that a replica applied at log index `version`, and reports a lost update.
+    fn on_applied(
+        &mut self,
+        record: &Record,
+        version: u32,
+        client: ProcessId,
+        n: u16,
+    ) -> Option<RawFinding> {
+        // Every replica reports every entry, including the outdated retries that it ignores.
+        let state = self.clients.get_mut(client.index()).filter(|state| n > state.last_applied)?;
+        state.last_applied = n;
+        let sent = self.dependent_writes.iter().rfind(|sent| (sent.client, sent.n) == (client, n));
+        let update = sent.copied().unwrap_or(Update { client, n, base: None });
+        let write = AcceptedWrite { record: record.number, version };
+        let lost = self.updates.apply(update, false, write)?;
+        Some(RawFinding {
+            request: Some(MessageName::new(client, RequestKind::Write, n)),
+            records: [Some(lost), Some(record.number)],
+            ..RawFinding::new(FindingId::LostUpdate, record.at, ClientSet::only(client))
+        })
     }
 
     pub(super) fn observe(&mut self, record: &Record, findings: &mut Vec<RawFinding>) {
@@ -50,12 +88,24 @@ impl Register {
                 }
                 _ => {}
             },
-            (RecordKind::Sent { label, .. }, Some(client)) => {
+            (RecordKind::Note { note: Note::Raft(RaftNote::Applied { index, entry }), .. }, _) => {
+                if let Command::Write { client, n, .. } = entry.command {
+                    findings.extend(self.on_applied(record, *index, client, n));
+                }
+            }
+            (RecordKind::Sent { label, payload, .. }, Some(client)) => {
                 let name = MessageName::from_label(*label);
                 let retried = client.read.filter(|(n, _)| *n == name.n);
                 let read = retried.unwrap_or((name.n, self.newest));
                 client.read = (name.kind == RequestKind::Read).then_some(read);
                 client.pending = Some(name);
+                if let Payload::Write(write) = payload
+                    && write.computed_from.is_some()
+                {
+                    let update =
+                        Update { client: name.client, n: name.n, base: write.computed_from };
+                    self.dependent_writes.push(update);
+                }
             }
             (RecordKind::Note { note: Note::TimedOut { .. }, .. }, Some(client)) => {
                 client.pending = None

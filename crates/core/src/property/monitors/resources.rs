@@ -6,8 +6,10 @@ use crate::id::{ProcessId, RecordId, ResourceId};
 use crate::property::monitors::confirmed::ConfirmedWrites;
 use crate::property::monitors::coordinator::{CoordinatorMonitor, Epoch};
 use crate::property::monitors::effects::Effects;
+use crate::property::monitors::updates::{AcceptedWrite, Update, Updates};
 use crate::property::{ClientSet, FindingId, RawFinding};
 use crate::protocol::{Decision, MessageName, Note, Outcome, Payload, RequestKind};
+use crate::resource::Kind;
 use crate::time::Instant;
 use crate::trace::{Record, RecordKind, RunInfo};
 
@@ -29,6 +31,8 @@ pub(crate) struct Resources {
     writes: Vec<EpochWrite>,
     confirmed: ConfirmedWrites,
     effects: Effects,
+    /// The client and number of each write with `add`, sorted.
+    additions: Vec<(ProcessId, u16)>,
     /// The most recently sent of the accepted writes, indexed by resource and client.
     newest: Vec<Option<SentWrite>>,
     client_count: usize,
@@ -44,6 +48,7 @@ clone_in_place!(Resources {
     writes,
     confirmed,
     effects,
+    additions,
     newest,
     client_count,
     node_count,
@@ -53,15 +58,12 @@ clone_in_place!(Resources {
 
 #[derive(Clone, Copy, Debug, Default)]
 struct ResourceState {
-    checks_keys: bool,
+    has_effects: bool,
     /// The latest epoch in which a write was accepted, and the record of that epoch's first write.
     written: Option<(Epoch, RecordId)>,
     /// Like `written`, but includes reads that raised the fence.
     fenced: Option<(Epoch, RecordId)>,
-    /// The last accepted write and its client.
-    last: Option<(ProcessId, AcceptedWrite)>,
-    /// The last accepted write by any client other than the one in `last`.
-    last_by_other: Option<AcceptedWrite>,
+    updates: Updates,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -69,13 +71,6 @@ struct EpochWrite {
     resource: ResourceId,
     epoch: Epoch,
     version: u32,
-}
-
-/// An accepted write and the resulting version.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct AcceptedWrite {
-    pub(crate) record: RecordId,
-    pub(crate) version: u32,
 }
 
 /// An accepted write's position in send order. A client's request names sort in the order they
@@ -92,17 +87,22 @@ struct PendingDecision {
     at: Instant,
     decision: Decision,
     index: usize,
+    /// Whether the write is harmful without the lock. A new effect is not, and neither is an update
+    /// that builds on the current data.
+    needs_lock: bool,
 }
 
 impl Resources {
     pub(crate) fn reset(&mut self, run_info: &RunInfo) {
         let resource_count = run_info.resource_count();
         self.resources.clear();
-        self.resources.extend(run_info.resources().map(|resource| ResourceState {
-            checks_keys: run_info.checks_keys(resource),
+        self.resources.extend(run_info.kinds.iter().map(|kind| ResourceState {
+            has_effects: *kind == Kind::Effects,
             ..ResourceState::default()
         }));
         self.writes.clear();
+        self.additions.clear();
+        self.additions.extend(run_info.additions.keys());
         self.confirmed.reset(run_info.client_count, resource_count);
         self.effects.reset(run_info);
         (self.client_count, self.node_count) = (run_info.client_count, run_info.node_count);
@@ -175,17 +175,16 @@ impl Resources {
                     .map(|_| RawFinding::from_decision(id, at, decision, [earlier, Some(record)])),
             );
         };
-        let superseded_by = epoch.and_then(|epoch| self.superseded_by(resource, epoch, decision));
-        self.pending.push(PendingDecision {
-            at,
-            decision: *decision,
-            index: self.classifications.len(),
-        });
-        self.classifications.push(Classification {
-            record,
-            stale: superseded_by.is_some(),
-            late: false,
-        });
+        let repeat =
+            is_write.then(|| self.effects.on_decision(record, resource, decision)).flatten();
+        // An effect that happens for the first time is harmless, whoever holds the lock by then.
+        let is_new_effect = self.resources[resource.index()].has_effects
+            && outcome == Outcome::Accepted
+            && repeat.is_none();
+        let mut needs_lock = !is_new_effect;
+        let superseded_by = epoch
+            .filter(|_| needs_lock)
+            .and_then(|epoch| self.superseded_by(resource, epoch, decision));
         let state = &mut self.resources[resource.index()];
         let raise = |mark: &mut Option<(Epoch, RecordId)>| {
             if epoch > mark.map(|(newest, _)| newest) {
@@ -197,14 +196,13 @@ impl Resources {
                 report(FindingId::StaleWriteAccepted, superseded_by);
                 raise(&mut state.written);
                 raise(&mut state.fenced);
-                let lost = decision.computed_from.and_then(|read| state.missed_write(client, read));
-                report(FindingId::LostUpdate, lost);
                 let accepted_write = AcceptedWrite { record, version };
-                if let Some((writer, last)) = state.last.replace((client, accepted_write))
-                    && writer != client
-                {
-                    state.last_by_other = Some(last);
-                }
+                let update = Update { client, n: request.n, base: decision.computed_from };
+                let is_addition = self.additions.binary_search(&(client, request.n)).is_ok();
+                let lost = state.updates.apply(update, is_addition, accepted_write);
+                report(FindingId::LostUpdate, lost);
+                let version = state.updates.version();
+                needs_lock &= update.base.is_none() || lost.is_some();
                 self.confirmed.on_accepted(resource, decision, accepted_write);
                 if let Some(epoch) = epoch {
                     self.writes.push(EpochWrite { resource, epoch, version });
@@ -219,11 +217,12 @@ impl Resources {
             Outcome::Rejected if is_write => report(FindingId::StaleWriteRejected, superseded_by),
             _ => {}
         }
-        if is_write
-            && let Some((id, earlier)) = self.effects.on_decision(record, resource, decision)
-        {
+        if let Some((id, earlier)) = repeat {
             report(id, Some(earlier));
         }
+        let (index, stale) = (self.classifications.len(), superseded_by.is_some());
+        self.pending.push(PendingDecision { at, decision: *decision, index, needs_lock });
+        self.classifications.push(Classification { record, stale, late: false });
     }
 
     /// Tracks `write`. Returns an already accepted write that the same client sent after `write`
@@ -249,8 +248,8 @@ impl Resources {
 
     /// Returns the accepted operation of a later epoch that makes `decision`'s operation stale.
     ///
-    /// An accepted write is not stale if nothing is lost: later epochs have only read, the resource
-    /// deduplicates by key, or the write was computed from everything that later epochs wrote.
+    /// An accepted write is not stale if nothing is lost: later epochs have only read, or the write
+    /// was computed from everything that later epochs wrote.
     fn superseded_by(
         &self,
         resource: ResourceId,
@@ -258,9 +257,8 @@ impl Resources {
         decision: &Decision,
     ) -> Option<RecordId> {
         let state = &self.resources[resource.index()];
-        let is_idempotent = state.checks_keys && decision.key.is_some();
         let latest = match decision.outcome {
-            Outcome::Accepted if is_idempotent || !decision.is_write => None,
+            Outcome::Accepted if !decision.is_write => None,
             Outcome::Accepted => state.written,
             Outcome::Rejected | Outcome::Deduplicated => state.fenced,
         };
@@ -276,7 +274,7 @@ impl Resources {
         coordinator: &CoordinatorMonitor,
         findings: &mut Vec<RawFinding>,
     ) {
-        for PendingDecision { at, decision, index } in self.pending.drain(..) {
+        for PendingDecision { at, decision, index, needs_lock } in self.pending.drain(..) {
             let classification = &mut self.classifications[index];
             let mut report = |id, evidence| {
                 findings.push(RawFinding::from_decision(
@@ -287,6 +285,7 @@ impl Resources {
                 ));
             };
             if decision.lock_denied
+                && needs_lock
                 && decision.outcome == Outcome::Accepted
                 && let Some(holder) = coordinator.lock.grants.held_by_another(decision.client)
             {
@@ -302,16 +301,5 @@ impl Resources {
                 _ => {}
             }
         }
-    }
-}
-
-impl ResourceState {
-    /// Returns the last accepted write by another client, if it is newer than `version`.
-    fn missed_write(&self, client: ProcessId, version: u32) -> Option<RecordId> {
-        let other_write = match self.last {
-            Some((last, write)) if last != client => Some(write),
-            _ => self.last_by_other,
-        };
-        other_write.filter(|write| write.version > version).map(|write| write.record)
     }
 }

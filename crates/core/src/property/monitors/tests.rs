@@ -153,21 +153,6 @@ fn write_fenced_by_a_later_read_counts_as_stale() {
 }
 
 #[test]
-fn idempotent_write_is_not_stale() {
-    let stale_count = |check, decision: Decision| {
-        let mut builder = two_grants();
-        builder.run_info.checks = vec![vec![check]];
-        builder.decide(10, TraceBuilder::keyed(write(B, 2), 0));
-        builder.decide(11, decision);
-        metrics(&builder).stale_writes_accepted
-    };
-    let keyed = TraceBuilder::keyed(write(A, 1), 1);
-    assert_eq!(stale_count(Check::IdempotencyKey, keyed), 0);
-    assert_eq!(stale_count(Check::External, keyed), 1);
-    assert_eq!(stale_count(Check::IdempotencyKey, write(A, 1)), 1, "without a key, order matters");
-}
-
-#[test]
 fn a_deduplicated_stale_write_is_neither_accepted_nor_rejected() {
     let mut builder = TraceBuilder::new(200);
     builder.grant_to(5, A);
@@ -204,7 +189,8 @@ fn a_write_computed_from_what_the_later_holder_wrote_is_not_stale() {
     let accepted = |read| {
         let mut builder = two_grants();
         builder.decide(10, write(B, 2));
-        builder.decide(11, write(B, 2));
+        let request = MessageName { n: 2, ..write(B, 2).request };
+        builder.decide(11, Decision { request, ..write(B, 2) });
         builder.decide(12, Decision { computed_from: read, ..write(A, 1) });
         ids(&builder)
     };
@@ -215,11 +201,12 @@ fn a_write_computed_from_what_the_later_holder_wrote_is_not_stale() {
 }
 
 #[test]
-fn an_effect_is_duplicated_by_the_second_accepted_write_with_its_key() {
+fn an_effect_is_duplicated_by_the_second_accepted_write_of_its_value() {
     let mut builder = TraceBuilder::new(200);
+    builder.run_info.kinds = vec![Kind::Effects];
     builder.grant_to(5, A);
     builder.decide(10, TraceBuilder::keyed(write(A, 1), 0));
-    builder.decide(11, TraceBuilder::keyed(write(A, 1), 1));
+    builder.decide(11, TraceBuilder::keyed(write(B, 1), 1));
     let duplicate = TraceBuilder::keyed(write(B, 1), 0);
     builder.decide(12, Decision { outcome: Outcome::Deduplicated, ..duplicate });
     builder.decide(13, rejected(duplicate, Reason::StaleToken));
@@ -268,8 +255,8 @@ fn repeated_write_to_an_external_api_is_a_duplicate_effect() {
         let first_use = TraceBuilder::keyed(step(1, B), 0);
         assert_eq!(
             findings_for(check, Kind::Log, step(1, A), first_use),
-            nothing,
-            "the first use of a key"
+            ["duplicate-effect"],
+            "a new key does not make a new effect"
         );
     }
 }

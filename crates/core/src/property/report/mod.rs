@@ -2,10 +2,12 @@
 
 // docs/scenario-format.md defines the findings and metrics in full.
 
+mod harm;
 mod json;
 #[cfg(test)]
 mod tests;
 
+pub use harm::Harm;
 pub use json::ReportHeader;
 
 use crate::id::{ProcessId, RecordId};
@@ -212,6 +214,8 @@ pub struct Report {
     pub unavailable: Vec<TimeRange>,
     /// All findings, in chronological order.
     pub findings: Vec<Finding>,
+    /// The operations that did harm, ordered by record.
+    pub harms: Vec<Harm>,
     /// Summary counts and durations.
     pub metrics: Metrics,
     /// The decisive change of leader, if the run has a Raft group.
@@ -319,7 +323,8 @@ impl Report {
         };
         Self {
             verdict: monitors.verdict(),
-            sentence,
+            sentence: sentence + &harm::wrong_balances(run_info, &history),
+            harms: harm::harms(run_info, &history, monitors),
             chain,
             findings: monitors.findings().iter().map(finding).collect(),
             overlaps: (monitors.overlaps().iter())

@@ -104,6 +104,29 @@ impl<'a> Compiler<'a> {
         }
     }
 
+    /// Warns about each client's first write that cannot compute the number it means to store.
+    pub(super) fn warn_about_numeric_writes(&mut self, clients: &[Settings]) {
+        for (client, settings) in clients.iter().enumerate() {
+            let warning = settings.program.iter().enumerate().find_map(|(index, op)| {
+                let OpKind::Write(write) = &op.kind else { return None };
+                let numeric = self.run_info.numeric(self.run_info.resource(write.store))?;
+                let message = match write.add {
+                    Some(_) if usize::from(write.retry_from) == index => {
+                        "no read precedes this \"add\", so it ignores what other clients wrote"
+                    }
+                    None if numeric.parse(self.run_info.value(write.value)).is_none() => {
+                        "this write stores 0, because it has no \"add\" and its value is not a number"
+                    }
+                    _ => return None,
+                };
+                Some((op.source, message))
+            });
+            if let Some((step, message)) = warning {
+                self.warn(&format!("clients[{client}].steps[{step}]"), message);
+            }
+        }
+    }
+
     /// Returns the client's owner ID: the index of the first client with the same identity.
     fn identity(&self, client: &Client) -> IdentityId {
         fn identity(client: &Client) -> &str {

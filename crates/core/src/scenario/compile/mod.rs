@@ -111,6 +111,7 @@ impl<'a> Compiler<'a> {
         self.faults(&clients);
         self.forwarded_writes(&clients);
         let resources = self.resources();
+        self.warn_about_numeric_writes(&clients);
         let group = self.scenario.group.as_ref().map(|group| self.group(group));
         if group.is_some() {
             self.warn_about_lock_settings(&clients, &resources);

@@ -6,6 +6,7 @@ use crate::protocol::{Decision, GrantEnd, MessageName, Note, Outcome, RequestKin
 use crate::resource::Kind;
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::activity::Progress;
+use crate::trace::history::data::Addition;
 use crate::trace::history::{
     Arrival, Belief, ClientHistory, ClientNote, ClockStep, DeniedRequest, FaultSpan, Fence, Grant,
     GroupHistory, History, Message, Operation, Outage, PauseSpan, ResourceHistory, ServiceState,
@@ -20,9 +21,13 @@ impl History {
             Some(Record { at, kind: RecordKind::Truncated, .. }) => (*at, true),
             _ => (config.until, false),
         };
-        let resources = run_info.resources().zip(&run_info.kinds).map(|(process, kind)| {
-            ResourceHistory { process, keeps_all: *kind != Kind::Register, fences: Vec::new() }
-        });
+        let resources =
+            run_info.resources().zip(&run_info.kinds).map(|(process, kind)| ResourceHistory {
+                process,
+                keeps_all: *kind != Kind::Register,
+                numeric: run_info.numeric(process).cloned(),
+                fences: Vec::new(),
+            });
         let history = Self {
             end,
             is_truncated: is_cut_short,
@@ -359,6 +364,10 @@ impl Builder<'_> {
     fn on_decision(&mut self, record: &Record, decision: &Decision) {
         let request = self.trace.originating_request(record);
         let (at, resource) = (record.at, record.process);
+        let n = decision.request.n;
+        let amount = self.run_info.addition(decision.client, n);
+        let addition =
+            decision.computed_from.zip(amount).map(|(base, amount)| Addition { n, base, amount });
         let operation = Operation {
             is_write: decision.is_write,
             client: decision.client,
@@ -368,6 +377,7 @@ impl Builder<'_> {
                 true => self.run_info.value(decision.value).to_owned(),
                 false => String::new(),
             },
+            addition,
             grant: decision.grant,
             token: decision.token,
             sent_at: request.map_or(at, |request| request.at),
@@ -407,6 +417,7 @@ fn cache_read(record: &Record, resource: ProcessId) -> Operation {
         sender: record.process,
         resource,
         value: String::new(),
+        addition: None,
         grant: None,
         token: None,
         sent_at: record.at,

@@ -6,6 +6,7 @@
 
 mod activity;
 mod build;
+mod data;
 mod group;
 mod queue;
 #[cfg(test)]
@@ -13,6 +14,7 @@ mod tests;
 mod types;
 
 pub use activity::{Activity, ClientStatus};
+pub use data::{Balance, Tally};
 pub use group::{
     CommittedWrite, GroupHistory, LeaderTransfer, LeaseSpan, Promise, RegisterOperation, RoleSpan,
 };
@@ -25,7 +27,7 @@ pub use types::{
 };
 
 use crate::id::{GrantId, ProcessId, RecordId};
-use crate::protocol::{LossSignal, Note, Outcome, Payload};
+use crate::protocol::{LossSignal, Note, Payload};
 use crate::time::{Duration, Instant, TimeRange};
 
 /// The indexed events of one run. Queries for an instant include all events at that instant.
@@ -220,21 +222,6 @@ impl History {
         let write = last(&self.writes).map(|index| &self.writes[index]);
         let read = last(&self.reads).map(|index| &self.reads[index]);
         write.into_iter().chain(read).max_by_key(|operation| operation.record)
-    }
-
-    /// Returns a resource's contents: all accepted values, or only the last for a register.
-    pub fn data_at(&self, resource: ProcessId, at: Instant) -> Vec<String> {
-        let keeps_all = self.resource(resource).is_some_and(|history| history.keeps_all);
-        let accepted = self
-            .writes
-            .iter()
-            .take_while(|write| write.decided_at <= at)
-            .filter(|write| write.resource == resource && write.outcome == Outcome::Accepted);
-        let text = |write: &Operation| write.value.clone();
-        match keeps_all {
-            true => accepted.map(text).collect(),
-            false => accepted.last().map(text).into_iter().collect(),
-        }
     }
 
     fn resource(&self, process: ProcessId) -> Option<&ResourceHistory> {

@@ -5,8 +5,10 @@ use crate::kernel::LossCause;
 use crate::protocol::{
     DenialReason, GrantEnd, MessageName, Note, Outcome, Payload, Reason, RequestKind,
 };
+use crate::resource::Numeric;
 use crate::time::{Instant, Offset, TimeRange};
 use crate::trace::history::Activity;
+use crate::trace::history::data::Addition;
 
 /// One grant of the lease, as the lock service saw it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -118,6 +120,8 @@ pub(super) struct ResourceHistory {
     pub(super) process: ProcessId,
     /// Whether it keeps all values rather than only the last.
     pub(super) keeps_all: bool,
+    /// The settings of its number, if it holds a number.
+    pub(super) numeric: Option<Numeric>,
     /// The fence after each change.
     pub(super) fences: Vec<Fence>,
 }
@@ -144,6 +148,8 @@ pub struct Operation {
     pub resource: ProcessId,
     /// The value written; empty for a read.
     pub value: String,
+    /// The computation behind the value, if this is a write with `add`.
+    pub(super) addition: Option<Addition>,
     /// The grant under which the client sent the request.
     pub grant: Option<GrantId>,
     /// The fencing token in the request.

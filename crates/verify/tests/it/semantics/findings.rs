@@ -1,7 +1,6 @@
 //! Findings and verdicts.
 
 use super::assert_scenario;
-use leaseline::time::Instant;
 use serde_json::{Value, json};
 
 #[test]
@@ -34,29 +33,6 @@ fn a_write_based_on_an_outdated_read_loses_an_update() {
             { "name": "B", "starts": "1s", "steps": [ {"write": "b"} ] } ],
         "expect": { "lost_updates": 1, "verdict": "violated" }
     }));
-}
-
-#[test]
-fn a_read_with_a_lost_response_does_not_prevent_a_lost_update() {
-    // B writes at 1 s. A reads again at 2 s, but the response may be lost.
-    let run = |faults: Value, lost_updates: u32| {
-        assert_scenario(json!({
-            "clients": [
-                { "name": "A", "lease": { "request_timeout": "1s" }, "steps": [ {"read": {}}, {"wait_until": "2s"}, {"read": {}},
-                    {"wait_until": "4s"}, {"write": {"value": "a", "depends_on_read": true}} ] },
-                { "name": "B", "starts": "900ms", "steps": [ {"write": "b"} ] } ],
-            "faults": faults, "expect": { "lost_updates": lost_updates }
-        }))
-    };
-    run(json!([]), 0);
-    let report = run(json!([ { "drop": { "message": "A.read#2.reply" } } ]), 1);
-    let sentence = report.sentence.replace('\u{a0}', " ");
-    assert_eq!(
-        sentence,
-        "A's write to storage overwrote B's update, because A had read before B wrote."
-    );
-    let read = report.chain.iter().find(|link| link.sentence.contains("A read storage"));
-    assert_eq!(read.map(|link| link.at), Some(Instant::from_micros(100_000)), "the first read");
 }
 
 #[test]

@@ -5,6 +5,7 @@
 
 mod clients;
 mod clocks;
+mod data;
 mod faults;
 mod findings;
 mod ordering;

@@ -27,7 +27,7 @@ fn a_fence_rejects_a_stale_token() {
 fn an_unchecked_resource_accepts_a_stale_write() {
     for check in ["none", "external"] {
         assert_late_write(
-            json!({ "name": "storage", "check": check }),
+            json!({ "name": "storage", "kind": "log", "check": check }),
             json!({ "data": { "storage": ["a1", "b", "a2"] }, "stale_writes_accepted": 1, "verdict": "violated" }),
         );
     }

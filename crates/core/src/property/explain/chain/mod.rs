@@ -40,6 +40,9 @@ pub(super) fn explain(facts: Facts<'_>, subject: Subject<'_>) -> Vec<ChainLink> 
         chain.add_operation(finding, operation);
     }
     match (facts.raft(), finding) {
+        (Some(raft), Some(finding)) if let Some(writes) = raft.lost_update(finding) => {
+            chain.add_lost_register_update(raft, writes);
+        }
         (Some(raft), _) => chain.add_raft(raft, operation),
         _ if operation.is_some() => {}
         (None, Some(finding)) if finding.id == FindingId::Overlap => chain.add_overlap(finding),

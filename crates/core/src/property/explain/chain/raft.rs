@@ -7,7 +7,7 @@ use crate::protocol::{Note, Outcome, Payload, RaftMessage, RaftNote, ReadMode};
 use crate::time::{Duration, Instant};
 use crate::trace::RecordKind;
 use crate::trace::describe::{duration, list, quoted};
-use crate::trace::history::{Operation, RegisterOperation, RoleSpan};
+use crate::trace::history::{CommittedWrite, Operation, RegisterOperation, RoleSpan};
 
 impl Chain<'_> {
     /// Adds the links about the group. `subject` is the operation at a resource that the headline
@@ -52,6 +52,24 @@ impl Chain<'_> {
         }
         if let Some(read) = read {
             self.add_register_read(raft, read);
+        }
+    }
+
+    /// Adds an update to the register, the write that overwrote it, and the read behind that write.
+    pub(super) fn add_lost_register_update(
+        &mut self,
+        raft: RaftFacts<'_>,
+        [lost, write]: [&CommittedWrite; 2],
+    ) {
+        let own = raft.group.operations.iter().filter(|op| op.client == write.client);
+        let earlier = own.take_while(|op| !op.is_write || op.n != write.n);
+        if let Some(read) = earlier.filter(|op| !op.is_write).last() {
+            self.add_register_read(raft, read);
+        }
+        self.add_faults(raft, write.at);
+        for write in [lost, write] {
+            let [replica, client] = [write.replica, write.client].map(|id| self.facts.name(id));
+            self.add(Essential, write.record, format!("{replica} committed {client}'s write"));
         }
     }
 

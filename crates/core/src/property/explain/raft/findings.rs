@@ -36,6 +36,14 @@ impl RaftFacts<'_> {
                 };
                 format!("{span}, no leader could reach a majority{end}")
             }
+            FindingId::LostUpdate => {
+                let [other, client] =
+                    self.lost_update(finding)?.map(|write| self.facts.name(write.client));
+                let at = formatter.at(finding.at);
+                format!(
+                    "{client}'s write{at} overwrote {other}'s update, which {client} had not read"
+                )
+            }
             _ => {
                 let [read, missed] = self.stale_read(finding)?;
                 let (response, newer) = (self.describe_response(read), quoted(&missed.value));

@@ -7,7 +7,9 @@ use crate::property::explain::Facts;
 use crate::property::{FindingId, RawFinding};
 use crate::protocol::ReadMode;
 use crate::time::{Instant, TimeRange};
-use crate::trace::history::{GroupHistory, LeaseSpan, Message, RegisterOperation, RoleSpan};
+use crate::trace::history::{
+    CommittedWrite, GroupHistory, LeaseSpan, Message, RegisterOperation, RoleSpan,
+};
 use crate::trace::{GroupInfo, RecordKind};
 
 /// The change of leader that determines the verdict, as shown in the drawing.
@@ -64,6 +66,13 @@ impl<'a> RaftFacts<'a> {
         let operation_for =
             |record| self.group.operations.iter().find(|op| op.response_record == record);
         Some([operation_for(read)?, operation_for(missed)?])
+    }
+
+    /// Returns a finding's lost update to the register, and the write that overwrote it.
+    pub(super) fn lost_update(self, finding: &RawFinding) -> Option<[&'a CommittedWrite; 2]> {
+        let [lost, write] = (finding.id == FindingId::LostUpdate).then_some(finding.records)?;
+        let write_for = |record| self.group.writes.iter().find(|write| write.record == record);
+        Some([write_for(lost?)?, write_for(write?)?])
     }
 
     fn stale_reads(self) -> impl Iterator<Item = [&'a RegisterOperation; 2]> {

@@ -1,0 +1,111 @@
+//! The contents of resources over time: values, balances and tallies of effects.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::id::{ProcessId, RecordId};
+use crate::protocol::Outcome;
+use crate::time::Instant;
+use crate::trace::history::{History, Operation, last_at};
+
+/// The number in a register between two accepted writes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Balance {
+    /// The time of the write.
+    pub since: Instant,
+    /// The record of the write's decision; `None` for the initial number.
+    pub write: Option<RecordId>,
+    /// The number that the register holds.
+    pub actual: i64,
+    /// The number that the register should hold: the initial number, or the last number set by a
+    /// write that was not stale, plus each addition accepted since then. Retries count once.
+    pub expected: i64,
+}
+
+/// The number of times that one effect has happened.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Tally<'a> {
+    /// The value that identifies the effect.
+    pub effect: &'a str,
+    /// The number of accepted writes of that value.
+    pub count: u32,
+}
+
+/// The computation behind a write with `add`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Addition {
+    /// The number of the write in its client's program.
+    pub(super) n: u16,
+    /// The version whose number the client added to.
+    pub(super) base: u32,
+    pub(super) amount: i64,
+}
+
+impl History {
+    /// Returns a resource's contents: all accepted values, or only the last for a register. A
+    /// number is formatted with its unit.
+    pub fn data_at(&self, resource: ProcessId, at: Instant) -> Vec<String> {
+        let Some(history) = self.resource(resource) else { return Vec::new() };
+        if let (Some(numeric), Some(balance)) = (&history.numeric, self.balance_at(resource, at)) {
+            return vec![numeric.format(balance.actual)];
+        }
+        let accepted = self.accepted_writes(resource).take_while(|write| write.decided_at <= at);
+        let text = |write: &Operation| write.value.clone();
+        match history.keeps_all {
+            true => accepted.map(text).collect(),
+            false => accepted.last().map(text).into_iter().collect(),
+        }
+    }
+
+    /// Returns a register's balance at the start and after each accepted write, indexed by version.
+    /// The list is empty if the resource holds no number.
+    pub fn balances(&self, resource: ProcessId) -> Vec<Balance> {
+        let numeric = self.resource(resource).and_then(|history| history.numeric.as_ref());
+        let Some(numeric) = numeric else { return Vec::new() };
+        let mut expected = numeric.initial;
+        let mut balances =
+            vec![Balance { since: Instant::ZERO, write: None, actual: expected, expected }];
+        let mut counted = BTreeSet::new();
+        for write in self.accepted_writes(resource) {
+            let actual = if let Some(addition) = write.addition {
+                if counted.insert((write.client, addition)) {
+                    expected += addition.amount;
+                }
+                balances[addition.base as usize].actual + addition.amount
+            } else {
+                let number = numeric.parse(&write.value).unwrap_or(0);
+                if !write.stale {
+                    expected = number;
+                }
+                number
+            };
+            let since = write.decided_at;
+            balances.push(Balance { since, write: Some(write.record), actual, expected });
+        }
+        balances
+    }
+
+    /// Returns a register's balance, or `None` if the resource holds no number.
+    pub fn balance_at(&self, resource: ProcessId, at: Instant) -> Option<Balance> {
+        last_at(&self.balances(resource), at, |balance| balance.since).copied()
+    }
+
+    /// Returns how often each effect has happened by `at`. The list has an entry for every value
+    /// that reaches the resource in the whole run, in order of first arrival.
+    pub fn tallies_at(&self, resource: ProcessId, at: Instant) -> Vec<Tally<'_>> {
+        let (mut tallies, mut indices) = (Vec::new(), BTreeMap::new());
+        for write in self.writes.iter().filter(|write| write.resource == resource) {
+            let index = *indices.entry(&write.value).or_insert_with(|| {
+                tallies.push(Tally { effect: &write.value, count: 0 });
+                tallies.len() - 1
+            });
+            let has_happened = write.outcome == Outcome::Accepted && write.decided_at <= at;
+            tallies[index].count += u32::from(has_happened);
+        }
+        tallies
+    }
+
+    fn accepted_writes(&self, resource: ProcessId) -> impl Iterator<Item = &Operation> {
+        let writes = self.writes.iter();
+        writes.filter(move |write| write.resource == resource && write.outcome == Outcome::Accepted)
+    }
+}

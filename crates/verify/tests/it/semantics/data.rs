@@ -1,0 +1,212 @@
+//! Harm as seen in the data: balances, effects, and the kinds of resources.
+
+use super::assert_scenario;
+use leaseline::property::Report;
+use leaseline::resource::Kind;
+use leaseline::scenario::Document;
+use leaseline::time::Instant;
+use serde_json::{Value, json};
+
+/// Returns a scenario in which A adds $50 and B adds $20. A pauses between its read and its write.
+fn bank(check: &str, pause: &str, expect: Value) -> Value {
+    let steps = |add: i64| json!([ {"acquire": {}}, {"read": {}}, {"work": "3s"}, {"write": {"add": add}}, {"release": {}} ]);
+    json!({
+        "resources": [ { "name": "storage", "initial": 100, "unit": "$", "check": check } ],
+        "clients": [ { "name": "A", "steps": steps(50), "pauses": [ { "at": "2s", "for": pause } ] },
+            { "name": "B", "starts": "3s", "steps": steps(20) } ],
+        "expect": expect
+    })
+}
+
+fn ends_with(verdict: &str, value: &str) -> Value {
+    json!({ "verdict": verdict, "data": { "storage": [value] } })
+}
+
+/// Returns each actual and expected balance of the resource that was written first.
+fn balances(Report { history, .. }: &Report) -> Vec<(i64, i64)> {
+    let balances = history.balances(history.writes[0].resource);
+    balances.iter().map(|balance| (balance.actual, balance.expected)).collect()
+}
+
+fn costs(report: &Report) -> Vec<&str> {
+    let cost = |record| report.harm(record).map_or("", |harm| harm.cost.as_str());
+    report.history.writes.iter().map(|write| cost(write.record)).collect()
+}
+
+/// Returns a scenario in which B's write arrives first, although A held the lease before B.
+fn overtaken(resource: Value, [a, b]: [(&str, &str); 2], expect: Value) -> Value {
+    let write = |(value, key)| json!({ "write": { "value": value, "idempotency_key": key } });
+    json!({
+        "resources": [resource],
+        "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"wait_until": "15s"}, write(a) ] },
+            { "name": "B", "starts": "11s", "steps": [ {"acquire": {}}, write(b) ] } ],
+        "expect": expect
+    })
+}
+
+#[test]
+fn a_lost_update_shows_in_the_balance() {
+    assert_scenario(bank("none", "3s", ends_with("safe", "$170")));
+    let report = assert_scenario(bank("none", "13s", ends_with("violated", "$150")));
+    assert_eq!(balances(&report), [(100, 100), (120, 120), (150, 170)]);
+    assert_eq!(costs(&report), ["", "$20 lost"]);
+    assert!(report.sentence.ends_with(". The balance is $150. It should be $170."));
+    let report = assert_scenario(bank("token", "9s", ends_with("violated", "$120")));
+    assert_eq!(costs(&report), ["", "$50 lost"]);
+}
+
+#[test]
+fn a_rejected_deposit_is_not_expected_in_the_balance() {
+    let report = assert_scenario(bank("token", "13s", ends_with("safe", "$120")));
+    assert_eq!(balances(&report), [(100, 100), (120, 120)]);
+}
+
+#[test]
+fn a_write_that_arrives_twice_counts_once() {
+    let run = |after: &str, expect| {
+        let mut scenario = bank("none", "1s", expect);
+        scenario["faults"] = json!([ { "duplicate": { "message": "A.write#1", "after": after } } ]);
+        balances(&assert_scenario(scenario))
+    };
+    // The copy arrives between B's read and B's write, and then after B's write.
+    assert_eq!(run("2s", ends_with("safe", "$170"))[2..], [(150, 150), (170, 170)]);
+    assert_eq!(run("9s", ends_with("violated", "$150"))[2..], [(170, 170), (150, 170)]);
+}
+
+#[test]
+fn a_client_can_lose_its_own_deposit() {
+    let run = |faults: Value, expect: Value| {
+        assert_scenario(json!({
+            "resources": [ { "name": "storage", "initial": 0, "unit": "seats" } ],
+            "clients": [ { "name": "A", "steps": [ {"write": "10"}, {"read": {}}, {"write": {"add": -1}}, {"write": {"add": -2}} ] } ],
+            "faults": faults, "expect": expect
+        }))
+    };
+    run(json!([]), ends_with("safe", "7 seats"));
+    let duplicate = json!([ { "duplicate": { "message": "A.write#2", "after": "1s" } } ]);
+    run(duplicate, ends_with("violated", "9 seats"));
+}
+
+#[test]
+fn a_write_is_not_sent_if_its_read_failed() {
+    for (reaction, data) in
+        [("continue", json!(["next"])), ("exit", json!([])), ("again", json!(["update", "next"]))]
+    {
+        assert_scenario(json!({
+            "clients": [ { "name": "A", "lease": { "request_timeout": "1s" }, "steps": [ {"read": {}}, {"read": {}},
+                {"write": {"value": "update", "depends_on_read": true, "else": reaction}}, {"write": "next"} ] } ],
+            "faults": [ { "drop": { "message": "A.read#2.reply" } } ],
+            "expect": { "data": { "storage": data } }
+        }));
+    }
+}
+
+#[test]
+fn a_restart_takes_precedence_over_retrying_a_rejected_write() {
+    let mut scenario = bank("token", "13s", ends_with("safe", "$170"));
+    scenario["clients"][0]["lease"] = json!({ "on_loss": "restart", "in_flight": "finish" });
+    scenario["clients"][0]["steps"][3]["write"]["else"] = json!("again");
+    assert_eq!(assert_scenario(scenario).history.grants.len(), 3, "A acquires the lock again");
+}
+
+#[test]
+fn a_resource_that_forgets_its_fence_accepts_a_stale_write() {
+    let mut scenario = bank("token", "13s", ends_with("violated", "$150"));
+    scenario["faults"] = json!([ { "at": "16s", "forget_fence": { "resource": "storage" } } ]);
+    let history = assert_scenario(scenario).history;
+    let fence = |micros| history.fence_at(history.writes[0].resource, Instant::from_micros(micros));
+    let tokens = [15_999_999, 16_000_000].map(|at| fence(at).map(|fence| fence.highest.0));
+    assert_eq!(tokens, [Some(2), Some(0)]);
+}
+
+#[test]
+fn the_same_writes_do_the_same_harm_under_every_check() {
+    for check in ["none", "idempotency-key", "external"] {
+        for (kind, value, cost) in [
+            ("register", "old", "overwrites newer data"),
+            ("log", "old", "out of order"),
+            ("log", "new", "done twice"),
+            ("effects", "old", ""),
+            ("effects", "new", "done twice"),
+        ] {
+            let resource = json!({ "name": "storage", "kind": kind, "check": check });
+            let scenario = overtaken(resource, [(value, "a"), ("new", "b")], json!({}));
+            assert_eq!(costs(&assert_scenario(scenario)), ["", cost], "{kind}, {check}");
+        }
+    }
+}
+
+#[test]
+fn tallies_count_effects_rather_than_keys() {
+    let tallies = |writes, verdict: &str| -> Vec<u32> {
+        let resource = json!({ "name": "api", "kind": "effects", "check": "idempotency-key" });
+        let scenario = overtaken(resource, writes, json!({ "verdict": verdict }));
+        let history = assert_scenario(scenario).history;
+        let tallies = history.tallies_at(history.writes[0].resource, Instant::MAX);
+        tallies.iter().map(|tally| tally.count).collect()
+    };
+    assert_eq!(tallies([("invoice 1", "k"), ("invoice 1", "k")], "safe"), [1]);
+    assert_eq!(tallies([("invoice 1", "a"), ("invoice 1", "b")], "violated"), [2]);
+    assert_eq!(tallies([("invoice 2", "k"), ("invoice 1", "k")], "degraded"), [1, 0]);
+}
+
+/// Parses a scenario with one resource, to which two clients write once each.
+fn parse(mut resource: Value, [a, b]: [&Value; 2]) -> Result<Document, String> {
+    resource["name"] = json!("storage");
+    let clients = json!([ { "name": "A", "steps": [ {"write": a} ] }, { "name": "B", "steps": [ {"write": b} ] } ]);
+    let file = json!({ "leaseline": 1, "resources": [resource], "clients": clients });
+    Document::parse(&file.to_string()).map_err(|errors| errors.to_string())
+}
+
+#[test]
+fn the_kind_of_a_resource_follows_from_its_description() {
+    let (a, b, keyed) = (&json!("1"), &json!("2"), &json!({"value": "1", "idempotency_key": "k"}));
+    for (resource, writes, kind) in [
+        (json!({}), [a, a], Kind::Log),
+        (json!({ "initial": 1, "check": "external" }), [a, b], Kind::Register),
+        (json!({ "check": "external" }), [a, b], Kind::Effects),
+        (json!({ "check": "external", "kind": "register" }), [a, a], Kind::Register),
+        (json!({ "check": "external", "kind": "log" }), [a, a], Kind::Effects),
+        (json!({ "check": "external", "kind": "log" }), [a, b], Kind::Log),
+        (json!({ "kind": "log" }), [keyed, keyed], Kind::Effects),
+        (json!({ "kind": "log" }), [keyed, a], Kind::Log),
+    ] {
+        let document = parse(resource.clone(), writes).expect("a valid scenario");
+        assert_eq!(document.scenario.resource_kind(0), kind, "{resource} {writes:?}");
+    }
+}
+
+#[test]
+fn numbers_require_a_numeric_register() {
+    for (resource, write, error) in [
+        (json!({}), json!({ "add": 1 }), "write.add: requires a resource with"),
+        (json!({ "unit": "$" }), json!("a"), "unit: requires"),
+        (json!({ "initial": 1, "kind": "log" }), json!("1"), "initial: requires the kind"),
+        (json!({ "initial": 1 }), json!({ "add": i64::MIN }), "write.add: must be from"),
+        (json!({ "initial": 1 }), json!({ "add": 1, "depends_on_read": false }), "must be true"),
+    ] {
+        let errors = parse(resource, [&write, &write]).err().unwrap_or_default();
+        assert!(errors.contains(error), "{errors}");
+    }
+}
+
+#[test]
+fn consensus_does_not_prevent_a_lost_update() {
+    let run = |b_starts: &str, lost_updates: u32| {
+        let steps = |value: &str| json!([ {"read": {}}, {"work": "200ms"}, {"write": {"value": value, "depends_on_read": true}} ]);
+        assert_scenario(json!({
+            "service": {}, "resources": [], "network": { "one_way": "2ms" }, "until": "2s",
+            "group": { "replicas": [ {"name": "X"}, {"name": "Y"}, {"name": "Z"} ], "start": { "leader": "X" } },
+            "clients": [ { "name": "A", "steps": steps("a") }, { "name": "B", "starts": b_starts, "steps": steps("b") } ],
+            // The replicas log this copy after B's write, but they do not apply it.
+            "faults": [ { "duplicate": { "message": "A.write#1", "after": "1s" } } ],
+            "expect": { "lost_updates": lost_updates }
+        }))
+    };
+    run("500ms", 0);
+    let report = run("100ms", 1);
+    assert_eq!(report.sentence, "B's write overwrote A's update, which B had not read.");
+    assert_eq!(report.chain.len(), 3, "{:?}", report.chain);
+    let write = report.history.group.as_ref().and_then(|group| group.operations.last());
+    assert!(write.is_some_and(|write| report.harm(write.sent_record).is_some()));
+}
