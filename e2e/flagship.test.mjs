@@ -49,7 +49,7 @@ test("without fencing the same pause is unsafe, and a shorter one is safe", asyn
   const page = await open(t);
   await press(page, "fencing");
   assert.equal(await verdict(page), "violated");
-  assert.match(await page.getByTestId("verdict").innerText(), /^Storage accepted A’s stale write/);
+  assert.match(await page.getByTestId("verdict").innerText(), /^A was paused.*storage accepted A’s stale write/);
   assert.equal(await outcome(page, "A"), "accepted");
   await drag(page, page.getByTestId(`${PAUSE}-end`), await shorteningOffset(page), async () => {
     assert.equal(await verdict(page), "safe", "before the button is released");

@@ -104,7 +104,8 @@ impl ShownScenario {
     pub(crate) fn run(&self) -> &Shared<Run> {
         self.run.get_or_init(|| {
             let warnings = self.warnings.clone();
-            Shared::new(leaseline::Run { warnings, ..self.plan.clone().run() }.into())
+            let run = self.plan.clone().run().with_causes(&self.scenario);
+            Shared::new(leaseline::Run { warnings, ..run }.into())
         })
     }
 

@@ -48,7 +48,11 @@ proptest! {
         let run = Run::from_scenario(&scenario).expect("random scenarios are valid");
         let (report, history) = (&run.report, &run.report.history);
         let clients = || run.plan.run_info.clients();
-        let believer_count = |at| clients().filter(|client| history.belief_at(*client, at).is_some()).count();
+        let is_finished = |client, at| history.activity_at(client, at).status == ClientStatus::Finished;
+        let believes = |client, at| history.belief_at(client, at).is_some_and(|belief| {
+            history.wrong_since(belief, at).is_none() || !is_finished(client, at)
+        });
+        let believer_count = |at| clients().filter(|client| believes(*client, at)).count();
         let overlaps: Vec<_> = report.overlaps.iter().map(|overlap| overlap.range).collect();
         prop_assert_eq!(intervals(&run, |at| believer_count(at) > 1), overlaps);
         let unavailable = intervals(&run, |at| {

@@ -63,7 +63,7 @@ impl<'a> Input<'a> {
 
     /// Runs one of the document's scenarios, and warns about faults that matched no message.
     pub(crate) fn run(&self, scenario: &Scenario) -> Result<Run> {
-        let mut run = scenario.run().map_err(|errors| self.invalid(&errors))?;
+        let mut run = scenario.explain().map_err(|errors| self.invalid(&errors))?;
         run.warnings.extend(scenario::unmatched_faults(&run.plan, &run.trace));
         Ok(run)
     }

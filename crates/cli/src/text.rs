@@ -16,6 +16,9 @@ pub(crate) fn report_text(run: &Run, header: &ReportHeader<'_>) -> String {
     let variant = header.variant.map_or(String::new(), |name| format!(" ({name})"));
     let _ = writeln!(text, "{}{variant}", header.title);
     let _ = writeln!(text, "{}: {}", report.verdict.title(), report.sentence);
+    let causes = report.causes.iter().map(|cause| format!("{cause} ({})", cause.path));
+    let untested = "The scenario is too large to test every fault and setting.";
+    section(&mut text, "Causes", causes.chain(report.has_untested_causes.then(|| untested.into())));
     section(&mut text, "What happened", report.chain.iter().map(|link| link.sentence.clone()));
     if let Some(group) = &report.history.group {
         section(&mut text, "Leaders", group.leaders().map(|leader| leader_line(run, leader)));
@@ -83,14 +86,19 @@ fn register_line(run: &Run, operation: &RegisterOperation) -> String {
 
 fn grant_line(run: &Run, grant: &Grant) -> String {
     let token = grant.token.map_or("no token".to_owned(), |token| format!("token {token}"));
-    let end = match grant.ended {
+    let end = match grant.first_period().ended {
         Some((at, cause)) => {
             format!("to {}: {}", run.plan.run_info.time.instant(at), describe::grant_end(cause))
         }
         None => "to the end of the run".to_owned(),
     };
     let from = run.plan.run_info.time.instant(grant.at);
-    format!("{token}  {}  from {from} {end}", run.plan.run_info.name(grant.client))
+    let revivals = match &grant.held[..] {
+        [_, second] => format!("; revived at {}", run.plan.run_info.time.instant(second.from)),
+        [_, _, ..] => format!("; revived {} times", grant.held.len() - 1),
+        _ => String::new(),
+    };
+    format!("{token}  {}  from {from} {end}{revivals}", run.plan.run_info.name(grant.client))
 }
 
 fn operation_line(run: &Run, operation: &Operation) -> String {

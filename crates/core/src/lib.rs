@@ -44,11 +44,13 @@
 //! | [`trace`] | Recorded runs and the history derived from them |
 //! | [`property`] | Monitors, findings, verdicts and explanations |
 //! | [`guarantee`] | The analysis that decides whether a design is safe under any timing |
+//! | [`cause`] | Reruns that find the faults and settings behind a harmful run |
 //! | [`explore`] | The search for harmful schedules and for remedies |
 //! | [`time`], [`id`], [`setting`] | Basic types |
 
 #![warn(clippy::missing_errors_doc)]
 
+pub mod cause;
 pub mod client;
 mod codec;
 mod copy;

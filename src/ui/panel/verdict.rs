@@ -35,13 +35,16 @@ pub(crate) fn outcome(run: &Shared<Run>) -> Html {
 fn sentence(run: &Shared<Run>, glyph: Option<Html>) -> Html {
     let report = &run.report;
     let text = describe::capitalized(&describe::typeset(&report.sentence));
-    // The first clause states the outcome, and the rest explains it.
-    let (headline, rest) = text.split_at(first_clause_end(&text));
+    // The causes come first, if any. The next clause states the outcome, and the rest explains it.
+    let lead = report.lead.as_ref().map(|lead| describe::typeset(lead) + ", so ");
+    let (lead, text) =
+        text.split_at_checked(lead.map_or(0, |lead| lead.len())).unwrap_or(("", &text));
+    let (headline, rest) = text.split_at(first_clause_end(text));
     html! {
         <h2 class={classes!("verdict", report.verdict.keyword())} data-testid="verdict"
             data-verdict={report.verdict.keyword()}>
             { for glyph }
-            <span><b>{ headline }</b>{ rest }</span>
+            <span>{ lead }<b>{ headline }</b>{ rest }</span>
         </h2>
     }
 }

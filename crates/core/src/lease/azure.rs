@@ -16,6 +16,7 @@ const MAX_TTL: Duration = Duration::from_seconds(60);
 const BREAK_PERIOD: &str = "break_period";
 const BREAK_LEASE: ServiceFault = ServiceFault {
     keyword: "break-lease",
+    predicate: "was told to break the lease",
     title: "lease break",
     description: "an administrator breaks the lease: it cannot be renewed, and no other client can \
         acquire it until the break period ends",

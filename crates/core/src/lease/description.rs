@@ -98,6 +98,8 @@ pub enum CodeValue {
 pub struct ServiceFault {
     /// The name in a scenario file.
     pub keyword: &'static str,
+    /// A verb phrase that follows the server's name in sentences, such as "restarted".
+    pub(crate) predicate: &'static str,
     /// A noun phrase for sentences, such as "loss of the lease record".
     pub title: &'static str,
     /// A description for the documentation.
@@ -137,6 +139,7 @@ pub enum FaultEffect {
 const COMMON_FAULTS: &[ServiceFault] = &[
     ServiceFault {
         keyword: "stall",
+        predicate: "stalled",
         title: "lock service stall",
         description: "the service pauses while its clocks keep running",
         effect: FaultEffect::Stall,
@@ -144,6 +147,7 @@ const COMMON_FAULTS: &[ServiceFault] = &[
     },
     ServiceFault {
         keyword: "clock-step",
+        predicate: "had its clock changed",
         title: "step of the lock service's clock",
         description: "the service's wall clock jumps by the amount given in `by`",
         effect: FaultEffect::StepClock,
@@ -151,6 +155,7 @@ const COMMON_FAULTS: &[ServiceFault] = &[
     },
     ServiceFault {
         keyword: "restart",
+        predicate: "restarted",
         title: "lock service restart",
         description: "the service restarts with its state intact; `for` sets the downtime",
         effect: FaultEffect::Restart,

@@ -22,6 +22,7 @@ const WRAP_MARGIN: u64 = 1000;
 
 const EXPIRE_ID: ServiceFault = ServiceFault {
     keyword: "expire-id",
+    predicate: "expired the idle transactional id",
     title: "expiry of the transactional id",
     description: "the coordinator forgets the `transactional.id`, as it does after 7 idle days, so \
         the next producer gets epoch 0",

@@ -15,6 +15,7 @@ const CLEANUP_INTERVAL: Duration = Duration::from_seconds(600);
 
 const DELETE_GROUP: ServiceFault = ServiceFault {
     keyword: "delete-group",
+    predicate: "deleted the empty group",
     title: "cleanup of the consumer group",
     description: "the coordinator drops the assignment and resets the generation, as it does \
         within 10 minutes once a group without committed offsets is empty",

@@ -19,6 +19,7 @@ use crate::time::LocalTime;
 
 pub(super) const RESTART_WITHOUT_STATE: ServiceFault = ServiceFault {
     keyword: "restart-without-state",
+    predicate: "lost its state in a restart",
     title: "lock service restart with data loss",
     description: "the service restarts and loses the holder and the token counter; `for` sets the \
         downtime",
@@ -27,6 +28,7 @@ pub(super) const RESTART_WITHOUT_STATE: ServiceFault = ServiceFault {
 };
 pub(super) const EVICT: ServiceFault = ServiceFault {
     keyword: "evict",
+    predicate: "dropped the lease",
     title: "loss of the lease record",
     description: "the service silently loses the lease record but keeps the token counter",
     effect: FaultEffect::Notify,
@@ -34,6 +36,7 @@ pub(super) const EVICT: ServiceFault = ServiceFault {
 };
 pub(super) const ADMIN_RELEASE: ServiceFault = ServiceFault {
     keyword: "admin-release",
+    predicate: "revoked the lease early",
     title: "release by an administrator",
     description: "an administrator ends the lease; the token counter is kept",
     effect: FaultEffect::Notify,
@@ -41,6 +44,7 @@ pub(super) const ADMIN_RELEASE: ServiceFault = ServiceFault {
 };
 pub(super) const DELETE_RECORD: ServiceFault = ServiceFault {
     keyword: "delete-record",
+    predicate: "had its lease record deleted",
     title: "deletion of the lease record",
     description: "the lease record is deleted, which resets the token counter",
     effect: FaultEffect::Notify,
@@ -49,6 +53,7 @@ pub(super) const DELETE_RECORD: ServiceFault = ServiceFault {
 
 pub(super) const FAILOVER: ServiceFault = ServiceFault {
     keyword: "failover",
+    predicate: "failed over to a lagging replica",
     title: "failover to a replica",
     description: "the primary fails, and a replica that missed the last write takes over \
         immediately",

@@ -17,6 +17,7 @@ use crate::time::{Duration, LocalTime};
 
 pub(super) const LEADER_CHANGE: ServiceFault = ServiceFault {
     keyword: "leader-change",
+    predicate: "elected a new leader (which resets TTLs)",
     title: "lock service leader change",
     description: "another server becomes the leader and resets the TTL of every session; `for` \
         sets the time without a leader",
@@ -26,6 +27,7 @@ pub(super) const LEADER_CHANGE: ServiceFault = ServiceFault {
 
 pub(super) const OLD_LEADER: ServiceFault = ServiceFault {
     keyword: "old-leader",
+    predicate: "let a deposed leader acknowledge renewals",
     title: "deposed leader that still responds",
     description: "another server becomes the leader, but the old one does not notice: it keeps \
         acknowledging the holder's renewals, which have no effect, until the next `leader-change` \

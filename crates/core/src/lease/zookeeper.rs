@@ -85,6 +85,7 @@ pub(super) const DESCRIPTION: Description = Description {
         EVICT,
         ServiceFault {
             keyword: "delete-parent",
+            predicate: "deleted the lock's parent node",
             title: "deletion of the lock's parent node",
             description: "the lock's parent node is deleted with all its children, which resets \
                 the sequence numbers",

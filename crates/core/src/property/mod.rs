@@ -20,7 +20,8 @@ pub use expectation::{
 pub use explain::LeaderChange;
 pub(crate) use monitors::ClientSet;
 pub use monitors::{Monitors, RawFinding, is_linearizable};
+pub(crate) use report::Problem;
 pub use report::{
-    ChainLink, Finding, FindingId, Harm, Metric, Metrics, Overlap, Report, ReportHeader, Severity,
-    Verdict,
+    Cause, CauseKind, ChainLink, Finding, FindingId, Harm, Metric, Metrics, Overlap, Report,
+    ReportHeader, Severity, Verdict,
 };

@@ -45,6 +45,7 @@ pub use model::{
     ServedBy, Service, Source, Step, Transfer, Write,
 };
 pub use names::ProcessName;
+pub(crate) use names::{Names, SERVICE};
 pub use outcome::write_outcome;
 pub use patch::{Op, Operation};
 pub use plan::Plan;

@@ -56,7 +56,7 @@ impl fmt::Display for ProcessName {
 }
 
 /// The reserved name of the lock service.
-pub(super) const SERVICE: &str = "service";
+pub(crate) const SERVICE: &str = "service";
 
 /// The default node names, used when a scenario gives only a count.
 pub(super) const NODE_NAMES: [&str; 9] =
@@ -70,12 +70,12 @@ pub(super) fn default_nodes(n: usize) -> Vec<Node> {
 
 /// The names of a scenario's processes.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Names<'a> {
+pub(crate) struct Names<'a> {
     scenario: &'a Scenario,
 }
 
 impl<'a> Names<'a> {
-    pub(super) const fn new(scenario: &'a Scenario) -> Self {
+    pub(crate) const fn new(scenario: &'a Scenario) -> Self {
         Self { scenario }
     }
 
@@ -105,7 +105,7 @@ impl<'a> Names<'a> {
     }
 
     /// Parses a message name such as `A.write#1.try2.reply`.
-    pub(super) fn message(self, text: &str) -> Result<MessageName, String> {
+    pub(crate) fn message(self, text: &str) -> Result<MessageName, String> {
         const SYNTAX_ERROR: &str =
             "must name a message as in \"A.write#1\", \"A.renew#2.reply\" or \"A.check#1.try2\"";
         let (client, rest) = text.split_once('.').ok_or(SYNTAX_ERROR)?;

@@ -8,7 +8,7 @@ use leaseline::scenario::{self, Document, Scenario};
 use leaseline::trace::ascii;
 
 pub(crate) fn run(scenario: &Scenario) -> Run {
-    scenario.run().expect("a gallery scenario compiles")
+    scenario.explain().expect("a gallery scenario compiles")
 }
 
 /// Formats the verdict, its explanation and the findings.

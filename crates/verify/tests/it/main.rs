@@ -3,6 +3,7 @@
 mod allocations;
 mod answers;
 mod cards;
+mod causes;
 mod conformance;
 mod contrast;
 mod documents;

@@ -39,8 +39,13 @@ type Intervals = Vec<(Instant, Instant, BTreeSet<ProcessId>)>;
 impl<'a> Checker<'a> {
     fn reference(&self) -> Reference {
         let overlaps = self.intervals(|at| {
-            let believers: BTreeSet<_> =
-                self.clients(|c| self.believed_grant(c, at).is_some()).collect();
+            let believers: BTreeSet<_> = self
+                .clients(|c| {
+                    self.believed_grant(c, at).is_some_and(|grant| {
+                        self.is_current(grant, at) || !self.has_finished(c, at)
+                    })
+                })
+                .collect();
             (believers.len() >= 2).then_some(believers)
         });
         let unavailable = self.intervals(|at| {
@@ -347,6 +352,18 @@ impl<'a> Checker<'a> {
             })
             .next()
             .flatten()
+    }
+
+    fn has_finished(&self, client: ProcessId, at: Instant) -> bool {
+        let mut records = self.records_newest_first(at).filter(|record| record.process == client);
+        let change = records.find_map(|record| match record.kind {
+            RecordKind::Note { note: Note::ProgramEnded, .. } => Some(true),
+            RecordKind::Note { note: Note::ProgramRestarted, .. } | RecordKind::Restarted => {
+                Some(false)
+            }
+            _ => None,
+        });
+        change == Some(true)
     }
 
     fn is_current(&self, grant: GrantId, at: Instant) -> bool {

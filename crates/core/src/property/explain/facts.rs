@@ -65,8 +65,8 @@ impl<'a> Facts<'a> {
     pub(crate) fn holds_newer_grant(&self, write: &Operation) -> bool {
         self.history.grants.iter().any(|grant| {
             grant.client == write.client
-                && grant.at <= write.decided_at
-                && grant.ended.is_none_or(|(end, _)| end > write.decided_at)
+                && Some(grant.id) > write.grant
+                && grant.holds_at(write.decided_at)
         })
     }
 
@@ -139,13 +139,19 @@ impl<'a> Facts<'a> {
 
     /// Explains why the resource accepted an operation, as a clause that can follow "because".
     pub(crate) fn acceptance_reason(&self, operation: &Operation) -> String {
-        let noun = self.token_noun();
-        let grant_token = self.grant(operation.grant).and_then(|grant| grant.token);
         if self.run_info.checks_keys(operation.resource) && self.is_duplicate(operation) {
             return "it no longer remembered the key".to_owned();
         }
-        // Only the resource's first check is explained.
-        match (self.run_info.checks(operation.resource)[0], operation.token) {
+        let checks = self.run_info.checks(operation.resource).iter();
+        let reasons: Vec<_> = checks.map(|check| self.passing_reason(*check, operation)).collect();
+        describe::list(&reasons)
+    }
+
+    /// Explains why an operation passed one of its resource's checks.
+    fn passing_reason(&self, check: Check, operation: &Operation) -> String {
+        let noun = self.token_noun();
+        let grant_token = self.grant(operation.grant).and_then(|grant| grant.token);
+        match (check, operation.token) {
             (Check::None, _) => format!("it does not check {noun}s"),
             (Check::External, _) => "it cannot check tokens".to_owned(),
             (Check::TokenEqual, Some(token)) => {
@@ -166,6 +172,12 @@ impl<'a> Facts<'a> {
             }
             (Check::Version, _) => {
                 "the version had not changed since the writer last saw it".to_owned()
+            }
+            (Check::IdempotencyKey, _) if self.run_info.checks(operation.resource).len() > 1 => {
+                match self.key_of(operation.record) {
+                    Some(_) => "the idempotency key was new".to_owned(),
+                    None => "the write had no idempotency key".to_owned(),
+                }
             }
             (Check::IdempotencyKey, _) => "it checks idempotency keys, not tokens".to_owned(),
             (Check::LockKey, _) => {
@@ -287,6 +299,24 @@ impl<'a> Facts<'a> {
             }
             _ => false,
         })
+    }
+
+    /// Describes a client that abandoned its work and a lease that it still held, if the belief
+    /// ended that way.
+    pub(crate) fn early_step_down(&self, belief: &Belief) -> Option<String> {
+        let end = self.trace.get(belief.end_record?);
+        let RecordKind::Note {
+            note: Note::BeliefEnded { reason: BeliefEnd::Lost(signal), .. },
+            ..
+        } = end.kind
+        else {
+            return None;
+        };
+        let mut notes = self.notes_between(belief.client, belief.range.from, end.at);
+        let is_early = self.history.grant(belief.grant)?.holds_at(end.at)
+            && notes.all(|entry| entry.note != Note::ProgramEnded);
+        let (name, signal) = (self.name(belief.client), describe::loss_signal(signal));
+        is_early.then(|| format!("{name} stepped down early ({signal})"))
     }
 
     /// Describes the reason in a `BeliefEnded` record.

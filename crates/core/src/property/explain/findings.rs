@@ -2,6 +2,7 @@
 
 use crate::property::explain::facts::{Facts, WaitCause};
 use crate::property::{FindingId, RawFinding};
+use crate::resource::Check;
 use crate::time::{Instant, TimeRange};
 use crate::trace::describe;
 use crate::trace::history::Operation;
@@ -122,6 +123,53 @@ impl FindingFormatter<'_> {
         }
     }
 
+    /// Like [`Self::clause`], but worded to follow the finding's causes and "so".
+    pub(crate) fn consequence(&self, finding: &RawFinding) -> String {
+        let facts = &self.facts;
+        let [earlier, operation] = finding.records.map(|record| facts.operation(record));
+        let names = facts.names(finding.clients);
+        match (finding.id, operation) {
+            (FindingId::StaleWriteAccepted, Some(write)) => {
+                let reason = match facts.run_info.checks(write.resource) {
+                    [check] if check.is_noop() => format!(", with no {} check", facts.token_noun()),
+                    _ => format!(": {}", facts.acceptance_reason(write)),
+                };
+                self.stale_acceptance(write) + &reason
+            }
+            (FindingId::LostUpdate, Some(write))
+                if earlier.is_some_and(|other| other.client != write.client) =>
+            {
+                let (resource, update) =
+                    (facts.name(write.resource), self.describe_other(earlier, "update"));
+                let is_unguarded = write.epoch().is_none()
+                    && facts.run_info.has_check(write.resource, Check::None);
+                let gap = if is_unguarded { ", with no version check" } else { "" };
+                format!("{names}'s write to {resource} overwrote {update}{gap}")
+            }
+            (FindingId::RightfulWriteRefused, Some(write)) => {
+                let (resource, reason) =
+                    (facts.name(write.resource), facts.rejection_reason(write));
+                format!(
+                    "{resource} rejected {}'s rightful write: {reason}",
+                    facts.sender_name(write)
+                )
+            }
+            (FindingId::Unavailability, _) if facts.raft().is_none() => {
+                format!(
+                    "nobody could work {} while {names} waited for the lock",
+                    self.span(finding)
+                )
+            }
+            (FindingId::HeldByTheDead, _) if facts.last_termination(finding) != "crashed" => {
+                self.clause(finding)
+            }
+            (FindingId::HeldByTheDead | FindingId::HeldByAStuckWorker, _) => {
+                format!("{names}'s unused lease kept others waiting {}", self.span(finding))
+            }
+            _ => self.clause(finding),
+        }
+    }
+
     /// Names another client's operation: "B's write at 12.0 s".
     fn describe_other(&self, operation: Option<&Operation>, noun: &str) -> String {
         operation.map_or(format!("another client's {noun}"), |op| {
@@ -141,13 +189,17 @@ impl FindingFormatter<'_> {
     }
 
     fn stale_write(&self, write: &Operation) -> String {
+        format!("{}, because {}", self.stale_acceptance(write), self.facts.acceptance_reason(write))
+    }
+
+    fn stale_acceptance(&self, write: &Operation) -> String {
         let facts = &self.facts;
         let after = facts.superseding_operation(write).map_or(String::new(), |other| {
             format!(" after {}{}", facts.describe_request(other), self.at(other.decided_at))
         });
         let (resource, sender) = (facts.name(write.resource), facts.sender_name(write));
-        let (at, reason) = (self.at_with_comma(write.decided_at), facts.acceptance_reason(write));
-        format!("{resource} accepted {sender}'s stale write{at}{after}, because {reason}")
+        let at = self.at_with_comma(write.decided_at);
+        format!("{resource} accepted {sender}'s stale write{at}{after}")
     }
 
     fn late_write(&self, write: &Operation, finding: &RawFinding) -> String {
@@ -261,7 +313,21 @@ impl FindingFormatter<'_> {
     fn held_without_knowing(&self, finding: &RawFinding) -> String {
         let (names, span) = (self.facts.names(finding.clients), self.span(finding));
         let other_name = if self.facts.others_waited(finding) { "others " } else { "" };
-        format!("{names} held the lease without knowing it, and {other_name}waited for it {span}")
+        let beliefs = self.facts.history.beliefs().filter(|belief| {
+            finding.clients.contains(belief.client)
+                && belief.range.to <= finding.at
+                && self
+                    .facts
+                    .history
+                    .grant(belief.grant)
+                    .is_some_and(|grant| grant.holds_at(finding.at))
+        });
+        match beliefs.last().and_then(|belief| self.facts.early_step_down(belief)) {
+            Some(step_down) => format!("{step_down}, and nobody worked {span}"),
+            None => format!(
+                "{names} held the lease without knowing it, and {other_name}waited for it {span}"
+            ),
+        }
     }
 
     fn never_stepped_down(&self, finding: &RawFinding) -> String {

@@ -2,7 +2,7 @@
 
 use crate::property::explain::findings::FindingFormatter;
 use crate::property::explain::{Facts, chain};
-use crate::property::{ChainLink, FindingId, RawFinding, Severity, Verdict};
+use crate::property::{ChainLink, FindingId, Problem, RawFinding, Severity, Verdict};
 use crate::protocol::{ExitCause, Note, Outcome};
 use crate::trace::describe;
 use crate::trace::history::Operation;
@@ -23,6 +23,21 @@ impl Facts<'_> {
         let (verdict, findings) = (self.monitors.verdict(), self.monitors.findings());
         let subject = select_subject(self, verdict, findings);
         (headline(self, verdict, subject, findings), chain::explain(*self, subject))
+    }
+
+    /// Returns the harm or hindrance that the headline describes, if any.
+    pub(crate) fn problem(&self) -> Option<Problem> {
+        let formatter = FindingFormatter { facts: *self, with_times: false };
+        match select_subject(self, self.monitors.verdict(), self.monitors.findings()) {
+            Subject::Finding(finding) if finding.id.severity() != Severity::Remark => {
+                Some(Problem {
+                    finding: *finding,
+                    clause: formatter.clause(finding),
+                    consequence: formatter.consequence(finding),
+                })
+            }
+            _ => None,
+        }
     }
 }
 
@@ -46,7 +61,14 @@ fn select_subject<'a>(
     let chosen = match verdict {
         Verdict::Violated => {
             let harms = || findings.iter().filter(|raw| raw.id.severity() == Severity::Harm);
-            let worst = harms().min_by_key(|raw| raw.id);
+            // Prefer a writer whose lease another client released. That story includes both
+            // failures: the releasing client's lost lease, and its release.
+            let is_victim = |raw: &RawFinding| {
+                facts
+                    .grant(raw.grant)
+                    .is_some_and(|grant| grant.foreign_release(facts.trace).is_some())
+            };
+            let worst = harms().min_by_key(|raw| (raw.id, !is_victim(raw)));
             // One write can cause several findings. Prefer its consequence, such as a lost update,
             // to the fact that it was stale. Consequences come later in `FindingId`.
             let is_same_operation =
@@ -129,7 +151,9 @@ fn uneventful_headline(facts: &Facts<'_>) -> String {
         );
     }
     if !history.writes.is_empty() {
-        return "every write came from the client that held the lease at that moment".to_owned();
+        let text = "every write came from the client that held the lease at that moment";
+        let step_down = history.beliefs().find_map(|belief| facts.early_step_down(belief));
+        return step_down.map_or(text.to_owned(), |clause| format!("{text}; {clause}"));
     }
     if history.grants.is_empty() {
         return "nobody was granted the lease, and nobody wrote".to_owned();

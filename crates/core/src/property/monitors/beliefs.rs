@@ -13,6 +13,8 @@ pub(crate) struct Beliefs {
     /// The grant that each client believes it holds, and the record that started the belief.
     by_client: Vec<Option<(GrantId, RecordId)>>,
     believing: ClientSet,
+    /// The clients whose programs have finished.
+    finished: ClientSet,
     /// The clients that believe they hold a grant that has ended.
     mistaken: ClientSet,
     cursor: Cursor,
@@ -21,13 +23,22 @@ pub(crate) struct Beliefs {
     pub(crate) after_expiry: Duration,
 }
 
-clone_in_place!(Beliefs { by_client, believing, mistaken, cursor, overlaps, after_expiry });
+clone_in_place!(Beliefs {
+    by_client,
+    believing,
+    finished,
+    mistaken,
+    cursor,
+    overlaps,
+    after_expiry
+});
 
 impl Beliefs {
     pub(crate) fn reset(&mut self, client_count: usize) {
         self.by_client.clear();
         self.by_client.resize(client_count, None);
         self.believing = ClientSet::EMPTY;
+        self.finished = ClientSet::EMPTY;
         self.mistaken = ClientSet::EMPTY;
         self.cursor = Cursor::default();
         self.overlaps.clear();
@@ -59,12 +70,32 @@ impl Beliefs {
         }
     }
 
+    pub(crate) fn on_program_ended(&mut self, record: &Record) {
+        self.advance(record.at, Some(record.number));
+        self.finished.insert(record.process);
+    }
+
+    /// Handles a restart of a process or of its program.
+    pub(crate) fn on_restarted(&mut self, record: &Record) {
+        if record.process.index() < self.by_client.len() {
+            self.advance(record.at, Some(record.number));
+            self.finished.remove(record.process);
+        }
+    }
+
     /// Rechecks every client that believes it holds `grant`. There can be several, because clients
     /// that share a session also share the grant.
-    pub(crate) fn on_grant_changed(&mut self, grant: GrantId, at: Instant, grants: &GrantTable) {
+    pub(crate) fn on_grant_changed(
+        &mut self,
+        grant: GrantId,
+        record: &Record,
+        grants: &GrantTable,
+    ) {
         for index in 0..self.by_client.len() {
             if self.by_client[index].is_some_and(|(believed_grant, _)| believed_grant == grant) {
-                self.advance(at, None);
+                // The change can start or end an overlap only if the client has finished.
+                let is_finished = self.finished.contains(ProcessId(index as u8));
+                self.advance(record.at, is_finished.then_some(record.number));
                 self.update_mistaken(ProcessId(index as u8), grant, grants);
             }
         }
@@ -100,8 +131,10 @@ impl Beliefs {
 
     fn advance(&mut self, at: Instant, record: Option<RecordId>) {
         let Some(mut elapsed) = self.cursor.advance(at, record) else { return };
-        if self.believing.len() >= 2 {
-            elapsed.clients = self.believing;
+        // A finished client cannot act on a mistaken belief, so it counts only while it really
+        // holds the lease.
+        elapsed.clients = self.believing.difference(self.mistaken.intersection(self.finished));
+        if elapsed.clients.len() >= 2 {
             self.overlaps.add(elapsed);
         }
         self.after_expiry += elapsed.range.duration().times(self.mistaken.len().into());

@@ -41,6 +41,7 @@ impl Lock {
             RecordKind::Sent { to, payload: Payload::LockFree, .. } => {
                 self.handover.on_notified(record, *to, findings)
             }
+            RecordKind::Restarted => self.beliefs.on_restarted(record),
             RecordKind::Crashed => self.beliefs.on_belief_ended(record),
             _ => {}
         }
@@ -75,6 +76,8 @@ impl Lock {
                 self.beliefs.on_belief_started(record, grant, &self.grants)
             }
             Note::BeliefEnded { .. } => self.beliefs.on_belief_ended(record),
+            Note::ProgramEnded => self.beliefs.on_program_ended(record),
+            Note::ProgramRestarted => self.beliefs.on_restarted(record),
             Note::Granted { grant, client, token } => {
                 if let Some(earlier) = self.grants.add(client, token, record_id) {
                     findings.push(finding(FindingId::DefectiveToken, client, grant, Some(earlier)));
@@ -102,7 +105,7 @@ impl Lock {
     }
 
     fn on_grant_changed(&mut self, grant: GrantId, record: &Record) {
-        self.beliefs.on_grant_changed(grant, record.at, &self.grants);
+        self.beliefs.on_grant_changed(grant, record, &self.grants);
         self.availability.update(record).holding = self.grants.holders;
     }
 }

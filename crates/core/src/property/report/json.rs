@@ -4,7 +4,7 @@ use serde::Serialize;
 use serde_json::{Map, Value};
 
 use crate::id::ProcessId;
-use crate::property::{Metric, Report};
+use crate::property::{self, Metric, Report};
 use crate::time::{Instant, TimeRange};
 use crate::trace::describe::plain;
 use crate::trace::{RunInfo, Trace, history};
@@ -27,6 +27,7 @@ struct Output<'a> {
     variant: Option<&'a str>,
     verdict: &'a str,
     sentence: String,
+    causes: Vec<Cause<'a>>,
     chain: Vec<Link>,
     grants: Vec<Grant<'a>>,
     writes: Vec<Operation<'a>>,
@@ -41,6 +42,19 @@ struct Output<'a> {
     warnings: &'a [String],
     #[serde(skip_serializing_if = "Option::is_none")]
     group: Option<Group<'a>>,
+}
+
+#[derive(Serialize)]
+struct Cause<'a> {
+    kind: &'a str,
+    path: &'a str,
+    sentence: String,
+}
+
+impl<'a> From<&'a property::Cause> for Cause<'a> {
+    fn from(cause: &'a property::Cause) -> Self {
+        Self { kind: cause.kind.keyword(), path: &cause.path, sentence: plain(&cause.to_string()) }
+    }
 }
 
 #[derive(Serialize)]
@@ -167,6 +181,7 @@ impl Report {
             variant: header.variant,
             verdict: self.verdict.keyword(),
             sentence: plain(&self.sentence),
+            causes: self.causes.iter().map(Cause::from).collect(),
             chain: chain.collect(),
             grants: grants.collect(),
             writes: history.writes.iter().map(|write| operation(run_info, write)).collect(),

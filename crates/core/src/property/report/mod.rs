@@ -2,11 +2,14 @@
 
 // docs/scenario-format.md defines the findings and metrics in full.
 
+mod cause;
 mod harm;
 mod json;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use cause::Problem;
+pub use cause::{Cause, CauseKind};
 pub use harm::Harm;
 pub use json::ReportHeader;
 
@@ -204,6 +207,15 @@ pub struct Report {
     pub verdict: Verdict,
     /// The headline, without the verdict's title: "storage rejected A's late write, …".
     pub sentence: String,
+    /// The causes of the harm or wait in the headline. Only
+    /// [`Run::with_causes`](crate::Run::with_causes) looks for them.
+    pub causes: Vec<Cause>,
+    /// The main causes as one clause. The headline starts with this clause, followed by ", so ".
+    pub lead: Option<String>,
+    /// Whether the scenario was too large to test every possible cause.
+    pub has_untested_causes: bool,
+    /// The headline's harm or hindrance, until its causes have been looked for.
+    pub(crate) problem: Option<Problem>,
     /// The events that led to the verdict, in at most seven sentences.
     pub chain: Vec<ChainLink>,
     /// The indexed events of the run.
@@ -325,6 +337,10 @@ impl Report {
             verdict: monitors.verdict(),
             sentence: sentence + &harm::wrong_balances(run_info, &history),
             harms: harm::harms(run_info, &history, monitors),
+            causes: Vec::new(),
+            lead: None,
+            has_untested_causes: false,
+            problem: facts.problem(),
             chain,
             findings: monitors.findings().iter().map(finding).collect(),
             overlaps: (monitors.overlaps().iter())

@@ -200,7 +200,8 @@ fn client_rows(scale: &Scale, history: &History, client: ProcessId, mut actions:
         .collect();
     marks.extend(client_history.notes.iter().filter_map(|entry| {
         let mark = match entry.note {
-            Note::Checked { at_service: false, .. } | Note::CacheRead { .. } => 'c',
+            Note::Checked { at_service: false, .. } => 'c',
+            Note::CacheRead { .. } => 'r',
             Note::Exited { .. } => 'x',
             _ => return None,
         };

@@ -7,6 +7,7 @@ use crate::resource::Kind;
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::activity::Progress;
 use crate::trace::history::data::Addition;
+use crate::trace::history::types::Lapse;
 use crate::trace::history::{
     Arrival, Belief, ClientHistory, ClientNote, ClockStep, DeniedRequest, FaultSpan, Fence, Grant,
     GroupHistory, History, Message, Operation, Outage, PauseSpan, ResourceHistory, ServiceState,
@@ -195,6 +196,7 @@ impl Builder<'_> {
                     end_record: None,
                     held: vec![TimeRange::new(at, end)],
                     renewals: Vec::new(),
+                    lapses: Vec::new(),
                     record: record_id,
                 });
                 self.active_grants.push(grant_id);
@@ -225,6 +227,17 @@ impl Builder<'_> {
             }
             Note::GrantRevived { grant: grant_id } => {
                 let Some(grant) = grants.get_mut(grant_id.index()) else { return };
+                if let Grant {
+                    ended: Some(ended), end_record: Some(end_record), expires_at, ..
+                } = *grant
+                {
+                    grant.lapses.push(Lapse {
+                        expires_at,
+                        ended,
+                        end_record,
+                        revival_record: record_id,
+                    });
+                }
                 (grant.ended, grant.end_record, grant.expires_at) = (None, None, refers_to);
                 grant.held.push(TimeRange::new(at, end));
                 self.active_grants.push(grant_id);

@@ -1,5 +1,7 @@
 //! The data types that make up a history.
 
+use std::borrow::Cow;
+
 use crate::id::{FencingToken, GrantId, ProcessId, RecordId, StepId};
 use crate::kernel::LossCause;
 use crate::protocol::{
@@ -9,6 +11,7 @@ use crate::resource::Numeric;
 use crate::time::{Instant, Offset, TimeRange};
 use crate::trace::history::Activity;
 use crate::trace::history::data::Addition;
+use crate::trace::{Record, Trace};
 
 /// One grant of the lease, as the lock service saw it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,6 +38,18 @@ pub struct Grant {
     pub renewals: Vec<(Instant, RecordId)>,
     /// The record that created it.
     pub record: RecordId,
+    /// The earlier ends that a revival undid, in order.
+    pub(crate) lapses: Vec<Lapse>,
+}
+
+/// The end of a grant that was later revived.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Lapse {
+    /// The grant's expiry when it ended.
+    pub(super) expires_at: Option<Instant>,
+    pub(super) ended: (Instant, GrantEnd),
+    pub(crate) end_record: RecordId,
+    pub(crate) revival_record: RecordId,
 }
 
 /// The lock service's state between two changes.
@@ -358,6 +373,35 @@ impl Operation {
 }
 
 impl Grant {
+    /// Returns the grant as it was before any revival.
+    pub fn first_period(&self) -> Cow<'_, Self> {
+        self.before_revival(0)
+    }
+
+    /// Returns the grant as it was when it last ended before `record`. If it had not ended by then,
+    /// returns its first period.
+    pub(crate) fn period_before(&self, record: RecordId) -> Cow<'_, Self> {
+        let ends = self.lapses.iter().map(|lapse| lapse.end_record).chain(self.end_record);
+        self.before_revival(ends.filter(|end| *end < record).count().saturating_sub(1))
+    }
+
+    fn before_revival(&self, index: usize) -> Cow<'_, Self> {
+        let Some(lapse) = self.lapses.get(index) else { return Cow::Borrowed(self) };
+        let mut grant = self.clone();
+        (grant.ended, grant.end_record) = (Some(lapse.ended), Some(lapse.end_record));
+        grant.expires_at = lapse.expires_at;
+        grant.renewals.retain(|(_, record)| *record < lapse.end_record);
+        grant.held.truncate(index + 1);
+        grant.lapses.truncate(index);
+        Cow::Owned(grant)
+    }
+
+    /// Returns the request with which another client released the grant.
+    pub(crate) fn foreign_release<'a>(&self, trace: &'a Trace) -> Option<&'a Record> {
+        let end = self.end_record.filter(|_| matches!(self.ended, Some((_, GrantEnd::Release))))?;
+        trace.originating_request(trace.get(end)).filter(|release| release.process != self.client)
+    }
+
     /// Returns the period in which the grant remained active after its expiry, if any.
     pub fn overtime(&self) -> Option<TimeRange> {
         let last = self.held.last()?;

@@ -174,7 +174,7 @@ fn stop_after_delays_the_reaction_to_a_lost_lease() {
     let run = |stop_after: &str, writes: serde_json::Value, overlap: &str| {
         assert_scenario(json!({
             "service": { "ttl": "3s" },
-            "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"wait": "4s"}, {"write": "a"} ],
+            "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"wait": "4s"}, {"write": "a"}, {"wait": "4s"} ],
                 "lease": { "learns_of_loss": "deadline", "stop_after": stop_after } },
                 { "name": "B", "starts": "3s", "steps": [ {"acquire": {}} ] } ],
             "expect": { "writes": writes, "overlap": overlap }

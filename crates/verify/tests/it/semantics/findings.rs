@@ -121,7 +121,8 @@ fn overlap_is_the_total_time_with_concurrent_beliefs() {
     // A believes that it holds the lock from 0.2 s, and B from 10.2 s, both until the run ends.
     assert_scenario(json!({
         "until": "25s",
-        "clients": [ { "name": "A", "steps": [ {"acquire": {}} ] }, { "name": "B", "starts": "10s", "steps": [ {"acquire": {}} ] } ],
+        "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"work": "30s"} ] },
+            { "name": "B", "starts": "10s", "steps": [ {"acquire": {}}, {"work": "30s"} ] } ],
         "expect": { "overlap": "14800ms", "believed_after_expiry": "19800ms", "findings": { "has": ["overlap", "never-stepped-down"] }, "verdict": "safe" }
     }));
 }

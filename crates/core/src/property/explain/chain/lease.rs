@@ -8,7 +8,7 @@ use crate::property::explain::findings::describe_overlap;
 use crate::protocol::{GrantEnd, LossSignal, Note, Outcome, Payload, ReleaseChecks, RequestKind};
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::{Belief, Grant, Operation};
-use crate::trace::{Record, RecordKind, describe};
+use crate::trace::{RecordKind, describe};
 
 impl Chain<'_> {
     /// Summarizes an uneventful run: each grant, its first write and its end.
@@ -42,6 +42,7 @@ impl Chain<'_> {
         for belief in beliefs.filter(|belief| finding.clients.contains(belief.client)) {
             let Some(grant) = facts.history.grant(belief.grant) else { continue };
             self.add_grant(Essential, grant);
+            let grant = &*grant.period_before(finding.records[0].unwrap_or(grant.record));
             let (name, until) = (facts.name(belief.client), belief.range.to);
             if let Some((ended_at, _)) =
                 grant.ended.filter(|(ended_at, _)| *ended_at < range.to.min(until))
@@ -62,6 +63,10 @@ impl Chain<'_> {
             }
             if until == range.to {
                 self.add_belief_end(Helpful, belief);
+            } else if let Some(end) = (facts.notes_between(belief.client, range.to, range.to))
+                .find(|entry| entry.note == Note::ProgramEnded)
+            {
+                self.add(Helpful, end.record, format!("{name} finished its program"));
             }
         }
     }
@@ -73,6 +78,7 @@ impl Chain<'_> {
     }
 
     pub(super) fn add_grant(&mut self, priority: Priority, grant: &Grant) {
+        let grant = grant.first_period();
         let time = |at| self.facts.time(at);
         let token_phrase =
             grant.token.map_or(String::new(), |token| format!(" with token {token}"));
@@ -100,7 +106,7 @@ impl Chain<'_> {
         let (facts, name) = (self.facts, self.facts.name(grant.client));
         let next = facts.history.grants.get(grant.id.index() + 1).filter(|next| next.at == at);
         let successor = next.map_or("another client", |next| facts.name(next.client));
-        let clause = match (cause, facts.foreign_release(grant)) {
+        let clause = match (cause, grant.foreign_release(facts.trace)) {
             (_, Some(release))
                 if let RecordKind::Sent { payload: Payload::Release { checks, .. }, .. } =
                     release.kind =>
@@ -136,7 +142,13 @@ impl Chain<'_> {
         let facts = self.facts;
         let Some(grant) = facts.grant(operation.grant) else { return };
         self.add_grant(priority, grant);
-        let Some((ended_at, cause)) = grant.ended.filter(|_| operation.late) else { return };
+        let lapse = grant.lapses.iter().rfind(|lapse| lapse.revival_record < operation.record);
+        if let Some(lapse) = lapse {
+            self.add_revival(priority, grant, lapse.revival_record);
+        }
+        let grant = &*grant.period_before(operation.record);
+        let ended = grant.ended.filter(|_| operation.late || lapse.is_some());
+        let Some((ended_at, cause)) = ended else { return };
         let (name, sent_at) = (facts.name(grant.client), operation.sent_at);
         let detected_loss =
             facts.loss_detected_before(grant, operation.sent_record.unwrap_or(operation.record));
@@ -165,12 +177,23 @@ impl Chain<'_> {
             self.add(Helpful, step.record, format!("{name}'s wall clock was set {offset}"));
         }
         self.add_lost_renewal(if is_explained { Optional } else { Helpful }, grant, ended_at);
-        let release = facts.foreign_release(grant);
+        let release = grant.foreign_release(facts.trace);
         if let Some(release) = release {
             self.add_late_release(release.process, release.at, release.number);
         }
         let released_by_holder = cause == GrantEnd::Release && release.is_none();
         self.add_grant_end(Essential, grant, if released_by_holder { "" } else { &suffix });
+    }
+
+    fn add_revival(&mut self, priority: Priority, grant: &Grant, record: RecordId) {
+        let (trace, name) = (self.facts.trace, self.facts.name(grant.client));
+        let clause = match trace.originating_request(trace.get(record)).map(|sent| sent.kind) {
+            Some(RecordKind::Sent { payload: Payload::Renew { .. }, .. }) => {
+                format!("{name}'s renewal revived its old lease")
+            }
+            _ => format!("{name}'s old lease was revived"),
+        };
+        self.add(priority, record, clause);
     }
 
     /// Describes where an operation was when the lease ended. If it waited at a paused resource,
@@ -253,13 +276,7 @@ impl Chain<'_> {
     }
 }
 
-impl<'a> Facts<'a> {
-    /// Returns the request with which another client released a grant.
-    fn foreign_release(&self, grant: &Grant) -> Option<&'a Record> {
-        let release = self.trace.originating_request(self.trace.get(grant.end_record?))?;
-        (grant.ended?.1 == GrantEnd::Release && release.process != grant.client).then_some(release)
-    }
-
+impl Facts<'_> {
     /// Returns how the holder learned that its lease was gone, if it did before the given record.
     fn loss_detected_before(
         &self,

@@ -87,7 +87,9 @@ impl Chain<'_> {
                 && belief.start_record < record
                 && belief.end_record.is_none_or(|end_record| record < end_record)
         });
-        let ended = facts.grant(operation.grant).and_then(|grant| grant.ended);
+        let ended = facts
+            .grant(operation.grant)
+            .and_then(|grant| grant.period_before(operation.record).ended);
         let ended_at = ended.map_or(Instant::MAX, |(ended_at, _)| ended_at);
         let misled = facts.notes_between(client, ended_at, sent_at).any(|entry| {
             entry.record < record && entry.note == Note::Checked { at_service: false, holds: true }

@@ -7,6 +7,7 @@ use crate::property::{FindingId, RawFinding};
 use crate::protocol::{Note, RequestKind};
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::Grant;
+use crate::trace::{Role, describe};
 
 impl Chain<'_> {
     pub(super) fn add_wait(&mut self, finding: &RawFinding) {
@@ -26,19 +27,7 @@ impl Chain<'_> {
         {
             self.add_pause(Essential, pause, "");
         }
-        for fault in history.faults.iter().take_while(|fault| fault.at < range.to) {
-            // Skip crashes, because `add_idle_holder` already reports a holder's crash.
-            if history.outages_of(fault.process).all(|outage| outage.range.from != fault.at) {
-                let Some(info) = facts.run_info.faults.get(usize::from(fault.fault)) else {
-                    continue;
-                };
-                self.add(
-                    Helpful,
-                    fault.start_record,
-                    format!("a fault started: {}", info.description),
-                );
-            }
-        }
+        self.add_wait_faults(range);
         let waits = history.clients.iter().flat_map(|client| &client.waits);
         let first =
             waits.filter(|wait| wait.range.overlaps(range)).map(|wait| wait.start_record).min();
@@ -54,6 +43,46 @@ impl Chain<'_> {
             let sentence =
                 format!("When the run ended at {end}, nobody else had been granted the lease.");
             self.push(Helpful, history.end, last.number, sentence);
+        }
+    }
+
+    /// Adds the faults and clock steps that happened before the end of a wait.
+    fn add_wait_faults(&mut self, range: TimeRange) {
+        let (history, run_info) = (self.facts.history, self.facts.run_info);
+        for outage in run_info.nodes().flat_map(|node| history.outages_of(node)) {
+            let name = describe::process(run_info, outage.process);
+            let clause = match outage.has_ended {
+                true => {
+                    format!("{name} went down for {}", describe::duration(outage.range.duration()))
+                }
+                false => format!("{name} went down for the rest of the run"),
+            };
+            if outage.range.from < range.to {
+                let priority = if outage.range.overlaps(range) { Essential } else { Helpful };
+                self.add(priority, outage.start_record, clause);
+            }
+        }
+        for fault in history.faults.iter().take_while(|fault| fault.at < range.to) {
+            // The loop above reports a node's crash, and `add_idle_holder` reports a holder's.
+            let info = run_info.faults.get(usize::from(fault.fault));
+            if let Some(info) = info.filter(|info| info.crashed.is_none()) {
+                self.add(
+                    Helpful,
+                    fault.start_record,
+                    format!("a fault started: {}", info.description),
+                );
+            }
+        }
+        for step in history.clock_steps.iter().take_while(|step| step.at < range.to) {
+            let is_fault = history
+                .faults
+                .iter()
+                .any(|fault| (fault.process, fault.at) == (step.process, step.at));
+            if !is_fault && !matches!(run_info.role(step.process), Role::Resource(_)) {
+                let (name, by) =
+                    (describe::process(run_info, step.process), describe::clock_step(step.by));
+                self.add(Helpful, step.record, format!("{name}'s wall clock was set {by}"));
+            }
         }
     }
 

@@ -1,0 +1,235 @@
+//! Finds the faults and settings that cause a run's harm or long wait, by rerunning the scenario
+//! without them.
+//!
+//! Faults are removed one by one, latest first, and a fault stays removed if the outcome persists.
+//! The remaining faults are enough to produce the outcome, even if the scenario has several faults
+//! that could each produce it. Then each risky setting is replaced with a safer value, one at a
+//! time.
+
+mod faults;
+mod program;
+mod settings;
+
+use std::cmp::Reverse;
+
+use crate::property::{Cause, CauseKind, FindingId, Monitors, RawFinding};
+use crate::scenario::{Errors, Run, Scenario, Simulator, compile};
+use crate::time::{Duration, Instant};
+use crate::trace::describe;
+
+/// The maximum number of reruns for one run.
+const MAX_RERUNS: usize = 48;
+/// The number of records and compiled steps after which no further rerun starts. The page finds
+/// causes on every frame of a drag, so this budget is a few milliseconds of work.
+const MAX_WORK: usize = 60_000;
+/// The length in bytes beyond which the headline names no further causes.
+const MAX_LEAD_LENGTH: usize = 125;
+
+impl Scenario {
+    /// Like [`Scenario::run`], but also finds the causes of any harm or long wait.
+    ///
+    /// # Errors
+    ///
+    /// Fails if [`Scenario::run`] does.
+    pub fn explain(&self) -> Result<Run, Errors> {
+        Ok(self.run()?.with_causes(self))
+    }
+}
+
+impl Run {
+    /// Fills in the report's causes and makes its headline lead with them. `scenario` must be the
+    /// scenario that produced this run. A run without harm or a long wait is returned unchanged.
+    #[must_use]
+    pub fn with_causes(mut self, scenario: &Scenario) -> Self {
+        let Some(problem) = self.report.problem.take() else { return self };
+        // Removing a fault must not move the default end of the run.
+        let scenario = &Scenario { until: Some(self.plan.until()), ..scenario.clone() };
+        let mut reruns = Reruns::new(&self, problem.finding);
+        let faults = faults::all(scenario, &self);
+        // A constant clock error is not an event that a reader would blame.
+        let has_events = faults.iter().any(|fault| fault.at > Instant::ZERO);
+        let (reduced, mut causes) = reruns.reduce_faults(scenario, faults);
+        let is_fault_free = causes.is_empty() && !reruns.has_skipped;
+        let suspects = settings::all(&reduced, &self, &problem.finding, is_fault_free);
+        causes.extend(reruns.try_settings(&reduced, suspects));
+        causes.extend(program::flaw(&self.plan, &self.report, &problem.finding, &causes));
+
+        let report = &mut self.report;
+        report.lead = lead(&causes);
+        if let Some(lead) = &report.lead {
+            let clause = format!("{lead}, so {}", problem.consequence);
+            report.sentence = report.sentence.replacen(&problem.clause, &clause, 1);
+        }
+        if let Some(cause) = causes.iter().find(|cause| cause.kind == CauseKind::Aggravating) {
+            report.sentence += &format!(" Worse, {cause}.");
+        } else if is_fault_free && has_events {
+            report.sentence += " This happens even without faults.";
+        }
+        (report.causes, report.has_untested_causes) = (causes, reruns.has_skipped);
+        self
+    }
+}
+
+/// A possible cause, with the edit that takes it out of the scenario.
+struct Suspect {
+    cause: Cause,
+    /// The start of a fault. Settings apply from time zero.
+    at: Instant,
+    remove: Box<dyn Fn(&mut Scenario)>,
+}
+
+impl Suspect {
+    fn new(cause: Cause, at: Instant, remove: impl Fn(&mut Scenario) + 'static) -> Self {
+        Self { cause, at, remove: Box::new(remove) }
+    }
+}
+
+/// Reruns variations of a scenario within a budget, and measures the problem in each.
+struct Reruns {
+    finding: RawFinding,
+    /// The size of the problem with the faults that remain: the number of findings, or the longest
+    /// wait in microseconds.
+    size: u64,
+    simulator: Simulator,
+    monitors: Monitors,
+    count: usize,
+    work: usize,
+    /// Whether a suspect went untested because a limit was reached.
+    has_skipped: bool,
+}
+
+impl Reruns {
+    fn new(run: &Run, finding: RawFinding) -> Self {
+        let similar = run.report.findings.iter().filter(|other| {
+            other.id == finding.id
+                && (!blames_client(&finding) || finding.clients.iter().eq(other.clients.clone()))
+        });
+        Self {
+            finding,
+            size: size(similar.map(|other| other.duration)),
+            simulator: Simulator::default(),
+            monitors: Monitors::default(),
+            count: 0,
+            work: run.trace.records.len(),
+            has_skipped: false,
+        }
+    }
+
+    /// Returns the size of the problem in `scenario`, or `None` if the scenario is invalid or
+    /// cannot be run to its end within the limits.
+    fn measure(&mut self, scenario: &Scenario) -> Option<u64> {
+        if self.count == MAX_RERUNS || self.work > MAX_WORK {
+            self.has_skipped = true;
+            return None;
+        }
+        self.count += 1;
+        let plan = compile(scenario).ok()?.plan;
+        self.monitors.reset(&plan.run_info, &plan.config());
+        self.work += self.simulator.run(&plan, &mut self.monitors) as usize;
+        self.work += plan.clients.iter().map(|client| client.program.len()).sum::<usize>();
+        self.monitors.finish();
+        if self.monitors.findings().iter().any(|other| other.id == FindingId::RunCutShort) {
+            self.has_skipped = true;
+            return None;
+        }
+        let finding = &self.finding;
+        let similar = self.monitors.findings().iter().filter(|other| {
+            other.id == finding.id && (!blames_client(finding) || other.clients == finding.clients)
+        });
+        Some(size(similar.map(|other| other.duration)))
+    }
+
+    /// Returns whether a rerun's `size` means that the problem is gone. A wait counts as gone if it
+    /// is at least a quarter shorter, because the headline explains the length of the wait.
+    fn is_gone(&self, size: u64) -> bool {
+        size == 0 || self.is_wait() && size <= self.size / 4 * 3
+    }
+
+    fn is_wait(&self) -> bool {
+        self.finding.duration.is_some()
+    }
+
+    /// Returns the scenario without its irrelevant faults, and the other faults in order of time.
+    fn reduce_faults(
+        &mut self,
+        scenario: &Scenario,
+        faults: Vec<Suspect>,
+    ) -> (Scenario, Vec<Cause>) {
+        let mut order: Vec<usize> = (0..faults.len()).collect();
+        order.sort_by_key(|index| Reverse((faults[*index].at, *index)));
+        let mut is_removed = vec![false; faults.len()];
+        let (mut reduced, mut causes) = (scenario.clone(), Vec::new());
+        for index in order {
+            let mut trial = scenario.clone();
+            // Remove from the back, so that the indexes of the other faults stay valid.
+            let removed = (0..faults.len()).rev().filter(|n| *n == index || is_removed[*n]);
+            removed.for_each(|n| (faults[n].remove)(&mut trial));
+            match self.measure(&trial) {
+                Some(size) if self.is_gone(size) => causes.insert(0, faults[index].cause.clone()),
+                Some(size) => (is_removed[index], reduced, self.size) = (true, trial, size),
+                None => {}
+            }
+        }
+        (reduced, causes)
+    }
+
+    /// Returns the settings without which the problem disappears or happens at most half as often.
+    fn try_settings(&mut self, scenario: &Scenario, settings: Vec<Suspect>) -> Vec<Cause> {
+        let confirm = |Suspect { cause, remove, .. }| {
+            let mut trial = scenario.clone();
+            remove(&mut trial);
+            match self.measure(&trial)? {
+                size if self.is_gone(size) => Some(cause),
+                size if size <= self.size / 2 => {
+                    Some(Cause { kind: CauseKind::Aggravating, ..cause })
+                }
+                _ => None,
+            }
+        };
+        settings.into_iter().filter_map(confirm).collect()
+    }
+}
+
+/// Returns whether the same kind of finding about another client is a different problem. A lost
+/// update or a duplicate is the same problem whichever client comes second.
+fn blames_client(finding: &RawFinding) -> bool {
+    finding.id == FindingId::StaleWriteAccepted
+}
+
+/// Returns the longest of the findings' durations in microseconds, or the number of findings if
+/// they are instantaneous.
+fn size(durations: impl Iterator<Item = Option<Duration>>) -> u64 {
+    durations.fold(0, |size, duration| duration.map_or(size + 1, |wait| size.max(wait.micros())))
+}
+
+/// Joins the causes into one clause that is short enough for a headline.
+fn lead(causes: &[Cause]) -> Option<String> {
+    let is_partition = |cause: &&Cause| cause.predicate.starts_with(faults::CUT_OFF);
+    let has_many_partitions = causes.iter().filter(is_partition).count() > 1;
+    let mut groups: Vec<(&str, Vec<&str>)> = Vec::new();
+    let (mut length, mut suffix) = (0, "");
+    for cause in causes.iter().filter(|cause| cause.kind != CauseKind::Aggravating) {
+        let (subject, predicate) = match has_many_partitions && is_partition(&cause) {
+            true => ("the network", "was partitioned"),
+            false => (cause.subject.as_str(), cause.predicate.as_str()),
+        };
+        let group = groups.iter().position(|(other, _)| *other == subject);
+        if group.is_some_and(|index| groups[index].1.contains(&predicate)) {
+            continue;
+        }
+        length += subject.len() + predicate.len();
+        match group {
+            _ if length > MAX_LEAD_LENGTH && !groups.is_empty() => suffix = " (among other causes)",
+            Some(index) => groups[index].1.push(predicate),
+            None => groups.push((subject, vec![predicate])),
+        }
+    }
+    let clauses: Vec<String> = (groups.iter())
+        .map(|(subject, predicates)| format!("{subject} {}", describe::list(predicates)))
+        .collect();
+    let (last, others) = clauses.split_last()?;
+    Some(match others {
+        [] => format!("{last}{suffix}"),
+        _ => format!("{}, and {last}{suffix}", others.join(", ")),
+    })
+}

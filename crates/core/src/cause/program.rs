@@ -1,0 +1,67 @@
+//! Flaws in a client's program. They are read from the trace, without a rerun.
+
+use crate::cause::settings::NEVER_NOTICED;
+use crate::property::{Cause, CauseKind, FindingId, RawFinding, Report};
+use crate::protocol::{BeliefEnd, LossDetection, Note};
+use crate::scenario::Plan;
+use crate::trace::history::Operation;
+
+/// Returns the flaw behind a harmful write, if there is one. `known` lists the faults and settings
+/// that the reruns confirmed.
+pub(super) fn flaw(
+    plan: &Plan,
+    report: &Report,
+    finding: &RawFinding,
+    known: &[Cause],
+) -> Option<Cause> {
+    use FindingId::{DuplicateEffect, LostUpdate, StaleWriteAccepted};
+    let (run_info, history) = (&plan.run_info, &report.history);
+    if run_info.group.is_some()
+        || !matches!(finding.id, StaleWriteAccepted | LostUpdate | DuplicateEffect)
+    {
+        return None;
+    }
+    let [earlier, write] = finding.records.map(|record| history.operation(record?));
+    let write = write?;
+    let rival = earlier.filter(|earlier| earlier.client != write.client);
+    let cause = |operation: &Operation, predicate: &str| {
+        let path = format!("clients[{}].steps", operation.client.index());
+        Some(Cause::new(CauseKind::Program, path, run_info.name(operation.client), predicate))
+    };
+    let Some(grant) = write.grant else {
+        return cause(write, &format!("raced {} without a lock", run_info.name(rival?.client)));
+    };
+    if let Some(rival) = rival.filter(|rival| rival.grant.is_none()) {
+        return cause(rival, "wrote without the lock");
+    }
+    let release = Note::BeliefEnded { grant, reason: BeliefEnd::Released };
+    let mut notes = history.clients[write.client.index()].notes.iter();
+    if notes.any(|entry| entry.note == release && Some(entry.record) < write.sent_record) {
+        return cause(write, "released the lock before it wrote");
+    }
+    let last_read = history.reads.iter().rfind(|read| {
+        (read.client, read.resource) == (write.client, write.resource)
+            && Some(read.record) < write.sent_record
+    });
+    let is_oblivious = write.late
+        && history.pauses_of(write.client).next().is_none()
+        && plan.clients[write.client.index()].lease.loss.detection == LossDetection::Never;
+    match finding.id {
+        LostUpdate if last_read?.record < history.grant(grant)?.record => {
+            cause(write, "did not reread after acquiring the lock")
+        }
+        DuplicateEffect if known.iter().all(|cause| cause.kind == CauseKind::Aggravating) => {
+            let rival = rival?;
+            let (first, second) =
+                if rival.grant < write.grant { (rival, write) } else { (write, rival) };
+            let first = run_info.name(first.client);
+            cause(second, &format!("got the lock after {first} and did the same work"))
+        }
+        StaleWriteAccepted
+            if is_oblivious && known.iter().all(|cause| cause.predicate != NEVER_NOTICED) =>
+        {
+            cause(write, NEVER_NOTICED)
+        }
+        _ => None,
+    }
+}

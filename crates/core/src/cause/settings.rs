@@ -1,0 +1,339 @@
+//! Risky settings as possible causes, each with a safer value to try instead.
+//!
+//! Settings that only shift the timing, such as retry intervals, are left out. Changing them can
+//! avoid the harm by luck, which explains nothing.
+
+use crate::cause::Suspect;
+use crate::cause::faults::process_name;
+use crate::id::ProcessId;
+use crate::property::{Cause, CauseKind, FindingId, RawFinding};
+use crate::protocol::{
+    AfterRestart, ClockKind, CountedFrom, GrantEnd, InFlight, LossDetection, Note, OnDoubt, OnLoss,
+    ReadMode, ReleaseChecks, RenewAs, RenewedBy, RenewsUntil, SafetyRule, TakeoverTtl, Ttl,
+};
+use crate::scenario::{FenceOn, Run, Scenario};
+use crate::setting::SettingType;
+use crate::time::{Duration, Instant};
+use crate::trace::describe::{self, duration};
+use crate::trace::history::ClientStatus;
+
+/// The predicate for a client that has no way to detect a lost lease.
+pub(super) const NEVER_NOTICED: &str = "never noticed losing its lease";
+
+/// Returns the settings that may have caused `finding`. If it happens without any fault, then
+/// ordinary choices, such as not renewing the lease, are suspects too.
+pub(super) fn all(
+    scenario: &Scenario,
+    run: &Run,
+    finding: &RawFinding,
+    is_fault_free: bool,
+) -> Vec<Suspect> {
+    let mut suspects = Suspects { scenario, run, list: Vec::new() };
+    let has_held =
+        |client: &ProcessId| run.report.history.grants.iter().any(|grant| grant.client == *client);
+    for client in run.plan.run_info.clients() {
+        match finding.duration {
+            _ if !has_held(&client) => {}
+            Some(wait) => suspects.add_blocking(client, finding, wait),
+            None => suspects.add_holding(client, is_fault_free),
+        }
+        suspects.add_ownership(client);
+    }
+    suspects.add_service();
+    suspects.add_group(finding);
+    suspects.add_resources(finding);
+    if is_fault_free {
+        suspects.add_links();
+    }
+    suspects.list
+}
+
+struct Suspects<'a> {
+    scenario: &'a Scenario,
+    run: &'a Run,
+    list: Vec<Suspect>,
+}
+
+impl Suspects<'_> {
+    fn add(
+        &mut self,
+        path: String,
+        subject: &str,
+        predicate: &str,
+        fix: impl Fn(&mut Scenario) + 'static,
+    ) {
+        let cause = Cause::new(CauseKind::Setting, path, subject, predicate);
+        self.list.push(Suspect::new(cause, Instant::ZERO, fix));
+    }
+
+    /// Adds a client's lease setting, with the value to try instead.
+    fn add_lease(
+        &mut self,
+        client: ProcessId,
+        key: &'static str,
+        safer: impl SettingType,
+        predicate: &str,
+    ) {
+        let (index, value) = (client.index(), safer.to_value());
+        let (path, name) =
+            (format!("clients[{index}].lease.{key}"), self.run.plan.run_info.name(client));
+        self.add(path, name, predicate, move |scenario| {
+            scenario.clients[index].lease.set(key, value)
+        });
+    }
+
+    /// Adds the settings that let a client lose its lease, or keep working after the loss.
+    fn add_holding(&mut self, client: ProcessId, is_fault_free: bool) {
+        let history = &self.run.report.history;
+        let grants = history.grants.iter().filter(|grant| grant.client == client);
+        let ends: Vec<_> = grants.filter_map(|grant| grant.first_period().ended).collect();
+        if ends.is_empty() {
+            return;
+        }
+        // Renewals matter only if the lease ran out while the client was running its program.
+        let ran_out = ends.iter().any(|(at, cause)| {
+            let activity = history.activity_at(client, *at);
+            matches!(cause, GrantEnd::Expiry | GrantEnd::Takeover)
+                && activity.pause.is_none()
+                && matches!(
+                    activity.status,
+                    ClientStatus::Step(_) | ClientStatus::AwaitingResponse(_)
+                )
+        });
+        let lease = self.run.plan.clients[client.index()].lease;
+        let (deadline, loss) = (lease.deadline, lease.loss);
+        let notes = || history.clients[client.index()].notes.iter().map(|entry| entry.note);
+        if let Some(ttl) = lease.ttl.duration().filter(|_| ran_out) {
+            let third = Duration::from_micros(ttl.micros() / 3);
+            let predicate = match lease.renew_every {
+                None if is_fault_free => Some(format!("did not renew its {} lease", duration(ttl))),
+                Some(interval) if interval.times(2) > ttl => {
+                    Some(format!("renewed only every {}", duration(interval)))
+                }
+                _ => None,
+            };
+            if let Some(predicate) = predicate {
+                self.add_lease(client, "renew_every", third, &predicate);
+            }
+        }
+        if lease.renewal.sender == RenewedBy::Worker {
+            self.add_lease(client, "renewed_by", RenewedBy::Thread, "renewed only between steps");
+        }
+        if loss.detection == LossDetection::Never {
+            let standard = self.scenario.service.default_client(lease.ttl).loss.detection;
+            let safer = standard.max(LossDetection::Reply);
+            self.add_lease(client, "learns_of_loss", safer, NEVER_NOTICED);
+        }
+        if notes().any(|note| matches!(note, Note::LossDetected { .. })) {
+            if loss.action == OnLoss::Ignore {
+                self.add_lease(client, "on_loss", OnLoss::Stop, "ignored the loss of its lease");
+            } else if loss.stop_delay > Duration::ZERO {
+                let predicate = format!("took {} to stop", duration(loss.stop_delay));
+                self.add_lease(client, "stop_after", Duration::ZERO, &predicate);
+            } else if loss.in_flight == InFlight::Finish {
+                self.add_lease(
+                    client,
+                    "in_flight",
+                    InFlight::Cancel,
+                    "did not cancel its work in progress",
+                );
+            }
+        }
+        if loss.after_restart == AfterRestart::Believe {
+            self.add_lease(client, "after_restart", AfterRestart::Forget, "restored its old lease");
+        }
+        if loss.detection >= LossDetection::Deadline {
+            self.add_deadline(client);
+        } else if loss.detection == LossDetection::Reply && ran_out && !is_fault_free {
+            self.add_lease(
+                client,
+                "learns_of_loss",
+                LossDetection::Deadline,
+                "had no deadline of its own",
+            );
+        }
+        if deadline.on_doubt == OnDoubt::Ignore
+            && notes().any(|note| matches!(note, Note::InDoubt { .. }))
+        {
+            self.add_lease(client, "on_doubt", OnDoubt::Loss, "kept working while in doubt");
+        }
+    }
+
+    /// Adds the settings that make a client's own deadline too late.
+    fn add_deadline(&mut self, client: ProcessId) {
+        let deadline = self.run.plan.clients[client.index()].lease.deadline;
+        if deadline.grace_period != Some(Duration::ZERO) {
+            let extra = deadline.grace_period.map_or(String::new(), |extra| duration(extra) + " ");
+            let predicate = format!("trusted its lease {extra}past the TTL");
+            self.add_lease(client, "overtime", Duration::ZERO, &predicate);
+        }
+        let start = match deadline.counted_from {
+            CountedFrom::Reply => Some("the response"),
+            CountedFrom::Renewal => Some("its next renewal"),
+            CountedFrom::Request | CountedFrom::FirstRequest => None,
+        };
+        if let Some(start) = start {
+            let predicate = format!("counted its deadline from {start}");
+            self.add_lease(client, "counted_from", CountedFrom::Request, &predicate);
+        }
+        if deadline.clock == ClockKind::Wall {
+            self.add_lease(
+                client,
+                "deadline_clock",
+                ClockKind::Monotonic,
+                "relied on its wall clock",
+            );
+        }
+        if deadline.poll_interval > Duration::ZERO {
+            let predicate =
+                format!("checked its deadline only every {}", duration(deadline.poll_interval));
+            self.add_lease(client, "looks_every", Duration::ZERO, &predicate);
+        }
+    }
+
+    /// Adds the settings that keep an unused lease alive.
+    fn add_blocking(&mut self, client: ProcessId, finding: &RawFinding, wait: Duration) {
+        let lease = self.run.plan.clients[client.index()].lease;
+        if lease.ttl == Ttl::Never {
+            let ttl = Duration::from_micros(wait.micros() / 2);
+            self.add_lease(client, "ttl", ttl, "held a lock with no TTL");
+        }
+        if lease.renewal.until == RenewsUntil::Forever {
+            self.add_lease(client, "renews_until", RenewsUntil::Exit, "never stopped renewing");
+        }
+        if finding.id == FindingId::HeldByAStuckWorker && lease.renewal.sender == RenewedBy::Thread
+        {
+            self.add_lease(
+                client,
+                "renewed_by",
+                RenewedBy::Worker,
+                "kept renewing on another thread",
+            );
+        }
+        if lease.deadline.counted_from == CountedFrom::FirstRequest {
+            let predicate = "counted its deadline from its first attempt";
+            self.add_lease(client, "counted_from", CountedFrom::Request, predicate);
+        }
+    }
+
+    /// Adds the settings that let a client take or free a lock that another client holds.
+    fn add_ownership(&mut self, client: ProcessId) {
+        let (Run { plan, trace, report, .. }, index) = (self.run, client.index());
+        let (lease, name) = (plan.clients[index].lease, plan.run_info.name(client));
+        let victim = report.history.grants.iter().find(|grant| {
+            grant.foreign_release(trace).is_some_and(|release| release.process == client)
+        });
+        if let Some(victim) = victim {
+            let predicate =
+                format!("freed {}'s lock with a late release", plan.run_info.name(victim.client));
+            self.add_lease(client, "release_checks", ReleaseChecks::Grant, &predicate);
+        }
+        if lease.renewal.mode == RenewAs::Overwrite {
+            self.add_lease(
+                client,
+                "renew_as",
+                RenewAs::Grant,
+                "overwrote the lock when it renewed",
+            );
+        }
+        if lease.ownership.takeover_ttl == TakeoverTtl::Own {
+            let predicate = "judged the holder's lease by its own TTL";
+            self.add_lease(client, "judges_by", TakeoverTtl::Record, predicate);
+        }
+        let own = &plan.clients[index];
+        if let Some(twin) =
+            plan.clients[..index].iter().position(|other| other.identity == own.identity)
+        {
+            let predicate = format!("had the same identity as {}", plan.run_info.names[twin]);
+            self.add(format!("clients[{index}].identity"), name, &predicate, move |scenario| {
+                scenario.clients[index].identity = None;
+                scenario.clients[twin].identity = None;
+            });
+        }
+        if self.scenario.group.is_none() && own.node != plan.clients[0].node {
+            let predicate =
+                format!("took the lock on a different node than {}", plan.run_info.names[0]);
+            self.add(format!("clients[{index}].connects_to"), name, &predicate, move |scenario| {
+                scenario.clients[index].connects_to = scenario.clients[0].connects_to.clone();
+            });
+        }
+    }
+
+    /// Adds the lock service's settings that differ from their defaults.
+    fn add_service(&mut self) {
+        let service = &self.scenario.service;
+        for (index, (key, value)) in service.settings.iter().enumerate() {
+            let mut defaults = service.system.settings.iter();
+            if !defaults.any(|(setting, default)| setting.key == *key && default == value) {
+                let name = describe::service(&self.run.plan.run_info);
+                let predicate = format!("ran with “{key}: {value}”");
+                self.add(format!("service.{key}"), name, &predicate, move |scenario| {
+                    scenario.service.settings.remove(index);
+                });
+            }
+        }
+    }
+
+    fn add_group(&mut self, finding: &RawFinding) {
+        let Some(group) = self.scenario.group.as_ref().filter(|_| finding.duration.is_none())
+        else {
+            return;
+        };
+        for (index, rule) in group.without.iter().enumerate() {
+            let (subject, predicate) = match rule {
+                SafetyRule::VoteRefusal => ("followers", "voted during the leader's lease"),
+                SafetyRule::QuietRestart => ("a replica", "voted right after restarting"),
+                SafetyRule::LeaseEndsAtTransfer => ("the old leader", "kept its lease"),
+                SafetyRule::CheckForEachRead => ("the leader", "reused an old lease check"),
+                SafetyRule::MonotonicClock => ("leases", "relied on the wall clock"),
+            };
+            self.add(format!("group.without[{index}]"), subject, predicate, move |scenario| {
+                if let Some(group) = &mut scenario.group {
+                    group.without.remove(index);
+                }
+            });
+        }
+        if matches!(group.reads, Some(ReadMode::LeaseWithoutClock | ReadMode::Local)) {
+            let predicate = "were not confirmed by a majority";
+            self.add("group.reads".to_owned(), "reads", predicate, |scenario| {
+                if let Some(group) = &mut scenario.group {
+                    group.reads = Some(ReadMode::ReadIndex);
+                }
+            });
+        }
+    }
+
+    fn add_resources(&mut self, finding: &RawFinding) {
+        let run_info = &self.run.plan.run_info;
+        for (resource, id) in self.scenario.resources.iter().zip(run_info.resources()) {
+            let index = run_info.resource_index(id);
+            if let Some(retention) = resource.retention {
+                let path = format!("resources[{index}].retention");
+                let predicate = format!("forgot idempotency keys after {}", duration(retention));
+                self.add(path, &resource.name, &predicate, move |scenario| {
+                    scenario.resources[index].retention = None;
+                });
+            }
+            if finding.id == FindingId::LostUpdate && run_info.compares_tokens(id) {
+                let path = format!("resources[{index}].fence_on");
+                self.add(path, &resource.name, "did not fence reads", move |scenario| {
+                    scenario.resources[index].fence_on = Some(FenceOn::ReadsAndWrites);
+                });
+            }
+        }
+    }
+
+    /// Adds the links that are slower than the rest of the network.
+    fn add_links(&mut self) {
+        let network = &self.scenario.network;
+        let links = network.links.iter().enumerate();
+        for (index, link) in links.filter(|(_, link)| Some(link.one_way) > network.one_way) {
+            let [a, b] = link.between.each_ref().map(|name| process_name(self.run, name));
+            let subject = format!("messages between {a} and {b}");
+            let predicate = format!("took {}", duration(link.one_way));
+            self.add(format!("network.links[{index}]"), &subject, &predicate, move |scenario| {
+                scenario.network.links.remove(index);
+            });
+        }
+    }
+}

@@ -1,0 +1,170 @@
+//! Explanations name the faults and settings that the outcome depends on, and no others.
+
+use leaseline::property::FindingId;
+use leaseline::scenario::gallery;
+use leaseline::trace::ascii;
+use leaseline::trace::describe::plain;
+use leaseline::{Document, Run, Verdict};
+use leaseline_verify::files;
+use serde_json::{Value, json};
+
+fn explain(mut scenario: Value) -> Run {
+    scenario["leaseline"] = json!(1);
+    if scenario["resources"].is_null() {
+        scenario["resources"] = json!([{ "name": "storage" }]);
+    }
+    explain_file(&scenario.to_string())
+}
+
+fn explain_file(text: &str) -> Run {
+    Document::parse(text).expect("a valid file").scenario.explain().expect("a valid scenario")
+}
+
+fn paths(run: &Run) -> Vec<&str> {
+    run.report.causes.iter().map(|cause| cause.path.as_str()).collect()
+}
+
+#[track_caller]
+fn assert_says(run: &Run, phrase: &str) {
+    let text = plain(&run.report.description());
+    assert!(text.contains(phrase), "{text}");
+}
+
+/// Returns a scenario in which A is paused past its TTL and then writes after B.
+fn paused_holder() -> Value {
+    json!({ "until": "60s", "clients": [
+        { "name": "A", "steps": [{ "acquire": {} }, { "work": "2s" }, { "write": "a" }],
+          "pauses": [{ "at": "1s", "for": "15s" }] },
+        { "name": "B", "starts": "11s", "steps": [{ "acquire": {} }, { "write": "b" }] } ] })
+}
+
+#[test]
+fn irrelevant_faults_and_settings_are_not_named() {
+    let mut scenario = paused_holder();
+    scenario["faults"] = json!([{ "at": "2s", "for": "1s", "partition": "B" }]);
+    scenario["clients"][0]["lease"] = json!({ "after_restart": "believe" });
+    scenario["clients"][1]["clock"] = json!({ "offset": "3s" });
+    let run = explain(scenario);
+    assert_eq!(paths(&run), ["clients[0].pauses[0]"]);
+    assert_says(&run, "Unsafe: A was paused for 15.0 s, so storage accepted A's stale write");
+}
+
+#[test]
+fn the_earlier_of_two_sufficient_faults_is_named() {
+    let mut scenario = paused_holder();
+    scenario["faults"] = json!([{ "delay": { "message": "A.write#1", "by": "20s" } }]);
+    assert_eq!(paths(&explain(scenario)), ["clients[0].pauses[0]"]);
+}
+
+#[test]
+fn a_pause_is_not_blamed_if_the_work_outlasts_the_lease_anyway() {
+    let mut scenario = paused_holder();
+    scenario["clients"][0]["steps"][1] = json!({ "work": "14s" });
+    scenario["clients"][0]["pauses"][0]["for"] = json!("1s");
+    let run = explain(scenario);
+    assert_eq!(paths(&run), ["clients[0].lease.renew_every"]);
+    assert_says(&run, "even without faults");
+}
+
+#[test]
+fn a_lost_renewal_is_named() {
+    let mut scenario = paused_holder();
+    scenario["clients"][0] = json!({ "name": "A", "lease": { "renew_every": "5s", "request_timeout": "9s" },
+        "steps": [{ "acquire": {} }, { "work": "12s" }, { "write": "a" }] });
+    scenario["faults"] = json!([{ "drop": { "message": "A.renew#1" } }]);
+    assert_says(
+        &explain(scenario),
+        "Unsafe: A's renewal was lost, and A had no deadline of its own, so",
+    );
+}
+
+#[test]
+fn reruns_are_limited_and_the_report_says_so() {
+    let mut scenario = paused_holder();
+    scenario["faults"] = vec![json!({ "at": "2s", "for": "1s", "partition": "B" }); 60].into();
+    let run = explain(scenario);
+    assert!(run.report.has_untested_causes);
+    assert!(!run.report.sentence.contains("without faults"));
+}
+
+#[test]
+fn a_lease_revived_by_an_overwriting_renewal_has_one_end() {
+    let client = |name: &str, starts: &str| {
+        json!({ "name": name, "starts": starts,
+            "lease": { "renew_every": "5s", "retry_every": "5s", "renew_as": "overwrite" },
+            "steps": [{ "acquire": {} },
+                { "repeat": { "times": 8, "every": "5s", "steps": [{ "write": name }] } }] })
+    };
+    let run = explain(json!({ "service": { "system": "redis", "ttl": "10s" },
+        "clients": [client("A", "0s"), client("B", "1s")],
+        "faults": [{ "partition": "A", "at": "6s", "for": "16s" }] }));
+    assert_says(&run, "A was cut off by a partition");
+    assert_says(&run, "A overwrote the lock when it renewed");
+    assert_says(&run, "renewed until 15.0 s");
+    assert_says(&run, "At 15.0 s A's lease expired");
+    assert!(run.report.findings.iter().all(|finding| !finding.sentence.contains("a newer one")));
+}
+
+#[test]
+fn a_wait_is_explained_by_an_outage_of_the_lock_service() {
+    let crash = json!({ "at": "1s", "crash": { "process": "service", "restart_after": "30s" } });
+    for fault in [crash, json!({ "at": "1s", "for": "30s", "service": "restart" })] {
+        let run = explain(json!({ "until": "60s", "faults": [fault],
+            "clients": [{ "name": "A", "starts": "2s", "steps": [{ "acquire": {} }] }] }));
+        assert_eq!(paths(&run), ["faults[0]"]);
+        assert_says(&run, "At 1.0 s the lock service went down for 30.0 s.");
+    }
+}
+
+#[test]
+fn every_check_of_a_list_is_explained() {
+    let mut scenario = paused_holder();
+    scenario["resources"] = json!([{ "name": "storage", "check": ["idempotency-key", "token"] }]);
+    scenario["clients"][0]["steps"][2] = json!({ "write": { "value": "a", "token": "reread" } });
+    assert_says(&explain(scenario), "no idempotency key and the client sent the newest token");
+}
+
+#[test]
+fn a_finished_client_whose_lease_expired_does_not_overlap_with_its_successor() {
+    let mut scenario = paused_holder();
+    assert_eq!(explain(scenario.clone()).report.overlaps[0].range.to.micros() / 1_000_000, 17);
+    scenario["clients"][0]["pauses"] = json!([]);
+    let findings = explain(scenario).report.findings;
+    assert!(findings.iter().all(|finding| finding.id != FindingId::Overlap));
+}
+
+#[test]
+fn the_text_timeline_marks_a_cached_read_as_a_read() {
+    let run = explain(json!({ "until": "2s",
+        "clients": [{ "name": "A", "starts": "1s", "steps": [{ "read": { "served_by": "own-copy" } }] }] }));
+    let text = ascii(&run.plan.run_info, &run.trace, &run.report.history);
+    let lanes = text.split("\n\n").next().expect("the lanes");
+    let has_mark = |mark| lanes.split([' ', '|', '\n']).any(|word| word == mark);
+    assert!(has_mark("r") && !has_mark("c"), "{text}");
+}
+
+#[test]
+fn every_harmful_incident_and_gallery_scenario_has_a_cause() {
+    let incidents = files::walk("scenarios/cases").into_iter().map(|file| files::read(&file));
+    for text in incidents.chain(gallery().iter().map(|entry| entry.json.to_owned())) {
+        let report = explain_file(&text).report;
+        assert!(!report.has_untested_causes, "{}", report.sentence);
+        assert!(
+            report.verdict != Verdict::Violated || report.lead.is_some(),
+            "{}",
+            report.sentence
+        );
+    }
+}
+
+#[test]
+fn headlines_of_the_incidents() {
+    let mut incidents = files::walk("scenarios/cases");
+    incidents.sort();
+    let line = |file: &String| {
+        let name = file.trim_start_matches("scenarios/cases/").trim_end_matches(".json");
+        format!("{name}\n  {}", plain(&explain_file(&files::read(file)).report.sentence))
+    };
+    let headlines = incidents.iter().map(line).collect::<Vec<_>>().join("\n");
+    insta::assert_snapshot!(headlines);
+}
