@@ -104,6 +104,9 @@ fn starved_in_turns(design: &Harness, order: impl Iterator<Item = ProcessId>) ->
 
 /// Returns a harness that keeps running well past `last_start`.
 fn patient_harness(design: &Harness, scenario: Scenario, last_start: Instant) -> Option<Harness> {
-    let until = Some(last_start + idle_timeout(&design.plan).times(2));
-    Harness::new(Scenario { until, ..scenario }).ok()
+    let patience = idle_timeout(&design.plan).times(3);
+    let mut harness =
+        Harness::new(Scenario { until: Some(last_start + patience), ..scenario }).ok()?;
+    harness.quiescence.timeout = patience;
+    Some(harness)
 }

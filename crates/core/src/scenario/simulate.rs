@@ -23,21 +23,13 @@ pub struct Simulator {
     nodes: Nodes,
     resources: Vec<Resource>,
     effects: Effects,
-    /// The last time a client was neither finished nor waiting for the lock.
-    last_activity: Instant,
+    /// The time since which every client has been finished or waiting for the lock, if they all are.
+    idle_since: Option<Instant>,
     /// Whether the run has stopped early; see [`Quiescence`].
     is_stopped: bool,
 }
 
-clone_in_place!(Simulator {
-    kernel,
-    clients,
-    nodes,
-    resources,
-    effects,
-    last_activity,
-    is_stopped
-});
+clone_in_place!(Simulator { kernel, clients, nodes, resources, effects, idle_since, is_stopped });
 
 /// The condition for stopping a run early because nothing more can happen to the resources.
 ///
@@ -100,11 +92,11 @@ impl Simulator {
         let clients = || self.clients.iter().zip(&plan.clients);
         if !clients().all(|(client, settings)| client.is_finished(settings) || client.is_waiting())
         {
-            self.last_activity = now;
+            self.idle_since = None;
             return false;
         }
         let all_finished = clients().all(|(client, settings)| client.is_finished(settings));
-        let last_activity = self.last_activity.max(last_fault);
+        let last_activity = last_fault.max(*self.idle_since.get_or_insert(now));
         // Once all clients are done, a paused replica matters only if it writes to a resource.
         let is_self_contained =
             plan.coordinator.raft().is_some_and(|group| group.writes_to.is_none());
@@ -115,7 +107,7 @@ impl Simulator {
     /// Resets the simulator to the start of `plan`.
     pub fn reset<O: Observer<Payload, Note>>(&mut self, plan: &Plan, observer: &mut O) {
         let resource_count = plan.resources.len();
-        (self.last_activity, self.is_stopped) = (Instant::ZERO, false);
+        (self.idle_since, self.is_stopped) = (None, false);
         self.kernel.reset(&plan.kernel);
         for node in plan.run_info.nodes() {
             let now = self.kernel.readings(node);

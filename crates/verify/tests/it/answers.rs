@@ -112,3 +112,11 @@ fn every_gallery_design_has_a_known_answer() {
     }
     assert_eq!(unknown, [""; 0]);
 }
+
+/// Such a client waits for a whole TTL after it first sees the lease.
+#[test]
+fn a_client_that_times_the_lease_itself_is_not_blocked() {
+    let document = Document::parse(gallery_entry("kubernetes-split-brain").unwrap().json).unwrap();
+    let conclusion = explore(&document.variant("token checked").unwrap().scenario);
+    assert_eq!(conclusion.answer, Answer::Protected, "{}", conclusion.sentence);
+}

@@ -1,5 +1,6 @@
 //! Races between two clients for one resource.
 
+use crate::client::OpKind;
 use crate::explore::harness::{Harness, idle_timeout};
 use crate::explore::moves::{Move, Start};
 use crate::explore::race::{MOMENT, Race, Races};
@@ -192,10 +193,18 @@ impl Races {
 fn holds(harness: &Harness, target: &Target, long: Duration) -> Vec<(Option<Move>, Move)> {
     let Target { client: process, sent, .. } = *target;
     let names = step_names(&harness.scenario.clients[process.index()]);
-    let previous = names[..target.step.index()].iter().rposition(Option::is_some);
-    let pause = |start| Move::Pause { process, start, duration: long };
-    let before = previous.map(|step| (None, pause(Start::After(StepId(step as u16)))));
-    let mut holds = Vec::from_iter(before);
+    let pause_before = |step: usize| {
+        let previous = StepId(names[..step].iter().rposition(Option::is_some)? as u16);
+        Some((None, Move::Pause { process, start: Start::After(previous), duration: long }))
+    };
+    // An old holder that pauses before its read gets a current version for its write.
+    let earlier = &harness.plan.clients[process.index()].program[..target.step.index()];
+    let read = earlier.iter().rposition(|op| {
+        matches!(op.kind, OpKind::Read { from, .. }
+            if harness.plan.run_info.resource(from) == target.resource)
+    });
+    let mut holds: Vec<_> =
+        [earlier.len()].into_iter().chain(read).filter_map(pause_before).collect();
     let Some(message) = target.message else { return holds };
     let delay = Move::Delay { message, by: long };
     let crash = Move::Crash { process, at: sent + MOMENT, restart_after: None };

@@ -8,7 +8,7 @@ use crate::explore::staging::with_lineup;
 use crate::guarantee::{Access, Pattern};
 use crate::id::ProcessId;
 use crate::protocol::{Note, Payload, SafetyRule};
-use crate::scenario::{ClockStep, FollowerStart, Scenario};
+use crate::scenario::{ClockStep, FollowerStart};
 use crate::time::{Duration, Instant, Offset};
 use crate::trace::{Record, RecordKind};
 
@@ -112,28 +112,28 @@ impl Races {
         let voters = plan.run_info.nodes().filter(|node| ![leader, successor].contains(node));
         let voters: Vec<_> = voters.take(plan.run_info.node_count / 2).collect();
         // Voters that lost contact early are free to vote as soon as the successor campaigns.
-        let free_voters: Vec<_> = voters.iter().copied().map(cut).chain([isolate(at)]).collect();
+        let with_free_voters = |moves: &[Move]| -> Vec<_> {
+            voters.iter().copied().map(cut).chain(moves.iter().copied()).collect()
+        };
         let restart = |&process| Move::Crash { process, at, restart_after: Some(MOMENT) };
         let sender = if plan.clients.len() > OPENER.index() { OPENER } else { CLIENT };
         let in_batch = at + harness.one_way(sender, leader) + group.read_time.divided_by(2);
+        let pause = Move::Pause { process: leader, start: Start::At(in_batch), duration: outage };
         let mut ousters = vec![
             vec![isolate(at)],
             vec![cut(successor)],
-            vec![
-                Move::Pause { process: leader, start: Start::At(in_batch), duration: outage },
-                isolate(in_batch),
-            ],
+            with_free_voters(&[pause, isolate(in_batch)]),
             vec![
                 Move::Transfer { at, from: leader, to: successor },
                 isolate(at + harness.one_way(leader, successor) + Duration::from_micros(1)),
             ],
             voters.iter().map(restart).chain([cut(successor), isolate(at)]).collect(),
-            free_voters.clone(),
+            with_free_voters(&[isolate(at)]),
         ];
         let clocks = self.bounds.clocks;
         if clocks.may_stop {
-            ousters
-                .push(vec![Move::Suspend { replica: leader, at, duration: outage }, isolate(at)]);
+            let suspend = Move::Suspend { replica: leader, at, duration: outage };
+            ousters.push(with_free_voters(&[suspend, isolate(at)]));
         }
         let [slowest, _] = rate_limits(plan, leader, clocks.drift_ppm);
         let [_, fastest] = rate_limits(plan, successor, clocks.drift_ppm);
@@ -142,7 +142,7 @@ impl Races {
             Move::Drift { replica, original, rate_ppm }
         };
         for drift in [drift(leader, slowest), drift(successor, fastest)] {
-            ousters.push([&[drift], &free_voters[..]].concat());
+            ousters.push(with_free_voters(&[drift, isolate(at)]));
         }
         if let Some(resource) = group.writes_to {
             let between = [leader, resource];
@@ -178,7 +178,7 @@ impl Races {
         });
         for acknowledged in acknowledgments.take(2) {
             let starts = acknowledged.micros().saturating_sub(lead_time.micros()) + 1;
-            let mut scenario: Scenario = harness.scenario.clone();
+            let mut scenario = harness.scenario.clone();
             scenario.clients[reader.index()].starts =
                 Some(Instant::from_micros(starts.next_multiple_of(MOMENT.micros())));
             let mut shifted = self.stage(scenario)?;
