@@ -11,7 +11,7 @@ use crate::kernel::{Effect, Thread, When};
 use crate::protocol::{ExitCause, InFlight, MessageName, Note, Payload, RequestKind};
 use crate::time::{Duration, Instant, LocalTime};
 
-/// The maximum nesting depth of repeats.
+/// The maximum nesting depth of periodic repeats.
 pub(crate) const MAX_REPEAT_DEPTH: usize = 8;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -123,7 +123,7 @@ fn push<'a>(flat: &mut Vec<FlatOp<'a>>, step: &'a Step, source: u16, slot: u8) {
             flat.push(FlatOp { kind: FlatKind::AwaitIteration { slot, after }, n: 0, source });
         }
         for step in steps {
-            push(flat, step, source, slot.saturating_add(1));
+            push(flat, step, source, slot.saturating_add(u8::from(every.is_some())));
         }
     }
 }

@@ -638,3 +638,37 @@ fn expectations() {
         assert_eq!(errors(&with_expect(expect.clone())), expected, "{expect}");
     }
 }
+
+#[test]
+fn only_repeats_with_every_count_toward_the_nesting_limit() {
+    let nested = |plain: usize, timed: usize| {
+        let mut step = json!({ "work": "1s" });
+        for level in 0..timed + plain {
+            step = json!({ "repeat": { "times": 1, "steps": [step] } });
+            if level < timed {
+                step["repeat"]["every"] = json!("2s");
+            }
+        }
+        errors(&file_with("/clients/1/steps", &json!([step])))
+    };
+    assert_eq!(nested(8, 1), "no error");
+    assert_eq!(nested(1, 8), "no error");
+    assert!(nested(0, 9).ends_with("more than 8 deep"));
+}
+
+#[test]
+fn only_the_first_node_may_be_named_service() {
+    let with_nodes = |names: [&str; 3]| {
+        let nodes = names.map(|name| json!({ "name": name }));
+        errors(&file_with("/service", &json!({ "system": "redlock", "nodes": nodes })))
+    };
+    assert_eq!(with_nodes(["service", "x", "y"]), "no error");
+    assert_eq!(
+        with_nodes(["service", "x", "x"]),
+        r#"service.nodes[2].name: duplicate name "x", already used by service.nodes[1]"#
+    );
+    for first in ["service", "x"] {
+        let error = with_nodes([first, "service", "y"]);
+        assert!(error.starts_with(r#"service.nodes[1].name: must not be "service""#), "{error}");
+    }
+}

@@ -145,12 +145,14 @@ impl<'a> Validator<'a> {
         let paths = (0..scenario.clients.len()).map(|i| keys[0].item(i));
         let paths = paths.chain((0..scenario.resources.len()).map(|i| keys[1].item(i)));
         let paths = paths.chain((0..scenario.nodes().len()).map(|i| nodes.item(i)));
-        // A lock service's single unnamed node may use the reserved name.
-        let node_names =
-            self.names.nodes().filter(|name| *name != SERVICE || scenario.group.is_some());
-        let names = self.names.clients().chain(self.names.resources()).chain(node_names);
+        let names = self.names.clients().chain(self.names.resources()).chain(self.names.nodes());
+        let first_node = scenario.clients.len() + scenario.resources.len();
         let mut seen: BTreeMap<&str, Path<'_>> = BTreeMap::new();
-        for (name, path) in names.zip(paths) {
+        for (index, (name, path)) in names.zip(paths).enumerate() {
+            // The reserved name always refers to the first node of a lock service.
+            if name == SERVICE && index == first_node && !self.has_group {
+                continue;
+            }
             let key = path.key("name");
             self.text(&key, name);
             if let Some(error) = name_error(name) {
