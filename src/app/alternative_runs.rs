@@ -2,7 +2,7 @@
 
 use crate::app::edit::{Edit, Path, ValueEdit};
 use crate::app::run::{Run, ShownScenario};
-use leaseline::scenario::Scenario;
+use leaseline::scenario::{Scenario, compile};
 use leaseline::time::{HORIZON, Instant};
 use leaseline::trace::describe;
 use leaseline_draw::Shared;
@@ -27,19 +27,16 @@ impl ShownScenario {
         self.toggled_fencing_run.get_or_init(run).as_ref()
     }
 
-    /// Returns a way to extend the run, if that would produce more writes.
+    /// Returns a way to extend the run, if that would produce more reads or writes.
     pub(crate) fn cut_off(&self) -> Option<&CutOff> {
         self.cut_off.get_or_init(|| self.find_cut_off()).as_ref()
     }
 
     fn find_cut_off(&self) -> Option<CutOff> {
+        let sentence = format!("{}.", describe::capitalize(self.run().report.cut_off.as_ref()?));
         let end = self.plan().until();
-        let clients = &self.run().report.history.clients;
-        if clients.iter().all(|client| client.program_end.is_some()) {
-            return None;
-        }
-        // First try removing `until`, so that the end is estimated from the steps and pauses. If
-        // that reveals no more writes, try doubling the length of the run.
+        // Without `until`, the run lasts until the last program ends. If the programs never end,
+        // double the length of the run instead.
         let doubled = Instant::ZERO + end.since(Instant::ZERO).times(2).min(HORIZON);
         let path = Path::default().key("until");
         let edits = [ValueEdit::Remove, ValueEdit::Put(doubled.to_string().into())];
@@ -47,23 +44,8 @@ impl ShownScenario {
             let edit = Edit::Value(path.clone(), edit);
             let mut longer = Scenario::clone(&self.scenario);
             edit.apply(&mut longer).ok()?;
-            let run = Run::from_scenario(&longer).ok()?;
-            if run.report.history.writes.iter().all(|write| write.decided_at < end) {
-                return None;
-            }
-            let run_info = &run.plan.run_info;
-            let unfinished = run_info.clients().zip(&self.run().report.history.clients);
-            let unfinished = unfinished.filter(|(_, client)| client.program_end.is_none());
-            let names: Vec<_> = unfinished.map(|(client, _)| run_info.name(client)).collect();
-            let names = match names.as_slice() {
-                [first, .., _] if names.len() > 4 => {
-                    format!("{first} and {} others", names.len() - 1)
-                }
-                _ => describe::list(&names),
-            };
-            let end = self.plan().run_info.time.instant(end);
-            let sentence = format!("The run was cut off at {end}, before {names} had finished.");
-            Some(CutOff { sentence, edit })
+            let is_longer = compile(&longer).ok()?.plan.until() > end;
+            is_longer.then(|| CutOff { sentence: sentence.clone(), edit })
         })
     }
 }

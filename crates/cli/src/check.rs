@@ -8,7 +8,7 @@ use crate::input::{self, Input};
 use crate::output::{Output, write_file};
 use crate::{Error, Result, try_map_all};
 use leaseline::explore::Coverage;
-use leaseline::property::{Expectation, Mismatch, compare};
+use leaseline::property::{Expectation, FindingId, Mismatch, compare};
 use leaseline::scenario::{verify_lesson, write_outcome};
 use leaseline::trace::describe;
 use leaseline::{Answer, Conclusion, Options};
@@ -118,7 +118,7 @@ fn check_one(name: &str, strict: bool) -> Result<CheckResult> {
         let label = variant.map_or("base", |variant| &variant.name);
         let run = input.run(scenario)?;
         result.run_count += 1;
-        result.warnings.extend(run.warnings.iter().map(|warning| match variant {
+        result.warnings.extend(run.warnings.iter().chain(&run.report.cut_off).map(|warning| match variant {
             Some(_) => format!("{label}: {warning}"),
             None => warning.clone(),
         }));
@@ -133,6 +133,12 @@ fn check_one(name: &str, strict: bool) -> Result<CheckResult> {
             None if strict => vec![NO_EXPECTATIONS.to_owned()],
             None => Vec::new(),
         };
+        // A run that hit the record limit proves nothing, unless the limit is what the file tests.
+        let limit = FindingId::RunCutShort;
+        if !expect.is_some_and(|expect| expect.findings.has.contains(&limit)) {
+            let finding = run.report.findings.iter().find(|finding| finding.id == limit);
+            differences.extend(finding.map(|finding| describe::plain(&finding.sentence)));
+        }
         if let Some(protection) = expect.and_then(|expect| expect.protected) {
             let defaults = Options::default();
             let moves = protection.moves.unwrap_or(defaults.moves);

@@ -96,6 +96,20 @@ impl Client {
         }
     }
 
+    /// Returns the operations that the client may still run, unless a fault restarts it.
+    pub(crate) fn remaining<'a>(&self, settings: &'a Settings) -> &'a [Op] {
+        match settings.lease.loss.action {
+            _ if self.is_finished(settings) => &[],
+            OnLoss::Restart => &settings.program,
+            OnLoss::Ignore | OnLoss::Stop => &settings.program[self.program.position()..],
+        }
+    }
+
+    /// Returns whether the program will advance no matter what the other processes do.
+    pub(crate) const fn is_advancing(&self) -> bool {
+        matches!(self.program.phase(), Phase::Running | Phase::Stopping) && !self.is_waiting()
+    }
+
     /// Returns whether the client is blocked on the lock.
     pub(crate) const fn is_waiting(&self) -> bool {
         self.acquisition.is_waiting()

@@ -90,6 +90,11 @@ impl Program {
         !matches!(self.phase, Phase::Exited | Phase::Crashed)
     }
 
+    /// Returns the index of the current step, or of the next step if none is in progress.
+    pub(super) const fn position(&self) -> usize {
+        self.pc as usize
+    }
+
     /// Returns whether a step is in progress.
     pub(super) const fn is_busy(&self) -> bool {
         self.is_busy

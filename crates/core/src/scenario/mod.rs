@@ -8,6 +8,7 @@ mod compile;
 mod coordinator;
 mod document;
 mod duration;
+mod ending;
 mod error;
 mod format;
 mod gallery;

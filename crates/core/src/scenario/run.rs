@@ -1,7 +1,8 @@
 //! Compiles, simulates and checks a scenario in one call.
 
 use crate::property::Report;
-use crate::scenario::{Compiled, Errors, Plan, Scenario, StartTime, compile, simulate};
+use crate::scenario::ending::cut_off_clients;
+use crate::scenario::{Compiled, Errors, Plan, Scenario, Simulator, StartTime, compile};
 use crate::trace::Trace;
 use crate::trace::describe::TimeFormat;
 
@@ -40,8 +41,10 @@ impl Scenario {
 impl Plan {
     /// Simulates the plan and checks the result.
     pub fn run(self) -> Run {
-        let trace = simulate(&self);
-        let report = Report::new(&self.run_info, &self.config(), &trace);
+        let (mut simulator, mut trace) = (Simulator::default(), Trace::default());
+        simulator.run(&self, &mut trace);
+        let mut report = Report::new(&self.run_info, &self.config(), &trace);
+        report.note_cut_off(&self.run_info, &cut_off_clients(&mut simulator, &self));
         Run { plan: self, trace, report, warnings: Vec::new() }
     }
 }

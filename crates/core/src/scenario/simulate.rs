@@ -18,8 +18,8 @@ use crate::trace::{Role, Trace};
 /// their common beginning needs to be simulated only once.
 #[derive(Debug, Default)]
 pub struct Simulator {
-    kernel: Kernel<Payload>,
-    clients: Vec<Client>,
+    pub(super) kernel: Kernel<Payload>,
+    pub(super) clients: Vec<Client>,
     nodes: Nodes,
     resources: Vec<Resource>,
     effects: Effects,

@@ -116,6 +116,20 @@ impl<P: Copy> Kernel<P> {
         self.messages.len() == self.free_messages.len() && self.processes.iter().all(is_running)
     }
 
+    /// Returns whether the run has reached the record limit.
+    pub(crate) fn is_truncated(&self) -> bool {
+        self.is_truncated
+    }
+
+    /// Returns the messages that have been sent, but neither handled nor lost.
+    pub(crate) fn in_flight(&self) -> impl Iterator<Item = &Message<P>> {
+        let mut is_free = vec![false; self.messages.len()];
+        for index in &self.free_messages {
+            is_free[*index as usize] = true;
+        }
+        self.messages.iter().zip(is_free).filter(|(_, is_free)| !is_free).map(|entry| entry.0)
+    }
+
     /// Returns the current readings of a process's clocks.
     pub(crate) fn readings(&self, process: ProcessId) -> Readings {
         self.processes[process.index()].readings(self.now)

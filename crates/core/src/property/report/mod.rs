@@ -19,7 +19,7 @@ use crate::property::{LeaderChange, Monitors, RawFinding};
 use crate::setting::keyword_enums;
 use crate::time::{Duration, Instant, TimeRange};
 use crate::trace::history::History;
-use crate::trace::{MonitorConfig, RunInfo, Trace};
+use crate::trace::{MonitorConfig, RunInfo, Trace, describe};
 
 keyword_enums! {
     /// The overall result of a run, displayed as "No harm", "Degraded" or "Unsafe".
@@ -232,6 +232,9 @@ pub struct Report {
     pub metrics: Metrics,
     /// The decisive change of leader, if the run has a Raft group.
     pub leader_change: Option<LeaderChange>,
+    /// A clause that names the unfinished clients, if the run ended before their last read or
+    /// write. A run that reaches the record limit has a [`FindingId::RunCutShort`] finding instead.
+    pub cut_off: Option<String>,
 }
 
 keyword_enums! {
@@ -349,8 +352,26 @@ impl Report {
             unavailable: monitors.unavailable().iter().map(|span| span.range).collect(),
             metrics: *monitors.metrics(),
             leader_change: facts.raft().and_then(|raft| raft.leader_change()),
+            cut_off: None,
             history,
         }
+    }
+
+    /// Adds to the headline that the run ended before the `unfinished` clients did, if any.
+    pub(crate) fn note_cut_off(&mut self, run_info: &RunInfo, unfinished: &[ProcessId]) {
+        let names: Vec<_> = unfinished.iter().map(|client| run_info.name(*client)).collect();
+        let names = match names[..] {
+            [] => return,
+            [first, ..] if names.len() > 4 => format!("{first} and {} others", names.len() - 1),
+            _ => describe::list(&names),
+        };
+        let end = run_info.time.instant(self.history.end);
+        let clause = format!("the run was cut off at {end}, before {names} had finished");
+        self.sentence = match self.verdict {
+            Verdict::Safe => format!("{clause}; until then, {}", self.sentence),
+            _ => format!("{} ({clause}).", self.sentence.trim_end_matches('.')),
+        };
+        self.cut_off = Some(clause);
     }
 
     /// Returns the instant that the drawing initially shows: the last event of the causal chain.

@@ -42,7 +42,11 @@ pub fn compile(scenario: &Scenario) -> Result<Compiled, Errors> {
         let message = "is required because the run would otherwise last longer than 30 days";
         return Err(Errors::single("until", message));
     }
-    Ok(Compiler::new(scenario, until).compile())
+    let mut compiled = Compiler::new(scenario, until).compile();
+    if scenario.until.is_none() {
+        compiled.plan.kernel.until = until::after_last_program(scenario, &compiled.plan);
+    }
+    Ok(compiled)
 }
 
 /// Returns a warning for each message fault that matched no message in `trace`.

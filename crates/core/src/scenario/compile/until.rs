@@ -1,11 +1,22 @@
 //! Derives the end of a run when the scenario omits `until`.
 
 use crate::scenario::compile::defaults;
-use crate::scenario::{Action, Client, Clock, Fault, Node, Scenario, Step};
-use crate::time::{Duration, Instant};
+use crate::scenario::ending::last_activity;
+use crate::scenario::{Action, Client, Clock, Fault, Node, Plan, Scenario, Step};
+use crate::time::{Duration, HORIZON, Instant};
 
-/// Returns the end of the run. The default is two TTLs after the last scheduled instant or the
-/// estimated end of the last program, whichever is later.
+/// Returns the plan's estimated end or, if a program outlasts the estimate, two TTLs after the last
+/// program ends. Only a simulation can tell how long clients wait for each other and for faults.
+pub(super) fn after_last_program(scenario: &Scenario, plan: &Plan) -> Instant {
+    let last = last_activity(plan);
+    if last < plan.until() {
+        return plan.until();
+    }
+    (last + ttl(scenario).times(2)).min(Instant::ZERO + HORIZON)
+}
+
+/// Returns the scenario's `until`, or else an estimate: two TTLs after the last scheduled instant
+/// or the earliest possible end of the last program, whichever is later.
 pub(super) fn until(scenario: &Scenario) -> Instant {
     if let Some(until) = scenario.until {
         return until;

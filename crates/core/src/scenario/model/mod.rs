@@ -72,7 +72,7 @@ scenario! {
     /// The date and time at which the run starts. With it, instants may be times of day.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub began: Option<StartTime>,
-    /// The end of the run (default: two TTLs after the last scheduled event).
+    /// The end of the run (default: after the last scheduled event and the last program).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub until: Option<Instant>,
     /// The seed for jitter and election timeouts (default 0).

@@ -1,0 +1,203 @@
+//! Simulates past the end of a run to find out what the end leaves out.
+
+use crate::client::{Op, OpKind};
+use crate::id::ProcessId;
+use crate::kernel::{FaultKind, FaultSetup, MessageFault, Observer};
+use crate::protocol::{MessageName, Note, Payload};
+use crate::scenario::{Plan, Simulator};
+use crate::time::{Duration, HORIZON, Instant, Offset};
+use crate::trace::{Record, RecordKind};
+
+/// The number of times that the programs may run before they are considered to loop forever.
+const MAX_ROUNDS: usize = 16;
+
+/// Returns the time of the last step, read or write if the plan runs for as long as necessary.
+///
+/// For programs that loop forever, returns the last time that a program reached a new step.
+pub(super) fn last_activity(plan: &Plan) -> Instant {
+    let mut simulator = Simulator::default();
+    let mut activity = Activity::new(plan, Instant::ZERO);
+    simulator.reset(plan, &mut activity);
+    let step_count: usize = plan.clients.iter().map(|client| client.program.len()).sum();
+    let is_looping = |activity: &Activity| activity.repeated_steps > MAX_ROUNDS * step_count;
+    settle(&mut simulator, plan, &mut activity, |_| true, is_looping);
+    if is_looping(&activity) { activity.last_new_step } else { activity.last }
+}
+
+/// Returns the clients whose reads or writes were cut off by the end of the run.
+///
+/// The `simulator` must have run `plan` to its end. The result is empty if a longer run would have
+/// no more reads or writes, for example because the remaining clients are blocked forever.
+pub(super) fn cut_off_clients(simulator: &mut Simulator, plan: &Plan) -> Vec<ProcessId> {
+    if simulator.kernel.is_truncated() {
+        return Vec::new();
+    }
+    let is_access = |op: &Op| matches!(op.kind, OpKind::Read { .. } | OpKind::Write(_));
+    let mut clients = Pending::new(simulator, plan, plan.until(), is_access).clients;
+    let mut activity = Activity::new(plan, plan.until());
+    let has_access = |activity: &Activity| activity.accessed_by.is_some();
+    let is_settled = settle(simulator, plan, &mut activity, is_access, has_access);
+    match activity.accessed_by {
+        None if is_settled => clients.clear(),
+        Some(client) if clients.is_empty() => clients.push(client),
+        _ => {}
+    }
+    clients
+}
+
+/// Continues a run until no operation that `matters` can follow.
+///
+/// Returns `false` if the record limit, the horizon or `should_stop` ends the run first.
+fn settle(
+    simulator: &mut Simulator,
+    plan: &Plan,
+    activity: &mut Activity,
+    matters: fn(&Op) -> bool,
+    should_stop: impl Fn(&Activity) -> bool,
+) -> bool {
+    let (horizon, last_fault) = (Instant::ZERO + HORIZON, last_fault(plan));
+    let longest_wait = longest_wait(plan);
+    let (mut now, mut stride) = (activity.last, Duration::from_millis(100));
+    while !simulator.kernel.is_truncated() && !should_stop(activity) {
+        let pending = Pending::new(simulator, plan, now, matters);
+        let settles_at = match pending.clients[..] {
+            [] if plan.kernel.relayed.is_empty() => now,
+            // A paused Raft leader can forward a write after the writer has given up.
+            [] => last_fault + plan.coordinator.failover_time(plan.ttl),
+            _ if pending.is_advancing => Instant::MAX,
+            _ => activity.last.max(last_fault) + longest_wait,
+        };
+        if now >= settles_at.min(horizon) {
+            return now >= settles_at;
+        }
+        now = (now + stride).min(settles_at).min(horizon);
+        stride = stride.times(2).min(HORIZON);
+        simulator.run_until(plan, now, None, activity);
+    }
+    false
+}
+
+/// The work that remains at one instant of a run.
+#[derive(Default)]
+struct Pending {
+    /// The clients with a write in flight, or with remaining operations that matter.
+    clients: Vec<ProcessId>,
+    /// Whether any client, listed or not, is certain to make progress.
+    is_advancing: bool,
+}
+
+impl Pending {
+    fn new(simulator: &Simulator, plan: &Plan, now: Instant, matters: fn(&Op) -> bool) -> Self {
+        let writers: Vec<ProcessId> = (simulator.kernel.in_flight())
+            .filter(|message| matches!(message.payload, Payload::Write(_)))
+            .map(|message| MessageName::from_label(message.label).client)
+            .collect();
+        let mut pending = Self::default();
+        for (id, settings) in plan.run_info.clients().zip(&plan.clients) {
+            let client = &simulator.clients[id.index()];
+            let will_restart = plan.kernel.faults.iter().any(|fault| {
+                matches!(fault.kind, FaultKind::Crash(process, Some(_)) if process == id)
+                    && fault_end(fault) > now
+            });
+            let ops = if will_restart { &settings.program } else { client.remaining(settings) };
+            let is_writing = writers.contains(&id);
+            pending.is_advancing |= will_restart || is_writing || client.is_advancing();
+            if is_writing || ops.iter().any(matters) {
+                pending.clients.push(id);
+            }
+        }
+        pending
+    }
+}
+
+/// Tracks the progress of the programs.
+struct Activity {
+    /// The last time that a step started, a program ended, or a read or write was served.
+    last: Instant,
+    last_new_step: Instant,
+    /// For each client, the index after the furthest step that the client has started.
+    reached: Vec<usize>,
+    /// The number of steps started since `last_new_step`.
+    repeated_steps: usize,
+    /// The client whose read or write was served last.
+    accessed_by: Option<ProcessId>,
+}
+
+impl Activity {
+    fn new(plan: &Plan, start: Instant) -> Self {
+        let reached = vec![0; plan.clients.len()];
+        Self { last: start, last_new_step: start, reached, repeated_steps: 0, accessed_by: None }
+    }
+}
+
+impl Observer<Payload, Note> for Activity {
+    fn observe(&mut self, record: &Record) {
+        match record.kind {
+            RecordKind::Note { note: Note::StepStarted { step, .. }, .. } => {
+                let reached = &mut self.reached[record.process.index()];
+                self.repeated_steps += 1;
+                if step.index() >= *reached {
+                    *reached = step.index() + 1;
+                    (self.last_new_step, self.repeated_steps) = (record.at, 0);
+                }
+            }
+            RecordKind::Note { note: Note::ProgramEnded | Note::Exited { .. }, .. } => {}
+            RecordKind::Note { note: Note::CacheRead { .. }, .. } => {
+                self.accessed_by = Some(record.process);
+            }
+            RecordKind::Sent {
+                label,
+                payload: Payload::ReadResponse { .. } | Payload::WriteResponse { .. },
+                ..
+            } => self.accessed_by = Some(MessageName::from_label(label).client),
+            _ => return,
+        }
+        self.last = record.at;
+    }
+}
+
+fn fault_end(fault: &FaultSetup) -> Instant {
+    match fault.kind {
+        FaultKind::Crash(_, Some(downtime)) => fault.at + downtime,
+        _ => fault.at + fault.duration.unwrap_or_default(),
+    }
+}
+
+/// Returns the last instant at which a scheduled fault, pause or clock step starts or ends.
+fn last_fault(Plan { kernel, .. }: &Plan) -> Instant {
+    let pauses = kernel.pauses.iter().filter_map(|pause| Some(pause.at? + pause.duration));
+    let steps = kernel.processes.iter().flat_map(|process| &process.clock_steps);
+    let faults = kernel.faults.iter().map(fault_end);
+    faults.chain(pauses).chain(steps.map(|(at, _)| *at)).max().unwrap_or_default()
+}
+
+/// Returns the time without progress after which a waiting client is considered blocked forever.
+fn longest_wait(plan: &Plan) -> Duration {
+    let kernel = &plan.kernel;
+    let attempts = plan.clients.iter().map(|client| {
+        let timers = client.program.iter().filter_map(|op| match op.kind {
+            OpKind::Acquire { retry_every, give_up_after } => retry_every.max(give_up_after),
+            _ => None,
+        });
+        let retry = client.lease.retry;
+        timers.fold(retry.interval, Duration::max) + retry.jitter + retry.timeout
+    });
+    let pauses = kernel.pauses.iter().filter(|pause| pause.at.is_none());
+    let delays = kernel.message_faults.iter().map(|(_, fault)| match fault {
+        MessageFault::Delay(delay) | MessageFault::Duplicate(delay) => *delay,
+        MessageFault::Drop => Duration::ZERO,
+    });
+    // A wrong wall clock can extend a lease by the size of its error.
+    let errors = kernel.processes.iter().flat_map(|process| {
+        process.clock_steps.iter().map(|(_, by)| *by).chain([process.offset])
+    });
+    let errors = errors.chain(kernel.faults.iter().filter_map(|fault| match fault.kind {
+        FaultKind::ClockStep(_, by) => Some(by),
+        _ => None,
+    }));
+    // A clock may run at half speed, and each crashed waiter may be granted the lock in turn.
+    let crashes = kernel.faults.iter().filter(|fault| matches!(fault.kind, FaultKind::Crash(..)));
+    let handover = plan.coordinator.failover_time(plan.ttl) + attempts.max().unwrap_or_default();
+    (pauses.map(|pause| pause.duration).chain(delays).chain(errors.map(Offset::magnitude)))
+        .fold(handover.times(2 + crashes.count() as u64), |sum, duration| sum + duration)
+}
