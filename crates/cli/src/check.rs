@@ -118,9 +118,11 @@ fn check_one(name: &str, strict: bool) -> Result<CheckResult> {
         let label = variant.map_or("base", |variant| &variant.name);
         let run = input.run(scenario)?;
         result.run_count += 1;
-        result.warnings.extend(run.warnings.iter().chain(&run.report.cut_off).map(|warning| match variant {
-            Some(_) => format!("{label}: {warning}"),
-            None => warning.clone(),
+        result.warnings.extend(run.warnings.iter().chain(&run.report.cut_off).map(|warning| {
+            match variant {
+                Some(_) => format!("{label}: {warning}"),
+                None => warning.clone(),
+            }
         }));
         let expect = variant.map_or(&input.document.expect, |variant| &variant.expect);
         let expect = expect.as_ref().filter(|expect| **expect != Expectation::default());

@@ -25,14 +25,19 @@ pub(super) fn switch(app: &App, context: &PageContext) -> Html {
 }
 
 pub(super) fn notices(app: &App, context: &PageContext) -> Html {
+    let Some(notice) = &app.panels.notice else { return Html::default() };
+    notice_bar(notice, context.dispatch.reform(|_| Command::DismissNotice))
+}
+
+/// Renders the scenario's warnings. They go below the timeline, which must not move during a drag.
+pub(super) fn warnings(app: &App) -> Html {
     let warnings = &app.shown().run().warnings;
     html! {
-        <>
-            if let Some(notice) = &app.panels.notice {
-                { notice_bar(notice, Some(context.dispatch.reform(|_| Command::DismissNotice))) }
-            }
-            if !warnings.is_empty() { { notice_bar(&warnings.join("\n"), None) } }
-        </>
+        if !warnings.is_empty() {
+            <div class="warnings" role="status" data-testid="warnings">
+                { for warnings.iter().map(|warning| html! { <p>{ warning }</p> }) }
+            </div>
+        }
     }
 }
 

@@ -11,7 +11,7 @@ use crate::ui::page::explorer::ExplorerResults;
 use crate::ui::page::files::open_selected_file;
 use crate::ui::page::panels::{
     LowerPanelsProps, event_line, inspector_panel, lower_panels, notices, run_header, setup_card,
-    stage, switch, text_editor, verdict_row,
+    stage, switch, text_editor, verdict_row, warnings,
 };
 use crate::ui::panel::{click, logo};
 use crate::web;
@@ -68,6 +68,7 @@ pub(super) fn workbench(app: &App, context: &PageContext) -> Html {
                     </div>
                     { part(field_props.clone(), group_panel) }
                     { part(field_props.clone(), inspector_panel) }
+                    { warnings(app) }
                     <div class="below">{ part(lower_props, lower_panels) }</div>
                 </section>
                 <aside class={classes!("design", app.panels.layout.system_info.then_some("has-card"))} aria-label="The design">
@@ -133,6 +134,7 @@ pub(super) fn frame(app: &App, context: &PageContext) -> Html {
             </header>
             { notices(app, context) }
             { stage(app, context) }
+            { warnings(app) }
             <footer>
                 { verdict_row(app, context) }
                 { play_button(app.viewport.playback.playing, &context.dispatch) }
@@ -160,6 +162,7 @@ pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
             { verdict_row(app, context) }
             { stage(app, context) }
             { transport(app.viewport.playback.playing, &context.dispatch) }
+            { warnings(app) }
             { dialogs(app, context) }
         </main>
     }

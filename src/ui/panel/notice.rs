@@ -1,18 +1,16 @@
-//! Notices: errors and warnings.
+//! Notices that the user can dismiss.
 
 use crate::ui::panel::{Icon, icon};
 use yew::prelude::*;
 
-/// Renders a banner with one paragraph per line. It has a close button if `ondismiss` is set.
-pub(crate) fn notice_bar(text: &str, ondismiss: Option<Callback<MouseEvent>>) -> Html {
+/// Renders a banner with one paragraph per line and a close button.
+pub(crate) fn notice_bar(text: &str, ondismiss: Callback<MouseEvent>) -> Html {
     html! {
-        <div class={classes!("notice", ondismiss.is_some().then_some("passing"))} role="alert">
+        <div class="notice passing" role="alert">
             <div>{ for text.lines().map(|line| html! { <p>{ line }</p> }) }</div>
-            if let Some(onclick) = ondismiss {
-                <button type="button" class="plain" {onclick} aria-label="Dismiss">
-                    { icon(Icon::CLOSE) }
-                </button>
-            }
+            <button type="button" class="plain" onclick={ondismiss} aria-label="Dismiss">
+                { icon(Icon::CLOSE) }
+            </button>
         </div>
     }
 }

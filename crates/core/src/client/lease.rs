@@ -35,8 +35,8 @@ struct HeldGrant {
 #[derive(Clone, Copy, Debug)]
 struct ObservedRecord {
     version: Option<Label>,
-    /// The monotonic time at which this version was first seen.
-    since: LocalTime,
+    /// The time at which this version was first seen.
+    since: Readings,
 }
 
 /// Everything the client knows about the lease.
@@ -235,13 +235,16 @@ impl Lease {
         record: LockRecord,
     ) -> bool {
         let unchanged = self.observed.filter(|observed| observed.version == record.version);
-        let since = unchanged.map_or(cx.now.monotonic, |observed| observed.since);
+        let since = unchanged.map_or(cx.now, |observed| observed.since);
         self.observed = Some(ObservedRecord { version: record.version, since });
         let ttl = match cx.lease().ownership.takeover_ttl {
             TakeoverTtl::Own => cx.lease().ttl,
             TakeoverTtl::Record => record.ttl,
         };
-        let is_expired = ttl.duration().is_some_and(|ttl| since + ttl <= request.sent_at.monotonic);
+        let clock = cx.lease().deadline.clock;
+        let is_expired = ttl
+            .duration()
+            .is_some_and(|ttl| clock.read(since) + ttl <= clock.read(request.sent_at));
         let is_own =
             record.identity == Some(cx.identity) && cx.lease().renewal.mode == RenewAs::Owner;
         record.identity.is_none() || is_expired || is_own
@@ -250,8 +253,7 @@ impl Lease {
     /// Remembers the version of the record that `request` wrote.
     pub(super) fn observe_write(&mut self, cx: &Context<'_>, request: &Request) {
         if let Some(observed) = &mut self.observed {
-            *observed =
-                ObservedRecord { version: Some(request.name.label()), since: cx.now.monotonic };
+            *observed = ObservedRecord { version: Some(request.name.label()), since: cx.now };
         }
     }
 

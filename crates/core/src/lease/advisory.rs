@@ -6,7 +6,8 @@ use crate::kernel::{Effect, Wake};
 use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::ADMIN_RELEASE;
 use crate::lease::{
-    CodeLine, CodeValue, Description, Effects, Machine, Node, Owner, Requester, notify_client,
+    CodeLine, CodeValue, Description, Effects, Features, Machine, Node, Owner, Requester, Settings,
+    notify_client,
 };
 use crate::protocol::{
     DenialReason, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, RequestKind, Ttl,
@@ -84,6 +85,14 @@ struct Waiter {
 }
 
 impl Machine for AdvisoryLock {
+    fn features(&self, settings: &Settings) -> Features {
+        Features {
+            has_tokens: settings.is("sequence", "yes"),
+            has_events: true,
+            ..Features::default()
+        }
+    }
+
     fn reset(&mut self, node: &Node<'_>, _: &mut Effects) {
         self.holder = None;
         self.queue.clear();

@@ -6,10 +6,10 @@ use crate::id::{FencingToken, GrantId, IdentityId, ProcessId};
 use crate::kernel::{Effect, Label, Wake, When};
 use crate::lease::promises::Credentials;
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD};
-use crate::lease::{Effects, Machine, Node, Requester, Settings, note_until};
+use crate::lease::{Effects, Features, Machine, Node, Requester, Settings, note_until};
 use crate::protocol::{
     DenialReason, GrantEnd, LockRecord, MessageName, Note, Payload, RecordWrite, ReleaseChecks,
-    RequestKind, Ttl,
+    RenewAs, RequestKind, Ttl,
 };
 use crate::time::Duration;
 
@@ -65,6 +65,18 @@ pub(super) struct CasStore {
 }
 
 impl Machine for CasStore {
+    fn features(&self, settings: &Settings) -> Features {
+        Features {
+            has_ttl: true,
+            clients_judge_expiry: true,
+            has_tokens: (self.rules.token)(settings, Counts::default()).is_some(),
+            has_identities: true,
+            renewals: &[RenewAs::Grant, RenewAs::Owner],
+            releases: &ReleaseChecks::ALL,
+            ..Features::default()
+        }
+    }
+
     fn reset(&mut self, _: &Node<'_>, _: &mut Effects) {
         (self.row, self.deleted, self.writes) = (None, None, 0);
         self.credentials.clear();

@@ -6,8 +6,8 @@ use crate::id::{FencingToken, GrantId};
 use crate::kernel::{Effect, Wake};
 use crate::lease::promises::{Compares, Promises, TokenReset, Tokens};
 use crate::lease::{
-    CodeLine, CodeValue, Description, Effects, FaultEffect, Machine, Node, Owner, Requester,
-    ServiceFault,
+    CodeLine, CodeValue, Description, Effects, FaultEffect, Features, Machine, Node, Owner,
+    Requester, ServiceFault, Settings,
 };
 use crate::protocol::{
     DenialReason, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, ReleaseChecks, RequestKind,
@@ -90,6 +90,10 @@ struct Coordinator {
 }
 
 impl Machine for Coordinator {
+    fn features(&self, _: &Settings) -> Features {
+        Features { has_tokens: true, ..Features::default() }
+    }
+
     fn reset(&mut self, node: &Node<'_>, _: &mut Effects) {
         *self = Self { next_epoch: node.settings.first_token, ..Self::default() };
     }

@@ -11,6 +11,7 @@
 mod ballots;
 mod cas_store;
 mod description;
+mod features;
 mod node;
 mod promises;
 mod record;
@@ -22,6 +23,7 @@ use std::cell::{Cell, RefCell};
 
 pub(crate) use description::ConfigError;
 pub use description::{CodeLine, CodeValue, Description, FaultEffect, Owner, ServiceFault, System};
+pub(crate) use features::Features;
 pub use node::Settings;
 pub use promises::{Compares, Promises, TokenReset, Tokens};
 pub use raft_term::systems_using;

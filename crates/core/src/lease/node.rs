@@ -5,14 +5,17 @@ use std::fmt;
 
 use crate::id::{FencingToken, GrantId, ProcessId};
 use crate::kernel::{Effect, Label, Readings, Thread, Wake, When};
-use crate::lease::System;
 use crate::lease::ballots::Ballot;
+use crate::lease::{Features, System};
 use crate::protocol::{DenialReason, Effects, MessageName, Note, Payload, RequestKind, Ttl};
 use crate::setting::{SettingType as _, Value};
 use crate::time::Duration;
 
 /// The state machine of one node. It sees only its messages, clocks and settings.
 pub(crate) trait Machine: fmt::Debug + Send + CloneMachine {
+    /// Returns the optional behavior that this state machine implements.
+    fn features(&self, settings: &Settings) -> Features;
+
     /// Resets the node for a new run. It may set timers and send messages to its peers.
     fn reset(&mut self, node: &Node<'_>, out: &mut Effects);
 

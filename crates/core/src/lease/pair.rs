@@ -5,7 +5,9 @@
 use crate::id::{FencingToken, GrantId, ProcessId};
 use crate::kernel::{Effect, Thread, Wake, When};
 use crate::lease::promises::{Compares, Promises, Tokens};
-use crate::lease::{Description, Effects, Machine, Node, Owner, Requester, notify_client};
+use crate::lease::{
+    Description, Effects, Features, Machine, Node, Owner, Requester, Settings, notify_client,
+};
 use crate::protocol::{
     DenialReason, ErrorNames, GrantEnd, LeaseSettings, MessageName, Note, Payload, RequestKind, Ttl,
 };
@@ -63,6 +65,10 @@ struct Pair {
 }
 
 impl Machine for Pair {
+    fn features(&self, _: &Settings) -> Features {
+        Features { has_ttl: true, has_tokens: true, ..Features::default() }
+    }
+
     fn reset(&mut self, node: &Node<'_>, out: &mut Effects) {
         *self = Self { heard_from_peer: true, ..Self::default() };
         set_timer(node, out);

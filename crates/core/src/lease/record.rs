@@ -9,7 +9,7 @@ use crate::id::{FencingToken, GrantId, IdentityId, ProcessId};
 use crate::kernel::{Effect, Readings, Wake};
 use crate::lease::promises::{Credentials, TokenReset};
 use crate::lease::{
-    Effects, FaultEffect, Machine, Node, Requester, ServiceFault, Settings, note_until,
+    Effects, FaultEffect, Features, Machine, Node, Requester, ServiceFault, Settings, note_until,
     notify_client,
 };
 use crate::protocol::{
@@ -199,6 +199,19 @@ struct Request {
 }
 
 impl Machine for Record {
+    fn features(&self, settings: &Settings) -> Features {
+        let rules = (self.make_rules)(settings);
+        Features {
+            has_ttl: true,
+            has_tokens: rules.has_tokens,
+            has_identities: rules.hooks.on_reentry(1).is_some(),
+            has_events: true,
+            renewals: &RenewAs::ALL,
+            releases: &ReleaseChecks::ALL,
+            ..Features::default()
+        }
+    }
+
     fn reset(&mut self, node: &Node<'_>, _: &mut Effects) {
         self.rules = (self.make_rules)(node.settings);
         self.lease = None;

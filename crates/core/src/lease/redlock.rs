@@ -8,7 +8,9 @@ use crate::kernel::{Effect, Label, Wake, When};
 use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::{EVICT, RESTART_WITHOUT_STATE};
 use crate::lease::redis::APPENDONLY;
-use crate::lease::{CodeLine, CodeValue, Description, Effects, Machine, Node, Owner, Requester};
+use crate::lease::{
+    CodeLine, CodeValue, Description, Effects, Features, Machine, Node, Owner, Requester, Settings,
+};
 use crate::protocol::{
     CountedFrom, DenialReason, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, ReleaseChecks,
     RequestKind, Ttl,
@@ -83,6 +85,14 @@ struct Key {
 }
 
 impl Machine for Server {
+    fn features(&self, _: &Settings) -> Features {
+        Features {
+            has_ttl: true,
+            releases: &[ReleaseChecks::Nothing, ReleaseChecks::Grant],
+            ..Features::default()
+        }
+    }
+
     fn reset(&mut self, _: &Node<'_>, _: &mut Effects) {
         *self = Self::default();
     }
@@ -153,8 +163,8 @@ impl Server {
                 self.set_alarm(out);
                 requester.respond(Payload::Vote { grant: Some(grant) }, out);
             }
-            Payload::Release { grant, .. } => {
-                if key_for(grant).is_none() {
+            Payload::Release { grant, checks, .. } => {
+                if checks != ReleaseChecks::Nothing && key_for(grant).is_none() {
                     requester.deny(RequestKind::Release, DenialReason::NotHolder, out);
                     return;
                 }

@@ -9,7 +9,7 @@ use crate::id::{FencingToken, GrantId, IdentityId};
 use crate::kernel::{Effect, Readings, Thread, Wake, When};
 use crate::lease::promises::{Compares, TokenReset};
 use crate::lease::{
-    Effects, FaultEffect, Machine, Node, Requester, ServiceFault, Settings, note_until,
+    Effects, FaultEffect, Features, Machine, Node, Requester, ServiceFault, Settings, note_until,
     notify_client,
 };
 use crate::protocol::{DenialReason, GrantEnd, Note, Payload, RequestKind, Ttl};
@@ -58,6 +58,8 @@ pub(super) struct Rules {
     /// Whether waiters get the lock in order. Otherwise all are notified and race for it.
     pub(super) is_fair: bool,
     pub(super) token_source: TokenSource,
+    /// Whether the tokens do not depend on [`Settings::first_token`].
+    pub(super) has_fixed_first_token: bool,
     pub(super) hooks: &'static dyn Hooks,
 }
 
@@ -75,6 +77,7 @@ impl Rules {
         renews_after_ttl: false,
         is_fair: true,
         token_source: TokenSource::Counter,
+        has_fixed_first_token: false,
         hooks: &(),
     };
 
@@ -205,6 +208,19 @@ mod slot {
 }
 
 impl Machine for Sessions {
+    fn features(&self, settings: &Settings) -> Features {
+        let rules = (self.make_rules)(settings);
+        Features {
+            has_ttl: true,
+            has_tokens: true,
+            has_fixed_first_token: rules.has_fixed_first_token,
+            has_identities: true,
+            has_events: true,
+            limited: Some(("lock_delay", rules.lock_delay)),
+            ..Features::default()
+        }
+    }
+
     fn reset(&mut self, node: &Node<'_>, _: &mut Effects) {
         self.sessions.clear();
         self.members.clear();

@@ -129,6 +129,7 @@ fn rules(settings: &Settings) -> Rules {
     };
     Rules {
         token_source: tokens,
+        has_fixed_first_token: tokens != TokenSource::Revision,
         hooks: &ZooKeeper,
         ..server_rules(settings.duration("tick").unwrap_or(TICK))
     }

@@ -182,7 +182,8 @@ lease_settings! {
         /// `renewal`, so that a client gets the full time to renew even after a pause
         counted_from => counted_from: CountedFrom = CountedFrom::Reply,
             Kind::Keyword(CountedFrom::keywords);
-        /// The clock that measures the deadline: `monotonic` or `wall`
+        /// The clock that measures the deadline, and a candidate's wait before it takes over a lock
+        /// record: `monotonic` or `wall`
         deadline_clock => clock: ClockKind = ClockKind::Monotonic,
             Kind::Keyword(ClockKind::keywords);
     }

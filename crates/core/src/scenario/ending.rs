@@ -5,7 +5,7 @@ use crate::id::ProcessId;
 use crate::kernel::{FaultKind, FaultSetup, MessageFault, Observer};
 use crate::protocol::{MessageName, Note, Payload};
 use crate::scenario::{Plan, Simulator};
-use crate::time::{Duration, HORIZON, Instant, Offset};
+use crate::time::{Duration, HORIZON, Instant};
 use crate::trace::{Record, RecordKind};
 
 /// The number of times that the programs may run before they are considered to loop forever.
@@ -188,16 +188,18 @@ fn longest_wait(plan: &Plan) -> Duration {
         MessageFault::Drop => Duration::ZERO,
     });
     // A wrong wall clock can extend a lease by the size of its error.
-    let errors = kernel.processes.iter().flat_map(|process| {
-        process.clock_steps.iter().map(|(_, by)| *by).chain([process.offset])
-    });
+    let errors = kernel
+        .processes
+        .iter()
+        .flat_map(|process| process.clock_steps.iter().map(|(_, by)| *by).chain([process.offset]));
     let errors = errors.chain(kernel.faults.iter().filter_map(|fault| match fault.kind {
         FaultKind::ClockStep(_, by) => Some(by),
         _ => None,
     }));
+    let errors = errors.map(|error| Duration::from_micros(error.micros().unsigned_abs()));
     // A clock may run at half speed, and each crashed waiter may be granted the lock in turn.
     let crashes = kernel.faults.iter().filter(|fault| matches!(fault.kind, FaultKind::Crash(..)));
     let handover = plan.coordinator.failover_time(plan.ttl) + attempts.max().unwrap_or_default();
-    (pauses.map(|pause| pause.duration).chain(delays).chain(errors.map(Offset::magnitude)))
+    (pauses.map(|pause| pause.duration).chain(delays).chain(errors))
         .fold(handover.times(2 + crashes.count() as u64), |sum, duration| sum + duration)
 }

@@ -24,6 +24,7 @@ mod metrics;
 mod reference;
 mod schema;
 mod semantics;
+mod settings;
 mod systems;
 
 use leaseline_verify::files;

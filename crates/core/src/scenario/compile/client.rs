@@ -4,12 +4,11 @@ use crate::client::{Else, Op, OpKind, Settings, TokenChoice, WriteElse, WriteOp}
 use crate::id::{IdentityId, KeyId, ProcessId, ResourceId, ValueId};
 use crate::kernel::{PauseSetup, Thread};
 use crate::lease::Owner;
-use crate::protocol::{AfterRestart, LeaseOverrides, LeaseSettings, LossDetection};
+use crate::protocol::AfterRestart;
 use crate::scenario::compile::{Compiler, defaults};
 use crate::scenario::program::{FlatKind, FlatOp, find_step, flatten};
 use crate::scenario::{
-    Action, CheckMethod, CheckStep, Client, Keyword as _, Pause, PauseCause, PauseStart, ServedBy,
-    Write,
+    Action, CheckMethod, CheckStep, Client, Pause, PauseCause, PauseStart, ServedBy, Write,
 };
 use crate::trace::{PauseInfo, StepInfo};
 
@@ -43,7 +42,6 @@ impl<'a> Compiler<'a> {
             .filter(|_| !uses_all_nodes)
             .and_then(|node| self.names.node(node));
         let lease = defaults::lease(self.scenario, &client.lease);
-        self.warn_about_ignored_deadline(process, &client.lease, &lease, &program);
         Settings {
             identity: self.identity(client),
             new_identity_on_restart: match self.scenario.service.system.owner {
@@ -82,26 +80,6 @@ impl<'a> Compiler<'a> {
             stops_clock,
             slices,
         });
-    }
-
-    /// Warns if a client sets a deadline that it never checks.
-    fn warn_about_ignored_deadline(
-        &mut self,
-        client: ProcessId,
-        overrides: &LeaseOverrides,
-        lease: &LeaseSettings,
-        program: &[Op],
-    ) {
-        let checks_deadline = program.iter().any(|op| matches!(op.kind, OpKind::CheckLocal { .. }));
-        let ignores_deadline = lease.loss.detection < LossDetection::Deadline && !checks_deadline;
-        if ignores_deadline && defaults::sets_deadline(overrides) {
-            let keyword = lease.loss.detection.as_keyword();
-            let path = format!("clients[{}].lease", client.index());
-            let message = format!(
-                "renew_deadline and safety_margin have no effect with learns_of_loss \"{keyword}\""
-            );
-            self.warn(&path, &message);
-        }
     }
 
     /// Warns about each client's first write that cannot compute the number it means to store.

@@ -2,7 +2,7 @@
 
 use crate::id::{FencingToken, ProcessId};
 use crate::lease;
-use crate::protocol::{LeaseOverrides, LeaseSettings, LossDetection, Ttl};
+use crate::protocol::{LeaseOverrides, LeaseSettings, LossDetection, OnDoubt, Ttl};
 use crate::scenario::{Pause, PauseCause, Scenario, Service};
 use crate::setting::{Setting, Value};
 use crate::time::Duration;
@@ -65,11 +65,15 @@ pub(crate) fn lease(scenario: &Scenario, overrides: &LeaseOverrides) -> LeaseSet
     if overrides.learns_of_loss.is_none() && sets_deadline(overrides) {
         lease.loss.detection = lease.loss.detection.max(LossDetection::Deadline);
     }
+    // A client that never learns of a loss does not infer a loss from silence either.
+    if overrides.learns_of_loss == Some(LossDetection::Never) && overrides.on_doubt.is_none() {
+        lease.deadline.on_doubt = OnDoubt::Ignore;
+    }
     lease
 }
 
 /// Returns whether the client sets a local deadline explicitly.
-pub(super) fn sets_deadline(overrides: &LeaseOverrides) -> bool {
+fn sets_deadline(overrides: &LeaseOverrides) -> bool {
     let margin = overrides.safety_margin.unwrap_or_default();
     overrides.renew_deadline.flatten().is_some() || margin > Duration::ZERO
 }

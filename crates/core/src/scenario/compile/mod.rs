@@ -4,6 +4,7 @@ mod client;
 pub(super) mod defaults;
 mod fault;
 mod group;
+mod ignored;
 mod network;
 mod until;
 
@@ -26,7 +27,7 @@ use crate::{client as lease_client, kernel};
 pub struct Compiled {
     /// The input for the simulator.
     pub plan: Plan,
-    /// Likely mistakes, such as faults that can never take effect.
+    /// Likely mistakes, such as settings and faults that can never take effect.
     pub warnings: Vec<String>,
 }
 
@@ -120,6 +121,7 @@ impl<'a> Compiler<'a> {
         if group.is_some() {
             self.warn_about_lock_settings(&clients, &resources);
         }
+        self.warn_about_ignored_settings(&clients);
         Compiled {
             plan: Plan {
                 // Clients of a Raft group never request a lease.

@@ -267,8 +267,8 @@ fn explicit_deadline_is_enforced_or_produces_a_warning() {
     assert_eq!(enforced.warnings, [""; 0]);
     let ignored = with_lease(r#""renew_deadline": "5s", "learns_of_loss": "reply""#);
     assert_eq!(ignored.plan.clients[0].lease.loss.detection, LossDetection::Reply);
-    let warning = "clients[0].lease: renew_deadline and safety_margin have no effect with \
-        learns_of_loss \"reply\"";
+    let warning = "clients[0].lease.renew_deadline: has no effect: the client never checks its \
+        deadline; set learns_of_loss to \"deadline\" or add a local check";
     assert_eq!(ignored.warnings, [warning]);
     let neither = with_lease(r#""safety_margin": "0s""#);
     assert_eq!(neither.plan.clients[0].lease.loss.detection, LossDetection::Reply);

@@ -284,3 +284,44 @@ fn an_event_notifies_the_old_holder_of_a_new_grant() {
         "expect": { "writes": [ { "client": "B" } ], "overlap": "0s" }
     }));
 }
+
+#[test]
+fn candidate_with_a_wall_clock_takes_over_early_after_a_clock_step() {
+    for system in ["kubernetes", "dynamodb"] {
+        assert_scenario(json!({
+            "service": { "system": system, "ttl": "30s" },
+            "clients": [
+                { "name": "P", "lease": { "renew_every": "15s", "renew_deadline": "25s" },
+                  "steps": [ { "acquire": {} } ] },
+                { "name": "Q", "starts": "1s", "clock": { "steps": [ { "at": "7s", "by": "5m" } ] },
+                  "lease": { "deadline_clock": "wall" }, "steps": [ { "acquire": {} } ] } ],
+            "expect": { "holder_at": { "13s": "Q" } }
+        }));
+    }
+}
+
+#[test]
+fn unchecked_release_frees_a_successors_keys_on_all_nodes() {
+    assert_scenario(json!({
+        "service": { "system": "redlock", "ttl": "20s" }, "network": {}, "until": "8s",
+        "clients": [
+            { "name": "P", "lease": { "ttl": "2s", "release_checks": "none" },
+              "steps": [ { "acquire": {} }, { "wait": "4s" }, { "release": {} } ] },
+            { "name": "Q", "starts": "3s", "steps": [ { "acquire": {} } ] },
+            { "name": "R", "starts": "5s", "steps": [ { "acquire": {} } ] } ],
+        "expect": { "holder_at": { "6s": "R" } }
+    }));
+}
+
+#[test]
+fn client_that_never_learns_of_a_loss_ignores_silence() {
+    assert_scenario(json!({
+        "service": { "system": "zookeeper", "ttl": "9s" },
+        "clients": [
+            { "name": "P", "lease": { "learns_of_loss": "never" },
+              "steps": [ { "acquire": {} }, { "wait": "25s" }, { "write": "old" } ] },
+            { "name": "Q", "starts": "2s", "steps": [ { "acquire": {} }, { "write": "new" } ] } ],
+        "faults": [ { "at": "1s", "partition": { "between": ["P", "service"] } } ],
+        "expect": { "verdict": "violated" }
+    }));
+}

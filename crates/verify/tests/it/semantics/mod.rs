@@ -6,6 +6,7 @@
 mod clients;
 mod clocks;
 mod data;
+mod ending;
 mod faults;
 mod findings;
 mod ordering;

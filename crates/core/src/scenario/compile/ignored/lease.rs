@@ -1,0 +1,237 @@
+//! The conditions under which each lease setting takes effect.
+
+use crate::client::{OpKind, Settings};
+use crate::lease::Features;
+use crate::protocol::{
+    AfterRestart, CountedFrom, LeaseOverrides, LeaseSettings, LossDetection, OnDoubt, OnLoss,
+    ReleaseChecks, RenewAs,
+};
+use crate::scenario::Client;
+use crate::scenario::compile::Compiler;
+use crate::scenario::error::Path;
+use crate::time::Duration;
+
+const DOUBTS_FIRST: &str =
+    "the client already gives up at doubts_after; set on_doubt to \"ignore\"";
+const NO_LOCK: &str = "the client never requests a lock";
+
+impl Compiler<'_> {
+    /// Checks the identity and the lease settings of the client at `path`.
+    pub(super) fn check_lease(
+        &mut self,
+        path: &Path<'_>,
+        client: &Client,
+        settings: &Settings,
+        features: Features,
+    ) {
+        let usage = Usage { settings, lease: &settings.lease, features };
+        if client.identity.is_some() && !usage.acquires() {
+            self.no_effect(path.key("identity"), NO_LOCK);
+        } else if client.identity.is_some() && !usage.uses_identity() {
+            self.no_effect(path.key("identity"), "this lock does not compare identities");
+        }
+        let (path, service) = (path.key("lease"), &self.scenario.service);
+        let defaults = LeaseOverrides::from(service.default_client(settings.lease.ttl));
+        for &key in LeaseOverrides::KEYS {
+            let Some(value) = client.lease.get(key) else { continue };
+            let path = path.key(key);
+            if !usage.acquires() {
+                if !matches!(key, "request_timeout" | "retries") {
+                    self.no_effect(path, NO_LOCK);
+                }
+            } else if key == "ttl" {
+                self.check_ttl(path, settings.lease.ttl, features);
+            } else if defaults.get(key) == Some(value) {
+                // A setting that restates the default describes what the client does anyway.
+            } else if !usage.is_supported(key) {
+                let title = service.system.title;
+                self.warn_at(path, &format!("\"{value}\" is not supported by the {title}"));
+            } else if let Some(reason) = usage.why_unused(key) {
+                self.no_effect(path, reason);
+            } else if let Some(caveat) = usage.caveat(key) {
+                self.warn_at(path, caveat);
+            }
+        }
+    }
+}
+
+/// The way one client uses its lock service.
+struct Usage<'a> {
+    settings: &'a Settings,
+    lease: &'a LeaseSettings,
+    features: Features,
+}
+
+impl Usage<'_> {
+    fn has_step(&self, predicate: fn(&OpKind) -> bool) -> bool {
+        self.settings.program.iter().any(|op| predicate(&op.kind))
+    }
+
+    fn acquires(&self) -> bool {
+        self.has_step(|op| matches!(op, OpKind::Acquire { .. } | OpKind::TryAcquire { .. }))
+    }
+
+    fn uses_identity(&self) -> bool {
+        let LeaseSettings { renewal, ownership, .. } = self.lease;
+        self.features.has_identities
+            || (renewal.mode == RenewAs::Owner && self.is_supported("renew_as"))
+            || (ownership.release_checks == ReleaseChecks::Owner
+                && self.is_supported("release_checks"))
+    }
+
+    /// Returns whether the client always treats silence as a loss before its deadline passes.
+    fn doubts_first(&self) -> bool {
+        let deadline = &self.lease.deadline;
+        let by_ttl = (self.lease.ttl.duration().zip(deadline.grace_period))
+            .map(|(ttl, grace)| ttl.saturating_sub(deadline.safety_margin) + grace);
+        let is_first = |doubt| by_ttl.into_iter().chain(deadline.limit).all(|end| doubt < end);
+        deadline.on_doubt == OnDoubt::Loss && deadline.doubt_timeout.is_some_and(is_first)
+    }
+
+    fn checks_locally(&self) -> bool {
+        self.has_step(|op| matches!(op, OpKind::CheckLocal { .. }))
+    }
+
+    fn ttl_sets_deadline(&self) -> bool {
+        self.lease.ttl.duration().is_some() && self.lease.deadline.grace_period.is_some()
+    }
+
+    fn has_deadline(&self) -> bool {
+        let deadline = &self.lease.deadline;
+        let times_renewals =
+            deadline.counted_from == CountedFrom::Renewal && self.lease.ttl.duration().is_some();
+        self.ttl_sets_deadline() || deadline.limit.is_some() || times_renewals
+    }
+
+    fn is_supported(&self, key: &str) -> bool {
+        let Self { lease, features, .. } = self;
+        match key {
+            "judges_by" => features.clients_judge_expiry,
+            "renew_as" => features.renewals.contains(&lease.renewal.mode),
+            "release_checks" => features.releases.contains(&lease.ownership.release_checks),
+            "learns_of_loss" => features.has_events || lease.loss.detection != LossDetection::Event,
+            _ => true,
+        }
+    }
+
+    /// Returns the reason that a supported setting cannot affect this client, if there is any.
+    fn why_unused(&self, key: &str) -> Option<&'static str> {
+        let LeaseSettings { deadline, loss, retry, .. } = self.lease;
+        let renews = self.lease.renew_every.is_some();
+        let waits = self.has_step(|op| matches!(op, OpKind::Acquire { .. }));
+        let uses_interval = (renews && retry.renewal_timeout.is_none())
+            || self.has_step(|op| matches!(op, OpKind::Acquire { retry_every: None, .. }));
+        let detects_loss = loss.detection != LossDetection::Never
+            || (deadline.doubt_timeout.is_some() && deadline.on_doubt == OnDoubt::Loss);
+        Some(match key {
+            // These settings also control the takeover of a lock record.
+            "renew_as" | "deadline_clock" if self.features.clients_judge_expiry => return None,
+            // This setting also decides whether a late response to a renewal counts.
+            "counted_from" if renews && retry.renewal_timeout.is_some() => return None,
+            "renew_as" | "renew_retry" | "renews_for" | "renewed_by" | "renews_until"
+                if !renews =>
+            {
+                "the client never renews; set renew_every"
+            }
+            "retry_every" if !uses_interval => "no acquire step or renewal uses this interval",
+            "retry_jitter" if !waits => "the client never waits for the lock",
+            "release_checks" if !self.has_step(|op| matches!(op, OpKind::Release)) => {
+                "the client never releases the lock"
+            }
+            "on_doubt"
+                if deadline.doubt_timeout.is_none() && deadline.on_doubt == OnDoubt::Loss =>
+            {
+                "the lease is never in doubt; set doubts_after"
+            }
+            "on_loss" | "stop_after" | "in_flight" if !detects_loss => {
+                "the client never detects a loss; set learns_of_loss"
+            }
+            "stop_after" if loss.action != OnLoss::Stop => "on_loss is not \"stop\"",
+            "in_flight" if loss.action == OnLoss::Ignore => "on_loss is \"ignore\"",
+            "renew_deadline" | "safety_margin" | "overtime" | "looks_every" | "counted_from"
+            | "deadline_clock" => return self.why_deadline_is_unused(key),
+            _ => return None,
+        })
+    }
+
+    fn why_deadline_is_unused(&self, key: &str) -> Option<&'static str> {
+        let LeaseSettings { loss, ttl, renew_every, .. } = self.lease;
+        let has_timer = loss.detection >= LossDetection::Deadline;
+        let is_checked = has_timer
+            || self.checks_locally()
+            || loss.after_restart == AfterRestart::Believe
+            || self.settings.fanout > 1
+            || (self.features.clients_judge_expiry && renew_every.is_some());
+        Some(match key {
+            "safety_margin" | "overtime" if ttl.duration().is_none() => "the lease has no TTL",
+            "safety_margin" if !self.ttl_sets_deadline() => {
+                "the TTL sets no deadline for this client; set overtime to \"0s\""
+            }
+            "looks_every" | "counted_from" | "deadline_clock" if !self.has_deadline() => {
+                "the client has no deadline; set renew_deadline"
+            }
+            "looks_every" if !has_timer => "learns_of_loss is not \"deadline\" or \"event\"",
+            _ if !is_checked => {
+                "the client never checks its deadline; set learns_of_loss to \"deadline\" or add a \
+                 local check"
+            }
+            _ => return None,
+        })
+    }
+
+    /// Returns a warning about a setting that has side effects but does not serve its purpose.
+    fn caveat(&self, key: &str) -> Option<&'static str> {
+        let LeaseSettings { deadline, loss, retry, ttl, renew_every, .. } = self.lease;
+        let from_renewal = deadline.counted_from == CountedFrom::Renewal;
+        let limit_is_first = (deadline.limit.zip(ttl.duration()))
+            .is_some_and(|(limit, ttl)| limit + deadline.safety_margin <= ttl);
+        let is_unchecked = loss.detection < LossDetection::Deadline && !self.checks_locally();
+        let retries_too_late = loss.detection >= LossDetection::Deadline
+            && loss.action != OnLoss::Ignore
+            && deadline
+                .limit
+                .is_some_and(|limit| limit <= retry.renewal_timeout.unwrap_or(retry.interval));
+        let learns_between_steps = loss.detection == LossDetection::Reply
+            && renew_every.is_none()
+            && deadline.on_doubt == OnDoubt::Ignore
+            && loss.stop_delay == Duration::ZERO;
+        Some(match key {
+            "renews_for" if retries_too_late => "the deadline passes before a renewal is retried",
+            "in_flight" if learns_between_steps => {
+                "the client detects a loss only when a step ends"
+            }
+            "learns_of_loss" if loss.detection == LossDetection::Reply && self.doubts_first() => {
+                DOUBTS_FIRST
+            }
+            "renew_deadline" | "safety_margin" | "overtime" | "looks_every"
+                if self.doubts_first() =>
+            {
+                DOUBTS_FIRST
+            }
+            "learns_of_loss"
+                if loss.detection == LossDetection::Deadline && !self.has_deadline() =>
+            {
+                "the client has no deadline; set renew_deadline"
+            }
+            "after_restart" if !self.has_deadline() => {
+                "only a lease with a deadline is restored; set renew_deadline"
+            }
+            "counted_from" if from_renewal && renew_every.is_none() => {
+                "the client never renews; set renew_every"
+            }
+            "safety_margin" | "overtime" if from_renewal && !self.checks_locally() => {
+                "does not stop a client that counts from \"renewal\"; set renew_deadline instead"
+            }
+            "safety_margin" | "overtime" if !from_renewal && limit_is_first => {
+                "does not move the deadline, because renew_deadline comes first"
+            }
+            "deadline_clock" if self.features.clients_judge_expiry => return None,
+            "renew_deadline" | "safety_margin" | "overtime" | "counted_from" | "deadline_clock"
+                if is_unchecked =>
+            {
+                "the program never checks its deadline; set learns_of_loss to \"deadline\""
+            }
+            _ => return None,
+        })
+    }
+}

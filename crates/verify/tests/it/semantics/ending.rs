@@ -1,0 +1,64 @@
+//! The default end of a run, and runs that are cut off.
+
+use leaseline::Document;
+use leaseline::property::Report;
+use serde_json::{Value, json};
+
+/// Runs clients A, B and C, which each write once under the lock, with `changes` to top-level keys.
+fn run(work: &str, changes: &Value) -> Report {
+    let clients = ["A", "B", "C"].map(|name| {
+        json!({ "name": name, "starts": "2s", "lease": { "renew_every": "3s" },
+                "steps": [{ "acquire": {} }, { "work": work }, { "write": name }, { "release": {} }] })
+    });
+    let mut file =
+        json!({ "leaseline": 1, "resources": [{ "name": "storage" }], "clients": clients });
+    for (key, value) in changes.as_object().expect("an object") {
+        file[key] = value.clone();
+    }
+    Document::from_value(file).and_then(|document| document.scenario.run()).expect("valid").report
+}
+
+#[test]
+fn default_end_comes_after_the_last_program_and_the_last_write() {
+    for (work, faults) in [
+        ("1m", json!([])),
+        ("1s", json!([{ "service": "stall", "at": "1s", "for": "5m" }])),
+        ("1s", json!([{ "partition": "B", "at": "1s", "for": "5m" }])),
+        ("1s", json!([{ "delay": { "message": "A.write#1", "by": "1h" } }])),
+        ("1s", json!([{ "crash": { "process": "A", "restart_after": "1h" }, "at": "2.5s" }])),
+    ] {
+        let report = run(work, &json!({ "faults": faults }));
+        assert_eq!((report.history.writes.len(), report.cut_off), (3, None), "{faults}");
+    }
+}
+
+#[test]
+fn headline_names_the_clients_that_were_cut_off() {
+    let sentence = run("2s", &json!({ "until": "5s" })).sentence;
+    let expected = "the run was cut off at 5.0\u{a0}s, before B and C had finished; until then, ";
+    assert!(sentence.starts_with(expected), "{sentence:?}");
+}
+
+#[test]
+fn write_in_flight_is_cut_off_even_beyond_the_horizon() {
+    for by in ["1h", "720h"] {
+        let faults = json!([{ "delay": { "message": "A.write#1", "by": by } }]);
+        let sentence = run("1s", &json!({ "until": "1m", "faults": faults })).sentence;
+        assert!(sentence.contains("before A had finished"), "{sentence}");
+    }
+}
+
+#[test]
+fn client_that_is_blocked_forever_is_not_cut_off() {
+    let report = run("1s", &json!({ "faults": [{ "partition": "B", "at": "1s" }] }));
+    assert_eq!((report.history.end.to_string().as_str(), report.cut_off), ("23s", None));
+}
+
+#[test]
+fn endless_program_is_cut_off_at_the_estimated_end() {
+    let client = json!({ "name": "A", "lease": { "learns_of_loss": "deadline", "on_loss": "restart" },
+                         "steps": [{ "acquire": {} }, { "write": "x" }] });
+    let report = run("1s", &json!({ "clients": [client] }));
+    assert_eq!(report.history.end.to_string(), "20s");
+    assert!(report.cut_off.is_some());
+}

@@ -1,0 +1,223 @@
+//! Checks that every setting has an effect or produces a message, on every system.
+//!
+//! `settings.json` has a scenario for lock services and another for Raft groups. Each comes with
+//! *designs* in which to try the settings, and *situations* in which a setting may show its effect.
+//! Both are edits: objects that map JSON Pointers to new values.
+
+use std::sync::LazyLock;
+
+use leaseline::id::ProcessId;
+use leaseline::lease::System;
+use leaseline::protocol::{LeaseOverrides, Note};
+use leaseline::scenario::{Compiled, compile, schema, simulate};
+use leaseline::setting::{Kind, Setting};
+use leaseline::time::Instant;
+use leaseline::trace::RecordKind;
+use leaseline::{Document, Errors};
+use leaseline_verify::files;
+use serde_json::{Value, json};
+
+static INPUT: LazyLock<Value> = LazyLock::new(|| {
+    serde_json::from_str(&files::read("crates/verify/tests/it/settings.json")).expect("valid JSON")
+});
+
+fn entries(object: &Value) -> impl Iterator<Item = (&String, &Value)> {
+    object.as_object().expect("an object").iter()
+}
+
+fn edited(file: &Value, edit: &Value) -> Value {
+    let mut file = file.clone();
+    for (pointer, value) in entries(edit) {
+        let target =
+            pointer.split('/').skip(1).fold(&mut file, |parent, key| match key.parse::<usize>() {
+                Ok(index) => &mut parent[index],
+                Err(_) => &mut parent[key],
+            });
+        *target = value.clone();
+    }
+    file
+}
+
+fn compiled(file: Value) -> Result<Compiled, Errors> {
+    compile(&Document::from_value(file)?.scenario)
+}
+
+/// The notes of a run, and the times of its messages. The contents of messages are left out,
+/// because a request can carry a setting that the server ignores.
+type Behavior = Vec<(Instant, ProcessId, Option<(Note, Option<Instant>)>)>;
+
+fn behavior(file: Value) -> Option<Behavior> {
+    let records = simulate(&compiled(file).ok()?.plan).records.into_iter();
+    let events = records.filter_map(|record| match record.kind {
+        RecordKind::Note { note, refers_to } => {
+            Some((record.at, record.process, Some((note, refers_to))))
+        }
+        RecordKind::Sent { .. } => Some((record.at, record.process, None)),
+        _ => None,
+    });
+    Some(events.collect())
+}
+
+/// A design, and its behavior in each situation that its system supports.
+struct Design {
+    name: String,
+    file: Value,
+    warnings: Vec<String>,
+    situations: Vec<(Value, Behavior)>,
+}
+
+impl Design {
+    fn new(name: String, file: Value, situations: &Value) -> Self {
+        let warnings = compiled(file.clone()).expect(&name).warnings;
+        let situations = entries(situations).map(|(_, edit)| edited(&file, edit));
+        let situations =
+            situations.filter_map(|file| Some((file.clone(), behavior(file)?))).collect();
+        Self { name, file, warnings, situations }
+    }
+
+    /// Returns a complaint if the setting is silently ignored, or wrongly said to have no effect.
+    fn check(&self, pointer: &str, value: &Value) -> Option<String> {
+        let edit = json!({ pointer: value });
+        let key = pointer.rsplit('/').next()?;
+        let messages = match compiled(edited(&self.file, &edit)) {
+            Ok(compiled) => compiled.warnings,
+            Err(errors) => {
+                assert!(!errors.to_string().contains("unknown key"), "{errors}");
+                return None;
+            }
+        };
+        let message =
+            messages.iter().find(|text| text.contains(key) && !self.warnings.contains(text));
+        let differs = |(file, before): &(Value, Behavior)| {
+            behavior(edited(file, &edit)).is_some_and(|after| after != *before)
+        };
+        let complaint = match message {
+            None if !self.situations.iter().any(differs) => "is silently ignored",
+            // Only the first situation is tried, to keep the test fast.
+            Some(text)
+                if text.contains(&format!("{key}: has no effect"))
+                    && differs(&self.situations[0]) =>
+            {
+                "has an effect despite its warning"
+            }
+            _ => return None,
+        };
+        Some(format!("{}: {pointer} = {value} {complaint}", self.name))
+    }
+
+    /// Tries every keyword of a setting except the `current` value, or else a sample value.
+    fn check_setting(&self, parent: &str, setting: &Setting, current: &str) -> Vec<String> {
+        let values = match setting.kind {
+            Kind::Keyword(keywords) => keywords().into_iter().map(Value::from).collect(),
+            Kind::Duration { .. } => vec![json!("3700ms")],
+            Kind::Number(_) => vec![json!(2)],
+        };
+        let pointer = format!("{parent}/{}", setting.key);
+        let values = values.iter().filter(|value| *value != current);
+        values.filter_map(|value| self.check(&pointer, value)).collect()
+    }
+
+    fn check_lease_settings(&self) -> Vec<String> {
+        let plan = compiled(self.file.clone()).expect("a valid design").plan;
+        let current = LeaseOverrides::from(plan.clients[0].lease);
+        let check = |setting: &Setting| {
+            let current = current.get(setting.key).expect("a complete lease").to_string();
+            self.check_setting("/clients/0/lease", setting, &current)
+        };
+        let is_open = |setting: &&Setting| self.file["clients"][0]["lease"][setting.key].is_null();
+        LeaseOverrides::SETTINGS.iter().filter(is_open).flat_map(check).collect()
+    }
+
+    fn check_samples(&self, samples: &Value) -> Vec<String> {
+        let check = |(pointer, values): (&String, &Value)| -> Vec<String> {
+            let values = values.as_array().expect("a list of values").iter();
+            values.filter_map(|value| self.check(pointer, value)).collect()
+        };
+        entries(samples).flat_map(check).collect()
+    }
+}
+
+/// Runs `check` on the named design for every lock service, and asserts that it has no complaints.
+fn check_systems(design: &str, check: impl Fn(System, &Design) -> Vec<String>) {
+    let input = &INPUT["lock"];
+    let mut complaints = Vec::new();
+    for system in System::ALL {
+        let mut file = edited(&input["scenario"], &input["designs"][design]);
+        file["service"]["system"] = system.keyword.into();
+        if system.ttl.duration().is_some() {
+            file["service"]["ttl"] = "15s".into();
+        }
+        complaints.extend(check(
+            *system,
+            &Design::new(system.keyword.into(), file, &input["situations"]),
+        ));
+    }
+    assert!(complaints.is_empty(), "{}", complaints.join("\n"));
+}
+
+#[test]
+fn no_setting_is_silently_ignored_by_a_default_client() {
+    check_systems("default", |system, design| {
+        let mut complaints = design.check_lease_settings();
+        for (setting, default) in system.settings {
+            complaints.extend(design.check_setting("/service", setting, &default.to_string()));
+        }
+        complaints.extend(design.check_samples(&INPUT["samples"]));
+        complaints.extend(design.check_samples(&INPUT["lock"]["samples"]));
+        complaints
+    });
+}
+
+#[test]
+fn no_setting_is_silently_ignored_by_a_client_that_renews_and_has_a_deadline() {
+    check_systems("careful", |_, design| design.check_lease_settings());
+}
+
+#[test]
+fn no_setting_is_silently_ignored_by_a_raft_group() {
+    let input = &INPUT["group"];
+    let mut complaints = Vec::new();
+    for (index, (name, edit)) in entries(&input["designs"]).enumerate() {
+        let design =
+            Design::new(name.clone(), edited(&input["scenario"], edit), &input["situations"]);
+        complaints.extend(design.check_samples(&input["samples"]));
+        // Clients and resources do not depend on the read mode.
+        if index == 0 {
+            complaints.extend(design.check_lease_settings());
+            complaints.extend(design.check_samples(&INPUT["samples"]));
+        }
+    }
+    assert!(complaints.is_empty(), "{}", complaints.join("\n"));
+}
+
+#[test]
+fn every_key_of_the_format_has_a_sample_or_a_reason_to_have_none() {
+    let schema = schema();
+    let definitions = schema.get("$defs").unwrap_or(&schema["definitions"]);
+    let lists = [
+        &INPUT["samples"],
+        &INPUT["lock"]["samples"],
+        &INPUT["group"]["samples"],
+        &INPUT["exempt"],
+    ];
+    let mut known: Vec<String> =
+        lists.into_iter().flat_map(entries).map(|(key, _)| format!("{key}/")).collect();
+    let specific = System::ALL.iter().flat_map(|system| system.settings);
+    known.extend(specific.map(|(setting, _)| format!("/service/{}/", setting.key)));
+    for (name, parent) in [
+        ("Service", "/service"),
+        ("Group", "/group"),
+        ("Resource", "/resources/0"),
+        ("Client", "/clients/0"),
+        ("Write", "/clients/0/steps/3/write"),
+        ("Pause", "/clients/0/pauses/0"),
+    ] {
+        for (key, _) in entries(&definitions[name]["properties"]) {
+            let pointer = format!("{parent}/{key}/");
+            assert!(
+                known.iter().any(|known| known.starts_with(&pointer)),
+                "add {pointer} to settings.json"
+            );
+        }
+    }
+}
