@@ -100,7 +100,7 @@ fn describe_gap(scenario: &Scenario, plan: &Plan, access: &Access, gap: Gap) -> 
         Gap::ReadNotFenced => format!("{write} depends on a read that does not raise the fence."),
         Gap::ReadOutsideLock => format!("{write} depends on data not read under the same lease."),
         Gap::BlindVersion => {
-            format!("{check} compares versions, but an old holder can read the new version.")
+            format!("{check} compares versions, which do not show who holds the lock.")
         }
         Gap::ComparesIdentity => format!("{check} compares an owner ID that two leases can share."),
         Gap::ComparesMembership => format!("{check} accepts any member, not only the holder."),

@@ -96,8 +96,11 @@ impl<'a> Analysis<'a> {
             let values = &self.writes[site.resource.index()].values_by_key[&key];
             require(values.len() == 1, Gap::KeyReused)?;
         }
+        // If a resource has a single effect, applying it once leaves no other update to lose.
+        let can_lose_update =
+            write.depends_on_read && self.writes[site.resource.index()].keys_by_value.len() > 1;
         let is_effect = match resource.kind {
-            Kind::Effects if !write.depends_on_read => return self.at_most_once(site, write),
+            Kind::Effects if !can_lose_update => return self.at_most_once(site, write),
             Kind::Effects => true,
             // A key on a log entry declares that a second copy of the entry is harmful.
             Kind::Log => write.key.is_some(),
@@ -162,8 +165,8 @@ impl<'a> Analysis<'a> {
             Vec::new()
         };
         if write.depends_on_read {
-            require(self.resource(site).fence_on_reads, Gap::ReadNotFenced)?;
             reads_under_same_grant(site)?;
+            require(self.resource(site).fence_on_reads, Gap::ReadNotFenced)?;
         }
         unless.push(Breach::ResourceRestart(site.resource));
         unless.extend(self.own_order(site, write)?);

@@ -1,6 +1,7 @@
 //! One binary for all integration tests, so that the library is linked once.
 
 mod allocations;
+mod analysis;
 mod answers;
 mod cards;
 mod causes;

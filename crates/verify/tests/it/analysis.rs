@@ -1,0 +1,254 @@
+//! The rules of the guarantee analysis, and the promises of the lock services behind them.
+
+use leaseline::guarantee::{Gap, Guarantee, assumption_ids};
+use leaseline::protocol::SafetyRule;
+use leaseline::{Document, Scenario, Verdict};
+use serde_json::{Value, json};
+
+fn parse(mut file: Value) -> Scenario {
+    file["leaseline"] = json!(1);
+    Document::from_value(file).unwrap_or_else(|errors| panic!("{errors}")).scenario
+}
+
+fn analyze(file: &Value) -> Guarantee {
+    parse(file.clone()).guarantee().expect("a valid scenario")
+}
+
+/// Returns the IDs of the assumptions if the design is covered, or else the first gap.
+fn cover(file: &Value) -> Result<Vec<&'static str>, Gap> {
+    let guarantee = analyze(file);
+    let ids: Vec<_> = guarantee.assumptions.iter().map(|assumption| assumption.id).collect();
+    assert!(ids.iter().all(|id| assumption_ids().contains(id)), "{ids:?}");
+    guarantee.gaps().next().map_or(Ok(ids), |(_, gap)| Err(gap))
+}
+
+fn does_harm(file: &Value) -> bool {
+    parse(file.clone()).run().expect("a valid scenario").report.verdict == Verdict::Violated
+}
+
+/// Expands a program written as words. A duration stands for a `work` step.
+fn steps(program: &str) -> Value {
+    let step = |word| match word {
+        "acquire" | "release" | "read" | "exit" => json!({ word: {} }),
+        "try" => json!({ "try_acquire": { "else": "continue" } }),
+        "cached" => json!({ "read": { "served_by": "own-copy" } }),
+        "write" => json!({ "write": "value" }),
+        "update" => json!({ "write": { "value": "value", "depends_on_read": true } }),
+        "add" => json!({ "write": { "add": 1 } }),
+        "none" | "reread" => json!({ "write": { "value": "value", "token": word } }),
+        duration => json!({ "work": duration }),
+    };
+    program.split(' ').map(step).collect()
+}
+
+/// Returns a design in which A runs `program`, and B starts the same program two seconds later.
+fn design(system: &str, check: &str, program: &str) -> Value {
+    json!({
+        "service": { "system": system },
+        "resources": [{ "name": "storage", "kind": "register", "check": check }],
+        "clients": [
+            { "name": "A", "steps": steps(program) },
+            { "name": "B", "starts": "2s", "steps": steps(program) },
+        ],
+    })
+}
+
+fn paused_writer(system: &str, check: &str, duration: &str) -> Value {
+    let mut file = design(system, check, "acquire 3s write release");
+    file["clients"][0]["pauses"] = json!([{ "at": "1s", "for": duration }]);
+    file
+}
+
+#[test]
+fn a_fence_is_only_as_good_as_the_tokens() {
+    let cases = [
+        (json!({ "system": "etcd" }), Ok(vec![])),
+        (json!({ "system": "database" }), Ok(vec!["delete-record", "failover"])),
+        (json!({ "system": "kafka" }), Ok(vec!["expire-id"])),
+        (json!({ "system": "kafka", "first_token": 32_766 }), Err(Gap::TokensRepeat)),
+        (json!({ "system": "kubernetes" }), Ok(vec!["delete-record"])),
+        (json!({ "system": "kubernetes", "token_field": "resource-version" }), Ok(vec![])),
+        (json!({ "system": "consul", "behavior": "delete" }), Err(Gap::TokensRepeat)),
+        (json!({ "system": "redlock" }), Err(Gap::NoToken)),
+        (
+            json!({ "system": "redis", "token": "counter", "appendonly": "yes" }),
+            Err(Gap::TokensReset("failover")),
+        ),
+        (
+            json!({ "system": "zookeeper", "token_from": "sequence" }),
+            Err(Gap::TokensReset("delete-parent")),
+        ),
+    ];
+    for (service, expected) in cases {
+        let mut file = design("generic", "token", "acquire write");
+        file["service"] = service;
+        let expected = expected.map(|resets| [resets, vec!["durable-fence"]].concat());
+        assert_eq!(cover(&file), expected, "{file}");
+    }
+}
+
+#[test]
+fn coverage_depends_on_the_order_of_the_steps() {
+    let cases = [
+        ("lock-key", "acquire read update", Ok(vec![])),
+        ("lock-key", "read acquire update", Err(Gap::ReadOutsideLock)),
+        ("lock-key", "acquire read release acquire update", Err(Gap::ReadOutsideLock)),
+        ("lock-key", "acquire write write", Ok(vec!["own-writes-in-order"])),
+        ("lock-key", "acquire write cached", Err(Gap::CachedRead)),
+        ("token", "acquire read update", Err(Gap::ReadNotFenced)),
+        ("token", "read acquire update", Err(Gap::ReadOutsideLock)),
+        ("token", "acquire reread", Err(Gap::TokenReread)),
+        ("token", "acquire none", Err(Gap::NoToken)),
+        ("token", "write acquire", Err(Gap::NoLock)),
+        ("token", "try write", Ok(vec!["durable-fence"])),
+        ("token", "acquire release try write", Err(Gap::NoLock)),
+        ("version", "read update", Ok(vec![])),
+        ("version", "acquire read write", Err(Gap::BlindVersion)),
+        ("none", "acquire exit write", Ok(vec![])),
+    ];
+    for (check, program, expected) in cases {
+        assert_eq!(cover(&design("etcd", check, program)), expected, "{check}: {program}");
+    }
+}
+
+#[test]
+fn only_a_version_orders_two_additions_under_one_grant() {
+    let gap = |check, program| {
+        let mut file = design("generic", check, program);
+        file["resources"][0]["initial"] = json!(100);
+        cover(&file).err()
+    };
+    assert_eq!(gap("lock-key", "acquire read add add"), Some(Gap::Repeats));
+    assert_eq!(gap("lock-key", "acquire read add acquire read add"), None);
+    assert_eq!(gap("version", "acquire read add add"), None);
+}
+
+#[test]
+fn a_renewal_that_retakes_the_lock_defeats_a_transaction() {
+    for (mode, gap) in [("reacquire", Gap::TokenChanges), ("overwrite", Gap::GrantRevived)] {
+        let mut file = design("generic", "lock-key", "acquire read 3s update release");
+        file["clients"][0]["lease"] = json!({ "renew_every": "3s", "renew_as": mode });
+        file["clients"][0]["pauses"] = json!([{ "at": "1s", "for": "20s" }]);
+        assert_eq!((cover(&file), does_harm(&file)), (Err(gap), true));
+    }
+}
+
+#[test]
+fn an_effect_needs_one_key_that_is_never_forgotten() {
+    let with_second = |value: &str, key: &str| {
+        let mut file = design("redis", "idempotency-key", "acquire write");
+        file["resources"][0]["kind"] = json!("effects");
+        file["clients"][0]["steps"][1]["write"] = json!({ "value": "a", "idempotency_key": "1" });
+        file["clients"][1]["steps"][1]["write"] = json!({ "value": value, "idempotency_key": key });
+        file
+    };
+    assert_eq!(cover(&with_second("a", "2")), Err(Gap::KeysDiffer));
+    assert_eq!(cover(&with_second("b", "1")), Err(Gap::KeyReused));
+    let mut file = with_second("a", "1");
+    file["clients"][0]["steps"][1]["write"]["depends_on_read"] = json!(true);
+    assert_eq!(cover(&file), Ok(vec!["keys-kept"]));
+    file["resources"][0]["retention"] = json!("2h");
+    let limit = "A's write to storage is safe unless a repeat comes more than 2\u{a0}h later.";
+    assert_eq!(analyze(&file).reason, limit);
+}
+
+#[test]
+fn a_fault_in_the_scenario_is_not_assumed_away() {
+    let failover = json!({ "at": "1s", "service": "failover" });
+    let restart = json!({ "at": "20s", "forget_fence": { "resource": "storage" } });
+    let expiry = json!({ "at": "1s", "service": "expire-id" });
+    for (system, check, fault, id) in [
+        ("database", "token", &failover, "failover"),
+        ("database", "lock-key", &failover, "failover"),
+        ("database", "token", &restart, "durable-fence"),
+        ("kafka", "token", &expiry, "expire-id"),
+    ] {
+        let mut file = paused_writer(system, check, "20s");
+        file["clients"][1]["steps"] = steps("acquire write");
+        file["clients"][1]["starts"] = json!("15s");
+        assert!(cover(&file).is_ok_and(|ids| ids.contains(&id)) && !does_harm(&file), "{file}");
+        file["faults"] = json!([fault]);
+        assert!(cover(&file).is_err() && does_harm(&file), "{file}");
+        assert_eq!(analyze(&file).broken[0].id, id);
+    }
+}
+
+#[test]
+fn lease_reads_need_every_rule_and_bounded_relative_drift() {
+    let mut file = json!({
+        "group": { "replicas": [{ "name": "A" }, { "name": "B" }, { "name": "C" }], "reads": "lease" },
+        "clients": [{ "name": "client", "steps": steps("write read") }],
+    });
+    file["group"]["replicas"][1]["clock"] = json!({ "rate_ppm": 100_000 });
+    assert_eq!(cover(&file), Ok(vec!["bounded-drift", "clocks-run"]));
+    file["group"]["replicas"][0]["pauses"] =
+        json!([{ "at": "1s", "for": "1s", "cause": "suspend" }]);
+    assert_eq!(cover(&file), Err(Gap::ClockStops));
+    file["group"]["replicas"][0]["clock"] = json!({ "rate_ppm": -1 });
+    assert_eq!(cover(&file), Err(Gap::ClockDrift));
+    file["group"]["without"] = json!(["quiet-restart"]);
+    assert_eq!(cover(&file), Err(Gap::RuleOff(SafetyRule::QuietRestart)));
+    file["group"]["reads"] = json!("read-index");
+    assert_eq!(cover(&file), Ok(vec![]));
+}
+
+#[test]
+fn azure_accepts_a_write_from_an_earlier_lease_with_the_same_id() {
+    let mut file = design("azure-blob", "lock-key", "acquire write release");
+    file["faults"] = json!([{ "delay": { "message": "A.write#1", "by": "20s" } }]);
+    assert_eq!((cover(&file), does_harm(&file)), (Ok(vec!["fresh-identity"]), false));
+    file["clients"][0]["steps"] = steps("acquire write release 5s acquire");
+    assert_eq!((cover(&file), does_harm(&file)), (Err(Gap::ComparesIdentity), true));
+}
+
+#[test]
+fn a_shared_identity_defeats_checks_that_rely_on_it() {
+    let shared = |system, check| {
+        let mut file = paused_writer(system, check, "30s");
+        file["clients"][1]["steps"] = steps("acquire write");
+        file["clients"][0]["identity"] = json!("host");
+        file["clients"][1]["identity"] = json!("host");
+        file
+    };
+    assert!(does_harm(&shared("dynamodb", "lock-key")));
+    assert_eq!(cover(&shared("dynamodb", "lock-key")), Err(Gap::ComparesIdentity));
+    assert_eq!(cover(&shared("kubernetes", "token")), Err(Gap::TokensRepeat));
+    assert_eq!(cover(&shared("kafka-group", "token")), Err(Gap::SharedSession));
+    assert_eq!(cover(&shared("redis", "lock-key")), Ok(vec![]));
+}
+
+#[test]
+fn a_kafka_consumer_that_rejoins_can_commit_unless_it_captured_its_generation() {
+    let mut file = paused_writer("kafka-group", "lock-key", "60s");
+    assert_eq!((cover(&file), does_harm(&file)), (Err(Gap::ComparesMembership), true));
+    file["service"]["group_metadata"] = json!("captured");
+    assert_eq!((cover(&file), does_harm(&file)), (Ok(vec![]), false));
+}
+
+#[test]
+fn the_cleanup_of_an_empty_kafka_group_resets_the_generation() {
+    let mut file = paused_writer("kafka-group", "token", "15m");
+    assert!(!does_harm(&file));
+    file["clients"][1]["starts"] = json!("12m");
+    assert_eq!((cover(&file), does_harm(&file)), (Err(Gap::TokensReset("delete-group")), true));
+}
+
+#[test]
+fn a_kubernetes_leader_that_silently_retakes_the_lease_keeps_its_token() {
+    let mut file = design("kubernetes", "token", "acquire read 3s update release");
+    file["resources"][0]["fence_on"] = json!("reads-and-writes");
+    file["clients"][0]["pauses"] = json!([{ "at": "1s", "for": "100s" }]);
+    assert!(cover(&file).is_ok() && !does_harm(&file));
+}
+
+#[test]
+fn a_restarted_client_does_not_inherit_its_advisory_lock() {
+    let mut file = design("advisory-lock", "lock-key", "acquire read add");
+    file["resources"][0]["initial"] = json!(100);
+    file["faults"] = json!([
+        { "duplicate": { "message": "A.write#1", "after": "10s" } },
+        { "at": "1s", "for": "2s", "partition": "A" },
+        { "at": "2s", "crash": { "process": "A", "restart_after": "2s" } },
+    ]);
+    assert!(cover(&file).is_ok() && !does_harm(&file));
+}
