@@ -7,7 +7,7 @@ use crate::explore::describe::Describer;
 use crate::explore::search::{Baseline, Search};
 use crate::explore::{Assumed, Coverage, Remedy, Task};
 use crate::guarantee::Assumption;
-use crate::property::{RawFinding, Verdict};
+use crate::property::RawFinding;
 use crate::scenario::Scenario;
 use crate::setting::keyword_enums;
 use crate::trace::describe;
@@ -53,10 +53,8 @@ pub(super) enum Cause {
     Design(String),
     /// The fault-free run does a different harm. Contains that run's summary.
     OtherHarm(String),
-    /// The harm needs both the scenario's faults and the clock drift of the named replicas.
-    FaultsAndDrift(Vec<String>),
-    /// The scenario's pauses and faults alone cause the harm.
-    Faults,
+    /// The harm needs the scenario's pauses or faults. Contains its causes as a clause, if known.
+    Faults(Option<String>),
 }
 
 impl Answer {
@@ -191,7 +189,7 @@ impl Search {
         }
     }
 
-    /// Finds the cause of the harm by running the scenario without its faults, then without drift.
+    /// Finds the cause of the harm by running the scenario without some or all of its faults.
     fn cause(&self, example: &Counterexample) -> Cause {
         let fault_free = self.harness(Baseline::FaultFree);
         let summary = || {
@@ -206,18 +204,6 @@ impl Search {
         if self.baseline_run(Baseline::FaultFree).harm.is_some() {
             return Cause::OtherHarm(summary());
         }
-        let mut without_drift = self.original().scenario.clone();
-        let mut drifting = Vec::new();
-        for replica in without_drift.group.iter_mut().flat_map(|group| &mut group.replicas) {
-            if replica.clock.rate_ppm.take().is_some_and(|rate| rate != 0) {
-                drifting.push(replica.name.to_string());
-            }
-        }
-        let needs_drift = !drifting.is_empty()
-            && self
-                .original()
-                .report(&without_drift)
-                .is_some_and(|report| report.verdict != Verdict::Violated);
-        if needs_drift { Cause::FaultsAndDrift(drifting) } else { Cause::Faults }
+        Cause::Faults(self.original().scenario.explain().ok().and_then(|run| run.report.lead))
     }
 }

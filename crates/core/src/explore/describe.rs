@@ -45,16 +45,8 @@ impl<'a> Describer<'a> {
                 )
             }
             Cause::OtherHarm(summary) => format!("Even a fault-free run does harm: {summary}"),
-            Cause::FaultsAndDrift(replicas) => {
-                let clocks: Vec<_> =
-                    replicas.iter().map(|name| format!("{name}'s clock")).collect();
-                format!(
-                    "{faults} and {} are the cause: remove either, and this run does \
-                     no harm.",
-                    describe::list(&clocks)
-                )
-            }
-            Cause::Faults => {
+            Cause::Faults(Some(lead)) => format!("This run does harm because {lead}."),
+            Cause::Faults(None) => {
                 format!("{faults} {verb} the cause: without {pronoun}, this run does no harm.")
             }
         }

@@ -112,7 +112,7 @@ impl Harness {
     pub(super) fn report(&self, variation: &Scenario) -> Option<Report> {
         let mut plan = compile(variation).ok()?.plan;
         plan.kernel.until = self.snapshot.until;
-        Some(plan.run().report)
+        Some(plan.run().with_causes(variation).report)
     }
 
     /// Returns the normal latency from one process to another.

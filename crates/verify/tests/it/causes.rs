@@ -168,3 +168,11 @@ fn headlines_of_the_incidents() {
     let headlines = incidents.iter().map(line).collect::<Vec<_>>().join("\n");
     insta::assert_snapshot!(headlines);
 }
+
+#[test]
+fn a_duplicate_under_a_second_key_is_blamed_on_the_key() {
+    let client = |name: &str| json!({ "name": name, "steps": [{ "write": { "value": "charge", "idempotency_key": name } }] });
+    let run = explain(json!({ "clients": [client("A"), client("B")],
+        "resources": [{ "name": "payments", "kind": "effects", "check": "idempotency-key" }] }));
+    assert_says(&run, "because the idempotency key was new");
+}

@@ -73,7 +73,10 @@ fn dropping_any_lease_assumption_allows_a_stale_read() {
 fn a_fast_clock_is_reported_as_a_cause() {
     let scenario = document("fast-follower-clock").scenario;
     let sentence = explore(&scenario, None).sentence;
-    assert!(sentence.starts_with("The faults and B's clock are the cause"), "{sentence}");
+    assert!(
+        sentence.contains("B's clock ran 30% fast, and the network was partitioned"),
+        "{sentence}"
+    );
 }
 
 /// The explorer finds a pause after the leader checks its lease, but before it serves a read or

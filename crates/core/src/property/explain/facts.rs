@@ -173,7 +173,10 @@ impl<'a> Facts<'a> {
             (Check::Version, _) => {
                 "the version had not changed since the writer last saw it".to_owned()
             }
-            (Check::IdempotencyKey, _) if self.run_info.checks(operation.resource).len() > 1 => {
+            (Check::IdempotencyKey, _)
+                if self.run_info.checks(operation.resource).len() > 1
+                    || self.run_info.has_effects(operation.resource) =>
+            {
                 match self.key_of(operation.record) {
                     Some(_) => "the idempotency key was new".to_owned(),
                     None => "the write had no idempotency key".to_owned(),

@@ -124,10 +124,9 @@ impl Chain<'_> {
                 format!("{accepted}, because {reason}; the update in between was lost")
             }
             (_, Some(DuplicateEffect)) => {
-                // Mention the resource's check only for a stale write. A token check would not
-                // have stopped a duplicate from the current holder.
-                let is_stale = facts.superseding_operation(operation).is_some();
-                let reason = if is_stale { &reason } else { "it does not detect duplicates" };
+                // Only an idempotency key can stop a duplicate, so other checks go unmentioned.
+                let checks_keys = facts.run_info.checks_keys(operation.resource);
+                let reason = if checks_keys { &reason } else { "it does not detect duplicates" };
                 format!("{accepted} too, because {reason}: the same effect happened again")
             }
             (Outcome::Accepted, _) => format!("{accepted}, because {reason}"),
