@@ -7,7 +7,7 @@ use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::ADMIN_RELEASE;
 use crate::lease::{
     CodeLine, CodeValue, Description, Effects, Features, Machine, Node, Owner, Requester, Settings,
-    notify_client,
+    Terms, notify_client,
 };
 use crate::protocol::{
     DenialReason, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, RequestKind, Ttl,
@@ -56,6 +56,11 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     renew_code: &[],
     machine: || Box::new(AdvisoryLock::default()),
+    terms: Terms {
+        ttl: None,
+        own_store: "Keep the data in PostgreSQL, and write on the connection that holds the lock",
+        ..Terms::with_token("a PostgreSQL sequence", &[("sequence", "yes")])
+    },
 };
 
 #[derive(Clone, Debug, Default)]

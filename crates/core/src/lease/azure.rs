@@ -5,6 +5,7 @@ use crate::lease::promises::{Compares, Promises, TokenReset, Tokens};
 use crate::lease::record::{AtExpiry, Hooks, Record, Rules};
 use crate::lease::{
     CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect, Node, Owner, ServiceFault,
+    Terms,
 };
 use crate::protocol::{ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
 use crate::setting::{Kind, Setting, Value};
@@ -86,6 +87,13 @@ pub(super) const DESCRIPTION: Description = Description {
             hooks: &Blob,
             ..Rules::PLAIN
         })
+    },
+    terms: Terms {
+        ttl: Some("lease duration"),
+        version: "ETag",
+        own_store: "Keep the data in the leased blob, and send the lease id with each write",
+        token: None,
+        ..Terms::PLAIN
     },
 };
 

@@ -6,7 +6,7 @@ use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD};
 use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource};
 use crate::lease::{
-    CodeLine, CodeValue, ConfigError, Description, Effects, Node, Owner, Requester, Settings,
+    CodeLine, CodeValue, ConfigError, Description, Effects, Node, Owner, Requester, Settings, Terms,
 };
 use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, Payload, Ttl};
 use crate::setting::{Kind, Setting, Value};
@@ -108,6 +108,11 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("}", None),
     ],
     machine: || Sessions::machine(rules),
+    terms: Terms {
+        ttl: Some("session TTL"),
+        own_store: "Keep the data in Consul, and use check-session in the same transaction",
+        ..Terms::with_token("the lock key's ModifyIndex", &[("index", "modify")])
+    },
 };
 
 const MIN_TTL: Duration = Duration::from_seconds(10);

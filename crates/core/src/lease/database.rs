@@ -5,7 +5,7 @@
 
 use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD, FAILOVER, Hooks, Record, Rules};
-use crate::lease::{CodeLine, CodeValue, Description, Owner};
+use crate::lease::{CodeLine, CodeValue, Description, Owner, Terms};
 use crate::protocol::{ClockKind, ErrorNames, LeaseSettings, Ttl};
 use crate::setting::{Kind, Setting, Value};
 use crate::time::{Duration, LocalTime};
@@ -65,6 +65,10 @@ pub(super) const DESCRIPTION: Description = Description {
             has_replica: true,
             ..Rules::PLAIN
         })
+    },
+    terms: Terms {
+        own_store: "Keep the data in the same database, and check the lease row in each write",
+        ..Terms::with_token("the lease row's version", &[])
     },
 };
 

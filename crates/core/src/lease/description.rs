@@ -5,7 +5,7 @@ use std::fmt;
 use std::ops::Deref;
 
 use crate::lease::promises::{Promises, TokenReset};
-use crate::lease::{Machine, Settings};
+use crate::lease::{Machine, Settings, Terms};
 use crate::protocol::{ErrorNames, LeaseSettings, Ttl};
 use crate::setting::{Keyword, Setting, Value};
 
@@ -53,6 +53,8 @@ pub struct Description {
     pub renew_code: &'static [CodeLine],
     /// Creates the state machine of one node.
     pub(crate) machine: fn() -> Box<dyn Machine>,
+    /// The vocabulary of remedies.
+    pub(crate) terms: Terms,
 }
 
 /// The owner of a lock, which determines whether a client still holds it after a restart.

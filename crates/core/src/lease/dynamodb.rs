@@ -3,7 +3,7 @@
 use crate::lease::cas_store::{CasStore, Rules};
 use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::DELETE_RECORD;
-use crate::lease::{CodeLine, CodeValue, ConfigError, Description, Owner};
+use crate::lease::{CodeLine, CodeValue, ConfigError, Description, Owner, Terms};
 use crate::protocol::{
     CountedFrom, ErrorNames, LeaseSettings, LossDetection, ReleaseChecks, RenewAs, RenewsUntil, Ttl,
 };
@@ -52,6 +52,12 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("    // only if owner = me and version = mine", Some(CodeValue::RenewalDenied)),
     ],
     machine: || CasStore::machine(Rules { unit: Duration::from_millis(1), token: |_, _| None }),
+    terms: Terms {
+        ttl: Some("lease duration"),
+        own_store: "Keep the data in DynamoDB, and check the lock item in the same transaction",
+        token: None,
+        ..Terms::PLAIN
+    },
 };
 
 fn client_defaults(ttl: Ttl) -> LeaseSettings {

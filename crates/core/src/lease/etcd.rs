@@ -6,7 +6,7 @@ use crate::kernel::Readings;
 use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, EVICT};
 use crate::lease::sessions::{Hooks, LEADER_CHANGE, OLD_LEADER, Rules, Sessions, TokenSource};
-use crate::lease::{CodeLine, CodeValue, Description, Effects, Owner, Settings};
+use crate::lease::{CodeLine, CodeValue, Description, Effects, Owner, Settings, Terms};
 use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, SessionNames, Ttl};
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
@@ -66,6 +66,10 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("}", None),
     ],
     machine: || Sessions::machine(rules),
+    terms: Terms {
+        own_store: "Keep the data in etcd, and check the lock key in the same transaction",
+        ..Terms::with_token("the lock key's create revision", &[])
+    },
 };
 
 fn rules(settings: &Settings) -> Rules {

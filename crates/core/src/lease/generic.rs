@@ -4,7 +4,7 @@ use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::{
     ADMIN_RELEASE, DELETE_RECORD, EVICT, RESTART_WITHOUT_STATE, Record, Rules,
 };
-use crate::lease::{CodeLine, CodeValue, Description, Owner};
+use crate::lease::{CodeLine, CodeValue, Description, Owner, Terms};
 use crate::protocol::{ErrorNames, LeaseSettings, Ttl};
 use crate::time::Duration;
 
@@ -49,4 +49,5 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("}", None),
     ],
     machine: || Record::machine(|_| Rules::PLAIN),
+    terms: Terms::PLAIN,
 };

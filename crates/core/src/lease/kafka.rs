@@ -7,7 +7,7 @@ use crate::kernel::{Effect, Wake};
 use crate::lease::promises::{Compares, Promises, TokenReset, Tokens};
 use crate::lease::{
     CodeLine, CodeValue, Description, Effects, FaultEffect, Features, Machine, Node, Owner,
-    Requester, ServiceFault, Settings,
+    Requester, ServiceFault, Settings, Terms,
 };
 use crate::protocol::{
     DenialReason, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, ReleaseChecks, RequestKind,
@@ -79,6 +79,12 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     renew_code: &[],
     machine: || Box::new(Coordinator::default()),
+    terms: Terms {
+        ttl: None,
+        own_store: "Write to Kafka in a transaction, so that Kafka fences the old producer",
+        token: None,
+        ..Terms::PLAIN
+    },
 };
 
 #[derive(Clone, Debug, Default)]

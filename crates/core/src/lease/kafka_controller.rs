@@ -5,7 +5,7 @@ use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::ADMIN_RELEASE;
 use crate::lease::sessions::{LEADER_CHANGE, Rules, Sessions};
 use crate::lease::zookeeper;
-use crate::lease::{CodeLine, CodeValue, Description, Owner};
+use crate::lease::{CodeLine, CodeValue, Description, Owner, Terms};
 use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, Ttl};
 use crate::time::Duration;
 
@@ -54,6 +54,11 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     renew_code: &[],
     machine: || Sessions::machine(|_| RULES),
+    terms: Terms {
+        ttl: Some("session timeout"),
+        own_store: "Keep the data in ZooKeeper, and check the epoch in the same multi",
+        ..Terms::with_token("the controller epoch", &[])
+    },
 };
 
 const RULES: Rules = Rules { is_fair: false, ..zookeeper::server_rules(zookeeper::TICK) };

@@ -5,6 +5,7 @@ use crate::lease::promises::{Compares, Promises, TokenReset, Tokens};
 use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Sessions};
 use crate::lease::{
     CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect, Node, Owner, ServiceFault,
+    Terms,
 };
 use crate::protocol::{ErrorNames, LeaseSettings, OnLoss, Ttl};
 use crate::setting::{Kind, Setting, Value};
@@ -90,6 +91,12 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("}", None),
     ],
     machine: || Sessions::machine(|_| RULES),
+    terms: Terms {
+        ttl: Some("session.timeout.ms"),
+        own_store: "Write in a Kafka transaction, with groupMetadata() captured at poll",
+        own_store_settings: &[("group_metadata", "captured")],
+        ..Terms::with_token("the group's generation", &[])
+    },
 };
 
 const RULES: Rules = Rules {

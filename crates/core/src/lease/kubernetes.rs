@@ -4,7 +4,7 @@ use crate::id::FencingToken;
 use crate::lease::cas_store::{CasStore, Rules};
 use crate::lease::promises::{Compares, Promises, TokenReset, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD};
-use crate::lease::{CodeLine, CodeValue, ConfigError, Description, Owner, ServiceFault};
+use crate::lease::{CodeLine, CodeValue, ConfigError, Description, Owner, ServiceFault, Terms};
 use crate::protocol::{
     CountedFrom, ErrorNames, InFlight, LeaseSettings, LossDetection, ReleaseChecks, RenewAs,
     RenewsUntil, Ttl,
@@ -86,6 +86,14 @@ pub(super) const DESCRIPTION: Description = Description {
                 Some(FencingToken(first.saturating_add(count)))
             },
         })
+    },
+    terms: Terms {
+        ttl: Some("LeaseDuration"),
+        version: "resourceVersion",
+        ..Terms::with_token(
+            "the Lease's resourceVersion at acquisition",
+            &[("token_field", "resource-version")],
+        )
     },
 };
 

@@ -16,6 +16,7 @@ mod node;
 mod promises;
 mod record;
 mod sessions;
+mod terms;
 #[cfg(test)]
 mod tests;
 
@@ -27,6 +28,7 @@ pub(crate) use features::Features;
 pub use node::Settings;
 pub use promises::{Compares, Promises, TokenReset, Tokens};
 pub use raft_term::systems_using;
+pub(crate) use terms::Terms;
 
 use crate::copy::clone_in_place;
 use crate::id::{GrantId, ProcessId};

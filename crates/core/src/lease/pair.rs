@@ -6,7 +6,7 @@ use crate::id::{FencingToken, GrantId, ProcessId};
 use crate::kernel::{Effect, Thread, Wake, When};
 use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::{
-    Description, Effects, Features, Machine, Node, Owner, Requester, Settings, notify_client,
+    Description, Effects, Features, Machine, Node, Owner, Requester, Settings, Terms, notify_client,
 };
 use crate::protocol::{
     DenialReason, ErrorNames, GrantEnd, LeaseSettings, MessageName, Note, Payload, RequestKind, Ttl,
@@ -53,6 +53,7 @@ pub(super) const DESCRIPTION: Description = Description {
     acquire_code: &[],
     renew_code: &[],
     machine: || Box::new(Pair::default()),
+    terms: Terms::PLAIN,
 };
 
 #[derive(Clone, Debug, Default)]

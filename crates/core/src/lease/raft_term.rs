@@ -3,7 +3,7 @@
 
 use crate::lease::promises::{Compares, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, AtExpiry, Record, Rules};
-use crate::lease::{CodeLine, CodeValue, Description, Owner};
+use crate::lease::{CodeLine, CodeValue, Description, Owner, Terms};
 use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, ReadMode, Ttl};
 use crate::time::Duration;
 
@@ -55,6 +55,11 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("}", None),
     ],
     machine: || Record::machine(|_| Rules { at_expiry: AtExpiry::Preemptible, ..Rules::PLAIN }),
+    terms: Terms {
+        ttl: Some("election timeout"),
+        own_store: "Write through the Raft log",
+        ..Terms::with_token("the term", &[])
+    },
 };
 
 /// Returns examples of real systems that use `mode`, as text for display.

@@ -7,7 +7,7 @@ use crate::lease::record::{
     ADMIN_RELEASE, AtExpiry, DELETE_RECORD, EVICT, FAILOVER, Hooks, RESTART_WITHOUT_STATE, Record,
     Rules,
 };
-use crate::lease::{CodeLine, CodeValue, Description, Owner, Settings};
+use crate::lease::{CodeLine, CodeValue, Description, Owner, Settings, Terms};
 use crate::protocol::{ClockKind, ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
@@ -62,6 +62,13 @@ pub(super) const DESCRIPTION: Description = Description {
             identifies_grant: true,
             ..rules(settings)
         })
+    },
+    terms: Terms {
+        own_store: "Keep the data in Redis, and write with a script that checks the lock",
+        ..Terms::with_token(
+            "an INCR counter with appendonly on",
+            &[("token", "counter"), ("appendonly", "yes")],
+        )
     },
 };
 

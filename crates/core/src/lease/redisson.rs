@@ -7,7 +7,7 @@ use crate::lease::record::{
     ADMIN_RELEASE, DELETE_RECORD, EVICT, FAILOVER, Hooks, RESTART_WITHOUT_STATE, Record, Rules,
 };
 use crate::lease::redis::{APPENDONLY, TOKEN, promises, rules};
-use crate::lease::{CodeLine, CodeValue, Description, Owner};
+use crate::lease::{CodeLine, CodeValue, Description, Owner, Terms};
 use crate::protocol::{
     DenialReason, ErrorNames, LeaseSettings, LossDetection, Payload, RenewAs, Ttl,
 };
@@ -66,6 +66,14 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("return 0", Some(CodeValue::RenewalDenied)),
     ],
     machine: || Record::machine(|settings| Rules { hooks: &Redisson, ..rules(settings) }),
+    terms: Terms {
+        ttl: Some("lock timeout"),
+        own_store: "Keep the data in Redis, and write with a script that checks the lock",
+        ..Terms::with_token(
+            "RFencedLock's counter with appendonly on",
+            &[("token", "counter"), ("appendonly", "yes")],
+        )
+    },
 };
 
 #[derive(Debug)]

@@ -10,6 +10,7 @@ use crate::lease::record::{EVICT, RESTART_WITHOUT_STATE};
 use crate::lease::redis::APPENDONLY;
 use crate::lease::{
     CodeLine, CodeValue, Description, Effects, Features, Machine, Node, Owner, Requester, Settings,
+    Terms,
 };
 use crate::protocol::{
     CountedFrom, DenialReason, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, ReleaseChecks,
@@ -66,6 +67,7 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("    PEXPIRE lock <ttl>", Some(CodeValue::Expires)),
     ],
     machine: || Box::new(Server::default()),
+    terms: Terms { token: None, ..Terms::PLAIN },
 };
 
 /// One of the servers.

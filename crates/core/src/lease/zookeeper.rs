@@ -7,7 +7,7 @@ use crate::lease::record::EVICT;
 use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource};
 use crate::lease::{
     CodeLine, CodeValue, Description, Effects, FaultEffect, Node, Owner, Requester, ServiceFault,
-    Settings,
+    Settings, Terms,
 };
 use crate::protocol::{
     ErrorNames, LeaseSettings, LossDetection, MessageName, OnDoubt, SessionNames, Ttl,
@@ -108,6 +108,11 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("}", None),
     ],
     machine: || Sessions::machine(rules),
+    terms: Terms {
+        ttl: Some("session timeout"),
+        own_store: "Keep the data in ZooKeeper, and check the lock node in the same multi",
+        ..Terms::with_token("the lock node's czxid", &[("token_from", "czxid")])
+    },
 };
 
 /// Returns the session rules of a server, which are the same for every lock recipe.

@@ -1,6 +1,6 @@
 //! Tests the explorer's conclusions and remedies for lock service scenarios.
 
-use leaseline::explore::{Answer, Budget, Conclusion, Explorer, Options, Remedy};
+use leaseline::explore::{Answer, Budget, Conclusion, Explorer, Options};
 use leaseline::id::ProcessId;
 use leaseline::kernel::MessageFault;
 use leaseline::property::{FindingId, Report, Verdict};
@@ -200,124 +200,6 @@ fn the_result_does_not_depend_on_slicing_or_task_order() {
         let mut explorer = Explorer::new(&scenario, options).unwrap();
         while explorer.step_with(|tasks| tasks.iter_mut().rev().for_each(|task| task.step(500))) {}
         assert_eq!(explorer.conclusion(), scenario.explore(options).unwrap());
-    }
-}
-
-fn remedies(scenario: &Scenario) -> Vec<Remedy> {
-    scenario.explore(Options { moves: 1, ..Options::default() }).expect("a valid scenario").remedies
-}
-
-/// The patch must apply to the file as the user wrote it.
-#[test]
-fn a_remedy_patch_reproduces_the_explored_scenario() {
-    for (name, variant) in [("paused-holder", "fencing off"), ("stop-before-expiry", "taken away")]
-    {
-        let entry = gallery_entry(name).expect("a gallery entry");
-        let document = Document::parse(entry.json).expect("the gallery is valid");
-        let document = document.variant(variant).expect("the variant exists");
-        let budget = Budget { singles: 0, pairs: 0, shards: 1 };
-        let conclusion =
-            document.scenario.explore(Options { budget, ..Options::default() }).unwrap();
-        assert!(conclusion.remedies.len() > 5, "{name}");
-        for remedy in conclusion.remedies {
-            let patch = remedy.patch(&document.scenario);
-            let mut value = document.value.clone();
-            value["variants"] = serde_json::json!({ "better": { "patch": patch } });
-            let patched = Document::from_value(value).unwrap_or_else(|errors| panic!("{errors}"));
-            let patched = patched.variant("better").expect("the variant exists").scenario;
-            assert_eq!(patched, remedy.scenario, "{}", remedy.id);
-        }
-    }
-}
-
-#[test]
-fn the_budget_also_bounds_the_search_for_a_pause_limit() {
-    let budget = Budget { singles: 0, pairs: 0, shards: 1 };
-    let options = Options { budget, ..Options::default() };
-    let conclusion = scenario("paused-holder", "fencing off").explore(options).unwrap();
-    assert_remedy_contains(&conclusion.remedies, "renew", "Does not help");
-}
-
-#[track_caller]
-fn assert_remedy_contains(remedies: &[Remedy], id: &str, sentence: &str) {
-    let remedy =
-        remedies.iter().find(|remedy| remedy.id == id).unwrap_or_else(|| panic!("no {id}"));
-    let actual = leaseline::trace::describe::plain(&remedy.sentence);
-    assert!(actual.contains(sentence), "{id}: {actual}");
-}
-
-#[test]
-fn paused_holder_remedies_protect_or_only_raise_the_pause_limit() {
-    let scenario = scenario("paused-holder", "fencing off");
-    let remedies = remedies(&scenario);
-    assert_eq!((remedies[0].id, remedies[0].answer), ("token", Answer::Protected));
-    assert_remedy_contains(
-        &remedies,
-        "longer-ttl",
-        "Only raises the limit for this pause, from 7.7 s to 58.7 s.",
-    );
-    assert_remedy_contains(
-        &remedies,
-        "renew",
-        "Only raises the limit for this pause, from 7.7 s to 10.7 s.",
-    );
-    let compare_and_set = remedies
-        .iter()
-        .find(|remedy| remedy.id == "compare-and-set")
-        .expect("the remedy is offered");
-    assert_eq!(compare_and_set.answer, Answer::Protected, "{}", compare_and_set.sentence);
-    assert_remedy_contains(
-        &remedies,
-        "check-first",
-        "A pauses for 3.3 s right after its last check",
-    );
-    assert_remedy_contains(
-        &remedies,
-        "token",
-        "It is not enough if clients read before they write.",
-    );
-    for other in remedies.iter().filter(|remedy| remedy.id != "token") {
-        assert!(!other.sentence.contains("if clients read"), "{}: {}", other.id, other.sentence);
-    }
-}
-
-#[test]
-fn blocked_scenarios_get_a_remedy_that_restores_progress() {
-    for (name, variant, id) in [
-        ("crashed-holder", "ttl never", "leases-end"),
-        ("paused-holder", "token equality", "newer-tokens"),
-    ] {
-        let scenario = scenario(name, variant);
-        assert_eq!(explore(&scenario).answer, Answer::Blocked);
-        let remedies = remedies(&scenario);
-        assert_eq!((remedies[0].id, remedies[0].answer), (id, Answer::Protected));
-        assert_remedy_contains(&remedies, id, "Every client can make progress.");
-    }
-}
-
-#[test]
-fn the_max_pause_also_applies_to_remedies() {
-    let scenario = scenario("paused-holder", "fencing off");
-    let options =
-        Options { moves: 1, max_duration: Some(Duration::from_seconds(5)), ..Options::default() };
-    let remedies = scenario.explore(options).unwrap().remedies;
-    let token = remedies.iter().find(|remedy| remedy.id == "token").unwrap();
-    assert_eq!(token.answer, Answer::NotKnown);
-    assert!(token.sentence.contains("pauses lasted at most 5.0"), "{}", token.sentence);
-}
-
-#[test]
-fn only_idempotency_keys_protect_an_external_api() {
-    let text = r#"{ "leaseline": 1, "service": { "ttl": "1s" },
-        "resources": [ { "name": "payments", "check": "external" } ],
-        "clients": [
-          { "name": "A", "steps": [ { "acquire": {} }, { "write": { "value": "charge", "idempotency_key": "7" } } ] },
-          { "name": "B", "steps": [ { "acquire": {} }, { "write": { "value": "charge", "idempotency_key": "7" } } ] } ] }"#;
-    let remedies = remedies(&Document::parse(text).expect("a valid scenario").scenario);
-    assert_eq!((remedies[0].id, remedies[0].answer), ("idempotency-key", Answer::Protected));
-    assert!(remedies[1..].iter().all(|remedy| remedy.answer != Answer::Protected), "{remedies:#?}");
-    for id in ["compare-and-set", "lock-store"] {
-        assert!(remedies.iter().all(|remedy| remedy.id != id), "{id}");
     }
 }
 

@@ -23,6 +23,7 @@ mod imports;
 mod links;
 mod metrics;
 mod reference;
+mod remedies;
 mod schema;
 mod semantics;
 mod settings;

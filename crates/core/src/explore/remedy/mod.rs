@@ -1,16 +1,21 @@
-//! Evaluates design changes by applying each to the scenario and searching the result.
+//! Proposes design changes, and evaluates each by analyzing and searching the changed scenario.
 
+mod catalog;
+mod combine;
+mod guard;
 mod lock;
 mod patch;
 mod raft;
 mod safeguard;
+mod site;
 
 use crate::explore::search::{Baseline, Search};
-use crate::explore::{Answer, Bounds, Budget, Conclusion, Options, Task, format_count};
-use crate::scenario::Scenario;
+use crate::explore::{Answer, Bounds, Budget, Conclusion, Options, Task};
+use crate::scenario::{Scenario, compile};
 use crate::time::Duration;
 use crate::trace::describe;
-use lock::{Candidate, Site};
+use catalog::Role;
+use combine::{Planner, Proposal, is_covered};
 
 /// The [`Remedy::id`] of the change that makes clients read before they write.
 pub const READ_FIRST_ID: &str = "reads";
@@ -18,7 +23,7 @@ pub const READ_FIRST_ID: &str = "reads";
 /// A design change and its effect. For a protected design, the change removes a safeguard.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Remedy {
-    /// A stable identifier, such as `token`.
+    /// A stable identifier, such as `token`. A combination has the identifier of its main change.
     pub id: &'static str,
     /// A short description, such as "Storage checks the token".
     pub title: String,
@@ -28,8 +33,6 @@ pub struct Remedy {
     pub answer: Answer,
     /// The effect of the change, in one or two sentences.
     pub sentence: String,
-    /// The share of schedules that do harm, in parts per million.
-    harmful_ppm: u64,
 }
 
 impl Remedy {
@@ -40,7 +43,7 @@ impl Remedy {
 
     /// Returns a sort key that puts the most effective remedy first.
     pub(super) fn rank(&self) -> impl Ord + use<> {
-        (self.answer != Answer::Protected, self.answer != Answer::NotKnown, self.harmful_ppm)
+        (self.answer != Answer::Protected, self.answer == Answer::Unsafe)
     }
 }
 
@@ -51,8 +54,6 @@ pub(super) struct Trial {
     title: String,
     purpose: Purpose,
     search: Search,
-    /// A search of the same design with read-modify-write clients, if that could expose harm.
-    readers: Option<Search>,
     is_done: bool,
     /// The result, once the trial is done and if it is worth reporting.
     pub(super) result: Option<Remedy>,
@@ -69,76 +70,81 @@ enum Purpose {
 }
 
 impl Search {
-    /// Returns a trial for each remedy that applies to a harmful or blocked design.
+    /// Returns a trial for each remedy that applies to a design that is not protected.
     pub(super) fn remedy_trials(&self, options: &Options) -> Vec<Trial> {
-        let scenario = &self.original().scenario;
-        let harm = self.stats.nearest.as_ref().map(|nearest| nearest.harm);
-        let candidates = match harm {
-            Some(_) if scenario.group.is_some() => raft::REMEDIES,
-            _ if scenario.resources.is_empty() => return Vec::new(),
-            Some(_) => lock::REMEDIES,
-            None if self.answer() == Answer::Blocked => lock::UNBLOCKING_REMEDIES,
-            None => return Vec::new(),
+        let (scenario, ttl) = (&self.original().scenario, self.original().plan.ttl);
+        let (answer, is_blocked) = (self.answer(), self.is_blocked_without_faults());
+        let mut roles = Vec::new();
+        if self.blocked.is_some() {
+            roles.push(Role::Progress);
+        }
+        if answer != Answer::Blocked || is_blocked {
+            roles.extend([Role::Guard, Role::Support, Role::Mitigation]);
+        }
+        let purpose = match answer {
+            Answer::Blocked => Purpose::Unblock,
+            _ => Purpose::Prevent { pause_limit: self.pause_limit() },
         };
-        let (resource, purpose) = match harm {
-            Some(_) => (
-                self.harmed_resource().unwrap_or(0),
-                Purpose::Prevent { pause_limit: self.pause_limit() },
-            ),
-            None => (0, Purpose::Unblock),
-        };
-        let ttl = self.original().plan.ttl;
-        let blocked = |search: &Self| search.baseline_run(Baseline::FaultFree).starved.clients();
-        let trial = |candidate: &Candidate| {
-            let mut changed = scenario.clone();
-            let title = (candidate.apply)(&mut Site { scenario: &mut changed, resource, ttl })?;
-            // A longer TTL calls for longer pauses.
-            let max_duration =
-                options.bounds(&changed).ok()?.max_duration.max(self.bounds.max_duration);
-            let bounds = Bounds { max_duration, ..self.bounds };
-            let search = Self::new(&changed, bounds, options.budget).ok()?;
-            if !blocked(&search).difference(blocked(self)).is_empty() {
+        let warning_count = |scenario: &Scenario| Some(compile(scenario).ok()?.warnings.len());
+        let old_warning_count = warning_count(scenario);
+        let trial = |proposal: Proposal| {
+            // A new warning means that the lock service ignores part of the change.
+            if warning_count(&proposal.scenario) > old_warning_count {
                 return None;
             }
-            let readers = safeguard::with_reads(&changed).and_then(|with_reads| {
-                Self::new(&with_reads, Bounds { moves: 1, ..bounds }, options.budget).ok()
-            });
-            Some(Trial { readers, ..Trial::new(candidate.id, title, purpose, search) })
+            // A longer TTL calls for longer pauses.
+            let max_duration =
+                options.bounds(&proposal.scenario).ok()?.max_duration.max(self.bounds.max_duration);
+            Trial::new(proposal, purpose, Bounds { max_duration, ..self.bounds }, options.budget)
+                .filter(|trial| answer != Answer::Blocked || trial.search.blocked.is_none())
         };
-        candidates.iter().filter_map(trial).collect()
+        let planner = Planner { scenario, resources: self.resources_by_urgency(), ttl, is_blocked };
+        planner.proposals(&roles).into_iter().filter_map(trial).collect()
     }
 
     /// Returns a trial for each safeguard that a protected design may depend on.
     pub(super) fn safeguard_trials(&self, budget: Budget) -> Vec<Trial> {
         let scenario = &self.original().scenario;
-        let trial = |id, title, condition, weakened: Scenario| {
-            let search = Self::new(&weakened, Bounds { moves: 1, ..self.bounds }, budget).ok()?;
-            Some(Trial::new(id, title, Purpose::Weaken { condition }, search))
+        let trial = |proposal, condition| {
+            Trial::new(proposal, Purpose::Weaken { condition }, self.bounds, budget)
         };
-        let reads = safeguard::with_reads(scenario).and_then(|with_reads| {
+        let reads = safeguard::with_unfenced_reads(scenario).and_then(|scenario| {
             let title = "Clients write without reading first".to_owned();
-            trial(READ_FIRST_ID, title, "If they read first", with_reads)
+            trial(Proposal { id: READ_FIRST_ID, title, scenario }, "If they read first")
         });
-        safeguard::removals(scenario)
-            .into_iter()
-            .filter_map(|(id, title, weakened)| trial(id, title, "Without it", weakened))
-            .chain(reads)
-            .collect()
+        let removals = safeguard::removals(scenario).into_iter();
+        removals.filter_map(|proposal| trial(proposal, "Without it")).chain(reads).collect()
+    }
+
+    fn is_blocked_without_faults(&self) -> bool {
+        self.blocked.is_some_and(|blocked| blocked.after_crash_of.is_none())
+    }
+
+    /// Returns whether a client gets its turn but has no write accepted, even without faults.
+    fn loses_work(&self) -> bool {
+        let starved = self.baseline_run(Baseline::FaultFree).starved;
+        !starved.write.difference(starved.lock).is_empty()
+    }
+
+    /// Returns the index of each resource: the harmed one, the uncovered ones, then the others.
+    fn resources_by_urgency(&self) -> Vec<usize> {
+        let harmed = self.harmed_resource();
+        let has_gap =
+            |index| self.guarantee.gaps().any(|(access, _)| access.resource.index() == index);
+        // The extra index stands for a Raft group's register, or for a design without resources.
+        let mut resources: Vec<_> = (0..=self.original().scenario.resources.len()).collect();
+        resources.sort_by_key(|&index| (harmed != Some(index), !has_gap(index)));
+        resources
     }
 }
 
 impl Task for Trial {
     fn step(&mut self, records: u64) {
-        if !self.search.is_done() {
-            self.search.step(records);
-        } else if let Some(readers) = &mut self.readers
-            && !readers.is_done()
-            && self.search.stats.harmful + readers.stats.harmful == 0
-        {
-            readers.step(records);
-        } else {
+        if self.search.is_done() {
             self.result = self.evaluate();
             self.is_done = true;
+        } else {
+            self.search.step(records);
         }
     }
 
@@ -152,69 +158,68 @@ impl Task for Trial {
 }
 
 impl Trial {
-    fn new(id: &'static str, title: String, purpose: Purpose, search: Search) -> Self {
-        let search = search.until_first_harm();
-        Self { id, title, purpose, search, readers: None, is_done: false, result: None }
+    /// Starts a trial, or returns `None` if the changed scenario is invalid.
+    fn new(proposal: Proposal, purpose: Purpose, bounds: Bounds, budget: Budget) -> Option<Self> {
+        let Proposal { id, title, scenario } = proposal;
+        // The search only cross-checks a design that the analysis covers.
+        let budget = if is_covered(&scenario) { budget.divided_by(10) } else { budget };
+        let search = Search::new(&scenario, bounds, budget).ok()?.until_first_harm();
+        Some(Self { id, title, purpose, search, is_done: false, result: None })
     }
 
-    /// Returns the trial's result, or `None` if the remedy blocks a client or the removed safeguard
-    /// is not needed.
+    /// Returns the trial's result, or `None` if the change only keeps a client from writing, or if
+    /// the removed safeguard is not needed.
     fn evaluate(&self) -> Option<Remedy> {
         let conclusion = self.search.conclusion();
-        let Conclusion { answer, coverage, .. } = conclusion;
-        let mut sentence = match self.purpose {
-            Purpose::Prevent { pause_limit } => self.effect(conclusion, pause_limit)?,
+        let answer = conclusion.answer;
+        let sentence = match self.purpose {
+            Purpose::Prevent { .. } if answer == Answer::NotKnown && self.search.loses_work() => {
+                return None;
+            }
+            Purpose::Prevent { pause_limit } => self.effect(conclusion, pause_limit),
             Purpose::Unblock => {
-                format!("Every client can make progress. {}", self.effect(conclusion, None)?)
+                format!("Every client can make progress. {}", self.effect(conclusion, None))
             }
-            Purpose::Weaken { .. } if coverage.harmful == 0 => return None,
-            Purpose::Weaken { condition } => {
-                let verb = if coverage.harmful == 1 { "does" } else { "do" };
-                let (harmful, total) =
-                    (format_count(coverage.harmful), format_count(coverage.schedules));
-                format!("{condition}, {harmful} of {total} schedules {verb} harm.")
-            }
+            Purpose::Weaken { condition } => match answer {
+                Answer::Unsafe => format!("{condition}, this run does harm."),
+                Answer::Lucky => format!("{condition}, another schedule does harm."),
+                Answer::NotKnown => format!("{condition}, the guarantee no longer holds."),
+                Answer::Protected | Answer::Blocked => return None,
+            },
         };
-        let harms_readers = self.readers.as_ref().is_some_and(|search| search.stats.harmful > 0);
-        if harms_readers && !answer.is_harmful() {
-            sentence.push_str(" It is not enough if clients read before they write.");
-        }
-        Some(Remedy {
-            id: self.id,
-            title: self.title.clone(),
-            scenario: self.search.original().scenario.clone(),
-            answer,
-            sentence,
-            harmful_ppm: coverage.harmful * 1_000_000 / coverage.schedules,
-        })
+        let scenario = self.search.original().scenario.clone();
+        Some(Remedy { id: self.id, title: self.title.clone(), scenario, answer, sentence })
     }
 
-    fn effect(&self, conclusion: Conclusion, old_limit: Option<Duration>) -> Option<String> {
-        let Conclusion { answer, coverage, sentence, .. } = conclusion;
+    fn effect(&self, conclusion: Conclusion, old_limit: Option<Duration>) -> String {
+        let Conclusion { answer, sentence, assumes, .. } = conclusion;
         if answer.is_harmful()
             && let Some(old) = old_limit
             && let Some(new) = self.search.pause_limit().filter(|new| *new > old)
         {
             let (old, new) = (describe::duration(old), describe::duration(new));
-            return Some(format!("Only raises the limit for this pause, from {old} to {new}."));
+            return format!("Only raises the limit for this pause, from {old} to {new}.");
         }
-        let n = format_count(coverage.schedules);
-        Some(match answer {
-            Answer::Blocked => return None,
-            Answer::Protected if coverage.moves == 1 => {
-                format!("Protects: none of {n} schedules does harm, with one fault at a time.")
+        match answer {
+            Answer::Protected => {
+                let assumptions = match assumes.len() {
+                    0 => String::new(),
+                    1 => ", under 1 assumption".to_owned(),
+                    count => format!(", under {count} assumptions"),
+                };
+                let caveat = safeguard::with_unfenced_reads(&self.search.original().scenario)
+                    .map_or("", |_| " It is not enough if clients read before they write.");
+                let cost = if self.search.loses_work() {
+                    " With this timing, a client gets no write accepted even without faults."
+                } else {
+                    ""
+                };
+                format!("Protects against any pause or delay{assumptions}.{caveat}{cost}")
             }
-            Answer::Protected => format!("Protects: none of {n} schedules does harm."),
-            Answer::NotKnown if coverage.moves >= coverage.bounds.moves => sentence,
-            Answer::NotKnown if coverage.moves == 0 => {
-                format!("None of {n} schedules does harm. There are too many to try.")
-            }
-            Answer::NotKnown => format!(
-                "None of {n} schedules does harm. There are too many pairs of pauses, delays, \
-                 losses and crashes to try them all."
-            ),
+            Answer::Blocked => format!("Leaves a client blocked: {sentence}"),
+            Answer::NotKnown => sentence,
             Answer::Unsafe => "Does not help: this run does harm.".to_owned(),
             Answer::Lucky => format!("Still does harm: {sentence}"),
-        })
+        }
     }
 }

@@ -1,18 +1,10 @@
 //! Remedies and safeguards for Raft groups.
 
-use crate::explore::remedy::lock::{Candidate, Site, remedy};
+use crate::explore::remedy::guard::add_check;
+use crate::explore::remedy::site::Site;
 use crate::protocol::{ReadMode, SafetyRule};
 use crate::resource::Check;
 use crate::scenario::{Group, MAX_RATE_PPM, Scenario};
-
-pub(super) const REMEDIES: &[Candidate] = &[
-    remedy("read-index", use_read_index),
-    remedy("lease", use_lease),
-    remedy("check-each-read", check_each_read),
-    remedy("every-rule", enable_all_rules),
-    remedy("drift-allowance", allow_more_drift),
-    remedy("token", check_term),
-];
 
 const READ_INDEX_TITLE: &str = "The leader asks a majority before each answer";
 const LEASE_TITLE: &str = "The leader answers only while its own clock says the lease is valid";
@@ -22,7 +14,7 @@ fn register_group<'a>(site: &'a mut Site<'_>) -> Option<&'a mut Group> {
     site.scenario.group.as_mut().filter(|group| group.writes_to.is_none())
 }
 
-fn use_read_index(site: &mut Site<'_>) -> Option<String> {
+pub(super) fn use_read_index(site: &mut Site<'_>) -> Option<String> {
     let group = register_group(site)?;
     if matches!(group.reads.unwrap_or_default(), ReadMode::ReadIndex | ReadMode::Log) {
         return None;
@@ -31,7 +23,7 @@ fn use_read_index(site: &mut Site<'_>) -> Option<String> {
     Some(READ_INDEX_TITLE.to_owned())
 }
 
-fn use_lease(site: &mut Site<'_>) -> Option<String> {
+pub(super) fn use_lease(site: &mut Site<'_>) -> Option<String> {
     let group = register_group(site)?;
     if !matches!(group.reads, Some(ReadMode::LeaseWithoutClock | ReadMode::Local)) {
         return None;
@@ -40,14 +32,14 @@ fn use_lease(site: &mut Site<'_>) -> Option<String> {
     Some(LEASE_TITLE.to_owned())
 }
 
-fn check_each_read(site: &mut Site<'_>) -> Option<String> {
+pub(super) fn check_each_read(site: &mut Site<'_>) -> Option<String> {
     let group = site.scenario.group.as_mut()?;
     let old_len = group.without.len();
     group.without.retain(|rule| *rule != SafetyRule::CheckForEachRead);
     (group.without.len() < old_len).then(|| rule_title(SafetyRule::CheckForEachRead).to_owned())
 }
 
-fn enable_all_rules(site: &mut Site<'_>) -> Option<String> {
+pub(super) fn enable_all_rules(site: &mut Site<'_>) -> Option<String> {
     let group = site.scenario.group.as_mut()?;
     // If `CheckForEachRead` is the only disabled rule, `check_each_read` offers the same remedy.
     if group.without.iter().all(|rule| *rule == SafetyRule::CheckForEachRead) {
@@ -59,7 +51,7 @@ fn enable_all_rules(site: &mut Site<'_>) -> Option<String> {
 }
 
 /// Describes the behavior that a safety rule requires.
-pub(in crate::explore) const fn rule_title(rule: SafetyRule) -> &'static str {
+const fn rule_title(rule: SafetyRule) -> &'static str {
     match rule {
         SafetyRule::VoteRefusal => "A follower that hears from a leader votes for nobody else",
         SafetyRule::QuietRestart => {
@@ -73,7 +65,7 @@ pub(in crate::explore) const fn rule_title(rule: SafetyRule) -> &'static str {
     }
 }
 
-fn allow_more_drift(site: &mut Site<'_>) -> Option<String> {
+pub(super) fn allow_more_drift(site: &mut Site<'_>) -> Option<String> {
     let max = MAX_RATE_PPM.unsigned_abs();
     let group =
         site.scenario.group.as_mut().filter(|group| group.reads == Some(ReadMode::Lease))?;
@@ -84,10 +76,13 @@ fn allow_more_drift(site: &mut Site<'_>) -> Option<String> {
     Some("The lease allows for 50 % drift, and is shorter".to_owned())
 }
 
-fn check_term(site: &mut Site<'_>) -> Option<String> {
+pub(super) fn check_term(site: &mut Site<'_>) -> Option<String> {
     site.scenario.group.as_ref()?.writes_to.as_ref()?;
-    site.check(Check::Token)?;
-    Some(format!("{} checks the term", crate::trace::describe::capitalized(&site.resource().name)))
+    if !site.is_own_storage() || site.checks_tokens() {
+        return None;
+    }
+    add_check(site, Check::Token)?;
+    Some(format!("{} checks the term", crate::trace::describe::capitalized(&site.resource()?.name)))
 }
 
 /// Returns each safeguard's id and title, and the scenario without it.

@@ -1,74 +1,56 @@
 //! Weakens a design, to find out which safeguards it depends on.
 
-use crate::explore::remedy::lock::{Site, insert_reads};
+use crate::explore::remedy::combine::{Proposal, is_covered};
+use crate::explore::remedy::guard::check_title;
 use crate::explore::remedy::raft;
-use crate::resource::{Check, Checks};
-use crate::scenario::{Action, Scenario, Step};
-use crate::trace::describe;
+use crate::explore::remedy::site::{Target, checks, checks_tokens, preserve_kinds, remove_checks};
+use crate::resource::{Check, Kind};
+use crate::scenario::{FenceOn, Scenario};
 
-/// Describes a check as a verb phrase, or returns `None` if it offers no protection.
-pub(super) const fn describe_check(check: Check) -> Option<&'static str> {
-    Some(match check {
-        Check::Token | Check::TokenOneWriter => "checks the token",
-        Check::Version => "compares the version that the writer read",
-        Check::IdempotencyKey => "detects duplicates by idempotency key",
-        Check::LockKey => "accepts writes only from the lock holder",
-        Check::None | Check::External | Check::TokenEqual => return None,
+/// Returns the design with read-modify-writes in place of blind writes, if a token check does not
+/// cover those. Most real programs read first, and a token does not reveal that a read is stale.
+pub(super) fn with_unfenced_reads(scenario: &Scenario) -> Option<Scenario> {
+    let index = scenario.resources.iter().position(checks_tokens)?;
+    let mut changed = scenario.clone();
+    let was_blind = Target::new(scenario, index)?.base_writes_on_reads(&mut changed);
+    (scenario.group.is_none() && was_blind && !is_covered(&changed)).then_some(changed)
+}
+
+/// Returns the design without each safeguard that the guarantee analysis relies on.
+pub(super) fn removals(scenario: &Scenario) -> Vec<Proposal> {
+    let rules = raft::removals(scenario).into_iter();
+    rules
+        .map(|(id, title, scenario)| Proposal { id, title, scenario })
+        .chain(Check::ALL.into_iter().filter_map(|check| without_check(scenario, check)))
+        .chain(without_read_fences(scenario))
+        .filter(|proposal| !is_covered(&proposal.scenario))
+        .collect()
+}
+
+fn without_check(original: &Scenario, check: Check) -> Option<Proposal> {
+    let (mut scenario, mut titles) = (original.clone(), Vec::new());
+    for (index, resource) in scenario.resources.iter_mut().enumerate() {
+        if checks(resource).contains(&check) {
+            titles.push(check_title(resource, check, original.service.system.terms)?);
+            remove_checks(resource, |other| other == check);
+            if original.resource_kind(index) == Kind::Effects && checks(resource) == [Check::None] {
+                resource.check = Some(Check::External.into());
+            }
+        }
+    }
+    preserve_kinds(original, &mut scenario);
+    (!titles.is_empty()).then(|| Proposal {
+        id: check.keyword(),
+        title: titles.join(". "),
+        scenario,
     })
 }
 
-/// Turns blind writes into read-modify-writes if only a token check guards them. Most real programs
-/// read first, and a token does not reveal that the value they read is stale.
-pub(super) fn with_reads(scenario: &Scenario) -> Option<Scenario> {
-    let is_token_only = |checks: &Checks| {
-        checks.as_slice().iter().any(|check| check.compares_tokens())
-            && !checks.contains(Check::Version)
-    };
-    let index = scenario
-        .resources
-        .iter()
-        .position(|resource| resource.check.as_ref().is_some_and(is_token_only))?;
-    let mut changed = scenario.clone();
-    let mut site = Site { scenario: &mut changed, resource: index, ttl: None };
-    if scenario.group.is_some() || !insert_reads(&mut site) {
-        return None;
+fn without_read_fences(original: &Scenario) -> Option<Proposal> {
+    let mut scenario = original.clone();
+    for resource in &mut scenario.resources {
+        resource.fence_on.take_if(|fence_on| *fence_on == FenceOn::ReadsAndWrites);
     }
-    changed.clients.iter_mut().for_each(|client| mark_writes_dependent(&mut client.steps));
-    Some(changed)
-}
-
-/// Marks every write as computed from the preceding read.
-pub(super) fn mark_writes_dependent(steps: &mut [Step]) {
-    for step in steps {
-        match &mut step.action {
-            Action::Write(write) => write.depends_on_read = Some(true),
-            Action::Repeat { steps, .. } => mark_writes_dependent(steps),
-            _ => {}
-        }
-    }
-}
-
-/// Returns each safeguard's id and title, and the scenario without it.
-pub(super) fn removals(scenario: &Scenario) -> Vec<(&'static str, String, Scenario)> {
-    let mut removals = raft::removals(scenario);
-    for (index, resource) in scenario.resources.iter().enumerate() {
-        let checks = resource.check.iter().flat_map(Checks::as_slice).copied();
-        for (check, phrase) in checks.filter_map(|check| Some((check, describe_check(check)?))) {
-            let mut weakened = scenario.clone();
-            let others = resource.check.iter().flat_map(Checks::as_slice).copied();
-            let others: Vec<Check> = others.filter(|other| *other != check).collect();
-            weakened.resources[index].check = Some(match others[..] {
-                // A resource that only checks idempotency keys is usually an external API.
-                [] if check == Check::IdempotencyKey => Check::External.into(),
-                [] => Check::None.into(),
-                _ => others.into(),
-            });
-            removals.push((
-                check.keyword(),
-                describe::capitalized(&format!("{} {phrase}", resource.name)),
-                weakened,
-            ));
-        }
-    }
-    removals
+    let title = "Reads are fenced too".to_owned();
+    (scenario != *original).then_some(Proposal { id: "fence-reads", title, scenario })
 }

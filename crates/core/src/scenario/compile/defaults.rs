@@ -50,10 +50,13 @@ impl Service {
     /// Returns the default settings of a client that requests `ttl`. The client's timers are based
     /// on the TTL that the service grants, which may differ from the requested TTL.
     pub fn default_client(&self, ttl: Ttl) -> LeaseSettings {
+        LeaseSettings { ttl, ..(self.system.client_defaults)(self.granted_ttl(ttl)) }
+    }
+
+    /// Returns the TTL that the service grants to a client that requests `ttl`.
+    pub(crate) fn granted_ttl(&self, ttl: Ttl) -> Ttl {
         // The node IDs do not affect the TTL.
-        let settings = service(self, ProcessId(0), 1);
-        let granted = (self.system.machine)().granted_ttl(&settings, ttl);
-        LeaseSettings { ttl, ..(self.system.client_defaults)(granted) }
+        (self.system.machine)().granted_ttl(&service(self, ProcessId(0), 1), ttl)
     }
 }
 

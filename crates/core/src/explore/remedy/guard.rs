@@ -1,0 +1,234 @@
+//! Remedies that add a check to a resource, or supply something that a check relies on.
+
+use std::collections::BTreeSet;
+
+use crate::client::{Else, TokenChoice};
+use crate::explore::remedy::site::{
+    Site, all_steps, any_step, as_write, checks, flatten, holders, is_acquire, is_blind,
+    remove_checks, uses_lock,
+};
+use crate::lease::Terms;
+use crate::resource::{Check, Kind};
+use crate::scenario::{Action, FenceOn, Resource, ServedBy, Service, Step};
+use crate::setting::Value;
+use crate::trace::describe::capitalized;
+
+/// Describes what a check makes a resource do, or returns `None` if it offers no protection.
+pub(super) fn check_title(resource: &Resource, check: Check, terms: Terms) -> Option<String> {
+    let phrase = match check {
+        Check::Token | Check::TokenOneWriter => "checks the token",
+        Check::Version => &format!("compares the {} that the writer read", terms.version),
+        Check::IdempotencyKey => "detects duplicates by idempotency key",
+        Check::LockKey => "accepts writes only from the lock holder",
+        Check::None | Check::External | Check::TokenEqual => return None,
+    };
+    Some(format!("{} {phrase}", capitalized(&resource.name)))
+}
+
+/// Adds a check to the resource and returns a title, or `None` if it already has that check.
+pub(super) fn add_check(site: &mut Site<'_>, check: Check) -> Option<String> {
+    let terms = site.terms();
+    // A token check that blocks clients would go on blocking them next to the new check.
+    let replaces_token = site.is_blocked && site.checks_tokens() && check != Check::IdempotencyKey;
+    let resource = site.resource().filter(|resource| !checks(resource).contains(&check))?;
+    let mut title = match check {
+        Check::LockKey => terms.own_store.to_owned(),
+        _ => check_title(resource, check, terms)?,
+    };
+    if replaces_token {
+        remove_checks(resource, Check::compares_tokens);
+        title.push_str(", instead of checking the token");
+    }
+    let kept = checks(resource).iter().copied().filter(|check| !check.is_noop());
+    resource.check = Some(kept.chain([check]).collect::<Vec<_>>().into());
+    Some(title)
+}
+
+pub(super) fn check_token(site: &mut Site<'_>) -> Option<String> {
+    let token = site.terms().token?;
+    if !site.is_own_storage() || !uses_lock(site.scenario) || site.checks_tokens() {
+        return None;
+    }
+    let title = add_check(site, Check::Token)?;
+    configure(&mut site.scenario.service, token.settings);
+    Some(token.name.map(|name| format!("{title}: {name}")).unwrap_or(title))
+}
+
+pub(super) fn use_best_token(site: &mut Site<'_>) -> Option<String> {
+    let token = site.terms().token.filter(|_| site.checks_tokens())?;
+    let name = token.name?;
+    configure(&mut site.scenario.service, token.settings)
+        .then(|| format!("Use {name} as the token"))
+}
+
+/// Sets service settings to keywords. Returns whether any value changed.
+fn configure(service: &mut Service, settings: &[(&'static str, &'static str)]) -> bool {
+    let declared = service.system.settings;
+    let mut changed = false;
+    for &(key, keyword) in settings {
+        let defaults = declared.iter().map(|(setting, value)| (setting.key, *value));
+        let current = service.settings.iter().copied().chain(defaults).find(|entry| entry.0 == key);
+        let wanted = (key, Value::Keyword(keyword));
+        if current != Some(wanted) {
+            service.settings.retain(|entry| entry.0 != key);
+            service.settings.push(wanted);
+            changed = true;
+        }
+    }
+    changed
+}
+
+pub(super) fn fence_reads(site: &mut Site<'_>) -> Option<String> {
+    if !site.checks_tokens() || site.writes().iter().all(|write| is_blind(write)) {
+        return None;
+    }
+    let old = site.resource()?.fence_on.replace(FenceOn::ReadsAndWrites);
+    (old != Some(FenceOn::ReadsAndWrites)).then(|| "Fence reads too".to_owned())
+}
+
+pub(super) fn accept_newer_tokens(site: &mut Site<'_>) -> Option<String> {
+    let resource =
+        site.resource().filter(|resource| checks(resource).contains(&Check::TokenEqual))?;
+    let relax = |check| if check == Check::TokenEqual { Check::Token } else { check };
+    resource.check = Some(checks(resource).iter().copied().map(relax).collect::<Vec<_>>().into());
+    Some(format!("{} also accepts newer tokens", capitalized(&resource.name)))
+}
+
+pub(super) fn compare_and_set(site: &mut Site<'_>) -> Option<String> {
+    if !site.is_own_storage() || site.writes().iter().any(|write| is_blind(write)) {
+        return None;
+    }
+    add_check(site, Check::Version)
+}
+
+/// Applies compare-and-set to blind writes. The check alone would not protect them, because a
+/// former holder can read the current version and then write its old value.
+pub(super) fn rewrite_for_compare_and_set(site: &mut Site<'_>) -> Option<String> {
+    const REWRITE: &str = "Compute every write from a read";
+    if !site.is_own_storage() || !site.target()?.base_writes_on_reads(site.scenario) {
+        return None;
+    }
+    let check = add_check(site, Check::Version);
+    Some(check.map_or_else(|| REWRITE.to_owned(), |check| format!("{REWRITE}. {check}")))
+}
+
+pub(super) fn keep_in_lock_store(site: &mut Site<'_>) -> Option<String> {
+    let has_store = site.scenario.service.system.supports_lock_key;
+    if !has_store || !site.is_own_storage() || !uses_lock(site.scenario) {
+        return None;
+    }
+    let terms = site.terms();
+    let is_reconfigured = configure(&mut site.scenario.service, terms.own_store_settings);
+    add_check(site, Check::LockKey).or_else(|| is_reconfigured.then(|| terms.own_store.to_owned()))
+}
+
+pub(super) fn use_idempotency_keys(site: &mut Site<'_>) -> Option<String> {
+    let kind = site.kind()?;
+    let checks_keys = checks(site.resource()?).contains(&Check::IdempotencyKey);
+    let mut writes = site.writes();
+    let pairs: BTreeSet<_> =
+        writes.iter().map(|write| (&write.value, write.idempotency_key.as_ref())).collect();
+    let values: BTreeSet<_> = pairs.iter().map(|(value, _)| value).collect();
+    let keys: BTreeSet<_> = pairs.iter().filter_map(|(_, key)| *key).collect();
+    if !(checks_keys || kind == Kind::Effects || kind == Kind::Log && !keys.is_empty()) {
+        return None;
+    }
+    if keys.len() == pairs.len() && values.len() == pairs.len() {
+        return add_check(site, Check::IdempotencyKey);
+    }
+    for write in &mut writes {
+        write.idempotency_key = Some(write.value.clone());
+    }
+    add_check(site, Check::IdempotencyKey);
+    Some(format!("Send {} an idempotency key that names the work", site.resource()?.name))
+}
+
+pub(super) fn keep_keys(site: &mut Site<'_>) -> Option<String> {
+    let resource =
+        site.resource().filter(|resource| checks(resource).contains(&Check::IdempotencyKey))?;
+    resource.retention.take()?;
+    Some(format!("{} never forgets an idempotency key", capitalized(&resource.name)))
+}
+
+pub(super) fn send_own_token(site: &mut Site<'_>) -> Option<String> {
+    let mut changed = false;
+    for write in site.writes() {
+        changed |= write.token.take_if(|token| *token != TokenChoice::Own).is_some();
+    }
+    (changed && site.is_own_storage()).then(|| "Send the token that came with the lock".to_owned())
+}
+
+pub(super) fn use_own_identities(site: &mut Site<'_>) -> Option<String> {
+    let mut changed = false;
+    for client in holders(site.scenario) {
+        changed |= client.identity.take().is_some();
+    }
+    changed.then(|| "Give each process its own identity".to_owned())
+}
+
+pub(super) fn use_one_node(site: &mut Site<'_>) -> Option<String> {
+    let mut changed = false;
+    for client in holders(site.scenario) {
+        changed |= client.connects_to.take().is_some();
+    }
+    changed.then(|| "Take every lock on the same server".to_owned())
+}
+
+pub(super) fn exit_if_denied(site: &mut Site<'_>) -> Option<String> {
+    let mut changed = false;
+    for step in all_steps(site.scenario) {
+        if let Action::TryAcquire { or } = &mut step.action {
+            changed |= or.take_if(|or| *or == Else::Continue).is_some();
+        }
+    }
+    changed.then(|| "Skip the work if the lock is not granted".to_owned())
+}
+
+/// Makes each writer acquire the lock before its first write and release it after its last.
+pub(super) fn write_under_lock(site: &mut Site<'_>) -> Option<String> {
+    let target = site.target().filter(|_| uses_lock(site.scenario))?;
+    let writes =
+        |step: &Step| any_step(std::slice::from_ref(step), &|step| target.is_written_by(step));
+    let mut changed = false;
+    for steps in site.scenario.clients.iter_mut().map(|client| &mut client.steps) {
+        let Some(last) = steps.iter().rposition(writes) else { continue };
+        if !any_step(steps, &is_acquire) {
+            let acquire = Action::Acquire { retry_every: None, give_up_after: None };
+            steps.insert(last + 1, Step { label: None, action: Action::Release });
+            steps.insert(0, Step { label: None, action: acquire });
+            changed = true;
+        } else if let Some(release) =
+            steps[..last].iter().rposition(|step| step.action == Action::Release)
+            && !any_step(&steps[release..=last], &is_acquire)
+        {
+            steps[release..=last].rotate_left(1);
+            changed = true;
+        }
+    }
+    changed.then(|| "Hold the lock for every write".to_owned())
+}
+
+pub(super) fn read_under_lock(site: &mut Site<'_>) -> Option<String> {
+    let target = site.target()?;
+    let mut changed = false;
+    for client in holders(site.scenario) {
+        let steps = flatten(&mut client.steps).into_iter();
+        let mut writes = steps.filter(|step| target.is_written_by(step)).filter_map(as_write);
+        if writes.any(|write| !is_blind(write)) {
+            changed |= target.insert_reads(&mut client.steps);
+        }
+    }
+    changed.then(|| "Read after acquiring the lock".to_owned())
+}
+
+pub(super) fn bypass_cache(site: &mut Site<'_>) -> Option<String> {
+    let target = site.target()?;
+    let mut changed = false;
+    for step in all_steps(site.scenario).filter(|step| target.is_read_by(step)) {
+        if let Action::Read { served_by, .. } = &mut step.action {
+            changed |= served_by.take_if(|source| *source == ServedBy::OwnCopy).is_some();
+        }
+    }
+    let name = &site.resource()?.name;
+    changed.then(|| format!("Read from {name}, not from a local copy"))
+}

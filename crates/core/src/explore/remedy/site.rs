@@ -1,0 +1,213 @@
+//! The scenario under repair, and helpers for editing its programs.
+
+use crate::lease::Terms;
+use crate::resource::{Check, Checks, Kind};
+use crate::scenario::{Action, Client, ProcessName, Resource, Scenario, Step, Write};
+use crate::time::Duration;
+
+/// A scenario to edit and the resource to protect.
+pub(super) struct Site<'a> {
+    /// The scenario before any change.
+    pub(super) original: &'a Scenario,
+    pub(super) scenario: &'a mut Scenario,
+    /// The index of the resource. A Raft group's register comes after the last resource.
+    pub(super) resource: usize,
+    /// The longest TTL, or `None` if leases never expire or no client takes the lock.
+    pub(super) ttl: Option<Duration>,
+    /// Whether a client makes no progress even without faults.
+    pub(super) is_blocked: bool,
+}
+
+/// Recognizes the steps that access one resource.
+pub(super) struct Target {
+    name: ProcessName,
+    /// Whether steps that name no resource go to this resource.
+    is_default: bool,
+}
+
+impl Site<'_> {
+    pub(super) fn resource(&mut self) -> Option<&mut Resource> {
+        self.scenario.resources.get_mut(self.resource)
+    }
+
+    pub(super) fn target(&self) -> Option<Target> {
+        Target::new(self.scenario, self.resource)
+    }
+
+    pub(super) fn terms(&self) -> Terms {
+        self.scenario.service.system.terms
+    }
+
+    pub(super) fn kind(&self) -> Option<Kind> {
+        let exists = self.resource < self.original.resources.len();
+        exists.then(|| self.original.resource_kind(self.resource))
+    }
+
+    /// Returns whether the resource is storage to which the user can add checks.
+    pub(super) fn is_own_storage(&self) -> bool {
+        self.kind().is_some_and(|kind| kind != Kind::Effects)
+            && !checks(&self.original.resources[self.resource]).contains(&Check::External)
+    }
+
+    pub(super) fn checks_tokens(&self) -> bool {
+        self.scenario.resources.get(self.resource).is_some_and(checks_tokens)
+    }
+
+    /// Returns every client's writes to the resource.
+    pub(super) fn writes(&mut self) -> Vec<&mut Write> {
+        let Some(target) = self.target() else { return Vec::new() };
+        let steps = all_steps(self.scenario).filter(|step| target.is_written_by(step));
+        steps.filter_map(as_write).collect()
+    }
+}
+
+impl Target {
+    pub(super) fn new(scenario: &Scenario, index: usize) -> Option<Self> {
+        let name = scenario.resources.get(index)?.name.clone();
+        let group = scenario.group.as_ref();
+        let is_default = group.map_or(index == 0, |group| group.writes_to.as_ref() == Some(&name));
+        Some(Self { name, is_default })
+    }
+
+    fn matches(&self, name: Option<&ProcessName>) -> bool {
+        name.map_or(self.is_default, |name| *name == self.name)
+    }
+
+    pub(super) fn is_written_by(&self, step: &Step) -> bool {
+        matches!(&step.action, Action::Write(write) if self.matches(write.to.as_ref()))
+    }
+
+    pub(super) fn is_read_by(&self, step: &Step) -> bool {
+        matches!(&step.action, Action::Read { from, .. } if self.matches(from.as_ref()))
+    }
+
+    /// Adds a read after each acquire that leads to a write without a read, or at the start of a
+    /// program that has neither an acquire nor a read. Returns whether a read was added.
+    pub(super) fn insert_reads(&self, steps: &mut Vec<Step>) -> bool {
+        let changed = self.insert_reads_after_acquires(steps);
+        let is_blind = self.writes_first(steps);
+        if is_blind {
+            steps.insert(0, self.read());
+        }
+        changed || is_blind
+    }
+
+    fn insert_reads_after_acquires(&self, steps: &mut Vec<Step>) -> bool {
+        let mut changed = false;
+        for index in (0..steps.len()).rev() {
+            if let Action::Repeat { steps: inner, .. } = &mut steps[index].action {
+                changed |= self.insert_reads_after_acquires(inner);
+            } else if is_acquire(&steps[index]) && self.writes_first(&mut steps[index..]) {
+                steps.insert(index + 1, self.read());
+                changed = true;
+            }
+        }
+        changed
+    }
+
+    /// Returns whether the first access to the resource is a write.
+    fn writes_first(&self, steps: &mut [Step]) -> bool {
+        let mut steps = flatten(steps).into_iter();
+        let first = steps.find(|step| self.is_read_by(step) || self.is_written_by(step));
+        first.is_some_and(|step| self.is_written_by(step))
+    }
+
+    fn read(&self) -> Step {
+        let from = (!self.is_default).then(|| self.name.clone());
+        Step { label: None, action: Action::Read { from, served_by: None } }
+    }
+
+    /// Turns every write into a read-modify-write. Returns whether any write was blind.
+    pub(super) fn base_writes_on_reads(&self, scenario: &mut Scenario) -> bool {
+        let mut changed = false;
+        let steps = all_steps(scenario).filter(|step| self.is_written_by(step));
+        for write in steps.filter_map(as_write).filter(|write| is_blind(write)) {
+            write.depends_on_read = Some(true);
+            changed = true;
+        }
+        for client in &mut scenario.clients {
+            self.insert_reads(&mut client.steps);
+        }
+        changed
+    }
+}
+
+/// States the kind of each resource whose implied kind an edit would otherwise change.
+pub(super) fn preserve_kinds(original: &Scenario, changed: &mut Scenario) {
+    for index in 0..original.resources.len() {
+        let kind = original.resource_kind(index);
+        if changed.resource_kind(index) != kind {
+            changed.resources[index].kind = Some(kind);
+        }
+    }
+}
+
+pub(super) fn checks(resource: &Resource) -> &[Check] {
+    resource.check.as_ref().map_or(&[], Checks::as_slice)
+}
+
+pub(super) fn checks_tokens(resource: &Resource) -> bool {
+    checks(resource).iter().any(|check| check.compares_tokens())
+}
+
+/// Removes the matching checks, and the settings that only those checks use.
+pub(super) fn remove_checks(resource: &mut Resource, matches: impl Fn(Check) -> bool) {
+    let (removed, kept): (Vec<_>, Vec<_>) =
+        checks(resource).iter().copied().partition(|check| matches(*check));
+    if removed.iter().any(|check| check.compares_tokens()) {
+        (resource.fence_on, resource.highest_token) = (None, None);
+    }
+    if removed.contains(&Check::IdempotencyKey) {
+        resource.retention = None;
+    }
+    resource.check = Some(if kept.is_empty() { Check::None.into() } else { kept.into() });
+}
+
+/// Returns whether the written value is independent of what the client read.
+pub(super) fn is_blind(write: &Write) -> bool {
+    write.depends_on_read != Some(true) && write.add.is_none()
+}
+
+pub(super) fn as_write(step: &mut Step) -> Option<&mut Write> {
+    match &mut step.action {
+        Action::Write(write) => Some(write),
+        _ => None,
+    }
+}
+
+/// Returns the steps in program order, with each repeat replaced by its body.
+pub(super) fn flatten(steps: &mut [Step]) -> Vec<&mut Step> {
+    let mut flat = Vec::new();
+    for step in steps {
+        match step {
+            Step { action: Action::Repeat { steps, .. }, .. } => flat.extend(flatten(steps)),
+            step => flat.push(step),
+        }
+    }
+    flat
+}
+
+pub(super) fn all_steps(scenario: &mut Scenario) -> impl Iterator<Item = &mut Step> {
+    scenario.clients.iter_mut().flat_map(|client| flatten(&mut client.steps))
+}
+
+pub(super) fn uses_lock(scenario: &Scenario) -> bool {
+    scenario.clients.iter().any(|client| any_step(&client.steps, &is_acquire))
+}
+
+/// Returns the clients that acquire the lock.
+pub(super) fn holders(scenario: &mut Scenario) -> impl Iterator<Item = &mut Client> {
+    scenario.clients.iter_mut().filter(|client| any_step(&client.steps, &is_acquire))
+}
+
+pub(super) fn is_acquire(step: &Step) -> bool {
+    matches!(step.action, Action::Acquire { .. } | Action::TryAcquire { .. })
+}
+
+/// Returns whether any step matches, including steps inside repeats.
+pub(super) fn any_step(steps: &[Step], predicate: &dyn Fn(&Step) -> bool) -> bool {
+    steps.iter().any(|step| match &step.action {
+        Action::Repeat { steps, .. } => any_step(steps, predicate),
+        _ => predicate(step),
+    })
+}

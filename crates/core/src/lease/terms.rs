@@ -1,0 +1,44 @@
+//! The design changes that each lock service allows, in the words of its own documentation.
+
+/// The vocabulary of one lock service's remedies.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Terms {
+    /// The name of the TTL, or `None` if locks cannot be made to expire.
+    pub(crate) ttl: Option<&'static str>,
+    /// The best fencing token, or `None` if an application cannot obtain a token.
+    pub(crate) token: Option<BestToken>,
+    /// The instruction to guard data with the system's own check (`lock-key`), if it has one.
+    pub(crate) own_store: &'static str,
+    /// The keys and keywords of the service settings that make the system's own check reliable.
+    pub(crate) own_store_settings: &'static [(&'static str, &'static str)],
+    /// The name of the value that compare-and-set compares.
+    pub(crate) version: &'static str,
+}
+
+/// The most reliable source of fencing tokens in a lock service.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct BestToken {
+    /// A noun phrase for the token, or `None` if the system just calls it a token.
+    pub(crate) name: Option<&'static str>,
+    /// The keys and keywords of the service settings that select this source.
+    pub(crate) settings: &'static [(&'static str, &'static str)],
+}
+
+impl Terms {
+    /// The textbook terms.
+    pub(crate) const PLAIN: Self = Self {
+        ttl: Some("TTL"),
+        token: Some(BestToken { name: None, settings: &[] }),
+        own_store: "Keep the data in the lock service's own store",
+        own_store_settings: &[],
+        version: "version",
+    };
+
+    /// Returns the textbook terms with a system-specific token.
+    pub(super) const fn with_token(
+        name: &'static str,
+        settings: &'static [(&'static str, &'static str)],
+    ) -> Self {
+        Self { token: Some(BestToken { name: Some(name), settings }), ..Self::PLAIN }
+    }
+}

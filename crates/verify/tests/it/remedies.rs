@@ -1,0 +1,209 @@
+//! Tests which design changes the explorer offers, and what it says about them.
+
+use leaseline::explore::{Answer, Budget, Options, Remedy};
+use leaseline::lease::System;
+use leaseline::scenario::{Document, gallery_entry};
+use leaseline::trace::describe::plain;
+use serde_json::{Value, json};
+
+/// Enough to evaluate a remedy by the analysis and the scenario's own run.
+const NO_SEARCH: Budget = Budget { singles: 0, pairs: 0, shards: 1 };
+
+fn gallery(name: &str, variant: &str) -> Value {
+    let document = Document::parse(gallery_entry(name).unwrap().json).unwrap();
+    document.variant(variant).unwrap().value
+}
+
+/// Builds a design in which two clients do `steps` under the lock. `ME` is the client's name.
+fn design(system: &str, resource: &Value, steps: &[Value]) -> Value {
+    let steps = json!([&[json!({ "acquire": {} })], steps, &[json!({ "release": {} })]].concat());
+    let client = |name, starts| {
+        let steps: Value = steps.to_string().replace("ME", name).parse().unwrap();
+        json!({ "name": name, "starts": starts, "steps": steps })
+    };
+    let mut design = json!({ "leaseline": 1, "service": { "system": system },
+        "resources": [resource], "clients": [client("A", "0s"), client("B", "500ms")] });
+    design["resources"][0]["name"] = json!("storage");
+    design
+}
+
+fn overwrite() -> Vec<Value> {
+    vec![json!({ "work": "1s" }), json!({ "write": "ME" })]
+}
+
+fn read_modify_write() -> Vec<Value> {
+    let write = json!({ "write": { "value": "ME", "depends_on_read": true } });
+    vec![json!({ "read": {} }), json!({ "work": "1s" }), write]
+}
+
+/// Returns a file's remedies, after checking what must hold for every remedy.
+fn remedies(file: &Value, budget: Budget) -> Vec<Remedy> {
+    let scenario = Document::from_value(file.clone()).unwrap().scenario;
+    let options = Options { moves: 1, budget, ..Options::default() };
+    let remedies = scenario.explore(options).unwrap().remedies;
+    for remedy in &remedies {
+        let mut file = file.clone();
+        file["variants"] = json!({ "changed": { "patch": remedy.patch(&scenario) } });
+        let patched = Document::from_value(file).unwrap().variant("changed").unwrap().scenario;
+        assert_eq!(patched, remedy.scenario, "{}", remedy.id);
+        for index in 0..scenario.resources.len() {
+            assert_eq!(patched.resource_kind(index), scenario.resource_kind(index));
+        }
+        assert_eq!(remedies.iter().filter(|other| other.id == remedy.id).count(), 1);
+    }
+    remedies
+}
+
+fn protective(remedies: &[Remedy]) -> Vec<&str> {
+    let protective = remedies.iter().filter(|remedy| remedy.answer == Answer::Protected);
+    protective.map(|remedy| remedy.id).collect()
+}
+
+fn find<'a>(remedies: &'a [Remedy], id: &str) -> Option<&'a Remedy> {
+    remedies.iter().find(|remedy| remedy.id == id)
+}
+
+#[test]
+fn every_system_has_a_protective_remedy_in_its_own_terms() {
+    let mut table = String::new();
+    for system in System::ALL {
+        let remedies = remedies(&design(system.keyword, &json!({}), &overwrite()), NO_SEARCH);
+        assert_eq!(remedies[0].answer, Answer::Protected, "{system:?}");
+        table += &format!("{}\n", system.name);
+        for remedy in remedies {
+            let mark = if remedy.answer == Answer::Protected { '+' } else { '-' };
+            table += &format!("  {mark} {}\n", plain(&remedy.title));
+        }
+    }
+    insta::assert_snapshot!(table);
+}
+
+#[test]
+fn a_token_protects_a_paused_holder_and_timing_only_raises_the_limit() {
+    let remedies = remedies(&gallery("paused-holder", "fencing off"), Budget::QUICK);
+    assert_eq!(protective(&remedies), ["token", "lock-store", "compare-and-set"]);
+    for (id, expected) in [
+        ("token", "It is not enough if clients read before they write."),
+        ("longer-ttl", "Only raises the limit for this pause, from 7.7 s to 58.7 s."),
+        ("renew", "Only raises the limit for this pause, from 7.7 s to 10.7 s."),
+        ("check-first", "Still does harm"),
+    ] {
+        let sentence = plain(&find(&remedies, id).expect(id).sentence);
+        assert!(sentence.contains(expected), "{id}: {sentence}");
+    }
+}
+
+#[test]
+fn the_budget_also_bounds_the_search_for_a_pause_limit() {
+    let remedies = remedies(&gallery("paused-holder", "fencing off"), NO_SEARCH);
+    assert!(find(&remedies, "renew").unwrap().sentence.contains("Does not help"));
+}
+
+#[test]
+fn a_read_modify_write_needs_a_fence_on_reads() {
+    for (check, title) in
+        [("token", "Fence reads too"), ("none", "Storage checks the token. Fence reads too")]
+    {
+        let file = design("generic", &json!({ "check": check }), &read_modify_write());
+        let best = remedies(&file, NO_SEARCH).remove(0);
+        assert_eq!((best.title.as_str(), best.answer), (title, Answer::Protected));
+    }
+}
+
+#[test]
+fn a_combination_covers_every_resource() {
+    let mut steps = overwrite();
+    steps.push(json!({ "write": { "to": "mailer", "value": "statement" } }));
+    let mut file = design("generic", &json!({}), &steps);
+    let mailer = json!({ "name": "mailer", "check": "external" });
+    file["resources"].as_array_mut().unwrap().push(mailer);
+    let best = remedies(&file, NO_SEARCH).remove(0);
+    let title = "Storage checks the token. Send mailer an idempotency key that names the work";
+    assert_eq!((best.title.as_str(), best.answer), (title, Answer::Protected));
+}
+
+#[test]
+fn only_idempotency_keys_protect_an_external_api() {
+    let keyed = |key| json!({ "value": "charge", "idempotency_key": key });
+    for write in [json!("charge"), keyed("7"), keyed("ME")] {
+        let file = design("generic", &json!({ "check": "external" }), &[json!({ "write": write })]);
+        let remedies = remedies(&file, NO_SEARCH);
+        assert_eq!(protective(&remedies), ["idempotency-key"]);
+        for id in ["token", "compare-and-set", "lock-store"] {
+            assert!(find(&remedies, id).is_none(), "{id}");
+        }
+    }
+}
+
+#[test]
+fn keys_are_no_remedy_for_a_stale_overwrite() {
+    let write = json!({ "write": { "value": "ME", "idempotency_key": "ME" } });
+    let remedies =
+        remedies(&design("generic", &json!({ "kind": "register" }), &[write]), NO_SEARCH);
+    assert_eq!(remedies[0].id, "token");
+    assert!(find(&remedies, "idempotency-key").is_none());
+}
+
+#[test]
+fn a_design_without_a_lock_gets_only_compare_and_set() {
+    let mut file = design("generic", &json!({ "kind": "register" }), &[]);
+    for client in 0..2 {
+        file["clients"][client]["steps"] = json!(read_modify_write());
+    }
+    let remedies = remedies(&file, NO_SEARCH);
+    assert_eq!((protective(&remedies), remedies.len()), (vec!["compare-and-set"], 1));
+}
+
+#[test]
+fn rejecting_a_stale_write_is_not_blocking() {
+    let mut file = design("generic", &json!({}), &overwrite());
+    file["clients"][0]["steps"][1]["work"] = json!("15s");
+    assert_eq!(protective(&remedies(&file, NO_SEARCH))[0], "token");
+}
+
+#[test]
+fn a_longer_ttl_stays_within_the_limit_of_the_server() {
+    for (system, ttl, expected) in [
+        ("zookeeper", "60s", None),
+        ("zookeeper", "30s", Some("1m")),
+        ("azure-blob", "60s", None),
+        ("azure-blob", "20s", Some("1m")),
+    ] {
+        let mut file = design(system, &json!({}), &overwrite());
+        file["service"]["ttl"] = json!(ttl);
+        let remedies = remedies(&file, NO_SEARCH);
+        let longer = find(&remedies, "longer-ttl")
+            .map(|remedy| leaseline::scenario::print(&remedy.scenario)["service"]["ttl"].take());
+        assert_eq!(longer, expected.map(Value::from), "{system}, {ttl}");
+    }
+}
+
+#[test]
+fn a_blocked_design_gets_a_remedy_that_restores_progress() {
+    let fenced = |system| design(system, &json!({ "check": "token" }), &overwrite());
+    for (file, id) in [
+        (gallery("crashed-holder", "ttl never"), "leases-end"),
+        (gallery("paused-holder", "token equality"), "newer-tokens"),
+        (fenced("advisory-lock"), "token-source"),
+        (fenced("redis"), "lock-store"),
+    ] {
+        let best = remedies(&file, NO_SEARCH).remove(0);
+        assert_eq!((best.id, best.answer), (id, Answer::Protected));
+        assert!(best.sentence.starts_with("Every client can make progress."));
+    }
+    assert!(find(&remedies(&fenced("redis"), NO_SEARCH), "token-source").is_some());
+}
+
+#[test]
+fn a_protected_design_lists_only_the_safeguards_that_it_needs() {
+    for (resource, expected) in [
+        (
+            json!({ "check": "token", "fence_on": "reads-and-writes" }),
+            &["token", "fence-reads"][..],
+        ),
+        (json!({ "check": ["token", "version"] }), &["version"]),
+    ] {
+        let safeguards = remedies(&design("generic", &resource, &read_modify_write()), NO_SEARCH);
+        assert_eq!(safeguards.iter().map(|safeguard| safeguard.id).collect::<Vec<_>>(), expected);
+    }
+}
