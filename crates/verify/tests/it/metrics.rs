@@ -67,6 +67,22 @@ proptest! {
     }
 
     #[test]
+    fn a_wrong_balance_or_tally_is_reported_as_harm(scenario in lock_scenarios()) {
+        let Run { plan, report, .. } = run(&scenario);
+        for resource in plan.run_info.resources() {
+            let balances = report.history.balances(resource);
+            if let Some(wrong) = balances.iter().find(|next| next.actual != next.expected) {
+                prop_assert!(wrong.write.and_then(|write| report.harm(write)).is_some());
+            }
+            if plan.run_info.has_effects(resource) {
+                let tallies = report.history.tallies_at(resource, Instant::MAX);
+                let repeats: u32 = tallies.iter().map(|tally| tally.count.saturating_sub(1)).sum();
+                prop_assert!(repeats <= report.metrics.duplicate_effects);
+            }
+        }
+    }
+
+    #[test]
     fn intervals_are_well_formed(scenario in lock_scenarios()) {
         let Run { plan, report, .. } = run(&scenario);
         let until = plan.until();
