@@ -128,9 +128,10 @@ fn headline(
             facts.raft().map_or_else(|| uneventful_headline(facts), |raft| raft.safe_headline())
         }
     };
-    let repeated = findings.iter().find(|raw| raw.id == FindingId::RepeatedWrite);
-    if let Some(repeated) = repeated.filter(|_| verdict == Verdict::Safe) {
-        text.push_str(&format!("; however, {}", formatter.clause(repeated)));
+    let caveats = [FindingId::RepeatedWrite, FindingId::OwnWritesReordered];
+    let caveat = findings.iter().find(|raw| caveats.contains(&raw.id));
+    if let Some(caveat) = caveat.filter(|_| verdict == Verdict::Safe) {
+        text.push_str(&format!("; however, {}", formatter.clause(caveat)));
     }
     if facts.history.is_truncated {
         text.push_str(&format!(

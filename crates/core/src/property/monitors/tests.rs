@@ -652,7 +652,6 @@ fn harms_identify_the_write_and_its_time() {
     let second_write =
         Decision { request: MessageName { n: 2, ..write(A, 1).request }, ..write(A, 1) };
     let mut builder = TraceBuilder::flagship(second_write);
-    builder.decide(160, TraceBuilder::keyed(write(B, 2), 0));
     builder.decide(170, TraceBuilder::keyed(write(B, 2), 0));
     let monitors = builder.monitors();
     let harms = monitors.harms().map(|harm| {

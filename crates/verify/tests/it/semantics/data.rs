@@ -88,6 +88,17 @@ fn a_client_can_lose_its_own_deposit() {
 }
 
 #[test]
+fn the_headline_mentions_a_rollback_to_the_holders_own_older_value() {
+    let report = assert_scenario(json!({
+        "resources": [ { "name": "storage", "kind": "register", "check": "token" } ],
+        "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"write": "v1"}, {"write": "v2"} ] } ],
+        "faults": [ { "duplicate": { "message": "A.write#1", "after": "1s" } } ],
+        "expect": ends_with("safe", "v1")
+    }));
+    assert!(report.sentence.contains("in the wrong order"), "{}", report.sentence);
+}
+
+#[test]
 fn a_write_is_not_sent_if_its_read_failed() {
     for (reaction, data) in
         [("continue", json!(["next"])), ("exit", json!([])), ("again", json!(["update", "next"]))]
