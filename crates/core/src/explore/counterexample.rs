@@ -40,19 +40,21 @@ impl Counterexample {
 
     /// Returns a sort key for the distance from the original scenario: the number of changes, their
     /// rarity, the number of new faults, then their size. Removing the scenario's own faults counts
-    /// as one change, and so does staging a race.
+    /// as one change, and so does staging a race. Lock service faults rank last, because they
+    /// would suggest that a more reliable service is the remedy.
     ///
     /// Extending an existing pause therefore ranks as nearer than adding even a tiny new pause.
     /// That is deliberate: a one-microsecond pause can reorder two simultaneous events, but such a
     /// counterexample teaches the user nothing.
-    pub(super) fn distance(&self) -> (usize, u8, usize, Duration, &[Move]) {
+    pub(super) fn distance(&self) -> (bool, usize, u8, usize, Duration, &[Move]) {
         let change_count =
             self.moves.len() + self.baseline as usize + usize::from(self.staged.is_some());
         let rarity = self.moves.iter().map(Move::rarity).sum();
         let magnitude = self.moves.iter().fold(Duration::ZERO, |sum, mv| sum + mv.magnitude());
         let is_new = |mv: &&Move| !matches!(mv, Move::Resize { .. });
         let new_count = self.moves.iter().filter(is_new).count();
-        (change_count, rarity, new_count, magnitude, &self.moves)
+        let faults_service = self.moves.iter().any(|mv| matches!(mv, Move::Service { .. }));
+        (faults_service, change_count, rarity, new_count, magnitude, &self.moves)
     }
 
     /// Returns whether a move shortens one of the scenario's pauses. Sweeps find the shortest

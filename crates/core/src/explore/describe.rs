@@ -194,7 +194,8 @@ impl<'a> Describer<'a> {
                 let system = self.scenario.service.system;
                 let title = system.fault(fault).map_or(fault, |fault| fault.title);
                 let suffix = downtime.map_or(String::new(), |_| format!(" for {duration}"));
-                format!("there is a {title} at {}{suffix}", at(start))
+                let article = if title.starts_with(['a', 'e', 'i', 'o']) { "an" } else { "a" };
+format!("there is {article} {title} at {}{suffix}", at(start))
             }
         }
     }
@@ -252,6 +253,13 @@ impl<'a> Describer<'a> {
     }
 
     pub(super) fn blocked(&self, blocked: &Blocked) -> String {
+        if let Some(client) = blocked.starved.swallowed.iter().next() {
+            return format!(
+                "No harm found, but a write by {} never takes effect, because a different write has \
+                 the same idempotency key.",
+                self.name(client)
+            );
+        }
         let (clients, goal) = if blocked.starved.lock.is_empty() {
             (blocked.starved.write, "a write accepted")
         } else {

@@ -5,7 +5,7 @@ use crate::explore::harness::Harness;
 use crate::explore::moves::Move;
 use crate::explore::order::EventOrder;
 use crate::guarantee::{Breach, Guarantee};
-use crate::id::{ProcessId, ValueId};
+use crate::id::ProcessId;
 use crate::kernel::Observer;
 use crate::property::{ClientSet, FindingId, Monitors, RawFinding};
 use crate::protocol::{ExitCause, Note, Outcome, Payload};
@@ -34,6 +34,8 @@ pub(super) struct Starved {
     pub(super) lock: ClientSet,
     /// Clients that have not had a write accepted.
     pub(super) write: ClientSet,
+    /// Clients that had a write skipped because a different write used the same idempotency key.
+    pub(super) swallowed: ClientSet,
 }
 
 /// Runs schedules, reusing its allocations.
@@ -71,13 +73,11 @@ struct Observers {
 clone_in_place!(Observers { monitors, order, progress });
 
 /// The progress that clients made in a run.
-#[derive(Debug, Default)]
+#[derive(Clone, Copy, Debug, Default)]
 struct Progress {
-    /// The values that each resource has applied under an idempotency key.
-    applied: Vec<(ProcessId, ValueId)>,
     /// Clients that acquired the lock.
     granted: ClientSet,
-    /// Clients that had a write accepted, or skipped because its value was already applied.
+    /// Clients that had a write accepted or deduplicated.
     wrote: ClientSet,
     /// Clients that chose not to wait for the lock.
     declined: ClientSet,
@@ -85,8 +85,6 @@ struct Progress {
     grantees: ClientSet,
     has_second_grant: bool,
 }
-
-clone_in_place!(Progress { applied, granted, wrote, declined, grantees, has_second_grant });
 
 impl Runner {
     /// Returns a runner that reports harm within the design's assumptions, except for `breaches`.
@@ -163,7 +161,7 @@ impl Runner {
             outcome: order.outcome(),
             harm: first_harm(monitors, self.extra_harm)
                 .filter(|_| !(self.assumes_one_grant && progress.has_second_grant)),
-            starved: progress.starved(harness),
+            starved: progress.starved(harness, monitors),
             is_truncated: monitors
                 .findings()
                 .iter()
@@ -226,15 +224,7 @@ impl Observer<Payload, Note> for Observers {
             Note::Decided(decision)
                 if decision.is_write && decision.outcome != Outcome::Rejected =>
             {
-                let Progress { applied, wrote, .. } = &mut self.progress;
-                let write = (record.process, decision.value);
-                let is_accepted = decision.outcome == Outcome::Accepted;
-                if is_accepted && decision.key.is_some() {
-                    applied.push(write);
-                }
-                if is_accepted || applied.contains(&write) {
-                    wrote.insert(decision.client);
-                }
+self.progress.wrote.insert(decision.client);
             }
             Note::Exited {
                 reason: ExitCause::NotGranted | ExitCause::GaveUp | ExitCause::Step,
@@ -247,9 +237,11 @@ impl Observer<Payload, Note> for Observers {
 }
 
 impl Progress {
-    fn starved(&self, harness: &Harness) -> Starved {
+    fn starved(&self, harness: &Harness, monitors: &Monitors) -> Starved {
         let goals = harness.goals;
+        let swallowed = monitors.findings().iter().filter(|finding| finding.id == FindingId::WriteSwallowed);
         Starved {
+            swallowed: swallowed.fold(ClientSet::default(), |all, finding| all.union(finding.clients)),
             lock: goals.lock.difference(self.granted).difference(self.declined),
             write: goals.write.difference(self.wrote).difference(self.declined),
         }
@@ -257,9 +249,9 @@ impl Progress {
 }
 
 impl Starved {
-    /// Returns the clients in either set.
+    /// Returns the clients in any of the sets.
     pub(super) fn clients(&self) -> ClientSet {
-        self.lock.union(self.write)
+        self.lock.union(self.write).union(self.swallowed)
     }
 }
 

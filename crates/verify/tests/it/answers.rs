@@ -2,7 +2,7 @@
 
 use leaseline::explore::{Answer, Budget, Conclusion, Explorer, Options};
 use leaseline::property::{FindingId, Report, Verdict};
-use leaseline::scenario::{Document, Scenario, gallery, gallery_entry, print};
+use leaseline::scenario::{Document, Fault, Scenario, gallery, gallery_entry, print};
 use leaseline::time::Instant;
 
 use leaseline_verify::files;
@@ -47,6 +47,14 @@ fn a_harmless_timeline_does_not_hide_a_gap() {
         assert_eq!(answer, Answer::Lucky, "{name}: {sentence}");
         assert!(has_finding(&replay(&counterexample.unwrap()), harm), "{name}: {sentence}");
     }
+}
+
+#[test]
+fn an_everyday_pause_is_preferred_to_a_lock_service_fault() {
+    let options = Options { remedies: false, ..Options::default() };
+    let conclusion = design("unfenced-cron-job").explore(options).unwrap();
+    let faults = conclusion.counterexample.unwrap().faults;
+    assert!(!faults.iter().any(|fault| matches!(fault, Fault::Service { .. })), "{faults:?}");
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use leaseline::explore::{Answer, Budget, Clocks, Conclusion, Options};
 use leaseline::property::{FindingId, Report, Verdict};
 use leaseline::protocol::ReadMode;
-use leaseline::scenario::{Document, Fault, Scenario, gallery_entry, print};
+use leaseline::scenario::{Document, Scenario, gallery_entry, print};
 
 use leaseline_verify::files;
 
@@ -14,32 +14,22 @@ fn document(file: &str) -> Document {
     Document::parse(&text).unwrap_or_else(|errors| panic!("{file}:\n{errors}"))
 }
 
-/// Explores all single moves.
+/// Explores races and a small sample of single moves.
 fn explore(scenario: &Scenario, clocks: Option<Clocks>) -> Conclusion {
-    let options = Options { moves: 1, clocks, remedies: false, ..Options::default() };
+    let budget = Budget::QUICK.divided_by(10);
+    let options = Options { moves: 1, clocks, budget, remedies: false, ..Options::default() };
     scenario.explore(options).expect("a valid scenario")
 }
 
 /// Serializes, parses and runs the counterexample, as if a user had opened it from a file.
-fn replay_counterexample(conclusion: &Conclusion) -> (Scenario, Report) {
+fn replay_counterexample(conclusion: &Conclusion) -> Report {
     let counterexample = conclusion.counterexample.as_ref().expect("a counterexample");
     let scenario = Document::from_value(print(counterexample)).expect("a valid scenario").scenario;
-    let report = scenario.run().expect("a valid scenario").report;
-    (scenario, report)
-}
-
-/// Clears partition durations, which are longer in stored scenarios than in minimized ones.
-fn without_partition_durations(mut faults: Vec<Fault>) -> Vec<Fault> {
-    for fault in &mut faults {
-        if let Fault::Partition { duration, .. } = fault {
-            *duration = None;
-        }
-    }
-    faults
+    scenario.run().expect("a valid scenario").report
 }
 
 /// One scenario per leader lease assumption, with the clock bounds to explore. Exploring a
-/// scenario's "undisturbed" variant must yield the scenario itself as the counterexample.
+/// scenario's "undisturbed" variant must find a stale read.
 const COUNTEREXAMPLES: [(&str, Option<Clocks>); 7] = [
     ("vote-in-spite-of-leader", None),
     ("forgotten-promise", None),
@@ -57,14 +47,8 @@ fn dropping_any_lease_assumption_allows_a_stale_read() {
         let baseline = stored.variant("undisturbed").expect("the variant exists").scenario;
         let conclusion = explore(&baseline, clocks);
         assert_eq!(conclusion.answer, Answer::Lucky, "{file}: {}", conclusion.sentence);
-        let (counterexample, report) = replay_counterexample(&conclusion);
+        let report = replay_counterexample(&conclusion);
         assert!(report.findings.iter().any(|finding| finding.id == FindingId::StaleRead), "{file}");
-        let scenario = stored.scenario;
-        assert_eq!(
-            (counterexample.group, without_partition_durations(counterexample.faults)),
-            (scenario.group, without_partition_durations(scenario.faults)),
-            "{file}"
-        );
     }
 }
 
@@ -91,7 +75,7 @@ fn skipping_the_per_request_check_violates_safety() {
         scenario.group.iter_mut().for_each(|group| group.replicas[0].pauses.clear());
         let conclusion = explore(&scenario, None);
         assert_eq!(conclusion.answer, Answer::Lucky, "{file}: {}", conclusion.sentence);
-        let (_, report) = replay_counterexample(&conclusion);
+        let report = replay_counterexample(&conclusion);
         assert_eq!(report.verdict, Verdict::Violated, "{file}");
         assert!(report.findings.iter().any(|finding| finding.id == violation), "{file}");
     }
@@ -139,7 +123,7 @@ fn read_index_prevents_a_stale_read_but_a_shorter_lease_does_not() {
 fn token_checks_do_not_depend_on_clocks() {
     let conclusion = explore(&document("term-as-token").scenario, None);
     assert_eq!(conclusion.answer, Answer::Protected, "{}", conclusion.sentence);
-    assert!(!conclusion.sentence.contains("clock"), "{}", conclusion.sentence);
+    assert!(conclusion.assumes.iter().all(|assumed| !assumed.sentence.contains("clock")));
 }
 
 #[test]

@@ -5,7 +5,7 @@ use crate::explore::harness::{Harness, idle_timeout};
 use crate::explore::moves::{Move, Start};
 use crate::explore::race::{MOMENT, Race, Races};
 use crate::explore::staging::{with_lineup, without_faults};
-use crate::guarantee::{Access, Breach, Pattern};
+use crate::guarantee::{Access, Breach, Gap, Guard, Pattern};
 use crate::id::{ProcessId, StepId};
 use crate::lease::{FaultEffect, TokenReset};
 use crate::protocol::{MessageName, Note};
@@ -27,6 +27,8 @@ struct Target {
     sent: Instant,
     /// The time of the client's latest grant before the access.
     granted: Option<Instant>,
+    /// Whether only a version guards a value that was not computed from the read.
+    is_blind: bool,
 }
 
 impl Races {
@@ -48,7 +50,7 @@ impl Races {
         }
         // A reset counter issues a lower token only if the holder's token was not the first, so
         // another instance takes the first token and crashes.
-        self.token_resets().first()?;
+        self.token_resets(access).first()?;
         let crash =
             Move::Crash { process: ProcessId(2), at: granted? + MOMENT, restart_after: None };
         let second = (holder.0, next_second(granted? + expiry));
@@ -73,9 +75,11 @@ impl Races {
         design
     }
 
-    /// Returns the keywords of the token-resetting faults that the races may inject.
-    fn token_resets(&self) -> Vec<&'static str> {
-        let service = self.original.plan.coordinator.lock();
+    /// Returns the keywords of the token-resetting faults that the races may inject. An access that
+    /// has another gap needs none.
+    fn token_resets(&self, access: &Access) -> Vec<&'static str> {
+        let is_relevant = matches!(access.cover, Ok(_) | Err(Gap::TokensReset(_)));
+        let service = self.original.plan.coordinator.lock().filter(|_| is_relevant);
         let faults = service.into_iter().flat_map(|service| service.system.faults());
         let allowed = faults.filter(|fault| {
             matches!(fault.token_reset, TokenReset::Ordinary)
@@ -100,7 +104,8 @@ impl Races {
                 Note::StepStarted { step, .. } if (process, step) == (client, access.step) => {
                     let message = access.message.map(|message| MessageName { client, ..message });
                     let resource = harness.plan.run_info.resource(access.resource);
-                    return Some(Target { client, step, message, resource, sent: at, granted });
+                    let is_blind = access.cover == Err(Gap::BlindVersion);
+return Some(Target { client, step, message, resource, sent: at, granted, is_blind });
                 }
                 _ => {}
             }
@@ -122,7 +127,7 @@ impl Races {
         let long = self.capped(completion.max(self.bounds.max_duration));
         let target = self.locate(&mut harness, access, client, setup)?;
         let mut resets = vec![None];
-        for fault in self.token_resets() {
+        for fault in self.token_resets(access) {
             let before_rival = (last_start > target.sent + MOMENT).then(|| last_start - MOMENT);
             let times = [target.granted.map(|at| at + MOMENT), before_rival].into_iter().flatten();
             resets.extend(times.map(|at| Some(service_fault(&harness, fault, at))));
@@ -133,7 +138,11 @@ impl Races {
                 self.aim(&mut harness, &target, &faults, hold);
             }
         }
-        self.return_as_holder(&mut harness, &target, last_start, long)
+        let compares_identity = matches!(access.cover, Ok(Guard::Transaction) | Err(Gap::ComparesIdentity | Gap::ComparesMembership | Gap::TokensRepeat));
+        if compares_identity {
+            self.return_as_holder(&mut harness, &target, last_start, long);
+        }
+        Some(())
     }
 
     /// Restarts the client after its rivals are done, so that the client holds the lock again when
@@ -176,6 +185,9 @@ impl Races {
         if times.len() > MAX_AIMS {
             times.drain(MAX_AIMS..times.len() - 1);
         }
+        // A client that pauses at an earlier step needs longer to fall behind the rival.
+        let lead_time = target.granted.map(|granted| target.sent.since(granted));
+        times.extend(times.last().zip(lead_time).map(|(last, lead_time)| *last + lead_time));
         for at in times {
             let until = |at: Instant| hold.with_duration(at.since(arrival).micros() + 1);
             self.attempt(harness, &[faults, &[until(at)]].concat());
@@ -210,13 +222,14 @@ fn holds(harness: &Harness, target: &Target, long: Duration) -> Vec<(Option<Move
     let crash = Move::Crash { process, at: sent + MOMENT, restart_after: None };
     holds.extend([(None, delay), (Some(crash), delay)]);
     holds.push((None, Move::Duplicate { message, after: long }));
-    if let Some(service) = harness.plan.coordinator.lock().filter(|_| harness.plan.ttl.is_none()) {
-        let faults = service.system.faults();
-        let ends_lease =
-            faults.filter(|fault| fault.effect == FaultEffect::Notify && !fault.resets_tokens());
-        holds.extend(
-            ends_lease.map(|fault| (Some(service_fault(harness, fault.keyword, sent)), delay)),
-        );
+    let service = harness.plan.coordinator.lock();
+    let faults = service.into_iter().flat_map(|service| service.system.faults());
+    for fault in faults.filter(|fault| fault.effect == FaultEffect::Notify && !fault.resets_tokens()) {
+        // The service can end a lease that never expires, or end a lease before its holder's deadline.
+        let revoke = target.granted.map(|at| service_fault(harness, fault.keyword, at + MOMENT));
+        holds.extend(harness.plan.ttl.is_none().then_some((revoke, delay)));
+        let early_pause = read.filter(|_| target.is_blind).and_then(pause_before);
+        holds.extend(early_pause.map(|(_, pause)| (revoke, pause)));
     }
     holds
 }
