@@ -195,7 +195,7 @@ impl<'a> Describer<'a> {
                 let title = system.fault(fault).map_or(fault, |fault| fault.title);
                 let suffix = downtime.map_or(String::new(), |_| format!(" for {duration}"));
                 let article = if title.starts_with(['a', 'e', 'i', 'o']) { "an" } else { "a" };
-format!("there is {article} {title} at {}{suffix}", at(start))
+                format!("there is {article} {title} at {}{suffix}", at(start))
             }
         }
     }

@@ -224,7 +224,7 @@ impl Observer<Payload, Note> for Observers {
             Note::Decided(decision)
                 if decision.is_write && decision.outcome != Outcome::Rejected =>
             {
-self.progress.wrote.insert(decision.client);
+                self.progress.wrote.insert(decision.client);
             }
             Note::Exited {
                 reason: ExitCause::NotGranted | ExitCause::GaveUp | ExitCause::Step,
@@ -239,9 +239,11 @@ self.progress.wrote.insert(decision.client);
 impl Progress {
     fn starved(&self, harness: &Harness, monitors: &Monitors) -> Starved {
         let goals = harness.goals;
-        let swallowed = monitors.findings().iter().filter(|finding| finding.id == FindingId::WriteSwallowed);
+        let swallowed =
+            monitors.findings().iter().filter(|finding| finding.id == FindingId::WriteSwallowed);
         Starved {
-            swallowed: swallowed.fold(ClientSet::default(), |all, finding| all.union(finding.clients)),
+            swallowed: swallowed
+                .fold(ClientSet::default(), |all, finding| all.union(finding.clients)),
             lock: goals.lock.difference(self.granted).difference(self.declined),
             write: goals.write.difference(self.wrote).difference(self.declined),
         }

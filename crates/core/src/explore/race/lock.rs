@@ -105,7 +105,15 @@ impl Races {
                     let message = access.message.map(|message| MessageName { client, ..message });
                     let resource = harness.plan.run_info.resource(access.resource);
                     let is_blind = access.cover == Err(Gap::BlindVersion);
-return Some(Target { client, step, message, resource, sent: at, granted, is_blind });
+                    return Some(Target {
+                        client,
+                        step,
+                        message,
+                        resource,
+                        sent: at,
+                        granted,
+                        is_blind,
+                    });
                 }
                 _ => {}
             }
@@ -138,7 +146,11 @@ return Some(Target { client, step, message, resource, sent: at, granted, is_blin
                 self.aim(&mut harness, &target, &faults, hold);
             }
         }
-        let compares_identity = matches!(access.cover, Ok(Guard::Transaction) | Err(Gap::ComparesIdentity | Gap::ComparesMembership | Gap::TokensRepeat));
+        let compares_identity = matches!(
+            access.cover,
+            Ok(Guard::Transaction)
+                | Err(Gap::ComparesIdentity | Gap::ComparesMembership | Gap::TokensRepeat)
+        );
         if compares_identity {
             self.return_as_holder(&mut harness, &target, last_start, long);
         }
@@ -224,7 +236,9 @@ fn holds(harness: &Harness, target: &Target, long: Duration) -> Vec<(Option<Move
     holds.push((None, Move::Duplicate { message, after: long }));
     let service = harness.plan.coordinator.lock();
     let faults = service.into_iter().flat_map(|service| service.system.faults());
-    for fault in faults.filter(|fault| fault.effect == FaultEffect::Notify && !fault.resets_tokens()) {
+    for fault in
+        faults.filter(|fault| fault.effect == FaultEffect::Notify && !fault.resets_tokens())
+    {
         // The service can end a lease that never expires, or end a lease before its holder's deadline.
         let revoke = target.granted.map(|at| service_fault(harness, fault.keyword, at + MOMENT));
         holds.extend(harness.plan.ttl.is_none().then_some((revoke, delay)));
