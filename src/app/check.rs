@@ -1,16 +1,21 @@
 //! Exports a scenario as a regression check that expects its current outcome.
 
+use std::collections::BTreeSet;
+
 use crate::app::Version;
 use leaseline::property::Protection;
 use leaseline::scenario::write_outcome;
 
 impl Version {
     /// Serializes the scenario with its current outcome in `expect`. With `is_protected`, the check
-    /// also verifies that no single fault causes a violation.
+    /// also requires the design to stay protected without any new assumption.
     pub(crate) fn as_check(&self, is_protected: bool) -> Option<String> {
         let mut value = self.to_json();
         if is_protected {
-            let protection = Protection { moves: Some(1), ..Protection::default() };
+            let assumptions = self.scenario.guarantee().ok()?.assumptions;
+            let ids: BTreeSet<_> = assumptions.iter().map(|assumption| assumption.id).collect();
+            let assumes = Some(ids.into_iter().map(str::to_owned).collect());
+            let protection = Protection { assumes, ..Protection::default() };
             value["expect"]["protected"] = serde_json::to_value(protection).ok()?;
         }
         // The scenario is known to run, so this fails only if the file exceeds the size limit.
@@ -48,7 +53,9 @@ mod tests {
             let text = version.as_check(is_protected).expect("serializable");
             Document::parse(&text).expect("valid scenario").expect.expect("has `expect`")
         };
-        assert_eq!(expect(true).protected.and_then(|protection| protection.moves), Some(1));
+        let protection = expect(true).protected.expect("expects protection");
+        assert_eq!((protection.moves, protection.within), (None, None));
+        assert!(protection.assumes.expect("a list").contains(&"durable-fence".to_owned()));
         assert_eq!(expect(false).protected, None);
     }
 

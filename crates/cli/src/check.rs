@@ -3,15 +3,16 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
-use crate::explore::explore_in_parallel;
+use crate::explore::finish_phase;
 use crate::input::{self, Input};
 use crate::output::{Output, write_file};
 use crate::{Error, Result, try_map_all};
-use leaseline::explore::Coverage;
-use leaseline::property::{Expectation, FindingId, Mismatch, compare};
+use leaseline::explore::{Explorer, Phase, format_count};
+use leaseline::guarantee::assumption_ids;
+use leaseline::property::{Expectation, FindingId, Protection, compare};
 use leaseline::scenario::{verify_lesson, write_outcome};
 use leaseline::trace::describe;
-use leaseline::{Answer, Conclusion, Options};
+use leaseline::{Answer, Conclusion, Options, Scenario};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
@@ -38,8 +39,8 @@ struct CheckResult {
     /// The runs that differ from their expectation, each with the differences.
     failures: Vec<(String, Vec<String>)>,
     warnings: Vec<String>,
-    /// The search coverage of each run that is expected to be protected.
-    coverage: Vec<String>,
+    /// The reason and the assumptions of each design that is protected as expected.
+    guarantees: Vec<String>,
 }
 
 pub(crate) fn check(arguments: &Arguments) -> Result<Output> {
@@ -52,8 +53,8 @@ pub(crate) fn check(arguments: &Arguments) -> Result<Output> {
     let mut output = Output::default();
     for (name, result) in names.iter().zip(&results) {
         let _ = writeln!(output.stdout, "{}", summary_line(name, width, result));
-        for coverage in &result.coverage {
-            let _ = writeln!(output.stdout, "      {coverage}");
+        for line in &result.guarantees {
+            let _ = writeln!(output.stdout, "      {line}");
         }
         output.failed |= !result.failures.is_empty();
         for (run, differences) in &result.failures {
@@ -90,25 +91,44 @@ fn write_outcomes(names: &[String]) -> Result<()> {
     names.iter().zip(&texts).try_for_each(|(name, text)| write_file(Path::new(name), text))
 }
 
-/// Returns a summary of what the search covered, or a mismatch if the answer is not `Protected`.
-fn expect_protected(conclusion: &Conclusion) -> Result<String, Mismatch> {
-    if conclusion.answer != Answer::Protected {
-        return Err(Mismatch {
-            path: "protected".to_owned(),
-            expected: Answer::Protected.keyword().to_owned(),
-            actual: format!(
-                "{}. {}",
-                conclusion.answer.keyword(),
-                describe::plain(&conclusion.sentence)
-            ),
-        });
+/// Finds the answer for a design that is expected to be protected.
+fn explore(input: &Input<'_>, scenario: &Scenario, expected: &Protection) -> Result<Conclusion> {
+    let known = assumption_ids();
+    if let Some(id) = expected.assumes.iter().flatten().find(|id| !known.contains(&id.as_str())) {
+        let known = known.join(", ");
+        return Err(
+            input.error(format!("expect.protected.assumes: must list only {known} (found {id:?})"))
+        );
     }
-    let Coverage { schedules, moves, bounds, .. } = conclusion.coverage;
-    let noun = if moves == 1 { "fault" } else { "faults" };
-    Ok(format!(
-        "none of {schedules} schedules does harm, with up to {moves} {noun} of up to {}",
-        bounds.max_duration
-    ))
+    let defaults = Options::default();
+    let moves = expected.moves.unwrap_or(defaults.moves);
+    let options = Options { max_duration: expected.within, moves, remedies: false, ..defaults };
+    let mut explorer = Explorer::new(scenario, options).map_err(|errors| input.invalid(&errors))?;
+    Ok(finish_phase(&mut explorer, Phase::Search))
+}
+
+/// Describes the guarantee of a design, or returns the ways in which it falls short of `expected`.
+fn expect_protected(conclusion: &Conclusion, expected: &Protection) -> Result<String, Vec<String>> {
+    let sentence = describe::plain(&conclusion.sentence);
+    if conclusion.answer != Answer::Protected {
+        let answer = conclusion.answer.keyword();
+        return Err(vec![format!("protected: expected protected, found {answer}. {sentence}")]);
+    }
+    let (mut lines, mut refused) = (vec![format!("Protected. {sentence}")], Vec::new());
+    for assumed in &conclusion.assumes {
+        let (id, clause) = (assumed.id, describe::plain(&assumed.sentence));
+        lines.push(format!("Assumes that {clause} ({id})."));
+        if expected.assumes.as_ref().is_some_and(|ids| ids.iter().all(|allowed| allowed != id)) {
+            refused.push(format!(
+                "protected.assumes: {id:?} is not listed, but the design assumes that {clause}"
+            ));
+        }
+    }
+    lines.push(format!(
+        "Cross-checked against {} schedules.",
+        format_count(conclusion.coverage.schedules)
+    ));
+    if refused.is_empty() { Ok(lines.join("\n        ")) } else { Err(refused) }
 }
 
 fn check_one(name: &str, strict: bool) -> Result<CheckResult> {
@@ -118,11 +138,10 @@ fn check_one(name: &str, strict: bool) -> Result<CheckResult> {
         let label = variant.map_or("base", |variant| &variant.name);
         let run = input.run(scenario)?;
         result.run_count += 1;
-        result.warnings.extend(run.warnings.iter().chain(&run.report.cut_off).map(|warning| {
-            match variant {
-                Some(_) => format!("{label}: {warning}"),
-                None => warning.clone(),
-            }
+        let cut_off = run.report.cut_off.as_deref().map(describe::plain);
+        result.warnings.extend(run.warnings.iter().chain(&cut_off).map(|warning| match variant {
+            Some(_) => format!("{label}: {warning}"),
+            None => warning.clone(),
         }));
         let expect = variant.map_or(&input.document.expect, |variant| &variant.expect);
         let expect = expect.as_ref().filter(|expect| **expect != Expectation::default());
@@ -141,14 +160,10 @@ fn check_one(name: &str, strict: bool) -> Result<CheckResult> {
             let finding = run.report.findings.iter().find(|finding| finding.id == limit);
             differences.extend(finding.map(|finding| describe::plain(&finding.sentence)));
         }
-        if let Some(protection) = expect.and_then(|expect| expect.protected) {
-            let defaults = Options::default();
-            let moves = protection.moves.unwrap_or(defaults.moves);
-            let options =
-                Options { max_duration: protection.within, moves, remedies: false, ..defaults };
-            match expect_protected(&explore_in_parallel(&input, scenario, options)?) {
-                Ok(coverage) => result.coverage.push(format!("{label}: {coverage}")),
-                Err(difference) => differences.push(difference.to_string()),
+        if let Some(expected) = expect.and_then(|expect| expect.protected.as_ref()) {
+            match expect_protected(&explore(&input, scenario, expected)?, expected) {
+                Ok(guarantee) => result.guarantees.push(format!("{label}: {guarantee}")),
+                Err(shortfalls) => differences.extend(shortfalls),
             }
         }
         if !differences.is_empty() {

@@ -1,16 +1,17 @@
-//! `leaseline explore`: tries other schedules of a scenario.
+//! `leaseline explore`: decides whether a design is protected.
 
 use std::fmt::Write as _;
+use std::io::ErrorKind;
 
 use rayon::prelude::*;
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::Result;
-use crate::input::{Input, ScenarioArgs};
+use crate::input::ScenarioArgs;
 use crate::output::Output;
 use crate::progress::Progress;
-use leaseline::explore::{Clocks, Explorer, Phase};
+use crate::{Error, Result};
+use leaseline::explore::{Budget, Clocks, Explorer, Phase};
 use leaseline::scenario::parse_duration;
 use leaseline::time::Duration;
 use leaseline::trace::describe;
@@ -34,6 +35,13 @@ pub(crate) struct Arguments {
     /// lease.
     #[arg(long)]
     bad_clocks: bool,
+    /// Search much longer for a harmful schedule. Whether a design is protected does not depend on
+    /// the length of the search.
+    #[arg(long)]
+    thorough: bool,
+    /// Print a scenario that shows what happens if the assumption with this id does not hold.
+    #[arg(long, value_name = "ASSUMPTION", conflicts_with = "json")]
+    why: Option<String>,
     /// Print the result as a JSON object.
     #[arg(long)]
     json: bool,
@@ -51,6 +59,15 @@ struct ConclusionJson {
     sentence: String,
     nearest: Option<Scenario>,
     remedies: Vec<RemedyJson>,
+    assumes: Vec<AssumptionJson>,
+}
+
+#[derive(Serialize)]
+struct AssumptionJson {
+    id: &'static str,
+    sentence: String,
+    consequence: Option<String>,
+    counterexample: Option<Scenario>,
 }
 
 #[derive(Serialize)]
@@ -69,41 +86,75 @@ pub(crate) fn explore(arguments: &Arguments) -> Result<Output> {
         moves: arguments.moves,
         resets_tokens: arguments.token_resets,
         clocks: arguments.bad_clocks.then_some(Clocks::BAD),
+        budget: if arguments.thorough { Budget::THOROUGH } else { Budget::QUICK },
         ..Options::default()
     };
-    let conclusion = explore_in_parallel(&input, scenario, options)?;
-    Ok(if arguments.json {
-        Output::json(&to_json(scenario, &conclusion))
-    } else {
-        Output::text(describe::plain(&to_text(&conclusion)))
-    })
+    let mut output = Output::default();
+    output.warn(input.name, &input.run(scenario)?.warnings);
+    let mut explorer = Explorer::new(scenario, options).map_err(|errors| input.invalid(&errors))?;
+    if let Some(id) = &arguments.why {
+        let conclusion = finish_phase(&mut explorer, Phase::Assumptions);
+        let example = counterexample(&conclusion, id).map_err(|message| input.error(message))?;
+        return Ok(Output { stderr: output.stderr, ..Output::json(example) });
+    }
+    let conclusion = finish_phase(&mut explorer, Phase::Search);
+    let needs_remedies = conclusion.answer != Answer::Protected;
+    if arguments.json {
+        let last = if needs_remedies { Phase::Remedies } else { Phase::Assumptions };
+        let json = to_json(scenario, &finish_phase(&mut explorer, last));
+        return Ok(Output { stderr: output.stderr, ..Output::json(&json) });
+    }
+    output.stdout = describe::plain(&answer_text(&conclusion));
+    if !needs_remedies {
+        return Ok(output);
+    }
+    // The remedies take most of the time, so the answer does not wait for them.
+    match output.print() {
+        Ok(()) => {}
+        Err(error) if error.kind() == ErrorKind::BrokenPipe => return Ok(Output::default()),
+        Err(error) => return Err(Error(format!("leaseline: cannot write: {error}"))),
+    }
+    let conclusion = finish_phase(&mut explorer, Phase::Remedies);
+    Ok(Output::text(describe::plain(&remedies_text(&conclusion))))
 }
 
-/// Returns the same result as [`Scenario::explore`], but uses all cores and reports progress.
-pub(crate) fn explore_in_parallel(
-    input: &Input<'_>,
-    scenario: &Scenario,
-    options: Options,
-) -> Result<Conclusion> {
-    let mut explorer = Explorer::new(scenario, options).map_err(|errors| input.invalid(&errors))?;
-    for (label, end) in
-        [("Trying other schedules", Phase::Remedies), ("Trying remedies", Phase::Done)]
-    {
+/// Advances the explorer to the end of the `last` phase, using all cores and reporting progress.
+pub(crate) fn finish_phase(explorer: &mut Explorer, last: Phase) -> Conclusion {
+    for (phase, label) in [
+        (Phase::Search, "Trying other schedules"),
+        (Phase::Assumptions, "Testing the assumptions"),
+        (Phase::Remedies, "Trying remedies"),
+    ] {
         let progress = Progress::new(label);
-        while explorer.phase() < end {
+        while explorer.phase() == phase && phase <= last {
             explorer.step_with(|tasks| {
                 // Tasks vary widely in cost, so rayon must not batch them.
                 tasks.par_iter_mut().with_max_len(1).for_each(|task| {
                     while !task.is_done() {
                         let before = task.schedules();
                         task.step(RECORDS_PER_UPDATE);
-                        progress.add(task.schedules() - before);
+                        progress.add(task.schedules().saturating_sub(before));
                     }
                 });
             });
         }
     }
-    Ok(explorer.conclusion())
+    explorer.conclusion()
+}
+
+/// Returns the scenario that breaks the assumption `id`, or an error message.
+fn counterexample<'a>(conclusion: &'a Conclusion, id: &str) -> Result<&'a Scenario, String> {
+    let ids: Vec<_> = conclusion.assumes.iter().map(|assumed| assumed.id).collect();
+    let mut matching = conclusion.assumes.iter().filter(|assumed| assumed.id == id);
+    matching.find_map(|assumed| assumed.counterexample.as_ref()).ok_or_else(|| {
+        if ids.contains(&id) {
+            format!("the search found no counterexample for {id:?}; try --thorough")
+        } else if ids.is_empty() {
+            format!("the answer is {} and rests on no assumptions", conclusion.answer.title())
+        } else {
+            format!("--why must be one of these assumptions: {} (found {id:?})", ids.join(", "))
+        }
+    })
 }
 
 fn to_json(scenario: &Scenario, conclusion: &Conclusion) -> ConclusionJson {
@@ -113,6 +164,12 @@ fn to_json(scenario: &Scenario, conclusion: &Conclusion) -> ConclusionJson {
         sentence: format!("{}. {}", remedy.title, describe::plain(&remedy.sentence)),
         patch: remedy.patch(scenario),
     });
+    let assumes = conclusion.assumes.iter().map(|assumed| AssumptionJson {
+        id: assumed.id,
+        sentence: describe::plain(&assumed.sentence),
+        consequence: assumed.consequence.as_deref().map(describe::plain),
+        counterexample: assumed.counterexample.clone(),
+    });
     ConclusionJson {
         answer: conclusion.answer,
         tried: conclusion.coverage.schedules,
@@ -121,16 +178,31 @@ fn to_json(scenario: &Scenario, conclusion: &Conclusion) -> ConclusionJson {
         sentence: describe::plain(&conclusion.sentence),
         nearest: conclusion.counterexample.clone(),
         remedies: remedies.collect(),
+        assumes: assumes.collect(),
     }
 }
 
-fn to_text(conclusion: &Conclusion) -> String {
-    let remedies = &conclusion.remedies;
+fn answer_text(conclusion: &Conclusion) -> String {
     let mut text = format!("{}: {}\n", conclusion.answer.title(), conclusion.sentence);
+    if !conclusion.assumes.is_empty() {
+        let _ = writeln!(text, "\nAssumes that");
+        for assumed in &conclusion.assumes {
+            let _ = writeln!(text, "  {} (--why {})", assumed.sentence, assumed.id);
+        }
+    }
     let _ = writeln!(text, "\nWhat was tried");
     for line in conclusion.coverage.lines() {
         let _ = writeln!(text, "  {line}");
     }
+    if conclusion.answer == Answer::NotKnown {
+        let _ = writeln!(text, "  Use --thorough or --within to search further.");
+    }
+    text
+}
+
+fn remedies_text(conclusion: &Conclusion) -> String {
+    let remedies = &conclusion.remedies;
+    let mut text = String::new();
     if !remedies.is_empty() {
         let _ = writeln!(text, "\nWhat would prevent it?");
     }

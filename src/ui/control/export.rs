@@ -36,8 +36,7 @@ pub(crate) fn export_card(
     let check = app.document.version().as_check(answer == Some(Answer::Protected));
     let explanation = match answer {
         Some(Answer::Protected) => {
-            "The check also repeats the search over single pauses, delays, losses and crashes: the \
-             design must stay protected."
+            "The design must stay protected, without any new assumption, or the check fails."
         }
         None => {
             "The search is still running. Wait for its result if the check should cover other \

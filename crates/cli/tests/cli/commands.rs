@@ -16,7 +16,7 @@ fn command(arguments: &[&str]) -> Command {
     command
 }
 
-fn with_input(arguments: &[&str], input: &[u8]) -> Output {
+pub(crate) fn with_input(arguments: &[&str], input: &[u8]) -> Output {
     let mut child = command(arguments)
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
@@ -29,7 +29,7 @@ fn with_input(arguments: &[&str], input: &[u8]) -> Output {
 }
 
 #[track_caller]
-fn stdout(output: &Output, code: i32) -> String {
+pub(crate) fn stdout(output: &Output, code: i32) -> String {
     let stderr = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.status.code(), Some(code), "stderr: {stderr}");
     String::from_utf8(output.stdout.clone()).expect("valid UTF-8")
@@ -37,7 +37,7 @@ fn stdout(output: &Output, code: i32) -> String {
 
 /// Asserts exit code 2, empty standard output, and all of `parts` on standard error.
 #[track_caller]
-fn assert_bad_input(output: &Output, parts: &[&str]) {
+pub(crate) fn assert_bad_input(output: &Output, parts: &[&str]) {
     let stderr = String::from_utf8_lossy(&output.stderr);
     assert_eq!((output.status.code(), output.stdout.len()), (Some(2), 0), "stderr: {stderr}");
     for part in parts {
@@ -45,7 +45,7 @@ fn assert_bad_input(output: &Output, parts: &[&str]) {
     }
 }
 
-fn json(output: &Output) -> Value {
+pub(crate) fn json(output: &Output) -> Value {
     serde_json::from_str(&stdout(output, 0)).expect("JSON")
 }
 
@@ -517,7 +517,8 @@ fn explore_reports_answer_and_remedies() {
     let arguments = ["explore", &scenario, "--moves", "1", "--within", "2500ms", "--json"];
     let result = json(&leaseline(&arguments));
     let keys: Vec<_> = result.as_object().expect("an object").keys().collect();
-    let expected = ["answer", "tried", "moves", "within_us", "sentence", "nearest", "remedies"];
+    let expected =
+        ["answer", "tried", "moves", "within_us", "sentence", "nearest", "remedies", "assumes"];
     assert_eq!(keys, expected);
     assert_eq!((&result["answer"], &result["within_us"]), (&"lucky".into(), &2_500_000.into()));
     // The counterexample reproduces the harm.
@@ -536,8 +537,8 @@ fn check_verifies_the_protected_expectation() {
         leaseline(&["check", &file(&format!("{variant}.json"), &scenario.to_string())])
     };
     let fenced = stdout(&check_with("no pause", r#"{ "moves": 1, "within": "25s" }"#), 0);
-    assert!(fenced.contains("\n      base: none of "), "{fenced}");
-    assert!(fenced.contains(" schedules does harm, with up to 1 fault of up to 25s"), "{fenced}");
+    assert!(fenced.contains("\n      base: Protected. "), "{fenced}");
+    assert!(fenced.contains(" (durable-fence).\n"), "{fenced}");
     let unfenced = check_with("fencing off", r#"{ "moves": 1 }"#);
     stdout(&unfenced, 1);
     let message = String::from_utf8_lossy(&unfenced.stderr);

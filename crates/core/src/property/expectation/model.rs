@@ -49,8 +49,8 @@ pub struct Expectation {
     #[serde(default, skip_serializing_if = "is_default", with = "pairs")]
     #[schemars(with = "BTreeMap<String, Option<String>>")]
     pub holder_at: Vec<(Instant, Option<String>)>,
-    /// Requires that no other schedule does harm either. One run cannot show this, so `leaseline
-    /// check` explores the scenario. `true` uses the default bounds.
+    /// Requires the design to be Protected, so that no schedule within its assumptions does harm.
+    /// `true` accepts every assumption.
     #[serde(default, deserialize_with = "protection", skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "protection_schema")]
     pub protected: Option<Protection>,
@@ -68,10 +68,14 @@ pub struct ExpectedFindings {
     pub lacks: Vec<FindingId>,
 }
 
-/// The bounds of an exploration. The defaults are those of `leaseline explore`.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+/// The assumptions that a protected design may make, and the bounds of the search that cross-checks
+/// the answer. The default bounds are those of `leaseline explore`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Protection {
+    /// The ids of the acceptable assumptions (default: all). An empty list refuses every assumption.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub assumes: Option<Vec<String>>,
     /// The longest pause or delay.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub within: Option<Duration>,

@@ -1,0 +1,72 @@
+//! Tests assumptions, and the results that must not pass `check`.
+
+use std::process::Output;
+
+use serde_json::{Value, json};
+
+use crate::commands::{assert_bad_input, json, stdout, with_input};
+
+fn design(check: &str, expect: &Value) -> Value {
+    let clients = ["A", "B"].map(|name| {
+        json!({ "name": name, "steps": [{ "acquire": {} }, { "write": name }, { "release": {} }] })
+    });
+    json!({
+        "leaseline": 1, "service": { "ttl": "1s" }, "clients": clients, "expect": expect,
+        "resources": [{ "name": "storage", "check": check }]
+    })
+}
+
+fn run(arguments: &[&str], file: &Value) -> Output {
+    with_input(&[arguments, &["-"]].concat(), file.to_string().as_bytes())
+}
+
+#[track_caller]
+fn assert_check_fails(file: &Value, message: &str) {
+    let output = run(&["check"], file);
+    stdout(&output, 1);
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(stderr.contains(message), "{stderr}");
+}
+
+#[test]
+fn explore_lists_assumptions_with_their_counterexamples() {
+    let file = design("token", &json!({}));
+    let explore = |extra: &[&str]| run(&[&["explore", "--moves", "1"], extra].concat(), &file);
+    let text = stdout(&explore(&[]), 0);
+    assert!(text.contains("\nAssumes that\n") && text.contains("(--why durable-fence)"), "{text}");
+    let example = json(&explore(&["--why", "durable-fence"]));
+    assert_eq!(json(&run(&["run", "--json"], &example))["verdict"], "violated");
+    let result = json(&explore(&["--json"]));
+    let mut assumes = result["assumes"].as_array().expect("a list").iter();
+    assert!(assumes.any(|assumed| assumed["counterexample"] == example));
+    assert_eq!(result["remedies"], json!([]));
+    assert_bad_input(&explore(&["--why", "luck"]), &["durable-fence", "luck"]);
+}
+
+#[test]
+fn check_refuses_assumptions_that_are_not_listed() {
+    let assuming =
+        |ids: &[&str]| design("token", &json!({ "protected": { "assumes": ids, "moves": 1 } }));
+    let mut ids = leaseline::guarantee::assumption_ids();
+    stdout(&run(&["check"], &assuming(&ids)), 0);
+    ids.retain(|id| *id != "durable-fence");
+    assert_check_fails(&assuming(&ids), r#""durable-fence" is not listed"#);
+    assert_check_fails(&assuming(&[]), "is not listed");
+    assert_bad_input(&run(&["check"], &assuming(&["luck"])), &["protected.assumes", "luck"]);
+}
+
+#[test]
+fn unguarded_design_fails_even_if_the_search_finds_nothing() {
+    let file = design("none", &json!({ "protected": { "within": "1us", "moves": 1 } }));
+    assert_check_fails(&file, "expected protected, found not-known");
+}
+
+#[test]
+fn run_that_hits_the_record_limit_fails() {
+    let mut file = design("none", &json!({ "verdict": "safe" }));
+    (file["until"], file["service"]["ttl"]) = (json!("20s"), json!("10s"));
+    file["network"] = json!({ "one_way": "100us" });
+    file["clients"][0]["pauses"] = json!([{ "after": "acquire", "for": "13s" }]);
+    file["clients"][1]["lease"] = json!({ "retry_every": "1us" });
+    assert_check_fails(&file, "cut short after 100000 records");
+}
