@@ -147,6 +147,12 @@ pub(crate) fn sweep(arguments: &Arguments) -> Result<Output> {
         return Err(Error(format!("--over: more than {MAX_RUNS} runs; use a larger step")));
     }
     let outcomes = run_all(&input, &sweep, &columns, &rows)?;
+    let mut warnings = input.run(&input.document.scenario)?.warnings;
+    let cut_short = outcomes.iter().filter(|outcome| outcome.is_cut_short).count();
+    if cut_short > 0 {
+        warnings
+            .push(format!("{cut_short} of the runs reached the record limit and may hide harm"));
+    }
     let grid = Grid {
         title: input.title(),
         names: names.into_iter().map(str::to_owned).collect(),
@@ -160,7 +166,9 @@ pub(crate) fn sweep(arguments: &Arguments) -> Result<Output> {
         Format { svg: true, .. } => map::map(&grid, arguments.theme),
         _ => table::table(&grid),
     };
-    Ok(Output::text(result))
+    let mut output = Output::text(result);
+    output.warn(input.name, &warnings);
+    Ok(output)
 }
 
 fn run_all(

@@ -40,6 +40,8 @@ pub struct SweepOutcome {
     pub verdict: Verdict,
     /// The measured counts and durations.
     pub metrics: Metrics,
+    /// Whether the run reached the record limit, so that the rest of the run is unknown.
+    pub is_cut_short: bool,
 }
 
 impl Sweep {
@@ -83,9 +85,14 @@ impl Sweep {
     pub fn run(&self, times: &[Duration]) -> Result<SweepOutcome, Errors> {
         let plan = self.plan(times)?;
         let mut monitors = Monitors::new(&plan.run_info, &plan.config());
-        Simulator::default().run(&plan, &mut monitors);
+        let mut simulator = Simulator::default();
+        simulator.run(&plan, &mut monitors);
         monitors.finish();
-        Ok(SweepOutcome { verdict: monitors.verdict(), metrics: *monitors.metrics() })
+        Ok(SweepOutcome {
+            verdict: monitors.verdict(),
+            metrics: *monitors.metrics(),
+            is_cut_short: simulator.kernel.is_truncated(),
+        })
     }
 
     fn plan(&self, times: &[Duration]) -> Result<Plan, Errors> {

@@ -175,6 +175,9 @@ fn uneventful_headline(facts: &Facts<'_>) -> String {
                 describe::exited(reason)
             )
         }
+        None if facts.run_info.steps.iter().flatten().any(|step| step.kind == "write") => {
+            "no write reached a resource".to_owned()
+        }
         None => "no write reached a resource, so there was nothing to protect".to_owned(),
     }
 }

@@ -54,7 +54,12 @@ impl Compiler<'_> {
     fn check_service(&mut self, path: &Path<'_>, features: Features) {
         let service = &self.scenario.service;
         if let Some(ttl) = service.ttl {
-            if self.scenario.clients.iter().all(|client| client.lease.ttl.is_some()) {
+            if self
+                .scenario
+                .clients
+                .iter()
+                .all(|client| client.lease.ttl.is_some_and(|own| own != ttl))
+            {
                 self.no_effect(path.key("ttl"), "every client sets its own TTL");
             } else {
                 self.check_ttl(path.key("ttl"), ttl, features);
