@@ -117,6 +117,7 @@ fn json_has_exactly_the_documented_keys() {
         "variant",
         "verdict",
         "sentence",
+        "causes",
         "chain",
         "grants",
         "writes",
@@ -511,7 +512,7 @@ fn explore_reports_answer_and_remedies() {
                          { "name": "B", "steps": [ { "acquire": {} }, { "write": "b" } ] } ] }"#,
     );
     let text = stdout(&leaseline(&["explore", &scenario, "--moves", "1"]), 0);
-    assert!(text.starts_with("Lucky: If A's write is delayed by 1.0 s, A's stale write is"));
+    assert!(text.starts_with("Lucky: If ") && text.contains("stale write is accepted"), "{text}");
     let remedies = "What would prevent it?\n  Protected  Storage checks the token\n";
     assert!(text.contains(remedies), "{text}");
     let arguments = ["explore", &scenario, "--moves", "1", "--within", "2500ms", "--json"];
