@@ -6,7 +6,7 @@ use crate::explore::points::InjectionPoints;
 use crate::explore::runner::Runner;
 use crate::explore::{Bounds, Clocks, raft};
 use crate::id::ProcessId;
-use crate::lease::{FaultEffect, ServiceFault, TokenReset};
+use crate::lease::{FaultEffect, ServiceFault};
 use crate::protocol::MessageName;
 use crate::scenario::{Coordinator, Plan, step_names};
 use crate::time::{Duration, Instant, Offset};
@@ -62,9 +62,7 @@ pub(super) fn families(
         Coordinator::Raft(_) => collector.replicas(&harness.plan, &points, bounds.clocks),
         Coordinator::Lock(service) => {
             let faults = service.system.faults();
-            let is_assumed =
-                |fault: &ServiceFault| matches!(fault.token_reset, TokenReset::Assumed(_));
-            for fault in faults.filter(|fault| bounds.resets_tokens || !is_assumed(fault)) {
+            for fault in faults.filter(|fault| bounds.resets_tokens || service.is_ordinary(fault)) {
                 for &(node, at, _) in &points.node_events {
                     collector.service(fault, node, at);
                 }

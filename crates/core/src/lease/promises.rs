@@ -1,7 +1,8 @@
 //! The promises that a lock service makes about its tokens and about its own check.
 
 use crate::id::{FencingToken, GrantId, IdentityId};
-use crate::lease::Settings;
+use crate::lease::record::RESTART_WITHOUT_STATE;
+use crate::lease::{ServiceFault, Settings};
 
 /// The properties of a configured lock service on which the guarantee analysis relies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,6 +69,13 @@ impl Settings {
     /// Returns the promises that the lock service makes with these settings.
     pub fn promises(&self) -> Promises {
         (self.system.promises)(self)
+    }
+
+    /// Returns whether a service with these settings suffers `fault` in normal operation.
+    pub fn is_ordinary(&self, fault: &ServiceFault) -> bool {
+        let is_prevented =
+            fault.keyword == RESTART_WITHOUT_STATE.keyword && self.is("appendonly", "yes");
+        !is_prevented && !matches!(fault.token_reset, TokenReset::Assumed(_))
     }
 }
 

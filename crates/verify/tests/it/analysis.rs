@@ -2,7 +2,7 @@
 
 use leaseline::guarantee::{Gap, Guarantee, assumption_ids};
 use leaseline::protocol::SafetyRule;
-use leaseline::{Document, Scenario, Verdict};
+use leaseline::{Document, Options, Scenario, Verdict};
 use serde_json::{Value, json};
 
 fn parse(mut file: Value) -> Scenario {
@@ -251,4 +251,13 @@ fn a_restarted_client_does_not_inherit_its_advisory_lock() {
         { "at": "2s", "crash": { "process": "A", "restart_after": "2s" } },
     ]);
     assert!(cover(&file).is_ok() && !does_harm(&file));
+}
+
+#[test]
+fn a_persistent_redis_counter_is_lost_in_a_failover_but_not_in_a_restart() {
+    let mut file = design("redis", "token", "acquire 1s write release");
+    file["service"] = json!({ "system": "redis", "token": "counter", "appendonly": "yes" });
+    let options = Options { remedies: false, ..Options::default() };
+    let sentence = parse(file).explore(options).expect("a valid scenario").sentence;
+    assert!(sentence.starts_with("If") && sentence.contains("failover"), "{sentence}");
 }

@@ -7,7 +7,7 @@ use crate::explore::race::{MOMENT, Race, Races};
 use crate::explore::staging::{with_lineup, without_faults};
 use crate::guarantee::{Access, Breach, Gap, Guard, Pattern};
 use crate::id::{ProcessId, StepId};
-use crate::lease::{FaultEffect, TokenReset};
+use crate::lease::FaultEffect;
 use crate::protocol::{MessageName, Note};
 use crate::scenario::{Scenario, step_names};
 use crate::time::{Duration, Instant};
@@ -82,7 +82,7 @@ impl Races {
         let service = self.original.plan.coordinator.lock().filter(|_| is_relevant);
         let faults = service.into_iter().flat_map(|service| service.system.faults());
         let allowed = faults.filter(|fault| {
-            matches!(fault.token_reset, TokenReset::Ordinary)
+            (fault.resets_tokens() && service.is_some_and(|service| service.is_ordinary(fault)))
                 || self.breaches.contains(&Breach::ServiceFault(fault.keyword))
         });
         allowed.map(|fault| fault.keyword).collect()
