@@ -280,7 +280,7 @@ mod tests {
         let reports: Vec<_> = reports.map(|run| run.report.clone()).collect();
         let accepted = |sentence: &str| sentence.contains("after A's lease ended; no later holder");
         assert!(reports.iter().any(|report| accepted(&report.sentence)));
-        let outlives = |sentence: &str| sentence.contains(", but kept it alive and renewed it at ");
+        let outlives = |sentence: &str| sentence.contains(", but accepted a late renewal at ");
         assert!(
             reports.iter().any(|report| report.chain.iter().any(|link| outlives(&link.sentence)))
         );

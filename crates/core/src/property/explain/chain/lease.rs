@@ -21,8 +21,11 @@ impl Chain<'_> {
             if let Some(first) = writes.next() {
                 let (resource, name) = (facts.name(first.resource), facts.name(first.client));
                 let (count, token) = (1 + writes.count(), facts.with_token(first));
-                let write = if count == 1 { "write" } else { &format!("first of {count} writes") };
-                let accepted = format!("{resource} accepted {name}'s {write}{token}");
+                let write = match count {
+                    1 => format!("{name}'s write"),
+                    _ => format!("the first of {name}'s {count} writes"),
+                };
+                let accepted = format!("{resource} accepted {write}{token}");
                 self.add(Helpful, first.record, format!("{accepted}; {name} held the lease"));
             }
             let beliefs = facts.history.beliefs().filter(|belief| belief.grant == grant.id);
@@ -86,7 +89,9 @@ impl Chain<'_> {
             (Some(first), Some(last)) if last > first => {
                 // Some services keep a lease past its stated expiry.
                 let renewed = match grant.renewals.first().filter(|(at, _)| *at > first) {
-                    Some((at, _)) => &format!("but kept it alive and renewed it at {}", time(*at)),
+                    Some((at, _)) => {
+                        &format!("but accepted a late renewal at {} and extended it", time(*at))
+                    }
                     None => "later renewed",
                 };
                 format!("until {}, {renewed} until {}", time(first), time(last))
