@@ -19,10 +19,10 @@ use std::rc::Rc;
 pub(crate) struct Draft {
     #[serde(rename = "draft")]
     format_version: u32,
-    /// The name of the gallery scenario, in the workbench.
+    /// The name of the gallery scenario, if the workbench is open.
     #[serde(rename = "of")]
     gallery: Option<String>,
-    /// The name of the gallery lesson, in a lesson.
+    /// The name of the gallery lesson, if a lesson is open.
     lesson: Option<String>,
     /// The original document, if it is not from the gallery.
     base: Option<Value>,

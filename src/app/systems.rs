@@ -291,7 +291,7 @@ mod tests {
         let scenario = page("paused-holder").scenario().clone();
         for run in System::ALL.iter().filter_map(|system| Replay::new(&scenario, *system).run.ok())
         {
-            let scene = Scene::new(&run, &Layout::min(520));
+            let scene = Scene::new(&run, &Layout::minimal(520));
             for lane in &scene.lanes {
                 let areas: Vec<_> = lane.labels().map(|label| label.area()).collect();
                 assert!(areas.windows(2).all(|pair| !pair[0].overlaps(pair[1])), "{}", lane.name);

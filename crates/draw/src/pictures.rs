@@ -177,7 +177,7 @@ mod tests {
             ("1034", Layout::full(1034)),
             ("980", Layout::full(980)),
             ("390", Layout::full(390)),
-            ("min760", Layout::min(760)),
+            ("min760", Layout::minimal(760)),
         ];
         let check = |case: String, svg: String| {
             roxmltree::Document::parse(&svg).unwrap_or_else(|error| panic!("{case}: {error}"));

@@ -13,11 +13,11 @@ mod help;
 mod inspector;
 mod map;
 mod menu;
+mod playback;
 mod share;
 mod switch;
 mod systems;
 mod text;
-mod transport;
 mod truncation;
 
 pub(crate) use compare::compare_menu;
@@ -32,9 +32,11 @@ pub(crate) use help::help;
 pub(crate) use inspector::inspector;
 pub(crate) use map::safety_map;
 pub(crate) use menu::{Choice, compact_menu, filtered_keyword_menu, keyword_menu, menu, on_select};
+pub(crate) use playback::{
+    CurrentEventProps, current_event, play_button, playback_controls, view_menu,
+};
 pub(crate) use share::{embed_card, share_card};
 pub(crate) use switch::fencing_switch;
 pub(crate) use systems::{system_card, system_comparison};
 pub(crate) use text::{TEXT_FIELD_ID, text_card};
-pub(crate) use transport::{CurrentEventProps, current_event, play_button, transport, view_menu};
 pub(crate) use truncation::truncation_notice;

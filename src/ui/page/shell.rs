@@ -3,8 +3,8 @@
 use crate::app::{App, Card, Command, ComparedRun, Replay, Run, Ui};
 use crate::ui::control::{
     checklist, design_panel, dialog, embed_card, export_card, group_fields, header, help,
-    play_button, read_modes, safety_map, scenario_menus, share_card, system_card,
-    system_comparison, transport,
+    play_button, playback_controls, read_modes, safety_map, scenario_menus, share_card,
+    system_card, system_comparison,
 };
 use crate::ui::page::effects::PanelSnapshots;
 use crate::ui::page::explorer::ExplorerResults;
@@ -64,7 +64,7 @@ pub(super) fn workbench(app: &App, context: &PageContext) -> Html {
                     { run_header(app, context) }
                     <div class="timeline-box" id="timeline">
                         { stage(app, context) }
-                        if !context.phone { { transport(app.viewport.playback.playing, &context.dispatch) } }
+                        if !context.phone { { playback_controls(app.viewport.playback.playing, &context.dispatch) } }
                     </div>
                     { part(field_props.clone(), group_panel) }
                     { part(field_props.clone(), inspector_panel) }
@@ -106,7 +106,7 @@ fn phone_bar(app: &App, context: &PageContext) -> Html {
     });
     html! {
         <footer>
-            <div class="playing">{ transport(app.viewport.playback.playing, &context.dispatch) }{ event_line(lower_app, &context.committed) }</div>
+            <div class="playing">{ playback_controls(app.viewport.playback.playing, &context.dispatch) }{ event_line(lower_app, &context.committed) }</div>
             <nav class="parts" aria-label="Page sections">{ for links }</nav>
         </footer>
     }
@@ -161,7 +161,7 @@ pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
             { notices(app, context) }
             { verdict_row(app, context) }
             { stage(app, context) }
-            { transport(app.viewport.playback.playing, &context.dispatch) }
+            { playback_controls(app.viewport.playback.playing, &context.dispatch) }
             { warnings(app) }
             { dialogs(app, context) }
         </main>

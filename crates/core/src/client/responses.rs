@@ -23,7 +23,9 @@ impl Client {
             Payload::WatchFailed { grant } if is_watched(grant) => {
                 self.handle_loss(cx, LossSignal::WatchFailed)
             }
-            Payload::LockFree if name.kind == RequestKind::Event => self.handle_lock_free(cx),
+            Payload::LockAvailable if name.kind == RequestKind::Event => {
+                self.handle_lock_available(cx)
+            }
             Payload::TtlAdjusted { ttl } => self.lease.set_ttl(ttl),
             _ => self.route_response(cx, name, payload),
         }
@@ -184,7 +186,7 @@ impl Client {
         }
     }
 
-    fn handle_lock_free(&mut self, cx: &mut Context<'_>) {
+    fn handle_lock_available(&mut self, cx: &mut Context<'_>) {
         if self.acquisition.notify(self.program.request().is_none()) {
             self.retry_acquire_now(cx);
         }
@@ -199,7 +201,7 @@ impl Client {
     fn handle_queue_response(&mut self, cx: &mut Context<'_>, request: Request, response: Payload) {
         match response {
             Payload::Queued => {}
-            Payload::LockFree => self.handle_lock_free(cx),
+            Payload::LockAvailable => self.handle_lock_available(cx),
             // The original grant message was lost.
             Payload::Granted { .. } => return self.handle_response(cx, request, response),
             // The queue entry has expired.

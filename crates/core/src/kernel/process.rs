@@ -71,8 +71,8 @@ impl Timer {
 #[derive(Clone, Debug)]
 pub(crate) struct Process {
     /// The number of crashes so far. Steps and deferred messages carry this count, so that the
-    /// kernel can drop those from before the last crash. Unrelated to the monitors' epochs.
-    pub(crate) epoch: u16,
+    /// kernel can drop those from before the last crash.
+    pub(crate) incarnation: u16,
     pub(crate) is_down: bool,
     /// See [`ProcessSetup::hosted_by`].
     pub(crate) host: Option<ProcessId>,
@@ -95,7 +95,7 @@ pub(crate) struct Process {
 
 impl Process {
     const INITIAL: Self = Self {
-        epoch: 0,
+        incarnation: 0,
         is_down: false,
         host: None,
         worker_until: Instant::ZERO,
@@ -120,7 +120,7 @@ impl Process {
     pub(crate) fn reset(&mut self, setup: &ProcessSetup) {
         // Destructure exhaustively, so that a new field cannot be forgotten.
         let Self {
-            epoch,
+            incarnation,
             is_down,
             host,
             worker_until,
@@ -134,7 +134,7 @@ impl Process {
             timers,
             alarm,
         } = self;
-        *epoch = 0;
+        *incarnation = 0;
         *is_down = false;
         *host = setup.hosted_by;
         (*worker_until, *renewer_until) = (Instant::ZERO, Instant::ZERO);

@@ -34,9 +34,9 @@ pub(crate) enum Event {
     FaultEnd { fault: u16 },
     Restart { process: ProcessId, cause: RecordId },
     Deliver { message: u32 },
-    Handle { message: u32, epoch: u16 },
+    Handle { message: u32, incarnation: u16 },
     Timer { process: ProcessId, slot: u8, generation: u32 },
-    Step { process: ProcessId, epoch: u16, cause: Option<RecordId> },
+    Step { process: ProcessId, incarnation: u16, cause: Option<RecordId> },
     PauseStart { pause: u16 },
     FaultStart { fault: u16 },
 }
@@ -59,11 +59,11 @@ const ORDINAL_BITS: u32 = 38;
 const NEVER: Instant = Instant::from_micros((1 << INSTANT_BITS) - 1);
 
 impl Key {
-    fn new(at: Instant, class: Class, due: u64, due_class: u64, ordinal: u64) -> Self {
+    fn new(at: Instant, class: Class, due: u64, original_class: u64, ordinal: u64) -> Self {
         let mut key = at.min(NEVER).micros() as u128;
         key = key << CLASS_BITS | class as u128;
         key = key << INSTANT_BITS | due as u128;
-        key = key << CLASS_BITS | due_class as u128;
+        key = key << CLASS_BITS | original_class as u128;
         Self(key << ORDINAL_BITS | ordinal as u128)
     }
 
@@ -90,7 +90,7 @@ impl Key {
     }
 
     /// Returns the class of the event before any deferral.
-    fn due_class(self) -> u64 {
+    fn original_class(self) -> u64 {
         if self.is_deferred() {
             (self.0 >> ORDINAL_BITS) as u64 & ((1 << CLASS_BITS) - 1)
         } else {
@@ -193,7 +193,7 @@ impl Queue {
             resumes_at,
             Class::Deferred,
             key.due().micros(),
-            key.due_class(),
+            key.original_class(),
             key.ordinal(),
         );
         self.insert(Entry { key, event });
@@ -234,7 +234,7 @@ mod tests {
     use super::*;
 
     fn step(process: u8) -> Event {
-        Event::Step { process: ProcessId(process), epoch: 0, cause: None }
+        Event::Step { process: ProcessId(process), incarnation: 0, cause: None }
     }
 
     #[test]

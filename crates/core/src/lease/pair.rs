@@ -151,7 +151,7 @@ impl Pair {
             self.grant(node, next, out);
         }
         for client in self.denied.drain(..) {
-            notify_client(client, self.tick_count, Payload::LockFree, out);
+            notify_client(client, self.tick_count, Payload::LockAvailable, out);
         }
     }
 }

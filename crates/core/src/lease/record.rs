@@ -463,7 +463,7 @@ impl Record {
             // lost the lease.
             self.lease = None;
             for client in self.subscribers.drain(..) {
-                notify_client(client, lease.grant.0.get() as u16, Payload::LockFree, out);
+                notify_client(client, lease.grant.0.get() as u16, Payload::LockAvailable, out);
             }
             if lease.client != requester.client {
                 notify_loss(&lease, out);

@@ -554,7 +554,7 @@ impl Sessions {
         }
         let response = match (session.status, session.grant) {
             (Status::Waiting | Status::Idle, _) if is_waiter => Payload::Queued,
-            (Status::Notified, _) => Payload::LockFree,
+            (Status::Notified, _) => Payload::LockAvailable,
             (Status::Holding, Some(grant)) if is_waiter => {
                 Payload::Granted { grant, token: Some(session.token) }
             }
@@ -635,7 +635,7 @@ impl Sessions {
         for index in 0..self.sessions.len() {
             if self.sessions[index].status == Status::Waiting {
                 self.sessions[index].status = Status::Notified;
-                self.notify(self.sessions[index].requester, Payload::LockFree, out);
+                self.notify(self.sessions[index].requester, Payload::LockAvailable, out);
             }
         }
     }

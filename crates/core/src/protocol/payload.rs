@@ -23,7 +23,7 @@ pub enum Payload {
         /// The client's wall clock when it sent the request.
         wall: LocalTime,
     },
-    /// Keeps a waiter's queue entry alive. The response is `Queued`, `Granted`, `LockFree` or
+    /// Keeps a waiter's queue entry alive. The response is `Queued`, `Granted`, `LockAvailable` or
     /// `Denied`.
     KeepWaiting {
         /// The client's identity.
@@ -75,7 +75,7 @@ pub enum Payload {
         /// The fencing token, if the system issues one.
         token: Option<FencingToken>,
     },
-    /// Confirms that a lock request is queued. `Granted` or `LockFree` follows.
+    /// Confirms that a lock request is queued. `Granted` or `LockAvailable` follows.
     Queued,
     /// Announces, before a grant, that the service adjusted the requested TTL.
     TtlAdjusted {
@@ -92,7 +92,7 @@ pub enum Payload {
         /// The grant concerned.
         grant: GrantId,
     },
-    /// Confirms one release of a reentrant lock. The client acquired the lock more often than it
+    /// Confirms one release of a reentrant lock. The client has acquired the lock more times than it
     /// has released it, and therefore still holds it.
     StillHeld {
         /// The grant concerned.
@@ -126,7 +126,7 @@ pub enum Payload {
         grant: GrantId,
     },
     /// Notifies a waiter that it should request the lock again.
-    LockFree,
+    LockAvailable,
     /// A message between lock service nodes.
     Peer {
         /// A description for display, such as "copies its state".
@@ -198,7 +198,7 @@ pub enum Payload {
         attempt: Label,
     },
 
-    /// Denies a lock request. `LockFree` follows if the holder releases early.
+    /// Denies a lock request. `LockAvailable` follows if the holder releases early.
     HeldFor {
         /// The holder's remaining TTL.
         remaining: Duration,

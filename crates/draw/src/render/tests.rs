@@ -20,7 +20,7 @@ fn render(layout: Layout, editable: bool) -> String {
 
 #[test]
 fn test_ids_are_present_and_unique() {
-    for layout in [Layout::full(1034), Layout::full(390), Layout::min(760)] {
+    for layout in [Layout::full(1034), Layout::full(390), Layout::minimal(760)] {
         let svg = render(layout, true);
         for id in [
             "timeline",

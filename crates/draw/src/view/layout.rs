@@ -27,7 +27,7 @@ pub struct Layout {
 /// The optional content of a drawing. Lessons hide concepts that they have yet to introduce.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Layers {
-    /// Fencing tokens, and the fence that compares them.
+    /// Fencing tokens, and each resource's token check.
     pub tokens: bool,
     /// The intervals in which clients believe they hold the lease.
     pub beliefs: bool,
@@ -79,7 +79,7 @@ impl Layout {
     }
 
     /// Creates a layout for an embed, `width` pixels wide.
-    pub const fn min(width: u32) -> Self {
+    pub const fn minimal(width: u32) -> Self {
         Self::new(width, Density::Min, MAX_VERTICAL_EMBED_WIDTH)
     }
 

@@ -154,8 +154,8 @@ fn labels_are_neither_clipped_nor_overlapping() {
     let mut layouts = [1440, 1034, 992, 700, 390, 320].map(Layout::full).to_vec();
     layouts.extend([
         Layout { compact: true, ..Layout::full(1026) },
-        Layout::min(760),
-        Layout::min(600),
+        Layout::minimal(760),
+        Layout::minimal(600),
     ]);
     let mut defects = Vec::new();
     for (name, run) in gallery_runs().into_iter().chain(stress_runs()) {
@@ -167,7 +167,7 @@ fn labels_are_neither_clipped_nor_overlapping() {
 #[test]
 fn lanes_contain_their_pauses() {
     for (name, run) in gallery_runs() {
-        for layout in [Layout::full(1300), Layout::min(800), Layout::full(390)] {
+        for layout in [Layout::full(1300), Layout::minimal(800), Layout::full(390)] {
             let scene = Scene::new(&run, &layout);
             for lane in &scene.lanes {
                 for area in lane.pauses().map(|pause| pause.area).chain([lane.area]) {

@@ -69,7 +69,7 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
     stage("draw");
     // Time runs down in narrow layouts and across in wide ones.
     for width in [rng.u32(320..=480), rng.u32(641..=1600)] {
-        let layout = if rng.bool() { Layout::full(width) } else { Layout::min(width) };
+        let layout = if rng.bool() { Layout::full(width) } else { Layout::minimal(width) };
         assert_draws(&scenario, &run, &Layout { collapse: rng.bool(), ..layout });
     }
     if rng.u8(..4) == 0 {

@@ -89,7 +89,7 @@ pub(super) fn Stage(props: &StageProps) -> Html {
         collapse: props.collapse,
         compact: is_short,
         layers: Layers { folds, ..Layers::ALL },
-        ..if props.embedded { Layout::min(width) } else { Layout::full(width) }
+        ..if props.embedded { Layout::minimal(width) } else { Layout::full(width) }
     };
     let scene = use_scene(&props.shown, &props.lesson, layout);
     let before_drag = use_handle_scene(props, &scene);

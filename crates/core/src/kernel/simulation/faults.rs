@@ -99,7 +99,7 @@ impl<P: Copy> Kernel<P> {
             return None;
         }
         state.is_down = true;
-        state.epoch += 1;
+        state.incarnation += 1;
         state.cancel_timers();
         let number = self.record(process, RecordKind::Crashed, observer);
         self.cause = Some(number);

@@ -86,8 +86,8 @@ impl<P: Copy> Kernel<P> {
     pub(super) fn dispatch(&mut self, key: Key, index: u32) -> Option<(ProcessId, Wake<P>)> {
         let Message { from, to, thread, label, payload, delivered, .. } =
             self.messages[index as usize];
-        let epoch = self.processes[to.index()].epoch;
-        let event = Event::Handle { message: index, epoch };
+        let incarnation = self.processes[to.index()].incarnation;
+        let event = Event::Handle { message: index, incarnation };
         if self.defer_if_paused(key, to, thread, event) {
             return None;
         }

@@ -99,7 +99,7 @@ impl<P: Copy> Kernel<P> {
 
     /// Queues a process's first step.
     pub(crate) fn start(&mut self, process: ProcessId, at: Instant) {
-        self.queue.push(at, Class::Step, Event::Step { process, epoch: 0, cause: None });
+        self.queue.push(at, Class::Step, Event::Step { process, incarnation: 0, cause: None });
     }
 
     pub(crate) fn record_count(&self) -> u32 {
@@ -165,9 +165,9 @@ impl<P: Copy> Kernel<P> {
     ) -> Option<(ProcessId, Wake<P>)> {
         match event {
             Event::Deliver { message } => self.deliver(key, message, observer),
-            Event::Handle { message, epoch } => {
+            Event::Handle { message, incarnation } => {
                 let waiting = self.messages[message as usize];
-                if self.processes[waiting.to.index()].epoch != epoch {
+                if self.processes[waiting.to.index()].incarnation != incarnation {
                     self.free_messages.push(message);
                     return None;
                 }
@@ -176,8 +176,8 @@ impl<P: Copy> Kernel<P> {
             Event::Timer { process, slot, generation } => {
                 self.fire_timer(key, process, slot, generation)
             }
-            Event::Step { process, epoch, cause } => {
-                if self.processes[process.index()].epoch != epoch {
+            Event::Step { process, incarnation, cause } => {
+                if self.processes[process.index()].incarnation != incarnation {
                     return None;
                 }
                 if self.defer_if_paused(key, process, Thread::Worker, event) {
@@ -280,8 +280,8 @@ impl<P: Copy> Kernel<P> {
                     observer.timer(process, TIMER_SLOTS as u8, None);
                 }
                 Effect::Step => {
-                    let epoch = self.processes[process.index()].epoch;
-                    let event = Event::Step { process, epoch, cause: self.cause };
+                    let incarnation = self.processes[process.index()].incarnation;
+                    let event = Event::Step { process, incarnation, cause: self.cause };
                     self.queue.push_step(self.now, self.current, event);
                 }
                 Effect::StartPause { pause } => {

@@ -38,7 +38,7 @@ impl Lock {
             RecordKind::Note { note, refers_to } => {
                 self.on_note(record, note, *refers_to, findings)
             }
-            RecordKind::Sent { to, payload: Payload::LockFree, .. } => {
+            RecordKind::Sent { to, payload: Payload::LockAvailable, .. } => {
                 self.handover.on_notified(record, *to, findings)
             }
             RecordKind::Restarted => self.beliefs.on_restarted(record),

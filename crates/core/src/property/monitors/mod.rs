@@ -205,10 +205,10 @@ impl Observer<Payload, Note> for Monitors {
 
     #[inline]
     fn wants_message(&self, payload: &Payload) -> bool {
-        use Payload::{LockFree, Read, ReadResponse, Write, WriteResponse};
+        use Payload::{LockAvailable, Read, ReadResponse, Write, WriteResponse};
         match payload {
             Read { .. } | ReadResponse { .. } | WriteResponse { .. } => self.coordinator.is_raft,
-            _ => matches!(payload, Write(_) | LockFree),
+            _ => matches!(payload, Write(_) | LockAvailable),
         }
     }
 

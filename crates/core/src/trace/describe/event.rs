@@ -201,7 +201,7 @@ impl EventFormatter<'_> {
             Payload::WatchFailed { .. } => {
                 format!("{to}'s watch on its lock fails")
             }
-            Payload::LockFree => format!("{subject} tells {to} that the lock may be free"),
+            Payload::LockAvailable => format!("{subject} tells {to} that the lock may be free"),
             Payload::Disconnected => format!("{subject} is disconnected from {to}"),
             Payload::Rollback { .. } => format!("{subject} cancels its request to {to}"),
             Payload::Peer { description, .. } => format!("{subject} to {to}: {description}"),

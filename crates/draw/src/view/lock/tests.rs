@@ -97,7 +97,7 @@ fn vertical_layout_swaps_the_coordinates() {
 
 #[test]
 fn key_labels_appear_at_every_width() {
-    for layout in [Layout::full(1034), Layout::full(980), Layout::min(760), Layout::full(390)] {
+    for layout in [Layout::full(1034), Layout::full(980), Layout::minimal(760), Layout::full(390)] {
         let scene = Scene::new(&paused_holder(true), &layout);
         for text in ["33 < 34: rejected", "both", "4.1\u{a0}s", "#33", "#34"] {
             assert!(has_text(&scene, text), "{text} at {}", layout.width);
@@ -195,7 +195,7 @@ fn overtime_and_lock_delay_are_distinct() {
 fn labels_do_not_overlap_with_any_lock_service() {
     for system in System::ALL {
         let run = three_clients(*system);
-        for layout in [Layout::full(1034), Layout::full(390), Layout::min(760)] {
+        for layout in [Layout::full(1034), Layout::full(390), Layout::minimal(760)] {
             assert_eq!(label_defects(system.keyword, &run, &layout), [""; 0]);
         }
     }

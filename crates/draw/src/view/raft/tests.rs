@@ -140,7 +140,7 @@ fn text_avoids_grips_and_hatches_and_ends_with_the_axis() {
 #[test]
 fn three_replicas_fit_in_an_embed_and_on_a_phone() {
     for (name, run) in groups().filter(|(_, run)| run.plan.run_info.node_count == 3) {
-        assert!(Scene::new(&run, &Layout::min(760)).frame.size.y <= px(339), "{name}");
+        assert!(Scene::new(&run, &Layout::minimal(760)).frame.size.y <= px(339), "{name}");
         assert_eq!(Scene::new(&run, &Layout::full(390)).frame.size.x, px(390), "{name}");
     }
 }

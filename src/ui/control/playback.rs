@@ -20,7 +20,7 @@ pub(crate) struct CurrentEventProps {
 }
 
 /// Renders the play and step buttons.
-pub(crate) fn transport(playing: bool, dispatch: &Callback<Command>) -> Html {
+pub(crate) fn playback_controls(playing: bool, dispatch: &Callback<Command>) -> Html {
     let step = |direction| {
         dispatch.reform(move |event: MouseEvent| match event.shift_key() {
             true => Command::StepThrough(direction),
