@@ -108,7 +108,7 @@ pub enum RaftMessage {
     AppendEntriesResponse {
         /// The follower's term.
         term: u32,
-        /// The round of the request.
+        /// The round of the request, or 0 if the request was from an earlier term.
         round: u32,
         /// Whether the follower's log contained `prev_log`.
         success: bool,

@@ -67,9 +67,11 @@ impl Replica {
         leader_commit: u32,
     ) {
         if term < self.term {
+            // The sender may have been elected again since. It must not mistake a round of its old
+            // term for an acknowledgment in its new term.
             let message = RaftMessage::AppendEntriesResponse {
                 term: self.term,
-                round,
+                round: 0,
                 success: false,
                 match_index: 0,
             };

@@ -99,3 +99,22 @@ fn a_response_after_the_timeout_is_ignored() {
         })
     );
 }
+
+/// A heartbeat from term 7 reaches B after A has restarted and won term 8. Its round is higher than
+/// any round of term 8.
+#[test]
+fn a_rejected_heartbeat_from_an_earlier_term_confirms_no_round() {
+    let report = report(
+        r#""replicas": [ { "name": "A" }, { "name": "B" }, { "name": "C" } ],
+           "reads": "lease",
+           "start": { "leader": "A", "term": 7, "followers": [
+             { "name": "B", "first_timeout": "9s" }, { "name": "C", "first_timeout": "9s" } ] }"#,
+        r#""until": "10s",
+           "clients": [ { "name": "reader", "starts": "9.5s", "steps": [ { "read": {} } ] } ],
+           "faults": [
+             { "at": "4.95s", "for": "100ms", "slow": { "between": ["A", "B"], "one_way": "3s" } },
+             { "at": "5.2s", "crash": { "process": "A", "restart_after": "100ms" } } ]"#,
+    );
+    // The real rounds keep extending the lease, so the read needs no round trip to a follower.
+    assert_eq!(responses(&report), [("x = 1", Some(Instant::from_micros(9_505_000)))]);
+}
