@@ -270,6 +270,9 @@ impl<'a> Describer<'a> {
             return format!("No harm found, but nobody ever gets the lock after {name} crashes.");
         }
         let names: Vec<_> = clients.iter().map(|client| self.name(client)).collect();
+        if let Some(name) = names.first().filter(|_| blocked.is_second_instance) {
+            return format!("No harm found, but a second instance of {name} never gets {goal}.");
+        }
         let verb = if names.len() == 1 { "gets" } else { "get" };
         let condition = blocked
             .after_crash_of

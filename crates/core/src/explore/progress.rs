@@ -23,6 +23,8 @@ pub(super) struct Blocked {
     pub(super) starved: Starved,
     /// The client whose crash blocks them, or `None` if they are blocked regardless.
     pub(super) after_crash_of: Option<ProcessId>,
+    /// Whether only a second instance of each of these clients is blocked.
+    pub(super) is_second_instance: bool,
 }
 
 /// Returns the clients that the design blocks, if there are any.
@@ -42,18 +44,18 @@ pub(super) fn blocked(original: &Harness) -> Option<Blocked> {
     let design = Harness::new(scenario).ok()?;
     let by_crash = design.goals.lock.iter().find_map(|holder| blocked_by_crash(&design, holder));
     by_crash.or_else(|| {
-        // A client may fence out the clients that come after it, so both orders must fail.
-        starved_in_turns(&design, design.plan.run_info.clients().rev())?;
-        let starved = starved_in_turns(&design, design.plan.run_info.clients())?;
-        Some(Blocked { starved, after_crash_of: None })
+        let first = starved_in_turns(&design);
+        let starved = first.or_else(|| starved_second_instances(&design))?;
+        Some(Blocked { starved, after_crash_of: None, is_second_instance: first.is_none() })
     })
 }
 
-/// Removes nearly all work and waiting from a program.
+/// Removes nearly all work and waiting from a program. Also removes `fence_out`, which stops one
+/// instance on purpose.
 fn shorten(steps: &mut [Step]) {
     for step in steps {
         match &mut step.action {
-            Action::Work(_) | Action::Wait(_) | Action::WaitUntil(_) => {
+            Action::Work(_) | Action::Wait(_) | Action::WaitUntil(_) | Action::FenceOut { .. } => {
                 step.action = Action::Work(MOMENT);
             }
             Action::Repeat { every, steps, .. } => {
@@ -84,22 +86,41 @@ fn blocked_by_crash(design: &Harness, holder: ProcessId) -> Option<Blocked> {
     let crash = Move::Crash { process, at: granted.at, restart_after: None };
     let summary = runner.run(&mut harness, &[crash]);
     let starved = Starved { lock: ClientSet::only(successor), ..Starved::default() };
-    (summary.starved.lock.contains(ProcessId(1)) && !summary.is_truncated)
-        .then_some(Blocked { starved, after_crash_of: Some(holder) })
+    (summary.starved.lock.contains(ProcessId(1)) && !summary.is_truncated).then_some(Blocked {
+        starved,
+        after_crash_of: Some(holder),
+        is_second_instance: false,
+    })
 }
 
 /// Runs the clients one at a time, and returns those that still make no progress. Each client is
 /// stopped after its turn, because a leader would otherwise renew its lease forever.
-fn starved_in_turns(design: &Harness, order: impl Iterator<Item = ProcessId>) -> Option<Starved> {
+fn starved_in_turns(design: &Harness) -> Option<Starved> {
     let turn = takeover_time(&design.plan) + idle_timeout(&design.plan);
     let (mut scenario, mut crashes, mut now) = (design.scenario.clone(), Vec::new(), Instant::ZERO);
-    for process in order {
+    for process in design.plan.run_info.clients() {
         scenario.clients[process.index()].starts = Some(now);
         crashes.push(Move::Crash { process, at: now + turn, restart_after: None });
         now += turn.times(2);
     }
     let summary = Runner::default().run(&mut patient_harness(design, scenario, now)?, &crashes);
     (!summary.starved.clients().is_empty() && !summary.is_truncated).then_some(summary.starved)
+}
+
+/// Returns the clients whose second instance makes no progress after everyone has had a turn.
+fn starved_second_instances(design: &Harness) -> Option<Starved> {
+    let count = design.plan.clients.len();
+    let lineup: Vec<_> = (0..2 * count).map(|index| (index % count, Instant::ZERO)).collect();
+    let starved = starved_in_turns(&Harness::new(with_lineup(&design.scenario, &lineup)).ok()?)?;
+    let originals = |instances: ClientSet| {
+        let clients = instances.iter().map(|instance| ProcessId((instance.index() % count) as u8));
+        clients.map(ClientSet::only).fold(ClientSet::EMPTY, ClientSet::union)
+    };
+    Some(Starved {
+        lock: originals(starved.lock),
+        write: originals(starved.write),
+        swallowed: originals(starved.swallowed),
+    })
 }
 
 /// Returns a harness that keeps running well past `last_start`.
