@@ -140,7 +140,7 @@ impl LocalTime {
 
 impl Offset {
     /// Creates an offset from microseconds. Negative means behind.
-    pub(crate) const fn from_micros(micros: i64) -> Self {
+    pub const fn from_micros(micros: i64) -> Self {
         Self(micros)
     }
 

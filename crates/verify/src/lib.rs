@@ -6,6 +6,7 @@ pub mod files;
 pub mod fingerprints;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod fuzz;
+pub mod guarantees;
 pub mod hostile_links;
 pub mod raft_schedules;
 pub mod random;

@@ -42,7 +42,7 @@ pub fn document(coordinator: Coordinator, choices: &[u32]) -> Document {
 }
 
 /// Removes keys with a `null` value, which is how the generator marks an omitted key.
-fn remove_nulls(value: &mut Value) {
+pub(crate) fn remove_nulls(value: &mut Value) {
     match value {
         Value::Array(items) => items.iter_mut().for_each(remove_nulls),
         Value::Object(map) => {

@@ -122,9 +122,9 @@ pub struct WriteOp {
     /// The fencing token to send.
     pub token: TokenChoice,
     /// Whether the value was computed from the last read.
-    pub(crate) depends_on_read: bool,
+    pub depends_on_read: bool,
     /// The reaction to a rejection.
-    pub(crate) on_failure: WriteElse,
+    pub on_failure: WriteElse,
     /// The jump target for [`WriteElse::Again`]: the read that the write depends on, or the write
     /// itself.
     pub(crate) retry_from: u16,

@@ -237,16 +237,16 @@ pub struct WriteRequest {
     /// The fencing token.
     pub token: Option<FencingToken>,
     /// The value to write.
-    pub(crate) value: ValueId,
+    pub value: ValueId,
     /// The last version that the writer saw, or 0.
-    pub(crate) version: u32,
+    pub version: u32,
     /// The idempotency key.
-    pub(crate) key: Option<KeyId>,
+    pub key: Option<KeyId>,
     /// Whether the writer's last lock request was denied or timed out. Used only by monitors.
-    pub(crate) lock_denied: bool,
+    pub lock_denied: bool,
     /// For a read-modify-write, the version that was read, or 0 if the program has no read. Used
     /// only by monitors.
-    pub(crate) computed_from: Option<u32>,
+    pub computed_from: Option<u32>,
 }
 
 /// The reason that a lock service denied a request.

@@ -4,13 +4,13 @@ use crate::copy::clone_in_place;
 use crate::id::{FencingToken, GrantId, KeyId, ProcessId};
 use crate::kernel::{Effect, Label, Readings, Thread, Wake};
 use crate::protocol::{
-    Decision, Effects, MessageName, Note, Outcome, Payload, Reason, WriteRequest,
+    Decision, Effects, MessageName, Note, Outcome, Payload, Reason, RequestKind, WriteRequest,
 };
 use crate::resource::{Check, Settings};
 use crate::time::LocalTime;
 
 /// The stored result for an idempotency key.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct StoredResult {
     key: KeyId,
     at: LocalTime,
@@ -24,7 +24,7 @@ enum Failure {
 }
 
 /// A resource that checks and applies operations in arrival order. Can be reused across runs.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, PartialEq, Eq, Hash)]
 pub struct Resource {
     highest: FencingToken,
     /// The first token accepted, for [`Check::TokenEqual`].
@@ -48,6 +48,28 @@ impl Resource {
         self.version = 0;
         self.results.clear();
         self.fenced_out = 0;
+    }
+
+    /// Handles one request outside a simulation, as a model checker does. `holds_lock` is the
+    /// result of [`Check::LockKey`]. Returns the response, or `None` if `payload` is not a request
+    /// to a resource.
+    pub fn handle(
+        &mut self,
+        settings: &Settings,
+        now: Readings,
+        from: ProcessId,
+        payload: Payload,
+        holds_lock: bool,
+    ) -> Option<Payload> {
+        // The checks use only the client in a request's name.
+        let label = MessageName::new(from, RequestKind::Write, 1).label();
+        let wake = Wake::Message { from, thread: Thread::Worker, label, payload };
+        let mut out = Effects::default();
+        self.wake(settings, now, wake, |_| holds_lock, &mut out);
+        out.iter().find_map(|effect| match effect {
+            Effect::Send { payload, .. } => Some(*payload),
+            _ => None,
+        })
     }
 
     /// Handles one event. `holds` reports whether a grant is current, for [`Check::LockKey`].

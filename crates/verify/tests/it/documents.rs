@@ -38,7 +38,7 @@ fn the_format_describes_every_setting_and_every_lock_service() {
 }
 
 /// Replaces the generated section called `name`.
-fn replace_section(text: &str, name: &str, section: &str) -> String {
+pub(crate) fn replace_section(text: &str, name: &str, section: &str) -> String {
     let markers =
         [format!("<!-- written from the source: {name} -->\n"), "<!-- end -->".to_owned()];
     let (before, rest) =

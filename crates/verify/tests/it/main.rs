@@ -22,6 +22,8 @@ mod hygiene;
 mod imports;
 mod links;
 mod metrics;
+mod model_check;
+mod random_designs;
 mod reference;
 mod remedies;
 mod schema;

@@ -1,0 +1,187 @@
+//! Randomized checks of the answer "Protected". The tests run a sample, and `./dev guarantee-check`
+//! runs thousands of designs. See `docs/guarantees.md`.
+
+mod design;
+mod schedule;
+
+pub use schedule::harmful_schedules;
+
+use fastrand::Rng;
+use leaseline::explore::Budget;
+use leaseline::guarantee::{Breach, Guarantee};
+use leaseline::lease::System;
+use leaseline::scenario::{Action, Step};
+use leaseline::time::{Duration, Instant};
+use leaseline::{Answer, Document, Options, Scenario, Verdict};
+use serde_json::{Value, json};
+
+use design::design;
+
+/// Returns the lock service for a seed, or `None` for a Raft group. Consecutive seeds cycle through
+/// all lock services and three groups.
+fn system(seed: u64) -> Option<System> {
+    System::ALL.get(seed as usize % (System::ALL.len() + 3)).copied()
+}
+
+/// Returns a random design that has reads or writes, all of which are covered.
+fn covered_design(rng: &mut Rng, system: Option<System>) -> Scenario {
+    let is_wanted = |design: &Scenario| {
+        let guarantee = guarantee(design);
+        guarantee.has_accesses() && guarantee.is_covered()
+    };
+    (0..10_000).map(|_| design(rng, system)).find(is_wanted).expect("a covered design")
+}
+
+/// Checks that none of `count` schedules within its assumptions harms a covered design. Then runs a
+/// tenth as many unrestricted schedules, and checks that the analysis does not cover a harmful one.
+///
+/// The error contains a minimized scenario file.
+pub fn check_soundness(seed: u64, count: usize) -> Result<(), String> {
+    let rng = &mut Rng::with_seed(seed);
+    let design = covered_design(rng, system(seed));
+    let mut excluded: Vec<_> =
+        guarantee(&design).assumptions.iter().map(|assumption| assumption.breach).collect();
+    let within = harmful_schedules(rng, &design, &excluded, count).next();
+    // A list of faults does not show whether an owner ID is granted the lock twice.
+    excluded.retain(|breach| *breach == Breach::IdentityReused);
+    let beyond =
+        || harmful_schedules(rng, &design, &excluded, count / 10).find(is_covered_and_harmed);
+    let Some(scenario) = within.or_else(beyond) else { return Ok(()) };
+    let scenario = minimize(scenario, is_covered_and_harmed);
+    let harm = scenario.run().expect("a valid scenario").report.sentence;
+    Err(format!("seed {seed}: a covered design is harmed. {harm}\n{}", json!(scenario)))
+}
+
+/// Returns whether one of `count` schedules harms a random design, or `None` if that design is
+/// covered. The share of uncovered designs that are harmed shows how effective the schedules are.
+pub fn harms_uncovered_design(seed: u64, count: usize) -> Option<bool> {
+    let rng = &mut Rng::with_seed(seed);
+    let design = design(rng, system(seed));
+    let is_covered = guarantee(&design).is_covered();
+    (!is_covered).then(|| harmful_schedules(rng, &design, &[], count).next().is_some())
+}
+
+/// Checks that the analysis of a design does not depend on its timing or on a copy of a client.
+pub fn check_stable_analysis(seed: u64) -> Result<(), String> {
+    let rng = &mut Rng::with_seed(seed);
+    let design = design(rng, system(seed));
+    let differs = |design: &Scenario| {
+        guarantee(design).is_covered() != guarantee(&vary(seed, design)).is_covered()
+    };
+    if !differs(&design) {
+        return Ok(());
+    }
+    let design = minimize(design, differs);
+    let varied = json!(vary(seed, &design));
+    Err(format!("seed {seed}: only one of these designs is covered.\n{}\n{varied}", json!(design)))
+}
+
+/// Checks that whether a design is Protected does not depend on its timing, on a copy of a client,
+/// or on the bounds and budget of the search.
+pub fn check_stable_answer(seed: u64) -> Result<(), String> {
+    let rng = &mut Rng::with_seed(seed);
+    let generate = if rng.bool() { covered_design } else { design };
+    let design = generate(rng, system(seed));
+    let varied = vary(seed, &design);
+    let [first, second] = [(&design, 1), (&varied, 2)].map(|(scenario, moves)| {
+        let records = pick(rng, &[1, 2000, 20_000]);
+        let budget = Budget { singles: records, pairs: records, shards: 1 };
+        let options = Options { moves, budget, remedies: false, ..Options::default() };
+        scenario.explore(options).expect("a valid design")
+    });
+    if (first.answer == Answer::Protected) == (second.answer == Answer::Protected) {
+        return Ok(());
+    }
+    let [first, second] = [(first, design), (second, varied)].map(|(conclusion, scenario)| {
+        format!("{:?}: {}\n{}", conclusion.answer, conclusion.sentence, json!(scenario))
+    });
+    Err(format!("seed {seed}: only one of these designs is Protected.\n{first}\n{second}"))
+}
+
+/// Changes what is not part of a design: start times, work durations, the end of the run and the
+/// number of instances of a client.
+fn vary(seed: u64, design: &Scenario) -> Scenario {
+    let rng = &mut Rng::with_seed(seed);
+    let end = design.until.map_or(1_000_000, Instant::micros);
+    let mut varied = design.clone();
+    if rng.bool() {
+        add_copy(&mut varied, rng.usize(..design.clients.len()));
+    }
+    varied.until = Some(Instant::from_micros(rng.u64(1..2 * end)));
+    for client in &mut varied.clients {
+        client.starts = Some(Instant::from_micros(rng.u64(..end / 2)));
+        vary_work(rng, &mut client.steps, end / 4);
+    }
+    varied
+}
+
+fn vary_work(rng: &mut Rng, steps: &mut [Step], max_micros: u64) {
+    for step in steps {
+        match &mut step.action {
+            Action::Work(duration) => *duration = Duration::from_micros(rng.u64(..max_micros)),
+            Action::Repeat { steps, .. } => vary_work(rng, steps, max_micros),
+            _ => {}
+        }
+    }
+}
+
+/// Adds another instance of a client. It inherits the identity only if clients already share it.
+fn add_copy(scenario: &mut Scenario, client: usize) {
+    let mut copy = scenario.clients[client].clone();
+    copy.name = "copy".into();
+    if scenario.clients.iter().filter(|other| other.identity == copy.identity).count() == 1 {
+        copy.identity = copy.identity.map(|_| "copy".to_owned());
+    }
+    scenario.clients.push(copy);
+}
+
+fn guarantee(scenario: &Scenario) -> Guarantee {
+    scenario.guarantee().expect("a valid scenario")
+}
+
+fn is_covered_and_harmed(scenario: &Scenario) -> bool {
+    guarantee(scenario).is_covered()
+        && scenario.run().is_ok_and(|run| run.report.verdict == Verdict::Violated)
+}
+
+/// Removes keys and list items from a scenario for as long as `fails` holds.
+fn minimize(mut scenario: Scenario, fails: impl Fn(&Scenario) -> bool) -> Scenario {
+    loop {
+        let files = removals(&json!(scenario)).into_iter();
+        let mut valid = files.filter_map(|file| Some(Document::from_value(file).ok()?.scenario));
+        match valid.find(|other| *other != scenario && other.until.is_some() && fails(other)) {
+            Some(smaller) => scenario = smaller,
+            None => return scenario,
+        }
+    }
+}
+
+/// Returns every value that results from removing one key or list item, at any depth.
+fn removals(value: &Value) -> Vec<Value> {
+    fn replace(parent: &Value, index: impl serde_json::value::Index, child: Value) -> Value {
+        let mut parent = parent.clone();
+        parent[index] = child;
+        parent
+    }
+    let mut results = Vec::new();
+    if let Value::Array(items) = value {
+        for (index, item) in items.iter().enumerate() {
+            results.push([&items[..index], &items[index + 1..]].concat().into());
+            results.extend(removals(item).into_iter().map(|item| replace(value, index, item)));
+        }
+    } else if let Value::Object(map) = value {
+        for (key, item) in map {
+            results.push(map.clone().into_iter().filter(|(other, _)| other != key).collect());
+            results.extend(removals(item).into_iter().map(|item| replace(value, key, item)));
+        }
+    }
+    results
+}
+
+fn one_in(rng: &mut Rng, n: usize) -> bool {
+    rng.usize(..n) == 0
+}
+
+fn pick<T: Clone>(rng: &mut Rng, options: &[T]) -> T {
+    options[rng.usize(..options.len())].clone()
+}

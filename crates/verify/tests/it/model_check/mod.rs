@@ -1,0 +1,155 @@
+//! Compares the guarantee analysis with an exhaustive model check, and generates the tables in
+//! `docs/guarantees.md`.
+
+mod designs;
+mod model;
+
+use leaseline::guarantee::Breach;
+use leaseline::lease::System;
+use leaseline::protocol::{ReadMode, SafetyRule};
+use leaseline::setting::{Kind, Value};
+use leaseline::{Check, Document, Scenario};
+use leaseline_verify::files;
+use serde_json::json;
+
+use crate::documents::{assert_up_to_date, replace_section};
+use designs::{Row, Usage};
+use model::{Fault, Finding, Lock, explore};
+
+const DOCUMENT: &str = "docs/guarantees.md";
+
+#[test]
+fn the_analysis_agrees_with_the_model_and_the_tables_are_up_to_date() {
+    let mut text = files::read(DOCUMENT);
+    for (name, table) in [
+        ("guards", checked_table("Check", &designs::guards())),
+        ("variations", checked_table("Design", &designs::variations())),
+        ("lock services", service_table()),
+        ("read modes", read_mode_table()),
+    ] {
+        text = replace_section(&text, name, &table);
+    }
+    assert_up_to_date(DOCUMENT, &text);
+}
+
+fn checked_table(heading: &str, rows: &[Row]) -> String {
+    let mut table =
+        format!("| {heading} | Overwrite | Read-modify-write | Effect |\n|---|---|---|---|\n");
+    for row in rows {
+        let cells = Usage::ALL.map(|usage| checked_cell(row, usage));
+        table += &format!("| {} | {} |\n", row.title, cells.join(" | "));
+    }
+    table
+}
+
+/// Asserts that the analysis and the model give the same answer, with the same assumptions.
+fn checked_cell(row: &Row, usage: Usage) -> String {
+    let design = row.design(usage);
+    let guarantee = design.guarantee().expect("a valid design");
+    let own_fault = design.resources[0].retention.map(|_| Fault::ExpireKeys);
+    let (finding, state_count) = explore(&design, row.lock, own_fault);
+    let context = format!("{}, {usage:?}: {}", row.title, guarantee.reason);
+    if row.unrecognized == Some(usage) {
+        assert_eq!((guarantee.is_covered(), finding), (false, Finding::Safe), "{context}");
+        return "safe, but not covered".to_owned();
+    }
+    assert_eq!(guarantee.is_covered(), finding == Finding::Safe, "{context}\nModel: {finding:?}");
+    match finding {
+        Finding::Harm(_) => return "no".to_owned(),
+        Finding::Useless => return "locks out".to_owned(),
+        Finding::Safe => {}
+    }
+    let mut letters = Vec::new();
+    for (fault, letter, is_relevant) in faults(&design, row.lock) {
+        let finding = is_relevant.then(|| explore(&design, row.lock, Some(fault)).0);
+        let is_assumed = guarantee.assumptions.iter().any(|other| is_same(other.breach, fault));
+        let is_needed = matches!(finding, Some(Finding::Harm(_)));
+        assert_eq!(is_assumed, is_needed, "{context}\nModel with {fault:?}: {finding:?}");
+        letters.extend(is_needed.then_some(letter));
+    }
+    let condition = if letters.is_empty() { "" } else { " if " };
+    format!("**yes**{condition}{} ({state_count})", letters.join(", "))
+}
+
+/// Returns each fault, its letter in the table, and whether a check uses the state that it changes.
+fn faults(design: &Scenario, lock: Lock) -> [(Fault, &'static str, bool); 4] {
+    let checks = design.resources[0].check.clone().unwrap_or_default();
+    let compares_tokens = checks.as_slice().iter().any(|check| check.compares_tokens());
+    [
+        (Fault::ResetTokens, "T", compares_tokens),
+        (Fault::ForgetFence, "F", compares_tokens),
+        (Fault::ExpireKeys, "K", checks.contains(Check::IdempotencyKey)),
+        (Fault::ReuseIdentity, "I", lock == Lock::ComparesIdentity),
+    ]
+}
+
+fn is_same(breach: Breach, fault: Fault) -> bool {
+    matches!(
+        (breach, fault),
+        (Breach::ServiceFault(_), Fault::ResetTokens)
+            | (Breach::ResourceRestart(_), Fault::ForgetFence)
+            | (Breach::KeysExpire(_), Fault::ExpireKeys)
+            | (Breach::IdentityReused, Fault::ReuseIdentity)
+    )
+}
+
+/// Summarizes the analysis of a design.
+fn answer(design: &Scenario) -> String {
+    let guarantee = design.guarantee().expect("a valid design");
+    let ids: Vec<_> = guarantee.assumptions.iter().map(|assumption| assumption.id).collect();
+    match (guarantee.is_covered(), ids.is_empty()) {
+        (false, _) => "no".to_owned(),
+        (true, true) => "**yes**".to_owned(),
+        (true, false) => format!("**yes** (`{}`)", ids.join("`, `")),
+    }
+}
+
+/// Lists every lock service with its defaults, and with each setting that changes the answer.
+fn service_table() -> String {
+    let mut table = "| Lock service | `token` | `lock-key` |\n|---|---|---|\n".to_owned();
+    for &system in System::ALL {
+        let cells = |settings: &[(&'static str, Value)]| {
+            let cell = |check| {
+                let mut design = Row::new("", check).design(Usage::Overwrite);
+                (design.service.system, design.service.settings) = (system, settings.to_vec());
+                answer(&design)
+            };
+            let own = system.supports_lock_key.then(|| cell("lock-key"));
+            format!("{} | {}", cell("token"), own.as_deref().unwrap_or("unsupported"))
+        };
+        let default = cells(&[]);
+        table += &format!("| {} | {default} |\n", system.name);
+        for (setting, _) in system.settings {
+            let Kind::Keyword(keywords) = setting.kind else { continue };
+            for keyword in keywords() {
+                let cells = cells(&[(setting.key, Value::Keyword(keyword))]);
+                if cells != default {
+                    table +=
+                        &format!("| {}, `{}: {keyword}` | {cells} |\n", system.name, setting.key);
+                }
+            }
+        }
+    }
+    table
+}
+
+fn read_mode_table() -> String {
+    let mut table = "| `reads` | Covered | Rules that must be on |\n|---|---|---|\n".to_owned();
+    for mode in ReadMode::ALL {
+        let answer_without = |rules: &[&str]| {
+            let replicas = ["A", "B", "C"].map(|name| json!({ "name": name }));
+            let file = json!({
+                "leaseline": 1,
+                "group": { "replicas": replicas, "reads": mode.keyword(), "without": rules },
+                "clients": [{ "name": "P", "steps": [{ "write": "x" }, { "read": {} }] }],
+            });
+            answer(&Document::from_value(file).expect("a valid design").scenario)
+        };
+        let default = answer_without(&[]);
+        let rules = SafetyRule::ALL.map(SafetyRule::keyword).into_iter();
+        let needed = rules.filter(|rule| answer_without(&[rule]) != default);
+        let needed: Vec<_> = needed.map(|rule| format!("`{rule}`")).collect();
+        table += &format!("| `{}` | {default} | {} |\n", mode.keyword(), needed.join(", "));
+    }
+    table
+}

@@ -1,0 +1,360 @@
+//! An untimed model of three lease holders that use the simulator's own resources.
+//!
+//! The lock can pass to the next holder at any moment, and no holder ever notices. A write can
+//! arrive at any time after it was sent, twice, or never. The model judges harm by itself, so it
+//! shares nothing with the analysis or the monitors.
+
+use std::num::NonZeroU32;
+
+use leaseline::Scenario;
+use leaseline::client::{OpKind, TokenChoice, WriteElse, WriteOp};
+use leaseline::id::{FencingToken, GrantId, ProcessId, ResourceId};
+use leaseline::kernel::Readings;
+use leaseline::protocol::{OnLoss, Outcome, Payload, RenewAs, WriteRequest};
+use leaseline::resource::{self, Kind, Resource};
+use leaseline::scenario::compile;
+use leaseline::time::{Duration, LocalTime};
+use stateright::{Checker as _, Model, Property};
+
+const HOLDERS: usize = 3;
+/// The client of each holder: three different clients, or a client that acquires the lock twice.
+const LINEUPS: [[u8; HOLDERS]; 3] = [[0, 1, 2], [0, 1, 0], [0, 0, 1]];
+const SAFE: &str = "no harm is done";
+const USEFUL: &str = "the work gets done";
+
+/// The behavior of the lock service.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Lock {
+    /// Every grant has a higher token, and the service's own check compares the grant.
+    #[default]
+    Strict,
+    /// The token increases only if the new holder has a different identity.
+    TokenPerIdentity,
+    /// The service's own check compares the holder's identity.
+    ComparesIdentity,
+    /// The service's own check accepts every member of a group, and a removed member can rejoin.
+    ComparesMembership,
+}
+
+/// A fault that an assumption can rule out. It happens at most once.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Fault {
+    ResetTokens,
+    ForgetFence,
+    ExpireKeys,
+    ReuseIdentity,
+}
+
+/// The result of exploring a model.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Finding {
+    /// No state has harm.
+    Safe,
+    /// No state has harm, but only because the resource also rejects the work of rightful holders.
+    Useless,
+    /// These actions lead to harm.
+    Harm(Vec<Action>),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Action {
+    /// A holder takes its next step. If the step is a write, the holder gets no response.
+    Step(usize),
+    /// A holder sends a write and gets the response.
+    ConfirmedWrite(usize),
+    /// A holder's background renewal takes the lock again, under a new grant.
+    Reacquire(usize),
+    /// The write at this index of `State::network` arrives.
+    Deliver(usize),
+    Inject(Fault),
+}
+
+/// The version of a resource, and the bit set of the updates that its value includes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+struct Data {
+    version: u32,
+    updates: u32,
+}
+
+/// One execution of a client's program.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+struct Holder {
+    client: ProcessId,
+    next_step: usize,
+    grant: Option<GrantId>,
+    token: Option<FencingToken>,
+    /// The result of the last read or confirmed write.
+    seen: Data,
+    has_failed_read: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+struct Message {
+    /// A bit that identifies the holder and the step.
+    id: u32,
+    client: ProcessId,
+    to: ResourceId,
+    request: WriteRequest,
+    /// The updates that the written value includes.
+    updates: u32,
+    was_applied: bool,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+struct Store {
+    resource: Resource,
+    data: Data,
+    newest_writer: Option<GrantId>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+struct State {
+    holders: [Holder; HOLDERS],
+    /// The latest grant and its client.
+    lease: Option<(GrantId, ProcessId)>,
+    last_token: u64,
+    /// The writes that can still arrive, sorted by id.
+    network: Vec<Message>,
+    stores: Vec<Store>,
+    /// The fault has happened.
+    is_faulty: bool,
+    is_harmed: bool,
+    is_useful: bool,
+}
+
+struct Untimed {
+    clients: Vec<leaseline::client::Settings>,
+    resources: Vec<resource::Settings>,
+    lock: Lock,
+    fault: Option<Fault>,
+}
+
+/// Explores a design with three clients. Returns the finding and the number of states visited.
+pub(super) fn explore(design: &Scenario, lock: Lock, fault: Option<Fault>) -> (Finding, usize) {
+    let mut plan = compile(design).expect("a valid design").plan;
+    if fault == Some(Fault::ExpireKeys) {
+        plan.resources[0].retention.get_or_insert(Duration::from_seconds(1));
+    }
+    let model = Untimed { clients: plan.clients, resources: plan.resources, lock, fault };
+    let checker = model.checker().spawn_dfs().join();
+    let finding = match (checker.discovery(SAFE), checker.discovery(USEFUL)) {
+        (Some(path), _) => Finding::Harm(path.into_actions()),
+        (None, Some(_)) => Finding::Safe,
+        (None, None) => Finding::Useless,
+    };
+    (finding, checker.unique_state_count())
+}
+
+impl Model for Untimed {
+    type State = State;
+    type Action = Action;
+
+    fn init_states(&self) -> Vec<State> {
+        let holder = |client| Holder { client: ProcessId(client), ..Holder::default() };
+        let state = |lineup: [u8; HOLDERS]| State {
+            holders: lineup.map(holder),
+            stores: vec![Store::default(); self.resources.len()],
+            ..State::default()
+        };
+        LINEUPS.map(state).into()
+    }
+
+    fn actions(&self, state: &State, actions: &mut Vec<Action>) {
+        for (index, holder) in state.holders.iter().enumerate() {
+            let client = &self.clients[holder.client.index()];
+            let Some(op) = client.program.get(holder.next_step) else { continue };
+            // Holders start in order, because the lineups cover the other orders.
+            if index == 0 || state.holders[index - 1].next_step > 0 {
+                actions.push(Action::Step(index));
+            }
+            if matches!(op.kind, OpKind::Write(_)) && holder.next_step + 1 < client.program.len() {
+                actions.push(Action::ConfirmedWrite(index));
+            }
+            // Only the first grant can be replaced, which keeps the model finite.
+            if client.lease.renewal.mode == RenewAs::Reacquire
+                && holder.grant.is_some_and(|grant| grant.index() == 0)
+            {
+                actions.push(Action::Reacquire(index));
+            }
+        }
+        actions.extend((0..state.network.len()).map(Action::Deliver));
+        actions.extend(self.fault.filter(|_| !state.is_faulty).map(Action::Inject));
+    }
+
+    fn next_state(&self, state: &State, action: Action) -> Option<State> {
+        let mut state = state.clone();
+        match action {
+            Action::Step(holder) => self.step(&mut state, holder, false),
+            Action::ConfirmedWrite(holder) => self.step(&mut state, holder, true),
+            Action::Reacquire(holder) => self.grant(&mut state, holder),
+            Action::Deliver(message) => drop(self.deliver(&mut state, message)),
+            Action::Inject(fault) => {
+                state.is_faulty = true;
+                match fault {
+                    Fault::ResetTokens => state.last_token = 0,
+                    Fault::ForgetFence => state.stores[0].resource.forget_fence(),
+                    // These faults take effect in `Untimed::request`.
+                    Fault::ExpireKeys | Fault::ReuseIdentity => {}
+                }
+            }
+        }
+        Some(state)
+    }
+
+    fn properties(&self) -> Vec<Property<Self>> {
+        vec![
+            Property::always(SAFE, |_, state: &State| !state.is_harmed),
+            // Harm also satisfies this property, so that the checker stops at the first harm.
+            Property::sometimes(USEFUL, |_, state: &State| state.is_useful || state.is_harmed),
+        ]
+    }
+}
+
+impl Holder {
+    /// Ends the program. Clearing the variables merges states that behave alike.
+    fn exit(&mut self) {
+        *self = Self { client: self.client, next_step: usize::MAX, ..Self::default() };
+    }
+}
+
+impl Untimed {
+    fn step(&self, state: &mut State, index: usize, is_confirmed: bool) {
+        let Holder { client, next_step, grant, token, seen, .. } = state.holders[index];
+        // A client that starts over abandons its earlier execution.
+        let earlier = state.holders[..index].iter_mut();
+        earlier.filter(|holder| holder.client == client).for_each(Holder::exit);
+        state.holders[index].next_step += 1;
+        let program = &self.clients[client.index()].program;
+        match program[next_step].kind {
+            OpKind::Acquire { .. } => self.grant(state, index),
+            OpKind::CheckService { .. } => {
+                if state.lease.map(|(latest, _)| latest) != grant {
+                    state.holders[index].exit();
+                }
+            }
+            OpKind::Read { from, cached: true } => {
+                state.is_harmed |= seen != state.stores[from.index()].data;
+            }
+            OpKind::Read { from, cached: false } => {
+                let response = self.request(state, client, from, Payload::Read { grant, token });
+                let holder = &mut state.holders[index];
+                holder.has_failed_read =
+                    !matches!(response, Payload::ReadResponse { rejection: None, .. });
+                if !holder.has_failed_read {
+                    holder.seen = state.stores[from.index()].data;
+                }
+            }
+            OpKind::FenceOut { client: other, .. } => {
+                self.request(state, client, ResourceId(0), Payload::FenceOut { client: other });
+            }
+            OpKind::Write(ref write) => self.write(state, index, write, is_confirmed),
+            ref other => panic!("the model has no step {other:?}"),
+        }
+        if next_step + 1 == program.len() {
+            state.holders[index].exit();
+        }
+    }
+
+    /// Returns whether two different holders, given by their clients, present the same owner ID.
+    fn have_same_identity(&self, a: ProcessId, b: ProcessId) -> bool {
+        let client = &self.clients[a.index()];
+        if a == b {
+            !client.new_identity_on_restart || client.lease.loss.action == OnLoss::Restart
+        } else {
+            client.identity == self.clients[b.index()].identity
+        }
+    }
+
+    fn grant(&self, state: &mut State, index: usize) {
+        let holder = &mut state.holders[index];
+        let keeps_token = self.lock == Lock::TokenPerIdentity
+            && state.lease.is_some_and(|(_, owner)| self.have_same_identity(owner, holder.client));
+        state.last_token += u64::from(!keeps_token);
+        let number = state.lease.map_or(NonZeroU32::MIN, |(grant, _)| grant.0.saturating_add(1));
+        state.lease = Some((GrantId(number), holder.client));
+        holder.grant = Some(GrantId(number));
+        holder.token = Some(FencingToken(state.last_token));
+    }
+
+    fn write(&self, state: &mut State, index: usize, write: &WriteOp, is_confirmed: bool) {
+        let Holder { client, next_step, grant, token, seen, has_failed_read } =
+            state.holders[index];
+        if write.depends_on_read && has_failed_read {
+            return;
+        }
+        let request = WriteRequest {
+            grant,
+            token: match write.token {
+                TokenChoice::Own => token,
+                TokenChoice::Reread => Some(FencingToken(state.last_token)),
+                TokenChoice::Absent => None,
+            },
+            value: write.value,
+            version: seen.version,
+            key: write.key,
+            lock_denied: false,
+            computed_from: write.depends_on_read.then_some(seen.version),
+        };
+        let id = 1 << (8 * index + next_step);
+        let updates = if write.depends_on_read { seen.updates | id } else { 0 };
+        let message = Message { id, client, to: write.to, request, updates, was_applied: false };
+        let position = state.network.partition_point(|other| other.id < id);
+        state.network.insert(position, message);
+        if is_confirmed && self.deliver(state, position) {
+            state.holders[index].seen = state.stores[write.to.index()].data;
+        } else if write.on_failure == WriteElse::Exit {
+            state.holders[index].exit();
+        }
+    }
+
+    /// Delivers a write, judges the result, and returns whether the write was applied.
+    fn deliver(&self, state: &mut State, index: usize) -> bool {
+        let Message { client, to, request, updates, was_applied, .. } = state.network[index];
+        let response = self.request(state, client, to, Payload::Write(request));
+        let Payload::WriteResponse { outcome: Outcome::Accepted, version, .. } = response else {
+            return false;
+        };
+        if was_applied {
+            state.network.remove(index);
+        } else {
+            state.network[index].was_applied = true;
+        }
+        let store = &mut state.stores[to.index()];
+        let is_effect = self.resources[to.index()].kind == Kind::Effects;
+        state.is_harmed |= if is_effect {
+            // All holders perform the same effect.
+            store.data.version > 0
+        } else if request.computed_from.is_some() {
+            store.data.updates & !updates != 0
+        } else {
+            request.grant < store.newest_writer
+        };
+        let is_successor = store.newest_writer.is_some() && request.grant > store.newest_writer;
+        state.is_useful |= is_effect || is_successor;
+        store.newest_writer = store.newest_writer.max(request.grant);
+        store.data = Data { version, updates };
+        true
+    }
+
+    fn request(
+        &self,
+        state: &mut State,
+        from: ProcessId,
+        to: ResourceId,
+        what: Payload,
+    ) -> Payload {
+        let fault = self.fault.filter(|_| state.is_faulty);
+        let holds = state.lease.is_some_and(|(latest, owner)| match self.lock {
+            _ if matches!(what, Payload::Write(write) if write.grant == Some(latest)) => true,
+            Lock::ComparesIdentity if fault == Some(Fault::ReuseIdentity) && owner == from => true,
+            Lock::ComparesIdentity => self.have_same_identity(owner, from),
+            Lock::ComparesMembership => true,
+            Lock::Strict | Lock::TokenPerIdentity => false,
+        });
+        let have_keys_expired = fault == Some(Fault::ExpireKeys);
+        let time = LocalTime::from_micros(if have_keys_expired { 1 << 40 } else { 0 });
+        let now = Readings { monotonic: time, wall: time };
+        let resource = &mut state.stores[to.index()].resource;
+        resource.handle(&self.resources[to.index()], now, from, what, holds).expect("a response")
+    }
+}

@@ -1,0 +1,69 @@
+//! A sample of `./dev guarantee-check`, which attacks the answer "Protected" on random designs.
+
+use fastrand::Rng;
+use leaseline::explore::Budget;
+use leaseline::scenario::FenceOn;
+use leaseline::{Answer, Document, Options};
+use leaseline_verify::guarantees::{
+    check_soundness, check_stable_analysis, check_stable_answer, harmful_schedules,
+};
+use serde_json::json;
+
+fn assert_passes(count: u64, check: impl Fn(u64) -> Result<(), String>) {
+    (0..count).try_for_each(check).unwrap_or_else(|failure| panic!("{failure}"));
+}
+
+#[test]
+fn no_schedule_within_the_assumptions_harms_a_covered_design() {
+    assert_passes(60, |seed| check_soundness(seed, 42));
+}
+
+#[test]
+fn the_analysis_ignores_timing_and_copies_of_clients() {
+    assert_passes(300, check_stable_analysis);
+}
+
+#[test]
+fn protected_does_not_depend_on_timing_copies_or_the_search() {
+    assert_passes(20, check_stable_answer);
+}
+
+/// Random schedules that did no harm to broken designs would say nothing about covered designs.
+#[test]
+fn random_schedules_expose_a_fence_that_ignores_reads() {
+    let design = json!({
+        "leaseline": 1,
+        "until": "80s",
+        "resources": [{ "name": "account", "check": "token", "initial": 100 }],
+        "clients": [{ "name": "A", "steps": [
+            { "acquire": {} }, { "read": {} }, { "work": "2s" }, { "write": { "add": 20 } },
+        ] }],
+    });
+    let design = Document::from_value(design).unwrap().scenario;
+    let mut fixed = design.clone();
+    fixed.resources[0].fence_on = Some(FenceOn::ReadsAndWrites);
+    let assumptions = fixed.guarantee().unwrap().assumptions;
+    let excluded: Vec<_> = assumptions.iter().map(|assumption| assumption.breach).collect();
+    assert!(harmful_schedules(&mut Rng::with_seed(0), &design, &excluded, 1000).next().is_some());
+}
+
+#[test]
+fn being_blocked_does_not_depend_on_the_number_of_instances() {
+    let (acquire, write) = (json!({ "acquire": {} }), json!({ "write": { "add": 20 } }));
+    let never_reads = json!([acquire, write]);
+    let fences_out = json!([acquire, { "read": {} }, write, { "fence_out": { "client": "A" } }]);
+    for (steps, expected) in [(never_reads, Answer::Blocked), (fences_out, Answer::Protected)] {
+        let clients = ["A", "B"].map(|name| json!({ "name": name, "steps": steps }));
+        for count in 1..=2 {
+            let file = json!({
+                "leaseline": 1,
+                "resources": [{ "name": "account", "check": "version", "initial": 100 }],
+                "clients": clients[..count],
+            });
+            let budget = Budget { singles: 1, pairs: 1, shards: 1 };
+            let options = Options { budget, remedies: false, ..Options::default() };
+            let conclusion = Document::from_value(file).unwrap().scenario.explore(options).unwrap();
+            assert_eq!(conclusion.answer, expected, "{count} of {steps}");
+        }
+    }
+}
