@@ -131,3 +131,10 @@ test("the TTL map changes TTL and pause duration in one undo step", async (t) =>
   assert.equal(await page.getByTestId("ttl").inputValue(), "10");
   assert.equal(await verdict(page), "violated");
 });
+
+test("a pointer that was pressed outside the map does not drag its marker", async (t) => {
+  const page = await open(t, { query: "?scenario=paused-holder", searches: false });
+  const duration = await page.getByTestId("pause-length").inputValue();
+  await drag(page, page.locator("#map-title"), { x: 0, y: 100 });
+  assert.equal(await page.getByTestId("pause-length").inputValue(), duration);
+});

@@ -166,8 +166,7 @@ fn write_ticks(send_times: &[Instant]) -> Vec<(f64, Duration)> {
     ticks.map(|(n, at)| (middle(n), at.since(Instant::ZERO))).collect()
 }
 
-/// The distance in pixels that the pointer must move to start a drag. The map shifts as remedies
-/// load above it, so a click can land on the map by accident and must not edit the scenario.
+/// The distance in pixels that the pointer must move to start a drag. A click only focuses the map.
 const DRAG_THRESHOLD: f64 = 4.0;
 
 thread_local! {
@@ -179,22 +178,22 @@ thread_local! {
 fn drag_handler(position: Rc<MapPosition>, dispatch: &Callback<Command>) -> Callback<PointerEvent> {
     let dispatch = dispatch.clone();
     Callback::from(move |event: PointerEvent| {
-        let plot = event.current_target().and_then(|target| target.dyn_into::<Element>().ok());
-        let Some(svg) = plot.and_then(|plot| plot.query_selector(".cross-hair").ok().flatten())
-        else {
+        // Yew delegates events to the root, so `current_target` is not the plot.
+        let target = event.target_dyn_into::<Element>();
+        let Some(plot) = target.and_then(|target| target.closest(".plot").ok().flatten()) else {
             return;
         };
         let at = (f64::from(event.client_x()), f64::from(event.client_y()));
         if event.type_() == "pointerdown" && event.button() == 0 {
             event.prevent_default();
-            // Yew delegates events to the root, so `current_target` is not the plot.
-            let plot =
-                svg.parent_element().and_then(|parent| parent.dyn_into::<HtmlElement>().ok());
+            let _ = plot.set_pointer_capture(event.pointer_id());
             // Focus the plot so that the arrow keys work afterward.
-            let _ = plot.map(|plot| (plot.set_pointer_capture(event.pointer_id()), plot.focus()));
+            let _ = plot.dyn_ref::<HtmlElement>().map(HtmlElement::focus);
             PRESSED.set(Some(at));
             return;
-        } else if event.buttons() & 1 == 0 {
+        }
+        // A pointer that was pressed elsewhere, for example to select text, is only passing by.
+        if !plot.has_pointer_capture(event.pointer_id()) {
             return;
         }
         let within_threshold =
@@ -203,7 +202,7 @@ fn drag_handler(position: Rc<MapPosition>, dispatch: &Callback<Command>) -> Call
             return;
         }
         PRESSED.set(None);
-        let area = svg.get_bounding_client_rect();
+        let area = plot.get_bounding_client_rect();
         let zoom = (MARGIN + PLOT_SIZE.0 + 4.0) / area.width().max(1.0);
         let x = ((at.0 - area.left()) * zoom - MARGIN) / PLOT_SIZE.0;
         let y = 1.0 - (at.1 - area.top()) * zoom / PLOT_SIZE.1;
