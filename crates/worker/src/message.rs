@@ -48,7 +48,7 @@ pub struct MapRequest {
 }
 
 /// The state of an exploration, ready for display.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct DesignState {
     /// The answer, or `None` if there is none yet.
     pub answer: Option<Answer>,

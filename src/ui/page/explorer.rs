@@ -103,12 +103,8 @@ fn connect(connection: Rc<RefCell<Connection>>, setters: Setters) -> Option<Func
         };
         match decode(&text) {
             Some(WorkerResponse::Design(id, state)) => {
-                let current = connection.design.as_ref().filter(|(latest_id, _)| *latest_id == id);
-                let update = current.map(|(_, scenario)| (scenario.clone(), Rc::new(state)));
-                if connection.is_paused {
-                    connection.deferred = update;
-                } else if update.is_some() {
-                    setters.design.set(update);
+                if let Some(update) = connection.receive(id, state) {
+                    setters.design.set(Some(update));
                 }
             }
             Some(WorkerResponse::Map(id, cells)) => {
@@ -129,6 +125,14 @@ fn connect(connection: Rc<RefCell<Connection>>, setters: Setters) -> Option<Func
 }
 
 impl Connection {
+    /// Returns the update to show now. A response to a superseded request is ignored, and a
+    /// response that arrives while the search is paused is deferred.
+    fn receive(&mut self, id: RequestId, state: DesignState) -> Option<DesignUpdate> {
+        let (_, scenario) = self.design.as_ref().filter(|(latest_id, _)| *latest_id == id)?;
+        self.deferred = Some((scenario.clone(), Rc::new(state)));
+        self.deferred.take_if(|_| !self.is_paused)
+    }
+
     /// Sends the requests that have changed. The search also pauses while there is no query.
     fn sync(&mut self, query: Option<&Query>, is_paused: bool) {
         let Some(post) = &self.post else { return };
@@ -151,5 +155,22 @@ impl Connection {
             self.map = Some((self.last_id, map.clone()));
             send(WorkerRequest::Map(self.last_id, map.clone()));
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_current_response_replaces_the_deferred_update() {
+        let design = Some((2, Rc::default()));
+        let mut connection = Connection { design, is_paused: true, ..Connection::default() };
+        assert_eq!(connection.receive(2, DesignState::default()), None);
+        assert_eq!(connection.receive(1, DesignState::default()), None);
+        assert!(connection.deferred.is_some());
+        connection.is_paused = false;
+        assert!(connection.receive(2, DesignState::default()).is_some());
+        assert_eq!(connection.deferred, None);
     }
 }
