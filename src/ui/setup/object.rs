@@ -89,14 +89,8 @@ fn menu(
     let mut choices = vec![(String::new(), default.unwrap_or_else(|| DEFAULT.to_owned()))];
     choices.extend(keywords.iter().map(|&keyword| (keyword.to_owned(), keyword.to_owned())));
     let set = context.setter(field_path);
-    let set = move |keyword: String| {
-        set(match keyword.as_str() {
-            "" => None,
-            "true" => Some(Value::Bool(true)),
-            "false" => Some(Value::Bool(false)),
-            _ => Some(Value::String(keyword)),
-        });
-    };
+    let kind = field_path.field().kind();
+    let set = move |keyword: String| set(parse_input(&keyword, kind));
     field::choice(field_path, &heading(key), selected, &choices, set)
 }
 
@@ -176,6 +170,7 @@ pub(super) fn parse_input(text: &str, kind: FieldKind) -> Option<Value> {
     }
     Some(match kind {
         FieldKind::Integer => text.parse::<i64>().map_or_else(|_| text.into(), Value::from),
+        FieldKind::Boolean => text.parse::<bool>().map_or_else(|_| text.into(), Value::from),
         FieldKind::Time => with_default_unit(text).into(),
         FieldKind::Json => text.parse::<Value>().unwrap_or_else(|_| text.into()),
         _ => text.into(),
@@ -236,5 +231,12 @@ mod tests {
             "left for the parser"
         );
         assert_eq!(parse_input("  ", FieldKind::String), None);
+    }
+
+    #[test]
+    fn only_a_boolean_field_yields_a_boolean() {
+        assert_eq!(parse_input("true", FieldKind::Boolean), Some(json!(true)));
+        assert_eq!(parse_input("true", FieldKind::Process), Some(json!("true")));
+        assert_eq!(parse_input("false", FieldKind::Resource), Some(json!("false")));
     }
 }
