@@ -91,7 +91,12 @@ pub(crate) fn message_edit(name: &str, edit: MessageEdit) -> String {
 
 /// Describes the duration of the work or wait before a step in one sentence.
 pub(crate) fn work_before(client: &str, step: u16, work: Duration) -> String {
-    format!("Step {step} of {client} starts {} after the previous step.", duration(work))
+    format!("{client} works or waits for {} before step {step}.", duration(work))
+}
+
+/// Describes a client's start, given as an offset from the start of the run, in one sentence.
+pub(crate) fn start(client: &str, offset: Duration, time: TimeFormat) -> String {
+    format!("{client} starts at {}.", time.instant(Instant::ZERO + offset))
 }
 
 /// Returns the label for a pause's scope.

@@ -106,9 +106,8 @@ impl Selection {
             }
             Edit::RemoveFault(_) => None,
             Edit::WorkBefore { client, step, .. } => {
-                let inserted =
-                    after.clients[client].steps.len() > before.clients[client].steps.len();
-                Some(Self::Step { client, step: StepId(step.0 + u16::from(inserted)) })
+                let step = edit::moved_step(&before.clients[client], &after.clients[client], step);
+                Some(Self::Step { client, step })
             }
             _ => selection,
         }
@@ -322,5 +321,21 @@ mod tests {
             Edit::WorkBefore { client: 1, step: StepId(1), duration: Duration::from_seconds(1) };
         app.apply(Command::Edit(insert_work));
         assert_eq!(app.selection(), Some(Selection::Step { client: 1, step: StepId(2) }));
+    }
+
+    #[test]
+    fn dragged_step_stays_selected_in_any_iteration_of_a_repeat() {
+        let text = r#"{ "leaseline": 1, "resources": [{ "name": "storage" }], "clients": [
+            { "name": "A", "steps": [{ "acquire": {} },
+              { "repeat": { "times": 3, "steps": [{ "read": {} }, { "write": "x" }] } }] }] }"#;
+        let before = leaseline::Document::parse(text).unwrap().scenario;
+        for (old, new) in [(0, 0), (1, 2), (2, 3), (4, 6), (5, 8)] {
+            let duration = Duration::from_seconds(1);
+            let edit = Edit::WorkBefore { client: 0, step: StepId(old), duration };
+            let mut after = before.clone();
+            edit.apply(&mut after).unwrap();
+            let selection = Selection::after_edit(None, &edit, &before, &after);
+            assert_eq!(selection, Some(Selection::Step { client: 0, step: StepId(new) }));
+        }
     }
 }

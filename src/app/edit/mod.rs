@@ -15,7 +15,7 @@ mod value;
 pub(crate) use fault::{FaultEdit, fault_time};
 pub(crate) use message::{MessageEdit, message_faults};
 pub(crate) use pause::{MIN_PAUSE, PauseEdit, PauseRef, new_pause};
-pub(crate) use step::{WorkBefore, work_before};
+pub(crate) use step::{WorkBefore, moved_step, work_before};
 pub(crate) use system::issues_tokens;
 pub(crate) use value::{Path, ValueEdit};
 
@@ -142,7 +142,13 @@ impl Edit {
                 describe::message_edit(&name, *edit)
             }
             Self::WorkBefore { client, step, duration } => {
-                describe::work_before(name_of(*client), step.0 + 1, *duration)
+                let name = name_of(*client);
+                match scenario.clients.get(*client).and_then(|client| work_before(client, *step)) {
+                    Some(WorkBefore::Start(start)) => {
+                        describe::start(name, start, scenario.time_format())
+                    }
+                    _ => describe::work_before(name, step.0 + 1, *duration),
+                }
             }
             Self::Fault(index, _) => match scenario.faults.get(*index).and_then(fault_time) {
                 Some((at, Some(duration))) => format!(

@@ -82,6 +82,17 @@ pub(super) fn set_work_before(
     Ok(())
 }
 
+/// Returns the number that `step` has after [`set_work_before`] changed `before` into `after`.
+pub(crate) fn moved_step(before: &Client, after: &Client, step: StepId) -> StepId {
+    if work_before(before, step) != Some(WorkBefore::Nothing) || before.steps == after.steps {
+        return step;
+    }
+    // Work that is inserted into a loop also adds a step to each earlier iteration.
+    let path = step_path(before, step);
+    let inserted = (0..=step.0).filter(|&other| step_path(before, StepId(other)) == path).count();
+    StepId(step.0 + inserted as u16)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -128,5 +139,13 @@ mod tests {
         // acquire, work, write, work, write: step 4 is the write in the second iteration.
         let client = edited_client(scenario, 4, 4);
         assert_eq!(client["steps"][1]["repeat"]["steps"][0], json!({ "work": "4s" }));
+    }
+
+    #[test]
+    fn moving_the_first_step_is_described_as_a_start_time() {
+        let scenario = program(json!([{ "acquire": {} }]));
+        let duration = Duration::from_seconds(1);
+        let edit = crate::app::Edit::WorkBefore { client: 0, step: StepId(0), duration };
+        assert_eq!(edit.describe(&scenario), "A starts at 1.0\u{a0}s.");
     }
 }
