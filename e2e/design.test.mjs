@@ -1,13 +1,12 @@
 // The design panel: search results, remedies and the safety map.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { idle, ready, useBrowser } from "./support/browser.mjs";
+import { DESKTOP, PHONE, idle, ready, useBrowser } from "./support/browser.mjs";
 import { drag, edit, outcome, press, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser({ searches: true });
 const waitForAnswer = (page, answer) => page.locator(`[data-testid=answer][data-answer=${answer}]`).waitFor();
-/** Waits for all remedies. Until then, the map keeps moving down. */
-const waitForRemedies = (page) => page.locator("[data-testid=no-remedy] li button").first().waitFor({ state: "attached" });
+const waitForRemedies = (page) => page.locator("[data-testid=results][aria-busy=false]").waitFor();
 
 test("with a fence the design is protected; without it a remedy is applied in one step", async (t) => {
   const page = await open(t);
@@ -138,3 +137,47 @@ test("a pointer that was pressed outside the map does not drag its marker", asyn
   await drag(page, page.locator("#map-title"), { x: 0, y: 100 });
   assert.equal(await page.getByTestId("pause-length").inputValue(), duration);
 });
+
+test("an assumption is one click away from the run that breaks it", async (t) => {
+  const page = await open(t, { query: "?scenario=paused-holder" });
+  await page.getByTestId("answer").getByText(/Cross-checked against [\d,]+ schedules/).waitFor();
+  await page.getByTestId("assumption-durable-fence").getByRole("button").click();
+  await waitForAnswer(page, "unsafe");
+  assert.match(await page.getByTestId("timeline").textContent(), /restart/);
+  await press(page, "undo");
+  await waitForAnswer(page, "protected");
+});
+
+/** Init script that lists in `window.moved` the controls that move when a result is rendered. */
+function trackControls() {
+  const positions = () => new Map([...document.querySelectorAll("button, select, summary")].map((control) => {
+    const { x, y } = control.getBoundingClientRect();
+    return [control, `${x} ${y}`];
+  }));
+  let start;
+  const track = (onResponse) => start(async (response) => {
+    const before = positions();
+    onResponse(response);
+    // Yew renders in a microtask, which is queued ahead of this one.
+    await Promise.resolve();
+    for (const [control, position] of positions()) {
+      if (!before.has(control)) window.appeared++;
+      else if (before.get(control) !== position) window.moved.push(control.textContent);
+    }
+  });
+  Object.assign(window, { moved: [], appeared: 0 });
+  Object.defineProperty(window, "leaselineExplorer", { get: () => track, set: (value) => (start = value) });
+}
+
+for (const viewport of [DESKTOP, PHONE]) {
+  test(`no control moves while results arrive: ${viewport.width} px`, async (t) => {
+    const page = await open(t, { query: "?scenario=paused-holder", viewport });
+    await page.addInitScript(trackControls);
+    await page.reload();
+    await waitForRemedies(page);
+    await press(page, "fencing");
+    await waitForRemedies(page);
+    assert.ok(await page.evaluate(() => window.appeared), "the tracker saw results being rendered");
+    assert.deepEqual(await page.evaluate(() => window.moved), []);
+  });
+}

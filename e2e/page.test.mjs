@@ -8,8 +8,7 @@ import { edit, press, verdict } from "./support/leaseline.mjs";
 const open = useBrowser();
 /** Grows the viewport to fit the page, because axe flags targets covered by the bottom bar. */
 async function fitViewport(page) {
-  // Leave room for remedies that have not loaded yet.
-  const height = 400 + (await page.evaluate(() => document.documentElement.scrollHeight));
+  const height = await page.evaluate(() => document.documentElement.scrollHeight);
   await page.setViewportSize({ ...page.viewportSize(), height });
 }
 

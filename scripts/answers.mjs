@@ -41,15 +41,14 @@ try {
   for (let n = 0; n < RUNS; n++) {
     unsafe.push(await page.evaluate(timeUntil, [answerSelector("unsafe"), true]));
     // The schedule count appears when the search finishes.
-    cause.push(unsafe.at(-1) + (await page.evaluate(timeUntil, [`${answerSelector("unsafe")} .tried`, false])));
-    // Ineffective remedies get a button once all remedies have been evaluated.
-    remedies.push(cause.at(-1) + (await page.evaluate(timeUntil, ["[data-testid=no-remedy] li button", false])));
-    exhaustive.push(await page.evaluate(timeUntil, [answerSelector("protected"), true]));
+    cause.push(unsafe.at(-1) + (await page.evaluate(timeUntil, [`${answerSelector("unsafe")} details.tried`, false])));
+    remedies.push(cause.at(-1) + (await page.evaluate(timeUntil, ["[data-testid=results][aria-busy=false]", false])));
+    exhaustive.push(await page.evaluate(timeUntil, [`${answerSelector("protected")} details.tried`, true]));
   }
   report("fence off: harm is found", unsafe);
   report("fence off: its cause is known", cause);
   report("fence off: every remedy was tried", remedies);
-  report("fence on: every single move was tried", exhaustive);
+  report("fence on: the cross-check is done", exhaustive);
 } finally {
   await browser.close();
   await server.close();

@@ -7,17 +7,15 @@ mod message;
 
 use std::rc::Rc;
 
-use leaseline::explore::{Explorer, Phase, format_count, safety_map};
+use leaseline::explore::{Explorer, Phase, safety_map};
 use leaseline::{Answer, Conclusion, Options};
 
 pub use message::{
-    DesignState, MapRequest, Proposal, RequestId, WorkerRequest, WorkerResponse, decode, encode,
+    Assumption, DesignState, MapRequest, Proposal, RequestId, SearchSummary, WorkerRequest, WorkerResponse, decode, encode,
 };
 
 /// The number of records simulated per step. A step takes less than a millisecond.
 const STEP_RECORDS: u64 = 5_000;
-/// The time between updates within a phase, in milliseconds.
-const UPDATE_INTERVAL_MS: f64 = 150.0;
 
 /// Serves the page's requests in small steps.
 #[derive(Debug, Default)]
@@ -31,8 +29,8 @@ pub struct Worker {
 struct Job {
     id: RequestId,
     explorer: Explorer,
-    last_sent: Option<DesignState>,
-    next_update_ms: f64,
+    /// The phase in which the latest update was sent.
+    reported: Option<Phase>,
 }
 
 impl Worker {
@@ -46,8 +44,7 @@ impl Worker {
                 self.job = explorer.map(|explorer| Job {
                     id,
                     explorer,
-                    last_sent: None,
-                    next_update_ms: 0.0,
+                    reported: None,
                 });
             }
         }
@@ -58,13 +55,12 @@ impl Worker {
         self.map.is_some() || self.job.is_some() && !self.is_paused
     }
 
-    /// Does a small amount of work and passes any responses to `send`. The current time, `now_ms`,
-    /// limits the rate of updates.
-    pub fn step(&mut self, now_ms: f64, mut send: impl FnMut(WorkerResponse)) {
+    /// Does a small amount of work and passes any responses to `send`.
+    pub fn step(&mut self, mut send: impl FnMut(WorkerResponse)) {
         // Explore before computing the map: the first `Design` response is faster to produce, and
         // the page needs it sooner.
         if let Some(job) = self.job.as_mut().filter(|_| !self.is_paused) {
-            if let Some(state) = job.step(now_ms) {
+            if let Some(state) = job.step() {
                 send(WorkerResponse::Design(job.id, state));
             }
             self.job.take_if(|job| job.explorer.phase() == Phase::Done);
@@ -78,32 +74,29 @@ impl Worker {
 }
 
 impl Job {
-    /// Advances the exploration, and returns its state if an update is due and anything changed.
-    fn step(&mut self, now_ms: f64) -> Option<DesignState> {
-        let phase = self.explorer.phase();
+    /// Advances the exploration, and returns its state once per phase.
+    fn step(&mut self) -> Option<DesignState> {
         self.explorer.step(STEP_RECORDS);
-        if self.explorer.phase() == phase && now_ms < self.next_update_ms {
-            return None;
-        }
-        self.next_update_ms = now_ms + UPDATE_INTERVAL_MS;
-        let state = DesignState::from(&self.explorer);
-        (self.last_sent.as_ref() != Some(&state)).then(|| self.last_sent.insert(state).clone())
+        let phase = self.explorer.phase();
+        (self.reported.replace(phase) != Some(phase)).then(|| DesignState::from(&self.explorer))
     }
 }
 
 impl From<&Explorer> for DesignState {
     fn from(explorer: &Explorer) -> Self {
-        let Conclusion { answer, sentence, coverage, counterexample, remedies, .. } =
+        let Conclusion { answer, sentence, assumes, coverage, counterexample, remedies, .. } =
             explorer.conclusion();
-        let (phase, count) = (explorer.phase(), format_count(explorer.schedules()));
-        let no_harm = format!("No harm in the first {count} schedules.");
-        let is_pending = (phase, answer) == (Phase::Search, Answer::NotKnown);
-        let progress = match (phase, answer) {
-            (Phase::Search, Answer::Lucky) => Some(format!(
-                "Still searching: a smaller change may be enough. {count} schedules so far."
-            )),
-            _ => None,
-        };
+        let is_searching = explorer.phase() == Phase::Search;
+        // Protected comes from the analysis. Every other explanation depends on the search.
+        if is_searching && answer != Answer::Protected {
+            return Self::default();
+        }
+        let assumes = assumes.into_iter().map(|assumed| Assumption {
+            id: assumed.id.to_owned(),
+            sentence: assumed.sentence,
+            consequence: assumed.consequence,
+            counterexample: assumed.counterexample.map(Rc::new),
+        });
         let remedies = remedies.into_iter().map(|remedy| Proposal {
             id: remedy.id.to_owned(),
             title: remedy.title,
@@ -112,15 +105,16 @@ impl From<&Explorer> for DesignState {
             scenario: Rc::new(remedy.scenario),
         });
         Self {
-            answer: (!is_pending).then_some(answer),
-            sentence: if is_pending { no_harm } else { sentence },
-            progress,
-            schedules: coverage.schedules,
-            harmful: coverage.harmful,
-            coverage: coverage.lines(),
+            answer: Some(answer),
+            sentence,
+            assumes: assumes.collect(),
+            search: (!is_searching).then(|| SearchSummary {
+                schedules: coverage.schedules,
+                harmful: coverage.harmful,
+                coverage: coverage.lines(),
+            }),
             counterexample: counterexample.map(Rc::new),
-            remedies_complete: phase == Phase::Done,
-            remedies: remedies.collect(),
+            remedies: (explorer.phase() == Phase::Done).then(|| remedies.collect()),
         }
     }
 }

@@ -37,7 +37,7 @@ impl Scheduler {
         self.is_scheduled = false;
         let deadline = Date::now() + SLICE_MS;
         while self.worker.is_busy() && Date::now() < deadline {
-            self.worker.step(Date::now(), |response| post(&page_port(), encode(&response).into()));
+            self.worker.step(|response| post(&page_port(), encode(&response).into()));
         }
         self.schedule();
     }

@@ -48,26 +48,48 @@ pub struct MapRequest {
 }
 
 /// The state of an exploration, ready for display.
+///
+/// Each part is sent only when it is complete, so the page never reorders rows. The exception is an
+/// early Protected, which the search can still overturn, for example by finding a blocked client.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct DesignState {
     /// The answer, or `None` if there is none yet.
     pub answer: Option<Answer>,
     /// The reason for the answer.
     pub sentence: String,
-    /// A progress message, while the search could still change the result.
-    pub progress: Option<String>,
+    /// The assumptions of a protected design.
+    pub assumes: Vec<Assumption>,
+    /// The extent of the search, once the search has ended.
+    pub search: Option<SearchSummary>,
+    /// The harmful schedule closest to the scenario.
+    pub counterexample: Option<Rc<Scenario>>,
+    /// The remedies, most effective first, once all of them have been evaluated. For a protected
+    /// design, each entry removes a safeguard instead.
+    pub remedies: Option<Vec<Proposal>>,
+}
+
+/// A condition that a protected design relies on.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Assumption {
+    /// A stable identifier, such as `durable-fence`.
+    pub id: String,
+    /// The condition, as a clause that follows "Assumes that".
+    pub sentence: String,
+    /// A description of the harm in the counterexample.
+    pub consequence: Option<String>,
+    /// A scenario that breaks the assumption and does harm, if the search has found one.
+    pub counterexample: Option<Rc<Scenario>>,
+}
+
+/// The extent of a finished search.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SearchSummary {
     /// The number of schedules checked.
     pub schedules: u64,
     /// The number of schedules that do harm.
     pub harmful: u64,
     /// A list of what the search did and did not cover.
     pub coverage: Vec<String>,
-    /// The harmful schedule closest to the scenario.
-    pub counterexample: Option<Rc<Scenario>>,
-    /// Whether every remedy has been evaluated.
-    pub remedies_complete: bool,
-    /// The remedies evaluated so far, most effective first.
-    pub remedies: Vec<Proposal>,
 }
 
 /// A [`Remedy`](leaseline::explore::Remedy) that the page offers to apply.

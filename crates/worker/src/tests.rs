@@ -1,7 +1,7 @@
-use leaseline::explore::{Cell, MapTarget, READ_FIRST_ID};
-use leaseline::scenario::gallery_entry;
+use leaseline::explore::{Cell, MapTarget};
+use leaseline::scenario::{self, gallery_entry};
 use leaseline::time::Duration;
-use leaseline::{Document, Scenario};
+use leaseline::{Document, Scenario, Verdict};
 
 use super::*;
 
@@ -14,7 +14,6 @@ fn gallery(name: &str, variant: Option<&str>) -> Rc<Scenario> {
 #[derive(Default)]
 struct Page {
     worker: Worker,
-    now_ms: f64,
 }
 
 impl Page {
@@ -33,8 +32,7 @@ impl Page {
         let mut responses = Vec::new();
         while responses.is_empty() {
             assert!(self.worker.is_busy(), "no response is coming");
-            self.now_ms += 10.0;
-            self.worker.step(self.now_ms, |response| responses.push(response));
+            self.worker.step(|response| responses.push(response));
         }
         assert_eq!(decode(&encode(&responses)).as_ref(), Some(&responses));
         responses.remove(0)
@@ -55,10 +53,10 @@ fn a_new_request_supersedes_the_old_one() {
     let mut page = Page::exploring(gallery("two-holders-fenced", None));
     page.receive();
     page.send(WorkerRequest::Design(2, gallery("paused-holder", Some("fencing off"))));
-    let WorkerResponse::Design(id, state) = page.receive() else { panic!("expected a design") };
-    assert_eq!((id, state.answer), (2, Some(Answer::Unsafe)));
-    let state = page.wait_for(|state| state.remedies_complete);
-    assert_eq!(state.remedies[0].answer, Answer::Protected);
+    assert!(matches!(page.receive(), WorkerResponse::Design(2, _)));
+    let state = page.wait_for(|state| state.remedies.is_some());
+    assert_eq!(state.answer, Some(Answer::Unsafe));
+    assert_eq!(state.remedies.unwrap()[0].answer, Answer::Protected);
     assert!(!page.worker.is_busy());
 }
 
@@ -81,55 +79,32 @@ fn pausing_stops_the_search_but_not_the_map() {
 }
 
 #[test]
-fn a_protected_design_lists_its_safeguards() {
-    for (name, variant, id, prefix) in [
-        ("external-api", Some("idempotent"), "idempotency-key", "Without it, "),
-        ("fence-not-yet-raised", Some("compare and set"), "version", "Without it, "),
-        ("tokens-33-34", None, READ_FIRST_ID, "If they read first, "),
-    ] {
-        let state =
-            Page::exploring(gallery(name, variant)).wait_for(|state| state.remedies_complete);
-        assert_eq!(state.answer, Some(Answer::Protected), "{name}");
-        let safeguard = state.remedies.iter().find(|remedy| remedy.id == id).expect(name);
-        assert!(safeguard.sentence.starts_with(prefix), "{}", safeguard.sentence);
-        assert_eq!(
-            state.sentence.ends_with("read before they write."),
-            id == READ_FIRST_ID,
-            "{name}"
-        );
+fn a_protected_design_is_answered_first_and_later_results_only_add_to_it() {
+    let mut page = Page::exploring(gallery("paused-holder", None));
+    let first = page.wait_for(|_| true);
+    assert_eq!((first.answer, first.search, first.remedies), (Some(Answer::Protected), None, None));
+    let last = page.wait_for(|state| state.remedies.is_some());
+    assert_eq!((first.sentence, first.assumes.len()), (last.sentence, last.assumes.len()));
+    assert!(!last.assumes.is_empty());
+    for (early, late) in first.assumes.into_iter().zip(last.assumes) {
+        assert_eq!(early.sentence, late.sentence);
+        let run = late.counterexample.expect(&late.id).run().unwrap();
+        assert_eq!(run.report.verdict, Verdict::Violated, "{}", late.id);
     }
+    assert!(last.remedies.unwrap().iter().any(|safeguard| safeguard.id == "token"));
 }
 
+/// `leaseline explore` uses the default options and does the work in much larger steps.
 #[test]
-fn raft_groups_are_explored_too() {
-    let state =
-        Page::exploring(gallery("read-index-waits", None)).wait_for(|state| state.answer.is_some());
-    assert_eq!(state.answer, Some(Answer::Protected), "{}", state.sentence);
-    assert!(state.coverage.iter().any(|line| line.contains("two replicas")));
-}
-
-#[test]
-fn a_harmful_pair_replaces_the_safeguards_with_remedies() {
-    let text = r#"{ "leaseline": 1, "service": { "ttl": "1s" },
-        "resources": [ { "name": "storage", "check": "version" } ],
-        "clients": [
-          { "name": "A", "steps": [ { "acquire": {} }, { "read": {} }, { "check": "service" }, { "write": "a" } ] },
-          { "name": "B", "starts": "1s", "steps": [ { "acquire": {} }, { "read": {} }, { "write": "b" } ] } ] }"#;
-    let mut page = Page::exploring(Document::parse(text).unwrap().scenario.into());
-    let state = page.wait_for(|state| state.remedies_complete);
-    assert_eq!((state.answer, state.remedies.len()), (Some(Answer::Protected), 1));
-    assert_eq!(page.wait_for(|state| state.answer == Some(Answer::Lucky)).remedies, []);
-    let best = page.wait_for(|state| !state.remedies.is_empty()).remedies.remove(0);
-    assert_eq!((best.id.as_str(), best.answer), ("token", Answer::Protected));
-}
-
-/// The search reaches this scenario's closest counterexample late, so a budget that is too small
-/// would miss it.
-#[test]
-fn the_budget_covers_every_single_move() {
-    let mut page = Page::exploring(gallery("stop-before-expiry", None));
-    assert!(page.wait_for(|state| state.answer.is_some()).progress.is_some());
-    let state = page.wait_for(|state| state.progress.is_none());
-    assert!(state.sentence.starts_with("If A's 11th write is delayed"), "{}", state.sentence);
-    assert_eq!(page.worker.job.unwrap().explorer.conclusion().coverage.moves, 1);
+fn the_page_agrees_with_the_command_line_on_the_whole_gallery() {
+    for name in scenario::gallery().iter().map(|entry| entry.name) {
+        let scenario = gallery(name, None);
+        let cli = scenario.explore(Options { remedies: false, ..Options::default() }).unwrap();
+        let page = Page::exploring(scenario).wait_for(|state| state.search.is_some());
+        assert_eq!((page.answer, page.sentence), (Some(cli.answer), cli.sentence), "{name}");
+        assert_eq!(page.counterexample.as_deref(), cli.counterexample.as_ref(), "{name}");
+        assert_eq!(page.search.unwrap().schedules, cli.coverage.schedules, "{name}");
+        let ids = page.assumes.iter().map(|assumption| assumption.id.as_str());
+        assert!(ids.eq(cli.assumes.iter().map(|assumed| assumed.id)), "{name}");
+    }
 }

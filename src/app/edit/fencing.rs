@@ -27,13 +27,6 @@ impl ShownScenario {
         on.filter(|on| *on || issues_tokens(self.run()) != Some(false))
     }
 
-    /// Returns the name of the first resource that the switch applies to.
-    pub(crate) fn first_fenceable_resource(&self) -> Option<&str> {
-        let resources = self.plan().run_info.resources().zip(&self.plan().resources);
-        let mut fenceable = resources.filter(|(_, settings)| can_fence(&settings.checks));
-        fenceable.next().map(|(resource, _)| self.plan().run_info.name(resource))
-    }
-
     /// Explains why the switch is unavailable. Returns `None` if the switch is available or the
     /// scenario has no resources.
     pub(crate) fn no_fencing_reason(&self) -> Option<String> {

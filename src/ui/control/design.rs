@@ -1,18 +1,19 @@
 //! The exploration results: whether the design is protected, and which remedies would help.
+//!
+//! No button may move while results arrive. The fencing switch therefore comes first, later results
+//! go below earlier ones, and the style sheet reserves the height of the whole region.
 
 use crate::app::{Advice, App, Card, Command, Edit, ShownScenario, describe};
+use crate::ui::control::fencing_switch;
 use crate::ui::panel::{click, show_record};
 use leaseline::explore::{Answer, READ_FIRST_ID, format_count};
 use leaseline::property::Verdict;
 use leaseline::scenario::Scenario;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
-use leaseline_worker::{DesignState, Proposal};
+use leaseline_worker::{Assumption, DesignState, Proposal, SearchSummary};
 use std::rc::Rc;
 use yew::prelude::*;
-
-/// The id of the fencing remedy, whose row is shown even before any remedy is tested.
-const FENCE_REMEDY_ID: &str = "token";
 
 /// The message shown when the worker fails.
 const SEARCH_FAILED: &str = "Cannot try other schedules: the search failed to load or crashed.";
@@ -24,50 +25,29 @@ pub(crate) fn design_panel(
     retry: Option<&Callback<MouseEvent>>,
     dispatch: &Callback<Command>,
 ) -> Html {
-    if app.scenario().clients.iter().all(|client| client.steps.is_empty()) {
-        return html! {
-            <section class="design-answer searching" data-testid="answer" data-answer="">
-                { answer_icon(None, 32) }
-                <div><h2>{ "No steps yet" }</h2><p>{ "Add a step to a client." }</p></div>
-            </section>
-        };
-    }
+    let pending = DesignState::default();
+    let state = state.unwrap_or(&pending);
+    let is_busy = state.remedies.is_none() && retry.is_none();
+    let has_steps = app.scenario().clients.iter().any(|client| !client.steps.is_empty());
     html! {
         <>
-            { state.map_or_else(|| initial_answer(app, retry), |state| answer(app, state, retry, dispatch)) }
-            { remedies(app, state, dispatch) }
-        </>
-    }
-}
-
-/// Renders the answer before any search results arrive. If the current run causes harm, the design
-/// is already known to be unsafe.
-fn initial_answer(app: &App, retry: Option<&Callback<MouseEvent>>) -> Html {
-    let causes_harm = app.shown().run().report.verdict == Verdict::Violated;
-    let answer = causes_harm.then_some(Answer::Unsafe).or(retry.map(|_| Answer::NotKnown));
-    html! {
-        <section class={classes!("design-answer", answer.map_or("searching", keyword))} data-testid="answer"
-            data-answer={answer.map_or("", keyword)}>
-            { answer_icon(answer, 32) }
-            <div>
-                <h2>{ title(answer) }</h2>
-                if causes_harm { <p>{ "This run causes harm." }</p> }
-                if let Some(retry) = retry {
-                    <p>{ SEARCH_FAILED }</p>
-                    <div class="row">{ retry_button(retry) }</div>
+            <div class="design-question">
+                <h2 id="design-question">{ "Is the data safe?" }</h2>
+                if app.shown().fencing().is_some() { { fencing_switch(app.shown(), dispatch) } }
+            </div>
+            <div class="design-results" role="group" tabindex="0" aria-labelledby="design-question"
+                aria-busy={is_busy.to_string()} data-testid="results">
+                if has_steps {
+                    { answer(app, state, retry, dispatch) }
+                    { remedies(state, is_busy, dispatch) }
+                } else {
+                    <section class="design-answer searching" data-testid="answer" data-answer="">
+                        { answer_icon(None, 24) }
+                        <h2>{ "No steps yet" }</h2><p>{ "Add a step to a client." }</p>
+                    </section>
                 }
             </div>
-        </section>
-    }
-}
-
-fn title(answer: Option<Answer>) -> &'static str {
-    answer.map_or("Trying other schedules…", Answer::title)
-}
-
-fn retry_button(retry: &Callback<MouseEvent>) -> Html {
-    html! {
-        <button type="button" class="button" data-testid="search-again" onclick={retry}>{ "Try again" }</button>
+        </>
     }
 }
 
@@ -77,142 +57,131 @@ fn answer(
     retry: Option<&Callback<MouseEvent>>,
     dispatch: &Callback<Command>,
 ) -> Html {
-    // Offer the counterexample only if it differs from the current scenario. Compare with the
-    // committed version, so that the layout does not shift during a drag.
-    let committed = &app.document.version().scenario;
-    let differs = |counterexample: &&Rc<Scenario>| {
-        Scenario { until: committed.until, ..Scenario::clone(counterexample) } != **committed
-    };
-    let show_counterexample = state.counterexample.as_ref().filter(differs).map(|counterexample| {
-        let description = "The nearest harmful schedule".to_owned();
-        click(dispatch, Command::Edit(Edit::Replace(counterexample.clone(), description)))
-    });
-    let count = match (state.harmful, state.schedules) {
-        (0, total) => format!("{} schedules tried", format_count(total)),
-        (harmful, total) if harmful == total => {
-            format!("All {} schedules cause harm", format_count(total))
+    let (answer, sentence) = match state.answer {
+        Some(answer) => (Some(answer), state.sentence.as_str()),
+        None if app.shown().run().report.verdict == Verdict::Violated => {
+            (Some(Answer::Unsafe), "This run causes harm.")
         }
-        (harmful, total) => {
-            format!("{} of {} schedules cause harm", format_count(harmful), format_count(total))
-        }
+        None => (retry.map(|_| Answer::NotKnown), ""),
     };
-    let open_export = app.panels.layout.update(|panels| panels.card = Some(Card::Export));
-    let answer = state.answer.or(retry.map(|_| Answer::NotKnown));
-    let status = retry.map(|_| SEARCH_FAILED).or(state.progress.as_deref());
+    let is_outdated = state.answer.is_some() && app.document.is_previewing();
     html! {
-        <section class={classes!("design-answer", answer.map_or("searching", keyword), app.document.is_previewing().then_some("before"))}
+        <section class={classes!("design-answer", answer.map_or("searching", keyword), is_outdated.then_some("before"))}
             data-testid="answer" data-answer={answer.map_or("", keyword)}>
-            { answer_icon(answer, 32) }
-            <div>
-                <h2>{ title(answer) }</h2>
-                <p>{ describe::typeset(&state.sentence) }</p>
-                if answer == Some(Answer::Protected) && has_no_writes(app) {
-                    <p>{ "But no client writes yet, so there is nothing to protect." }</p>
-                }
-                if let Some(status) = status { <p class="under-way" data-testid="still">{ status }</p> }
-                <div class="row">
-                    { for retry.map(retry_button) }
-                    if let Some(onclick) = show_counterexample {
-                        <button type="button" class="button" data-testid="show-harm" {onclick}>{ "Show me" }</button>
-                    }
-                    // A check exported from an unsafe design would treat the harm as expected.
-                    if answer == Some(Answer::Protected) {
-                        <button type="button" class="button" data-testid="to-ci" onclick={click(dispatch, open_export)}>{ "Check it in CI" }</button>
-                    }
-                    <details class="tried"><summary>{ count }</summary>
-                        <ul>{ for state.coverage.iter().map(|line| html! { <li>{ line }</li> }) }</ul>
-                    </details>
+            { answer_icon(answer, 24) }
+            <h2>{ answer.map_or("Trying other schedules…", Answer::title) }</h2>
+            if let Some(onclick) = retry {
+                <button type="button" class="button" data-testid="search-again" {onclick}>{ "Try again" }</button>
+            } else if state.search.is_some() {
+                { next_action(app, state, dispatch) }
+            }
+            <p>{ describe::typeset(sentence) }</p>
+            if !state.assumes.is_empty() {
+                <div class="assumes" data-testid="assumes">
+                    <h3>{ "Assumes that" }</h3>
+                    <ul>{ for state.assumes.iter().map(|entry| assumption(entry, state.remedies.is_some(), dispatch)) }</ul>
                 </div>
-            </div>
-        </section>
-    }
-}
-
-/// Returns whether the scenario has no writes, which makes it trivially safe.
-fn has_no_writes(app: &App) -> bool {
-    let run_info = &app.shown().plan().run_info;
-    run_info.group.is_none() && !run_info.steps.iter().flatten().any(|step| step.kind == "write")
-}
-
-fn remedies(app: &App, state: Option<&DesignState>, dispatch: &Callback<Command>) -> Html {
-    let proposals = state.map_or(&[][..], |state| &state.remedies);
-    let is_blocked = state.is_some_and(|state| state.answer == Some(Answer::Blocked));
-    // Fencing does not help a blocked client.
-    let fence = app.shown().fencing().filter(|_| !is_blocked);
-    let others =
-        proposals.iter().filter(|proposal| fence.is_none() || proposal.id != FENCE_REMEDY_ID);
-    let (effective, others): (Vec<_>, Vec<_>) = others
-        .partition(|proposal| matches!(proposal.answer, Answer::Protected | Answer::NotKnown));
-    let is_protected = state.is_some_and(|state| state.answer == Some(Answer::Protected));
-    // In a protected design, each proposal removes a safeguard. A safeguard is necessary if the
-    // design is unprotected without it, so list the proposals in `others` instead.
-    let (effective, others) = if is_protected { (others, Vec::new()) } else { (effective, others) };
-    let all_tested = state.is_some_and(|state| state.remedies_complete);
-    let causes_harm =
-        state.is_some_and(|state| matches!(state.answer, Some(Answer::Unsafe | Answer::Lucky)));
-    let fence_proposal = proposals.iter().find(|proposal| proposal.id == FENCE_REMEDY_ID);
-    if fence.is_none() && proposals.is_empty() {
-        return Html::default();
-    }
-    // If no safeguard proved necessary, harm was never possible.
-    let title = match is_protected {
-        true if all_tested && proposals.is_empty() => "What could be checked?",
-        true => "What protects it?",
-        // There is no answer yet, but fencing is on.
-        false if state.is_none_or(|state| state.answer.is_none()) && fence == Some(true) => {
-            "What protects it?"
-        }
-        false if is_blocked => "What would unblock the clients?",
-        false => "What would prevent it?",
-    };
-    html! {
-        <section class="remedies" aria-labelledby="remedies-title">
-            <h2 id="remedies-title">{ title }</h2>
-            <ul>
-                { for fence.map(|enabled| fence_row(app, enabled, (fence_proposal, all_tested, causes_harm), dispatch)) }
-                { for effective.iter().map(|proposal| remedy(proposal, all_tested, is_protected, dispatch)) }
-            </ul>
-            if !others.is_empty() {
-                <details data-testid="no-remedy">
-                    <summary>{ format!("Not enough: {}", others.len()) }</summary>
-                    <ul>{ for others.iter().map(|proposal| remedy(proposal, all_tested, is_protected, dispatch)) }</ul>
-                </details>
+            }
+            if retry.is_some() {
+                <p>{ SEARCH_FAILED }</p>
+            } else if let Some(search) = &state.search {
+                { search_summary(search, answer) }
+            } else if answer.is_some() {
+                <p class="tried" data-testid="still">{ "Trying other schedules…" }</p>
             }
         </section>
     }
 }
 
-/// Renders the fencing row, which can be toggled at any time.
-fn fence_row(
-    app: &App,
-    enabled: bool,
-    (proposal, all_tested, causes_harm): (Option<&Proposal>, bool, bool),
-    dispatch: &Callback<Command>,
-) -> Html {
-    let onclick = click(dispatch, Command::Edit(Edit::Fencing(!enabled)));
-    let explanation = match enabled && causes_harm {
-        true => Some("This is already on, but it is not enough.".to_owned()),
-        false => proposal.map(|proposal| proposal.sentence.clone()),
+/// Renders the button next to the answer, if the answer calls for one.
+fn next_action(app: &App, state: &DesignState, dispatch: &Callback<Command>) -> Html {
+    // Offer the counterexample only if it differs from the current scenario. Compare with the
+    // committed version, so that the button does not flicker during a drag.
+    let committed = &app.document.version().scenario;
+    let differs = |counterexample: &Rc<Scenario>| {
+        Scenario { until: committed.until, ..Scenario::clone(counterexample) } != **committed
     };
-    let answer = match enabled {
-        true => (!causes_harm).then_some(Answer::Protected),
-        false => proposal.map(|proposal| proposal.answer),
+    let (testid, label, command) = match state.counterexample.clone().filter(differs) {
+        Some(counterexample) => {
+            let edit = Edit::Replace(counterexample, "The nearest harmful schedule".to_owned());
+            ("show-harm", "Show me", Command::Edit(edit))
+        }
+        // A check exported from an unsafe design would treat the harm as expected.
+        None if state.answer == Some(Answer::Protected) => {
+            let export = app.panels.layout.update(|panels| panels.card = Some(Card::Export));
+            ("to-ci", "Check it in CI", export)
+        }
+        None => return Html::default(),
     };
-    let name = app.shown().first_fenceable_resource().unwrap_or("storage");
+    html! { <button type="button" class="button" data-testid={testid} onclick={click(dispatch, command)}>{ label }</button> }
+}
+
+/// Renders an assumption with a button that loads a run in which the assumption fails.
+fn assumption(assumption: &Assumption, is_done: bool, dispatch: &Callback<Command>) -> Html {
+    let sentence = describe::typeset(&assumption.sentence);
+    let onclick = assumption.counterexample.clone().map(|scenario| {
+        let description = format!("This run breaks the assumption that {sentence}");
+        click(dispatch, Command::Edit(Edit::Replace(scenario, description)))
+    });
+    let disabled = onclick.is_none();
     html! {
-        <li key="fence">
-            { answer_icon(answer, 16) }
-            <div>
-                <b>{ format!("Check the token at {name}") }</b>
-                { match explanation {
-                    Some(explanation) => html! { <span>{ describe::typeset(&explanation) }</span> },
-                    None if enabled || all_tested => Html::default(),
-                    None => html! { <span>{ "Not tried yet." }</span> },
-                } }
-            </div>
-            <button type="button" class="button" role="switch" data-testid="fencing" {onclick}
-                aria-label={if enabled { "Turn off fencing" } else { "Apply fencing" }} aria-checked={if enabled { "true" } else { "false" }}>{ if enabled { "Turn off" } else { "Apply" } }</button>
+        <li data-testid={format!("assumption-{}", assumption.id)}>
+            <span>{ &sentence }</span>
+            if disabled && is_done {
+                <small>{ "No example" }</small>
+            } else {
+                <button type="button" class="button" {disabled} {onclick} title={assumption.consequence.clone()}
+                    aria-label={format!("Show why it matters that {sentence}")}>{ "Show why" }</button>
+            }
         </li>
+    }
+}
+
+fn search_summary(search: &SearchSummary, answer: Option<Answer>) -> Html {
+    let noun = if search.schedules == 1 { "schedule" } else { "schedules" };
+    let total = format!("{} {noun}", format_count(search.schedules));
+    let summary = match search.harmful {
+        0 if answer == Some(Answer::Protected) => format!("Cross-checked against {total}"),
+        0 => format!("{total} tried"),
+        harmful => format!("Harm in {} of {total} tried", format_count(harmful)),
+    };
+    html! {
+        <details class="tried"><summary>{ summary }</summary>
+            <ul>{ for search.coverage.iter().map(|line| html! { <li>{ line }</li> }) }</ul>
+        </details>
+    }
+}
+
+fn remedies(state: &DesignState, is_busy: bool, dispatch: &Callback<Command>) -> Html {
+    let is_protected = state.answer == Some(Answer::Protected);
+    let proposals = state.remedies.iter().flatten();
+    let (effective, others): (Vec<_>, Vec<_>) =
+        proposals.partition(|proposal| proposal.answer == Answer::Protected);
+    // In a protected design, each proposal removes a safeguard. A safeguard is necessary if the
+    // design is unprotected without it, so list the proposals in `others` instead.
+    let (listed, others) = if is_protected { (others, Vec::new()) } else { (effective, others) };
+    if state.search.is_none() || !is_busy && listed.is_empty() && others.is_empty() {
+        return Html::default();
+    }
+    let title = match state.answer {
+        Some(Answer::Protected) => "What protects it?",
+        Some(Answer::Blocked) => "What would unblock the clients?",
+        Some(Answer::NotKnown) => "What would protect it?",
+        _ => "What would prevent it?",
+    };
+    let row = |proposal: &&Proposal| remedy(proposal, is_protected, dispatch);
+    html! {
+        <section class="remedies" aria-labelledby="remedies-title">
+            <h2 id="remedies-title">{ title }</h2>
+            if is_busy { <p class="tried">{ "Trying changes to the design…" }</p> }
+            <ul>{ for listed.iter().map(row) }</ul>
+            if !others.is_empty() {
+                <details data-testid="no-remedy" open={listed.is_empty()}>
+                    <summary>{ format!("Not enough: {}", others.len()) }</summary>
+                    <ul>{ for others.iter().map(row) }</ul>
+                </details>
+            }
+        </section>
     }
 }
 
@@ -246,33 +215,19 @@ fn checklist_items((shown, dispatch): &(Shared<ShownScenario>, Callback<Command>
     }
 }
 
-/// Renders a remedy. An insufficient remedy gets its button only after all remedies are tested.
-/// Until then, a new result could replace the row just as the user clicks.
-fn remedy(
-    proposal: &Proposal,
-    all_tested: bool,
-    is_protected: bool,
-    dispatch: &Callback<Command>,
-) -> Html {
-    let description = match (is_protected, proposal.id.as_str()) {
-        (true, READ_FIRST_ID) => "Every client reads before writing".to_owned(),
-        (true, _) => format!("Turned off: {}", proposal.title),
-        _ => proposal.title.clone(),
+/// Renders a remedy or, in a protected design, a safeguard.
+fn remedy(proposal: &Proposal, is_protected: bool, dispatch: &Callback<Command>) -> Html {
+    let (label, description) = match (is_protected, proposal.id.as_str()) {
+        (true, READ_FIRST_ID) => ("Add reads", "Every client reads before writing".to_owned()),
+        (true, _) => ("Turn off", format!("Turned off: {}", proposal.title)),
+        _ => ("Apply", proposal.title.clone()),
     };
     let edit = Edit::Replace(proposal.scenario.clone(), description);
     html! {
-        <li key={proposal.id.clone()} data-testid={format!("remedy-{}", proposal.id)} data-answer={keyword(proposal.answer)}>
+        <li data-testid={format!("remedy-{}", proposal.id)} data-answer={keyword(proposal.answer)}>
             { answer_icon(Some(if is_protected { Answer::Protected } else { proposal.answer }), 16) }
             <div><b>{ describe::typeset(&proposal.title) }</b><span>{ describe::typeset(&proposal.sentence) }</span></div>
-            if all_tested || is_protected || proposal.answer == Answer::Protected {
-                <button type="button" class="button" onclick={click(dispatch, Command::Edit(edit))}>
-                    { match (is_protected, proposal.id.as_str()) {
-                        (true, READ_FIRST_ID) => "Add reads",
-                        (true, _) => "Turn off",
-                        _ => "Apply",
-                    } }
-                </button>
-            }
+            <button type="button" class="button" onclick={click(dispatch, Command::Edit(edit))}>{ label }</button>
         </li>
     }
 }

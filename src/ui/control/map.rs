@@ -64,10 +64,9 @@ pub(crate) fn safety_map(
             </div>
             <p class="here"><svg class="cross-hair" width="14" height="14" aria-hidden="true">
                 <circle class={marker.0} cx="7" cy="7" r="5" />
-            </svg>{ marker.1 }</p>
-            if harm_is_off_map(latest_map, design) {
-                <p class="here">{ "Nothing on this map is harmful. The harm above needs a different fault." }</p>
-            }
+            </svg>{ marker.1 }
+                if harm_is_off_map(latest_map, design) { { "; the harm is off this map" } }
+            </p>
         </section>
     }
 }
@@ -82,7 +81,10 @@ fn harm_is_off_map(latest_map: Option<&Shared<SafetyMap>>, design: Option<&Desig
 /// Renders the cells, the axis labels and a legend with cell counts.
 fn cells(latest_map: &Option<Shared<SafetyMap>>) -> Html {
     let Some(map) = latest_map else {
-        return html! { <svg class="cells" viewBox={view_box()} aria-hidden="true" /> };
+        // The empty caption and legend reserve their height.
+        return html! {
+            <><svg class="cells" viewBox={view_box()} aria-hidden="true" /><p class="axes" /><ul class="kinds" /></>
+        };
     };
     let MapRequest { max, .. } = map.request;
     let format_tick = |at: Duration| describe::format_seconds(at);

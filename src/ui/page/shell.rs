@@ -97,7 +97,7 @@ fn phone_bar(app: &App, context: &PageContext) -> Html {
         // There are no reads when leaders write to an external resource.
         Some(group) => group.writes_to.is_none().then_some(("Reads", "[data-testid=ways]")),
     };
-    let first = [("Timeline", ".timeline-box"), ("Prevent", ".remedies"), ("Why", ".why")];
+    let first = [("Timeline", ".timeline-box"), ("Answer", ".design-question"), ("Why", ".why")];
     let sections = first.into_iter().chain(map).chain([("Setup", ".setup")]);
     let [_, lower_app, _] = &context.throttled;
     let links = sections.map(|(name, selector)| {
