@@ -36,7 +36,8 @@ const REPLICA_FAULTS: [(&str, &str); 2] =
     [("isolation", "isolate from the network"), ("crash", "crash")];
 
 /// Returns everything that can be added at `at`: a client, a pause for each client or replica,
-/// faults of the selected process, and faults of the lock service or group.
+/// faults of the selected process, faults of the lock service or group, and a restart of each fenced
+/// resource.
 pub(crate) fn additions(app: &App, at: Instant) -> Vec<Addition> {
     let scenario = app.scenario();
     let selected = fault_target(app.selection(), scenario);
@@ -70,6 +71,13 @@ pub(crate) fn additions(app: &App, at: Instant) -> Vec<Addition> {
         options.extend(REPLICA_FAULTS.map(process_fault));
     }
     options.extend(replica_faults(app, at, ProcessId(selected as u8)));
+    let run_info = &app.shown().plan().run_info;
+    let fenced = run_info.resources().filter(|resource| run_info.compares_tokens(*resource));
+    options.extend(fenced.map(|resource| {
+        let name = run_info.name(resource);
+        let label = format!("{name}: restart and forget the fence");
+        fault(app, at, &format!("forget-fence {name}"), label, form::new_fault("forget_fence", name))
+    }));
     options
 }
 
@@ -175,5 +183,14 @@ mod tests {
         assert_eq!(ids(&app), for_leader, "A's pause is selected");
         app.apply(Command::Select(Some(Selection::Process(app.scenario().clients.len() + 2))));
         assert_eq!(ids(&app), ["pause B", "pause C", "link C", "transfer C"]);
+    }
+
+    #[test]
+    fn restarting_a_fenced_resource_lets_the_stale_write_through() {
+        let mut app = page("paused-holder");
+        let restart = additions(&app, Instant::from_micros(14_000_000)).pop().unwrap();
+        assert_eq!(restart.test_id, "forget-fence storage");
+        app.apply(Command::Edit(restart.edit));
+        assert_eq!(app.shown().run().report.verdict, leaseline::Verdict::Violated);
     }
 }

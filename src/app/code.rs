@@ -189,8 +189,12 @@ fn statement(run: &Run, op: &Op) -> String {
             let checks_version =
                 resource_settings.is_some_and(|settings| settings.checks.contains(Check::Version));
             let version = if checks_version { ", data.version" } else { "" };
-            let (to, value) = (resource(write.to), run_info.value(write.value));
-            format!("{to}.write({value:?}{token}{version}{key});")
+            let value = match write.add {
+                Some(amount @ ..0) => format!("data - {}", amount.unsigned_abs()),
+                Some(amount) => format!("data + {amount}"),
+                None => format!("{:?}", run_info.value(write.value)),
+            };
+            format!("{}.write({value}{token}{version}{key});", resource(write.to))
         }
         OpKind::FenceOut { client, .. } => format!("fence_out({});", run_info.name(*client)),
         OpKind::Release => "lock.release(lease);".to_owned(),

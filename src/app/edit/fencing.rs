@@ -1,7 +1,7 @@
 //! The fencing switch: whether resources check tokens.
 
 use crate::app::describe;
-use crate::app::edit::issues_tokens;
+use crate::app::edit::{EditError, issues_tokens, not_found};
 use crate::app::run::ShownScenario;
 use leaseline::resource::{Check, Checks};
 use leaseline::scenario::Scenario;
@@ -63,6 +63,19 @@ pub(super) fn set(scenario: &mut Scenario, on: bool) {
                 Some(if checks.is_empty() { Checks::default() } else { checks.into() });
         }
     }
+}
+
+/// Replaces a resource's checks. If the old check implied the kind, the kind is made explicit.
+pub(super) fn set_check(scenario: &mut Scenario, index: usize, check: Check) -> Result<(), EditError> {
+    if index >= scenario.resources.len() {
+        return Err(not_found("resource"));
+    }
+    let kind = scenario.resource_kind(index);
+    scenario.resources[index].check = Some(check.into());
+    if check != Check::External && scenario.resource_kind(index) != kind {
+        scenario.resources[index].kind = Some(kind);
+    }
+    Ok(())
 }
 
 #[cfg(test)]
@@ -134,5 +147,12 @@ mod tests {
             None,
             "there is nothing to protect"
         );
+    }
+
+    #[test]
+    fn an_external_api_still_has_effects_under_another_check() {
+        let mut scenario = with_checks(&[Check::External]);
+        set_check(&mut scenario, 0, Check::Token).unwrap();
+        assert_eq!(scenario.resource_kind(0), leaseline::resource::Kind::Effects);
     }
 }

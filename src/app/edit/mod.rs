@@ -108,11 +108,7 @@ impl Edit {
             }
             Self::Ttl(ttl) => scenario.service.ttl = Some(*ttl),
             Self::System(new) => system::set(scenario, *new),
-            Self::Check { resource, check } => {
-                let resource =
-                    scenario.resources.get_mut(*resource).ok_or_else(|| not_found("resource"))?;
-                resource.check = Some((*check).into());
-            }
+            Self::Check { resource, check } => fencing::set_check(scenario, *resource, *check)?,
             Self::Fencing(on) => fencing::set(scenario, *on),
             Self::Value(path, edit) => edit.apply(path, scenario)?,
             Self::Replace(new, _) => new.as_ref().clone_into(scenario),

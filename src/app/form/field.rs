@@ -78,9 +78,12 @@ impl Field {
         self.get("anyOf").get(1).map_or(self, Self)
     }
 
-    /// Returns the key that this object's short form stands for.
+    /// Returns the key that this object's short form stands for: its required key, or else a leading
+    /// string, such as the value of a write.
     pub(crate) fn short_key(self) -> Option<&'static str> {
-        self.short_form().and(self.long_form().get("required")[0].as_str())
+        let required = self.long_form().get("required")[0].as_str();
+        let first = self.properties().next().filter(|(_, field)| field.kind() == FieldKind::String);
+        self.short_form().and(required.or(first.map(|(key, _)| key)))
     }
 
     /// Returns the keys of an object, in the order of the format.

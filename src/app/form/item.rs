@@ -34,7 +34,7 @@ pub(crate) fn item_title(kind: &str, index: usize, value: &Value) -> String {
     let title = match entry {
         Some((key, Value::String(short))) => format!("{}: {short}", key.replace('_', " ")),
         Some((key, inner)) => {
-            let detail_keys = ["value", "message", "process", "how", "times"];
+            let detail_keys = ["value", "add", "message", "process", "resource", "how", "times"];
             let detail = detail_keys.iter().find_map(|key| inner.get(key));
             let detail = detail
                 .map(|detail| detail.as_str().map_or_else(|| detail.to_string(), str::to_owned));
@@ -151,19 +151,21 @@ pub(crate) fn new_step(action: &str, client: &str) -> Value {
     from_template(&format!("{{\"{action}\":{payload}}}"), client)
 }
 
-/// Returns a new fault with default values.
-pub(crate) fn new_fault(fault: &str, client: &str) -> Value {
+/// Returns a new fault with default values. `process` names a resource for `forget_fence`, and a
+/// client or replica for the other faults.
+pub(crate) fn new_fault(fault: &str, process: &str) -> Value {
     let template = match fault {
         "delay" => r#"{"delay":{"message":"$.write#1","by":"1s"}}"#,
         "drop" => r#"{"drop":{"message":"$.write#1"}}"#,
         "duplicate" => r#"{"duplicate":{"message":"$.write#1","after":"1s"}}"#,
         "slow" => r#"{"slow":{"between":["$","service"],"one_way":"1s"},"at":"1s","for":"2s"}"#,
         "crash" => r#"{"crash":{"process":"$","restart_after":"2s"},"at":"1s"}"#,
+        "forget_fence" => r#"{"forget_fence":{"resource":"$"},"at":"1s"}"#,
         "isolation" => r#"{"partition":"$","at":"1s","for":"1s"}"#,
         "service" => return new_service_fault("restart"),
         _ => r#"{"partition":{"between":["$","service"]},"at":"1s","for":"2s"}"#,
     };
-    from_template(template, client)
+    from_template(template, process)
 }
 
 /// Returns a new lock service fault with default values.
@@ -216,7 +218,9 @@ mod tests {
             assert_valid(&json!({ "name": "C", "steps": steps }), None);
         }
         for fault in Field::root().property("faults").item().variants() {
-            assert_valid(&client, Some(new_fault(fault, "A")));
+            let value = new_fault(fault, if fault == "forget_fence" { "storage" } else { "A" });
+            assert!(value.get(fault).is_some(), "{fault} has no template");
+            assert_valid(&client, Some(value));
         }
         for fault in System::default().faults() {
             assert_valid(&client, Some(new_service_fault(fault.keyword)));

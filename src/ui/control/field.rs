@@ -149,7 +149,7 @@ pub(crate) fn time_field(
 }
 
 /// Returns the field's current text if it has focus.
-fn focused_text(testid: &str) -> Option<String> {
+pub(super) fn focused_text(testid: &str) -> Option<String> {
     let active = web::document()?.active_element()?;
     let input = active.dyn_into::<HtmlInputElement>().ok()?;
     (input.get_attribute("data-testid").as_deref() == Some(testid)).then(|| input.value())

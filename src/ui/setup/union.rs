@@ -63,13 +63,20 @@ pub(super) fn fault(context: &FormContext, path: &Path) -> Html {
     };
     let is_timed = !["delay", "drop", "duplicate"].contains(&fault);
     let client = context.processes.first().cloned().unwrap_or_default();
+    let resource = context.scenario.resources.first().map(|resource| resource.name.to_string());
+    let mut faults = path.field().variants();
+    faults.retain(|fault| *fault != "forget_fence" || resource.is_some());
+    let new_fault = move |keyword: &str| match (keyword, &resource) {
+        ("forget_fence", Some(resource)) => form::new_fault(keyword, resource),
+        _ => form::new_fault(keyword, &client),
+    };
     html! {
         <div class="form">
-            { menu(context, path, "Fault", fault, &path.field().variants(), move |keyword| form::new_fault(keyword, &client)) }
+            { menu(context, path, "Fault", fault, &faults, new_fault) }
             { payload }
             if is_timed {
                 { text(context, &path.key("at"), "At", FieldKind::Time) }
-                if fault != "crash" { { text(context, &path.key("for"), "For", FieldKind::Time) } }
+                if !matches!(fault, "crash" | "forget_fence") { { text(context, &path.key("for"), "For", FieldKind::Time) } }
             }
         </div>
     }

@@ -2,7 +2,10 @@
 
 use crate::app::describe;
 use crate::app::{Command, Edit, Path, ShownScenario, ValueEdit, form};
-use crate::ui::control::{TimeField, filtered_keyword_menu, time_field};
+use crate::ui::control::inspector::{amount_field, toggle};
+use crate::ui::panel::click;
+use leaseline::resource::Kind;
+use crate::ui::control::{TimeField, filtered_keyword_menu, keyword_menu, time_field};
 use leaseline::scenario::{parse_duration, print};
 use leaseline::setting::Value;
 use leaseline::time::Duration;
@@ -50,20 +53,35 @@ pub(super) fn client(shown: &ShownScenario, dispatch: &Callback<Command>, client
     }
 }
 
-/// Renders the menu that selects a resource's check.
+/// Renders a resource's kind and check, and the settings that depend on them.
 pub(super) fn resource(
     shown: &ShownScenario,
     dispatch: &Callback<Command>,
     resource: usize,
 ) -> Html {
-    // Multiple checks can be edited only in the setup form.
-    let settings = shown.plan().resources.get(resource);
-    let Some(check) = settings.and_then(|settings| settings.checks.only()) else {
-        return Html::default();
+    let Some(settings) = shown.plan().resources.get(resource) else { return Html::default() };
+    let path = Path::default().key("resources").item(resource);
+    let initial = (path.key("initial"), shown.scenario.resources[resource].initial);
+    let put = move |key: &str, keyword: &str| {
+        Command::Edit(Edit::Value(path.key(key), ValueEdit::Put(keyword.into())))
     };
+    let toggle_reads = put("fence_on", if settings.fence_on_reads { "writes" } else { "reads-and-writes" });
+    let choose_kind = dispatch.reform(move |kind: Kind| put("kind", kind.keyword()));
     let name = |check| describe::check(check).to_owned();
     let choose = dispatch.reform(move |check| Command::Edit(Edit::Check { resource, check }));
     let system = shown.scenario.service.system;
     let is_supported = move |check| form::can_check(system, check);
-    filtered_keyword_menu("checks", "resource-check", (check, is_supported), name, choose)
+    html! {
+        <>
+            { keyword_menu("kind", "resource-kind", settings.kind, |kind: Kind| describe::capitalized(kind.keyword()), choose_kind) }
+            if settings.kind == Kind::Register { { amount_field("starts at", "resource-initial", initial, dispatch) } }
+            // Multiple checks can be edited only in the setup form.
+            if let Some(check) = settings.checks.only() {
+                { filtered_keyword_menu("checks", "resource-check", (check, is_supported), name, choose) }
+            }
+            if settings.checks.as_slice().iter().any(|check| check.compares_tokens()) {
+                { toggle("Fence reads", "fence-reads", settings.fence_on_reads, click(dispatch, toggle_reads)) }
+            }
+        </>
+    }
 }

@@ -10,9 +10,12 @@ mod step;
 mod target;
 mod transfer;
 
-use crate::app::{App, Card, Command, Selection};
+use crate::app::{App, Card, Command, Edit, Path, Selection, ValueEdit};
+use crate::ui::control::field::focused_text;
 use crate::ui::control::view_menu;
 use crate::ui::panel::click;
+use serde_json::Value;
+use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// Renders the selection menu, the selected item's fields, and the Add and View menus.
@@ -57,5 +60,30 @@ fn toggle(
     html! {
         <button type="button" class="button" data-testid={testid} {onclick}
             aria-pressed={if is_pressed { "true" } else { "false" }}>{ label }</button>
+    }
+}
+
+/// Renders an input for the whole number at `path`. Emptying the input removes the key, and the
+/// scenario parser reports invalid input.
+fn amount_field(
+    label: &'static str,
+    testid: &'static str,
+    (path, amount): (Path, Option<i64>),
+    dispatch: &Callback<Command>,
+) -> Html {
+    let onchange = dispatch.reform(move |event: Event| {
+        let edit = match event.target_unchecked_into::<HtmlInputElement>().value().trim() {
+            "" => ValueEdit::Remove,
+            text => ValueEdit::Put(text.parse::<i64>().map_or_else(|_| text.into(), Value::from)),
+        };
+        Command::Edit(Edit::Value(path.clone(), edit))
+    });
+    // A search result can cause a render while the user types.
+    let value = focused_text(testid).or(amount.map(|amount| amount.to_string())).unwrap_or_default();
+    html! {
+        <label class="field">
+            <span class="label">{ label }</span>
+            <span class="number-box"><input type="text" autocomplete="off" data-testid={testid} {value} {onchange} /></span>
+        </label>
     }
 }
