@@ -76,7 +76,13 @@ pub(crate) fn additions(app: &App, at: Instant) -> Vec<Addition> {
     options.extend(fenced.map(|resource| {
         let name = run_info.name(resource);
         let label = format!("{name}: restart and forget the fence");
-        fault(app, at, &format!("forget-fence {name}"), label, form::new_fault("forget_fence", name))
+        fault(
+            app,
+            at,
+            &format!("forget-fence {name}"),
+            label,
+            form::new_fault("forget_fence", name),
+        )
     }));
     options
 }

@@ -1,6 +1,8 @@
 //! Formats numbers, names and edits for display.
 
 use crate::app::edit::{MessageEdit, PauseEdit};
+use leaseline::Run;
+use leaseline::id::ProcessId;
 use leaseline::kernel::Thread;
 use leaseline::resource::Check;
 use leaseline::scenario::PauseCause;
@@ -141,9 +143,17 @@ pub(crate) fn without_time(text: &str, at: Instant, time: TimeFormat) -> String 
     capitalized(&typeset(text.strip_prefix(prefix.as_str()).unwrap_or(text)))
 }
 
-/// Formats a resource's contents as a list literal.
-pub(crate) fn string_list(strings: &[String]) -> String {
-    format!("{strings:?}")
+/// Formats a resource's contents: its number if it holds one, and otherwise a list literal.
+pub(crate) fn contents(run: &Run, resource: ProcessId, at: Instant) -> String {
+    let history = &run.report.history;
+    let Some((numeric, balance)) =
+        run.plan.run_info.numeric(resource).zip(history.balance_at(resource, at))
+    else {
+        return format!("{:?}", history.data_at(resource, at));
+    };
+    let [actual, expected] =
+        [balance.actual, balance.expected].map(|amount| numeric.format(amount));
+    if actual == expected { actual } else { format!("{actual} (should be {expected})") }
 }
 
 /// Describes a pause edit as a verb phrase for the status line.

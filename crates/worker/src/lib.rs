@@ -11,7 +11,8 @@ use leaseline::explore::{Explorer, Phase, safety_map};
 use leaseline::{Answer, Conclusion, Options};
 
 pub use message::{
-    Assumption, DesignState, MapRequest, Proposal, RequestId, SearchSummary, WorkerRequest, WorkerResponse, decode, encode,
+    Assumption, DesignState, MapRequest, Proposal, RequestId, SearchSummary, WorkerRequest,
+    WorkerResponse, decode, encode,
 };
 
 /// The number of records simulated per step. A step takes less than a millisecond.
@@ -41,11 +42,7 @@ impl Worker {
             WorkerRequest::Map(id, map) => self.map = Some((id, map)),
             WorkerRequest::Design(id, scenario) => {
                 let explorer = Explorer::new(&scenario, Options::default()).ok();
-                self.job = explorer.map(|explorer| Job {
-                    id,
-                    explorer,
-                    reported: None,
-                });
+                self.job = explorer.map(|explorer| Job { id, explorer, reported: None });
             }
         }
     }

@@ -66,7 +66,11 @@ pub(super) fn set(scenario: &mut Scenario, on: bool) {
 }
 
 /// Replaces a resource's checks. If the old check implied the kind, the kind is made explicit.
-pub(super) fn set_check(scenario: &mut Scenario, index: usize, check: Check) -> Result<(), EditError> {
+pub(super) fn set_check(
+    scenario: &mut Scenario,
+    index: usize,
+    check: Check,
+) -> Result<(), EditError> {
     if index >= scenario.resources.len() {
         return Err(not_found("resource"));
     }

@@ -203,14 +203,16 @@ fn resource(run: &Run, process: ProcessId, at: Instant) -> Html {
         };
         rows.push(("highest token", highest));
     }
-    let data = history.data_at(process, at);
-    rows.push(("data", html! { <code>{ describe::string_list(&data) }</code> }));
+    rows.push(("data", html! { <code>{ describe::contents(run, process, at) }</code> }));
     if let Some(operation) = history.last_operation_at(process, at) {
         let decided_at = operation.decided_at;
         let visible_token = operation.token.filter(|_| run_info.sees_tokens(process));
         let term = if decided_at == at { "arriving" } else { "last" };
         let (class, outcome) = match (operation.outcome, operation.reason) {
-            (Outcome::Accepted, _) => ("right", "accepted".to_owned()),
+            (Outcome::Accepted, _) => match run.report.harm(operation.record) {
+                Some(harm) => ("wrong", format!("accepted, {}", harm.cost)),
+                None => ("right", "accepted".to_owned()),
+            },
             (Outcome::Deduplicated, _) => ("", "duplicate".to_owned()),
             (Outcome::Rejected, reason) => {
                 ("wrong", format!("rejected, {}", reason.map_or("", Reason::keyword)))

@@ -111,11 +111,11 @@ fn resource_contents(run: &Run) -> impl Iterator<Item = Html> + '_ {
     let run_info = &run.plan.run_info;
     run_info.resources().map(|resource| {
         let name = run_info.name(resource);
-        let data = run.report.history.data_at(resource, Instant::MAX);
+        let data = describe::contents(run, resource, Instant::MAX);
         html! {
             <div key={name}>
                 <dt>{ format!("{} at the end", describe::capitalized(name)) }</dt>
-                <dd><code data-testid={format!("{name}-data")}>{ describe::string_list(&data) }</code></dd>
+                <dd><code data-testid={format!("{name}-data")}>{ data }</code></dd>
             </div>
         }
     })

@@ -44,7 +44,7 @@ pub(super) fn sign(sign: Sign, at: Point, radius: Px) -> [Shape; 2] {
         Sign::Deduplicated => [disc(100, "same"), Shape::lines([dash(-22), dash(22)], "same-line")],
         Sign::Concurrent => [disc(90, "same"), Shape::lines([dash(0)], "same-line")],
         Sign::Read => [disc(75, "same"), disc(27, "dot")],
-        Sign::Stale => [
+        Sign::Harmful => [
             Shape::polyline(vec![p(0, -108), p(112, 88), p(-112, 88), p(0, -108)], "warn"),
             Shape::lines([(p(0, -40), p(0, 22)), (p(0, 54), p(0, 56))], "warn-line"),
         ],

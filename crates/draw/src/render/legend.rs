@@ -67,12 +67,12 @@ const RAFT: &[Entry] = &[
 const RESOURCE: &[Entry] = &[
     ("write accepted", &[Symbol(Sign::Accepted)]),
     ("write rejected", &[Symbol(Sign::Rejected)]),
-    ("stale write accepted", &[Symbol(Sign::Stale)]),
+    ("write accepted, and it does harm", &[Symbol(Sign::Harmful)]),
 ];
 
 const REGISTER: &[Entry] = &[
     ("fresh read, or a write", &[Symbol(Sign::Accepted)]),
-    ("stale read", &[Symbol(Sign::Stale)]),
+    ("stale read, or a lost update", &[Symbol(Sign::Harmful)]),
     (
         "old but allowed: the read was sent before the newer value was known",
         &[Symbol(Sign::Concurrent)],

@@ -73,6 +73,7 @@ type Exchange<'a> = (&'a Message, FoldKind, Instant);
 /// Decides which requests can be folded.
 struct Classifier<'a> {
     history: &'a History,
+    report: &'a Report,
     /// Responses, sorted by the record of their request.
     responses: Vec<(RecordId, &'a Message)>,
     /// The lowest latency seen on each link.
@@ -101,7 +102,7 @@ impl<'a> Classifier<'a> {
                 *min = latency.min(*min);
             }
         }
-        Self { history, responses, min_latency, in_chain, folding }
+        Self { history, report, responses, min_latency, in_chain, folding }
     }
 
     /// Returns whether a message arrived without extra delay.
@@ -131,7 +132,8 @@ impl<'a> Classifier<'a> {
             (Payload::WriteResponse { outcome: Outcome::Accepted, .. }, _) if folds_all_kinds => {
                 let mut writes = self.history.writes.iter();
                 let write = writes.find(|write| write.sent_record == Some(request.record))?;
-                (!write.stale && !write.late).then_some(FoldKind::Written)?
+                let is_harmless = self.report.harm(write.record).is_none();
+                (is_harmless && !write.stale && !write.late).then_some(FoldKind::Written)?
             }
             _ => return None,
         };

@@ -2,7 +2,7 @@
 
 use leaseline::id::RecordId;
 
-use super::{Px, Scene, Shape, Sign, Subject, px};
+use super::{Px, Scene, Shape, Subject, px};
 
 /// The parts of the original run that an edit changed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -33,12 +33,11 @@ impl OriginalOverlay {
                 overlay.pauses.extend(area.map(|area| Shape::rounded(area, px(2), "")));
             }
             for figure in old.figures() {
-                if let Subject::Operation { at, decided, outcome, stale, .. } = figure.subject
+                if let Subject::Operation { at, decided, sign, .. } = figure.subject
                     && figure.record.is_some_and(|record| differing.contains(&record))
                 {
                     let at =
                         orientation.point(frame.along(decided), project(orientation.across(at)));
-                    let sign = Sign::from_outcome(outcome, stale);
                     overlay.signs.push(Shape::Sign { at, radius: Px(65), sign });
                 }
             }

@@ -3,8 +3,10 @@
 use std::fmt;
 
 use leaseline::id::{FencingToken, GrantId, ProcessId, RecordId};
+use leaseline::property::Report;
 use leaseline::protocol::{MessageName, Outcome};
 use leaseline::time::Instant;
+use leaseline::trace::history::Operation;
 
 use super::{Area, Bracket, Label, Point, Px};
 
@@ -117,6 +119,8 @@ pub enum Subject {
         decided: Instant,
         /// The resource's decision.
         outcome: Outcome,
+        /// The symbol for the result.
+        sign: Sign,
         /// Whether the operation was stale.
         stale: bool,
         /// Whether the client's grant had already ended.
@@ -161,14 +165,14 @@ pub enum Delivery {
 /// The symbol for the result of a read or write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sign {
-    /// An accepted write or a fresh read.
+    /// A harmless write or a fresh read.
     Accepted,
     /// A rejected operation.
     Rejected,
     /// A duplicate write that was not applied again.
     Deduplicated,
-    /// A stale read, or a stale write that was accepted.
-    Stale,
+    /// A stale read, or a write that damaged the data.
+    Harmful,
     /// A read that may return the old value because it overlaps the write.
     Concurrent,
     /// An uneventful read of a resource.
@@ -320,9 +324,10 @@ impl Figure {
 }
 
 impl Sign {
-    pub(crate) const fn from_outcome(outcome: Outcome, stale: bool) -> Self {
-        match outcome {
-            Outcome::Accepted if stale => Self::Stale,
+    pub(crate) fn from_operation(report: &Report, op: &Operation) -> Self {
+        let does_harm = report.harm(op.record).is_some() || op.stale && !op.is_write;
+        match op.outcome {
+            Outcome::Accepted if does_harm => Self::Harmful,
             Outcome::Accepted => Self::Accepted,
             Outcome::Rejected => Self::Rejected,
             Outcome::Deduplicated => Self::Deduplicated,

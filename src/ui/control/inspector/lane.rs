@@ -3,9 +3,9 @@
 use crate::app::describe;
 use crate::app::{Command, Edit, Path, ShownScenario, ValueEdit, form};
 use crate::ui::control::inspector::{amount_field, toggle};
+use crate::ui::control::{TimeField, filtered_keyword_menu, keyword_menu, time_field};
 use crate::ui::panel::click;
 use leaseline::resource::Kind;
-use crate::ui::control::{TimeField, filtered_keyword_menu, keyword_menu, time_field};
 use leaseline::scenario::{parse_duration, print};
 use leaseline::setting::Value;
 use leaseline::time::Duration;
@@ -65,7 +65,8 @@ pub(super) fn resource(
     let put = move |key: &str, keyword: &str| {
         Command::Edit(Edit::Value(path.key(key), ValueEdit::Put(keyword.into())))
     };
-    let toggle_reads = put("fence_on", if settings.fence_on_reads { "writes" } else { "reads-and-writes" });
+    let toggle_reads =
+        put("fence_on", if settings.fence_on_reads { "writes" } else { "reads-and-writes" });
     let choose_kind = dispatch.reform(move |kind: Kind| put("kind", kind.keyword()));
     let name = |check| describe::check(check).to_owned();
     let choose = dispatch.reform(move |check| Command::Edit(Edit::Check { resource, check }));

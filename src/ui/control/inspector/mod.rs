@@ -79,7 +79,8 @@ fn amount_field(
         Command::Edit(Edit::Value(path.clone(), edit))
     });
     // A search result can cause a render while the user types.
-    let value = focused_text(testid).or(amount.map(|amount| amount.to_string())).unwrap_or_default();
+    let value =
+        focused_text(testid).or(amount.map(|amount| amount.to_string())).unwrap_or_default();
     html! {
         <label class="field">
             <span class="label">{ label }</span>

@@ -2,9 +2,9 @@
 
 use crate::app::edit::{WorkBefore, work_before};
 use crate::app::{Command, Edit, Path, ShownScenario, ValueEdit};
+use crate::ui::control::inspector::amount_field;
 use crate::ui::control::{TimeField, time_field};
 use crate::ui::panel::{Icon, click, icon, icon_button};
-use crate::ui::control::inspector::amount_field;
 use leaseline::client::OpKind;
 use leaseline::id::StepId;
 use leaseline::scenario::{Scenario, step_path};
@@ -29,7 +29,9 @@ pub(super) fn fields(
     let Some(path) = path(scenario, client, step) else { return Html::default() };
     let click = |path: Path, edit| click(dispatch, Command::Edit(Edit::Value(path, edit)));
     let work_field = TimeField::new(label, "step-work-before", Some(preceding.duration()));
-    let is_numeric = |index: usize| scenario.resources.get(index).is_some_and(|resource| resource.initial.is_some());
+    let is_numeric = |index: usize| {
+        scenario.resources.get(index).is_some_and(|resource| resource.initial.is_some())
+    };
     let amount = match shown.plan().clients[client].program.get(step.index()).map(|op| &op.kind) {
         Some(OpKind::Write(write)) if is_numeric(write.to.index()) => {
             amount_field("adds", "step-add", (path.key("write").key("add"), write.add), dispatch)

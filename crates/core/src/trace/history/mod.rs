@@ -207,8 +207,12 @@ impl History {
 
     /// Returns a resource's fence, or `None` if it handles no operation in the whole run.
     pub fn fence_at(&self, resource: ProcessId, at: Instant) -> Option<Fence> {
-        let fences = &self.resource(resource)?.fences;
-        last_at(fences, at, |fence| fence.since).copied()
+        last_at(self.fences(resource), at, |fence| fence.since).copied()
+    }
+
+    /// Returns a resource's initial fence and its fence after each change, in chronological order.
+    pub fn fences(&self, resource: ProcessId) -> &[Fence] {
+        self.resource(resource).map_or(&[], |resource| &resource.fences)
     }
 
     /// Returns the last operation that a resource handled.

@@ -83,7 +83,45 @@ fn any_token_check_makes_a_fence() {
 fn unfenced_stale_write_is_marked() {
     let scene = wide_scene(&paused_holder(false));
     assert!(points(&scene, "step").is_empty() && has_text(&scene, "no fence"));
-    assert_eq!(signs(&scene)[1].1, Sign::Stale);
+    assert_eq!(signs(&scene)[1].1, Sign::Harmful);
+}
+
+/// Returns a run in which A deposits $50 between B's read and B's deposit of $20.
+fn interleaved_deposits(fence_on: &str, faults: &str) -> Run {
+    run_json(&format!(
+        r#"{{ "leaseline": 1, "until": "20s", "faults": [{faults}],
+        "resources": [{{ "name": "account", "initial": 100, "unit": "$", "check": "token", "fence_on": "{fence_on}" }}],
+        "clients": [
+          {{ "name": "A", "pauses": [{{ "at": "1s", "for": "12s" }}],
+             "steps": [{{ "acquire": {{}} }}, {{ "read": {{}} }}, {{ "work": "1s" }}, {{ "write": {{ "add": 50 }} }}] }},
+          {{ "name": "B", "starts": "11s",
+             "steps": [{{ "acquire": {{}} }}, {{ "read": {{}} }}, {{ "work": "4s" }}, {{ "write": {{ "add": 20 }} }}] }}] }}"#
+    ))
+}
+
+#[test]
+fn lost_update_is_marked_with_its_cost() {
+    let scene = wide_scene(&interleaved_deposits("writes", ""));
+    assert!(matches!(signs(&scene)[..2], [(_, Sign::Accepted), (_, Sign::Harmful)]));
+    assert!(has_text(&scene, "$50 lost"));
+}
+
+#[test]
+fn fence_rises_with_a_fenced_read_and_drops_with_a_restart() {
+    let restart = r#"{ "at": "12.5s", "forget_fence": { "resource": "account" } }"#;
+    let scene = wide_scene(&interleaved_deposits("reads-and-writes", restart));
+    let fence = points(&scene, "step");
+    let drop = fence.windows(2).find(|pair| pair[0].y < pair[1].y).expect("the fence drops");
+    assert_eq!(drop[0].x, scene.frame.along(tenths(125)));
+    assert_eq!(rects(&scene.lanes[3], "fault").len(), 1);
+}
+
+#[test]
+fn every_double_charge_is_marked_and_none_is_folded() {
+    let run = gallery_run("billing-twice");
+    let warnings = signs(&wide_scene(&run)).into_iter().filter(|(_, sign)| *sign == Sign::Harmful);
+    assert!(run.report.metrics.duplicate_effects > 0);
+    assert_eq!(warnings.count(), run.report.metrics.duplicate_effects as usize);
 }
 
 #[test]

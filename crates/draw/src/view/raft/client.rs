@@ -2,9 +2,10 @@
 
 use leaseline::Run;
 use leaseline::id::ProcessId;
+use leaseline::property::Report;
 use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::describe::{duration, quoted};
-use leaseline::trace::history::{History, Operation, RegisterOperation};
+use leaseline::trace::history::{Operation, RegisterOperation};
 
 use super::{Group, Replica, Row, Tracks};
 use crate::view::resource::{ResourceTrack, highest_accepted};
@@ -45,7 +46,7 @@ pub(super) fn requests(
     client: ProcessId,
     resources: &[ResourceTrack],
 ) {
-    let Canvas { frame, info, history, .. } = *canvas;
+    let Canvas { run, frame, info, history, .. } = *canvas;
     let (row, mut requests) = (tracks.clients[client.index()], Vec::new());
     for op in group.history.operations.iter().filter(|op| op.client == client) {
         let (value, by) = (quoted(&op.value), op.responder.map_or("", |by| info.name(by)));
@@ -53,7 +54,7 @@ pub(super) fn requests(
         request.texts = match request.response {
             None => texts!["no response"],
             _ if op.is_write => texts!["{value} is written", "written"],
-            Some((_, Sign::Stale)) => {
+            Some((_, Sign::Harmful)) => {
                 texts!["{by} answers {value}: stale", "{value}: stale", "stale"]
             }
             Some((_, Sign::Concurrent)) => {
@@ -61,6 +62,10 @@ pub(super) fn requests(
             }
             _ => texts!["{by} answers {value}", "{value}"],
         };
+        if let Some(harm) = run.report.harm(op.sent_record).filter(|_| op.is_write) {
+            request.response = op.completed_at.map(|at| (at, Sign::Harmful));
+            request.texts = vec![format!("{value} is written: {}", harm.cost), harm.cost.clone()];
+        }
         requests.push(request);
         if let Some(replica) = op.responder.and_then(|by| tracks.replica(by))
             && let Some(at) = op.completed_at.filter(|at| frame.shows(*at))
@@ -77,7 +82,7 @@ pub(super) fn requests(
         let Some(track) = resources.iter().find(|track| track.process == write.resource) else {
             continue;
         };
-        requests.push(Request::from_resource_write(history, write));
+        requests.push(Request::from_resource_write(&run.report, write));
         let forwarded = write.sent_record.and_then(|sent| history.message(sent));
         if let Some(leader) = forwarded.and_then(|message| tracks.replica(message.from))
             && frame.shows(write.decided_at)
@@ -194,7 +199,7 @@ impl Request {
             other.version > op.version && other.completed_at < op.completed_at
         };
         let sign = match stale {
-            Some(_) => Sign::Stale,
+            Some(_) => Sign::Harmful,
             None if !op.is_write && completed.any(supersedes) => Sign::Concurrent,
             None => Sign::Accepted,
         };
@@ -204,7 +209,8 @@ impl Request {
     }
 
     /// Converts a write that a leader forwarded to an external resource.
-    fn from_resource_write(history: &History, write: &Operation) -> Self {
+    fn from_resource_write(report: &Report, write: &Operation) -> Self {
+        let history = &report.history;
         // Find the client's request, which may have been sent long before the leader forwarded it.
         let original = write.sent_record.and_then(|sent| {
             let name = history.message(sent)?.name;
@@ -212,12 +218,14 @@ impl Request {
             sent.find(|message| (message.name.kind, message.name.n) == (name.kind, name.n))
         });
         let (term, fence) = (write.token.unwrap_or_default(), write.highest_before);
-        let sign = Sign::from_outcome(write.outcome, write.stale);
+        let sign = Sign::from_operation(report, write);
         let texts = match (sign, highest_accepted(history, write)) {
             (Sign::Rejected, _) if term < fence => {
                 texts!["rejected: term {term} < {fence}", "rejected"]
             }
-            (Sign::Stale, Some(newer)) => texts!["accepted: term {term} after {newer}", "accepted"],
+            (Sign::Harmful, Some(newer)) if write.stale => {
+                texts!["accepted: term {term} after {newer}", "accepted"]
+            }
             _ => {
                 let outcome = write.outcome.keyword();
                 texts!["{outcome}, term {term}", "{outcome}"]
@@ -230,7 +238,7 @@ impl Request {
     const fn tone(&self) -> Tone {
         match self.response {
             None => Tone::Strong,
-            Some((_, Sign::Stale | Sign::Rejected)) => Tone::Outcome,
+            Some((_, Sign::Harmful | Sign::Rejected)) => Tone::Outcome,
             Some(_) => Tone::Plain,
         }
     }

@@ -34,7 +34,7 @@ fn signs(scene: &Scene) -> Vec<Sign> {
 
 #[test]
 fn late_write_is_marked_for_client_and_resource() {
-    use Sign::{Accepted, Rejected, Stale};
+    use Sign::{Accepted, Harmful, Rejected};
     let fenced = gallery("term-as-token");
     assert_eq!(signs(&fenced), [Rejected, Accepted, Accepted, Rejected]);
     assert_eq!(points(&fenced, "step").len(), 4, "the fence rises once");
@@ -43,13 +43,13 @@ fn late_write_is_marked_for_client_and_resource() {
     assert_eq!(ids[1..], ["write-writer-2-1", "write-writer-1-1"]);
 
     let unfenced = gallery("term-as-token, term not checked");
-    assert_eq!(signs(&unfenced), [Stale, Accepted, Accepted, Stale]);
+    assert_eq!(signs(&unfenced), [Harmful, Accepted, Accepted, Harmful]);
     assert!(has_text(&unfenced, "accepted: term 7 after 8"));
 }
 
 #[test]
 fn concurrent_read_is_neither_stale_nor_fresh() {
-    assert_eq!(signs(&gallery("leader-paused")), [Sign::Concurrent, Sign::Stale, Sign::Accepted]);
+    assert_eq!(signs(&gallery("leader-paused")), [Sign::Concurrent, Sign::Harmful, Sign::Accepted]);
 }
 
 #[test]

@@ -10,20 +10,21 @@ use crate::view::{
 
 /// Labels an operation unless it simply succeeded.
 pub(super) fn outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
+    let report = &canvas.run.report;
+    if let Some(harm) = report.harm(op.record).filter(|_| op.is_write) {
+        let token = op.token.filter(|_| op.stale && canvas.shows_tokens(op.resource));
+        let order = token.zip(highest_accepted(canvas.history, op));
+        let long = order.map(|(old, new)| format!("{old} after {new}: {}", harm.cost));
+        let short = if op.stale { "stale" } else { "harm" };
+        let texts = long.into_iter().chain([harm.cost.clone(), short.to_owned()]).collect();
+        return canvas.label(Priority::Outcome, Site::Outcome(at), Tone::Outcome, texts);
+    }
     // Staleness cannot be explained without tokens.
     if op.stale && !canvas.layout.layers.tokens {
         return;
     }
-    let (tone, texts) = match Sign::from_outcome(op.outcome, op.stale) {
-        Sign::Stale if !op.is_write => (Tone::Outcome, texts!["a stale read", "stale"]),
-        Sign::Stale => {
-            let token = op.token.filter(|_| canvas.shows_tokens(op.resource));
-            let long = token.zip(highest_accepted(canvas.history, op)).map(|(old, new)| {
-                texts!["{old} after {new}: accepted anyway", "{old} after {new}: accepted"]
-            });
-            let short = texts!["stale, accepted anyway", "stale"];
-            (Tone::Outcome, [long.unwrap_or_default(), short].concat())
-        }
+    let (tone, texts) = match Sign::from_operation(report, op) {
+        Sign::Harmful => (Tone::Outcome, texts!["a stale read", "stale"]),
         Sign::Rejected => {
             let long = match op.reason {
                 Some(Reason::StaleToken) => {

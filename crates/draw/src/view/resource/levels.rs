@@ -34,13 +34,12 @@ impl Levels {
         }
         let (grants, writes) = (history.grants.iter(), writes(history, resource));
         let mut tokens: Vec<_> = grants.clone().filter_map(|grant| grant.token).collect();
-        tokens.extend(writes.clone().filter_map(|write| write.token));
+        tokens.extend(writes.filter_map(|write| write.token));
         if tokens.is_empty() {
             return Self::new(grants.map(|grant| grant.id.0.get().into()).collect(), true);
         }
         if info.compares_tokens(resource) {
-            tokens.extend(writes.clone().next().map(|write| write.highest_before));
-            tokens.extend(writes.map(|write| write.highest_after));
+            tokens.extend(history.fences(resource).iter().map(|fence| fence.highest));
         }
         Self::new(tokens.into_iter().map(|token| token.0).collect(), false)
     }

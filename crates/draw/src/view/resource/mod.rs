@@ -123,14 +123,17 @@ impl ResourceTrack {
     fn chart(&self, canvas: &mut Canvas<'_>, is_fenced: bool) {
         let Canvas { frame, history, metrics, .. } = *canvas;
         let (levels, visible) = (&self.levels, frame.scale.range());
-        let first = writes(history, self.process).next().filter(|_| is_fenced);
-        let mut steps = Vec::from_iter(first.map(|write| (visible.from, write.highest_before)));
-        for write in writes(history, self.process) {
-            let token =
-                if is_fenced { write.highest_after } else { levels.token_of(history, write) };
-            let counts = is_fenced || write.outcome == Outcome::Accepted;
-            if counts && steps.last().is_none_or(|(_, highest)| *highest < token) {
-                steps.push((write.decided_at, token));
+        let mut steps = Vec::new();
+        if is_fenced {
+            let fences = history.fences(self.process).iter();
+            steps.extend(fences.map(|fence| (fence.since, fence.highest)));
+        } else {
+            for write in writes(history, self.process).filter(|op| op.outcome == Outcome::Accepted)
+            {
+                let token = levels.token_of(history, write);
+                if steps.last().is_none_or(|(_, highest)| *highest < token) {
+                    steps.push((write.decided_at, token));
+                }
             }
         }
         let mut line = Vec::new();
@@ -139,14 +142,17 @@ impl ResourceTrack {
             let level = levels.across(token);
             line.extend([from, to].map(|at| frame.orientation.point(frame.along(at), level)));
             if is_fenced {
-                let along = (frame.along(from), frame.scale.end());
+                // The fence stays at least this high until the resource forgets it.
+                let drop = steps[index..].iter().find(|(_, later)| *later < token);
+                let along =
+                    (frame.along(from), drop.map_or(frame.scale.end(), |(at, _)| frame.along(*at)));
                 canvas.shade(frame.orientation.area(along, (level, self.floor)), "on-fence");
             }
         }
         for pair in line.windows(2).filter(|_| metrics.strict_lanes) {
             canvas.placer.block(Area::between(pair[0], pair[1]).grown(px(2)));
         }
-        if first.is_some() {
+        if is_fenced && !steps.is_empty() {
             let (start, end) = frame.line(visible, self.floor);
             let (points, hatch) = ([&line[..], &[end, start]].concat(), Some(metrics.fence_hatch));
             canvas.add(Depth::Shading, Shape::Polyline { points, class: "".into(), hatch });
@@ -157,7 +163,8 @@ impl ResourceTrack {
                 Tone::Fence,
                 texts!["highest {noun} seen"],
             );
-            if let [_, .., (at, token)] = steps[..]
+            let rises = steps.windows(2).take_while(|pair| pair[0].1 < pair[1].1);
+            if let Some(&[_, (at, token)]) = rises.last()
                 && frame.shows(at)
             {
                 let texts = texts![
@@ -183,16 +190,22 @@ impl ResourceTrack {
         let accepted =
             writes(canvas.history, self.process).filter(|op| op.outcome == Outcome::Accepted);
         let ends = accepted.clone().skip(1).map(|next| next.decided_at).chain([frame.until]);
+        let balances = canvas.history.balances(self.process);
         for (write, end) in accepted.zip(ends) {
             let Some(area) = frame.area(TimeRange::new(write.decided_at, end), band) else {
                 continue;
             };
             let appearance = Appearance::for_client(write.client);
             let mut shapes = vec![Shape::rect(area, appearance.tint())];
-            let label = labels::wrapped(&write.value, area, Tone::Holder(appearance.hue));
+            let count = balances.partition_point(|balance| balance.write <= Some(write.record));
+            let value = match canvas.info.numeric(self.process).zip(balances[..count].last()) {
+                Some((numeric, balance)) => numeric.format(balance.actual),
+                None => write.value.clone(),
+            };
+            let label = labels::wrapped(&value, area, Tone::Holder(appearance.hue));
             shapes.extend(label.iter().flat_map(|label| label.lines()).map(Shape::Text));
             let (from, to) = (frame.time(write.decided_at), frame.time(end));
-            let title = format!("{name} holds “{}”, from {from} to {to}", write.value);
+            let title = format!("{name} holds “{value}”, from {from} to {to}");
             canvas.add(Depth::Bars, Figure::new(shapes).title(title));
         }
     }
@@ -211,7 +224,7 @@ pub(super) fn highest_accepted(history: &History, op: &Operation) -> Option<Fenc
 /// Draws the sign of a read or write.
 pub(super) fn operation(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
     let Operation { decided_at: decided, outcome, stale, late, .. } = *op;
-    let (kind, radius, sign) = match Sign::from_outcome(outcome, stale) {
+    let (kind, radius, sign) = match Sign::from_operation(&canvas.run.report, op) {
         sign if op.is_write => ("write", px(8), sign),
         Sign::Accepted => ("read", px(6), Sign::Read),
         sign => ("read", px(6), sign),
@@ -224,7 +237,9 @@ pub(super) fn operation(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
     title.extend(token.map(|token| format!(" with {} {token}", canvas.token_name())));
     title += &format!(": {}", outcome.keyword());
     title.extend(op.reason.map(|reason| format!(", {}", reason.keyword())));
-    if stale {
+    if let Some(harm) = canvas.run.report.harm(op.record) {
+        title += &format!(" ({})", harm.cost);
+    } else if stale {
         title += " (stale: a later holder's operation was already accepted)";
     } else if late {
         title += " (late: its grant had ended)";
@@ -232,7 +247,7 @@ pub(super) fn operation(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
     title.extend(op.is_write.then(|| format!(": “{}”", op.value)));
 
     let figure = Figure::new(vec![Shape::Sign { at, radius, sign }])
-        .subject(Subject::Operation { at, decided, outcome, stale, late })
+        .subject(Subject::Operation { at, decided, outcome, sign, stale, late })
         .test_id(format!("{kind}-{client}-{}", operation_id(canvas, op)));
     canvas.add(Depth::Marks, figure.title(title).record(op.record));
 }
