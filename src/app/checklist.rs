@@ -3,6 +3,8 @@
 use crate::app::describe;
 use crate::app::run::ShownScenario;
 use leaseline::client::OpKind;
+use leaseline::guarantee::Guarantee;
+use leaseline::property::Verdict;
 use leaseline::id::{ProcessId, RecordId};
 use leaseline::protocol::{ClockKind, InFlight, LeaseSettings, LossDetection, OnLoss, Outcome};
 use leaseline::resource::Check;
@@ -180,18 +182,20 @@ impl ShownScenario {
     fn check_relies_on_fence(&self) -> Advice {
         let report = &self.run().report;
         let overlap = report.overlaps.first().map(|overlap| overlap.range);
-        let is_fenced = self.check_fencing().followed;
-        let evidence = match (is_fenced, overlap) {
-            (true, Some(overlap)) => format!(
+        let guarantee = Guarantee::new(&self.scenario, self.plan());
+        let does_harm = report.verdict == Verdict::Violated;
+        let followed = guarantee.is_covered() && !does_harm;
+        let evidence = match overlap {
+            _ if does_harm => "No check prevented the harm in this run".to_owned(),
+            Some(overlap) if followed => format!(
                 "For {}, two clients believed they held the lock, but no harm was done",
                 describe::duration(overlap.duration())
             ),
-            (true, None) => "A stale or duplicate write would have no effect".to_owned(),
-            (false, _) => "Correctness depends on the lease alone".to_owned(),
+            _ => guarantee.reason.trim_end_matches('.').to_owned(),
         };
         Advice {
             advice: "Use the lease for efficiency, and the fence for correctness",
-            followed: is_fenced,
+            followed,
             evidence,
             event: None,
         }
@@ -221,5 +225,11 @@ mod tests {
         assert_eq!(followed("stop-before-expiry", None), [false, true, false, false, false]);
         let keys = followed("external-api", Some("idempotent"));
         assert_eq!((keys[0], keys[4]), (true, true), "the API recognizes the key");
+    }
+
+    #[test]
+    fn a_fence_that_lets_harm_through_gets_no_credit_for_correctness() {
+        let advice = followed("fence-not-yet-raised", None);
+        assert_eq!((advice[0], advice[4]), (true, false));
     }
 }
