@@ -163,15 +163,20 @@ impl ResourceTrack {
                 Tone::Fence,
                 texts!["highest {noun} seen"],
             );
-            let rises = steps.windows(2).take_while(|pair| pair[0].1 < pair[1].1);
-            if let Some(&[_, (at, token)]) = rises.last()
+            // Label the last restart that lowered the fence, or else the last rise.
+            let drop = steps.windows(2).rfind(|pair| pair[1].1 < pair[0].1);
+            if let [.., (_, before), (at, token)] = *drop.unwrap_or(&steps)
                 && frame.shows(at)
             {
-                let texts = texts![
-                    "the fence rises to {token}: lower {noun}s are now rejected",
-                    "the fence rises to {token}",
-                    "fence: {token}",
-                ];
+                let texts = if token < before {
+                    texts!["a restart: the fence forgets {before}", "fence lost"]
+                } else {
+                    texts![
+                        "the fence rises to {token}: lower {noun}s are now rejected",
+                        "the fence rises to {token}",
+                        "fence: {token}",
+                    ]
+                };
                 let site = Site::FenceRise(frame.point(at, levels.across(token)));
                 canvas.label(Priority::Outcome, site, Tone::FenceStrong, texts);
             }
