@@ -208,6 +208,9 @@ impl ResourceTrack {
                 None => write.value.clone(),
             };
             let label = labels::wrapped(&value, area, Tone::Holder(appearance.hue));
+            if let Some(label) = &label {
+                canvas.placer.block(label.area());
+            }
             shapes.extend(label.iter().flat_map(|label| label.lines()).map(Shape::Text));
             let (from, to) = (frame.time(write.decided_at), frame.time(end));
             let title = format!("{name} holds “{value}”, from {from} to {to}");
