@@ -119,7 +119,14 @@ proptest! {
             let last = history.last_operation_at(operation.resource, operation.decided_at);
             prop_assert_eq!(last.map(|last| last.decided_at), Some(operation.decided_at));
             let fence = history.fence_at(operation.resource, operation.decided_at);
-            prop_assert_eq!(fence.map(|entry| entry.highest), last.map(|entry| entry.highest_after));
+            // A restart at the same instant can follow the operation and reset the fence.
+            let is_forgotten = history.faults.iter().any(|span| {
+                span.process == operation.resource
+                    && run_info.faults[usize::from(span.fault)].at == operation.decided_at
+            });
+            if !is_forgotten {
+                prop_assert_eq!(fence.map(|entry| entry.highest), last.map(|entry| entry.highest_after));
+            }
         }
         for step in &run.events().steps {
             let expected = history.grants.iter().rev().find(|grant| grant.holds_at(step.at));
