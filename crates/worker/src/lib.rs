@@ -21,6 +21,7 @@ const STEP_RECORDS: u64 = 5_000;
 /// Serves the page's requests in small steps.
 #[derive(Debug, Default)]
 pub struct Worker {
+    options: Options,
     map: Option<(RequestId, MapRequest)>,
     job: Option<Job>,
     is_paused: bool,
@@ -41,7 +42,7 @@ impl Worker {
             WorkerRequest::SetPaused(is_paused) => self.is_paused = is_paused,
             WorkerRequest::Map(id, map) => self.map = Some((id, map)),
             WorkerRequest::Design(id, scenario) => {
-                let explorer = Explorer::new(&scenario, Options::default()).ok();
+                let explorer = Explorer::new(&scenario, self.options).ok();
                 self.job = explorer.map(|explorer| Job { id, explorer, reported: None });
             }
         }

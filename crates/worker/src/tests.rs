@@ -94,13 +94,19 @@ fn a_protected_design_is_answered_first_and_later_results_only_add_to_it() {
     assert!(last.remedies.unwrap().iter().any(|safeguard| safeguard.id == "token"));
 }
 
-/// `leaseline explore` uses the default options and does the work in much larger steps.
+/// `leaseline explore` uses the default options and does the work in much larger steps. The budget
+/// is reduced on both sides to keep the test fast.
 #[test]
 fn the_page_agrees_with_the_command_line_on_the_whole_gallery() {
+    assert_eq!(Worker::default().options, Options::default());
+    let budget = Options::default().budget.divided_by(40);
+    let options = Options { budget, remedies: false, ..Options::default() };
     for name in scenario::gallery().iter().map(|entry| entry.name) {
         let scenario = gallery(name, None);
-        let cli = scenario.explore(Options { remedies: false, ..Options::default() }).unwrap();
-        let page = Page::exploring(scenario).wait_for(|state| state.search.is_some());
+        let cli = scenario.explore(options).unwrap();
+        let mut page = Page { worker: Worker { options, ..Worker::default() } };
+        page.send(WorkerRequest::Design(1, scenario));
+        let page = page.wait_for(|state| state.search.is_some());
         assert_eq!((page.answer, page.sentence), (Some(cli.answer), cli.sentence), "{name}");
         assert_eq!(page.counterexample.as_deref(), cli.counterexample.as_ref(), "{name}");
         assert_eq!(page.search.unwrap().schedules, cli.coverage.schedules, "{name}");
