@@ -43,7 +43,7 @@ impl Remedy {
 
     /// Returns a sort key that puts the most effective remedy first.
     pub(super) fn rank(&self) -> impl Ord + use<> {
-        (self.answer != Answer::Protected, self.answer == Answer::Unsafe)
+        (self.answer != Answer::Protected, self.id == READ_FIRST_ID, self.answer == Answer::Unsafe)
     }
 }
 
