@@ -2,7 +2,8 @@
 
 use crate::explore::remedy::site::{Site, any_step, holders, uses_lock};
 use crate::protocol::{
-    AfterRestart, CountedFrom, InFlight, LossDetection, ReleaseChecks, RenewAs, Ttl,
+    AfterRestart, CountedFrom, InFlight, LeaseOverrides, LeaseSettings, LossDetection, OnLoss,
+    ReleaseChecks, RenewAs, Ttl,
 };
 use crate::scenario::{Action, CheckMethod, CheckStep, Service, Step, lease_settings};
 use crate::time::Duration;
@@ -96,10 +97,13 @@ pub(super) fn stop_before_expiry(site: &mut Site<'_>) -> Option<String> {
         let old = client.lease;
         client.lease.safety_margin = old.safety_margin.max(Some(margin));
         client.lease.counted_from = Some(CountedFrom::Request);
-        client.lease.learns_of_loss = old.learns_of_loss.max(Some(LossDetection::Deadline));
-        client.lease.in_flight = Some(InFlight::Cancel);
+        let settings = lease_settings(site.original, &old);
+        cancel_work(&mut client.lease, &settings, LossDetection::Deadline);
+        if settings.deadline.grace_period != Some(Duration::ZERO) {
+            client.lease.overtime = Some(Some(Duration::ZERO));
+        }
         // Without renewals, the client would stop before its work is done.
-        client.lease.renew_every = Some(old.renew_every.flatten().or(Some(renewal_interval(ttl))));
+        client.lease.renew_every = Some(settings.renew_every.or(Some(renewal_interval(ttl))));
         changed |= client.lease != old;
         changed |= insert_before(&mut client.steps, &writes, &check);
     }
@@ -108,14 +112,25 @@ pub(super) fn stop_before_expiry(site: &mut Site<'_>) -> Option<String> {
 }
 
 pub(super) fn cancel_on_loss(site: &mut Site<'_>) -> Option<String> {
+    let has_events = site.scenario.service.features().has_events;
+    let detection = if has_events { LossDetection::Event } else { LossDetection::Reply };
     let mut changed = false;
     for client in holders(site.scenario) {
-        let old = client.lease;
-        client.lease.learns_of_loss = Some(LossDetection::Event);
-        client.lease.in_flight = Some(InFlight::Cancel);
-        changed |= client.lease != old;
+        let old = lease_settings(site.original, &client.lease);
+        cancel_work(&mut client.lease, &old, detection);
+        changed |= lease_settings(site.original, &client.lease) != old;
     }
     changed.then(|| "Cancel the work on learning that the lease is lost".to_owned())
+}
+
+/// Makes a client with the settings `old` detect a loss and interrupt its work immediately.
+fn cancel_work(lease: &mut LeaseOverrides, old: &LeaseSettings, detection: LossDetection) {
+    lease.learns_of_loss = Some(old.loss.detection.max(detection));
+    lease.in_flight = Some(InFlight::Cancel);
+    lease.stop_after = None;
+    if old.loss.action == OnLoss::Ignore {
+        lease.on_loss = Some(OnLoss::Stop);
+    }
 }
 
 pub(super) fn release_only_if_held(site: &mut Site<'_>) -> Option<String> {

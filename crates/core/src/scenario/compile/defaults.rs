@@ -53,6 +53,11 @@ impl Service {
         LeaseSettings { ttl, ..(self.system.client_defaults)(self.granted_ttl(ttl)) }
     }
 
+    /// Returns the capabilities of the service as it is configured.
+    pub(crate) fn features(&self) -> lease::Features {
+        (self.system.machine)().features(&service(self, ProcessId(0), 1))
+    }
+
     /// Returns the TTL that the service grants to a client that requests `ttl`.
     pub(crate) fn granted_ttl(&self, ttl: Ttl) -> Ttl {
         // The node IDs do not affect the TTL.
