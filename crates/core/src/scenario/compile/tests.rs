@@ -144,7 +144,7 @@ const TEMPLATE: &str = r#"{ "leaseline": 1,
     "resources": [ { "name": "storage" }, { "name": "row", "check": "lock-key" } ],
     "network": { "one_way": "2ms", "links": [ { "between": ["service", "A"], "one_way": "7ms" } ] },
     "clients": [ { "name": "A", "steps": [ { "acquire": {} }, { "check": "local" }, { "write": "x" } ] },
-                 { "name": "B", "identity": "A", "lease": { "renew_every": "3s" } } ],
+                 { "name": "B", "steps": [ { "acquire": {} } ], "identity": "A", "lease": { "renew_every": "3s" } } ],
     "faults": [ FAULTS ] }"#;
 
 fn with_faults(faults: &str) -> Compiled {
