@@ -176,3 +176,14 @@ fn a_duplicate_under_a_second_key_is_blamed_on_the_key() {
         "resources": [{ "name": "payments", "kind": "effects", "check": "idempotency-key" }] }));
     assert_says(&run, "because the idempotency key was new");
 }
+
+#[test]
+fn a_forgotten_fence_is_explained() {
+    let mut scenario = paused_holder();
+    scenario["resources"] = json!([{ "name": "storage", "check": "token" }]);
+    scenario["faults"] = json!([{ "at": "14s", "forget_fence": { "resource": "storage" } }]);
+    let run = explain(scenario);
+    assert_eq!(paths(&run), ["clients[0].pauses[0]", "faults[0]"]);
+    assert_says(&run, "At 14.0 s storage restarted and forgot its fence.");
+    assert_says(&run, "because it no longer remembered token 2");
+}

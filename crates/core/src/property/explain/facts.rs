@@ -164,6 +164,9 @@ impl<'a> Facts<'a> {
             }
             (Check::Token | Check::TokenOneWriter, Some(token)) => {
                 match self.superseding_operation(operation) {
+                    Some(other) if other.highest_after > token => {
+                        format!("it no longer remembered {noun} {}", other.highest_after)
+                    }
                     Some(read) if !read.is_write && read.token > operation.token => {
                         format!("{}'s read had not raised the fence", self.name(read.client))
                     }

@@ -7,8 +7,8 @@ use crate::property::explain::chain::Priority::{self, Essential, Helpful};
 use crate::protocol::{Note, Outcome, RequestKind};
 use crate::resource::Check;
 use crate::time::Instant;
-use crate::trace::describe;
 use crate::trace::history::Operation;
+use crate::trace::{RecordKind, describe};
 
 impl Chain<'_> {
     pub(super) fn add_operation(&mut self, finding: Option<&RawFinding>, operation: &Operation) {
@@ -53,8 +53,22 @@ impl Chain<'_> {
             }
             self.add_accepted(Essential, earlier);
         }
+        self.add_forgotten_fence(operation);
         self.add_request(operation);
         self.add_decision(id, operation);
+    }
+
+    /// Adds the last restart before `operation` in which its resource forgot the fence.
+    fn add_forgotten_fence(&mut self, operation: &Operation) {
+        let earlier = &self.facts.trace.records[..operation.record.index()];
+        let restart = earlier.iter().rfind(|record| {
+            record.process == operation.resource
+                && matches!(record.kind, RecordKind::Note { note: Note::FenceForgotten, .. })
+        });
+        if let Some(restart) = restart {
+            let name = self.facts.name(operation.resource);
+            self.add(Essential, restart.number, format!("{name} restarted and forgot its fence"));
+        }
     }
 
     /// Adds an accepted operation and its effect on the fence.
