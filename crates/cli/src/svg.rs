@@ -10,7 +10,7 @@ use leaseline::Run;
 use leaseline::scenario::{self, Scenario};
 use leaseline::time::{Duration, Instant};
 use leaseline_draw::pictures::{self, Picture, Theme};
-use leaseline_draw::view::{Layout, Scene, SceneOptions};
+use leaseline_draw::view::{Layout, Scene, SceneOptions, ViewMode};
 
 /// The default width, which matches the page's timeline on a large screen.
 const DEFAULT_WIDTH: u32 = 1034;
@@ -23,7 +23,10 @@ pub(crate) struct Arguments {
     /// The color scheme: `auto` follows the viewer's system setting, `print` is black and white.
     #[arg(long, value_parser = crate::input::keyword::<Theme>(), default_value = "light")]
     theme: Theme,
-    /// The width in pixels. Up to 640, time runs from top to bottom.
+    /// How much to draw: `simple` omits replies and the messages of the lock service.
+    #[arg(long, value_parser = crate::input::keyword::<ViewMode>(), default_value = "detailed")]
+    view: ViewMode,
+    /// The width in pixels. Up to 640, time runs from top to bottom in the detailed view.
     #[arg(long, value_name = "PIXELS", default_value_t = DEFAULT_WIDTH, value_parser = parse_width)]
     width: u32,
     /// Dim everything after this time: a duration such as 15.3s, a time of day such as 03:00:07 if
@@ -82,9 +85,9 @@ fn parse_moment(text: &str) -> Result<Moment, String> {
 }
 
 pub(crate) fn svg(arguments: &Arguments) -> Result<Output> {
-    let Arguments { width, theme, at, .. } = *arguments;
+    let Arguments { view, width, theme, at, .. } = *arguments;
     let input = arguments.input.load()?;
-    let mut output = draw(&input, width, theme, at)?;
+    let mut output = draw(&input, &Layout::full(width).with_view(view), theme, at)?;
     if let Some(file) = &arguments.output {
         write_file(file, &std::mem::take(&mut output.stdout))?;
     }
@@ -93,10 +96,10 @@ pub(crate) fn svg(arguments: &Arguments) -> Result<Output> {
 
 /// Draws a scenario with the playhead at the moment that decides its verdict.
 pub(crate) fn preview(input: &Input<'_>) -> Result<String> {
-    Ok(draw(input, DEFAULT_WIDTH, Theme::Auto, Some(Moment::Verdict))?.stdout)
+    Ok(draw(input, &Layout::full(DEFAULT_WIDTH), Theme::Auto, Some(Moment::Verdict))?.stdout)
 }
 
-fn draw(input: &Input<'_>, width: u32, theme: Theme, at: Option<Moment>) -> Result<Output> {
+fn draw(input: &Input<'_>, layout: &Layout, theme: Theme, at: Option<Moment>) -> Result<Output> {
     let scenario = &input.document.scenario;
     let run = input.run(scenario)?;
     let variants = scenario.with_each_read_mode();
@@ -104,7 +107,7 @@ fn draw(input: &Input<'_>, width: u32, theme: Theme, at: Option<Moment>) -> Resu
         variants.iter().map(|(_, variant)| input.run(variant)).collect::<Result<Vec<_>>>()?;
     let options = SceneOptions { read_modes: &runs, ..SceneOptions::default() };
     let mut output = Output::text(pictures::svg(&Picture {
-        scene: Rc::new(Scene::with_options(&run, &Layout::full(width), options)),
+        scene: Rc::new(Scene::with_options(&run, layout, options)),
         playhead: at.map(|at| at.resolve(scenario, &run)).transpose()?,
         title: &input.title(),
         description: &run.report.description(),

@@ -7,7 +7,7 @@ use leaseline::lease::System;
 use leaseline::property::Verdict;
 use leaseline_draw::part::{keyed, part};
 use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::{Density, Folding, Layers, Layout, Orientation, Scene};
+use leaseline_draw::view::{Folding, Layers, Layout, Scene};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -113,12 +113,6 @@ fn replay_card(props: &ReplayProps) -> Html {
 
 /// A minimal layout that still shows the holder, pauses and write outcomes.
 const THUMBNAIL: Layout = Layout {
-    width: 520,
-    orientation: Orientation::Horizontal,
-    density: Density::Min,
-    compact: false,
-    range: None,
-    collapse: false,
-    axis_length: None,
     layers: Layers { tokens: true, beliefs: true, remarks: false, folds: Folding::Denials },
+    ..Layout::minimal(520)
 };

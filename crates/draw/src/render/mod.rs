@@ -85,6 +85,7 @@ pub fn timeline(props: &TimelineProps) -> Html {
     };
     let TimelineProps { scene, playhead, original, editable, id, .. } = props;
     let (frame, w, h) = (&scene.frame, scene.frame.size.x, scene.frame.size.y);
+    let size = frame.pixel_size();
     let renderer = Renderer { id: id.clone(), editable: *editable };
     let draw = |depths| -> Html {
         sections(scene, depths)
@@ -95,7 +96,7 @@ pub fn timeline(props: &TimelineProps) -> Html {
     let limit = props.limit.and_then(|(item, duration)| scene.limit(item, duration));
     // Text is drawn over the veil that dims the future, so that the text stays legible.
     html! {
-        <svg class={frame.orientation.svg_class()} data-testid="timeline" width={w} height={h}
+        <svg class={frame.svg_class()} data-testid="timeline" width={size.x} height={size.y}
             viewBox={format!("0 0 {w} {h}")} role={if *editable { "group" } else { "img" }}
             aria-label={scene.summary.clone()}>
             { part(id.clone(), defs::hatches) }

@@ -4,7 +4,7 @@ use leaseline::time::Instant;
 use leaseline::trace::describe;
 
 use super::ticks::{ticks, without_unit};
-use super::{Area, Canvas, Depth, Frame, Label, Px, Shape, Tone, center, px};
+use super::{Anchor, Area, Canvas, Depth, Frame, Label, Point, Px, Shape, Tone, center, px};
 
 /// Draws the axis and the grid, and returns the tick labels.
 pub(super) fn draw(canvas: &mut Canvas<'_>) -> Vec<Label> {
@@ -20,7 +20,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Vec<Label> {
             labels.push(strategy.tick_label(frame, frame.along(tick.at), text));
         }
     }
-    canvas.add(Depth::Grid, Shape::lines(grid, "grid"));
+    if !canvas.is_simple() {
+        canvas.add(Depth::Grid, Shape::lines(grid, "grid"));
+    } else if frame.time_format.start.is_none() {
+        let at = Point::new(frame.margin(), frame.axis + px(20));
+        labels.push(Label::new("time →", at, Anchor::Start, Tone::Number));
+    }
     canvas.add(Depth::Guides, Shape::lines(axis, "axis"));
     for gap in frame.scale.gaps().iter() {
         let Some(area) = frame.area(gap, frame.lanes) else { continue };

@@ -102,6 +102,10 @@ impl<'a> Canvas<'a> {
         self.operations.get(index).copied().filter(|op| op.sent_record == Some(request))
     }
 
+    pub(super) const fn is_simple(&self) -> bool {
+        self.layout.is_simple()
+    }
+
     pub(super) fn shows_tokens(&self, process: ProcessId) -> bool {
         self.layout.layers.tokens && self.info.sees_tokens(process)
     }
@@ -120,7 +124,7 @@ impl<'a> Canvas<'a> {
     ) -> Heading {
         let names = vec![describe::heading(self.info, process), self.info.name(process).to_owned()];
         let is_detailed = self.layout.density == Density::Full && self.layout.layers.remarks;
-        let notes = if is_detailed { notes } else { Vec::new() };
+        let notes = if is_detailed && !self.is_simple() { notes } else { Vec::new() };
         Heading { lane, baseline, names, notes, ..Heading::default() }
     }
 
@@ -137,6 +141,11 @@ impl<'a> Canvas<'a> {
             let title = describe::capitalized(title);
             let spare = heading.lane.1 - heading.lane.0 - px(6) - Tone::Name.font().width(&title);
             (heading.names, heading.indent) = (vec![title], heading.indent.min(spare));
+            // A title such as "Program A" can be shortened to the name that it ends with.
+            if self.is_simple() && heading.names[0].ends_with(name) && heading.appearance.is_some()
+            {
+                heading.names.push(name.to_owned());
+            }
         }
         let area = self.frame.orientation.area(self.frame.edge_to_edge(), heading.lane);
         let (stack, handles) = Default::default();
@@ -162,10 +171,16 @@ impl<'a> Canvas<'a> {
     /// Draws a line between the current lane and the previous one, unless labels may span lanes.
     pub(super) fn separator(&mut self) {
         let (frame, edge) = (self.frame, self.lane().0);
-        if self.metrics.strict_lanes && edge > frame.lanes.0 {
+        if self.metrics.strict_lanes && !self.is_simple() && edge > frame.lanes.0 {
             let line = frame.orientation.line_along(frame.edge_to_edge(), edge);
             self.add(Depth::Grid, Shape::lines([line], "sep"));
         }
+    }
+
+    /// Draws a faint line along the whole time axis.
+    pub(super) fn baseline(&mut self, across: Px) {
+        let line = self.frame.line(self.frame.scale.range(), across);
+        self.add(Depth::Grid, Shape::lines([line], "sep"));
     }
 
     pub(super) fn add(&mut self, depth: Depth, shape: impl Into<Shape>) {

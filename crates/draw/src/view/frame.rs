@@ -3,16 +3,25 @@
 use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::describe::TimeFormat;
 
-use super::{Anchor, Area, Label, Orientation, Point, Px, Span, TimeScale, Tone, center};
+use super::{
+    Anchor, Area, Label, Orientation, Point, Px, Span, TimeScale, Tone, ViewMode, center, px,
+};
+
+/// The width below which a horizontal drawing has small margins and short headings.
+pub(super) const NARROW_WIDTH: Px = px(520);
 
 /// Maps an instant, together with a position across the time axis, to screen coordinates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Frame {
+    /// The view that is drawn.
+    pub view: ViewMode,
+    /// The magnification of the whole drawing, in percent.
+    pub(crate) zoom: i32,
     /// The direction of the time axis.
     pub orientation: Orientation,
     /// The mapping from time to positions along the axis.
     pub scale: TimeScale,
-    /// The width and height of the drawing.
+    /// The width and height of the drawing, before magnification.
     pub size: Point,
     /// The extent of all lanes across the time axis.
     pub lanes: Span,
@@ -24,6 +33,29 @@ pub struct Frame {
 }
 
 impl Frame {
+    /// Returns the width and height of the drawing on the screen.
+    pub const fn pixel_size(&self) -> Point {
+        Point::new(Px(self.size.x.0 * self.zoom / 100), Px(self.size.y.0 * self.zoom / 100))
+    }
+
+    /// Returns the CSS classes of the `<svg>` element.
+    pub const fn svg_class(&self) -> &'static str {
+        match self.view {
+            ViewMode::Simple => "ll is-simple",
+            ViewMode::Detailed => self.orientation.svg_class(),
+        }
+    }
+
+    /// Returns whether the drawing is about as narrow as a phone.
+    pub fn is_narrow(&self) -> bool {
+        self.size.x < NARROW_WIDTH
+    }
+
+    /// Returns the space to the left of the headings in a horizontal layout.
+    pub fn margin(&self) -> Px {
+        px(if self.view == ViewMode::Simple && self.is_narrow() { 8 } else { 20 })
+    }
+
     /// Returns the position of an instant along the time axis, clamped to the visible range.
     pub fn along(&self, at: Instant) -> Px {
         self.scale.x_clamped(at)

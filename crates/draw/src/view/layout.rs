@@ -1,13 +1,26 @@
 //! The size, orientation and level of detail of a drawing.
 
 use crate::view::{Bracket, Orientation};
+use leaseline::setting::keyword_enums;
 use leaseline::time::TimeRange;
+
+keyword_enums! {
+    /// The way a timeline is drawn.
+    pub enum ViewMode {
+        /// The lock, the programs and the data.
+        Simple = "simple",
+        /// Every message and belief.
+        Detailed = "detailed",
+    }
+}
 
 /// The settings for laying out a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Layout {
     /// The width in pixels. The drawing exceeds it if the lanes do not fit.
     pub width: u32,
+    /// The view. Set it with [`Self::with_view`], which also adjusts the orientation.
+    pub view: ViewMode,
     /// The direction of the time axis.
     pub orientation: Orientation,
     /// The level of detail.
@@ -65,6 +78,8 @@ pub enum Density {
 const MAX_VERTICAL_WIDTH: u32 = 640;
 /// The corresponding limit for embeds, which need less width.
 const MAX_VERTICAL_EMBED_WIDTH: u32 = 480;
+/// The width from which the Simple view is magnified, in pixels.
+const MIN_MAGNIFIED_WIDTH: u32 = 700;
 
 impl Layers {
     /// All layers enabled.
@@ -83,6 +98,25 @@ impl Layout {
         Self::new(width, Density::Min, MAX_VERTICAL_EMBED_WIDTH)
     }
 
+    /// Selects a view. In the Simple view, time runs to the right at every width.
+    pub const fn with_view(self, view: ViewMode) -> Self {
+        match view {
+            ViewMode::Simple => Self { view, orientation: Orientation::Horizontal, ..self },
+            ViewMode::Detailed => Self { view, ..self },
+        }
+    }
+
+    /// Returns whether the layout is for the Simple view.
+    pub const fn is_simple(&self) -> bool {
+        matches!(self.view, ViewMode::Simple)
+    }
+
+    /// Returns the magnification in percent. The Simple view has room for larger text and shapes.
+    pub(super) fn zoom(&self) -> i32 {
+        let has_room = self.density == Density::Full && self.width >= MIN_MAGNIFIED_WIDTH;
+        if self.is_simple() && has_room { 125 } else { 100 }
+    }
+
     const fn new(width: u32, density: Density, max_vertical_width: u32) -> Self {
         let orientation = if width <= max_vertical_width {
             Orientation::Vertical
@@ -92,6 +126,7 @@ impl Layout {
         let layers = Layers::ALL;
         Self {
             width,
+            view: ViewMode::Detailed,
             orientation,
             density,
             compact: false,

@@ -41,7 +41,7 @@ pub use fold::{Bracket, Fold, FoldKind, Folds};
 pub use frame::Frame;
 pub use gaps::Gaps;
 pub use labels::{Anchor, Label, Tone};
-pub use layout::{Density, Folding, Layers, Layout};
+pub use layout::{Density, Folding, Layers, Layout, ViewMode};
 pub use orientation::Orientation;
 pub use original::OriginalOverlay;
 pub use px::{Area, Point, Px, Span, px};

@@ -49,7 +49,8 @@ fn block(
     let Some(area) = frame.area(range, across) else { return };
     canvas.placer.block(area.grown(px(if canvas.metrics.room == Room::Ample { 5 } else { 2 })));
 
-    let delayed = delayed_steps(canvas, process, range);
+    let is_simple = canvas.is_simple();
+    let delayed = if is_simple { Vec::new() } else { delayed_steps(canvas, process, range) };
     let inner = (across.0 + px(1), across.1 - px(1));
     let due: Vec<_> = delayed.iter().map(|(at, _)| frame.line_at(*at, inner)).collect();
     let hatch = Some(if info.slices.is_some() { Hatch::Throttle } else { Hatch::Pause });
@@ -62,10 +63,14 @@ fn block(
     let duration = pause.ends_at.since(range.from);
     let (cause, time) = (describe::pause_cause(info.cause), describe::duration(duration));
     let texts = texts!["{thread}{cause}, {time}", "{cause}, {time}", "{time}"];
-    let inner_text = label_block(canvas, area, &texts, &delayed);
-    if canvas.metrics.room > Room::Tight {
+    if is_simple {
+        let verb = if info.slices.is_some() { "throttled" } else { "paused" };
+        label_plainly(canvas, area, texts!["{thread}{verb} for {time}", "{verb} {time}", "{verb}"]);
+    } else {
+        let inner_text = label_block(canvas, area, &texts, &delayed);
         let short = cause.strip_suffix(" pause").unwrap_or(cause);
         let outer_texts = match inner_text {
+            _ if canvas.metrics.room == Room::Tight => Vec::new(),
             None => texts!["{cause}\n{time}", "{short}\n{time}", "{time}"],
             Some(text) if text == time => texts!["{cause}", "{short}"],
             Some(_) => Vec::new(),
@@ -110,6 +115,23 @@ fn delayed_steps(
             ))
         })
         .collect()
+}
+
+/// Writes one of `texts` on a block, or the shortest text next to a block that is too small.
+fn label_plainly(canvas: &mut Canvas<'_>, block: Area, mut texts: Vec<String>) {
+    let ((start, end), across) = canvas.frame.orientation.spans(block);
+    let along = (start + px(9), end - px(9));
+    let label = canvas.frame.fit(&texts, along, center(across), Anchor::Start, Tone::Pause);
+    if let Some(label) = label.filter(|_| across.1 - across.0 >= px(13)) {
+        canvas.add(Depth::Text, label.with_class("on-pause"));
+    } else {
+        canvas.label(
+            Priority::State,
+            Site::Around(block),
+            Tone::Faint,
+            Vec::from_iter(texts.pop()),
+        );
+    }
 }
 
 /// Writes the pause symbol, one of `texts`, and the delayed steps on a block. Returns the text that

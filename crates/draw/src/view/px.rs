@@ -69,6 +69,11 @@ impl Px {
 }
 
 impl Point {
+    /// Moves the point by `pixels` toward `target`, but not past the target.
+    pub(crate) fn toward(self, target: Self, pixels: f64) -> Self {
+        self.lerp(target, pixels / self.distance(target).max(pixels))
+    }
+
     /// Creates a point.
     pub const fn new(x: Px, y: Px) -> Self {
         Self { x, y }

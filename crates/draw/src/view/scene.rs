@@ -14,7 +14,7 @@ use super::orientation::Content;
 use super::resource::{Levels, ResourceTrack};
 use super::{
     Area, Arrow, Canvas, Depth, Figure, Folding, Folds, Font, Frame, Gaps, Label, Layout, Metrics,
-    Point, Px, Shape, Subject, axis, lock, px, raft,
+    Point, Px, Shape, Span, Subject, axis, lock, px, raft,
 };
 
 /// Everything that is drawn for one run.
@@ -24,6 +24,8 @@ pub struct Scene {
     pub frame: Frame,
     /// Clients, then the lock service or the replicas, then resources.
     pub lanes: Vec<Lane>,
+    /// The name and area of each of [`SceneOptions::extra_lanes`].
+    pub extra_lanes: Vec<(String, Area)>,
     /// Shapes that belong to no lane.
     pub(crate) background: Stack,
     /// The labels of the time axis, stored separately because the playhead hides some of them.
@@ -80,6 +82,12 @@ pub struct SceneOptions<'a> {
     pub fade_before: Option<Instant>,
     /// Messages that are never faded.
     pub highlighted: &'a [MessageName],
+    /// The processes that the Simple view omits.
+    pub hidden_lanes: &'a [ProcessId],
+    /// The requests whose arrows the Simple view omits.
+    pub hidden_messages: &'a [MessageName],
+    /// The headings of thin, empty lanes that the Simple view of a lock adds before the resources.
+    pub extra_lanes: &'a [String],
 }
 
 /// Shapes by [`Depth`].
@@ -88,8 +96,18 @@ pub(crate) struct Stack([Option<Rc<Vec<Shape>>>; Depth::Folds as usize + 1]);
 
 /// The lanes of a lock service or a Raft group, including those of its clients.
 pub(super) trait CoordinatorLanes {
-    /// Returns the end of the lanes across the time axis.
+    /// Returns the position across the time axis at which the resources start.
     fn end(&self) -> Px;
+
+    /// Positions the lanes that follow the resources, and returns the end of all lanes.
+    fn continue_from(&mut self, resources_end: Px) -> Px {
+        resources_end
+    }
+
+    /// Returns the name and extent of each lane that belongs to no process.
+    fn extra_lanes(&self) -> &[(String, Span)] {
+        &[]
+    }
 
     fn draw(&self, canvas: &mut Canvas<'_>, resources: &[ResourceTrack]);
 }
@@ -103,13 +121,15 @@ impl Scene {
     /// Lays out a run with additional inputs.
     pub fn with_options(run: &Run, layout: &Layout, mut options: SceneOptions<'_>) -> Self {
         let (info, complete) = (&run.plan.run_info, options.complete_run.unwrap_or(run));
-        let is_used =
-            |_: &ProcessId| info.group.as_ref().is_none_or(|group| group.writes_externally);
+        let is_used = |resource: &ProcessId| {
+            info.group.as_ref().is_none_or(|group| group.writes_externally)
+                && !(layout.is_simple() && options.hidden_lanes.contains(resource))
+        };
         let levels = |resource| (resource, Levels::from_run(complete, resource, layout));
         let mut levels: Vec<_> = info.resources().filter(is_used).map(levels).collect();
         let metrics = metrics(run, complete, layout, &levels);
 
-        let (coordinator, folding): (Box<dyn CoordinatorLanes>, _) = match &info.group {
+        let (mut coordinator, folding): (Box<dyn CoordinatorLanes>, _) = match &info.group {
             None => (Box::new(lock::Tracks::new(complete, &metrics)), layout.layers.folds),
             Some(group) => {
                 options.token_name.get_or_insert("term");
@@ -130,9 +150,11 @@ impl Scene {
             lanes.1 = track.lane.1;
             resources.push(track);
         }
+        lanes.1 = coordinator.continue_from(lanes.1);
         let (size, axis) = orientation.strategy().size_and_axis(layout, &scale, lanes);
         let (until, time_format) = (run.plan.until(), info.time);
-        let frame = Frame { orientation, scale, size, lanes, axis, until, time_format };
+        let (view, zoom) = (layout.view, layout.zoom());
+        let frame = Frame { view, zoom, orientation, scale, size, lanes, axis, until, time_format };
 
         let folds = Folds::new(&run.trace, &run.report, folding);
         let mut canvas = Canvas::new(run, layout, &options, &frame, &metrics, folds);
@@ -145,7 +167,12 @@ impl Scene {
             lanes.iter().map(|lane| describe::process(info, lane.process)).collect();
         let (from, to) = (frame.time(scale.range().from), frame.time(scale.range().to));
         let summary = format!("Timeline from {from} to {to}: {}", names.join(", "));
-        Self { frame, lanes, background, tick_labels, summary }
+        let extra_lanes = coordinator
+            .extra_lanes()
+            .iter()
+            .map(|(name, lane)| (name.clone(), orientation.area(frame.edge_to_edge(), *lane)))
+            .collect();
+        Self { frame, lanes, extra_lanes, background, tick_labels, summary }
     }
 
     /// Reuses the unchanged parts of an earlier scene, so that rendering can skip them by
@@ -287,6 +314,7 @@ fn metrics(run: &Run, complete: &Run, layout: &Layout, levels: &[(ProcessId, Lev
         resource_count: levels.len() as i32,
         max_waiters: complete.report.history.max_queue_len() as i32,
         heading_width: clients.chain(resources).max().unwrap_or_default(),
+        trailing_width: Px::ZERO,
     };
     layout.orientation.strategy().metrics(layout, &content)
 }

@@ -238,6 +238,9 @@ pub struct Class {
 }
 
 impl Shape {
+    /// The length of an arrowhead in pixels.
+    pub(crate) const HEAD_LENGTH: f64 = 6.0;
+
     pub(crate) fn rect(area: Area, class: impl Into<Class>) -> Self {
         Self::rounded(area, Px::ZERO, class)
     }
@@ -266,6 +269,14 @@ impl Shape {
     pub(crate) fn cross(at: Point, radius: Px, class: &'static str) -> Self {
         let diagonal = |dx: Px| (at.shifted(-dx, -radius), at.shifted(dx, radius));
         Self::lines([radius, -radius].map(diagonal), class)
+    }
+
+    /// Returns the shaft and the head of an arrow.
+    pub(crate) fn arrow(from: Point, to: Point, stroke: Class, head: Class) -> [Self; 2] {
+        let base = to.toward(from, Self::HEAD_LENGTH);
+        let (dx, dy) = ((base.y - to.y).half(), (to.x - base.x).half());
+        let corners = vec![to, base.shifted(dx, dy), base.shifted(-dx, -dy)];
+        [Self::lines([(from, base)], stroke), Self::polyline(corners, head)]
     }
 
     /// Returns the shapes of a figure, or else the shape itself.

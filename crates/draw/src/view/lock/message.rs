@@ -11,12 +11,9 @@ use super::Tracks;
 use crate::view::gesture::TimelineItem;
 use crate::view::resource::ResourceTrack;
 use crate::view::{
-    Appearance, Area, Arrow, Canvas, Delivery, Depth, Figure, Font, Handle, Label, Point, Px, Room,
-    Shape, Span, Subject, Tone, px,
+    Appearance, Area, Arrow, Canvas, Delivery, Depth, Figure, Font, Handle, Label, Px, Room, Shape,
+    Span, Subject, Tone, px,
 };
-
-/// The length of an arrowhead in pixels.
-const HEAD_LENGTH: f64 = 6.0;
 
 /// Draws a client's requests and their responses. Returns the first arrow of each message.
 pub(super) fn draw<'a>(
@@ -53,7 +50,7 @@ pub(super) fn draw<'a>(
         {
             let Some(arrow) = route(canvas, message, across, end, delivery) else { continue };
             let (_, halos, figures) = &mut batches[usize::from(arrow.involves_resource)];
-            halos.push((arrow.from, shorten(arrow.from, arrow.to, HEAD_LENGTH)));
+            halos.push((arrow.from, arrow.to.toward(arrow.from, Shape::HEAD_LENGTH)));
             figures.push(figure(canvas, message, arrow, end, index > 0));
             arrows.extend((index == 0).then_some((message, arrow)));
             if canvas.metrics.room > Room::Tight {
@@ -85,7 +82,7 @@ fn route(
             frame.orientation.shift(from.lerp(to, 0.4), px(6), Px::ZERO)
         }
         Delivery::Lost => from.lerp(to, 0.85),
-        Delivery::Arrived if is_resource(message.to) => shorten(from, to, 9.0),
+        Delivery::Arrived if is_resource(message.to) => to.toward(from, 9.0),
         _ => to,
     };
     let (entry, exit) = frame.plot().grown(Px(5)).clip_line(from, to)?;
@@ -100,11 +97,6 @@ fn route(
         },
         involves_resource: is_resource(message.from) || is_resource(message.to),
     })
-}
-
-/// Returns the point `pixels` before the end of a line.
-fn shorten(from: Point, to: Point, pixels: f64) -> Point {
-    to.lerp(from, pixels / from.distance(to).max(pixels))
 }
 
 /// Builds the figure of an arrow, and adds a handle if the message can be delayed.
@@ -130,12 +122,7 @@ fn figure(
     };
     let shaft = |to| Shape::lines([(from, to)], stroke);
     let shapes = match delivery {
-        Delivery::Arrived => {
-            let base = shorten(from, to, HEAD_LENGTH);
-            let (dx, dy) = ((base.y - to.y).half(), (to.x - base.x).half());
-            let corners = vec![to, base.shifted(dx, dy), base.shifted(-dx, -dy)];
-            vec![shaft(base), Shape::polyline(corners, head)]
-        }
+        Delivery::Arrived => Shape::arrow(from, to, stroke, head).into(),
         Delivery::Lost => vec![shaft(to), Shape::cross(to, px(4), "lost")],
         Delivery::InFlight => vec![shaft(to)],
     };

@@ -2,6 +2,7 @@
 
 use super::{Content, Heading, Metrics, RaftMetrics, Room, Site, Strategy};
 use crate::view::Anchor::{End, Middle, Start};
+use crate::view::frame::NARROW_WIDTH;
 use crate::view::{
     Area, Density, Font, Frame, Hatch, Label, Layout, Placement, Point, Priority, Px, Shape, Span,
     TimeScale, Tone, px,
@@ -47,20 +48,25 @@ impl Strategy for Horizontal {
             (true, true) => ([22, 26, 18], [30, 22, 110, 24], RAFT_COMPACT, [14, 22, 22, 18]),
             (false, _) => ([20, 24, 14], [28, 22, 110, 22], RAFT_COMPACT, [14, 22, 22, 18]),
         };
-        let width = layout.width as i32;
-        let (width, gutter, chart) = if content.replica_count > 0 {
+        let width = layout.width as i32 * 100 / layout.zoom();
+        let is_narrow = layout.is_simple() && px(width) < NARROW_WIDTH;
+        let (width, gutter, chart) = if layout.is_simple() {
+            let (min, max) = if is_narrow { (70, 76) } else { (120, width / 4) };
+            (width, content.heading_width.max(px(min)).min(px(max)), chart)
+        } else if content.replica_count > 0 {
             (width.max(700), px(150), raft_chart)
         } else {
             let (min, max) = if full { (132, 210) } else { (108, 128) };
             (width, content.heading_width.max(px(min)).min(px((width / 5).clamp(128, max))), chart)
         };
-        let length = (px(width) - gutter - RIGHT_MARGIN).max(px(120));
+        let length = (px(width) - gutter - RIGHT_MARGIN.max(content.trailing_width)).max(px(120));
         let (queue_rows, queue_row) = if full { (3, 16) } else { (1, 14) };
+        let is_sparse = content.time_format.start.is_some() || layout.is_simple() && !is_narrow;
         Metrics {
             scale: TimeScale::new(content.range, gutter, length).with_gaps(content.gaps),
             origin: Px::ZERO,
-            tick_spacing: if content.time_format.start.is_some() { 80.0 } else { 56.0 },
-            tick_lengths: [4, 7],
+            tick_spacing: if is_sparse { 80.0 } else { 56.0 },
+            tick_lengths: if layout.is_simple() { [0, 5] } else { [4, 7] },
             room,
             client,
             paused_client,
@@ -78,14 +84,15 @@ impl Strategy for Horizontal {
         }
     }
 
-    fn size_and_axis(&self, _: &Layout, scale: &TimeScale, lanes: Span) -> (Point, Px) {
+    fn size_and_axis(&self, layout: &Layout, scale: &TimeScale, lanes: Span) -> (Point, Px) {
         let axis = lanes.1 + px(4);
-        (Point::new(scale.end() + RIGHT_MARGIN, axis + px(30)), axis)
+        let width = Px(px(layout.width as i32).0 * 100 / layout.zoom());
+        (Point::new(width.max(scale.end() + RIGHT_MARGIN), axis + px(30)), axis)
     }
 
     fn heading(&self, frame: &Frame, heading: &Heading) -> Vec<Shape> {
-        let mut at =
-            Point::new(px(if heading.appearance.is_some() { 38 } else { 20 }), heading.baseline);
+        let indent = px(if heading.appearance.is_some() { 18 } else { 0 });
+        let mut at = Point::new(frame.margin() + indent, heading.baseline);
         let width = frame.scale.start() - at.x - heading.reserved_width - px(6);
         let mut shapes = heading.name_and_badge(at, width);
         for line in heading.notes.iter().flat_map(|note| Font::LABEL.wrap(note, width)) {
@@ -137,6 +144,20 @@ impl Strategy for Horizontal {
                     columns.map(|n| below(area, area.x, 5 + 20 * n, 14, Start)).collect();
                 placements.insert(1, below(area, area.right(), -5, 14, End));
                 placements
+            }
+            Site::Around(area) => {
+                let row = |y| {
+                    let at = |x| Point::new(x, y);
+                    let middle = at(area.middle().x);
+                    [
+                        near(middle, 0, 0, Middle),
+                        near(at(area.x), 0, 0, Start),
+                        near(at(area.right()), 0, 0, End),
+                        near(middle, 8, 0, Start),
+                        near(middle, -8, 0, End),
+                    ]
+                };
+                [area.y - px(9), area.bottom() + px(15)].map(row).concat()
             }
             Site::Pause(_) => Vec::new(),
             Site::Limit(area) => {

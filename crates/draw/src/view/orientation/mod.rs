@@ -142,6 +142,8 @@ pub(super) enum Site {
     },
     /// A second label for an event.
     Detail(Point),
+    /// A shape that may be labeled on any side.
+    Around(Area),
     Belief(Area),
     /// A pause that is too short to contain its label.
     Pause(Area),
@@ -218,6 +220,8 @@ pub(super) struct Content {
     pub max_waiters: i32,
     /// The width of the widest heading, including its indent.
     pub heading_width: Px,
+    /// The width that lanes need after the end of a horizontal time axis.
+    pub trailing_width: Px,
 }
 
 impl Content {

@@ -119,6 +119,11 @@ impl ResourceTrack {
         self.levels.across(self.levels.token_of(history, op))
     }
 
+    /// Returns the position at which an arrow from a client's line at `from` meets the lane.
+    pub(super) fn port(&self, history: &History, op: Option<&Operation>, from: Px) -> Px {
+        op.map_or(from.clamp(self.lane.0, self.lane.1), |op| self.level(history, op))
+    }
+
     /// Draws the highest token seen or, without a fence, the highest token accepted.
     fn chart(&self, canvas: &mut Canvas<'_>, is_fenced: bool) {
         let Canvas { frame, history, metrics, .. } = *canvas;
