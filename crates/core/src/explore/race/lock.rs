@@ -8,7 +8,7 @@ use crate::explore::staging::{with_lineup, without_faults};
 use crate::guarantee::{Access, Breach, Gap, Guard, Pattern};
 use crate::id::{ProcessId, StepId};
 use crate::lease::FaultEffect;
-use crate::protocol::{MessageName, Note};
+use crate::protocol::{MessageName, Note, RequestKind};
 use crate::scenario::{Scenario, step_names};
 use crate::time::{Duration, Instant};
 use crate::trace::{Record, RecordKind};
@@ -45,7 +45,12 @@ impl Races {
         let Target { sent, granted, .. } = self.locate(&mut alone, access, first, &[])?;
         let expiry = idle_timeout(&self.original.plan);
         // The rival waits for the lock, arrives after the lease has expired, or starts in step.
-        for starts in [next_second(sent), next_second(sent + expiry), Instant::ZERO] {
+        let mut start_times = [next_second(sent), next_second(sent + expiry), Instant::ZERO];
+        let program = &self.original.plan.clients[rival].program;
+        if program.iter().any(|op| matches!(op.kind, OpKind::TryAcquire { .. })) {
+            start_times.swap(0, 1);
+        }
+        for starts in start_times {
             self.hold_back(with_lineup(&design, &[holder, (rival, starts)]), access, first, &[]);
         }
         // A reset counter issues a lower token only if the holder's token was not the first, so
@@ -137,7 +142,9 @@ impl Races {
         let mut resets = vec![None];
         for fault in self.token_resets(access) {
             let before_rival = (last_start > target.sent + MOMENT).then(|| last_start - MOMENT);
-            let times = [target.granted.map(|at| at + MOMENT), before_rival].into_iter().flatten();
+            let midway = target.granted.map(|at| at + target.sent.since(at).divided_by(2));
+            let times =
+                [midway, target.granted.map(|at| at + MOMENT), before_rival].into_iter().flatten();
             resets.extend(times.map(|at| Some(service_fault(&harness, fault, at))));
         }
         for (ouster, hold) in holds(&harness, &target, long) {
@@ -175,10 +182,13 @@ impl Races {
         let faults: Vec<_> = harness.plan.run_info.clients().map(crash).collect();
         let hold = Move::Delay { message: target.message?, by: self.capped(long.times(3)) };
         self.aim(harness, target, &faults, hold);
+        // A restart may change the client's identity, but a repeated lock request does not.
+        let message = MessageName { kind: RequestKind::Acquire, n: 1, ..target.message? };
+        self.aim(harness, target, &[Move::Duplicate { message, after: long }], hold);
         Some(())
     }
 
-    /// Shortens `hold` so that the access lands just after each event that it could conflict with.
+    /// Shortens `hold` so that the access lands soon after each event that it could conflict with.
     fn aim(&mut self, harness: &mut Harness, target: &Target, faults: &[Move], hold: Move) {
         if self.should_stop() {
             return;
@@ -197,15 +207,18 @@ impl Races {
         if times.len() > MAX_AIMS {
             times.drain(MAX_AIMS..times.len() - 1);
         }
-        // A client that pauses at an earlier step needs longer to fall behind the rival.
-        let lead_time = target.granted.map(|granted| target.sent.since(granted));
-        times.extend(times.last().zip(lead_time).map(|(last, lead_time)| *last + lead_time));
-        for at in times {
-            let until = |at: Instant| hold.with_duration(at.since(arrival).micros() + 1);
-            self.attempt(harness, &[faults, &[until(at)]].concat());
-            if self.may_restart(harness, target.resource) {
-                let restart = Move::Forget { resource: target.resource, at: at + MOMENT };
-                self.attempt(harness, &[faults, &[until(at + MOMENT), restart]].concat());
+        // Leave room between the events, so that a drawing of the schedule is readable.
+        let room = harness.strategy.time_scale.map_or(SECOND, |scale| scale.divided_by(5));
+        for (index, &at) in times.iter().enumerate() {
+            let gap = times.get(index + 1).map(|next| next.since(at).divided_by(2));
+            for margin in [gap.unwrap_or(room).min(room), Duration::from_micros(2)] {
+                let hold = hold.with_duration((at + margin).since(arrival).micros().max(1));
+                self.attempt(harness, &[faults, &[hold]].concat());
+                if self.may_restart(harness, target.resource) {
+                    let restart =
+                        Move::Forget { resource: target.resource, at: at + margin.divided_by(2) };
+                    self.attempt(harness, &[faults, &[hold, restart]].concat());
+                }
             }
         }
         self.attempt(harness, &longest);

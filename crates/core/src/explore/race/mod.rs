@@ -113,7 +113,10 @@ impl Races {
         let is_staged = harness.scenario != without_faults(&self.original.scenario);
         let mut example = Counterexample::new(Baseline::FaultFree, moves, harm);
         example.drop_needless_moves(&mut self.runner, harness);
-        example.shrink(&mut self.runner, harness);
+        // The shortest pause would crowd the broken assumption and the harm into one instant.
+        if self.breaches.is_empty() {
+            example.shrink(&mut self.runner, harness);
+        }
         example.staged = is_staged.then(|| Box::new(harness.clone()));
         self.found = Some(example);
     }
