@@ -369,7 +369,7 @@ impl Report {
         let clause = format!("the run was cut off at {end}, before {names} had finished");
         self.sentence = match self.verdict {
             Verdict::Safe => format!("{clause}; until then, {}", self.sentence),
-            _ => format!("{} ({clause}).", self.sentence.trim_end_matches('.')),
+            _ => format!("{}; {clause}.", self.sentence.trim_end_matches('.')),
         };
         self.cut_off = Some(clause);
     }
