@@ -13,6 +13,7 @@ mod reason;
 mod rules;
 
 pub use assumption::{Assumption, Breach, assumption_ids};
+pub(crate) use reason::durability_limit;
 
 use crate::id::{ProcessId, ResourceId, StepId};
 use crate::protocol::{MessageName, SafetyRule};

@@ -30,11 +30,15 @@ pub(super) fn sentence(scenario: &Scenario, plan: &Plan, accesses: &[Access]) ->
         [harm] => harm,
         _ => "do harm",
     };
-    let loses_writes = guarded.iter().any(|(guard, _)| *guard == Guard::Transaction)
-        && plan.coordinator.lock().is_some_and(|service| service.promises().loses_writes);
-    let limit =
-        if loses_writes { "; a crash or failover can still lose the data itself" } else { "" };
+    let limit = durability_limit(plan, accesses);
     format!("{}, so no pause or delay can {harm}{limit}.", capitalized(&mechanisms.join(", and ")))
+}
+
+/// Returns a closing clause if the data lives in a lock service that can lose confirmed writes.
+pub(crate) fn durability_limit(plan: &Plan, accesses: &[Access]) -> &'static str {
+    let loses_writes = accesses.iter().any(|access| access.cover == Ok(Guard::Transaction))
+        && plan.coordinator.lock().is_some_and(|service| service.promises().loses_writes);
+    if loses_writes { "; a crash or failover can still lose the data itself" } else { "" }
 }
 
 fn name(scenario: &Scenario, resource: ResourceId) -> &str {

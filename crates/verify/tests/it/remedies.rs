@@ -83,7 +83,7 @@ fn a_token_protects_a_paused_holder_and_timing_only_raises_the_limit() {
     let remedies = remedies(&gallery("paused-holder", "fencing off"), Budget::QUICK);
     assert_eq!(protective(&remedies), ["token", "lock-store", "compare-and-set"]);
     for (id, expected) in [
-        ("token", "It is not enough if clients read before they write."),
+        ("token", "The token check is not enough if clients read before they write."),
         ("longer-ttl", "Only raises the limit for this pause, from 7.7 s to 58.7 s."),
         ("renew", "Only raises the limit for this pause, from 7.7 s to 10.7 s."),
         ("check-first", "Still does harm"),
@@ -205,5 +205,14 @@ fn a_protected_design_lists_only_the_safeguards_that_it_needs() {
     ] {
         let safeguards = remedies(&design("generic", &resource, &read_modify_write()), NO_SEARCH);
         assert_eq!(safeguards.iter().map(|safeguard| safeguard.id).collect::<Vec<_>>(), expected);
+    }
+}
+
+#[test]
+fn moving_the_data_into_the_lock_service_warns_if_that_service_loses_writes() {
+    for (system, warns) in [("redis", true), ("etcd", false)] {
+        let remedies = remedies(&design(system, &json!({}), &overwrite()), NO_SEARCH);
+        let is_warning = |remedy: &Remedy| remedy.sentence.contains("lose the data itself");
+        assert_eq!(remedies.iter().any(is_warning), warns, "{system}");
     }
 }

@@ -11,6 +11,7 @@ mod site;
 
 use crate::explore::search::{Baseline, Search};
 use crate::explore::{Answer, Bounds, Budget, Conclusion, Options, Task};
+use crate::guarantee::durability_limit;
 use crate::scenario::{Scenario, compile};
 use crate::time::Duration;
 use crate::trace::describe;
@@ -208,13 +209,15 @@ impl Trial {
                     count => format!(", under {count} assumptions"),
                 };
                 let caveat = safeguard::with_unfenced_reads(&self.search.original().scenario)
-                    .map_or("", |_| " It is not enough if clients read before they write.");
+                    .map_or("", |_| " The token check is not enough if clients read before they write.");
                 let cost = if self.search.loses_work() {
                     " With this timing, a client gets no write accepted even without faults."
                 } else {
                     ""
                 };
-                format!("Protects against any pause or delay{assumptions}.{caveat}{cost}")
+                let Search { guarantee, .. } = &self.search;
+                let limit = durability_limit(&self.search.original().plan, &guarantee.accesses);
+                format!("Protects against any pause or delay{assumptions}{limit}.{caveat}{cost}")
             }
             Answer::Blocked => format!("Leaves a client blocked: {sentence}"),
             Answer::NotKnown => sentence,

@@ -20,6 +20,9 @@ pub(super) fn use_read_index(site: &mut Site<'_>) -> Option<String> {
         return None;
     }
     group.reads = Some(ReadMode::ReadIndex);
+    // The settings of the lease would be left without effect.
+    group.drift_allowance_ppm = None;
+    group.without.retain(|rule| matches!(rule, SafetyRule::VoteRefusal | SafetyRule::QuietRestart));
     Some(READ_INDEX_TITLE.to_owned())
 }
 
