@@ -6,12 +6,13 @@
 use crate::cause::Suspect;
 use crate::cause::faults::process_name;
 use crate::id::ProcessId;
+use crate::lease::Tokens;
 use crate::property::{Cause, CauseKind, FindingId, RawFinding};
 use crate::protocol::{
     AfterRestart, ClockKind, CountedFrom, GrantEnd, InFlight, LossDetection, Note, OnDoubt, OnLoss,
     ReadMode, ReleaseChecks, RenewAs, RenewedBy, RenewsUntil, SafetyRule, TakeoverTtl, Ttl,
 };
-use crate::scenario::{FenceOn, Run, Scenario};
+use crate::scenario::{FenceOn, Plan, Run, Scenario, compile};
 use crate::setting::SettingType;
 use crate::time::{Duration, Instant};
 use crate::trace::describe::{self, duration};
@@ -264,7 +265,9 @@ impl Suspects<'_> {
         let service = &self.scenario.service;
         for (index, (key, value)) in service.settings.iter().enumerate() {
             let mut defaults = service.system.settings.iter();
-            if !defaults.any(|(setting, default)| setting.key == *key && default == value) {
+            if !defaults.any(|(setting, default)| setting.key == *key && default == value)
+                && !self.enables_tokens(index)
+            {
                 let name = describe::service(&self.run.plan.run_info);
                 let predicate = format!("ran with “{key}: {value}”");
                 self.add(format!("service.{key}"), name, &predicate, move |scenario| {
@@ -272,6 +275,17 @@ impl Suspects<'_> {
                 });
             }
         }
+    }
+
+    /// Returns whether the lock service issues tokens only because of the setting at `index`.
+    /// Removing that setting hides the harm, because a fence then rejects every write.
+    fn enables_tokens(&self, index: usize) -> bool {
+        let has_tokens = |plan: &Plan| {
+            plan.coordinator.lock().is_some_and(|lock| lock.promises().tokens != Tokens::Absent)
+        };
+        let mut scenario = self.scenario.clone();
+        scenario.service.settings.remove(index);
+        has_tokens(&self.run.plan) && compile(&scenario).is_ok_and(|new| !has_tokens(&new.plan))
     }
 
     fn add_group(&mut self, finding: &RawFinding) {

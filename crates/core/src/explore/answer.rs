@@ -6,8 +6,8 @@ use crate::explore::counterexample::Counterexample;
 use crate::explore::describe::Describer;
 use crate::explore::search::{Baseline, Search};
 use crate::explore::{Assumed, Coverage, Remedy, Task};
-use crate::guarantee::Assumption;
-use crate::property::RawFinding;
+use crate::guarantee::{Assumption, Breach, Gap};
+use crate::property::{FindingId, RawFinding};
 use crate::scenario::Scenario;
 use crate::setting::keyword_enums;
 use crate::trace::describe;
@@ -133,6 +133,7 @@ impl Search {
         let harness = example.map_or(self.original(), |example| self.harness_of(example));
         let describer = Describer::new(&self.original().scenario, harness);
         let (reason, broken) = (&self.guarantee.reason, &self.guarantee.broken);
+        let gap = self.guarantee.gaps().next().map(|(_, gap)| gap);
         match (answer, example, self.blocked) {
             (Answer::Unsafe, Some(example), _) => {
                 let cause = describer.cause(&self.cause(example));
@@ -145,10 +146,22 @@ impl Search {
             }
             (Answer::Lucky, Some(example), _) => {
                 let schedule = describer.counterexample(example);
-                // The reason states the limit that the scenario's own settings or faults impose.
-                if broken.is_empty() { schedule } else { format!("{schedule} {reason}") }
+                // A schedule alone does not say why a guard that is present fails.
+                match gap {
+                    None | Some(Gap::Unchecked | Gap::UnconfirmedRead) => schedule,
+                    Some(_) => format!("{schedule} {reason}"),
+                }
+            }
+            (Answer::Blocked, _, Some(blocked))
+                if blocked.starved.lock.is_empty()
+                    && matches!(gap, Some(Gap::NoLock | Gap::NoToken | Gap::LocksOut)) =>
+            {
+                format!("{} {reason}", describer.blocked(&blocked))
             }
             (Answer::Blocked, _, Some(blocked)) => describer.blocked(&blocked),
+            (Answer::Protected, ..) if self.reorders_own_writes() => {
+                format!("{reason} However, one client's own writes land out of order in this run.")
+            }
             (Answer::Protected, ..) => {
                 let run = self.baseline_run(Baseline::FaultFree);
                 let rejected = run.starved.write.difference(run.starved.lock);
@@ -170,6 +183,15 @@ impl Search {
                 format!("{gap} We found no harmful schedule, but there may be one.")
             }
         }
+    }
+
+    /// Returns whether the scenario's own run breaks the assumption that writes arrive in order.
+    fn reorders_own_writes(&self) -> bool {
+        let (original, mut assumptions) = (self.original(), self.guarantee.assumptions.iter());
+        assumptions.any(|assumed| matches!(assumed.breach, Breach::OwnWritesReordered(_)))
+            && original.report(&original.scenario).iter().any(|report| {
+                report.findings.iter().any(|finding| finding.id == FindingId::OwnWritesReordered)
+            })
     }
 
     /// Returns the harm that the unmodified scenario does before it ends.

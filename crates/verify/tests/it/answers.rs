@@ -41,6 +41,8 @@ fn a_harmless_timeline_does_not_hide_a_gap() {
         ("single-client-update", FindingId::LostUpdate),
         ("update-with-unfenced-read", FindingId::LostUpdate),
         ("late-update-with-unfenced-read", FindingId::LostUpdate),
+        ("single-client-raft-update", FindingId::LostUpdate),
+        ("version-check-on-an-overwrite", FindingId::StaleWriteAccepted),
         ("lease-without-clock", FindingId::StaleRead),
     ] {
         let Conclusion { answer, sentence, counterexample, .. } = explore(&design(name));
@@ -127,4 +129,17 @@ fn a_client_that_times_the_lease_itself_is_not_blocked() {
     let document = Document::parse(gallery_entry("kubernetes-split-brain").unwrap().json).unwrap();
     let conclusion = explore(&document.variant("token checked").unwrap().scenario);
     assert_eq!(conclusion.answer, Answer::Protected, "{}", conclusion.sentence);
+}
+
+#[test]
+fn the_answer_says_why_a_check_fails() {
+    for (name, reason) in [
+        ("update-with-unfenced-read", "a read that does not raise the fence."),
+        ("write-without-a-token", "carries no token."),
+        ("own-writes-out-of-order", "own writes land out of order in this run."),
+        ("redis-counter-lost", "because Redis was down for 0.1 s, and A was paused for 2.0 s."),
+    ] {
+        let sentence = explore(&design(name)).sentence;
+        assert!(leaseline::trace::describe::plain(&sentence).ends_with(reason), "{sentence}");
+    }
 }

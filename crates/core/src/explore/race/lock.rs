@@ -207,6 +207,11 @@ impl Races {
         if times.len() > MAX_AIMS {
             times.drain(MAX_AIMS..times.len() - 1);
         }
+        // A client that pauses before its read needs longer to fall behind the rival.
+        if let Some(granted) = target.granted.filter(|_| target.is_blind) {
+            times = times.into_iter().flat_map(|at| [at, at + arrival.since(granted)]).collect();
+            times.sort_unstable();
+        }
         // Leave room between the events, so that a drawing of the schedule is readable.
         let room = harness.strategy.time_scale.map_or(SECOND, |scale| scale.divided_by(5));
         for (index, &at) in times.iter().enumerate() {

@@ -23,7 +23,7 @@ impl Races {
         let plan = &self.original.plan;
         let group = plan.coordinator.raft()?;
         if access.pattern != Pattern::Read && group.writes_to.is_none() {
-            return None;
+            return self.update_in_step(access);
         }
         let Some(rival) = *rival else {
             let mut harness = self.original.clone();
@@ -42,6 +42,16 @@ impl Races {
             let at = Instant::ZERO + timeout.times(quarters).divided_by(4);
             self.depose(access, rival, replicas, at);
         }
+        Some(())
+    }
+
+    /// Runs two instances of an unguarded update together, so that both read before either writes.
+    fn update_in_step(&mut self, access: &Access) -> Option<()> {
+        access.cover.err()?;
+        let client = access.client.index();
+        let instance = (client, self.original.plan.clients[client].starts_at);
+        let mut harness = self.stage(with_lineup(&self.original.scenario, &[instance; 2]))?;
+        self.attempt(&mut harness, &[]);
         Some(())
     }
 

@@ -209,7 +209,10 @@ impl Trial {
                     count => format!(", under {count} assumptions"),
                 };
                 let caveat = safeguard::with_unfenced_reads(&self.search.original().scenario)
-                    .map_or("", |_| " The token check is not enough if clients read before they write.");
+                    .map_or(
+                        "",
+                        |_| " The token check is not enough if clients read before they write.",
+                    );
                 let cost = if self.search.loses_work() {
                     " With this timing, a client gets no write accepted even without faults."
                 } else {
