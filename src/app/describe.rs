@@ -11,7 +11,7 @@ use leaseline::time::{Duration, Instant, LocalTime};
 
 use leaseline::trace::describe::pause_cause;
 pub(crate) use leaseline::trace::describe::{
-    TimeFormat, activity, capitalized, duration, heading, list, lower_first, process,
+    TimeFormat, activity, capitalized, count, duration, heading, list, lower_first, process,
     service_heading, session, time_of_day, token_of, typeset,
 };
 
@@ -128,13 +128,6 @@ pub(crate) const fn check(check: Check) -> &'static str {
 pub(crate) fn checks(checks: &[Check]) -> String {
     let names: Vec<&str> = checks.iter().map(|kind| check(*kind)).collect();
     list(&names)
-}
-
-/// Formats a count, spelling out numbers below ten.
-pub(crate) fn count(count: usize) -> String {
-    const WORDS: [&str; 10] =
-        ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
-    WORDS.get(count).map_or_else(|| count.to_string(), |word| (*word).to_owned())
 }
 
 /// Strips the leading "At 4.2 s" from a sentence whose time is displayed separately.

@@ -316,7 +316,7 @@ impl TaskState {
 pub(crate) fn span_mark(span: &Span) -> Option<&Mark> {
     match span {
         Span::Mark(_, mark) => Some(mark),
-        Span::Text(_) | Span::Term(_) => None,
+        _ => None,
     }
 }
 

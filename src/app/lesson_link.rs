@@ -2,8 +2,9 @@
 
 use crate::app::snippet::LinkTarget;
 use crate::app::version::Source;
+use leaseline::judge::requires_progress;
 use leaseline::scenario::link::{self, LinkError};
-use leaseline::scenario::{Document, Lesson};
+use leaseline::scenario::{Document, Lesson, LessonStep};
 use serde_json::Value;
 
 impl Source {
@@ -21,10 +22,14 @@ impl Source {
         if let Some(lesson) = &self.document.lesson
             && let Some(steps) = value.pointer_mut("/lesson/steps").and_then(Value::as_array_mut)
         {
-            drop_steps_before(lesson, steps, first);
             if !answers {
-                steps.iter_mut().for_each(strip_answer);
+                lesson
+                    .steps
+                    .iter()
+                    .zip(&mut *steps)
+                    .for_each(|(step, json)| strip_answers(step, json));
             }
+            drop_steps_before(lesson, steps, first);
         }
         link::encode_lesson(&Document::from_value(value)?).map(LinkTarget::Link)
     }
@@ -40,13 +45,17 @@ fn drop_steps_before(lesson: &Lesson, steps: &mut Vec<Value>, first: usize) {
     steps.drain(..first.min(steps.len() - 1));
 }
 
-/// Removes a task's answer. The paths in the answer determine what the user may edit, so they are
-/// moved to `change` unless the task already has that key.
-fn strip_answer(step: &mut Value) {
-    let Some(Value::Object(task)) = step.get_mut("task") else { return };
-    let Some(Value::Array(answer)) = task.shift_remove("answer") else { return };
-    let paths = answer.iter().filter_map(|operation| operation.get("path").cloned()).collect();
-    task.entry("change").or_insert(Value::Array(paths));
+/// Removes the answers of a step's tasks, and the claims about their outcomes. An answer supplies
+/// the defaults of `change` and `progress`, so those keys are made explicit.
+fn strip_answers(step: &LessonStep, json: &mut Value) {
+    let pointers = std::iter::once("/task".to_owned()).chain((0..).map(|i| format!("/then/{i}")));
+    for (task, pointer) in step.tasks().zip(pointers).filter(|(task, _)| task.answer.is_some()) {
+        let Some(Value::Object(keys)) = json.pointer_mut(&pointer) else { continue };
+        keys.shift_remove("answer");
+        keys.shift_remove("claim");
+        keys.insert("change".to_owned(), task.change.clone().into());
+        keys.insert("progress".to_owned(), requires_progress(task, &step.scenario).into());
+    }
 }
 
 #[cfg(test)]

@@ -9,8 +9,9 @@ use crate::output::{Output, write_file};
 use crate::{Error, Result, try_map_all};
 use leaseline::explore::{Explorer, Phase, format_count};
 use leaseline::guarantee::assumption_ids;
+use leaseline::judge::verify_lesson;
 use leaseline::property::{Expectation, FindingId, Protection, compare};
-use leaseline::scenario::{verify_lesson, write_outcome};
+use leaseline::scenario::write_outcome;
 use leaseline::trace::describe;
 use leaseline::{Answer, Conclusion, Options, Scenario};
 

@@ -46,6 +46,7 @@
 //! | [`guarantee`] | The analysis that decides whether a design is safe under any timing |
 //! | [`cause`] | Reruns that find the faults and settings behind a harmful run |
 //! | [`explore`] | The search for harmful schedules and for remedies |
+//! | [`judge`] | Judging attempts at a lesson's tasks, and verifying lessons |
 //! | [`time`], [`id`], [`setting`] | Basic types |
 
 #![warn(clippy::missing_errors_doc)]
@@ -57,6 +58,7 @@ mod copy;
 pub mod explore;
 pub mod guarantee;
 pub mod id;
+pub mod judge;
 pub mod kernel;
 pub mod lease;
 pub mod property;

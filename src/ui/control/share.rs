@@ -159,8 +159,10 @@ fn fields(
     });
     let set_step =
         embed_setter(panels, dispatch, |embed, step: String| embed.step = step.parse().ok());
-    let has_answers =
-        steps[first_step..].iter().flat_map(|step| &step.task).any(|task| task.answer.is_some());
+    let has_answers = steps[first_step..]
+        .iter()
+        .flat_map(leaseline::scenario::LessonStep::tasks)
+        .any(|task| task.answer.is_some());
     let onanswers =
         embed_setter(panels, dispatch, |embed, _: Event| embed.answers = !embed.answers);
     let step_choice = |index: usize| {

@@ -64,8 +64,6 @@ pub(super) fn correct_answer(lesson: &OpenLesson) -> Html {
 
 /// Returns the text of `spans` without markup.
 fn plain_text(spans: &[Span]) -> String {
-    let text = spans.iter().map(|span| match span {
-        Span::Text(text) | Span::Term(text) | Span::Mark(text, _) => text.as_str(),
-    });
+    let text = spans.iter().map(Span::text);
     typeset(&text.collect::<String>())
 }

@@ -23,6 +23,8 @@ impl MarkCounter {
         match span {
             Span::Text(text) => html! { { typeset(text) } },
             Span::Term(term) => html! { <b>{ typeset(term) }</b> },
+            Span::Strong(spans) => html! { <b>{ self.spans(spans, in_button) }</b> },
+            Span::Link(label, url) => html! { <a href={url.clone()}>{ typeset(label) }</a> },
             Span::Mark(phrase, _) => {
                 if self.hidden {
                     return html! { { typeset(phrase) } };

@@ -1,34 +1,13 @@
 //! Turns the results of a search into an answer.
 
-use serde::{Deserialize, Serialize};
-
 use crate::explore::counterexample::Counterexample;
 use crate::explore::describe::Describer;
 use crate::explore::search::{Baseline, Search};
 use crate::explore::{Assumed, Coverage, Remedy, Task};
 use crate::guarantee::{Assumption, Breach, Gap};
-use crate::property::{FindingId, RawFinding};
+use crate::property::{Answer, FindingId, RawFinding};
 use crate::scenario::Scenario;
-use crate::setting::keyword_enums;
 use crate::trace::describe;
-
-keyword_enums! {
-    /// Whether a design is protected.
-    #[derive(Serialize, Deserialize)]
-    #[serde(rename_all = "kebab-case")]
-    pub enum Answer {
-        /// The analysis covers every access, so no schedule within the assumptions does harm.
-        Protected = "protected",
-        /// The scenario does no harm, but another schedule of the same design does.
-        Lucky = "lucky",
-        /// The scenario does harm.
-        Unsafe = "unsafe",
-        /// No schedule does harm, but some client can never make progress.
-        Blocked = "blocked",
-        /// The analysis does not cover some access, but the search has found no harm.
-        NotKnown = "not-known",
-    }
-}
 
 /// The result of exploring a scenario.
 #[derive(Clone, Debug, PartialEq)]
@@ -55,24 +34,6 @@ pub(super) enum Cause {
     OtherHarm(String),
     /// The harm needs the scenario's pauses or faults. Contains its causes as a clause, if known.
     Faults(Option<String>),
-}
-
-impl Answer {
-    /// Returns whether some schedule is known to do harm.
-    pub const fn is_harmful(self) -> bool {
-        matches!(self, Self::Lucky | Self::Unsafe)
-    }
-
-    /// Returns the display name.
-    pub const fn title(self) -> &'static str {
-        match self {
-            Self::Protected => "Protected",
-            Self::Lucky => "Lucky",
-            Self::Unsafe => "Unsafe",
-            Self::Blocked => "Blocked",
-            Self::NotKnown => "Not known",
-        }
-    }
 }
 
 impl Search {

@@ -98,6 +98,11 @@ impl Explorer {
         self.search.schedules() + self.shards.iter().map(Task::schedules).sum::<u64>()
     }
 
+    /// Returns the answer so far, without the cost of explaining it.
+    pub(crate) fn answer(&self) -> Answer {
+        self.search.answer()
+    }
+
     /// Returns the results so far. Pairs are included once the search has ended.
     pub fn conclusion(&self) -> Conclusion {
         let mut conclusion = self.search.conclusion();

@@ -33,10 +33,12 @@ mod staging;
 mod strategy;
 mod sweep;
 
-pub use answer::{Answer, Conclusion};
+pub use crate::property::Answer;
+pub use answer::Conclusion;
 pub use assumption::Assumed;
 pub use coverage::{Coverage, format_count};
 pub use driver::{Explorer, Phase, Task};
 pub use map::{Cell, MapTarget, safety_map};
 pub use options::{Bounds, Budget, Clocks, Options};
 pub use remedy::{READ_FIRST_ID, Remedy};
+pub(crate) use staging::without_faults;

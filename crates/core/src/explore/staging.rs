@@ -4,7 +4,7 @@ use crate::scenario::{Action, Client, Link, ProcessName, Scenario, Step};
 use crate::time::Instant;
 
 /// Returns the scenario without its own pauses and faults.
-pub(super) fn without_faults(scenario: &Scenario) -> Scenario {
+pub(crate) fn without_faults(scenario: &Scenario) -> Scenario {
     let mut scenario = scenario.clone();
     scenario.faults.clear();
     scenario.clients.iter_mut().for_each(|client| client.pauses.clear());

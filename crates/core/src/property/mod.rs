@@ -4,6 +4,7 @@
 //! `explain` module turns findings into sentences. A [`Report`] combines the two, and [`compare`]
 //! checks it against an [`Expectation`].
 
+mod answer;
 mod expectation;
 mod explain;
 mod monitors;
@@ -13,6 +14,7 @@ mod report;
 #[cfg(test)]
 pub(crate) mod trace_builder;
 
+pub use answer::Answer;
 pub use expectation::{
     Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader, ExpectedRead,
     ExpectedWrite, Mismatch, Protection, compare,

@@ -39,7 +39,10 @@ pub use duration::duration as parse_duration;
 pub use error::{Error, Errors};
 pub use format::{print, schema};
 pub use gallery::{DEFAULT_SCENARIO, Entry, gallery, gallery_entry, picture_name};
-pub use lesson::{Answer, Lesson, LessonStep, Mark, Paragraph, Span, Task, verify_lesson};
+pub use lesson::{
+    Answer, AnswerStyle, Changes, Claim, Control, Goal, Lesson, LessonStep, Mark, Paragraph, Recap,
+    Span, SwitchOption, Task, ValueRange, ViewMode,
+};
 pub use model::{
     Action, CheckMethod, CheckStep, Client, Clock, ClockStep, Cut, Fault, FenceOn, FollowerStart,
     Group, GroupStart, Link, Network, Node, Pause, PauseCause, PauseStart, Resource, Scenario,

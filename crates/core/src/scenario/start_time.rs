@@ -13,7 +13,7 @@ use crate::time::{Duration, Instant};
 use crate::trace::describe;
 
 /// The keys whose values are instants.
-const INSTANT_KEYS: [&str; 4] = ["until", "at", "starts", "wait_until"];
+const INSTANT_KEYS: [&str; 6] = ["until", "at", "starts", "wait_until", "window", "playhead"];
 
 /// The key of an object whose keys are instants.
 const HOLDER_AT_KEY: &str = "holder_at";
@@ -119,6 +119,8 @@ fn map_instants(value: &mut Value, convert: &dyn Fn(&str) -> Option<String>) {
 fn map_instant(value: &mut Value, convert: &dyn Fn(&str) -> Option<String>) {
     if let Value::Object(bounds) = value {
         bounds.values_mut().for_each(|bound| map_instant(bound, convert));
+    } else if let Value::Array(ends) = value {
+        ends.iter_mut().for_each(|end| map_instant(end, convert));
     } else if let Some(text) = value.as_str().and_then(convert) {
         *value = text.into();
     }

@@ -10,8 +10,9 @@ use std::rc::Rc;
 
 use fastrand::Rng;
 use leaseline::explore::{Budget, Options};
+use leaseline::judge::verify_lesson_within;
 use leaseline::property::{ReportHeader, compare};
-use leaseline::scenario::{link, print, verify_lesson};
+use leaseline::scenario::{link, print};
 use leaseline::trace::{ascii, listing};
 use leaseline::{Document, Run, Scenario};
 use leaseline_draw::pictures::{Picture, Theme, svg};
@@ -48,7 +49,7 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
     };
     let document = parse(&input(seed, |text| parse(text).is_some()))?;
     stage("lesson");
-    verify_lesson(&document);
+    verify_lesson_within(&document, Budget::QUICK.divided_by(1000));
 
     let rng = &mut Rng::with_seed(!seed);
     let Document { scenario, expect, .. } = match rng.choice(&document.variants) {

@@ -112,6 +112,12 @@ fn random_scenarios_use_every_key() {
         "Lesson",
         "Answer",
         "Task",
+        "Claim",
+        "Control",
+        "Goal",
+        "Recap",
+        "SwitchOption",
+        "ValueRange",
         "Service",
     ];
     let keys = crate::schema::vocabulary(

@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use jsonschema::Validator;
+use leaseline::judge::verify_lesson;
 use leaseline::property::FindingId;
-use leaseline::scenario::{Document, gallery, print, schema, verify_lesson};
+use leaseline::scenario::{Document, gallery, print, schema};
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
@@ -71,11 +72,11 @@ fn reference_examples_are_valid() {
 }
 
 #[test]
-fn the_guides_exercise_can_be_solved() {
+fn the_guides_exercises_can_be_solved() {
     let text = files::read("docs/exercises.md");
-    let example = text.split("```json\n").nth(1).and_then(|rest| rest.split("```").next());
-    let document = Document::parse(example.expect("an example")).unwrap();
-    assert_eq!(verify_lesson(&document), [""; 0]);
+    let examples = text.split("```json\n").skip(1).filter_map(|rest| rest.split("```").next());
+    let problems = examples.map(|example| verify_lesson(&Document::parse(example).unwrap()));
+    assert_eq!(problems.collect::<Vec<_>>(), [[""; 0]; 2]);
 }
 
 #[track_caller]

@@ -35,8 +35,10 @@ impl Bounds {
         self.min.is_none_or(|min| value.saturating_add(tolerance) >= min)
             && self.max.is_none_or(|max| value <= max.saturating_add(tolerance))
     }
+}
 
-    fn describe(self, format_value: impl Fn(u64) -> String) -> String {
+impl<T: Copy + Eq> Bounds<T> {
+    pub(crate) fn describe(self, format_value: impl Fn(T) -> String) -> String {
         match (self.min, self.max) {
             (Some(min), Some(max)) if min == max => format_value(min),
             (Some(min), Some(max)) => format!("{} to {}", format_value(min), format_value(max)),
@@ -73,6 +75,7 @@ pub fn compare(expected: &Expectation, report: &Report, run_info: &RunInfo) -> V
         comparison.check_reads(reads, report);
     }
     comparison.check_data(&expected.data, report);
+    comparison.check_tallies(expected, report);
     for (metric, bounds) in &expected.metrics {
         comparison.check_bounds(
             metric.keyword(),
@@ -263,6 +266,13 @@ impl Comparison<'_> {
                     expected_value.map_or("no response".to_owned(), |value| format!("{value:?}"));
                 self.check_eq(&format!("reads[{index}].value"), &expected_value, &value(got));
             }
+            if let Some(takes) = want.takes {
+                let (path, takes) = (format!("reads[{index}].takes"), takes.map(Duration::micros));
+                match got.latency() {
+                    Some(latency) => self.check_bounds(&path, takes, latency.micros(), true),
+                    None => self.add(&path, "a response".to_owned(), "no response".to_owned()),
+                }
+            }
             if let Some(at) = want.at {
                 let path = format!("reads[{index}].at");
                 match got.completed_at {
@@ -282,6 +292,21 @@ impl Comparison<'_> {
             if got.as_ref() != Some(want) {
                 let actual = got.map_or("no such resource".to_owned(), |got| format!("{got:?}"));
                 self.add(&format!("data.{name}"), format!("{want:?}"), actual);
+            }
+        }
+    }
+
+    fn check_tallies(&mut self, expected: &Expectation, report: &Report) {
+        let run_info = self.run_info;
+        for (name, effects) in &expected.tallies {
+            let path = format!("tallies.{name}");
+            let Some(resource) = run_info.resources().find(|id| run_info.name(*id) == name) else {
+                self.add(&path, "a resource".to_owned(), "no such resource".to_owned());
+                continue;
+            };
+            for (effect, bounds) in effects {
+                let count = report.history.tally(resource, effect);
+                self.check_bounds(&format!("{path}[{effect:?}]"), *bounds, count, false);
             }
         }
     }

@@ -37,6 +37,9 @@ pub struct Expectation {
     #[serde(default, skip_serializing_if = "is_default", with = "pairs")]
     #[schemars(with = "BTreeMap<String, Vec<String>>")]
     pub data: Vec<(String, Vec<String>)>,
+    /// The number of times that effects happen, by resource and value.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub tallies: BTreeMap<String, BTreeMap<String, Bounds>>,
     /// Counts, and durations in microseconds.
     #[serde(serialize_with = "serialize_metrics", deserialize_with = "deserialize_metrics")]
     #[serde(rename = "$flatten")]
@@ -152,6 +155,9 @@ pub struct ExpectedRead {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("nullable" = true))]
     pub value: Option<Option<String>>,
+    /// The time from the request to the response.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub takes: Option<Bounds<Duration>>,
     /// The time at which the response arrives.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub at: Option<Bounds<Instant>>,

@@ -9,11 +9,11 @@ use crate::client::{Else, TokenChoice, WriteElse};
 use crate::codec::{Parse, describe_value, one_of};
 use crate::kernel::Thread;
 use crate::lease::System;
-use crate::property::{FindingId, Verdict};
+use crate::property::{Answer, FindingId, Verdict};
 use crate::protocol::{Outcome, ReadMode, Reason, SafetyRule, Ttl};
 use crate::resource::{Check, Kind};
 use crate::scenario::patch::Op;
-use crate::scenario::{CheckMethod, FenceOn, PauseCause, ServedBy, StartTime, duration};
+use crate::scenario::{CheckMethod, FenceOn, PauseCause, ServedBy, StartTime, ViewMode, duration};
 use crate::setting::{Keyword, SettingType as _};
 use crate::time::{Duration, Instant, Offset};
 
@@ -43,8 +43,8 @@ macro_rules! impl_keywords {
 }
 
 impl_keywords! {
-    Check, CheckMethod, Else, FenceOn, FindingId, Kind, Op, Outcome, PauseCause, ReadMode, Reason,
-    SafetyRule, ServedBy, System, Thread, TokenChoice, Verdict, WriteElse
+    Answer, Check, CheckMethod, Else, FenceOn, FindingId, Kind, Op, Outcome, PauseCause, ReadMode,
+    Reason, SafetyRule, ServedBy, System, Thread, TokenChoice, Verdict, ViewMode, WriteElse
 }
 
 impl_string!(Duration, duration, |duration| duration);

@@ -4,32 +4,45 @@
 //! markup in those strings is then parsed, and its links ([`Mark`]s) are resolved against the
 //! scenario that each step shows.
 
+mod changes;
+mod control;
 mod resolve;
+mod task;
 mod text;
-mod verify;
 
 use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
 use serde::Deserialize;
 
+pub use changes::Changes;
+pub use control::{Control, SwitchOption, ValueRange};
 pub(super) use resolve::resolve;
+pub use task::{Answer, AnswerStyle, Claim, Goal, Task};
 pub use text::{Mark, Paragraph, Span};
-pub use verify::verify_lesson;
 
 use crate::codec::pairs;
-use crate::property::Expectation;
-use crate::scenario::Operation;
+use crate::protocol::MessageName;
+use crate::scenario::{Names, Scenario, print};
+use crate::setting::keyword_enums;
 use crate::time::Instant;
 
 /// A lesson. Its title is the scenario's.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Lesson<Text = Vec<Paragraph>, Line: Default = Paragraph> {
+pub struct Lesson<Text: Default = Vec<Paragraph>, Line: Default = Paragraph> {
     /// Labels for the rows of the drawing, by process name. The key `tokens` renames tokens.
     #[serde(default, deserialize_with = "pairs::deserialize")]
     #[schemars(with = "BTreeMap<String, String>", extend("x-kind" = "json"))]
     pub rows: Vec<(String, String)>,
+    /// The style of the drawing (default `simple`).
+    pub view: Option<ViewMode>,
+    /// The first and last instant on the time axis (default: the whole run).
+    #[schemars(extend("x-kind" = "json"))]
+    pub window: Option<[Instant; 2]>,
+    /// What to leave out: `tokens`, `badge`, processes, messages and kinds of request.
+    #[schemars(extend("x-kind" = "json"))]
+    pub hide: Option<Vec<String>>,
     /// The steps.
     #[schemars(length(min = 1))]
     pub steps: Vec<LessonStep<Text, Line>>,
@@ -38,59 +51,108 @@ pub struct Lesson<Text = Vec<Paragraph>, Line: Default = Paragraph> {
 /// One step of a lesson: some text and an optional question or task.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct LessonStep<Text = Vec<Paragraph>, Line: Default = Paragraph> {
-    /// Paragraphs separated by blank lines. `[label](A.write#1)` links to the drawing, and `*term*`
-    /// introduces a term.
+pub struct LessonStep<Text: Default = Vec<Paragraph>, Line: Default = Paragraph> {
+    /// Paragraphs separated by blank lines. `[label](A.write#1)` links to the drawing, `*term*`
+    /// introduces a term, and `**text**` is the instruction.
     #[schemars(extend("x-kind" = "prose"))]
     pub say: Text,
+    /// The text shown once every task is solved, with the same markup.
+    #[serde(default)]
+    #[schemars(extend("x-kind" = "prose"))]
+    pub done: Text,
     /// Hides the events after this instant (default: shows the whole run).
     pub until: Option<Instant>,
     /// The variant to show. In a file, it defaults to that of the previous step, and an empty
     /// string selects the base scenario.
     pub variant: Option<String>,
+    /// Changes to the variant, for this step only.
+    pub set: Option<Changes>,
+    /// JSON Pointers to the values that carry over from the student's solution of the previous step.
+    #[serde(default)]
+    #[schemars(extend("x-kind" = "json"))]
+    pub keep: Vec<String>,
+    /// The variant with the step's changes.
+    #[serde(skip)]
+    pub scenario: Scenario,
+    /// The outcome at the start of the step.
+    pub claim: Option<Claim>,
+    /// Labels for rows, in addition to the lesson's.
+    #[serde(default, deserialize_with = "pairs::deserialize")]
+    #[schemars(with = "BTreeMap<String, String>", extend("x-kind" = "json"))]
+    pub rows: Vec<(String, String)>,
+    /// The style of the drawing (default: the lesson's).
+    pub view: Option<ViewMode>,
+    /// The first and last instant on the time axis (default: the lesson's).
+    #[schemars(extend("x-kind" = "json"))]
+    pub window: Option<[Instant; 2]>,
+    /// What to leave out: `tokens`, `badge`, processes, messages and kinds of request
+    /// (default: the lesson's list).
+    #[schemars(extend("x-kind" = "json"))]
+    pub hide: Option<Vec<String>>,
     /// The possible answers to the question in the last paragraph.
     #[serde(default)]
     pub ask: Vec<Answer<Line>>,
     /// A task to solve.
-    pub task: Option<Task>,
+    pub task: Option<Task<Line>>,
+    /// Further tasks, each of which starts where the previous task ended.
+    #[serde(default)]
+    #[schemars(extend("x-kind" = "json"))]
+    pub then: Vec<Task<Line>>,
+    /// Takeaways that link to built-in lessons.
+    #[serde(default)]
+    #[schemars(extend("x-kind" = "json"))]
+    pub recap: Vec<Recap>,
 }
 
-/// A possible answer to a question.
-#[derive(Clone, Debug, Default, PartialEq, Deserialize, JsonSchema)]
+/// A takeaway that links to a built-in lesson.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Answer<Line: Default = Paragraph> {
-    /// The text of the answer.
-    #[schemars(extend("x-kind" = "prose"))]
-    pub answer: Line,
-    /// The feedback for choosing it.
-    #[serde(default)]
-    #[schemars(extend("x-kind" = "prose"))]
-    pub reply: Line,
-    /// Whether the answer is correct (default `false`).
-    #[serde(default)]
-    pub right: bool,
-    /// A variant that shows why the answer is wrong.
-    pub variant: Option<String>,
+pub struct Recap {
+    /// The text.
+    pub say: String,
+    /// The lesson's name in the gallery.
+    pub lesson: String,
+    /// The step to show, numbered from 1 (default 1).
+    pub step: Option<usize>,
 }
 
-/// An exercise: edit the scenario until its run meets an expectation.
-#[derive(Clone, Debug, Default, PartialEq, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct Task {
-    /// The goal.
-    #[schemars(extend("x-kind" = "json"))]
-    pub expect: Expectation,
-    /// A JSON Patch that solves the task.
-    #[schemars(extend("x-kind" = "json"))]
-    pub answer: Option<Vec<Operation>>,
-    /// JSON Pointers to the values that may be edited (default: those that `answer` changes).
-    #[serde(default)]
-    #[schemars(extend("x-kind" = "json"))]
-    pub change: Vec<String>,
-    /// A hint.
-    #[schemars(extend("x-kind" = "prose"))]
-    pub hint: Option<String>,
-    /// The text shown when the task is solved.
-    #[schemars(extend("x-kind" = "prose"))]
-    pub done: Option<String>,
+keyword_enums! {
+    /// The amount of detail in a drawing.
+    pub enum ViewMode {
+        /// The lock, the programs and the data.
+        Simple = "simple",
+        /// Every message.
+        Detailed = "detailed",
+    }
+}
+
+impl LessonStep {
+    /// Returns the scenario that the step starts with, given the student's solution of the previous
+    /// step. Kept values that would make the scenario invalid are ignored.
+    pub fn start(&self, previous: Option<&Scenario>) -> Scenario {
+        let kept = previous.filter(|_| !self.keep.is_empty()).map(print).and_then(|previous| {
+            let value = |path| previous.pointer(path).cloned().unwrap_or_default();
+            let values = self.keep.iter().map(|path| (path.clone(), value(path)));
+            Changes::Values(values.collect()).apply(&self.scenario).ok()
+        });
+        kept.unwrap_or_else(|| self.scenario.clone())
+    }
+
+    /// Returns the tasks in the order in which the student solves them.
+    pub fn tasks(&self) -> impl Iterator<Item = &Task> {
+        self.task.iter().chain(&self.then)
+    }
+
+    /// Returns whether the step hides `tokens`, the `badge`, or the process with this name.
+    pub fn hides(&self, name: &str) -> bool {
+        self.hide.iter().flatten().any(|hidden| hidden == name)
+    }
+
+    /// Returns whether the step hides a message. Hiding a request also hides its reply.
+    pub fn hides_message(&self, message: MessageName) -> bool {
+        let (names, request) =
+            (Names::new(&self.scenario), MessageName { reply: false, ..message });
+        let mut hidden = self.hide.iter().flatten().filter_map(|name| names.message(name).ok());
+        self.hides(message.kind.keyword()) || hidden.any(|name| name == message || name == request)
+    }
 }

@@ -1,4 +1,5 @@
-//! Lesson markup: `[label](mark)` links to the drawing, and `*term*` introduces a term.
+//! Lesson markup: `[label](mark)` links to the drawing or a web page, `*term*` introduces a term,
+//! and `**text**` is the instruction.
 
 use crate::codec::quoted;
 use crate::protocol::MessageName;
@@ -18,6 +19,31 @@ pub enum Span {
     Term(String),
     /// A label that links to the drawing.
     Mark(String, Mark),
+    /// The instruction.
+    Strong(Vec<Span>),
+    /// A label and its address, which starts with `https://` or, for Leaseline's own pages, `docs/`.
+    Link(String, String),
+}
+
+impl Span {
+    /// Returns the text without markup.
+    pub fn text(&self) -> String {
+        match self {
+            Self::Text(text) | Self::Term(text) | Self::Mark(text, _) | Self::Link(text, _) => {
+                text.clone()
+            }
+            Self::Strong(spans) => spans.iter().map(Self::text).collect(),
+        }
+    }
+
+    /// Returns the links to the drawing, each with its label.
+    pub fn marks(&self) -> Vec<(&str, &Mark)> {
+        match self {
+            Self::Mark(label, mark) => vec![(label, mark)],
+            Self::Strong(spans) => spans.iter().flat_map(Self::marks).collect(),
+            Self::Text(_) | Self::Term(_) | Self::Link(..) => Vec::new(),
+        }
+    }
 }
 
 /// The target of a link in a lesson.
@@ -27,7 +53,7 @@ pub enum Mark {
     Process(String),
     /// A message and its outcome: `A.write#1`.
     Message(MessageName),
-    /// A client's pause, numbered from 1 in file order: `A.pause#1`.
+    /// A pause of a client or replica, numbered from 1 in file order: `A.pause#1`.
     Pause(String, usize),
     /// A grant, numbered from 1 in chronological order: `grant#2`.
     Grant(usize),
@@ -53,6 +79,12 @@ pub(super) fn parse_spans(text: &str, scenario: &Scenario) -> Result<Paragraph, 
             spans.push(Span::Text(rest[..at].to_owned()));
         }
         let inside = &rest[at + 1..];
+        if let Some(inside) = rest[at..].strip_prefix("**") {
+            let (instruction, after) = inside.split_once("**").ok_or("has an unclosed \"**\"")?;
+            spans.push(Span::Strong(parse_spans(instruction, scenario)?));
+            rest = after;
+            continue;
+        }
         if rest[at..].starts_with('*') {
             let (term, after) = inside.split_once('*').ok_or("has an unclosed \"*\"")?;
             spans.push(Span::Term(term.to_owned()));
@@ -64,7 +96,10 @@ pub(super) fn parse_spans(text: &str, scenario: &Scenario) -> Result<Paragraph, 
         let (target, after) = target.ok_or_else(|| {
             format!("[{label}] must be followed by a target in parentheses, as in [A](A.write#1)")
         })?;
-        spans.push(Span::Mark(label.to_owned(), parse_mark(target, scenario)?));
+        spans.push(match target.starts_with("https://") || target.starts_with("docs/") {
+            true => Span::Link(label.to_owned(), target.to_owned()),
+            false => Span::Mark(label.to_owned(), parse_mark(target, scenario)?),
+        });
         rest = after;
     }
     if !rest.is_empty() {
@@ -77,7 +112,7 @@ pub(super) fn parse_spans(text: &str, scenario: &Scenario) -> Result<Paragraph, 
 ///
 /// # Errors
 ///
-/// Fails if `text` is malformed, or names a process or pause that `scenario` does not have.
+/// Fails if `text` is malformed, or names a process that `scenario` does not have.
 fn parse_mark(text: &str, scenario: &Scenario) -> Result<Mark, String> {
     let names = Names::new(scenario);
     match text {
@@ -93,13 +128,9 @@ fn parse_mark(text: &str, scenario: &Scenario) -> Result<Mark, String> {
     }
     if let Some((client, n)) = text.split_once(".pause#")
         && let Some(n) = parse_ordinal(n).map(usize::from)
+        && names.process(client).is_some()
     {
-        let owner = scenario.clients.iter().find(|candidate| candidate.name == client);
-        let pause_count = owner.map_or(0, |client| client.pauses.len());
-        return match n <= pause_count {
-            true => Ok(Mark::Pause(client.to_owned(), n)),
-            false => Err(format!("unknown pause {}", quoted(text))),
-        };
+        return Ok(Mark::Pause(client.to_owned(), n));
     }
     if let Ok(at) = parse_duration(text) {
         return Ok(Mark::Instant(Instant::ZERO + at));
@@ -107,7 +138,7 @@ fn parse_mark(text: &str, scenario: &Scenario) -> Result<Mark, String> {
     names.message(text).map(Mark::Message).map_err(|_| {
         format!(
             "unknown target {}; expected a process, a message (A.write#1), a pause (A.pause#1), \
-             a grant (grant#2), an instant (15s), belief or tokens",
+             a grant (grant#2), an instant (15s), belief, tokens or an https:// address",
             quoted(text)
         )
     })

@@ -42,6 +42,10 @@ pub(in crate::scenario) fn expectation(
     for (name, _) in &expected.data {
         check_name(Some(name), "resource", &resources, list.key(name));
     }
+    let list = path.key("tallies");
+    for name in expected.tallies.keys() {
+        check_name(Some(name), "resource", &resources, list.key(name));
+    }
     let list = path.key("holder_at");
     for (at, holder) in &expected.holder_at {
         check_name(holder.as_ref(), "client", &clients, list.key(&at.to_string()));

@@ -43,6 +43,13 @@ pub fn quoted(text: &str) -> String {
     format!("“{prefix}{ellipsis}”")
 }
 
+/// Formats a count, spelling out numbers below ten.
+pub fn count(count: usize) -> String {
+    const WORDS: [&str; 10] =
+        ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
+    WORDS.get(count).map_or_else(|| count.to_string(), |word| (*word).to_owned())
+}
+
 /// Replaces non-breaking spaces, so that a search for "15.3 s" matches.
 pub fn plain(text: &str) -> String {
     text.replace('\u{a0}', " ")

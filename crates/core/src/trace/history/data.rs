@@ -104,6 +104,11 @@ impl History {
         tallies
     }
 
+    /// Returns how often one effect happens in the whole run.
+    pub(crate) fn tally(&self, resource: ProcessId, effect: &str) -> u64 {
+        self.accepted_writes(resource).filter(|write| write.value == effect).count() as u64
+    }
+
     fn accepted_writes(&self, resource: ProcessId) -> impl Iterator<Item = &Operation> {
         let writes = self.writes.iter();
         writes.filter(move |write| write.resource == resource && write.outcome == Outcome::Accepted)

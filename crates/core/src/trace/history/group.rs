@@ -5,7 +5,7 @@ use crate::kernel::Label;
 use crate::protocol::{
     Command, MessageName, Note, Payload, RaftMessage, RaftNote, ReplicaRole, RequestKind,
 };
-use crate::time::{Instant, Offset, TimeRange};
+use crate::time::{Duration, Instant, Offset, TimeRange};
 use crate::trace::{GroupInfo, Record, RecordKind, Role, RunInfo, Trace};
 
 /// The indexed events of a Raft group.
@@ -110,6 +110,13 @@ pub struct RegisterOperation {
     pub value: String,
     /// Whether the replica contacted a quorum before serving this read.
     pub quorum_confirmed: bool,
+}
+
+impl RegisterOperation {
+    /// Returns the time from the first attempt to the response, if there is a response.
+    pub fn latency(&self) -> Option<Duration> {
+        self.completed_at.map(|at| at.since(self.sent_at))
+    }
 }
 
 /// A committed write.

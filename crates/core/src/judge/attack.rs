@@ -1,0 +1,104 @@
+//! Attacks a student's attempt with a task's own schedules, and then with the search.
+
+use crate::explore::{Answer, Conclusion, Options};
+use crate::property::Verdict;
+use crate::scenario::{Errors, Scenario, Task};
+use crate::trace::describe::capitalized;
+
+/// The result of an attack.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Attack {
+    /// Whether the task is solved.
+    pub passed: bool,
+    /// A description of the harm, or the reason that there is none.
+    pub feedback: String,
+    /// The student's design under a schedule that does harm.
+    pub replay: Option<Scenario>,
+    /// The scenario that the student goes on editing. It is the replay only if one of the task's own
+    /// schedules solved the task, because the search may remove the values that controls point to.
+    pub next: Scenario,
+}
+
+/// The parts of a finished search that decide an attack. The page gets them from its worker.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SearchResult {
+    /// Whether the design is protected.
+    pub answer: Answer,
+    /// The reason for the answer.
+    pub sentence: String,
+    /// The harmful schedule closest to the attempt.
+    pub counterexample: Option<Scenario>,
+    /// The assumptions of a protected design.
+    pub assumes: Vec<Assumption>,
+}
+
+/// A condition that a protected design relies on.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Assumption {
+    /// A stable identifier, such as `durable-fence`.
+    pub id: String,
+    /// The condition, as a clause.
+    pub sentence: String,
+    /// A scenario that breaks the assumption and does harm.
+    pub counterexample: Option<Scenario>,
+}
+
+impl SearchResult {
+    /// Runs the workbench's search on this thread.
+    ///
+    /// # Errors
+    ///
+    /// Returns the validation errors of an invalid scenario.
+    pub fn find(scenario: &Scenario) -> Result<Self, Errors> {
+        scenario.explore(Options { remedies: false, ..Options::default() }).map(Self::from)
+    }
+}
+
+impl From<Conclusion> for SearchResult {
+    fn from(Conclusion { answer, sentence, counterexample, assumes, .. }: Conclusion) -> Self {
+        let assumes = assumes.into_iter().map(|assumed| Assumption {
+            id: assumed.id.to_owned(),
+            sentence: assumed.sentence,
+            counterexample: assumed.counterexample,
+        });
+        Self { answer, sentence, counterexample, assumes: assumes.collect() }
+    }
+}
+
+/// Attacks an attempt that [`judge`](super::judge) has accepted.
+///
+/// Returns `None` if the result depends on a search of the attempt and `search` is `None`.
+pub fn attack(task: &Task, attempt: &Scenario, search: Option<&SearchResult>) -> Option<Attack> {
+    let named = task.attack.iter().flatten().filter_map(|schedule| schedule.apply(attempt).ok());
+    for schedule in named.chain([attempt.clone()]) {
+        if let Some(feedback) = harm(&schedule) {
+            let passed = !task.wants_protection();
+            let next = if passed { &schedule } else { attempt }.clone();
+            return Some(Attack { passed, feedback, replay: Some(schedule), next });
+        }
+    }
+    let SearchResult { answer, sentence, counterexample, assumes } = search?;
+    let allowed = task.expect.protected.as_ref().and_then(|protection| protection.assumes.as_ref());
+    let refused: Vec<_> = assumes
+        .iter()
+        .filter(|assumed| allowed.is_some_and(|ids| !ids.contains(&assumed.id)))
+        .collect();
+    let refused =
+        refused.iter().find(|assumed| assumed.counterexample.is_some()).or(refused.first());
+    let (passed, feedback, replay) = match refused {
+        Some(Assumption { sentence, counterexample, .. }) => {
+            (false, format!("This design is safe only if {sentence}."), counterexample)
+        }
+        None if task.wants_protection() => {
+            (*answer == Answer::Protected, sentence.clone(), counterexample)
+        }
+        None => (answer.is_harmful(), sentence.clone(), counterexample),
+    };
+    Some(Attack { passed, feedback, replay: replay.clone(), next: attempt.clone() })
+}
+
+/// Describes the harm that a scenario does, if any.
+pub(super) fn harm(scenario: &Scenario) -> Option<String> {
+    let report = scenario.run().ok()?.report;
+    (report.verdict == Verdict::Violated).then(|| capitalized(&report.sentence))
+}

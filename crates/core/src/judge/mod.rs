@@ -1,0 +1,84 @@
+//! Judges a student's attempt at a lesson's task, and verifies whole lessons.
+//!
+//! The page and `leaseline check` call the same two functions: [`judge`] for a task's goals, and
+//! then [`attack`] if the task has an attack. Neither function searches, so both are fast enough
+//! for the page's main thread.
+
+mod attack;
+mod feedback;
+mod progress;
+#[cfg(test)]
+mod tests;
+mod verify;
+
+pub use attack::{Assumption, Attack, SearchResult, attack};
+pub use feedback::checklist;
+pub use progress::requires_progress;
+pub use verify::{verify_lesson, verify_lesson_within};
+
+use crate::scenario::{Errors, Goal, Scenario, Task};
+use crate::time::Instant;
+
+/// The first goal that an attempt misses.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Unmet {
+    /// An explanation for the student.
+    pub feedback: String,
+    /// The scenario that misses the goal, if that scenario is not the attempt itself.
+    pub example: Option<Box<Scenario>>,
+}
+
+impl Unmet {
+    fn new(feedback: impl Into<String>) -> Self {
+        Self { feedback: feedback.into(), example: None }
+    }
+}
+
+impl From<Errors> for Unmet {
+    fn from(errors: Errors) -> Self {
+        Self::new(format!("This scenario cannot run: {errors}"))
+    }
+}
+
+/// Checks an attempt against a task's goals. An attempt that meets them solves the task, unless the
+/// task has an attack or a question.
+///
+/// # Errors
+///
+/// Returns the first goal that the attempt misses.
+pub fn judge(task: &Task, attempt: &Scenario, playhead: Option<Instant>) -> Result<(), Unmet> {
+    let (expect, feedback) = (task.expect.clone(), task.feedback.clone());
+    judge_goal(&Goal { expect, feedback, ..Goal::default() }, attempt)?;
+    task.goals.iter().try_for_each(|goal| judge_goal(goal, attempt))?;
+    if let Some(target) = task.playhead {
+        let is_early = playhead.is_none() || playhead < target.min;
+        if is_early || target.max.is_some_and(|max| playhead > Some(max)) {
+            let direction =
+                if is_early { "Look later in the run." } else { "Look earlier in the run." };
+            return Err(Unmet::new(task.feedback.as_deref().unwrap_or(direction)));
+        }
+    }
+    if requires_progress(task, attempt) { progress::check(attempt) } else { Ok(()) }
+}
+
+fn judge_goal(goal: &Goal, attempt: &Scenario) -> Result<(), Unmet> {
+    if goal.has.as_ref().is_some_and(|values| !values.holds(attempt)) {
+        return Err(Unmet::new(
+            goal.feedback.as_deref().unwrap_or("That is not the setting that the task asks for."),
+        ));
+    }
+    let base = if goal.healthy { progress::healthy(attempt) } else { attempt.clone() };
+    let scenarios = match &goal.wherever {
+        Some(range) => range.scenarios(&base)?,
+        None => vec![base],
+    };
+    for scenario in scenarios {
+        if let Some(explanation) = feedback::explain(goal, &scenario.run()?) {
+            return Err(Unmet {
+                feedback: goal.feedback.clone().unwrap_or(explanation),
+                example: (scenario != *attempt).then(|| Box::new(scenario)),
+            });
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,70 @@
+//! Rejects attempts that avoid harm by doing no work.
+
+use crate::explore::without_faults;
+use crate::id::ProcessId;
+use crate::judge::Unmet;
+use crate::property::FindingId;
+use crate::protocol::{ExitCause, Note, Outcome};
+use crate::scenario::{Run, Scenario, Task};
+
+/// Returns whether a task requires every client to finish its work when nothing goes wrong. By
+/// default, a task asks no more of the student than of its own answer, applied to `scenario`.
+pub fn requires_progress(task: &Task, scenario: &Scenario) -> bool {
+    task.progress.unwrap_or_else(|| {
+        let solution = task.answer.as_ref().and_then(|answer| answer.apply(scenario).ok());
+        task.wants_protection() || solution.is_some_and(|solution| check(&solution).is_ok())
+    })
+}
+
+/// Returns a scenario without its pauses, faults and clock steps.
+pub(super) fn healthy(scenario: &Scenario) -> Scenario {
+    let mut scenario = without_faults(scenario);
+    let replicas = scenario.group.iter_mut().flat_map(|group| &mut group.replicas);
+    (scenario.service.nodes.iter_mut().chain(replicas).map(|node| &mut node.clock))
+        .chain(scenario.clients.iter_mut().map(|client| &mut client.clock))
+        .chain(scenario.resources.iter_mut().map(|resource| &mut resource.clock))
+        .chain([&mut scenario.service.clock])
+        .for_each(|clock| clock.steps.clear());
+    scenario
+}
+
+/// Checks that each client finishes its work in a healthy run. Each client runs alone, because a
+/// standby that rightly waits or skips its turn would otherwise look stuck.
+pub(super) fn check(attempt: &Scenario) -> Result<(), Unmet> {
+    let mut idle = Scenario { until: None, ..healthy(attempt) };
+    idle.clients.iter_mut().for_each(|client| client.steps.clear());
+    for (index, client) in attempt.clients.iter().enumerate() {
+        let mut alone = idle.clone();
+        alone.clients[index].steps.clone_from(&client.steps);
+        if let Some(shortfall) = shortfall(&alone.run()?, ProcessId(index as u8)) {
+            let feedback = format!(
+                "The work still has to get done. Even when nothing goes wrong, {shortfall}."
+            );
+            return Err(Unmet { feedback, example: Some(Box::new(alone)) });
+        }
+    }
+    Ok(())
+}
+
+/// Describes the work that the only active client of a run fails to do.
+fn shortfall(run: &Run, client: ProcessId) -> Option<String> {
+    let (history, name) = (&run.report.history, run.plan.run_info.name(client));
+    let mut notes = history.clients[client.index()].notes.iter().map(|entry| entry.note);
+    let finishes = notes.find_map(|note| match note {
+        Note::ProgramEnded | Note::Exited { reason: ExitCause::Step } => Some(true),
+        Note::WriteSkipped | Note::Checked { holds: false, .. } => Some(false),
+        _ => None,
+    });
+    let mut requests = history.group.iter().flat_map(|group| &group.operations);
+    if history.writes.iter().any(|write| write.outcome == Outcome::Rejected) {
+        Some(format!("{name}'s write is rejected"))
+    } else if history.reads.iter().any(|read| read.outcome == Outcome::Rejected) {
+        Some(format!("{name}'s read is rejected"))
+    } else if run.report.findings.iter().any(|finding| finding.id == FindingId::WriteSwallowed) {
+        Some(format!("one of {name}'s writes is mistaken for a repeat"))
+    } else if requests.any(|request| request.completed_at.is_none()) {
+        Some(format!("{name} gets no answer"))
+    } else {
+        (finishes != Some(true)).then(|| format!("{name} does not finish"))
+    }
+}

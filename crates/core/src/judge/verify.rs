@@ -1,0 +1,305 @@
+//! Plays a lesson with its own answers, and checks its tasks, claims and links along the way.
+
+use std::fmt::Display;
+
+use crate::explore::{self, Budget, Explorer, Options, Phase};
+use crate::guarantee::assumption_ids;
+use crate::judge::attack::harm;
+use crate::judge::{SearchResult, attack, judge};
+use crate::property::compare;
+use crate::scenario::{
+    Answer, Changes, Claim, Control, Document, Errors, LessonStep, Mark, Recap, Run, Scenario,
+    Span, Task, gallery_entry, print,
+};
+use crate::time::Instant;
+use crate::trace::RecordKind;
+use crate::trace::describe::plain;
+
+/// The number of records that a search simulates before its answer is checked again.
+const STEP_RECORDS: u64 = 20_000;
+
+/// Plays each step of a document's lesson and returns the problems found, each with its path.
+pub fn verify_lesson(document: &Document) -> Vec<String> {
+    verify_lesson_within(document, Options::default().budget)
+}
+
+/// Works like [`verify_lesson`], but gives each search `budget` instead of the workbench's budget.
+pub fn verify_lesson_within(document: &Document, budget: Budget) -> Vec<String> {
+    let options = Options { budget, remedies: false, ..Options::default() };
+    let mut verifier = Verifier { document, options, searches: Vec::new(), problems: Vec::new() };
+    let mut solution = None;
+    for (n, step) in document.lesson.iter().flat_map(|lesson| &lesson.steps).enumerate() {
+        let (path, start) = (format!("lesson.steps[{n}]"), step.start(solution.as_ref()));
+        // A student who follows a link to the step has no values to keep.
+        if start != step.scenario {
+            verifier.step(step, step.scenario.clone(), &path);
+        }
+        solution = verifier.step(step, start, &path);
+    }
+    verifier.problems
+}
+
+struct Verifier<'a> {
+    document: &'a Document,
+    options: Options,
+    /// The finished searches. A step often starts with the previous step's solution.
+    searches: Vec<(Scenario, SearchResult)>,
+    problems: Vec<String>,
+}
+
+/// The end of a task: the scenario on display, and the scenario that the next task starts with.
+struct Ending {
+    shown: Scenario,
+    next: Scenario,
+}
+
+impl Verifier<'_> {
+    fn add(&mut self, path: &str, message: impl Display) {
+        let problem = plain(&format!("{path}: {message}"));
+        if !self.problems.contains(&problem) {
+            self.problems.push(problem);
+        }
+    }
+
+    fn valid<T>(&mut self, result: Result<T, Errors>, path: &str) -> Option<T> {
+        result
+            .map_err(|errors| self.add(path, format!("makes the scenario invalid: {errors}")))
+            .ok()
+    }
+
+    /// Plays a step, and returns its solution if the step's answers lead to one.
+    fn step(&mut self, step: &LessonStep, mut scenario: Scenario, path: &str) -> Option<Scenario> {
+        self.claim(step.claim.as_ref(), &scenario, path);
+        self.question(&step.ask, &scenario, path);
+        for (i, _) in step.recap.iter().enumerate().filter(|(_, recap)| !exists(recap)) {
+            self.add(&format!("{path}.recap[{i}]"), "must name a step of a built-in lesson");
+        }
+        let mut shown = vec![scenario.clone()];
+        for (i, task) in step.tasks().enumerate() {
+            let path =
+                if i == 0 { format!("{path}.task") } else { format!("{path}.then[{}]", i - 1) };
+            let ending = self.task(task, &scenario, &path)?;
+            self.claim(task.claim.as_ref(), &ending.shown, &path);
+            shown.push(ending.shown);
+            scenario = ending.next;
+        }
+        self.links(step, &shown, path);
+        Some(scenario)
+    }
+
+    /// Checks that each link's target appears in one of the scenarios that a step shows.
+    fn links(&mut self, step: &LessonStep, shown: &[Scenario], path: &str) {
+        let runs: Vec<_> =
+            shown.iter().filter_map(|scenario| self.valid(scenario.run(), path)).collect();
+        let Some(first) = runs.first() else { return };
+        let until = step.task.is_none().then(|| step.until.unwrap_or(first.plan.until()));
+        let end =
+            until.into_iter().chain(step.window.map(|[_, to]| to)).min().unwrap_or(Instant::MAX);
+        for (key, text) in [("say", &step.say), ("done", &step.done)] {
+            for (label, mark) in text.iter().flatten().flat_map(Span::marks) {
+                let problem = match runs.iter().filter_map(|run| first_appearance(run, mark)).min()
+                {
+                    None => "that does not happen".to_owned(),
+                    Some(at) if at > end => format!("at {at}, but the step ends at {end}"),
+                    Some(_) => continue,
+                };
+                self.add(
+                    &format!("{path}.{key}"),
+                    format!("[{label}] refers to an event {problem}"),
+                );
+            }
+        }
+    }
+
+    /// Tries every answer, and returns the scenario of the first right answer.
+    fn question(&mut self, answers: &[Answer], start: &Scenario, path: &str) -> Option<Scenario> {
+        let mut right = None;
+        for (i, answer) in answers.iter().enumerate() {
+            let path = format!("{path}.ask[{i}]");
+            let Some(scenario) = self.valid(answer.scenario(self.document, start), &path) else {
+                continue;
+            };
+            self.claim(answer.claim.as_ref(), &scenario, &path);
+            right = right.or(answer.right.then_some(scenario));
+        }
+        right
+    }
+
+    fn task(&mut self, task: &Task, start: &Scenario, path: &str) -> Option<Ending> {
+        for (i, control) in task.controls.iter().enumerate() {
+            self.control(control, start, &format!("{path}.controls[{i}]"));
+        }
+        if !task.ask.is_empty() {
+            return self
+                .question(&task.ask, start, path)
+                .map(|next| Ending { shown: next.clone(), next });
+        }
+        let needs_edit = !task.controls.is_empty() && (task.has_goals() || !task.has_attack());
+        if (needs_edit || task.playhead.is_some())
+            && self.play(task, start, Some(Instant::ZERO)).is_ok()
+        {
+            self.add(path, "is already solved");
+        }
+        let (attempt, failure) = match &task.answer {
+            Some(answer) => (
+                self.answer(task, answer, start, path)?,
+                (format!("{path}.answer"), "does not solve the task"),
+            ),
+            None if needs_edit => {
+                if task.claim.is_some() {
+                    self.add(&format!("{path}.claim"), "cannot be verified without an \"answer\"");
+                }
+                return None;
+            }
+            None => (start.clone(), (path.to_owned(), "cannot be solved")),
+        };
+        self.schedules(task, &attempt, path);
+        let playhead = task.playhead.and_then(|target| target.min.or(target.max));
+        if playhead.zip(attempt.until).is_some_and(|(at, end)| at > end) {
+            self.add(&format!("{path}.playhead"), "is after the end of the run");
+        }
+        let (path, problem) = failure;
+        self.play(task, &attempt, playhead)
+            .map_err(|reason| self.add(&path, format!("{problem}. {reason}")))
+            .ok()
+    }
+
+    /// Applies a task's answer, and checks that the student could make the same change.
+    fn answer(
+        &mut self,
+        task: &Task,
+        answer: &Changes,
+        start: &Scenario,
+        path: &str,
+    ) -> Option<Scenario> {
+        let path = format!("{path}.answer");
+        let solution = self.valid(answer.apply(start), &path)?;
+        if let Some(i) = task.controls.iter().position(|control| !control.can_reach(&solution)) {
+            self.add(&path, format!("has a value that controls[{i}] does not offer"));
+        }
+        // One handle may move several values, so only an answer that moves no control is a mistake.
+        let (before, after) = (print(start), print(&solution));
+        let mut pointers = task.controls.iter().flat_map(Control::paths);
+        if task.change.is_empty() && pointers.all(|at| before.pointer(at) == after.pointer(at)) {
+            self.add(&path, "changes no value that has a control");
+        }
+        Some(solution)
+    }
+
+    fn control(&mut self, control: &Control, start: &Scenario, path: &str) {
+        for i in 0..control.options.len() {
+            self.valid(control.select(i, start), &format!("{path}.options[{i}]"));
+        }
+        if control.is_switch() && control.selected(start).is_none() {
+            self.add(path, "has no option that matches the start of the task");
+        }
+    }
+
+    /// Checks a task's own attack schedules and the assumptions that the task allows.
+    fn schedules(&mut self, task: &Task, attempt: &Scenario, path: &str) {
+        let named = task.attack.iter().flatten().enumerate();
+        let named: Vec<_> = named
+            .filter_map(|(i, set)| self.valid(set.apply(attempt), &format!("{path}.attack[{i}]")))
+            .collect();
+        if !task.wants_protection() && !named.is_empty() && named.iter().find_map(harm).is_none() {
+            self.add(&format!("{path}.attack"), "has no schedule that does harm");
+        }
+        let known = assumption_ids();
+        let allowed = task.expect.protected.iter().flat_map(|protection| &protection.assumes);
+        for id in allowed.flatten().filter(|id| !known.contains(&id.as_str())) {
+            let message = format!("must list only {} (found {id:?})", known.join(", "));
+            self.add(&format!("{path}.expect.protected.assumes"), message);
+        }
+    }
+
+    /// Submits an attempt as the page does. The error is the feedback that the student would get.
+    fn play(
+        &mut self,
+        task: &Task,
+        attempt: &Scenario,
+        playhead: Option<Instant>,
+    ) -> Result<Ending, String> {
+        judge(task, attempt, playhead).map_err(|unmet| unmet.feedback)?;
+        if !task.has_attack() {
+            return Ok(Ending { shown: attempt.clone(), next: attempt.clone() });
+        }
+        let result = attack(task, attempt, None)
+            .or_else(|| attack(task, attempt, self.search(attempt).ok()))
+            .ok_or("The search cannot run.")?;
+        let shown = result.replay.unwrap_or_else(|| attempt.clone());
+        if result.passed { Ok(Ending { shown, next: result.next }) } else { Err(result.feedback) }
+    }
+
+    fn claim(&mut self, claim: Option<&Claim>, scenario: &Scenario, path: &str) {
+        let Some(Claim { run: expected, design }) = claim else { return };
+        if let Some(expected) = expected
+            && let Some(run) = self.valid(scenario.run(), path)
+        {
+            for mismatch in compare(expected, &run.report, &run.plan.run_info) {
+                self.add(&format!("{path}.claim.run"), mismatch);
+            }
+        }
+        let Some(expected) = design else { return };
+        let actual = self.design(scenario);
+        if let Some(actual) = self.valid(actual, path).filter(|actual| actual != expected) {
+            let message = format!("expected {}, found {}", expected.keyword(), actual.keyword());
+            self.add(&format!("{path}.claim.design"), message);
+        }
+    }
+
+    /// Returns the workbench's answer. The first harmful schedule settles it.
+    fn design(&self, scenario: &Scenario) -> Result<explore::Answer, Errors> {
+        if let Some(index) = self.searched(scenario) {
+            return Ok(self.searches[index].1.answer);
+        }
+        let mut explorer = Explorer::new(scenario, self.options)?;
+        while explorer.phase() == Phase::Search && !explorer.answer().is_harmful() {
+            explorer.step(STEP_RECORDS);
+        }
+        Ok(explorer.answer())
+    }
+
+    fn search(&mut self, scenario: &Scenario) -> Result<&SearchResult, Errors> {
+        let index = self.searched(scenario).unwrap_or(self.searches.len());
+        if index == self.searches.len() {
+            self.searches.push((scenario.clone(), scenario.explore(self.options)?.into()));
+        }
+        Ok(&self.searches[index].1)
+    }
+
+    fn searched(&self, scenario: &Scenario) -> Option<usize> {
+        self.searches.iter().position(|(searched, _)| searched == scenario)
+    }
+}
+
+/// Returns whether the gallery has the lesson step that a takeaway links to.
+fn exists(recap: &Recap) -> bool {
+    let lesson =
+        gallery_entry(&recap.lesson).and_then(|entry| Document::parse(entry.json).ok()?.lesson);
+    lesson.is_some_and(|lesson| (1..=lesson.steps.len()).contains(&recap.step.unwrap_or(1)))
+}
+
+/// Returns the time at which a mark's target first appears, if it ever does.
+fn first_appearance(run: &Run, mark: &Mark) -> Option<Instant> {
+    let mut records = run.trace.records.iter();
+    match mark {
+        Mark::Process(_) | Mark::Beliefs | Mark::Tokens => Some(Instant::ZERO),
+        Mark::Instant(at) => Some(*at),
+        Mark::Grant(n) => run.report.history.grants.get(n - 1).map(|grant| grant.at),
+        Mark::Message(name) => records.find_map(|record| match record.kind {
+            RecordKind::Sent { label, .. } if label == name.label() => Some(record.at),
+            _ => None,
+        }),
+        Mark::Pause(client, n) => {
+            let pauses = &run.plan.run_info.pauses;
+            let is_target = |index: u16| {
+                let pause = &pauses[usize::from(index)];
+                pause.index + 1 == *n && run.plan.run_info.name(pause.process) == client
+            };
+            records.find_map(|record| match record.kind {
+                RecordKind::PauseStarted { pause, .. } if is_target(pause) => Some(record.at),
+                _ => None,
+            })
+        }
+    }
+}

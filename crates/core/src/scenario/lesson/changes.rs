@@ -1,0 +1,125 @@
+//! Edits that a lesson makes to a scenario, such as a task's answer or an attack.
+
+use std::collections::BTreeMap;
+
+use json_patch::jsonptr::Pointer;
+use schemars::JsonSchema;
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer};
+use serde_json::Value;
+
+use crate::codec::{describe_value, quoted};
+use crate::scenario::error::Path;
+use crate::scenario::format::decode;
+use crate::scenario::{Document, Errors, Op, Operation, Scenario, patch, print};
+
+/// The maximum number of keys in a JSON Pointer whose missing parents are created.
+const MAX_DEPTH: usize = 64;
+
+/// Edits to a scenario: new values by JSON Pointer, or a JSON Patch.
+#[derive(Clone, Debug, PartialEq, JsonSchema)]
+#[schemars(untagged, extend("x-kind" = "json"))]
+pub enum Changes {
+    /// New values by JSON Pointer. Missing parents are created, and `null` removes a value.
+    Values(#[schemars(with = "BTreeMap<String, Value>")] Vec<(String, Value)>),
+    /// A JSON Patch.
+    Patch(Vec<Operation>),
+}
+
+impl<'de> Deserialize<'de> for Changes {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        match Value::deserialize(deserializer)? {
+            Value::Object(values) => Ok(Self::Values(values.into_iter().collect())),
+            list @ Value::Array(_) => {
+                decode(&list, &Path::Root, None).map(Self::Patch).map_err(D::Error::custom)
+            }
+            other => Err(D::Error::custom(format!(
+                "must be an object of values by JSON Pointer, or a JSON Patch (found {})",
+                describe_value(&other)
+            ))),
+        }
+    }
+}
+
+impl Changes {
+    /// Returns the change that sets one value.
+    pub fn single(pointer: impl Into<String>, value: Value) -> Self {
+        Self::Values(vec![(pointer.into(), value)])
+    }
+
+    /// Returns the JSON Pointers of the changed values.
+    pub fn paths(&self) -> Vec<&str> {
+        match self {
+            Self::Values(values) => values.iter().map(|(path, _)| path.as_str()).collect(),
+            Self::Patch(patch) => patch.iter().map(|operation| operation.path.as_str()).collect(),
+        }
+    }
+
+    /// Returns a changed copy of a scenario.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a pointer leads nowhere or the changed scenario is invalid.
+    pub fn apply(&self, scenario: &Scenario) -> Result<Scenario, Errors> {
+        let mut json = print(scenario);
+        match self {
+            Self::Values(values) => {
+                values.iter().try_for_each(|(path, value)| set(&mut json, path, value))?;
+            }
+            Self::Patch(patch) => {
+                for operation in patch {
+                    // The patch may target a default value that is in the file but is not printed.
+                    let is_printed = json.pointer(&operation.path).is_some();
+                    match (operation.op, &operation.value) {
+                        (Op::Add | Op::Replace, Some(value)) if !is_printed => {
+                            set(&mut json, &operation.path, value)?;
+                        }
+                        _ => {
+                            json =
+                                patch::apply(&json, std::slice::from_ref(operation), &Path::Root)?
+                        }
+                    }
+                }
+            }
+        }
+        // An empty patch drops a nested lesson and enforces the size limit.
+        Ok(Document::from_value(patch::apply(&json, &[], &Path::Root)?)?.scenario)
+    }
+
+    /// Returns whether a scenario already has these changes.
+    pub fn holds(&self, scenario: &Scenario) -> bool {
+        self.apply(scenario).is_ok_and(|changed| changed == *scenario)
+    }
+
+    /// Reports malformed pointers and operations.
+    pub(super) fn validate(&self, path: &Path<'_>, errors: &mut Errors) {
+        match self {
+            Self::Values(values) => {
+                values.iter().for_each(|(pointer, _)| validate_pointer(pointer, path, errors));
+            }
+            Self::Patch(patch) => drop(errors.collect(patch::compile(patch, path))),
+        }
+    }
+}
+
+pub(super) fn validate_pointer(pointer: &str, path: &Path<'_>, errors: &mut Errors) {
+    if Pointer::parse(pointer).is_err() {
+        let found = quoted(pointer);
+        errors.add(
+            path,
+            format!("must use a JSON Pointer, such as \"/service/ttl\" (found {found})"),
+        );
+    }
+}
+
+fn set(json: &mut Value, path: &str, value: &Value) -> Result<(), Errors> {
+    let error = || Errors::single("", format!("the scenario has no place for {}", quoted(path)));
+    let pointer = Pointer::parse(path).ok().filter(|pointer| pointer.count() <= MAX_DEPTH);
+    let pointer = pointer.ok_or_else(error)?;
+    if !value.is_null() {
+        pointer.assign(json, value.clone()).map_err(|_| error())?;
+    } else if json.pointer(path).is_some() {
+        pointer.delete(json);
+    }
+    Ok(())
+}
