@@ -13,8 +13,8 @@ use leaseline::trace::history::{History, Message};
 use leaseline::trace::{Record, Trace};
 
 use super::{
-    Appearance, Area, Canvas, Depth, Figure, Folding, Font, Frame, Label, Px, Shape, Subject, Tone,
-    px,
+    Appearance, Area, Canvas, Depth, Figure, Folding, Font, Frame, Label, Px, Shape, Sign, Subject,
+    Tone, px,
 };
 
 /// The shortest series that is folded.
@@ -110,6 +110,20 @@ impl<'a> Classifier<'a> {
         latency(message).as_ref() == self.min_latency.get(&(message.from, message.to))
     }
 
+    /// Returns whether a bracket that ends with `request` and covers `range` would span a pause or a
+    /// crash of the sender, or a write that failed at the recipient.
+    fn is_interrupted(&self, request: &Message, range: TimeRange) -> bool {
+        let pauses = self.history.pauses_of(request.from).map(|pause| pause.range);
+        let outages = self.history.outages_of(request.from).map(|outage| outage.range);
+        let writes = &self.history.writes;
+        let mut writes = writes[writes.partition_point(|write| write.decided_at < range.from)..]
+            .iter()
+            .take_while(|write| write.decided_at < range.to)
+            .filter(|write| write.resource == request.to);
+        pauses.chain(outages).any(|gap| gap.from < range.to && range.from < gap.to)
+            || writes.any(|write| Sign::from_operation(self.report, write) != Sign::Accepted)
+    }
+
     /// Returns a request's result, or `None` if the request must be drawn individually.
     fn classify(&self, request: &'a Message) -> Option<Exchange<'a>> {
         if !request.duplicates.is_empty() || self.in_chain.contains(&request.record) {
@@ -127,7 +141,8 @@ impl<'a> Classifier<'a> {
         let (_, response) = self.responses.get(index).filter(|(id, _)| *id == request.record)?;
         let received = response.arrival.filter(|arrival| arrival.loss.is_none())?.at;
         let result = match (&response.payload, request.name.kind) {
-            (Payload::Denied { .. }, _) => FoldKind::Denied,
+            (Payload::Denied { .. }, RequestKind::Acquire) => FoldKind::Denied,
+            (Payload::Denied { .. } | Payload::Vote { grant: None }, _) => return None,
             (_, RequestKind::Renew) if folds_all_kinds => FoldKind::Renewed,
             (Payload::WriteResponse { outcome: Outcome::Accepted, .. }, _) if folds_all_kinds => {
                 let mut writes = self.history.writes.iter();
@@ -169,7 +184,8 @@ impl Bracket {
 
 impl Folds {
     /// Finds series of requests with the same result. The first request of a series stays visible,
-    /// as do the last write and any request that the verdict's explanation refers to.
+    /// as do the last write and any request that the verdict's explanation refers to. A pause, a
+    /// crash or a failure ends a series.
     pub fn new(trace: &Trace, report: &Report, folding: Folding) -> Self {
         let expanded = if let Folding::Except(bracket) = folding { Some(bracket) } else { None };
         let mut folds = Self { expanded, ..Self::default() };
@@ -192,7 +208,12 @@ impl Folds {
                     });
                 let series = &mut open_series[index].1;
                 let exchange = classifier.classify(request);
-                if series.last().map(|exchange| exchange.1) != exchange.map(|exchange| exchange.1) {
+                let continues =
+                    series.last().zip(exchange).is_some_and(|(last, (_, result, end))| {
+                        let range = TimeRange::new(last.0.sent_at, end);
+                        last.1 == result && !classifier.is_interrupted(request, range)
+                    });
+                if !continues {
                     folds.finish_series(series);
                 }
                 series.extend(exchange);
@@ -291,4 +312,33 @@ fn bracket(frame: &Frame, fold: &Fold, across: Px, terse: bool) -> Option<(Area,
     ]);
     let title = format!("{long} in a row. Click to expand.");
     Some((pill, figure.class("fold").subject(Subject::Fold(fold.bracket)).title(title)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::view::tests::{run_json, tenths};
+
+    /// Returns the folds of a client that renews every second and pauses at 8.5 s.
+    fn folds(pause: &str) -> Vec<Fold> {
+        let run = run_json(&format!(
+            r#"{{"leaseline":1,"until":"30s","service":{{"ttl":"10s"}},"clients":[{{"name":"A",
+            "lease":{{"renew_every":"1s","learns_of_loss":"never"}},
+            "steps":[{{"acquire":{{}}}},{{"work":"30s"}}],
+            "pauses":[{{"at":"8.5s","for":"{pause}"}}]}}]}}"#
+        ));
+        Folds::new(&run.trace, &run.report, Folding::Repeats).folds
+    }
+
+    #[test]
+    fn a_pause_splits_a_bracket() {
+        let [before, after] = folds("3s")[..] else { panic!("expected two brackets") };
+        assert!(before.range.to <= tenths(85) && tenths(115) <= after.range.from);
+    }
+
+    #[test]
+    fn denied_renewals_are_not_folded() {
+        let results: Vec<_> = folds("12s").iter().map(|fold| fold.bracket.result).collect();
+        assert_eq!(results, [FoldKind::Renewed]);
+    }
 }
