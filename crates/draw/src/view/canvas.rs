@@ -145,6 +145,8 @@ impl<'a> Canvas<'a> {
             if self.is_simple() && heading.names[0].ends_with(name) && heading.appearance.is_some()
             {
                 heading.names.push(name.to_owned());
+            } else if self.is_simple() && name == "service" {
+                heading.names.push("Lock".to_owned());
             }
         }
         let area = self.frame.orientation.area(self.frame.edge_to_edge(), heading.lane);
@@ -254,7 +256,8 @@ impl<'a> Canvas<'a> {
         );
         let dot =
             if sends { Shape::circle(at, Px(25), "dot") } else { Shape::circle(at, px(2), "turn") };
-        let figure = Figure::new(vec![hover, dot]).test_id(format!("step-{name}-{number}"));
+        let shapes = if self.is_simple() { vec![hover] } else { vec![hover, dot] };
+        let figure = Figure::new(shapes).test_id(format!("step-{name}-{number}"));
         self.add(Depth::Marks, figure.title(title).record(step.record));
     }
 
@@ -268,7 +271,11 @@ impl<'a> Canvas<'a> {
         let placements = self.strategy.placements(self.frame, site);
         if !texts.is_empty() && !placements.is_empty() && self.requests.len() < MAX_LABELS * 4 {
             let within = self.strategy.label_bounds(self.frame, self.lane());
-            let max_crossings = self.strategy.max_crossings(priority);
+            let max_crossings = if self.is_simple() {
+                usize::from(priority <= Priority::Fault)
+            } else {
+                self.strategy.max_crossings(priority)
+            };
             let request = LabelRequest { texts, tone, placements, within, max_crossings };
             self.requests.push((priority, self.current, request));
         }

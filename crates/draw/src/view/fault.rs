@@ -58,14 +58,19 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId) {
         } else if !canvas.layout.layers.remarks {
             continue;
         }
-        canvas.placer.block(area);
-        let figure = Figure::new(vec![Shape::rect(area, "fault")]).title(fault.title(canvas));
-        canvas.add(Depth::Pauses, figure.record(fault.record));
-        fault.add_handle(canvas, area);
+        fault.draw(canvas, Shape::rect(area, "fault"), area);
     }
 }
 
 impl Fault<'_> {
+    /// Draws the fault as `shape`, with a handle that covers `area`.
+    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, shape: Shape, area: Area) {
+        canvas.placer.block(area);
+        let figure = Figure::new(vec![shape]).title(self.title(canvas));
+        canvas.add(Depth::Pauses, figure.record(self.record));
+        self.add_handle(canvas, area);
+    }
+
     pub(super) fn add_handle(&self, canvas: &mut Canvas<'_>, area: Area) {
         canvas.handle(Handle {
             item: TimelineItem::Fault(self.info.index),

@@ -130,6 +130,9 @@ impl Scene {
         let metrics = metrics(run, complete, layout, &levels);
 
         let (mut coordinator, folding): (Box<dyn CoordinatorLanes>, _) = match &info.group {
+            None if layout.is_simple() => {
+                (Box::new(lock::simple::Tracks::new(info, &metrics, &options)), Folding::Nothing)
+            }
             None => (Box::new(lock::Tracks::new(complete, &metrics)), layout.layers.folds),
             Some(group) => {
                 options.token_name.get_or_insert("term");

@@ -6,7 +6,7 @@ use leaseline::Run;
 use leaseline::scenario::{Document, gallery, gallery_entry};
 use leaseline::time::Instant;
 
-use super::{Area, Class, Depth, Lane, Layout, Point, Scene, Shape, px};
+use super::{Area, Class, Depth, Lane, Layout, Point, Scene, Shape, ViewMode, px};
 
 /// Creates an instant from tenths of a second.
 pub(crate) const fn tenths(tenths: u64) -> Instant {
@@ -156,6 +156,8 @@ fn labels_are_neither_clipped_nor_overlapping() {
         Layout { compact: true, ..Layout::full(1026) },
         Layout::minimal(760),
         Layout::minimal(600),
+        Layout::full(868).with_view(ViewMode::Simple),
+        Layout::full(390).with_view(ViewMode::Simple),
     ]);
     let mut defects = Vec::new();
     for (name, run) in gallery_runs().into_iter().chain(stress_runs()) {

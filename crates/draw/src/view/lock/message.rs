@@ -11,8 +11,8 @@ use super::Tracks;
 use crate::view::gesture::TimelineItem;
 use crate::view::resource::ResourceTrack;
 use crate::view::{
-    Appearance, Area, Arrow, Canvas, Delivery, Depth, Figure, Font, Handle, Label, Px, Room, Shape,
-    Span, Subject, Tone, px,
+    Appearance, Area, Arrow, Canvas, Class, Delivery, Depth, Figure, Font, Frame, Handle, Label,
+    Px, Room, Shape, Span, Subject, Tone, px,
 };
 
 /// Draws a client's requests and their responses. Returns the first arrow of each message.
@@ -40,18 +40,14 @@ pub(super) fn draw<'a>(
             }
         };
         let across = (endpoint(message.from), endpoint(message.to));
-        let arrivals = message.arrivals().map(|arrival| {
-            (arrival.at, if arrival.loss.is_some() { Delivery::Lost } else { Delivery::Arrived })
-        });
-        let in_flight = (message.arrives_at.unwrap_or(visible.to), Delivery::InFlight);
-        let ends = arrivals.chain(message.arrival.is_none().then_some(in_flight));
+        let ends = deliveries(frame, message);
         for (index, (end, delivery)) in
             ends.enumerate().filter(|(_, (end, _))| *end >= visible.from)
         {
             let Some(arrow) = route(canvas, message, across, end, delivery) else { continue };
             let (_, halos, figures) = &mut batches[usize::from(arrow.involves_resource)];
             halos.push((arrow.from, arrow.to.toward(arrow.from, Shape::HEAD_LENGTH)));
-            figures.push(figure(canvas, message, arrow, end, index > 0));
+            figures.push(figure(canvas, message, arrow, end, index > 0, classes(message, arrow)));
             arrows.extend((index == 0).then_some((message, arrow)));
             if canvas.metrics.room > Room::Tight {
                 canvas.placer.line(arrow.from, arrow.to);
@@ -63,6 +59,18 @@ pub(super) fn draw<'a>(
         canvas.extend(depth, figures);
     }
     arrows
+}
+
+/// Returns the time and the result of each delivery of a message.
+pub(super) fn deliveries(
+    frame: &Frame,
+    message: &Message,
+) -> impl Iterator<Item = (Instant, Delivery)> {
+    let arrivals = message.arrivals().map(|arrival| {
+        (arrival.at, if arrival.loss.is_some() { Delivery::Lost } else { Delivery::Arrived })
+    });
+    let in_flight = (message.arrives_at.unwrap_or(frame.scale.range().to), Delivery::InFlight);
+    arrivals.chain(message.arrival.is_none().then_some(in_flight))
 }
 
 /// Returns the visible part of one delivery of a message.
@@ -85,9 +93,15 @@ fn route(
         Delivery::Arrived if is_resource(message.to) => to.toward(from, 9.0),
         _ => to,
     };
+    let involves_resource = is_resource(message.from) || is_resource(message.to);
+    clip(frame, Arrow { name: message.name, from, to, delivery, involves_resource }, end)
+}
+
+/// Returns the visible part of an arrow whose head is at the instant `end`.
+pub(super) fn clip(frame: &Frame, arrow: Arrow, end: Instant) -> Option<Arrow> {
+    let Arrow { from, to, delivery, .. } = arrow;
     let (entry, exit) = frame.plot().grown(Px(5)).clip_line(from, to)?;
     (entry < exit).then(|| Arrow {
-        name: message.name,
         from: from.lerp(to, entry),
         to: from.lerp(to, exit),
         delivery: if delivery == Delivery::Arrived && !frame.shows(end) {
@@ -95,31 +109,36 @@ fn route(
         } else {
             delivery
         },
-        involves_resource: is_resource(message.from) || is_resource(message.to),
+        ..arrow
     })
 }
 
-/// Builds the figure of an arrow, and adds a handle if the message can be delayed.
-fn figure(
-    canvas: &mut Canvas<'_>,
-    message: &Message,
-    arrow: Arrow,
-    end: Instant,
-    is_duplicate: bool,
-) -> Figure {
-    let (Arrow { name, from, to, delivery, .. }, appearance) =
-        (arrow, Appearance::for_client(arrow.name.client));
+/// Returns the classes of an arrow's shaft and head.
+fn classes(message: &Message, arrow: Arrow) -> (Class, Class) {
+    let (name, appearance) = (arrow.name, Appearance::for_client(arrow.name.client));
     let is_rejection = matches!(
         message.payload,
         Payload::WriteResponse { outcome: Outcome::Rejected, .. }
             | Payload::ReadResponse { rejection: Some(_), .. }
     );
-    let (stroke, head) = match (is_rejection, name.reply, arrow.involves_resource) {
+    match (is_rejection, name.reply, arrow.involves_resource) {
         (true, ..) => ("m reply bad".into(), "tip bad".into()),
         (_, true, _) => (appearance.stroke().with("m reply"), appearance.arrowhead()),
         (_, _, true) => (appearance.stroke().with("m op"), appearance.arrowhead()),
         _ => (appearance.stroke().with("m"), appearance.arrowhead()),
-    };
+    }
+}
+
+/// Builds the figure of an arrow, and adds a handle if the message can be delayed.
+pub(super) fn figure(
+    canvas: &mut Canvas<'_>,
+    message: &Message,
+    arrow: Arrow,
+    end: Instant,
+    is_duplicate: bool,
+    (stroke, head): (Class, Class),
+) -> Figure {
+    let (Arrow { from, to, delivery, .. }, name) = (arrow, message.name);
     let shaft = |to| Shape::lines([(from, to)], stroke);
     let shapes = match delivery {
         Delivery::Arrived => Shape::arrow(from, to, stroke, head).into(),
@@ -134,7 +153,7 @@ fn figure(
         canvas.handle(Handle::point(item, format!("head-{id}"), hint, message.record, time, to));
     }
     let is_faded = canvas.options.fade_before.is_some_and(|at| message.sent_at < at)
-        && !canvas.options.highlighted.contains(&name);
+        && !canvas.options.highlighted.contains(&arrow.name);
     Figure { class: is_faded.then_some("pale"), ..Figure::new(shapes) }
         .subject(Subject::Message(arrow))
         .test_id(format!("message-{id}{}", if is_duplicate { ".again" } else { "" }))

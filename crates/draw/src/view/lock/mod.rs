@@ -5,6 +5,7 @@ mod events;
 mod message;
 mod overlap;
 mod service;
+pub(super) mod simple;
 
 #[cfg(test)]
 mod tests;

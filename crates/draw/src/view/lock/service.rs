@@ -11,6 +11,9 @@ use crate::view::{
     Priority, Px, Room, Shape, Site, Span, Subject, Tone, center, fault, px,
 };
 
+/// The description of the lane for screen readers.
+pub(super) const SUMMARY: &str = "Lock service: who really holds the lease";
+
 pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     let Canvas { history, layout, .. } = *canvas;
     let (service, bar) = (canvas.info.service(), tracks.lease_bar);
@@ -22,8 +25,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     // The lane represents the whole service, even if that has several nodes.
     let names = vec![describe::service_heading(canvas.info), "Lock".to_owned()];
     let heading = Heading { names, short_note: granted.map(ttl), ..heading };
-    let summary = "Lock service: who really holds the lease".to_owned();
-    canvas.begin_lane(service, "service", center(bar), heading, summary);
+    canvas.begin_lane(service, "service", center(bar), heading, SUMMARY.to_owned());
     canvas.separator();
     fault::draw(canvas, service);
     lock_delays(canvas, bar);
@@ -40,17 +42,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
 
 /// Draws one uninterrupted interval of a grant.
 fn lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span) {
-    let (frame, appearance, name) =
-        (canvas.frame, Appearance::for_client(grant.client), canvas.info.name(grant.client));
+    let (frame, appearance) = (canvas.frame, Appearance::for_client(grant.client));
     let mut range = TimeRange::new(held.from, held.to.min(frame.until));
     let Some(area) = canvas.reserve(range, bar) else { return };
     let mut shapes = vec![Shape::rounded(area, px(2), appearance.solid())];
     let mut ending = ending(frame, grant, held.to);
-    let mut title = format!("Grant {}", grant.id);
-    let token = grant.token.filter(|_| canvas.layout.layers.tokens);
-    title.extend(token.map(|token| format!(", {} {token}", canvas.token_name())));
-    title += &format!(": {name} holds the lease from {}", frame.time(held.from));
-    title.extend(ending.iter().map(|ending| format!(", {ending}")));
+    let mut title = title(canvas, grant, held);
 
     if let Some(overtime) =
         grant.overtime().filter(|overtime| overtime.to == held.to && overtime.from < frame.until)
@@ -74,17 +71,38 @@ fn lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span) {
     if let Some(area) = frame.area(range, bar) {
         shapes.extend(lease_text(canvas, grant, area, ending));
     }
-    let figure = Figure::new(shapes)
+    canvas.add(Depth::Bars, figure(grant, area, shapes).title(title));
+}
+
+/// Groups the shapes of a grant's bar.
+pub(super) fn figure(grant: &Grant, area: Area, shapes: Vec<Shape>) -> Figure {
+    let appearance = Appearance::for_client(grant.client);
+    Figure::new(shapes)
         .subject(Subject::Grant { number: grant.id, token: grant.token, appearance, area })
-        .test_id(format!("grant-{}", grant.id));
-    canvas.add(Depth::Bars, figure.title(title).record(grant.record));
+        .test_id(format!("grant-{}", grant.id))
+        .record(grant.record)
+}
+
+/// Returns the tooltip of one uninterrupted interval of a grant.
+pub(super) fn title(canvas: &Canvas<'_>, grant: &Grant, held: TimeRange) -> String {
+    let (frame, name) = (canvas.frame, canvas.info.name(grant.client));
+    let mut title = format!("Grant {}", grant.id);
+    let token = grant.token.filter(|_| canvas.layout.layers.tokens);
+    title.extend(token.map(|token| format!(", {} {token}", canvas.token_name())));
+    title += &format!(": {name} holds the lease from {}", frame.time(held.from));
+    title.extend(ending(frame, grant, held.to).map(|ending| format!(", {ending}")));
+    title
 }
 
 /// Describes the end of a bar that lasts until `end`.
 fn ending(frame: &Frame, grant: &Grant, end: Instant) -> Option<String> {
     let ended = grant.ended.filter(|(at, _)| *at <= frame.until && *at == end);
     let (at, cause) = ended.or(grant.expires_at.map(|at| (at, GrantEnd::Expiry)))?;
-    let cause = match cause {
+    Some(format!("{} {}", end_cause(cause), frame.time(at)))
+}
+
+pub(super) const fn end_cause(cause: GrantEnd) -> &'static str {
+    match cause {
         GrantEnd::Expiry => "expires",
         GrantEnd::Release => "released",
         GrantEnd::Reacquired => "reacquired",
@@ -94,8 +112,7 @@ fn ending(frame: &Frame, grant: &Grant, end: Instant) -> Option<String> {
         GrantEnd::RecordDeleted => "record deleted",
         GrantEnd::StateLost => "state lost",
         GrantEnd::Disconnected => "disconnected",
-    };
-    Some(format!("{cause} {}", frame.time(at)))
+    }
 }
 
 /// Returns the captions that fit on a bar. In order of importance: token, badge, holder, ending.
@@ -174,7 +191,7 @@ fn denial(canvas: &mut Canvas<'_>, denied: &DeniedRequest, across: Px) {
 }
 
 /// Draws the intervals in which the lock is withheld because its holder did not release it.
-fn lock_delays(canvas: &mut Canvas<'_>, bar: Span) {
+pub(super) fn lock_delays(canvas: &mut Canvas<'_>, bar: Span) {
     let (frame, delays) = (canvas.frame, &canvas.history.lock_delays);
     for (index, delay) in delays.iter().enumerate() {
         // A restart can start the delay over.

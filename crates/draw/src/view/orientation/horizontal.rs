@@ -159,6 +159,11 @@ impl Strategy for Horizontal {
                 };
                 [area.y - px(9), area.bottom() + px(15)].map(row).concat()
             }
+            Site::Beside(area) => {
+                let [left, right] = [area.x, area.right()].map(|x| Point::new(x, area.middle().y));
+                let row = |dy| [near(right, 6, dy, Start), near(left, -6, dy, End)];
+                [4, -3, 11, -11, 19].map(row).concat()
+            }
             Site::Pause(_) => Vec::new(),
             Site::Limit(area) => {
                 let at = Point::new(area.x.max(area.right() - px(12)), area.y);

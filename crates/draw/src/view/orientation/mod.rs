@@ -142,8 +142,10 @@ pub(super) enum Site {
     },
     /// A second label for an event.
     Detail(Point),
-    /// A shape that may be labeled on any side.
+    /// A shape that may be labeled above or below.
     Around(Area),
+    /// A shape that may be labeled to its right or left.
+    Beside(Area),
     Belief(Area),
     /// A pause that is too short to contain its label.
     Pause(Area),

@@ -128,7 +128,7 @@ impl Strategy for Vertical {
             Site::Event { at, .. } => {
                 [4, 16, -8, 28].map(|dy| [near(at, 8, dy, Start), near(at, -8, dy, End)]).concat()
             }
-            Site::Around(area) | Site::Belief(area) => right_of(area, 5),
+            Site::Around(area) | Site::Beside(area) | Site::Belief(area) => right_of(area, 5),
             Site::Pause(area) => right_of(area, 20),
             Site::Vacancy(area) => vec![near(Point::new(area.x, area.middle().y), 0, 4, Start)],
             Site::Outcome(at) => {

@@ -1,0 +1,302 @@
+//! Reads and writes. Each gets one arrow, which points the way that the data moves.
+
+use std::collections::BTreeMap;
+
+use leaseline::client::OpKind;
+use leaseline::protocol::{MessageName, Outcome, Payload};
+use leaseline::resource::Check;
+use leaseline::time::Instant;
+use leaseline::trace::describe;
+use leaseline::trace::history::{Balance, Message, Operation};
+
+use super::ProgramTrack;
+use crate::view::lock::message;
+use crate::view::resource::ResourceTrack;
+use crate::view::{
+    Appearance, Area, Arrow, Canvas, Class, Delivery, Depth, Figure, Font, Label, Point, Priority,
+    Px, Room, Shape, Sign, Site, Span, Subject, Tone, px,
+};
+
+/// A message that takes less than this along the time axis is drawn without a slant.
+const MIN_SLANT: Px = px(7);
+
+/// The traffic between one client and one resource.
+struct Link<'a> {
+    program: &'a ProgramTrack,
+    resource: &'a ResourceTrack,
+    /// The resource's number by version; empty if the resource holds no number.
+    balances: Vec<Balance>,
+}
+
+/// The colors of an arrow and its label.
+#[derive(Clone, Copy)]
+struct Style {
+    stroke: Class,
+    head: Class,
+    tone: Tone,
+}
+
+/// Draws the requests of one client to one resource.
+pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &ResourceTrack) {
+    let Canvas { history, options, .. } = *canvas;
+    let link = Link { program, resource, balances: history.balances(resource.process) };
+    let between = |from, to| {
+        history.messages.iter().filter(move |message| (message.from, message.to) == (from, to))
+    };
+    // In reverse order, the first response to a duplicated request replaces the later responses.
+    let responses: BTreeMap<_, _> = between(resource.process, program.client)
+        .rev()
+        .filter_map(|response| Some((response.in_reply_to?, response)))
+        .collect();
+    let mut previous = Vec::new();
+    for request in between(program.client, resource.process) {
+        if options.hidden_messages.contains(&request.name) {
+            continue;
+        }
+        let response = responses.get(&request.record).copied();
+        let Some(arrow) = link.exchange(canvas, request, response) else { continue };
+        if canvas.metrics.room == Room::Tight {
+            continue;
+        }
+        let style = Style::new(canvas, request, canvas.operation(request.record));
+        let is_harmful = style.tone == Tone::BadStrong;
+        let site = Site::Beside(link.tag(canvas, request, arrow));
+        let texts = link.texts(canvas, request, response, is_harmful);
+        if texts != previous || is_harmful {
+            let priority = if is_harmful { Priority::Outcome } else { Priority::State };
+            canvas.label(priority, site, style.tone, texts.clone());
+            previous = texts;
+        }
+    }
+    link.unsent_writes(canvas);
+}
+
+impl Style {
+    fn new(canvas: &Canvas<'_>, request: &Message, op: Option<&Operation>) -> Self {
+        let own = Appearance::for_client(request.from);
+        let is_write = matches!(request.payload, Payload::Write(_));
+        let (stroke, head, tone) = match op.map(|op| Sign::from_operation(&canvas.run.report, op)) {
+            Some(Sign::Harmful) => ("m op bad".into(), "tip bad".into(), Tone::BadStrong),
+            Some(Sign::Rejected) => ("m op barred".into(), "tip barred".into(), Tone::Fence),
+            _ => {
+                let stroke = own.stroke().with(if is_write { "m op" } else { "m thin" });
+                (stroke, own.arrowhead(), Tone::Holder(own.hue))
+            }
+        };
+        Self { stroke, head, tone }
+    }
+}
+
+impl Link<'_> {
+    /// Draws a request, its response, or both. Returns the arrow to label, if any is visible.
+    fn exchange(
+        &self,
+        canvas: &mut Canvas<'_>,
+        request: &Message,
+        response: Option<&Message>,
+    ) -> Option<Arrow> {
+        let Canvas { frame, history, .. } = *canvas;
+        let (line, op) = (self.program.line, canvas.operation(request.record));
+        let (port, style) =
+            (self.resource.port(history, op, line), Style::new(canvas, request, op));
+        let returns_data = op.is_some_and(|op| !op.is_write && op.outcome == Outcome::Accepted);
+        let is_prompt =
+            op.is_some_and(|op| frame.along(op.decided_at) - frame.along(op.sent_at) < MIN_SLANT);
+        let back = (port, if port > line { line + px(2) } else { line - px(2) });
+        if let Some(response) = response.filter(|_| returns_data && is_prompt) {
+            // The response stands for the whole read, so the arrow takes the name of the request.
+            return delivery(canvas, response, request.name, 0, back, style);
+        }
+        let sent = delivery(canvas, request, request.name, 0, (line, port), style);
+        for (index, copy) in request.duplicates.iter().enumerate() {
+            let op = history
+                .writes
+                .iter()
+                .rfind(|op| op.sent_record == Some(request.record) && op.decided_at == copy.at);
+            let (port, style) =
+                (self.resource.port(history, op, line), Style::new(canvas, request, op));
+            delivery(canvas, request, request.name, index + 1, (line, port), style);
+        }
+        let Some(response) = response else { return sent };
+        if returns_data {
+            return delivery(canvas, response, response.name, 0, back, style).or(sent);
+        }
+        // Without the lost response, a retry would have no visible reason.
+        if response.arrival.is_some_and(|arrival| arrival.loss.is_some()) {
+            let stroke = Appearance::for_client(request.from).stroke().with("m thin reply");
+            delivery(canvas, response, response.name, 0, back, Style { stroke, ..style });
+        }
+        sent
+    }
+
+    /// Returns the point of a line that is `offset` pixels beyond the row of labels in the lane.
+    fn label_point(&self, from: Point, to: Point, offset: i32) -> Point {
+        let ProgramTrack { lane, line, .. } = *self.program;
+        let row = if self.resource.lane.0 > line {
+            line.lerp(lane.1, 0.6) + px(offset)
+        } else {
+            line.lerp(lane.0, 0.6) - px(offset)
+        };
+        if from.y == to.y {
+            return from;
+        }
+        from.lerp(to, ((row - from.y).get() / (to.y - from.y).get()).clamp(0.0, 1.0))
+    }
+
+    /// Puts the key, version or token of a request on its arrow. Returns the area to label.
+    fn tag(&self, canvas: &mut Canvas<'_>, request: &Message, arrow: Arrow) -> Area {
+        let point = |offset| self.label_point(arrow.from, arrow.to, offset);
+        let bare = Area::between(point(-6), point(6));
+        let Some(text) = credential(canvas, request).filter(|_| arrow.delivery != Delivery::Lost)
+        else {
+            return bare;
+        };
+        let text = Font::SMALL_BOLD.truncate(&text, px(90));
+        let width = Font::SMALL_BOLD.width(&text) + px(8);
+        let choices = [-4, 0, -10, -16, -22, 8, 14]
+            .map(|offset| Area::centered(point(offset), width, px(16)));
+        let Some(area) = canvas.placer.place_area(choices.into_iter()) else { return bare };
+        let appearance = Appearance::for_client(request.from);
+        let label = Label::centered(&text, area.middle(), Tone::Holder(appearance.hue));
+        let figure =
+            Figure::new(vec![Shape::rounded(area, px(8), appearance.stroke()), label.into()]);
+        canvas.add(Depth::Text, figure.class("tag").subject(Subject::Token(area)));
+        area
+    }
+
+    /// Returns the alternative labels of a request.
+    fn texts(
+        &self,
+        canvas: &Canvas<'_>,
+        request: &Message,
+        response: Option<&Message>,
+        is_harmful: bool,
+    ) -> Vec<String> {
+        let (info, numeric) = (canvas.info, canvas.info.numeric(request.to));
+        let number =
+            |version: u32| self.balances.get(version as usize).map(|balance| balance.actual);
+        let verb = if request.name.attempt > 1 { "retries" } else { "writes" };
+        match (request.payload, response.map(|response| response.payload)) {
+            _ if request.arrival.is_some_and(|arrival| arrival.loss.is_some()) => {
+                vec![format!("{} lost", describe::request(request.name.kind)), "lost".to_owned()]
+            }
+            _ if response.and_then(|response| response.arrival?.loss).is_some() => {
+                texts!["reply lost"]
+            }
+            (_, Some(Payload::ReadResponse { rejection: None, version })) => {
+                let value = numeric.zip(number(version)).map(|(numeric, n)| numeric.format(n));
+                value.map_or_else(|| texts!["reads"], |value| texts!["reads {value}", "{value}"])
+            }
+            (Payload::Read { .. }, _) => texts!["reads"],
+            // The row that the arrow points to already names the effect.
+            (Payload::Write(_), _) if info.has_effects(request.to) && request.name.attempt <= 1 => {
+                Vec::new()
+            }
+            (Payload::Write(write), _) => {
+                let sum = write
+                    .computed_from
+                    .and_then(number)
+                    .zip(info.addition(request.from, request.name.n));
+                let Some((numeric, (base, amount))) = numeric.zip(sum) else {
+                    let value =
+                        describe::quoted(&Font::LABEL.truncate(info.value(write.value), px(120)));
+                    return texts!["{verb} {value}", "{verb}"];
+                };
+                let sign = if amount < 0 { '−' } else { '+' };
+                let [total, base, amount] =
+                    [base + amount, base, amount.abs()].map(|n| numeric.format(n));
+                let mut texts = texts!["{verb} {total}", "{total}"];
+                if is_harmful {
+                    texts.insert(0, format!("{verb} {base} {sign} {amount}"));
+                }
+                texts
+            }
+            _ => vec![describe::request(request.name.kind).to_owned()],
+        }
+    }
+
+    /// Draws the outline of each write that the client was working toward when it crashed.
+    fn unsent_writes(&self, canvas: &mut Canvas<'_>) {
+        let Canvas { frame, history, .. } = *canvas;
+        let ProgramTrack { client, line, .. } = *self.program;
+        for outage in history.outages_of(client) {
+            let due = self.next_write(canvas, outage.range.from);
+            let Some(due) = due.filter(|due| outage.range.contains(*due) && frame.shows(*due))
+            else {
+                continue;
+            };
+            let (from, to) = frame.line_at(due, (line, self.resource.port(history, None, line)));
+            let shapes = Shape::arrow(from, to, "m ghost unsent".into(), "tip unsent".into());
+            canvas.extend(Depth::Lines, shapes);
+            canvas.placer.line(from, to);
+            let site = Site::Beside(Area::around(self.label_point(from, to, 0), Px::ZERO));
+            canvas.label(
+                Priority::Event,
+                site,
+                Tone::Faint,
+                texts!["would have written", "unsent"],
+            );
+        }
+    }
+
+    /// Returns the end of the work in progress at `at`, if a write to the resource follows the work.
+    fn next_write(&self, canvas: &Canvas<'_>, at: Instant) -> Option<Instant> {
+        let (history, client) = (canvas.history, self.program.client);
+        let step = history.clients[client.index()].steps.iter().rfind(|step| step.at < at)?;
+        let program = &canvas.run.plan.clients[client.index()].program;
+        let mut ops = program.iter().skip(step.step.index()).map(|op| &op.kind);
+        let (OpKind::Work(work), OpKind::Write(write)) = (ops.next()?, ops.next()?) else {
+            return None;
+        };
+        let is_paused = history.pauses_of(client).any(|pause| pause.range.to > step.at);
+        (canvas.info.resource(write.to) == self.resource.process && !is_paused)
+            .then(|| step.at + *work)
+    }
+}
+
+/// Returns what a request shows to the resource: its key, its expected version, or its token.
+fn credential(canvas: &Canvas<'_>, request: &Message) -> Option<String> {
+    let (info, resource) = (canvas.info, request.to);
+    let (by_key, by_version) =
+        (info.checks_keys(resource), info.has_check(resource, Check::Version));
+    let ignores_tokens =
+        !info.compares_tokens(resource) && (by_key || by_version || info.has_effects(resource));
+    let token = describe::token_of(&request.payload)
+        .filter(|_| canvas.shows_tokens(resource) && !ignores_tokens);
+    let mut parts = Vec::from_iter(token.map(|token| token.to_string()));
+    if let Payload::Write(write) = request.payload {
+        parts.extend(by_version.then(|| format!("if v{}", write.version)));
+        parts.extend(write.key.filter(|_| by_key).map(|key| info.key(key).to_owned()));
+    }
+    (!parts.is_empty()).then(|| parts.join(", "))
+}
+
+/// Draws the arrow called `name` for the `index`th delivery of a message.
+fn delivery(
+    canvas: &mut Canvas<'_>,
+    message: &Message,
+    name: MessageName,
+    index: usize,
+    across: Span,
+    style: Style,
+) -> Option<Arrow> {
+    let frame = canvas.frame;
+    let (end, delivery) = message::deliveries(frame, message).nth(index)?;
+    let (mut from, mut to) = (frame.point(message.sent_at, across.0), frame.point(end, across.1));
+    if delivery == Delivery::Lost {
+        to = from.lerp(to, 0.6);
+        // The slant keeps a lost response off the arrow of its request.
+        to.x = to.x.max(from.x + if name.reply { px(10) } else { Px::ZERO });
+    } else if to.x - from.x < MIN_SLANT {
+        // The end at the resource keeps its time, because that end must line up with the data.
+        let x = if message.name.reply { from.x } else { to.x };
+        (from.x, to.x) = (x, x);
+    }
+    let arrow = Arrow { name, from, to, delivery, involves_resource: true };
+    let arrow = message::clip(frame, arrow, end)?;
+    let figure =
+        message::figure(canvas, message, arrow, end, index > 0, (style.stroke, style.head));
+    canvas.add(Depth::Lines, figure);
+    canvas.placer.line(arrow.from, arrow.to);
+    Some(arrow)
+}

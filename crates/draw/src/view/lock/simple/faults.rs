@@ -1,0 +1,87 @@
+//! Crashes, network outages and failures of the lock service.
+
+use leaseline::trace::Role;
+
+use super::ProgramTrack;
+use crate::view::fault::{self, Fault};
+use crate::view::{Anchor, Area, Canvas, Depth, Priority, Shape, Site, Span, Tone, center, px};
+
+pub(super) fn of_service(canvas: &mut Canvas<'_>, bar: Span) {
+    let info = canvas.info;
+    for fault in fault::find(canvas, |span, _| info.role(span.process) == Role::Service) {
+        let texts = vec![fault.info.description.clone()];
+        if fault.info.is_instantaneous || fault.range.is_empty() {
+            post(canvas, &fault, (bar.0 - px(3), bar.1 + px(3)), texts);
+        } else {
+            block(canvas, &fault, (bar.0 - px(24), bar.0 - px(9)), texts);
+        }
+    }
+}
+
+pub(super) fn of_client(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
+    let Canvas { frame, info, .. } = *canvas;
+    for fault in fault::find(canvas, |span, _| span.process == track.client) {
+        let description = &fault.info.description;
+        if fault.info.crashed.is_some() {
+            crash(canvas, &fault, track);
+        } else if fault.info.is_instantaneous {
+            post(canvas, &fault, track.pause, texts!["{description}"]);
+        } else {
+            let cuts = &fault.info.cuts;
+            let spares_data = cuts.iter().all(|(from, to)| {
+                info.role(*from) == Role::Service || info.role(*to) == Role::Service
+            });
+            let texts = match (cuts.is_empty(), spares_data) {
+                (true, _) => texts!["{description}", "slow network", "slow"],
+                (false, true) => texts!["network outage", "outage"],
+                (false, false) => texts!["{description}", "network outage", "outage"],
+            };
+            let middle = center((track.lane.0, track.pause.0)) - px(2);
+            let half = (middle - track.lane.0).clamp(px(2), px(10));
+            block(canvas, &fault, (middle - half, middle + half), texts);
+        }
+    }
+    for outage in canvas.history.outages_of(track.client) {
+        if outage.has_ended && frame.shows(outage.range.to) {
+            let site = Site::Around(Area::around(frame.point(outage.range.to, track.line), px(2)));
+            canvas.label(Priority::Event, site, Tone::Plain, texts!["restarts"]);
+        }
+    }
+}
+
+/// Draws a cross on a client's line.
+fn crash(canvas: &mut Canvas<'_>, fault: &Fault<'_>, track: &ProgramTrack) {
+    let frame = canvas.frame;
+    if !frame.shows(fault.info.at) {
+        return;
+    }
+    let at = frame.point(fault.info.at, track.line);
+    let cross = Area::around(at, px(10));
+    let downtime =
+        fault.info.duration.and_then(|_| frame.area(fault.range, (cross.y, cross.bottom())));
+    fault.draw(canvas, Shape::cross(at, px(9), "lost crash"), downtime.unwrap_or(cross));
+    canvas.placer.block(cross);
+    canvas.label(Priority::Fault, Site::Around(cross), Tone::BadStrong, texts!["crashes"]);
+}
+
+/// Draws a fault that takes no time as a line across the lane.
+fn post(canvas: &mut Canvas<'_>, fault: &Fault<'_>, across: Span, texts: Vec<String>) {
+    if canvas.frame.shows(fault.info.at) {
+        let (from, to) = canvas.frame.line_at(fault.info.at, across);
+        let area = Area::between(from, to);
+        fault.draw(canvas, Shape::lines([(from, to)], "lost crash"), area.grown(px(3)));
+        canvas.label(Priority::Fault, Site::Around(area), Tone::Bad, texts);
+    }
+}
+
+/// Draws a lasting fault as a block, with its label inside if there is room.
+fn block(canvas: &mut Canvas<'_>, fault: &Fault<'_>, across: Span, texts: Vec<String>) {
+    let Some(area) = canvas.frame.area(fault.range, across) else { return };
+    let along = (area.x + px(10), area.right() - px(2));
+    let label = canvas.frame.fit(&texts, along, center(across), Anchor::Start, Tone::Bad);
+    match label.filter(|label| area.h >= px(13) && canvas.placer.is_free(label.area())) {
+        Some(label) => canvas.add(Depth::Text, label),
+        None => canvas.label(Priority::Fault, Site::Beside(area), Tone::Bad, texts),
+    }
+    fault.draw(canvas, Shape::rounded(area, px(3), "fault"), area);
+}

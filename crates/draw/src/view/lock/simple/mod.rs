@@ -1,0 +1,152 @@
+//! The Simple view of a lock scenario: who holds the lock, what each program does, and what reaches
+//! the data.
+//!
+//! The lock comes first. The resources lie between the two halves of the clients, so that the
+//! arrows of two clients never cross. Time always runs to the right.
+
+mod arrows;
+mod faults;
+mod leases;
+mod program;
+
+#[cfg(test)]
+mod tests;
+
+use leaseline::id::ProcessId;
+use leaseline::trace::RunInfo;
+
+use crate::view::resource::ResourceTrack;
+use crate::view::scene::CoordinatorLanes;
+use crate::view::{
+    Canvas, Depth, Label, Metrics, Point, Px, Room, SceneOptions, Span, Tone, center, px,
+};
+
+/// The thickness of a lane that belongs to no process.
+const EXTRA_LANE: Px = px(28);
+
+/// The positions of the lanes across the time axis.
+pub(in crate::view) struct Tracks {
+    sizes: Sizes,
+    /// The lock's lane and the bar in it, unless the lane is hidden.
+    lock: Option<(Span, Span)>,
+    programs: Vec<ProgramTrack>,
+    /// The clients that get their lanes once the resources are in place.
+    remaining: Vec<ProcessId>,
+    extra: Vec<(String, Span)>,
+    resources_start: Px,
+}
+
+/// Distances across the time axis, in whole pixels.
+#[derive(Clone, Copy)]
+struct Sizes {
+    /// The thickness of the lock's bar and of pauses.
+    bar: i32,
+    /// The space before and after the line of a client that precedes the resources.
+    upper: [i32; 2],
+    /// The space before and after the line of a client that follows the resources.
+    lower: [i32; 2],
+}
+
+struct ProgramTrack {
+    client: ProcessId,
+    lane: Span,
+    line: Px,
+    pause: Span,
+}
+
+impl Tracks {
+    pub(in crate::view) fn new(
+        info: &RunInfo,
+        metrics: &Metrics,
+        options: &SceneOptions<'_>,
+    ) -> Self {
+        let is_shown = |process: &ProcessId| !options.hidden_lanes.contains(process);
+        let resources: Vec<_> = info.resources().filter(is_shown).collect();
+        let has_tall_data = resources.len() > 1 || resources.iter().any(|id| info.has_effects(*id));
+        let sizes = match metrics.room {
+            Room::Ample if metrics.extras && !has_tall_data => {
+                Sizes { bar: 28, upper: [54, 64], lower: [64, 32] }
+            }
+            Room::Ample => Sizes { bar: 24, upper: [38, 50], lower: [50, 24] },
+            Room::Limited => Sizes { bar: 20, upper: [24, 38], lower: [38, 24] },
+            Room::Tight => Sizes { bar: 16, upper: [12, 12], lower: [12, 12] },
+        };
+        let bar = (metrics.origin + px(26), metrics.origin + px(26 + sizes.bar));
+        let lock = is_shown(&info.service()).then_some(((metrics.origin, bar.1), bar));
+        let mut end = lock.map_or(metrics.origin, |(lane, _)| lane.1);
+
+        let mut clients: Vec<_> = info.clients().filter(is_shown).collect();
+        let remaining = clients.split_off(clients.len().div_ceil(2));
+        let programs = clients
+            .into_iter()
+            .map(|client| ProgramTrack::append(client, &mut end, sizes.upper, sizes.bar))
+            .collect();
+        let mut extra = Vec::new();
+        for name in options.extra_lanes {
+            extra.push((name.clone(), (end - px(12), end - px(12) + EXTRA_LANE)));
+            end += EXTRA_LANE;
+        }
+        Self { sizes, lock, programs, remaining, extra, resources_start: end }
+    }
+}
+
+impl ProgramTrack {
+    /// Creates a lane that starts at `end`, and advances `end` past the lane.
+    fn append(client: ProcessId, end: &mut Px, [before, after]: [i32; 2], bar: i32) -> Self {
+        let (start, line, half) = (*end, *end + px(before), px(bar).half());
+        *end = line + px(after);
+        Self { client, lane: (start, *end), line, pause: (line - half, line + half) }
+    }
+}
+
+impl CoordinatorLanes for Tracks {
+    fn end(&self) -> Px {
+        self.resources_start
+    }
+
+    fn continue_from(&mut self, mut end: Px) -> Px {
+        let Sizes { lower, bar, .. } = self.sizes;
+        for client in self.remaining.drain(..) {
+            self.programs.push(ProgramTrack::append(client, &mut end, lower, bar));
+        }
+        end
+    }
+
+    fn extra_lanes(&self) -> &[(String, Span)] {
+        &self.extra
+    }
+
+    fn draw(&self, canvas: &mut Canvas<'_>, resources: &[ResourceTrack]) {
+        if let Some((lane, bar)) = self.lock {
+            leases::draw(canvas, lane, bar);
+            faults::of_service(canvas, bar);
+        }
+        for track in &self.programs {
+            program::draw(canvas, track);
+            faults::of_client(canvas, track);
+            if let Some((_, bar)) = self.lock {
+                program::unnoticed_losses(canvas, track, bar.1);
+            }
+            for resource in resources {
+                arrows::draw(canvas, track, resource);
+            }
+        }
+        canvas.select_lane(None);
+        self.extra.iter().for_each(|(name, lane)| extra_lane(canvas, name, center(*lane)));
+    }
+}
+
+/// Draws a line with a heading of at most two lines.
+fn extra_lane(canvas: &mut Canvas<'_>, name: &str, line: Px) {
+    let x = canvas.frame.margin();
+    let width = canvas.frame.scale.start() - x - px(4);
+    let rows = match name.split_once(' ').filter(|_| Tone::Plain.font().width(name) > width) {
+        Some((first, second)) => vec![(first, -3), (second, 11)],
+        None => vec![(name, 4)],
+    };
+    for (text, dy) in rows {
+        let label = Label::truncated(text, Point::new(x, line + px(dy)), Tone::Plain, width);
+        canvas.add(Depth::Text, label);
+    }
+    canvas.baseline(line);
+}

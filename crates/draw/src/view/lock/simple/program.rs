@@ -1,0 +1,208 @@
+//! A client's lane: a line that is dotted while the client waits and thick while it works.
+
+use leaseline::protocol::{BeliefEnd, ExitCause, LossSignal, Note};
+use leaseline::time::{Instant, TimeRange};
+use leaseline::trace::history::StepStart;
+use leaseline::trace::{RecordKind, describe};
+
+use super::ProgramTrack;
+use crate::view::{
+    Appearance, Area, Canvas, Depth, Figure, Heading, Priority, Px, Shape, Site, Tone, pause, px,
+    resource,
+};
+
+/// The length of the shortest interval that gets a label.
+const MIN_LABELED: Px = px(24);
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Phase {
+    Waiting,
+    Working,
+    Sleeping,
+}
+
+pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
+    let Canvas { frame, info, history, .. } = *canvas;
+    let ProgramTrack { client, lane, line, .. } = *track;
+    let heading = canvas.heading(client, lane, line + px(4), Vec::new());
+    let heading = Heading { appearance: Some(Appearance::for_client(client)), ..heading };
+    canvas.begin_lane(client, info.name(client), line, heading, describe::heading(info, client));
+    canvas.baseline(line);
+    pause::draw(canvas, client, track.pause);
+    let phases = steps(canvas, track);
+    activity(canvas, track, &phases);
+    events(canvas, track);
+    let local_reads = history.reads.iter().filter(|read| read.sent_record.is_none());
+    for read in local_reads.filter(|read| read.client == client && frame.shows(read.decided_at)) {
+        resource::operation(canvas, read, frame.point(read.decided_at, line));
+    }
+}
+
+/// Draws the client's steps, and returns the phases that the steps form.
+fn steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<(Phase, TimeRange)> {
+    let Canvas { frame, info, history, .. } = *canvas;
+    let (client, own) = (track.client, &history.clients[track.client.index()]);
+    let (mut phases, mut last_answer) = (Vec::<(Phase, TimeRange)>::new(), None);
+    for (index, step) in own.steps.iter().enumerate() {
+        let next = own.steps.get(index + 1);
+        let end = next.map(|next| next.at).or(own.program_end).unwrap_or(frame.until);
+        let crashes = history.outages_of(client).map(|outage| outage.range.from);
+        let range =
+            TimeRange::new(step.at, crashes.filter(|at| *at > step.at).fold(end, Instant::min));
+        canvas.step(client, step, range, track.line);
+        let phase = match info.steps[client.index()].get(step.step.index()).map(|step| step.kind) {
+            Some("acquire" | "try_acquire") => Phase::Waiting,
+            Some("wait" | "wait_until") => Phase::Sleeping,
+            Some("release") => continue,
+            Some("check") if frame.shows(step.at) => {
+                let answer = check_result(canvas, step, next);
+                check(canvas, track, step, answer, answer != last_answer);
+                last_answer = answer;
+                Phase::Working
+            }
+            _ => Phase::Working,
+        };
+        match phases.last_mut() {
+            Some((last, span)) if *last == phase && span.to == range.from => span.to = range.to,
+            _ => phases.push((phase, range)),
+        }
+    }
+    phases
+}
+
+/// Draws the line. The first long wait and the work after it are labeled, which explains the rest.
+fn activity(canvas: &mut Canvas<'_>, track: &ProgramTrack, phases: &[(Phase, TimeRange)]) {
+    let (frame, stroke) = (canvas.frame, Appearance::for_client(track.client).stroke());
+    let mut captions = vec![
+        (Phase::Working, texts!["working"]),
+        (Phase::Waiting, texts!["waiting for the lock", "waiting"]),
+    ];
+    for &(phase, range) in phases {
+        let Some(area) = canvas.reserve(range, (track.line - px(2), track.line + px(2))) else {
+            continue;
+        };
+        let class = match phase {
+            Phase::Waiting => "m waiting",
+            Phase::Working => "m working",
+            Phase::Sleeping => "m",
+        };
+        canvas.add(
+            Depth::Activity,
+            Shape::lines([frame.line(range, track.line)], stroke.with(class)),
+        );
+        if let Some((_, mut texts)) =
+            captions.pop_if(|(next, _)| *next == phase && area.w >= MIN_LABELED)
+        {
+            texts.retain(|text| Tone::Faint.font().width(text) <= area.w + MIN_LABELED);
+            canvas.label(Priority::Remark, Site::Vacancy(area.grown(px(3))), Tone::Faint, texts);
+        }
+    }
+}
+
+/// Returns whether a check found the lease valid, or `None` if the check never completed.
+fn check_result(canvas: &Canvas<'_>, step: &StepStart, next: Option<&StepStart>) -> Option<bool> {
+    let trace = &canvas.run.trace;
+    let client = trace.get(step.record).process;
+    let end = next.map_or(trace.records.len(), |next| next.record.index());
+    trace.records[step.record.index()..end].iter().find_map(|record| match record.kind {
+        RecordKind::Note { note: Note::Checked { holds, .. }, .. } if record.process == client => {
+            Some(holds)
+        }
+        _ => None,
+    })
+}
+
+/// Draws a check as a diamond.
+fn check(
+    canvas: &mut Canvas<'_>,
+    track: &ProgramTrack,
+    step: &StepStart,
+    holds: Option<bool>,
+    is_labeled: bool,
+) {
+    let (at, appearance) =
+        (canvas.frame.point(step.at, track.line), Appearance::for_client(track.client));
+    let corners = [(0, -8), (8, 0), (0, 8), (-8, 0), (0, -8)];
+    let corners = corners.map(|(dx, dy)| at.shifted(px(dx), px(dy))).into();
+    let answer = holds.map_or("no answer", |holds| if holds { "yes" } else { "no" });
+    let (time, name) = (canvas.frame.time(step.at), canvas.info.name(track.client));
+    let figure = Figure::new(vec![Shape::polyline(corners, appearance.stroke().with("diamond"))])
+        .title(format!("{time}: {name} checks whether it still holds the lease: {answer}"));
+    canvas.add(Depth::Marks, figure.record(step.record));
+    canvas.placer.block(Area::around(at, px(8)));
+    if is_labeled {
+        let site = Site::Around(Area::around(at, track.pause.1 - track.line));
+        let texts = texts!["still mine? {answer}", "{answer}"];
+        canvas.label(Priority::State, site, Tone::Holder(appearance.hue), texts);
+    }
+}
+
+/// Marks the moments at which the client gives up or starts over.
+fn events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
+    let Canvas { frame, history, .. } = *canvas;
+    let appearance = Appearance::for_client(track.client);
+    let notes = &history.clients[track.client.index()].notes;
+    for entry in notes.iter().filter(|entry| frame.shows(entry.at)) {
+        let at = frame.point(entry.at, track.line);
+        let area = Area::around(at, px(5));
+        let (site, texts) = match entry.note {
+            Note::BeliefEnded { reason: BeliefEnd::Lost(LossSignal::Deadline), .. } => {
+                let corners = [(0, 0), (0, -24), (11, -20), (0, -16)];
+                let corners = corners.map(|(dx, dy)| at.shifted(px(dx), px(dy))).into();
+                canvas.add(Depth::Marks, Shape::polyline(corners, appearance.solid().with("flag")));
+                let flag = Area::between(at.shifted(Px::ZERO, px(-24)), at.shifted(px(11), px(-8)));
+                canvas.placer.block(flag);
+                let is_late =
+                    history.pauses_of(track.client).any(|pause| pause.range.to == entry.at);
+                (
+                    Site::Beside(flag),
+                    if is_late { texts!["past its deadline"] } else { texts!["deadline"] },
+                )
+            }
+            Note::Exited { reason: ExitCause::Step } => continue,
+            Note::Exited { reason } => {
+                let stop = frame.line_at(entry.at, (area.y, area.bottom()));
+                canvas.add(Depth::Activity, Shape::lines([stop], appearance.stroke().with("m op")));
+                let texts = match reason {
+                    ExitCause::NotGranted => texts!["no lock, so it quits", "quits"],
+                    ExitCause::Loss => texts!["lost the lock, quits", "quits"],
+                    _ => texts!["quits"],
+                };
+                (Site::Beside(area), texts)
+            }
+            Note::ProgramRestarted => (Site::Around(area), texts!["starts over"]),
+            _ => continue,
+        };
+        canvas.label(Priority::Event, site, Tone::Holder(appearance.hue), texts);
+    }
+}
+
+/// Connects the end of each lease to its holder's line, if the holder carries on without noticing.
+pub(super) fn unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrack, lock_edge: Px) {
+    let Canvas { frame, info, history, .. } = *canvas;
+    let (own, appearance) =
+        (&history.clients[track.client.index()], Appearance::for_client(track.client));
+    for (range, is_correct) in own.beliefs.iter().flat_map(|belief| history.belief_parts(belief)) {
+        let end = range.to.min(own.program_end.unwrap_or(frame.until));
+        if is_correct
+            || !frame.shows(range.from)
+            || frame.along(end) - frame.along(range.from) < px(10)
+        {
+            continue;
+        }
+        let (from, to) = frame.line_at(range.from, (lock_edge, track.line));
+        canvas.add(
+            Depth::BackLines,
+            Shape::lines([(from, to)], appearance.stroke().with("m thin ghost")),
+        );
+        canvas.placer.line(from, to);
+        let (top, bottom) = frame.line_at(range.from, (track.lane.0, track.pause.0));
+        let (site, name) = (Site::Beside(Area::between(top, bottom)), info.name(track.client));
+        canvas.label(
+            Priority::Event,
+            site,
+            Tone::Holder(appearance.hue),
+            texts!["{name} has no idea", "unaware"],
+        );
+    }
+}

@@ -1,0 +1,103 @@
+//! The Simple view of lock scenarios.
+
+use leaseline::Run;
+use leaseline::id::ProcessId;
+
+use crate::view::tests::{has_text, points, run_json, tenths};
+use crate::view::{Arrow, Delivery, Layout, Scene, SceneOptions, Subject, ViewMode, px};
+
+/// Runs two deposits. `settings` are further keys of client A, and `step` precedes A's write.
+fn bank(settings: &str, step: &str, faults: &str) -> Run {
+    run_json(&format!(
+        r#"{{"leaseline":1,"until":"20s","service":{{"ttl":"10s"}},"network":{{"one_way":"100ms"}},
+        "resources":[{{"name":"balance","check":"none","initial":100,"unit":"$"}}],
+        "clients":[{{"name":"A",{settings}"steps":[{{"acquire":{{}}}},{{"read":{{}}}},
+            {{"work":"3.5s"}},{step}{{"write":{{"add":50}}}},{{"release":{{}}}}]}},
+          {{"name":"B","starts":"2s","steps":[{{"acquire":{{}}}},{{"read":{{}}}},{{"work":"3s"}},
+            {{"write":{{"add":20}}}},{{"release":{{}}}}]}}],
+        "faults":[{faults}]}}"#
+    ))
+}
+
+const PAUSED: &str = r#""pauses":[{"at":"2s","for":"13s"}],"#;
+const LAYOUT: Layout = Layout::full(868).with_view(ViewMode::Simple);
+
+fn arrows(scene: &Scene) -> Vec<Arrow> {
+    let arrow =
+        |subject: &_| if let Subject::Message(arrow) = subject { Some(*arrow) } else { None };
+    scene.figures().filter_map(|figure| arrow(&figure.subject)).collect()
+}
+
+#[track_caller]
+fn assert_says(run: &Run, texts: &[&str]) {
+    let scene = Scene::new(run, &LAYOUT);
+    for text in texts {
+        assert!(has_text(&scene, text), "{text}");
+    }
+}
+
+#[test]
+fn the_data_lies_between_the_clients_at_every_width() {
+    for width in [868, 390] {
+        let layout = Layout::full(width).with_view(ViewMode::Simple);
+        let mut scene = Scene::new(&bank(PAUSED, "", ""), &layout);
+        assert_eq!(scene.frame.pixel_size().x, px(width as i32));
+        let points_down: Vec<_> =
+            arrows(&scene).iter().map(|arrow| arrow.to.y > arrow.from.y).collect();
+        assert_eq!(points_down, [false, true, true, false]);
+        scene.lanes.sort_by_key(|lane| lane.area.y);
+        let names: Vec<_> = scene.lanes.iter().map(|lane| &lane.name).collect();
+        assert_eq!(names, ["service", "A", "balance", "B"]);
+    }
+}
+
+#[test]
+fn labels_tell_the_story() {
+    assert_says(&bank("", "", ""), &["reads $150", "writes $170", "10-second limit"]);
+    assert_says(&bank(PAUSED, "", ""), &["expires", "A has no idea", "writes $100 + $50"]);
+    let check = r#"{"check":"service"},"#;
+    assert_says(&bank("", check, ""), &["still mine? yes"]);
+    assert_says(&bank(PAUSED, check, ""), &["still mine? no", "quits"]);
+    let crash = r#"{"at":"3s","crash":{"process":"A"}}"#;
+    assert_says(&bank("", "", crash), &["crashes", "would have written"]);
+}
+
+#[test]
+fn a_delayed_write_slants() {
+    let run = bank("", "", r#"{"delay":{"message":"A.write#1","by":"2s"}}"#);
+    let scene = Scene::new(&run, &LAYOUT);
+    let [read, write, ..] = arrows(&scene)[..] else { panic!("arrows are missing") };
+    assert_eq!(read.from.x, read.to.x);
+    assert_eq!([write.from.x, write.to.x], [39, 60].map(|at| scene.frame.along(tenths(at))));
+}
+
+#[test]
+fn lost_messages_stay_visible() {
+    for message in ["A.read#1", "A.read#1.reply", "A.write#1", "A.write#1.reply"] {
+        let run = bank("", "", &format!(r#"{{"drop":{{"message":"{message}"}}}}"#));
+        let arrows = arrows(&Scene::new(&run, &LAYOUT));
+        assert!(arrows.iter().any(|arrow| arrow.delivery == Delivery::Lost), "{message}");
+    }
+}
+
+#[test]
+fn renewals_are_notches() {
+    let renews = r#""lease":{"renew_every":"3s"},"#;
+    let scene = Scene::new(&bank(renews, "", ""), &LAYOUT);
+    assert_eq!((points(&scene, "notch").len(), arrows(&scene).len()), (3, 4));
+    let outage = r#"{"at":"2s","for":"5s","partition":{"between":["A","service"]}}"#;
+    assert_says(&bank(renews, "", outage), &["network outage", "renewal lost"]);
+}
+
+#[test]
+fn lanes_and_messages_can_be_hidden() {
+    let run = bank("", "", "");
+    let all = arrows(&Scene::new(&run, &LAYOUT));
+    let options = SceneOptions {
+        hidden_lanes: &[ProcessId(1)],
+        hidden_messages: &[all[0].name],
+        ..SceneOptions::default()
+    };
+    let scene = Scene::with_options(&run, &LAYOUT, options);
+    assert_eq!((scene.lanes.len(), arrows(&scene)), (3, vec![all[1]]));
+}
