@@ -89,6 +89,7 @@ fn each_assumption_has_a_counterexample() {
     for (scenario, id) in [
         (design("database-counter"), "failover"),
         (design("two-writes-by-one-holder"), "own-writes-in-order"),
+        (design("two-rounds-in-one-session"), "own-writes-in-order"),
         (api.variant("idempotent").unwrap().scenario, "keys-kept"),
         (leader_lease, "bounded-drift"),
     ] {

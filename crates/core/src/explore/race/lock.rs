@@ -153,6 +153,12 @@ impl Races {
                 self.aim(&mut harness, &target, &faults, hold);
             }
         }
+        if self.breaches.contains(&Breach::OwnWritesReordered(access.resource)) {
+            // A session whose release is lost keeps its grant for the next round of writes.
+            let release = Move::Drop { message: MessageName::new(client, RequestKind::Release, 1) };
+            let delay = Move::Delay { message: target.message?, by: long };
+            self.aim(&mut harness, &target, &[release], delay);
+        }
         let compares_identity = matches!(
             access.cover,
             Ok(Guard::Transaction)
