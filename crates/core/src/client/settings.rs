@@ -112,7 +112,7 @@ pub struct WriteOp {
     /// The resource to write to.
     pub to: ResourceId,
     /// The resource that applies the write. Differs from `to` if a Raft leader forwards it.
-    pub(crate) store: ResourceId,
+    pub store: ResourceId,
     /// The value to write.
     pub value: ValueId,
     /// The amount to add to the number that the client last read or wrote.

@@ -58,7 +58,7 @@ impl Setup {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ProcessSetup {
     /// The drift of both clocks in parts per million; positive is fast.
-    pub(crate) rate_ppm: i32,
+    pub rate_ppm: i32,
     /// The initial offset of the wall clock; positive is ahead.
     pub(crate) offset: Offset,
     /// Steps of the wall clock, in order.

@@ -91,7 +91,7 @@ impl TraceBuilder {
             steps: vec![Vec::new(); 3],
             checks: vec![vec![Check::Token]],
             kinds: vec![Kind::Log],
-            numeric: Default::default(),
+            numeric: Default::default(), effect_verbs: Default::default(),
             additions: Default::default(),
             service: None,
             errors: ErrorNames::NONE,

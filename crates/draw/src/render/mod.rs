@@ -9,6 +9,7 @@ mod handles;
 mod legend;
 mod playhead;
 mod shape;
+mod summary;
 
 #[cfg(test)]
 mod tests;
@@ -29,6 +30,7 @@ use shape::{Renderer, rect};
 pub use glyphs::badge_icon;
 pub use legend::legend;
 pub use shape::plain;
+pub use summary::summary;
 
 /// The properties of [`timeline`].
 #[derive(Clone, PartialEq)]

@@ -117,7 +117,8 @@ pub(super) fn text(label: &Label, class: Class) -> Html {
         Tone::Outcome => "t-outcome",
         Tone::Fence => "t-fence",
         Tone::FenceStrong => "t-fence-strong",
-        Tone::Name => "t-name",
+        Tone::Value => "t-value",
+Tone::Name => "t-name",
         Tone::Number => "t-number",
         Tone::Pause => "t-pause",
     };

@@ -30,7 +30,9 @@ pub enum Tone {
     Fence,
     /// An emphasized label on the fence.
     FenceStrong,
-    /// The name of a lane.
+    /// A prominent value, such as a balance.
+Value,
+/// The name of a lane.
     Name,
     /// An axis label.
     Number,
@@ -93,7 +95,8 @@ impl Tone {
         match self {
             Self::Strong | Self::BadStrong | Self::FenceStrong => Font::STRONG,
             Self::Outcome => Font::OUTCOME,
-            Self::Name => Font::NAME,
+            Self::Value => Font::VALUE,
+Self::Name => Font::NAME,
             Self::Number => Font::SMALL,
             Self::Pause => Font::PAUSE,
             _ => Font::LABEL,

@@ -11,10 +11,10 @@ use leaseline::trace::{Trace, describe};
 
 use super::gesture::TimelineItem;
 use super::orientation::Content;
-use super::resource::{Levels, ResourceTrack};
+use super::resource::ResourceTrack;
 use super::{
     Area, Arrow, Canvas, Depth, Figure, Folding, Folds, Font, Frame, Gaps, Label, Layout, Metrics,
-    Point, Px, Shape, Span, Subject, axis, lock, px, raft,
+    Point, Px, Shape, Span, Subject, Summary, summary, axis, lock, px, raft,
 };
 
 /// Everything that is drawn for one run.
@@ -76,7 +76,9 @@ pub struct SceneOptions<'a> {
     pub read_modes: &'a [Run],
     /// Replacement headings, by lane name.
     pub headings: &'a [(String, String)],
-    /// A replacement for the word "token".
+    /// Whether to write the [`Summary`] into the drawing, as in a standalone picture.
+pub shows_summary: bool,
+/// A replacement for the word "token".
     pub token_name: Option<&'a str>,
     /// Fades the messages sent before this instant, except for those in `highlighted`.
     pub fade_before: Option<Instant>,
@@ -104,7 +106,10 @@ pub(super) trait CoordinatorLanes {
         resources_end
     }
 
-    /// Returns the name and extent of each lane that belongs to no process.
+    /// Returns whether a client's lane comes after the resources.
+fn follows_resources(&self, _client: ProcessId) -> bool { false }
+
+/// Returns the name and extent of each lane that belongs to no process.
     fn extra_lanes(&self) -> &[(String, Span)] {
         &[]
     }
@@ -125,9 +130,13 @@ impl Scene {
             info.group.as_ref().is_none_or(|group| group.writes_externally)
                 && !(layout.is_simple() && options.hidden_lanes.contains(resource))
         };
-        let levels = |resource| (resource, Levels::from_run(complete, resource, layout));
-        let mut levels: Vec<_> = info.resources().filter(is_used).map(levels).collect();
-        let metrics = metrics(run, complete, layout, &levels);
+        let track = |resource| ResourceTrack::new(run, complete, resource, layout);
+        let mut resources: Vec<_> = info.resources().filter(is_used).map(track).collect();
+let mut metrics = metrics(run, complete, layout, &resources);
+// The summary goes above rows. Columns have their headings there, so it goes below them.
+let summaries = if options.shows_summary { Summary::all(run, None) } else { Vec::new() };
+let (header, footer) = layout.orientation.transform(summary::height(&summaries), Px::ZERO);
+metrics.origin += header;
 
         let (mut coordinator, folding): (Box<dyn CoordinatorLanes>, _) = match &info.group {
             None if layout.is_simple() => {
@@ -137,7 +146,7 @@ impl Scene {
             Some(group) => {
                 options.token_name.get_or_insert("term");
                 if !metrics.terse {
-                    levels.iter_mut().for_each(|(_, levels)| levels.prefix = "term ");
+                    resources.iter_mut().for_each(|track| track.levels.prefix = "term ");
                 }
                 (
                     Box::new(raft::Tracks::new(run, group, &metrics, options.read_modes)),
@@ -147,22 +156,24 @@ impl Scene {
         };
         let (orientation, scale) = (layout.orientation, metrics.scale);
         let mut lanes = (metrics.origin, coordinator.end());
-        let mut resources = Vec::new();
-        for (resource, levels) in levels {
-            let track = ResourceTrack::new(info, resource, levels, lanes.1, &metrics, orientation);
-            lanes.1 = track.lane.1;
-            resources.push(track);
+        for (index, track) in resources.iter_mut().enumerate() {
+let gap = px(if layout.is_simple() && index > 0 { 16 } else { 0 });
+track.arrange(lanes.1 + gap, &metrics, orientation);
+lanes.1 = track.lane.1;
         }
         lanes.1 = coordinator.continue_from(lanes.1);
         let (size, axis) = orientation.strategy().size_and_axis(layout, &scale, lanes);
-        let (until, time_format) = (run.plan.until(), info.time);
+        let summary_top = if footer > Px::ZERO { size.y } else { Px::ZERO };
+let size = size.shifted(Px::ZERO, footer);
+let (until, time_format) = (run.plan.until(), info.time);
         let (view, zoom) = (layout.view, layout.zoom());
         let frame = Frame { view, zoom, orientation, scale, size, lanes, axis, until, time_format };
 
         let folds = Folds::new(&run.trace, &run.report, folding);
         let mut canvas = Canvas::new(run, layout, &options, &frame, &metrics, folds);
         let tick_labels = Rc::new(axis::draw(&mut canvas));
-        resources.iter().for_each(|resource| resource.draw(&mut canvas));
+        summary::draw(&mut canvas, &summaries, summary_top);
+for resource in &resources { resource.draw(&mut canvas, |client| coordinator.follows_resources(client)); }
         coordinator.draw(&mut canvas, &resources);
         let (background, lanes) = canvas.finish();
 
@@ -299,11 +310,11 @@ fn share<T: Clone + PartialEq>(new: &mut T, old: &T) {
     }
 }
 
-fn metrics(run: &Run, complete: &Run, layout: &Layout, levels: &[(ProcessId, Levels)]) -> Metrics {
+fn metrics(run: &Run, complete: &Run, layout: &Layout, tracks: &[ResourceTrack]) -> Metrics {
     let (info, until) = (&run.plan.run_info, run.plan.until());
     let width = |process| Font::NAME.width(&describe::heading(info, process));
     let clients = info.clients().map(|client| width(client) + px(48));
-    let resources = levels.iter().map(|(id, levels)| width(*id) + levels.width() + px(38));
+    let resources = tracks.iter().map(|track| track.heading_width(run));
     let content = Content {
         range: layout.range.unwrap_or(TimeRange::new(Instant::ZERO, until)),
         gaps: if layout.collapse {
@@ -314,10 +325,10 @@ fn metrics(run: &Run, complete: &Run, layout: &Layout, levels: &[(ProcessId, Lev
         time_format: info.time,
         client_count: info.client_count as i32,
         replica_count: info.group.as_ref().map_or(0, |_| info.node_count as i32),
-        resource_count: levels.len() as i32,
+        resource_count: tracks.len() as i32,
         max_waiters: complete.report.history.max_queue_len() as i32,
         heading_width: clients.chain(resources).max().unwrap_or_default(),
-        trailing_width: Px::ZERO,
+        trailing_width: tracks.iter().map(|track| track.trailing_width(layout)).max().unwrap_or_default(),
     };
     layout.orientation.strategy().metrics(layout, &content)
 }

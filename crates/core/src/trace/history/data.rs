@@ -32,12 +32,13 @@ pub struct Tally<'a> {
 
 /// The computation behind a write with `add`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Addition {
+pub struct Addition {
     /// The number of the write in its client's program.
     pub(super) n: u16,
     /// The version whose number the client added to.
-    pub(super) base: u32,
-    pub(super) amount: i64,
+    pub base: u32,
+/// The amount that the client added.
+pub amount: i64,
 }
 
 impl History {

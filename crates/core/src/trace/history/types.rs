@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use crate::id::{FencingToken, GrantId, ProcessId, RecordId, StepId};
+use crate::id::{FencingToken, GrantId, KeyId, ProcessId, RecordId, StepId};
 use crate::kernel::LossCause;
 use crate::protocol::{
     DenialReason, GrantEnd, MessageName, Note, Outcome, Payload, Reason, RequestKind,
@@ -164,7 +164,9 @@ pub struct Operation {
     /// The value written; empty for a read.
     pub value: String,
     /// The computation behind the value, if this is a write with `add`.
-    pub(super) addition: Option<Addition>,
+    pub addition: Option<Addition>,
+/// The idempotency key in the request.
+pub key: Option<KeyId>,
     /// The grant under which the client sent the request.
     pub grant: Option<GrantId>,
     /// The fencing token in the request.

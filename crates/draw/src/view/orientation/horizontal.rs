@@ -97,7 +97,7 @@ impl Strategy for Horizontal {
         let mut shapes = heading.name_and_badge(at, width);
         for line in heading.notes.iter().flat_map(|note| Font::LABEL.wrap(note, width)) {
             at.y += px(15);
-            if at.y + px(2) < heading.lane.1 {
+            if at.y + px(2) < heading.notes_end.unwrap_or(heading.lane.1) {
                 shapes.push(heading.note(&line, at, width));
             }
         }

@@ -5,7 +5,7 @@ use leaseline::trace::history::Operation;
 
 use super::highest_accepted;
 use crate::view::{
-    Anchor, Area, Canvas, Density, Font, Label, Point, Priority, Room, Sign, Site, Tone, px,
+    Canvas, Density, Font, Point, Priority, Room, Sign, Site, Tone, px,
 };
 
 /// Labels an operation unless it simply succeeded.
@@ -76,12 +76,3 @@ pub(super) fn values(canvas: &mut Canvas<'_>, mut ops: Vec<(Point, &Operation)>)
     }
 }
 
-/// Wraps or truncates `text` to fit into an area.
-pub(super) fn wrapped(text: &str, area: Area, tone: Tone) -> Option<Label> {
-    let (at, width) = (Point::new(area.x + px(5), area.y + px(13)), area.w - px(8));
-    let short = Some(Font::LABEL.truncate(text, width)).filter(|text| text.chars().count() > 3);
-    let texts = [Font::LABEL.wrap(text, width).join("\n")].into_iter().chain(short);
-    texts
-        .map(|text| Label::new(&text, at, Anchor::Start, tone))
-        .find(|label| area.covers(label.area()))
-}

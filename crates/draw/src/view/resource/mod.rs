@@ -1,230 +1,262 @@
-//! A resource's lane: a chart of tokens over time, with a sign for each operation.
-//!
-//! If the resource checks tokens, the chart shows its *fence*: the highest token seen so far.
-//! Writes with a lower token are rejected.
+//! A resource's lane: its data over time, its fence, and a mark for each operation.
 
+pub(super) mod cells;
+mod effects;
+mod fence;
 mod labels;
 mod levels;
+mod marks;
 
+#[cfg(test)]
+mod tests;
+
+use leaseline::Run;
 use leaseline::id::{FencingToken, ProcessId};
 use leaseline::protocol::Outcome;
 use leaseline::resource::Check;
-use leaseline::time::TimeRange;
+use leaseline::trace::describe;
 use leaseline::trace::history::{History, Operation};
-use leaseline::trace::{RunInfo, describe};
 
+use super::frame::NARROW_WIDTH;
 use super::{
-    Appearance, Area, Canvas, Depth, Figure, FoldKind, Heading, Metrics, Orientation, Point,
-    Priority, Px, Shape, Sign, Site, Span, Subject, Tone, center, fault, fold, px,
+    Canvas, Depth, FoldKind, Font, Layout, Metrics, Orientation, Point, Priority, Px, Site, Span, Tone, center, fault, fold, px,
 };
+use effects::Rows;
+use levels::Levels;
 
-pub(super) use levels::Levels;
+pub(super) use effects::Effect;
+pub(super) use marks::operation;
 
-/// The geometry of a resource's lane.
+/// The height of a row of data in the Detailed view, in pixels.
+const ROW_HEIGHT: i32 = 24;
+
+/// The contents and geometry of a resource's lane: an optional token chart, then a band of data.
 pub(super) struct ResourceTrack {
     pub process: ProcessId,
     pub lane: Span,
     pub levels: Levels,
     /// The position, below the lowest token, at which the shading under the fence ends.
     floor: Px,
-    /// The band of stored values, which replaces the chart if there are no tokens.
-    values: Option<Span>,
+    data: Data,
+    band: Span,
+    has_chart: bool,
+    is_fenced: bool,
+    is_simple: bool,
+}
+
+/// The way a lane shows its data.
+enum Data {
+    /// Labels next to the signs of the writes. The lane has no band.
+    Labels,
+    /// A register's value over time.
+    Values,
+    /// A log's entries.
+    Entries,
+    Effects(Rows),
 }
 
 impl ResourceTrack {
-    pub(super) fn new(
-        info: &RunInfo,
-        process: ProcessId,
-        mut levels: Levels,
-        start: Px,
-        metrics: &Metrics,
-        orientation: Orientation,
-    ) -> Self {
-        if levels.len() == 0 && info.keeps_one_value(process) {
-            let [before, gap, band, after] = metrics.values.map(px);
-            let line = start + before;
-            levels.arrange(line, line, Px::ZERO);
-            let values = (line + gap, line + gap + band);
-            let lane = (start, values.1 + after);
-            return Self { process, lane, levels, floor: line, values: Some(values) };
-        }
-        let [before, spacing, max, after] = metrics.chart;
-        let extent = ((levels.len().max(2) as i32 - 1) * spacing).min(max);
-        let lane = (start, start + px(before + extent + after));
-        let label = orientation.across(Point::new(levels.width(), px(9)));
-        let first = lane.0 + px(before).max(label.half());
-        let last = (lane.1 - px(after).max(label.half())).max(first);
-        let (low, high, floor) = if metrics.chart_inverted {
-            (last, first, lane.1 - px(after / 3))
-        } else {
-            (first, last, lane.0 + px(3))
+    /// Chooses the contents of a lane, which [`Self::arrange`] then positions. `run` may be only
+    /// the beginning of the `complete` run.
+    pub(super) fn new(run: &Run, complete: &Run, process: ProcessId, layout: &Layout) -> Self {
+        let (info, is_simple) = (&run.plan.run_info, layout.is_simple());
+        let levels = Levels::from_run(complete, process, layout);
+        let is_fenced = levels.len() > 0 && info.compares_tokens(process) && !levels.ordinals;
+        let has_cells = is_simple || levels.len() == 0 || info.numeric(process).is_some() || info.has_check(process, Check::Version);
+        let data = match Rows::new(run, process, layout.orientation) {
+            Some(rows) => Data::Effects(rows),
+            None if has_cells && info.keeps_one_value(process) => Data::Values,
+            None if is_simple => Data::Entries,
+            None => Data::Labels,
         };
-        levels.arrange(low, high, label + px(5));
-        Self { process, lane, levels, floor, values: None }
+        let has_chart = is_fenced || levels.len() > 0 && !is_simple && !matches!(data, Data::Effects(_));
+        let levels = if has_chart { levels } else { Levels::default() };
+        let (lane, floor, band) = Default::default();
+        Self { process, lane, levels, floor, data, band, has_chart, is_fenced, is_simple }
     }
 
-    pub(super) fn draw(&self, canvas: &mut Canvas<'_>) {
-        let Canvas { frame, info, history, .. } = *canvas;
+    /// Returns the width that the lane needs before a horizontal time axis.
+    pub(super) fn heading_width(&self, run: &Run) -> Px {
+        let name = Font::NAME.width(&describe::heading(&run.plan.run_info, self.process));
+        let rows = if let Data::Effects(rows) = &self.data { rows.width() } else { Px::ZERO };
+        (name + self.axis_width() + px(28)).max(rows + px(30))
+    }
+
+    /// Returns the width that the tallies need after a horizontal time axis.
+    pub(super) fn trailing_width(&self, layout: &Layout) -> Px {
+        match self.data {
+            Data::Effects(_) if px(layout.width as i32) < NARROW_WIDTH => px(48),
+            Data::Effects(_) => px(66),
+            _ => Px::ZERO,
+        }
+    }
+
+    fn axis_width(&self) -> Px {
+        if self.is_simple { Px::ZERO } else { self.levels.width() + px(10) }
+    }
+
+    /// Positions the lane across the time axis.
+    pub(super) fn arrange(&mut self, start: Px, metrics: &Metrics, orientation: Orientation) {
+        let rows = if let Data::Effects(rows) = &self.data { rows.len as i32 } else { 0 };
+        if self.is_simple {
+            self.floor = start + px(if self.has_chart { 34 } else { 0 });
+            self.levels.arrange(self.floor - px(2), start + px(2), Px::ZERO);
+            let (before, size) = if rows > 0 { (20, (rows * 32).min(144)) } else { (0, 38) };
+            self.band = (self.floor + px(before), self.floor + px(before + size));
+            self.lane = (start, self.band.1);
+        } else if self.has_chart || matches!(self.data, Data::Labels) {
+            self.arrange_chart(start, metrics, orientation, rows);
+        } else {
+            let [before, gap, size, after] = metrics.values.map(px);
+            let (line, end) = (start + before, start + before + gap + size + after);
+            self.levels.arrange(line, line, Px::ZERO);
+            (self.band, self.lane.1) = match orientation {
+                _ if rows == 0 => ((line + gap, end - after), end),
+                Orientation::Vertical => ((start + px(4), end - px(4)), end),
+                Orientation::Horizontal => {
+                    let end = start + px(38 + rows * ROW_HEIGHT);
+                    ((start + px(38), end), end + px(4))
+                }
+            };
+            self.lane.0 = start;
+        }
+    }
+
+    /// Positions a detailed token chart and the band after the chart.
+    fn arrange_chart(&mut self, start: Px, metrics: &Metrics, orientation: Orientation, rows: i32) {
+        let [before, spacing, max, after] = metrics.chart;
+        let extent = ((self.levels.len().max(2) as i32 - 1) * spacing).min(max);
+        let end = start + px(before + extent + after);
+        // Columns have a fixed width, so a vertical band takes its space from the chart.
+        self.band = match (&self.data, orientation) {
+            (Data::Labels, _) => (end, end),
+            (_, Orientation::Vertical) => (end - px(40), end),
+            (_, Orientation::Horizontal) => (end, end + px(rows.max(1) * ROW_HEIGHT)),
+        };
+        let margin = if self.band.1 > end { px(4) } else { Px::ZERO };
+        self.lane = (start, self.band.1 + margin);
+        let label = orientation.across(Point::new(self.levels.width(), px(9)));
+        let first = start + px(before).max(label.half());
+        let last = (self.band.0 - px(after).max(label.half())).max(first);
+        let (low, high, floor) = if metrics.chart_inverted {
+            (last, first, self.band.0 - px(after / 3))
+        } else {
+            (first, last, start + px(3))
+        };
+        self.levels.arrange(low, high, label + px(5));
+        self.floor = floor;
+    }
+
+    /// Draws the lane. `is_below` tells whether a client's lane comes after the resources.
+    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, is_below: impl Fn(ProcessId) -> bool) {
+        let Canvas { frame, history, .. } = *canvas;
         let resource = self.process;
-        let is_fenced = canvas.shows_tokens(resource)
-            && info.compares_tokens(resource)
-            && !self.levels.ordinals;
+        self.begin_lane(canvas);
+        fault::draw(canvas, resource);
+        let reads =
+            history.reads.iter().filter(|op| op.resource == resource && op.sent_record.is_some());
+        let ops = writes(history, resource).chain(reads).filter(|op| frame.shows(op.decided_at));
+        if self.is_simple {
+            ops.for_each(|op| self.simple_mark(canvas, op, is_below(op.client)));
+        } else {
+            self.signs(canvas, ops);
+        }
+        match &self.data {
+            Data::Labels => {}
+            Data::Values => cells::draw(canvas, self.band, &cells::versions(canvas, resource)),
+            Data::Entries => cells::entries(canvas, self.band, &cells::versions(canvas, resource)),
+            Data::Effects(rows) => rows.draw(canvas, resource, self.band),
+        }
+        if self.has_chart {
+            self.chart(canvas);
+        }
+    }
+
+    fn begin_lane(&self, canvas: &mut Canvas<'_>) {
+        let (info, history, resource) = (canvas.info, canvas.history, self.process);
         let checks =
             describe::resource_checks(info.checks(resource)).replace("token", canvas.token_name());
         let summary = format!("{}: {checks}", describe::heading(info, resource));
-        let heading = canvas.heading(resource, self.lane, center(self.lane) - px(6), vec![checks]);
-        let heading = Heading { reserved_width: self.levels.width() + px(10), ..heading };
-        let first = writes(history, resource).next().filter(|_| !is_fenced);
-        let line = first.map_or(center(self.lane), |write| self.level(history, write));
+        let first = writes(history, resource).next().filter(|_| !self.is_fenced);
+        let middle = center(self.lane);
+        let (line, baseline) = match &self.data {
+            Data::Effects(rows) if self.is_simple => (rows.line(self.band, 0), self.band.0 - px(6)),
+            Data::Effects(rows) => (rows.line(self.band, 0), self.lane.0 + px(17)),
+            _ if self.is_simple => (center(self.band), center(self.band) + px(4)),
+            _ => (first.map_or(middle, |write| self.level(history, write)), middle - px(6)),
+        };
+        let mut heading = canvas.heading(resource, self.lane, baseline, vec![checks]);
+        heading.reserved_width = self.axis_width();
+        heading.notes_end = matches!(self.data, Data::Effects(_)).then_some(self.band.0);
         canvas.begin_lane(resource, info.name(resource), line, heading, summary);
         canvas.separator();
-        fault::draw(canvas, resource);
-        fold::draw(canvas, info.name(resource), |canvas, fold| {
-            let is_here = fold.bracket.to == resource && fold.bracket.result == FoldKind::Written;
-            canvas.operation(fold.first).filter(|_| is_here).map(|op| self.level(history, op))
-        });
+    }
 
-        let reads =
-            history.reads.iter().filter(|op| op.resource == resource && op.sent_record.is_some());
+    /// Draws the signs, brackets and labels of the Detailed view.
+    fn signs<'a>(&self, canvas: &mut Canvas<'_>, ops: impl Iterator<Item = &'a Operation>) {
+        let Canvas { frame, info, history, .. } = *canvas;
+        fold::draw(canvas, info.name(self.process), |canvas, fold| {
+            let is_here = fold.bracket.to == self.process && fold.bracket.result == FoldKind::Written;
+            canvas.operation(fold.first).filter(|_| is_here).map(|op| match self.data {
+                // The folded writes may belong to different rows.
+                Data::Effects(_) if !self.has_chart => center((self.lane.0, self.band.0)),
+                _ => self.level(history, op),
+            })
+        });
         let mut signs = Vec::new();
-        for op in writes(history, resource).chain(reads).filter(|op| frame.shows(op.decided_at)) {
-            if !op.sent_record.is_some_and(|sent| canvas.folds.hides(sent)) {
+        for op in ops {
+            let is_folded = op.sent_record.is_some_and(|sent| canvas.folds.hides(sent));
+            if !is_folded {
                 let at = frame.point(op.decided_at, self.level(history, op));
                 operation(canvas, op, at);
                 labels::outcome(canvas, op, at);
                 signs.push((at, op));
             }
+            if let Data::Effects(rows) = &self.data
+                && (is_folded || self.has_chart)
+                && op.is_write
+                && op.outcome == Outcome::Accepted
+            {
+                let at = frame.point(op.decided_at, rows.across(self.band, op));
+                canvas.add(Depth::Marks, marks::dot(op, at, px(5)));
+            }
         }
-        match self.values {
-            Some(band) => self.stored_values(canvas, band),
-            None => labels::values(canvas, signs),
+        if matches!(self.data, Data::Labels) {
+            labels::values(canvas, signs);
         }
-        if canvas.shows_tokens(resource) {
-            self.chart(canvas, is_fenced);
-        }
-        if !is_fenced && canvas.layout.layers.remarks {
-            let texts = match info.checks(resource)[0] {
-                Check::None => texts!["no fence: every write is applied", "no fence"],
-                Check::External => {
-                    texts!["no fence is possible: every write is applied", "no fence"]
-                }
-                _ => Vec::new(),
-            };
-            canvas.label(Priority::State, Site::Lane(self.lane), Tone::Faint, texts);
-        }
+        let texts = match info.checks(self.process)[0] {
+            _ if !canvas.layout.layers.remarks => return,
+            Check::None => texts!["no fence: every write is applied", "no fence"],
+            Check::External => texts!["no fence is possible: every write is applied", "no fence"],
+            _ => return,
+        };
+        canvas.label(Priority::State, Site::Lane((self.lane.0, self.band.0)), Tone::Faint, texts);
     }
 
-    /// Returns the position of an operation across the time axis.
+    /// Returns the position of an operation's sign across the time axis in the Detailed view.
     pub(super) fn level(&self, history: &History, op: &Operation) -> Px {
-        self.levels.across(self.levels.token_of(history, op))
+        match &self.data {
+            Data::Effects(rows) if !self.has_chart => rows.across(self.band, op),
+            _ => self.levels.across(self.levels.token_of(history, op)),
+        }
     }
 
-    /// Returns the position at which an arrow from a client's line at `from` meets the lane.
+    /// Returns the position at which an arrow from a client's line at `from` meets the lane. `op`
+    /// is `None` if the request never arrives.
     pub(super) fn port(&self, history: &History, op: Option<&Operation>, from: Px) -> Px {
-        op.map_or(from.clamp(self.lane.0, self.lane.1), |op| self.level(history, op))
-    }
-
-    /// Draws the highest token seen or, without a fence, the highest token accepted.
-    fn chart(&self, canvas: &mut Canvas<'_>, is_fenced: bool) {
-        let Canvas { frame, history, metrics, .. } = *canvas;
-        let (levels, visible) = (&self.levels, frame.scale.range());
-        let mut steps = Vec::new();
-        if is_fenced {
-            let fences = history.fences(self.process).iter();
-            steps.extend(fences.map(|fence| (fence.since, fence.highest)));
-        } else {
-            for write in writes(history, self.process).filter(|op| op.outcome == Outcome::Accepted)
-            {
-                let token = levels.token_of(history, write);
-                if steps.last().is_none_or(|(_, highest)| *highest < token) {
-                    steps.push((write.decided_at, token));
-                }
-            }
+        let Some(op) = op else { return from.clamp(self.lane.0, self.lane.1) };
+        if !self.is_simple {
+            return self.level(history, op);
         }
-        let mut line = Vec::new();
-        for (index, &(from, token)) in steps.iter().enumerate() {
-            let to = steps.get(index + 1).map_or(visible.to, |next| next.0);
-            let level = levels.across(token);
-            line.extend([from, to].map(|at| frame.orientation.point(frame.along(at), level)));
-            if is_fenced {
-                // The fence stays at least this high until the resource forgets it.
-                let drop = steps[index..].iter().find(|(_, later)| *later < token);
-                let along =
-                    (frame.along(from), drop.map_or(frame.scale.end(), |(at, _)| frame.along(*at)));
-                canvas.shade(frame.orientation.area(along, (level, self.floor)), "on-fence");
-            }
-        }
-        for pair in line.windows(2).filter(|_| metrics.strict_lanes) {
-            canvas.placer.block(Area::between(pair[0], pair[1]).grown(px(2)));
-        }
-        if is_fenced && !steps.is_empty() {
-            let (start, end) = frame.line(visible, self.floor);
-            let (points, hatch) = ([&line[..], &[end, start]].concat(), Some(metrics.fence_hatch));
-            canvas.add(Depth::Shading, Shape::Polyline { points, class: "".into(), hatch });
-            let noun = canvas.token_name();
-            canvas.label(
-                Priority::State,
-                Site::FenceStart(line[0]),
-                Tone::Fence,
-                texts!["highest {noun} seen"],
-            );
-            // Label the last restart that lowered the fence, or else the last rise.
-            let drop = steps.windows(2).rfind(|pair| pair[1].1 < pair[0].1);
-            if let [.., (_, before), (at, token)] = *drop.unwrap_or(&steps)
-                && frame.shows(at)
-            {
-                let texts = if token < before {
-                    texts!["a restart: the fence forgets {before}", "fence lost"]
-                } else {
-                    texts![
-                        "the fence rises to {token}: lower {noun}s are now rejected",
-                        "the fence rises to {token}",
-                        "fence: {token}",
-                    ]
-                };
-                let site = Site::FenceRise(frame.point(at, levels.across(token)));
-                canvas.label(Priority::Outcome, site, Tone::FenceStrong, texts);
-            }
-        }
-        canvas.add(Depth::Bars, Shape::polyline(line, if is_fenced { "step" } else { "no-fence" }));
-        for (token, across) in levels.ticks() {
-            canvas.add(Depth::Shading, Shape::lines([frame.line(visible, across)], "level"));
-            canvas
-                .add(Depth::Text, canvas.strategy.level_label(frame, across, &levels.text(token)));
-        }
-    }
-
-    /// Draws each accepted value until it is overwritten.
-    fn stored_values(&self, canvas: &mut Canvas<'_>, band: Span) {
-        let (frame, name) = (canvas.frame, canvas.info.name(self.process));
-        let accepted =
-            writes(canvas.history, self.process).filter(|op| op.outcome == Outcome::Accepted);
-        let ends = accepted.clone().skip(1).map(|next| next.decided_at).chain([frame.until]);
-        let balances = canvas.history.balances(self.process);
-        for (write, end) in accepted.zip(ends) {
-            let Some(area) = frame.area(TimeRange::new(write.decided_at, end), band) else {
-                continue;
-            };
-            let appearance = Appearance::for_client(write.client);
-            let mut shapes = vec![Shape::rect(area, appearance.tint())];
-            let count = balances.partition_point(|balance| balance.write <= Some(write.record));
-            let value = match canvas.info.numeric(self.process).zip(balances[..count].last()) {
-                Some((numeric, balance)) => numeric.format(balance.actual),
-                None => write.value.clone(),
-            };
-            let label = labels::wrapped(&value, area, Tone::Holder(appearance.hue));
-            if let Some(label) = &label {
-                canvas.placer.block(label.area());
-            }
-            shapes.extend(label.iter().flat_map(|label| label.lines()).map(Shape::Text));
-            let (from, to) = (frame.time(write.decided_at), frame.time(end));
-            let title = format!("{name} holds “{value}”, from {from} to {to}");
-            canvas.add(Depth::Bars, Figure::new(shapes).title(title));
-        }
+        let is_on_row = op.is_write && matches!(self.data, Data::Effects(_));
+        let has_mark = is_on_row || op.outcome != Outcome::Accepted;
+        let rim = if has_mark { marks::RADIUS + px(1) } else { Px::ZERO };
+        let landing = self.landing(op, from > self.lane.1);
+        from.clamp(landing - rim, landing + rim)
     }
 }
 
-fn writes(history: &History, resource: ProcessId) -> impl Iterator<Item = &Operation> + Clone {
+pub(super) fn writes(history: &History, resource: ProcessId) -> impl Iterator<Item = &Operation> + Clone {
     history.writes.iter().filter(move |write| write.resource == resource)
 }
 
@@ -234,50 +266,3 @@ pub(super) fn highest_accepted(history: &History, op: &Operation) -> Option<Fenc
     earlier.filter(|write| write.outcome == Outcome::Accepted).filter_map(|write| write.token).max()
 }
 
-/// Draws the sign of a read or write.
-pub(super) fn operation(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
-    let Operation { decided_at: decided, outcome, stale, late, .. } = *op;
-    let (kind, radius, sign) = match Sign::from_operation(&canvas.run.report, op) {
-        sign if op.is_write => ("write", px(8), sign),
-        Sign::Accepted => ("read", px(6), Sign::Read),
-        sign => ("read", px(6), sign),
-    };
-    canvas.placer.block(Area::around(at, radius + px(1)));
-
-    let client = canvas.info.name(op.client);
-    let mut title = format!("{}: {client}'s {kind}", canvas.frame.time(decided));
-    let token = op.token.filter(|_| canvas.shows_tokens(op.resource));
-    title.extend(token.map(|token| format!(" with {} {token}", canvas.token_name())));
-    title += &format!(": {}", outcome.keyword());
-    title.extend(op.reason.map(|reason| format!(", {}", reason.keyword())));
-    if let Some(harm) = canvas.run.report.harm(op.record) {
-        title += &format!(" ({})", harm.cost);
-    } else if stale {
-        title += " (stale: a later holder's operation was already accepted)";
-    } else if late {
-        title += " (late: its grant had ended)";
-    }
-    title.extend(op.is_write.then(|| format!(": “{}”", op.value)));
-
-    let figure = Figure::new(vec![Shape::Sign { at, radius, sign }])
-        .subject(Subject::Operation { at, decided, outcome, sign, stale, late })
-        .test_id(format!("{kind}-{client}-{}", operation_id(canvas, op)));
-    canvas.add(Depth::Marks, figure.title(title).record(op.record));
-}
-
-/// Identifies an operation among its client's reads or writes.
-fn operation_id(canvas: &Canvas<'_>, op: &Operation) -> String {
-    let Some(request) = op.sent_record.and_then(|sent| canvas.history.message(sent)) else {
-        let reads = canvas.history.reads.iter().filter(|read| read.client == op.client);
-        let local = reads.filter(|read| read.sent_record.is_none() && read.record <= op.record);
-        return format!("own-{}", local.count());
-    };
-    let mut id = request.name.n.to_string();
-    if request.name.attempt > 1 {
-        id += &format!(".try{}", request.name.attempt);
-    }
-    if canvas.operation(request.record).is_some_and(|first| first.record < op.record) {
-        id += ".again";
-    }
-    id
-}

@@ -1,0 +1,130 @@
+//! Tests of the data in resource lanes and of its summary.
+
+use leaseline::Run;
+
+use crate::view::tests::{gallery_run, has_text, label_defects, points, rects, run_json, tenths};
+use crate::view::{Layout, Scene, SceneOptions, Sign, Subject, Summary, ViewMode};
+
+const SIMPLE: Layout = Layout::full(868).with_view(ViewMode::Simple);
+const LAYOUTS: [Layout; 4] =
+    [SIMPLE, Layout::full(390).with_view(ViewMode::Simple), Layout::full(1034), Layout::full(390)];
+
+/// Returns a run in which A deposits $50 after a pause, and B deposits $20 at 13 s.
+fn bank(check: &str, pause: &str, on_loss: &str) -> Run {
+    run_json(&format!(
+        r#"{{ "leaseline": 1, "until": "26s",
+        "resources": [{{ "name": "account", "initial": 100, "unit": "$", "check": "{check}" }}],
+        "clients": [
+          {{ "name": "A", "pauses": [{{ "at": "1s", "for": "{pause}" }}], "lease": {{ {on_loss} }},
+             "steps": [{{ "acquire": {{}} }}, {{ "read": {{}} }}, {{ "work": "2s" }}, {{ "write": {{ "add": 50 }} }}] }},
+          {{ "name": "B", "starts": "11s",
+             "steps": [{{ "acquire": {{}} }}, {{ "read": {{}} }}, {{ "work": "2s" }}, {{ "write": {{ "add": 20 }} }}, {{ "release": {{}} }}] }}] }}"#
+    ))
+}
+
+/// Returns a run in which A and, 20 s later, B charge one invoice for each letter of `keys`.
+fn billing(keys: &str, retention: &str) -> Run {
+    let charge = |(n, key)| {
+        format!(r#"{{ "work": "1s" }}, {{ "write": {{ "value": "invoice {n}", "idempotency_key": "{key}" }} }}"#)
+    };
+    let steps = (1..).zip(keys.chars()).map(charge).collect::<Vec<_>>().join(",");
+    run_json(&format!(
+        r#"{{ "leaseline": 1, "until": "40s",
+        "resources": [{{ "name": "pay", "kind": "effects", "unit": "charged", "check": "idempotency-key", "retention": "{retention}" }}],
+        "clients": [{{ "name": "A", "steps": [{{ "acquire": {{}} }}, {steps}] }},
+          {{ "name": "B", "starts": "20s", "steps": [{{ "acquire": {{}} }}, {steps}] }}] }}"#
+    ))
+}
+
+fn summary(run: &Run, at: Option<u64>) -> String {
+    let Summary { lead, value, note, cost } = Summary::all(run, at.map(tenths)).remove(0);
+    format!("{lead}|{value}|{note}|{}", cost.unwrap_or_default())
+}
+
+#[test]
+fn summary_explains_the_balance() {
+    let (lost, restart) = (bank("none", "16s", ""), r#""on_loss": "restart""#);
+    for (run, at, expected) in [
+        (&bank("none", "1s", ""), None, "Final balance|$170|= $100 + $50 + $20|"),
+        (&lost, None, "Final balance|$150|should be $170|$20 lost"),
+        (&lost, Some(150), "Balance|$120|= $100 + $20|"),
+        (&bank("token", "16s", ""), None, "Final balance|$120|A’s $50 was rejected|"),
+        (&bank("token", "16s", restart), None, "Final balance|$170|= $100 + $20 + $50|"),
+    ] {
+        assert_eq!(summary(run, at), expected);
+    }
+}
+
+#[test]
+fn summary_corrects_a_stale_read() {
+    let text = summary(&gallery_run("leader-paused"), None);
+    assert!(text.contains(" answered|") && text.contains("|should be "), "{text}");
+}
+
+#[test]
+fn every_view_shows_the_balance_and_what_it_should_be() {
+    for layout in LAYOUTS {
+        let scene = Scene::new(&bank("none", "16s", ""), &layout);
+        let lane = scene.lanes.last().unwrap();
+        for amount in ["$100", "$120", "$150", "$170"] {
+            assert!(lane.labels().any(|label| label.text.contains(amount)), "{amount}: {layout:?}");
+        }
+        assert_eq!(rects(lane, "cell-wrong").len(), 1);
+        assert!(has_text(&Scene::new(&bank("version", "16s", ""), &layout), "v1"));
+    }
+}
+
+#[test]
+fn every_view_tallies_each_effect() {
+    for (keys, retention, tallies, expected) in [
+        ("abc", "1h", "1×1×1×", "3 of 3||"),
+        ("aba", "1h", "1×1×0×", "2 of 3||never charged"),
+        ("abc", "5s", "2×2×2×", "0 of 3||charged twice"),
+    ] {
+        let run = billing(keys, retention);
+        assert_eq!(summary(&run, None), format!("Charged exactly once|{expected}"));
+        for layout in LAYOUTS {
+            let scene = Scene::new(&run, &layout);
+            let texts = scene.labels().map(|label| label.text.as_str());
+            assert_eq!(texts.filter(|text| text.ends_with('×')).collect::<String>(), tallies);
+        }
+    }
+}
+
+#[test]
+fn excess_effects_share_a_row_that_shows_the_wrong_tally() {
+    let run = billing("abcdefgha", "1h");
+    for layout in LAYOUTS {
+        let scene = Scene::new(&run, &layout);
+        assert!(has_text(&scene, " more") && has_text(&scene, "0×"));
+        assert_eq!(label_defects("billing", &run, &layout), [""; 0]);
+    }
+}
+
+#[test]
+fn key_tail_ends_with_the_retention_period() {
+    let run = billing("a", "5s");
+    let scene = Scene::new(&run, &SIMPLE);
+    let end = run.report.history.writes[0].decided_at + run.plan.resources[0].retention.unwrap();
+    assert_eq!(rects(scene.lanes.last().unwrap(), "key-tail")[0].right(), scene.frame.along(end));
+}
+
+#[test]
+fn stale_write_stops_at_the_fence() {
+    let scene = Scene::new(&bank("token", "16s", ""), &SIMPLE);
+    let top = points(&scene, "step").last().unwrap().y;
+    assert!(scene.figures().any(|figure| {
+        matches!(figure.subject, Subject::Operation { at, sign: Sign::Rejected, .. } if at.y < top)
+    }));
+    assert!(has_text(&scene, "rejected"));
+}
+
+#[test]
+fn picture_has_the_summary_outside_its_lanes() {
+    let options = SceneOptions { shows_summary: true, ..SceneOptions::default() };
+    for layout in LAYOUTS {
+        let scene = Scene::with_options(&bank("none", "16s", ""), &layout, options);
+        let area = scene.labels().find(|label| label.text == "Final balance").unwrap().area();
+        assert!(scene.frame.bounds().covers(area) && !scene.frame.plot().overlaps(area));
+    }
+}

@@ -1,0 +1,251 @@
+//! The state of a run's data in one line, such as "Final balance $150 should be $170".
+
+use std::collections::BTreeSet;
+
+use leaseline::Run;
+use leaseline::id::ProcessId;
+use leaseline::protocol::Outcome;
+use leaseline::resource::Numeric;
+use leaseline::time::Instant;
+use leaseline::trace::describe::{self, capitalized};
+use leaseline::trace::history::{GroupHistory, Operation};
+
+use super::resource::{Effect, writes};
+use super::{Canvas, Depth, Figure, Font, Label, Point, Px, Shape, Tone, px};
+
+/// The maximum number of resources that are summarized.
+const MAX_RESOURCES: usize = 2;
+/// The maximum number of additions that are spelled out as a sum.
+const MAX_TERMS: usize = 4;
+/// The height of one summary in a picture, in pixels.
+const LINE_HEIGHT: i32 = 26;
+
+/// The state of one resource, or of a Raft group's register.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Summary {
+    /// The words before the value, such as "Final balance".
+    pub lead: String,
+    /// The value, such as "$150".
+    pub value: String,
+    /// The words after the value, such as "should be $170". May be empty.
+    pub note: String,
+    /// The damage, such as "$20 lost", or `None` if the data is correct.
+    pub cost: Option<String>,
+}
+
+impl Summary {
+    /// Summarizes the data at an instant, or at the end of the run for `None`. Balances and effects
+    /// take precedence over other resources, and damaged data over correct data.
+    pub fn all(run: &Run, at: Option<Instant>) -> Vec<Self> {
+        let (info, history) = (&run.plan.run_info, &run.report.history);
+        let now = at.map_or(history.end, |at| at.min(history.end));
+        if let Some((settings, group)) = info.group.as_ref().zip(history.group.as_ref())
+            && !settings.writes_externally
+        {
+            return Vec::from_iter(answer(run, group, now).or_else(|| leader(run, group, now)));
+        }
+        let is_counted = |id| info.numeric(id).is_some() || info.has_effects(id);
+        let has_counts = info.resources().any(is_counted);
+        let kind = |id| (info.kinds[info.resource_index(id)], is_counted(id));
+        let summarize = |id| {
+            let writes = writes(history, id).take_while(|op| op.decided_at <= now).collect();
+            let resource = Resource { run, id, now, writes };
+            let mut summary = match info.numeric(id) {
+                Some(numeric) => resource.balance(numeric)?,
+                None if info.has_effects(id) => resource.effects(),
+                None => resource.text(),
+            };
+            if info.resources().any(|other| other != id && kind(other) == kind(id)) {
+                summary.lead += &format!(" in {}", info.name(id));
+            }
+            (is_counted(id) || !has_counts || summary.cost.is_some()).then_some(summary)
+        };
+        let mut summaries: Vec<_> = info.resources().filter_map(summarize).collect();
+        if summaries.len() > MAX_RESOURCES {
+            summaries.sort_by_key(|summary| summary.cost.is_none());
+            summaries.truncate(MAX_RESOURCES);
+        }
+        summaries
+    }
+}
+
+/// A resource and the writes that have reached it by `now`.
+struct Resource<'a> {
+    run: &'a Run,
+    id: ProcessId,
+    now: Instant,
+    writes: Vec<&'a Operation>,
+}
+
+impl Resource<'_> {
+    fn balance(&self, numeric: &Numeric) -> Option<Summary> {
+        let balance = self.run.report.history.balance_at(self.id, self.now)?;
+        let cost = match balance.expected - balance.actual {
+            0 => None,
+            loss @ 1.. => Some(format!("{} lost", numeric.format(loss))),
+            loss => Some(format!("{} extra", numeric.format(-loss))),
+        };
+        let note = match cost {
+            Some(_) => Some(format!("should be {}", numeric.format(balance.expected))),
+            None => self.rejections().or_else(|| self.sum(numeric, balance.actual)),
+        };
+        let (lead, value) = (self.lead("balance"), numeric.format(balance.actual));
+        Some(Summary { lead, value, note: note.unwrap_or_default(), cost })
+    }
+
+    /// Returns "= $100 + $50 + $20", if a few additions explain `total`.
+    fn sum(&self, numeric: &Numeric, total: i64) -> Option<String> {
+        let amounts = self.with_outcome(Outcome::Accepted).map(|op| Some(op.addition?.amount));
+        let amounts: Vec<_> = amounts.collect::<Option<_>>()?;
+        let adds_up = numeric.initial + amounts.iter().sum::<i64>() == total;
+        (adds_up && (1..=MAX_TERMS).contains(&amounts.len())).then(|| {
+            amounts.iter().fold(format!("= {}", numeric.format(numeric.initial)), |sum, amount| {
+                let sign = if *amount < 0 { '−' } else { '+' };
+                format!("{sum} {sign} {}", numeric.format(amount.abs()))
+            })
+        })
+    }
+
+    fn effects(&self) -> Summary {
+        let verb = self.run.plan.run_info.effect_verb(self.id);
+        let effects = Effect::all(self.run, self.id, self.now);
+        let wrong: Vec<_> = effects.iter().filter(|effect| effect.is_wrong()).collect();
+        let cost = wrong.iter().map(|effect| effect.count).max().map(|count| match count {
+            0 => format!("never {verb}"),
+            2 => format!("{verb} twice"),
+            _ => format!("{verb} {count} times"),
+        });
+        let cost = cost.or_else(|| self.harm());
+        if let [Effect { name, count, .. }] = &effects[..] {
+            let lead = format!("{} {verb}", capitalized(&shortened(name)));
+            let note = if wrong.is_empty() { "" } else { "should be once" }.to_owned();
+            return Summary { lead, value: format!("{count}×"), note, cost };
+        }
+        let (once, all) = (effects.iter().filter(|effect| effect.count == 1).count(), effects.len());
+        Summary {
+            lead: format!("{} exactly once", capitalized(verb)),
+            value: format!("{once} of {all}"),
+            note: String::new(),
+            cost,
+        }
+    }
+
+    /// Summarizes a log, or a register that holds text.
+    fn text(&self) -> Summary {
+        let accepted = self.with_outcome(Outcome::Accepted);
+        let (lead, value) = if self.run.plan.run_info.keeps_one_value(self.id) {
+            (self.lead("value"), shortened(accepted.last().map_or("", |op| &op.value)))
+        } else {
+            ("Writes accepted".to_owned(), accepted.count().to_string())
+        };
+        let note = self.rejections().or_else(|| self.writers()).unwrap_or_default();
+        Summary { lead, value, note, cost: self.harm() }
+    }
+
+    /// Returns "4 from A and 1 from B" for a log with a few writers.
+    fn writers(&self) -> Option<String> {
+        let info = &self.run.plan.run_info;
+        let share = |client| {
+            let count = self.with_outcome(Outcome::Accepted).filter(|op| op.client == client).count();
+            (count > 0).then(|| format!("{count} from {}", info.name(client)))
+        };
+        let shares: Vec<_> = info.clients().filter_map(share).collect();
+        (!info.keeps_one_value(self.id) && (2..=3).contains(&shares.len()))
+            .then(|| describe::list(&shares))
+    }
+
+    /// Names the rejected writes, except for those that succeeded in another attempt.
+    fn rejections(&self) -> Option<String> {
+        let (info, history) = (&self.run.plan.run_info, &self.run.report.history);
+        let step = |op: &Operation| Some((op.client, history.message(op.sent_record?)?.name.n));
+        let mut seen: BTreeSet<_> =
+            self.with_outcome(Outcome::Accepted).map(step).collect();
+        let mut rejected = self.with_outcome(Outcome::Rejected).filter(|op| seen.insert(step(op)));
+        let first = rejected.next()?;
+        let what = match info.numeric(self.id).zip(first.addition) {
+            Some((numeric, addition)) => numeric.format(addition.amount),
+            None => "write".to_owned(),
+        };
+        Some(match rejected.count() {
+            0 => format!("{}’s {what} was rejected", info.name(first.client)),
+            others => format!("{} writes were rejected", others + 1),
+        })
+    }
+
+    /// Returns the cost of the latest harmful write.
+    fn harm(&self) -> Option<String> {
+        self.writes.iter().rev().find_map(|op| Some(self.run.report.harm(op.record)?.cost.clone()))
+    }
+
+    fn lead(&self, noun: &str) -> String {
+        if self.now < self.run.plan.until() { capitalized(noun) } else { format!("Final {noun}") }
+    }
+
+    fn with_outcome(&self, outcome: Outcome) -> impl Iterator<Item = &Operation> {
+        self.writes.iter().copied().filter(move |op| op.outcome == outcome)
+    }
+}
+
+/// Summarizes the first stale read of a group's register, or else the latest answer.
+fn answer(run: &Run, group: &GroupHistory, now: Instant) -> Option<Summary> {
+    let (info, report) = (&run.plan.run_info, &run.report);
+    let answered = || group.reads().filter(|read| read.completed_at.is_some_and(|at| at <= now));
+    let stale = answered().find(|read| report.harm(read.sent_record).is_some());
+    let Some(read) = stale.or_else(|| answered().next_back()) else {
+        let read = group.reads().find(|read| read.sent_at <= now)?;
+        let lead = format!("{} got", describe::heading(info, read.client));
+        return Some(Summary { lead: capitalized(&lead), value: "no answer".to_owned(), ..Summary::default() });
+    };
+    let earlier =
+        group.operations.iter().filter(|op| op.completed_at.is_some_and(|at| at <= read.sent_at));
+    let note = match stale.and(earlier.max_by_key(|op| op.version)) {
+        Some(newest) => format!("should be {}", shortened(&newest.value)),
+        None => format!("in {}", describe::duration(read.completed_at?.since(read.sent_at))),
+    };
+    Some(Summary {
+        lead: format!("{} answered", info.name(read.responder?)),
+        value: shortened(&read.value),
+        note,
+        cost: report.harm(read.sent_record).map(|harm| harm.cost.clone()),
+    })
+}
+
+/// Names the leader with the highest term, for a group that nobody has read from.
+fn leader(run: &Run, group: &GroupHistory, now: Instant) -> Option<Summary> {
+    let span = group.leaders().filter(|span| span.range.from <= now).max_by_key(|span| span.term)?;
+    let value = run.plan.run_info.name(span.replica).to_owned();
+    Some(Summary { lead: format!("Leader of term {}", span.term), value, ..Summary::default() })
+}
+
+fn shortened(value: &str) -> String {
+    if value.is_empty() { "(empty)".to_owned() } else { Font::LABEL.truncate(value, px(150)) }
+}
+
+/// Returns the height that [`draw`] needs.
+pub(super) fn height(summaries: &[Summary]) -> Px {
+    px(if summaries.is_empty() { 0 } else { summaries.len() as i32 * LINE_HEIGHT + 14 })
+}
+
+/// Writes summaries into a picture, one per line, starting at `top`.
+pub(super) fn draw(canvas: &mut Canvas<'_>, summaries: &[Summary], top: Px) {
+    let frame = canvas.frame;
+    for (summary, line) in summaries.iter().zip(1..) {
+        let parts = [
+            (&*summary.lead, Tone::Plain, ""),
+            (&summary.value, Tone::Value, if summary.cost.is_some() { "t-bad" } else { "" }),
+            (&summary.note, Tone::Plain, ""),
+            (summary.cost.as_deref().unwrap_or(""), Tone::BadStrong, ""),
+        ];
+        let (mut at, mut shapes) = (Point::new(frame.margin(), top + px(line * LINE_HEIGHT)), Vec::new());
+        for (text, tone, class) in parts {
+            let room = frame.size.x - at.x - px(4);
+            if !text.is_empty() && room > px(40) {
+                let label = Label::truncated(text, at, tone, room).with_class(class);
+                canvas.placer.block(label.area());
+                at.x = label.area().right() + px(7);
+                shapes.push(Shape::Text(label));
+            }
+        }
+        canvas.add(Depth::Text, Figure::new(shapes).test_id("picture-summary"));
+    }
+}
