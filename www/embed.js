@@ -38,7 +38,7 @@
     }`);
 
   class LeaseTimeline extends HTMLElement {
-    static observedAttributes = ["scenario", "variant", "lesson", "step", "theme", "ui", "src", "edit", "t"];
+    static observedAttributes = ["scenario", "variant", "lesson", "step", "theme", "ui", "src", "edit", "view", "t"];
 
     #frame = null;
     #timer = 0;
@@ -85,7 +85,7 @@
     /** The frame's URL. */
     get url() {
       const url = new URL(this.getAttribute("src") ?? "", BASE_URL);
-      for (const name of ["scenario", "variant", "lesson", "step", "ui", "edit", "t"]) {
+      for (const name of ["scenario", "variant", "lesson", "step", "ui", "edit", "view", "t"]) {
         if (this.hasAttribute(name)) url.searchParams.set(name, this.getAttribute(name));
       }
       if (!url.searchParams.has("ui")) url.searchParams.set("ui", "min");

@@ -9,7 +9,7 @@ use crate::app::route::Theme;
 use crate::app::selection::Selection;
 use leaseline::id::RecordId;
 use leaseline::time::{Duration, Instant, TimeRange};
-use leaseline_draw::view::Folding;
+use leaseline_draw::view::{Folding, ViewMode};
 
 /// A state change requested by the pointer, keyboard, a menu, a link or a test.
 #[derive(Clone, Debug, PartialEq)]
@@ -78,6 +78,8 @@ pub(crate) enum Command {
     SetPanels(PanelState),
     /// Sets the color theme.
     SetTheme(Theme),
+    /// Switches between the Simple and the Detailed view.
+    SetView(ViewMode),
     /// Opens, navigates or leaves a lesson.
     Lesson(LessonCommand),
     /// Shows a notice.

@@ -161,7 +161,9 @@ impl Navigation {
         if !old.has_same_origin(new) || step(before) != step(after) {
             return Some(Self::Push);
         }
-        let changed = old != new || before.shown() != after.shown();
+        let changed = old != new
+            || before.shown() != after.shown()
+            || before.settings.view != after.settings.view;
         (changed && !after.document.is_dragging()).then_some(Self::Replace)
     }
 }

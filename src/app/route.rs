@@ -4,6 +4,7 @@ use crate::app::lesson::LessonPosition;
 use leaseline::scenario;
 use leaseline::setting::{Keyword, keyword_enums};
 use leaseline::time::Instant;
+use leaseline_draw::view::ViewMode;
 
 keyword_enums! {
     /// The color theme.
@@ -42,6 +43,8 @@ pub struct Settings {
     pub ui: Ui,
     /// Whether the scenario can be edited.
     pub edit: bool,
+    /// The view of the timeline. Lesson steps choose their own view.
+    pub view: ViewMode,
 }
 
 /// A parsed URL. Invalid values are ignored.
@@ -65,11 +68,21 @@ pub(crate) struct Route {
 
 impl Default for Settings {
     fn default() -> Self {
-        Self { theme: Theme::Auto, ui: Ui::Full, edit: true }
+        Self { theme: Theme::Auto, ui: Ui::Full, edit: true, view: ViewMode::Detailed }
     }
 }
 
 impl Settings {
+    /// Returns the value of the `view` parameter, or `None` for the default view.
+    pub(crate) fn view_parameter(self) -> Option<&'static str> {
+        (self.view != Self::default().view).then_some(self.view.keyword())
+    }
+
+    /// Returns the query parameters that carry over to a link to the full page.
+    pub(crate) fn shared_query(self) -> Vec<String> {
+        Vec::from_iter(self.view_parameter().map(|view| format!("view={view}")))
+    }
+
     /// Returns `true` for the layouts meant for embedding. An embedded page changes neither its URL
     /// nor the browser's storage.
     pub fn is_embedded(self) -> bool {
@@ -116,6 +129,9 @@ impl Route {
                 theme: parse_keyword(query("theme")),
                 ui: parse_keyword(query("ui")),
                 edit: query("edit").as_deref() != Some("0"),
+                view: query("view")
+                    .and_then(|text| ViewMode::from_keyword(&text))
+                    .unwrap_or(ViewMode::Detailed),
             },
         }
     }
@@ -148,6 +164,7 @@ mod tests {
                 ("theme", "dark"),
                 ("ui", "min"),
                 ("edit", "0"),
+                ("view", "simple"),
             ],
             Route {
                 link: None,
@@ -156,7 +173,12 @@ mod tests {
                 lesson: None,
                 step: None,
                 at: Some(Instant::from_micros(15_400_000)),
-                settings: Settings { theme: Theme::Dark, ui: Ui::Min, edit: false },
+                settings: Settings {
+                    theme: Theme::Dark,
+                    ui: Ui::Min,
+                    edit: false,
+                    view: ViewMode::Simple,
+                },
             },
         );
     }

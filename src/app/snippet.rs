@@ -93,10 +93,11 @@ impl LinkTarget {
 impl Snippet {
     /// Returns `ui` and the non-default settings as key-value pairs.
     fn settings(&self) -> impl Iterator<Item = (&'static str, &'static str)> {
-        let Settings { theme, ui, edit } = self.settings;
+        let Settings { theme, ui, edit, .. } = self.settings;
+        let view = self.settings.view_parameter().map(|view| ("view", view));
         let theme = (theme != Theme::Auto).then_some(("theme", theme.keyword()));
         let edit = (!edit).then_some(("edit", "0"));
-        [Some(("ui", ui.keyword())), theme, edit].into_iter().flatten()
+        [Some(("ui", ui.keyword())), theme, edit, view].into_iter().flatten()
     }
 
     /// Returns the frame's URL.
@@ -107,7 +108,7 @@ impl Snippet {
 
     /// Returns the URL that opens the same target in the full app.
     pub fn full_url(&self) -> String {
-        self.target.url(&self.base_url, &[])
+        self.target.url(&self.base_url, &self.settings.shared_query())
     }
 
     /// Returns the URL of a static image. Only gallery scenarios have one.
@@ -257,7 +258,8 @@ mod tests {
             snippet.url(),
             "https://a.example/v1/?ui=min&scenario=paused-holder&variant=fencing%20off"
         );
-        snippet.settings = Settings { theme: Theme::Dark, edit: false, ui: Ui::Bare };
+        snippet.settings =
+            Settings { theme: Theme::Dark, edit: false, ui: Ui::Bare, ..Settings::default() };
         snippet.target = LinkTarget::Link("1.abc".to_owned());
         assert_eq!(snippet.url(), "https://a.example/v1/?ui=none&theme=dark&edit=0#1.abc");
         assert_eq!(snippet.full_url(), "https://a.example/v1/#1.abc");

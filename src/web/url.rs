@@ -23,6 +23,10 @@ pub(super) fn format(app: &App) -> Option<String> {
     for key in ["scenario", "variant", "lesson", "step"] {
         query.delete(key);
     }
+    match app.settings.view_parameter() {
+        Some(view) => query.set("view", view),
+        None => query.delete("view"),
+    }
     let mut fragment = String::new();
     match app.link_target() {
         Ok(LinkTarget::Lesson((name, step))) => {

@@ -105,7 +105,8 @@ fn draw(input: &Input<'_>, layout: &Layout, theme: Theme, at: Option<Moment>) ->
     let variants = scenario.with_each_read_mode();
     let runs =
         variants.iter().map(|(_, variant)| input.run(variant)).collect::<Result<Vec<_>>>()?;
-    let options = SceneOptions { read_modes: &runs, shows_summary: true, ..SceneOptions::default() };
+    let options =
+        SceneOptions { read_modes: &runs, shows_summary: true, ..SceneOptions::default() };
     let mut output = Output::text(pictures::svg(&Picture {
         scene: Rc::new(Scene::with_options(&run, layout, options)),
         playhead: at.map(|at| at.resolve(scenario, &run)).transpose()?,

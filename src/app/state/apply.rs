@@ -88,6 +88,7 @@ impl App {
             Command::ShowNotice(message) => panels.notify(message),
             Command::DismissNotice => panels.notice = None,
             Command::SetTheme(theme) => self.settings.theme = theme,
+            Command::SetView(view) => self.settings.view = view,
         }
     }
 

@@ -4,12 +4,12 @@
 //! The style sheets are separate build outputs to keep the WebAssembly binary small.
 
 use crate::app::{App, Command, Run, Version};
-use crate::ui::control::dialog;
+use crate::ui::control::{dialog, keyword_menu};
 use crate::ui::panel::{Icon, icon};
 use leaseline::explore::Answer;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::{Layout, Scene};
+use leaseline_draw::view::{Layout, Scene, SceneOptions, ViewMode};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -69,16 +69,18 @@ pub(crate) fn export_card(
                     { ". Replace REPO_URL with the Leaseline repository’s URL, which this site’s owner can give you" }
                 }
                 { "." }</p>
-            <p><label class="menu"><span class="label">{ "Image theme" }</span>
+            <p class="row"><label class="menu"><span class="label">{ "Image theme" }</span>
                 <span class="select"><select data-testid="export-theme">
                     // Yew inserts options in reverse, and browsers select the first one inserted.
                     <option value="light" selected=true>{ "light" }</option>
                     <option value="dark">{ "dark" }</option>
                     <option value="print">{ "black and white, for print" }</option>
                 </select>{ icon(Icon::DOWN) }</span>
-            </label></p>
+            </label>
+                { keyword_menu("View", "export-view", app.settings.view, |view| view.keyword().into(), dispatch.reform(Command::SetView)) }
+            </p>
             <p role="status" />
-            <div class="preview picture">{ part(timeline_props(run), timeline) }</div>
+            <div class="preview picture">{ part(timeline_props(run, app.settings.view), timeline) }</div>
         </div>
     };
     dialog(
@@ -91,8 +93,9 @@ pub(crate) fn export_card(
 }
 
 /// Lays out the whole run without drag handles.
-fn timeline_props(run: &Run) -> TimelineProps {
-    let scene = Scene::new(run, &Layout::full(WIDTH));
+fn timeline_props(run: &Run, view: ViewMode) -> TimelineProps {
+    let options = SceneOptions { shows_summary: true, ..SceneOptions::default() };
+    let scene = Scene::with_options(run, &Layout::full(WIDTH).with_view(view), options);
     TimelineProps::picture(Rc::new(scene), "picture")
 }
 

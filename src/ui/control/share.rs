@@ -1,6 +1,6 @@
 //! The Share and Embed dialogs.
 
-use crate::app::snippet::{HEIGHT, LESSON_HEIGHT, Snippet};
+use crate::app::snippet::{HEIGHT, LESSON_HEIGHT, LinkTarget, Snippet};
 use crate::app::{App, Command, Embed, OpenLesson, PanelState, Settings, Ui};
 use crate::ui::control::{Choice, dialog, keyword_menu, menu};
 use crate::ui::pending::Pending;
@@ -23,7 +23,7 @@ pub(crate) fn share_card(app: &App, base_url: &str, dispatch: &Callback<Command>
             html! { <p data-testid="copy-result">{ capitalized(&error.to_string()) }{ "." }</p> }
         }
         Ok(link) => {
-            let url = format!("{base_url}#{link}");
+            let url = LinkTarget::Link(link).url(base_url, &app.settings.shared_query());
             let char_count = url.chars().count();
             html! {
                 <>
@@ -72,13 +72,17 @@ pub(crate) fn embed_card(app: &App, base_url: &str, dispatch: &Callback<Command>
         Some(source) => source.lesson_target(first_step, answers),
         None => app.document.version().link_target(),
     };
-    let fields = fields(&app.panels.layout, lesson, first_step, dispatch);
+    let fields = fields(app, lesson, first_step, dispatch);
     let children = match target {
         Ok(target) => {
             let title = app.scenario().title.clone();
             // In a lesson, the task determines what readers can edit.
             let lesson_settings = Settings { ui: Ui::Min, edit: true, ..settings };
-            let settings = if shows_lesson { lesson_settings } else { settings };
+            let settings = if shows_lesson {
+                lesson_settings
+            } else {
+                Settings { view: app.settings.view, ..settings }
+            };
             // A single-step lesson is shown as an exercise, which fits the default frame height.
             let step_count =
                 lesson.filter(|_| shows_lesson).map_or(0, |lesson| lesson.steps.len() - first_step);
@@ -138,11 +142,12 @@ fn copy_button(
 
 /// Renders the embed options. `first_step` is the index of the first lesson step to include.
 fn fields(
-    panels: &PanelState,
+    app: &App,
     lesson: Option<&Lesson>,
     first_step: usize,
     dispatch: &Callback<Command>,
 ) -> Html {
+    let panels = &app.panels.layout;
     let Embed { tool, settings: current, answers, .. } = panels.embed;
     let steps = lesson.map_or(&[][..], |lesson| &lesson.steps);
     let contents = [
@@ -183,6 +188,7 @@ fn fields(
             }
             { keyword_menu("Theme", "embed-theme", current.theme, |theme| theme.keyword().into(), set_theme) }
             if !shows_lesson {
+                { keyword_menu("View", "embed-view", app.settings.view, |view| view.keyword().into(), dispatch.reform(Command::SetView)) }
                 <label class="check">
                     <input type="checkbox" checked={current.edit} onchange={onedit} />
                     { "Allow editing" }

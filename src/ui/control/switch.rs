@@ -1,7 +1,8 @@
-//! The fencing switch.
+//! Switches.
 
 use crate::app::{Command, Edit, ShownScenario};
 use crate::ui::panel::click;
+use leaseline_draw::view::ViewMode;
 use yew::prelude::*;
 
 /// Renders the fencing switch. If no resource can check tokens, it is disabled with a tooltip.
@@ -17,5 +18,19 @@ pub(crate) fn fencing_switch(shown: &ShownScenario, dispatch: &Callback<Command>
             <span class="track" aria-hidden="true"><i /></span>
             <span class="position" aria-hidden="true">{ if enabled { "On" } else { "Off" } }</span>
         </button>
+    }
+}
+
+/// Renders the switch between the Simple and the Detailed view.
+pub(crate) fn view_switch(current: ViewMode, dispatch: &Callback<Command>) -> Html {
+    let views = [("Simple", ViewMode::Simple), ("Detailed", ViewMode::Detailed)];
+    html! {
+        <div class="view-switch" role="group" aria-label="Level of detail">
+            { for views.map(|(label, view)| html! {
+                <button type="button" data-testid={format!("view-{}", view.keyword())}
+                    aria-pressed={(view == current).to_string()}
+                    onclick={click(dispatch, Command::SetView(view))}>{ label }</button>
+            }) }
+        </div>
     }
 }

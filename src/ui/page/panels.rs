@@ -3,7 +3,7 @@
 use crate::app::{App, Command, Detail, Run, Selection, pause_limit};
 use crate::ui::control::{
     CurrentEventProps, current_event, event_filter, fencing_switch, inspector, text_card,
-    truncation_notice,
+    truncation_notice, view_switch,
 };
 use crate::ui::lesson::lesson_link;
 use crate::ui::page::shell::PageContext;
@@ -15,6 +15,7 @@ use crate::ui::panel::{
 use crate::ui::setup::{SetupProps, setup};
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
+use leaseline_draw::render;
 use yew::prelude::*;
 
 pub(super) fn switch(app: &App, context: &PageContext) -> Html {
@@ -60,6 +61,18 @@ pub(super) fn run_header(app: &App, context: &PageContext) -> Html {
     }
 }
 
+/// Renders the summary of the data and the view switch. During playback, the summary follows the
+/// playhead.
+pub(super) fn data_row(app: &App, context: &PageContext) -> Html {
+    let at = app.viewport.playback.playing.then_some(app.viewport.playhead);
+    html! {
+        <div class="data-row">
+            { render::summary(app.shown().run(), at, true) }
+            { view_switch(app.settings.view, &context.dispatch) }
+        </div>
+    }
+}
+
 pub(super) fn stage(app: &App, context: &PageContext) -> Html {
     let (shown, settings) = (app.shown(), app.settings);
     let compared = (*context.compared).as_ref().map(|other| other.run.clone());
@@ -75,7 +88,7 @@ pub(super) fn stage(app: &App, context: &PageContext) -> Html {
             outlined={outlined} limit={limit}
             compared={context.compared.clone()} highlighted={app.viewport.highlighted} window={app.viewport.window()} collapse={app.viewport.collapses_gaps} folding={app.viewport.folding}
             playing={app.viewport.playback.playing} previewing={app.document.is_previewing()} edit={settings.edit} shortcuts={app.panels.layout.shortcuts}
-            embedded={settings.is_embedded()} dispatch={context.dispatch.clone()}
+            embedded={settings.is_embedded()} view={settings.view} dispatch={context.dispatch.clone()}
             onhelp={context.dispatch.reform(move |()| help.clone())} />
     }
 }

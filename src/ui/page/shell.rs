@@ -10,8 +10,8 @@ use crate::ui::page::effects::PanelSnapshots;
 use crate::ui::page::explorer::ExplorerResults;
 use crate::ui::page::files::open_selected_file;
 use crate::ui::page::panels::{
-    LowerPanelsProps, event_line, inspector_panel, lower_panels, notices, run_header, setup_card,
-    stage, switch, text_editor, verdict_row, warnings,
+    LowerPanelsProps, data_row, event_line, inspector_panel, lower_panels, notices, run_header,
+    setup_card, stage, switch, text_editor, verdict_row, warnings,
 };
 use crate::ui::panel::{click, logo};
 use crate::web;
@@ -63,6 +63,7 @@ pub(super) fn workbench(app: &App, context: &PageContext) -> Html {
                 <section class="run" aria-label="This run">
                     { run_header(app, context) }
                     <div class="timeline-box" id="timeline">
+                        { data_row(app, context) }
                         { stage(app, context) }
                         if !context.phone { { playback_controls(app.viewport.playback.playing, &context.dispatch) } }
                     </div>
@@ -133,6 +134,7 @@ pub(super) fn frame(app: &App, context: &PageContext) -> Html {
                 { switch(app, context) }
             </header>
             { notices(app, context) }
+            { data_row(app, context) }
             { stage(app, context) }
             { warnings(app) }
             <footer>
@@ -160,6 +162,7 @@ pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
             </header>
             { notices(app, context) }
             { verdict_row(app, context) }
+            { data_row(app, context) }
             { stage(app, context) }
             { playback_controls(app.viewport.playback.playing, &context.dispatch) }
             { warnings(app) }
@@ -173,7 +176,7 @@ pub(super) fn full_page_url(app: &App, context: &PageContext) -> String {
     let base_url = context.base_url.to_string();
     let edited = app.document.is_edited().then(|| app.document.version().link_target());
     match edited.unwrap_or_else(|| app.link_target()) {
-        Ok(target) => target.url(&base_url, &[]),
+        Ok(target) => target.url(&base_url, &app.settings.shared_query()),
         Err(_) => base_url,
     }
 }

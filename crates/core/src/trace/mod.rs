@@ -50,8 +50,8 @@ pub struct RunInfo {
     /// The registers that hold a number.
     pub(crate) numeric: BTreeMap<ProcessId, Numeric>,
     /// The `unit` of each resource that has effects, if it sets a unit.
-pub(crate) effect_verbs: BTreeMap<ProcessId, String>,
-/// The amount of each write with `add`, by client and write number.
+    pub(crate) effect_verbs: BTreeMap<ProcessId, String>,
+    /// The amount of each write with `add`, by client and write number.
     pub(crate) additions: BTreeMap<(ProcessId, u16), i64>,
     /// The lock service's display name; `None` for a generic service.
     pub service: Option<&'static str>,
@@ -240,9 +240,11 @@ impl RunInfo {
     }
 
     /// Returns the word for an applied effect of a resource, such as "charged".
-pub fn effect_verb(&self, resource: ProcessId) -> &str { self.effect_verbs.get(&resource).map_or("done", String::as_str) }
+    pub fn effect_verb(&self, resource: ProcessId) -> &str {
+        self.effect_verbs.get(&resource).map_or("done", String::as_str)
+    }
 
-/// Returns the amount that a client's `n`th write adds, or `None` if that write has no `add`.
+    /// Returns the amount that a client's `n`th write adds, or `None` if that write has no `add`.
     pub fn addition(&self, client: ProcessId, n: u16) -> Option<i64> {
         self.additions.get(&(client, n)).copied()
     }

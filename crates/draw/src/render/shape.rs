@@ -118,7 +118,7 @@ pub(super) fn text(label: &Label, class: Class) -> Html {
         Tone::Fence => "t-fence",
         Tone::FenceStrong => "t-fence-strong",
         Tone::Value => "t-value",
-Tone::Name => "t-name",
+        Tone::Name => "t-name",
         Tone::Number => "t-number",
         Tone::Pause => "t-pause",
     };

@@ -269,7 +269,7 @@ impl<'a> Canvas<'a> {
     /// Queues a label for [`Self::place_labels`].
     pub(super) fn label(&mut self, priority: Priority, site: Site, tone: Tone, texts: Vec<String>) {
         let placements = self.strategy.placements(self.frame, site);
-        if !texts.is_empty() && !placements.is_empty()  {
+        if !texts.is_empty() && !placements.is_empty() {
             let within = self.strategy.label_bounds(self.frame, self.lane());
             let max_crossings = if self.is_simple() {
                 usize::from(priority <= Priority::Fault)
@@ -282,11 +282,13 @@ impl<'a> Canvas<'a> {
     }
 
     /// Queues a label that has its own positions and bounds.
-pub(super) fn queue(&mut self, priority: Priority, request: LabelRequest) {
-if self.requests.len() < MAX_LABELS * 4 { self.requests.push((priority, self.current, request)); }
-}
+    pub(super) fn queue(&mut self, priority: Priority, request: LabelRequest) {
+        if self.requests.len() < MAX_LABELS * 4 {
+            self.requests.push((priority, self.current, request));
+        }
+    }
 
-/// Places the queued labels whose priority is `lowest` or more important.
+    /// Places the queued labels whose priority is `lowest` or more important.
     pub(super) fn place_labels(&mut self, lowest: Priority) {
         let (mut requests, current) = (std::mem::take(&mut self.requests), self.current);
         requests.sort_by_key(|(priority, ..)| *priority);

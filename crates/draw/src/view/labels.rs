@@ -31,8 +31,8 @@ pub enum Tone {
     /// An emphasized label on the fence.
     FenceStrong,
     /// A prominent value, such as a balance.
-Value,
-/// The name of a lane.
+    Value,
+    /// The name of a lane.
     Name,
     /// An axis label.
     Number,
@@ -96,7 +96,7 @@ impl Tone {
             Self::Strong | Self::BadStrong | Self::FenceStrong => Font::STRONG,
             Self::Outcome => Font::OUTCOME,
             Self::Value => Font::VALUE,
-Self::Name => Font::NAME,
+            Self::Name => Font::NAME,
             Self::Number => Font::SMALL,
             Self::Pause => Font::PAUSE,
             _ => Font::LABEL,

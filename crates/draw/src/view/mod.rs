@@ -46,10 +46,10 @@ pub use layout::{Density, Folding, Layers, Layout, ViewMode};
 pub use orientation::Orientation;
 pub use original::OriginalOverlay;
 pub use px::{Area, Point, Px, Span, px};
-pub use summary::Summary;
 pub use scale::{TimeScale, snap, tick_for_range};
 pub use scene::{Handle, Lane, Scene, SceneOptions, idle_gaps};
 pub use shape::{Appearance, Arrow, Class, Delivery, Figure, Hatch, Shape, Sign, Subject};
+pub use summary::Summary;
 
 pub(crate) use px::center;
 pub(crate) use shape::Depth;

@@ -14,7 +14,7 @@ use super::orientation::Content;
 use super::resource::ResourceTrack;
 use super::{
     Area, Arrow, Canvas, Depth, Figure, Folding, Folds, Font, Frame, Gaps, Label, Layout, Metrics,
-    Point, Px, Shape, Span, Subject, Summary, summary, axis, lock, px, raft,
+    Point, Px, Shape, Span, Subject, Summary, axis, lock, px, raft, summary,
 };
 
 /// Everything that is drawn for one run.
@@ -77,8 +77,8 @@ pub struct SceneOptions<'a> {
     /// Replacement headings, by lane name.
     pub headings: &'a [(String, String)],
     /// Whether to write the [`Summary`] into the drawing, as in a standalone picture.
-pub shows_summary: bool,
-/// A replacement for the word "token".
+    pub shows_summary: bool,
+    /// A replacement for the word "token".
     pub token_name: Option<&'a str>,
     /// Fades the messages sent before this instant, except for those in `highlighted`.
     pub fade_before: Option<Instant>,
@@ -107,9 +107,11 @@ pub(super) trait CoordinatorLanes {
     }
 
     /// Returns whether a client's lane comes after the resources.
-fn follows_resources(&self, _client: ProcessId) -> bool { false }
+    fn follows_resources(&self, _client: ProcessId) -> bool {
+        false
+    }
 
-/// Returns the name and extent of each lane that belongs to no process.
+    /// Returns the name and extent of each lane that belongs to no process.
     fn extra_lanes(&self) -> &[(String, Span)] {
         &[]
     }
@@ -132,11 +134,11 @@ impl Scene {
         };
         let track = |resource| ResourceTrack::new(run, complete, resource, layout);
         let mut resources: Vec<_> = info.resources().filter(is_used).map(track).collect();
-let mut metrics = metrics(run, complete, layout, &resources);
-// The summary goes above rows. Columns have their headings there, so it goes below them.
-let summaries = if options.shows_summary { Summary::all(run, None) } else { Vec::new() };
-let (header, footer) = layout.orientation.transform(summary::height(&summaries), Px::ZERO);
-metrics.origin += header;
+        let mut metrics = metrics(run, complete, layout, &resources);
+        // The summary goes above rows. Columns have their headings there, so it goes below them.
+        let summaries = if options.shows_summary { Summary::all(run, None) } else { Vec::new() };
+        let (header, footer) = layout.orientation.transform(summary::height(&summaries), Px::ZERO);
+        metrics.origin += header;
 
         let (mut coordinator, folding): (Box<dyn CoordinatorLanes>, _) = match &info.group {
             None if layout.is_simple() => {
@@ -157,15 +159,15 @@ metrics.origin += header;
         let (orientation, scale) = (layout.orientation, metrics.scale);
         let mut lanes = (metrics.origin, coordinator.end());
         for (index, track) in resources.iter_mut().enumerate() {
-let gap = px(if layout.is_simple() && index > 0 { 16 } else { 0 });
-track.arrange(lanes.1 + gap, &metrics, orientation);
-lanes.1 = track.lane.1;
+            let gap = px(if layout.is_simple() && index > 0 { 16 } else { 0 });
+            track.arrange(lanes.1 + gap, &metrics, orientation);
+            lanes.1 = track.lane.1;
         }
         lanes.1 = coordinator.continue_from(lanes.1);
         let (size, axis) = orientation.strategy().size_and_axis(layout, &scale, lanes);
         let summary_top = if footer > Px::ZERO { size.y } else { Px::ZERO };
-let size = size.shifted(Px::ZERO, footer);
-let (until, time_format) = (run.plan.until(), info.time);
+        let size = size.shifted(Px::ZERO, footer);
+        let (until, time_format) = (run.plan.until(), info.time);
         let (view, zoom) = (layout.view, layout.zoom());
         let frame = Frame { view, zoom, orientation, scale, size, lanes, axis, until, time_format };
 
@@ -173,7 +175,9 @@ let (until, time_format) = (run.plan.until(), info.time);
         let mut canvas = Canvas::new(run, layout, &options, &frame, &metrics, folds);
         let tick_labels = Rc::new(axis::draw(&mut canvas));
         summary::draw(&mut canvas, &summaries, summary_top);
-for resource in &resources { resource.draw(&mut canvas, |client| coordinator.follows_resources(client)); }
+        for resource in &resources {
+            resource.draw(&mut canvas, |client| coordinator.follows_resources(client));
+        }
         coordinator.draw(&mut canvas, &resources);
         let (background, lanes) = canvas.finish();
 
@@ -328,7 +332,11 @@ fn metrics(run: &Run, complete: &Run, layout: &Layout, tracks: &[ResourceTrack])
         resource_count: tracks.len() as i32,
         max_waiters: complete.report.history.max_queue_len() as i32,
         heading_width: clients.chain(resources).max().unwrap_or_default(),
-        trailing_width: tracks.iter().map(|track| track.trailing_width(layout)).max().unwrap_or_default(),
+        trailing_width: tracks
+            .iter()
+            .map(|track| track.trailing_width(layout))
+            .max()
+            .unwrap_or_default(),
     };
     layout.orientation.strategy().metrics(layout, &content)
 }

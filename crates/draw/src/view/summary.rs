@@ -121,7 +121,8 @@ impl Resource<'_> {
             let note = if wrong.is_empty() { "" } else { "should be once" }.to_owned();
             return Summary { lead, value: format!("{count}×"), note, cost };
         }
-        let (once, all) = (effects.iter().filter(|effect| effect.count == 1).count(), effects.len());
+        let (once, all) =
+            (effects.iter().filter(|effect| effect.count == 1).count(), effects.len());
         Summary {
             lead: format!("{} exactly once", capitalized(verb)),
             value: format!("{once} of {all}"),
@@ -146,7 +147,8 @@ impl Resource<'_> {
     fn writers(&self) -> Option<String> {
         let info = &self.run.plan.run_info;
         let share = |client| {
-            let count = self.with_outcome(Outcome::Accepted).filter(|op| op.client == client).count();
+            let count =
+                self.with_outcome(Outcome::Accepted).filter(|op| op.client == client).count();
             (count > 0).then(|| format!("{count} from {}", info.name(client)))
         };
         let shares: Vec<_> = info.clients().filter_map(share).collect();
@@ -158,8 +160,7 @@ impl Resource<'_> {
     fn rejections(&self) -> Option<String> {
         let (info, history) = (&self.run.plan.run_info, &self.run.report.history);
         let step = |op: &Operation| Some((op.client, history.message(op.sent_record?)?.name.n));
-        let mut seen: BTreeSet<_> =
-            self.with_outcome(Outcome::Accepted).map(step).collect();
+        let mut seen: BTreeSet<_> = self.with_outcome(Outcome::Accepted).map(step).collect();
         let mut rejected = self.with_outcome(Outcome::Rejected).filter(|op| seen.insert(step(op)));
         let first = rejected.next()?;
         let what = match info.numeric(self.id).zip(first.addition) {
@@ -194,7 +195,11 @@ fn answer(run: &Run, group: &GroupHistory, now: Instant) -> Option<Summary> {
     let Some(read) = stale.or_else(|| answered().next_back()) else {
         let read = group.reads().find(|read| read.sent_at <= now)?;
         let lead = format!("{} got", describe::heading(info, read.client));
-        return Some(Summary { lead: capitalized(&lead), value: "no answer".to_owned(), ..Summary::default() });
+        return Some(Summary {
+            lead: capitalized(&lead),
+            value: "no answer".to_owned(),
+            ..Summary::default()
+        });
     };
     let earlier =
         group.operations.iter().filter(|op| op.completed_at.is_some_and(|at| at <= read.sent_at));
@@ -212,7 +217,8 @@ fn answer(run: &Run, group: &GroupHistory, now: Instant) -> Option<Summary> {
 
 /// Names the leader with the highest term, for a group that nobody has read from.
 fn leader(run: &Run, group: &GroupHistory, now: Instant) -> Option<Summary> {
-    let span = group.leaders().filter(|span| span.range.from <= now).max_by_key(|span| span.term)?;
+    let span =
+        group.leaders().filter(|span| span.range.from <= now).max_by_key(|span| span.term)?;
     let value = run.plan.run_info.name(span.replica).to_owned();
     Some(Summary { lead: format!("Leader of term {}", span.term), value, ..Summary::default() })
 }
@@ -236,7 +242,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, summaries: &[Summary], top: Px) {
             (&summary.note, Tone::Plain, ""),
             (summary.cost.as_deref().unwrap_or(""), Tone::BadStrong, ""),
         ];
-        let (mut at, mut shapes) = (Point::new(frame.margin(), top + px(line * LINE_HEIGHT)), Vec::new());
+        let (mut at, mut shapes) =
+            (Point::new(frame.margin(), top + px(line * LINE_HEIGHT)), Vec::new());
         for (text, tone, class) in parts {
             let room = frame.size.x - at.x - px(4);
             if !text.is_empty() && room > px(40) {

@@ -33,8 +33,8 @@ impl Font {
     /// Lane names and tokens on lease bars.
     pub(crate) const NAME: Self = Self { size: Px(130), bold: true };
     /// Prominent values.
-pub(crate) const VALUE: Self = Self { size: Px(160), bold: true };
-/// Pauses.
+    pub(crate) const VALUE: Self = Self { size: Px(160), bold: true };
+    /// Pauses.
     pub(crate) const PAUSE: Self = Self { size: Px(120), bold: true };
     /// Axis labels.
     pub(crate) const SMALL: Self = Self { size: Px(110), bold: false };

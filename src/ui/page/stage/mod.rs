@@ -25,7 +25,7 @@ use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
 use leaseline_draw::view::gesture::TimelineItem;
-use leaseline_draw::view::{Folding, Layers, Layout};
+use leaseline_draw::view::{Folding, Layers, Layout, ViewMode};
 use pointer::{StageState, use_wheel};
 use scene::{use_handle_scene, use_scene};
 use std::rc::Rc;
@@ -60,6 +60,9 @@ pub(super) struct StageProps {
     pub(super) shortcuts: bool,
     /// Whether to use the compact layout for embedding.
     pub(super) embedded: bool,
+    /// The view, unless a lesson step chooses the view.
+    #[prop_or(ViewMode::Detailed)]
+    pub(super) view: ViewMode,
     /// The current lesson step's timeline options.
     #[prop_or_default]
     pub(super) lesson: Option<Rc<LessonDrawing>>,
@@ -90,7 +93,8 @@ pub(super) fn Stage(props: &StageProps) -> Html {
         compact: is_short,
         layers: Layers { folds, ..Layers::ALL },
         ..if props.embedded { Layout::minimal(width) } else { Layout::full(width) }
-    };
+    }
+    .with_view(props.view);
     let scene = use_scene(&props.shown, &props.lesson, layout);
     let before_drag = use_handle_scene(props, &scene);
     let drag = use_mut_ref(Drag::default);

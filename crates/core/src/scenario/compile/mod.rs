@@ -169,7 +169,9 @@ impl<'a> Compiler<'a> {
             if let Some(initial) = resource.initial {
                 let unit = resource.unit.clone().unwrap_or_default();
                 self.run_info.numeric.insert(process, Numeric { initial, unit });
-            } else if let Some(verb) = &resource.unit { self.run_info.effect_verbs.insert(process, verb.clone()); }
+            } else if let Some(verb) = &resource.unit {
+                self.run_info.effect_verbs.insert(process, verb.clone());
+            }
         }
         resources
     }

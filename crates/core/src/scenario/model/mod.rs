@@ -244,7 +244,7 @@ pub struct Resource {
     #[serde(default, with = "Amount", skip_serializing_if = "Option::is_none")]
     pub initial: Option<i64>,
     /// The unit in which that number is displayed, such as `$` or `seats`. For effects, the word
-/// that their tally counts, such as `charged`.
+    /// that their tally counts, such as `charged`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unit: Option<String>,
     /// The highest token seen before the run (default 0).

@@ -23,7 +23,10 @@ impl Validator<'_> {
             let message = format!("requires the kind \"register\" (found {found})");
             self.errors.add(path.key("initial"), message);
         }
-        if resource.unit.is_some() && resource.initial.is_none() && resource.kind != Some(Kind::Effects) {
+        if resource.unit.is_some()
+            && resource.initial.is_none()
+            && resource.kind != Some(Kind::Effects)
+        {
             self.errors.add(path.key("unit"), "requires \"initial\" or the kind \"effects\"");
         }
     }

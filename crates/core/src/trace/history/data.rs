@@ -37,8 +37,8 @@ pub struct Addition {
     pub(super) n: u16,
     /// The version whose number the client added to.
     pub base: u32,
-/// The amount that the client added.
-pub amount: i64,
+    /// The amount that the client added.
+    pub amount: i64,
 }
 
 impl History {

@@ -165,8 +165,8 @@ pub struct Operation {
     pub value: String,
     /// The computation behind the value, if this is a write with `add`.
     pub addition: Option<Addition>,
-/// The idempotency key in the request.
-pub key: Option<KeyId>,
+    /// The idempotency key in the request.
+    pub key: Option<KeyId>,
     /// The grant under which the client sent the request.
     pub grant: Option<GrantId>,
     /// The fencing token in the request.

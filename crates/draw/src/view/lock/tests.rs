@@ -9,8 +9,8 @@ use crate::view::tests::{
     gallery_run, has_text, label_defects, paused_holder, points, rects, run_json, tenths,
 };
 use crate::view::{
-    Appearance, Area, Bracket, FoldKind, Folding, Lane, Layers, Layout, Point, Px, Scene,
-    SceneOptions, Shape, Sign, Subject, px,
+    Appearance, Area, Bracket, Figure, FoldKind, Folding, Lane, Layers, Layout, Point, Px, Scene,
+    SceneOptions, Sign, Subject, px,
 };
 
 fn wide_scene(run: &Run) -> Scene {
@@ -18,11 +18,11 @@ fn wide_scene(run: &Run) -> Scene {
 }
 
 fn signs(scene: &Scene) -> Vec<(Point, Sign)> {
-    let sign = |shape: &Shape| match *shape {
-        Shape::Sign { at, sign, .. } => Some((at, sign)),
+    let sign = |figure: &Figure| match figure.subject {
+        Subject::Operation { at, sign, .. } => Some((at, sign)),
         _ => None,
     };
-    scene.shapes().filter_map(sign).collect()
+    scene.figures().filter_map(sign).collect()
 }
 
 fn count(lane: &Lane, text: &str) -> usize {
@@ -241,7 +241,9 @@ fn labels_do_not_overlap_with_any_lock_service() {
 
 #[test]
 fn adjacent_writes_share_a_label() {
-    let scene = wide_scene(&gallery_run("billing-twice"));
+    let mut run = gallery_run("billing-twice");
+    run.plan.run_info.kinds[0] = leaseline::resource::Kind::Log;
+    let scene = wide_scene(&run);
     for text in ["“charge customer 1” to “charge customer 3”", "same values"] {
         assert_eq!(count(scene.lanes.last().unwrap(), text), 1, "{text}");
     }

@@ -182,8 +182,8 @@ pub(super) struct Heading {
     pub names: Vec<String>,
     pub appearance: Option<Appearance>,
     pub notes: Vec<String>,
-/// The position at which the notes must end, if they cannot use the whole lane.
-pub notes_end: Option<Px>,
+    /// The position at which the notes must end, if they cannot use the whole lane.
+    pub notes_end: Option<Px>,
     /// The note shown instead of `notes` in a vertical layout.
     pub short_note: Option<String>,
     /// Whether the notes report a problem.

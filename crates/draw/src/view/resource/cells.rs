@@ -12,16 +12,16 @@ use crate::view::{
 };
 
 /// A stored value.
-pub(in crate::view) struct Cell {
-    pub range: TimeRange,
-    pub value: String,
+pub(super) struct Cell {
+    range: TimeRange,
+    value: String,
     /// Alternative remarks on the value, from longest to shortest.
-    pub notes: Vec<String>,
+    notes: Vec<String>,
     /// The writer, or `None` for the initial value.
-    pub writer: Option<Appearance>,
-    pub is_wrong: bool,
+    writer: Option<Appearance>,
+    is_wrong: bool,
     /// The tooltip.
-    pub title: String,
+    title: String,
 }
 
 /// Returns a resource's initial value and each accepted value, indexed by version.
@@ -31,13 +31,16 @@ pub(super) fn versions(canvas: &Canvas<'_>, resource: ProcessId) -> Vec<Cell> {
     let ends = accepted.clone().map(|next| next.decided_at).chain([frame.until]);
     let (name, balances) = (info.name(resource), history.balances(resource));
     let mut cells = Vec::new();
-    for (version, (write, end)) in [None].into_iter().chain(accepted.map(Some)).zip(ends).enumerate() {
+    for (version, (write, end)) in
+        [None].into_iter().chain(accepted.map(Some)).zip(ends).enumerate()
+    {
         let range = TimeRange::new(write.map_or(Instant::ZERO, |op| op.decided_at), end);
         let mut value = write.map_or_else(String::new, |op| op.value.clone());
         let mut is_wrong = write.is_some_and(|op| run.report.harm(op.record).is_some());
         let mut notes = Vec::new();
         if let Some((numeric, balance)) = info.numeric(resource).zip(balances.get(version)) {
-            (value, is_wrong) = (numeric.format(balance.actual), balance.actual != balance.expected);
+            (value, is_wrong) =
+                (numeric.format(balance.actual), balance.actual != balance.expected);
             if is_wrong {
                 let expected = numeric.format(balance.expected);
                 notes = texts!["should be {expected}", "not {expected}"];
@@ -58,7 +61,7 @@ pub(super) fn versions(canvas: &Canvas<'_>, resource: ProcessId) -> Vec<Cell> {
 }
 
 /// Draws each value until it is overwritten.
-pub(in crate::view) fn draw(canvas: &mut Canvas<'_>, band: Span, cells: &[Cell]) {
+pub(super) fn draw(canvas: &mut Canvas<'_>, band: Span, cells: &[Cell]) {
     for cell in cells {
         if let Some(area) = canvas.frame.area(cell.range, band) {
             let is_short = cell.value.chars().count() <= 8 && cell.value.contains(char::is_numeric);
@@ -121,7 +124,9 @@ impl Cell {
         let has_two_lines = area.h >= px(30);
         let note = (self.notes.iter())
             .flat_map(|note| positions.map(|at| Label::new(note, at, Anchor::Start, Tone::Plain)))
-            .find(|note| area.grown(px(-1)).covers(note.area()) && (note.at == after || has_two_lines));
+            .find(|note| {
+                area.grown(px(-1)).covers(note.area()) && (note.at == after || has_two_lines)
+            });
         if note.as_ref().is_some_and(|note| note.at != after) {
             value.at.y += px(-7);
         }

@@ -34,7 +34,7 @@ impl Effect {
         let info = &run.plan.run_info;
         let (mut effects, mut indices) = (Vec::new(), BTreeMap::new());
         for op in run.plan.clients.iter().flat_map(|client| &client.program) {
-            if let OpKind::Write(write) = op.kind
+            if let OpKind::Write(write) = &op.kind
                 && write.store.index() == info.resource_index(resource)
             {
                 let name = info.value(write.value);
@@ -114,7 +114,8 @@ impl Rows {
         }
         for row in 0..self.len {
             let (line, name, effects) = (self.line(band, row), self.name(row), self.effects(row));
-            canvas.add(Depth::Shading, Shape::lines([frame.line(frame.scale.range(), line)], "row"));
+            canvas
+                .add(Depth::Shading, Shape::lines([frame.line(frame.scale.range(), line)], "row"));
             // A shared row shows its most alarming tally.
             let tallies = effects.iter().map(|effect| (effect.is_wrong(), effect.count));
             let (is_wrong, count) = tallies.max().unwrap_or_default();
@@ -148,7 +149,8 @@ impl Rows {
         let retention = run.plan.resources[info.resource_index(resource)].retention;
         // The resource measures the retention period on its own clock.
         let rate = 1.0 + f64::from(run.plan.kernel.processes[resource.index()].rate_ppm) / 1e6;
-        let kept = retention.map(|time| Duration::from_micros((time.micros() as f64 / rate) as u64));
+        let kept =
+            retention.map(|time| Duration::from_micros((time.micros() as f64 / rate) as u64));
         let period = retention
             .map_or("forever".to_owned(), |time| format!("for {}", describe::duration(time)));
         let accepted = writes(history, resource).filter(|op| op.outcome == Outcome::Accepted);
@@ -162,8 +164,10 @@ impl Rows {
             canvas.add(Depth::Activity, tail.title(title));
             if index == 0 && frame.orientation == Orientation::Horizontal {
                 let start = Point::new(area.x, line);
-                let spots = (0..12).map(|n| Placement::near(start, 12 + 24 * n, 14, Start)).collect();
-                let (texts, within) = (texts!["key remembered", "key kept"], Area { h: px(20), ..area });
+                let spots =
+                    (0..12).map(|n| Placement::near(start, 12 + 24 * n, 14, Start)).collect();
+                let (texts, within) =
+                    (texts!["key remembered", "key kept"], Area { h: px(20), ..area });
                 let request = LabelRequest::new(texts, Tone::Fence, spots, within);
                 canvas.queue(Priority::Remark, LabelRequest { max_crossings: 0, ..request });
             }
@@ -176,7 +180,10 @@ impl Rows {
 fn row_name(canvas: &mut Canvas<'_>, name: &str, line: Px) {
     let (frame, short) = (canvas.frame, name.split(" · ").next().unwrap_or(name));
     if frame.orientation == Orientation::Horizontal {
-        let (at, width) = (Point::new(frame.margin(), line + px(4)), frame.scale.start() - frame.margin() - px(4));
+        let (at, width) = (
+            Point::new(frame.margin(), line + px(4)),
+            frame.scale.start() - frame.margin() - px(4),
+        );
         let text = if Font::LABEL.width(name) <= width { name } else { short };
         return canvas.add(Depth::Text, Label::truncated(text, at, Tone::Plain, width));
     }

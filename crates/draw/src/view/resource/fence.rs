@@ -8,7 +8,10 @@ use leaseline::protocol::Outcome;
 use leaseline::time::{Instant, TimeRange};
 
 use super::{ResourceTrack, writes};
-use crate::view::{Anchor, Area, Canvas, Depth, Label, LabelRequest, Placement, Point, Priority, Shape, Site, Tone, px};
+use crate::view::{
+    Anchor, Area, Canvas, Depth, Label, LabelRequest, Placement, Point, Priority, Shape, Site,
+    Tone, px,
+};
 
 /// The time at which the chart's line moves to a token.
 type Step = (Instant, FencingToken);
@@ -16,7 +19,7 @@ type Step = (Instant, FencingToken);
 impl ResourceTrack {
     /// Draws the highest token seen or, without a fence, the highest token accepted.
     pub(super) fn chart(&self, canvas: &mut Canvas<'_>) {
-let is_fenced = self.is_fenced;
+        let is_fenced = self.is_fenced;
         let Canvas { frame, history, metrics, .. } = *canvas;
         let (levels, visible) = (&self.levels, frame.scale.range());
         let mut steps = Vec::new();
@@ -46,13 +49,21 @@ let is_fenced = self.is_fenced;
             }
         }
         for pair in line.windows(2).filter(|_| metrics.strict_lanes) {
-            canvas.placer.block(Area::between(pair[0], pair[1]).grown(px(if self.is_simple { 1 } else { 2 })));
+            canvas.placer.block(Area::between(pair[0], pair[1]).grown(px(if self.is_simple {
+                1
+            } else {
+                2
+            })));
         }
         if is_fenced && !steps.is_empty() {
             let (start, end) = frame.line(visible, self.floor);
             let (points, hatch) = ([&line[..], &[end, start]].concat(), Some(metrics.fence_hatch));
             canvas.add(Depth::Shading, Shape::Polyline { points, class: "".into(), hatch });
-if canvas.is_simple() { self.label_each_step(canvas, &steps); } else { self.explain_fence(canvas, &steps, line[0]); }
+            if canvas.is_simple() {
+                self.label_each_step(canvas, &steps);
+            } else {
+                self.explain_fence(canvas, &steps, line[0]);
+            }
         }
         canvas.add(Depth::Bars, Shape::polyline(line, if is_fenced { "step" } else { "no-fence" }));
         for (token, across) in levels.ticks().filter(|_| !self.is_simple) {
@@ -62,52 +73,54 @@ if canvas.is_simple() { self.label_each_step(canvas, &steps); } else { self.expl
         }
     }
 
-/// Labels the start of the fence and its most important change.
-fn explain_fence(&self, canvas: &mut Canvas<'_>, steps: &[Step], start: Point) {
-let (frame, levels) = (canvas.frame, &self.levels);
-            let noun = canvas.token_name();
-            canvas.label(
-                Priority::State,
-                Site::FenceStart(start),
-                Tone::Fence,
-                texts!["highest {noun} seen"],
-            );
-            // Label the last restart that lowered the fence, or else the last rise.
-            let drop = steps.windows(2).rfind(|pair| pair[1].1 < pair[0].1);
-            if let [.., (_, before), (at, token)] = *drop.unwrap_or(steps)
-                && frame.shows(at)
-            {
-                let texts = if token < before {
-                    texts!["a restart: the fence forgets {before}", "fence lost"]
-                } else {
-                    texts![
-                        "the fence rises to {token}: lower {noun}s are now rejected",
-                        "the fence rises to {token}",
-                        "fence: {token}",
-                    ]
-                };
-                let site = Site::FenceRise(frame.point(at, levels.across(token)));
-                canvas.label(Priority::Outcome, site, Tone::FenceStrong, texts);
-            }
-}
-
-/// Names the fence in the gutter, and writes the token on each of its steps.
-fn label_each_step(&self, canvas: &mut Canvas<'_>, steps: &[Step]) {
-    let (frame, noun) = (canvas.frame, canvas.token_name());
-    let at = Point::new(frame.margin(), self.floor - px(7));
-    canvas.add(Depth::Text, Label::new("Fence", at, Anchor::Start, Tone::FenceStrong));
-    for (index, &(from, token)) in steps.iter().enumerate() {
-        let range = TimeRange::new(from, steps.get(index + 1).map_or(frame.until, |next| next.0));
-        let Some(within) = frame.area(range, (self.lane.0, self.floor)) else { continue };
-        let (start, text) = (Point::new(within.x, self.levels.across(token)), self.levels.text(token.0));
-        let (tone, texts) = match (token.0, index) {
-            (0, 0) => (Tone::Fence, texts!["no {noun} seen yet"]),
-            (0, _) => (Tone::Fence, texts!["fence forgotten", "forgotten"]),
-            _ => (Tone::FenceStrong, vec![text]),
-        };
-        let row = |dy| [14, 5, 40, 80].map(|dx| Placement::near(start, dx, dy, Anchor::Start));
-        let placements = [17, 12, -5].map(row).concat();
-        canvas.queue(Priority::Outcome, LabelRequest::new(texts, tone, placements, within));
+    /// Labels the start of the fence and its most important change.
+    fn explain_fence(&self, canvas: &mut Canvas<'_>, steps: &[Step], start: Point) {
+        let (frame, levels) = (canvas.frame, &self.levels);
+        let noun = canvas.token_name();
+        canvas.label(
+            Priority::State,
+            Site::FenceStart(start),
+            Tone::Fence,
+            texts!["highest {noun} seen"],
+        );
+        // Label the last restart that lowered the fence, or else the last rise.
+        let drop = steps.windows(2).rfind(|pair| pair[1].1 < pair[0].1);
+        if let [.., (_, before), (at, token)] = *drop.unwrap_or(steps)
+            && frame.shows(at)
+        {
+            let texts = if token < before {
+                texts!["a restart: the fence forgets {before}", "fence lost"]
+            } else {
+                texts![
+                    "the fence rises to {token}: lower {noun}s are now rejected",
+                    "the fence rises to {token}",
+                    "fence: {token}",
+                ]
+            };
+            let site = Site::FenceRise(frame.point(at, levels.across(token)));
+            canvas.label(Priority::Outcome, site, Tone::FenceStrong, texts);
+        }
     }
-}
+
+    /// Names the fence in the gutter, and writes the token on each of its steps.
+    fn label_each_step(&self, canvas: &mut Canvas<'_>, steps: &[Step]) {
+        let (frame, noun) = (canvas.frame, canvas.token_name());
+        let at = Point::new(frame.margin(), self.floor - px(7));
+        canvas.add(Depth::Text, Label::new("Fence", at, Anchor::Start, Tone::FenceStrong));
+        for (index, &(from, token)) in steps.iter().enumerate() {
+            let range =
+                TimeRange::new(from, steps.get(index + 1).map_or(frame.until, |next| next.0));
+            let Some(within) = frame.area(range, (self.lane.0, self.floor)) else { continue };
+            let (start, text) =
+                (Point::new(within.x, self.levels.across(token)), self.levels.text(token.0));
+            let (tone, texts) = match (token.0, index) {
+                (0, 0) => (Tone::Fence, texts!["no {noun} seen yet"]),
+                (0, _) => (Tone::Fence, texts!["fence forgotten", "forgotten"]),
+                _ => (Tone::FenceStrong, vec![text]),
+            };
+            let row = |dy| [14, 5, 40, 80].map(|dx| Placement::near(start, dx, dy, Anchor::Start));
+            let placements = [17, 12, -5].map(row).concat();
+            canvas.queue(Priority::Outcome, LabelRequest::new(texts, tone, placements, within));
+        }
+    }
 }

@@ -4,9 +4,7 @@ use leaseline::protocol::Reason;
 use leaseline::trace::history::Operation;
 
 use super::highest_accepted;
-use crate::view::{
-    Canvas, Density, Font, Point, Priority, Room, Sign, Site, Tone, px,
-};
+use crate::view::{Canvas, Density, Font, Point, Priority, Room, Sign, Site, Tone, px};
 
 /// Labels an operation unless it simply succeeded.
 pub(super) fn outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
@@ -75,4 +73,3 @@ pub(super) fn values(canvas: &mut Canvas<'_>, mut ops: Vec<(Point, &Operation)>)
         canvas.label(Priority::Remark, Site::Values(from, to), Tone::Plain, texts);
     }
 }
-

@@ -47,17 +47,25 @@ impl ResourceTrack {
         };
         canvas.placer.block(Area::around(at, RADIUS + px(1)));
         figure(canvas, op, at, sign, shape);
-        let rows = if is_on_row { vec![-5, 14] } else { [0, 9, 22].map(|dy| 4 + dy * outward).into() };
+        let rows =
+            if is_on_row { vec![-5, 14] } else { [0, 9, 22].map(|dy| 4 + dy * outward).into() };
         let sides = |dy| [Placement::near(at, 11, dy, Start), Placement::near(at, -11, dy, End)];
         let mut placements: Vec<_> = rows.into_iter().flat_map(sides).collect();
         if !is_on_row {
             // The far side of the lane is the last resort.
-            let far = Point::new(at.x, if is_below { self.lane.0 - px(6) } else { self.lane.1 + px(14) });
-            placements.extend([(-8, Start), (24, End)].map(|(dx, anchor)| Placement::near(far, dx, 0, anchor)));
+            let far =
+                Point::new(at.x, if is_below { self.lane.0 - px(6) } else { self.lane.1 + px(14) });
+            placements.extend(
+                [(-8, Start), (24, End)].map(|(dx, anchor)| Placement::near(far, dx, 0, anchor)),
+            );
         }
-        let within = frame.orientation.area((frame.scale.start(), frame.size.x - px(2)), frame.lanes);
+        let within =
+            frame.orientation.area((frame.scale.start(), frame.size.x - px(2)), frame.lanes);
         let request = LabelRequest { texts, tone, placements, within, max_crossings: 0 };
-        canvas.queue(if sign == Sign::Accepted { Priority::Repetition } else { Priority::Outcome }, request);
+        canvas.queue(
+            if sign == Sign::Accepted { Priority::Repetition } else { Priority::Outcome },
+            request,
+        );
     }
 
     /// Returns the position at which an operation's arrow ends in the Simple view. An operation
@@ -79,7 +87,9 @@ impl ResourceTrack {
 fn rejection(canvas: &Canvas<'_>, op: &Operation) -> Vec<String> {
     let (token, fence) = (op.token.filter(|_| canvas.shows_tokens(op.resource)), op.highest_before);
     match (op.reason, token) {
-        (Some(Reason::StaleToken), Some(token)) => texts!["{token} < {fence}: rejected", "rejected"],
+        (Some(Reason::StaleToken), Some(token)) => {
+            texts!["{token} < {fence}: rejected", "rejected"]
+        }
         (Some(Reason::VersionChanged), _) => texts!["old version: rejected", "rejected"],
         (Some(Reason::NoToken), _) => texts!["no token: rejected", "rejected"],
         _ => texts!["rejected"],

@@ -1,6 +1,6 @@
 //! A resource's lane: its data over time, its fence, and a mark for each operation.
 
-pub(super) mod cells;
+mod cells;
 mod effects;
 mod fence;
 mod labels;
@@ -19,7 +19,8 @@ use leaseline::trace::history::{History, Operation};
 
 use super::frame::NARROW_WIDTH;
 use super::{
-    Canvas, Depth, FoldKind, Font, Layout, Metrics, Orientation, Point, Priority, Px, Site, Span, Tone, center, fault, fold, px,
+    Canvas, Depth, FoldKind, Font, Layout, Metrics, Orientation, Point, Priority, Px, Site, Span,
+    Tone, center, fault, fold, px,
 };
 use effects::Rows;
 use levels::Levels;
@@ -62,14 +63,18 @@ impl ResourceTrack {
         let (info, is_simple) = (&run.plan.run_info, layout.is_simple());
         let levels = Levels::from_run(complete, process, layout);
         let is_fenced = levels.len() > 0 && info.compares_tokens(process) && !levels.ordinals;
-        let has_cells = is_simple || levels.len() == 0 || info.numeric(process).is_some() || info.has_check(process, Check::Version);
+        let has_cells = is_simple
+            || levels.len() == 0
+            || info.numeric(process).is_some()
+            || info.has_check(process, Check::Version);
         let data = match Rows::new(run, process, layout.orientation) {
             Some(rows) => Data::Effects(rows),
             None if has_cells && info.keeps_one_value(process) => Data::Values,
             None if is_simple => Data::Entries,
             None => Data::Labels,
         };
-        let has_chart = is_fenced || levels.len() > 0 && !is_simple && !matches!(data, Data::Effects(_));
+        let has_chart =
+            is_fenced || levels.len() > 0 && !is_simple && !matches!(data, Data::Effects(_));
         let levels = if has_chart { levels } else { Levels::default() };
         let (lane, floor, band) = Default::default();
         Self { process, lane, levels, floor, data, band, has_chart, is_fenced, is_simple }
@@ -196,7 +201,8 @@ impl ResourceTrack {
     fn signs<'a>(&self, canvas: &mut Canvas<'_>, ops: impl Iterator<Item = &'a Operation>) {
         let Canvas { frame, info, history, .. } = *canvas;
         fold::draw(canvas, info.name(self.process), |canvas, fold| {
-            let is_here = fold.bracket.to == self.process && fold.bracket.result == FoldKind::Written;
+            let is_here =
+                fold.bracket.to == self.process && fold.bracket.result == FoldKind::Written;
             canvas.operation(fold.first).filter(|_| is_here).map(|op| match self.data {
                 // The folded writes may belong to different rows.
                 Data::Effects(_) if !self.has_chart => center((self.lane.0, self.band.0)),
@@ -256,7 +262,10 @@ impl ResourceTrack {
     }
 }
 
-pub(super) fn writes(history: &History, resource: ProcessId) -> impl Iterator<Item = &Operation> + Clone {
+pub(super) fn writes(
+    history: &History,
+    resource: ProcessId,
+) -> impl Iterator<Item = &Operation> + Clone {
     history.writes.iter().filter(move |write| write.resource == resource)
 }
 
@@ -265,4 +274,3 @@ pub(super) fn highest_accepted(history: &History, op: &Operation) -> Option<Fenc
     let earlier = writes(history, op.resource).take_while(|write| write.record < op.record);
     earlier.filter(|write| write.outcome == Outcome::Accepted).filter_map(|write| write.token).max()
 }
-

@@ -25,7 +25,9 @@ fn bank(check: &str, pause: &str, on_loss: &str) -> Run {
 /// Returns a run in which A and, 20 s later, B charge one invoice for each letter of `keys`.
 fn billing(keys: &str, retention: &str) -> Run {
     let charge = |(n, key)| {
-        format!(r#"{{ "work": "1s" }}, {{ "write": {{ "value": "invoice {n}", "idempotency_key": "{key}" }} }}"#)
+        format!(
+            r#"{{ "work": "1s" }}, {{ "write": {{ "value": "invoice {n}", "idempotency_key": "{key}" }} }}"#
+        )
     };
     let steps = (1..).zip(keys.chars()).map(charge).collect::<Vec<_>>().join(",");
     run_json(&format!(
