@@ -7,7 +7,6 @@ use leaseline::protocol::{ReadMode, RequestKind};
 use leaseline::scenario::Scenario;
 use leaseline::time::{Duration, HORIZON, Instant};
 use leaseline::trace::describe;
-use leaseline_draw::view::gesture::RateSetting;
 use serde_json::Value;
 
 /// Runs the scenario once per read mode. The result is empty if the scenario has no Raft group.
@@ -51,6 +50,25 @@ pub(crate) fn with_election_timeout(shown: &ShownScenario, new: Duration) -> Sce
         }
     }
     scenario
+}
+
+/// A Raft group setting that is expressed as a relative clock rate.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum RateSetting {
+    /// The clock drift that the lease tolerates.
+    Allowance,
+    /// The clock rate of the replica at this index.
+    Clock(usize),
+}
+
+impl RateSetting {
+    /// Returns the minimum and maximum, in percent.
+    pub(crate) const fn bounds(self) -> (i32, i32) {
+        match self {
+            Self::Allowance => (0, 50),
+            Self::Clock(_) => (-50, 50),
+        }
+    }
 }
 
 /// One percent, in parts per million.

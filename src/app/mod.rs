@@ -11,6 +11,7 @@ mod checklist;
 pub(crate) mod code;
 mod command;
 mod compare;
+pub(crate) mod control;
 pub(crate) mod describe;
 mod design;
 mod document;
@@ -51,13 +52,14 @@ pub(crate) use causal_links::CausalLinks;
 pub(crate) use checklist::Advice;
 pub(crate) use command::{Command, Direction};
 pub(crate) use compare::{ComparedRun, differing_writes};
+pub(crate) use control::Switch;
 pub(crate) use design::{MapAxes, MapPosition, SafetyMap, pause_limit};
 pub(crate) use draft::{Draft, Navigation};
 pub(crate) use edit::{Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, ValueEdit};
 pub(crate) use event::EventKind;
 pub(crate) use group::{
-    PPM_PER_PERCENT, describe_read_cost, describe_read_mode, lease_check_instants, move_transfer,
-    read_mode_runs, remove_transfer, set_rate, with_election_timeout,
+    PPM_PER_PERCENT, RateSetting, describe_read_cost, describe_read_mode, lease_check_instants,
+    move_transfer, read_mode_runs, remove_transfer, set_rate, with_election_timeout,
 };
 pub(crate) use lesson::{LESSONS, LessonCommand, OpenLesson, TaskState, span_mark};
 pub(crate) use lesson_field::{FieldValue, TaskField};

@@ -1,7 +1,7 @@
 //! The selected part of the scenario, which the fields below the timeline edit.
 
 use crate::app::edit::{self, Edit, FaultEdit, MessageEdit, PauseEdit, PauseRef};
-use crate::app::{ShownScenario, move_transfer, remove_transfer, set_rate};
+use crate::app::{ShownScenario, move_transfer, remove_transfer};
 use leaseline::id::{ProcessId, StepId};
 use leaseline::protocol::MessageName;
 use leaseline::scenario::{Fault, Scenario, Transfer};
@@ -182,7 +182,6 @@ impl From<TimelineItem> for Selection {
             TimelineItem::Step { process, step } => Self::Step { client: process.index(), step },
             TimelineItem::Fault(index) => Self::Fault(index),
             TimelineItem::Transfer(index) => Self::Transfer(index),
-            TimelineItem::LeaseEnd(end) => Self::Process(end.process.index()),
         }
     }
 }
@@ -214,7 +213,6 @@ pub(crate) fn gesture_edit(part: Part, change: Change) -> Edit {
             },
         ),
         TimelineItem::Transfer(index) => move_transfer(index, start),
-        TimelineItem::LeaseEnd(end) => set_rate(end.rate, end.percent(duration)),
     }
 }
 
@@ -235,8 +233,8 @@ pub(crate) fn item_span(
             let delay = edit::message_faults(scenario, name).delay;
             Some((at - delay, delay))
         }
-        // The scenario alone does not determine a span for these items.
-        TimelineItem::Message(_) | TimelineItem::LeaseEnd(_) => None,
+        // Faults cannot target the remaining messages.
+        TimelineItem::Message(_) => None,
         TimelineItem::Step { process, step } => {
             let client = scenario.clients.get(process.index())?;
             let work = edit::work_before(client, step)?.duration();

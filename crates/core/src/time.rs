@@ -145,7 +145,7 @@ impl Offset {
     }
 
     /// Returns the offset in microseconds.
-    pub(crate) const fn micros(self) -> i64 {
+    pub const fn micros(self) -> i64 {
         self.0
     }
 }

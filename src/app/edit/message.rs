@@ -88,7 +88,7 @@ impl MessageEdit {
 
 /// Returns `true` if two names refer to the same message. A first attempt can be named with or
 /// without `.try1`.
-fn is_same_message(one: &str, other: &str) -> bool {
+pub(crate) fn is_same_message(one: &str, other: &str) -> bool {
     let normalize = |name: &str| match name.strip_suffix(".reply") {
         Some(name) => (name.strip_suffix(".try1").unwrap_or(name).to_owned(), true),
         None => (name.strip_suffix(".try1").unwrap_or(name).to_owned(), false),

@@ -13,20 +13,21 @@ mod system;
 mod value;
 
 pub(crate) use fault::{FaultEdit, fault_time};
-pub(crate) use message::{MessageEdit, message_faults};
+pub(crate) use message::{MessageEdit, is_same_message, message_faults};
 pub(crate) use pause::{MIN_PAUSE, PauseEdit, PauseRef, new_pause};
 pub(crate) use step::{WorkBefore, moved_step, work_before};
 pub(crate) use system::issues_tokens;
 pub(crate) use value::{Path, ValueEdit};
 
 use crate::app::group::describe_group_edit;
-use crate::app::{describe, process_name};
+use crate::app::{control, describe, process_name};
 use leaseline::id::StepId;
 use leaseline::lease::System;
 use leaseline::protocol::{MessageName, Ttl};
 use leaseline::resource::Check;
 use leaseline::scenario::{Pause, Scenario};
 use leaseline::time::Duration;
+use leaseline_draw::view::control::Slider;
 use std::rc::Rc;
 
 /// A change to a scenario.
@@ -73,6 +74,8 @@ pub(crate) enum Edit {
     Fencing(bool),
     /// Changes the value at a path in the scenario's JSON.
     Value(Path, ValueEdit),
+    /// Sets the values that sliders are bound to.
+    Sliders(Vec<Slider>),
     /// Replaces the whole scenario, for example to apply a remedy. The string describes the change.
     Replace(Rc<Scenario>, String),
 }
@@ -111,6 +114,9 @@ impl Edit {
             Self::Check { resource, check } => fencing::set_check(scenario, *resource, *check)?,
             Self::Fencing(on) => fencing::set(scenario, *on),
             Self::Value(path, edit) => edit.apply(path, scenario)?,
+            Self::Sliders(sliders) => {
+                sliders.iter().try_for_each(|slider| control::apply(slider, scenario))?;
+            }
             Self::Replace(new, _) => new.as_ref().clone_into(scenario),
         }
         Ok(())
@@ -168,6 +174,10 @@ impl Edit {
             }
             Self::Fencing(true) => "Fencing is on.".to_owned(),
             Self::Fencing(false) => "Fencing is off.".to_owned(),
+            Self::Sliders(sliders) => {
+                let sentence = |slider: &Slider| format!("{}: {}.", slider.name, slider.text());
+                sliders.iter().map(sentence).collect::<Vec<_>>().join(" ")
+            }
             Self::Replace(_, description) => format!("{description}."),
             Self::Value(path, ValueEdit::Put(value)) => {
                 let value_text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
@@ -197,6 +207,10 @@ impl Edit {
             ) => (client, step) == (other_client, other_step),
             (Self::Fault(one, _), Self::Fault(other, _)) => one == other,
             (Self::Value(one, _), Self::Value(other, _)) => one == other,
+            (Self::Sliders(one), Self::Sliders(other)) => one
+                .iter()
+                .map(|slider| &slider.pointer)
+                .eq(other.iter().map(|slider| &slider.pointer)),
             (Self::Ttl(_), Self::Ttl(_)) | (Self::Replace(..), Self::Replace(..)) => true,
             _ => false,
         }

@@ -1,8 +1,9 @@
 //! Settings for a replica group, and a comparison of its read modes.
 
 use crate::app::{
-    App, Command, Edit, PPM_PER_PERCENT, Path, Run, ShownScenario, ValueEdit, describe,
-    describe_read_cost, describe_read_mode, read_mode_runs, set_rate, with_election_timeout,
+    App, Command, Edit, PPM_PER_PERCENT, Path, RateSetting, Run, ShownScenario, ValueEdit,
+    describe, describe_read_cost, describe_read_mode, read_mode_runs, set_rate,
+    with_election_timeout,
 };
 use crate::ui::control::field::{TimeField, time_field};
 use crate::ui::control::keyword_menu;
@@ -12,7 +13,6 @@ use leaseline::protocol::ReadMode;
 use leaseline::time::Duration;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
-use leaseline_draw::view::gesture::RateSetting;
 use std::rc::Rc;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

@@ -1,6 +1,6 @@
 //! Switches.
 
-use crate::app::{Command, Edit, ShownScenario};
+use crate::app::{Command, Edit, ShownScenario, Switch};
 use crate::ui::panel::click;
 use leaseline_draw::view::ViewMode;
 use yew::prelude::*;
@@ -31,6 +31,24 @@ pub(crate) fn view_switch(current: ViewMode, dispatch: &Callback<Command>) -> Ht
                     aria-pressed={(view == current).to_string()}
                     onclick={click(dispatch, Command::SetView(view))}>{ label }</button>
             }) }
+        </div>
+    }
+}
+
+/// Renders a switch as a row of buttons, of which the selected one is pressed.
+pub(crate) fn option_switch(switch: &Switch, dispatch: &Callback<Command>) -> Html {
+    let buttons = switch.options.iter().enumerate().map(|(index, (label, command))| {
+        let pressed = if switch.selected == Some(index) { "true" } else { "false" };
+        html! {
+            <button type="button" aria-pressed={pressed} onclick={click(dispatch, command.clone())}>
+                { label }
+            </button>
+        }
+    });
+    html! {
+        <div class="option-switch" role="group" aria-label={switch.label.clone()} data-testid="switch">
+            <b aria-hidden="true">{ &switch.label }</b>
+            <span>{ for buttons }</span>
         </div>
     }
 }

@@ -1,15 +1,13 @@
 //! A lesson's simplified timeline, with numbered marks for the items that the text mentions.
 
-use crate::app::{OpenLesson, Run, ShownScenario, span_mark};
+use crate::app::{OpenLesson, Run, ShownScenario, Switch, span_mark};
 use leaseline::id::ProcessId;
 use leaseline::protocol::MessageName;
-use leaseline::scenario::{Answer, Mark};
+use leaseline::scenario::{Answer, Control, Mark};
 use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::RunInfo;
 use leaseline_draw::Shared;
-use leaseline_draw::view::gesture::{Part, TimelineItem};
 use leaseline_draw::view::{Folding, Layers, Layout, Scene, SceneOptions};
-use std::rc::Rc;
 
 /// The timeline options for one lesson step.
 #[derive(Clone, PartialEq)]
@@ -20,8 +18,10 @@ pub(crate) struct LessonDrawing {
     pub now: Option<Instant>,
     /// The numbered items, in order.
     pub marks: Vec<Mark>,
-    /// The draggable handles.
-    pub handles: Rc<Vec<(TimelineItem, Part)>>,
+    /// The task's handles and switches.
+    pub controls: Vec<Control>,
+    /// Further switches, such as one whose options are answers.
+    pub switches: Vec<Switch>,
     /// The instant from which an animation reveals the run. `None` disables the animation.
     pub animate_from: Option<Instant>,
     /// Whether arrows show where to drag.
@@ -51,7 +51,8 @@ impl LessonDrawing {
             complete: complete.clone(),
             now: lesson.visible_until(),
             marks: marks(lesson, complete.run()),
-            handles: Rc::new(lesson.handles()),
+            controls: lesson.step().task.iter().flat_map(|task| task.controls.clone()).collect(),
+            switches: Vec::new(),
             animate_from: lesson.animate_from(),
             drag_hints,
             beliefs: lesson.shows_beliefs(),
@@ -63,13 +64,8 @@ impl LessonDrawing {
         }
     }
 
-    /// Returns whether this part of `item` is draggable.
-    pub(crate) fn allows(&self, item: TimelineItem, part: Part) -> bool {
-        self.handles.contains(&(item, part))
-    }
-
     /// Lays out `run` on the complete run's time axis.
-    pub(crate) fn lay_out(&self, run: &Run, layout: &Layout) -> Scene {
+    pub(crate) fn lay_out(&self, run: &Run, layout: &Layout, options: SceneOptions<'_>) -> Scene {
         let full_range = TimeRange::new(Instant::ZERO, self.complete.plan().until());
         // In the vertical layout, leave room for a question below the drawing.
         let axis_length = Some(300);
@@ -89,7 +85,7 @@ impl LessonDrawing {
             token_name: token_name.map(|(_, name)| name.as_str()),
             fade_before: self.fade_before,
             highlighted: &self.marks.iter().filter_map(message).collect::<Vec<_>>(),
-            ..SceneOptions::default()
+            ..options
         };
         Scene::with_options(run, &layout, options)
     }

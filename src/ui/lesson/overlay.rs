@@ -6,7 +6,6 @@ use crate::ui::lesson::callouts::positions;
 use leaseline::scenario::Mark;
 use leaseline::trace::describe;
 use leaseline_draw::render::plain;
-use leaseline_draw::view::gesture::{Part, TimelineItem};
 use leaseline_draw::view::{Anchor, Area, Point, Px, Scene, Shape, Subject, Tone, px};
 use yew::prelude::*;
 
@@ -22,7 +21,6 @@ impl LessonDrawing {
                 { for self.time_left(scene, run) }
                 { for self.reveal_mask(scene) }
                 { instant_lines(self, scene) }
-                if self.drag_hints { { for self.handles.iter().filter_map(|handle| drag_arrows(scene, *handle)) } }
                 { for self.question_mark(scene) }
                 { for numbers.into_iter().enumerate().filter_map(|(n, at)| {
                     Some(number(n, at?, self.answers.get(n).copied().flatten(), dispatch))
@@ -131,23 +129,4 @@ fn instant_lines(drawing: &LessonDrawing, scene: &Scene) -> Html {
         (Some(*at) != drawing.now).then(|| plain(&[line]))
     };
     drawing.marks.iter().filter_map(line).collect()
-}
-
-/// Renders drag hints on both sides of a handle.
-fn drag_arrows(scene: &Scene, (item, part): (TimelineItem, Part)) -> Option<Html> {
-    let (orientation, area) = (scene.frame.orientation, scene.handle(item)?.area);
-    let (((start, end), _), across) = (orientation.spans(area), orientation.across(area.middle()));
-    let arrow = |from: Px, direction: i32| {
-        let at =
-            |along, offset| orientation.point(from + px(along * direction), across + px(offset));
-        [at(14, 0), at(32, -4), at(32, 4)].map(|tail| (tail, at(38, 0)))
-    };
-    let mut lines = arrow(end, 1).to_vec();
-    if part == Part::Body {
-        lines.extend(arrow(start, -1));
-    } else if end - start > px(170) {
-        // On a shorter pause, this arrow would cover the label.
-        lines.extend(arrow(end, -1));
-    }
-    Some(plain(&[Shape::lines(lines, "invites")]))
 }

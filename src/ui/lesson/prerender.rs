@@ -30,7 +30,7 @@ pub fn first_step() -> Html {
 fn drawing(app: &App, lesson: &OpenLesson, width: u32, id: &'static str) -> Html {
     let drawing = LessonDrawing::new(lesson, app.shown(), false);
     let run = lesson.truncated().unwrap_or(app.shown()).run();
-    let scene = Rc::new(drawing.lay_out(run, &Layout::full(width)));
+    let scene = Rc::new(drawing.lay_out(run, &Layout::full(width), Default::default()));
     let overlay = drawing.overlay(&scene, run, &Callback::noop());
     let picture = TimelineProps { playhead: drawing.now, ..TimelineProps::picture(scene, id) };
     html! { <div class="stage">{ part(picture, timeline) }{ overlay }</div> }

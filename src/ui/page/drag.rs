@@ -1,13 +1,12 @@
 //! The state of a pointer or keyboard drag.
 
-use crate::app::{Command, gesture_edit};
+use crate::app::{Command, Edit, gesture_edit};
 use crate::ui::pending::Pending;
 use gloo_render::{AnimationFrame, request_animation_frame};
 use gloo_timers::callback::Timeout;
 use leaseline::time::Instant;
-use leaseline_draw::view::gesture::{
-    Change, Gesture, GestureOutcome, Grip, Part, Precision, TimelineItem,
-};
+use leaseline_draw::view::control::KnobDrag;
+use leaseline_draw::view::gesture::{Gesture, GestureOutcome, Grip, Precision, TimelineItem};
 use leaseline_draw::view::{Orientation, Point, Px, TimeScale, snap, tick_for_range};
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -22,6 +21,8 @@ pub(super) struct Drag {
     gesture: Gesture,
     /// The instants that the dragged item's start snaps to.
     snap_points: Vec<Instant>,
+    /// The drag of a knob, which takes the place of `gesture`.
+    knob: Option<KnobDrag>,
     /// Whether the playhead is being dragged.
     is_scrubbing: bool,
     screen_map: Option<ScreenMap>,
@@ -80,6 +81,10 @@ impl Drag {
         self.gesture.press(grip, at);
     }
 
+    pub(super) fn start_knob(&mut self, screen_map: ScreenMap, knob: KnobDrag) {
+        (self.screen_map, self.knob) = (Some(screen_map), Some(knob));
+    }
+
     pub(super) fn start_scrub(&mut self, screen_map: ScreenMap, at: f64) {
         self.screen_map = Some(screen_map);
         self.is_scrubbing = true;
@@ -136,6 +141,9 @@ impl Drag {
             let at = snap(scale.instant_from_x(at), tick);
             return Some(Command::SetPlayhead(at));
         }
+        if let Some(knob) = &mut self.knob {
+            return Some(Command::Drag(Edit::Sliders(vec![knob.move_to(at, precision, &scale)?])));
+        }
         let change = self.gesture.move_to(at, precision, &scale)?;
         let part = self.gesture.grip()?.part;
         // Fine precision disables snapping, so that an item can be placed close to a snap point.
@@ -151,6 +159,9 @@ impl Drag {
         }
         if let Some(command) = self.flush() {
             dispatch.emit(command);
+        }
+        if self.has_moved_knob() {
+            dispatch.emit(Command::Commit);
         }
         let item = self.gesture.grip().map(|grip| grip.item);
         match self.gesture.release() {
@@ -178,7 +189,10 @@ impl Drag {
     pub(super) fn cancel(&mut self, pointer: Option<i32>, dispatch: &Callback<Command>) -> bool {
         let was_debouncing = self.debounce.take().is_some();
         let held = self.screen_map.is_some_and(|held| pointer.is_none_or(|id| id == held.pointer));
-        if held && matches!(self.gesture.cancel(), GestureOutcome::Cancel(_)) || was_debouncing {
+        let was_dragging = held
+            && (self.has_moved_knob()
+                || matches!(self.gesture.cancel(), GestureOutcome::Cancel(_)));
+        if was_dragging || was_debouncing {
             dispatch.emit(Command::Cancel);
         }
         if held {
@@ -194,18 +208,18 @@ impl Drag {
         self.reset();
     }
 
+    fn has_moved_knob(&self) -> bool {
+        self.knob.as_ref().is_some_and(KnobDrag::has_moved)
+    }
+
     fn reset(&mut self) {
+        self.knob = None;
         (self.screen_map, self.latest, self.frame, self.is_scrubbing) = (None, None, None, false);
     }
 
     /// Previews a keyboard adjustment and commits it once the key presses stop.
-    pub(super) fn nudge(
-        this: &Rc<RefCell<Self>>,
-        part: Part,
-        change: Change,
-        dispatch: Callback<Command>,
-    ) {
-        dispatch.emit(Command::Preview(gesture_edit(part, change)));
+    pub(super) fn nudge(this: &Rc<RefCell<Self>>, edit: Edit, dispatch: Callback<Command>) {
+        dispatch.emit(Command::Preview(edit));
         let shared = this.clone();
         let timer = Timeout::new(DEBOUNCE_MS, move || {
             shared.borrow_mut().debounce = None;

@@ -3,8 +3,7 @@
 use leaseline::id::{ProcessId, StepId};
 use leaseline::kernel::Label;
 use leaseline::protocol::MessageName;
-use leaseline::time::Duration;
-use leaseline_draw::view::gesture::{LeaseEnd, Part, RateSetting, TimelineItem};
+use leaseline_draw::view::gesture::{Part, TimelineItem};
 use web_sys::Element;
 
 /// A part of the drawing that can be dragged.
@@ -28,9 +27,8 @@ pub(super) fn hit_test(element: &Element) -> Option<Hit> {
 
 /// Returns the timeline item that contains `element`.
 fn item(element: &Element) -> Option<TimelineItem> {
-    let owner = element.closest(
-        "[data-message],[data-step],[data-place],[data-fault],[data-transfer],[data-speed]",
-    );
+    let owner =
+        element.closest("[data-message],[data-step],[data-place],[data-fault],[data-transfer]");
     let owner = owner.ok().flatten()?;
     let number = |name| owner.get_attribute(name)?.parse::<u64>().ok();
     if let Some(label) = number("data-message") {
@@ -43,11 +41,6 @@ fn item(element: &Element) -> Option<TimelineItem> {
         return Some(TimelineItem::Transfer(usize::try_from(index).ok()?));
     }
     let process = ProcessId(u8::try_from(number("data-process")?).ok()?);
-    if let (Some(rate), Some(nominal)) = (owner.get_attribute("data-speed"), number("data-whole")) {
-        let rate = rate.parse().map_or(RateSetting::Allowance, RateSetting::Clock);
-        let nominal = Duration::from_micros(nominal);
-        return Some(TimelineItem::LeaseEnd(LeaseEnd { process, rate, nominal }));
-    }
     Some(match number("data-step") {
         Some(step) => TimelineItem::Step { process, step: StepId(u16::try_from(step).ok()?) },
         None => {

@@ -2,6 +2,8 @@
 
 use crate::app::{Command, Direction};
 use leaseline::time::{Duration, Instant};
+use leaseline_draw::view::Orientation;
+use leaseline_draw::view::control::{Knob, Slider};
 use leaseline_draw::view::gesture::{Change, Grip, Part, Precision};
 use yew::prelude::KeyboardEvent;
 
@@ -31,6 +33,27 @@ pub(super) fn item_key(event: &Key, grip: Grip, until: Instant) -> Option<ItemKe
         "]" if event.shortcuts => Some(ItemKey::Change(end.nudged(1, Precision::Normal))),
         _ => None,
     }
+}
+
+/// Maps a key to the new value of the focused knob. The arrows along the time axis move the knob in
+/// their direction, even if that lowers the value. The other arrows raise and lower the value.
+pub(super) fn knob_key(event: &Key, knob: &Knob, orientation: Orientation) -> Option<Slider> {
+    let size = if event.shift { 10 } else { 1 };
+    let (right, up) = match orientation {
+        Orientation::Horizontal => (size * knob.direction(), size),
+        Orientation::Vertical => (size, -size * knob.direction()),
+    };
+    Some(knob.stepped(match event.name.as_str() {
+        "ArrowLeft" => -right,
+        "ArrowRight" => right,
+        "ArrowDown" => -up,
+        "ArrowUp" => up,
+        "PageDown" => -10,
+        "PageUp" => 10,
+        "Home" => i64::MIN,
+        "End" => i64::MAX,
+        _ => return None,
+    }))
 }
 
 /// Maps a key to a command while the playhead has focus.

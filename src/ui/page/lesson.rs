@@ -16,7 +16,7 @@ pub(super) fn lesson(app: &App, lesson: &OpenLesson, context: &PageContext) -> H
         app.shown(),
         !app.document.is_edited() && !app.document.is_previewing(),
     ));
-    let can_drag = settings.edit && !drawing.handles.is_empty();
+    let can_drag = settings.edit && !drawing.controls.is_empty();
     let timeline = html! {
         <Stage shown={shown.clone()} playhead={app.viewport.playhead} selection={app.selection()}
             outlined={lesson.original().filter(|_| can_drag).map(|original| original.run().clone())}

@@ -1,7 +1,5 @@
 //! Drag handles. Their `data-*` attributes tell the page's event handlers what is being dragged.
 
-use std::rc::Rc;
-
 use leaseline::time::Instant;
 use leaseline::trace::describe;
 use yew::virtual_dom::VTag;
@@ -9,7 +7,8 @@ use yew::{Html, html};
 
 use super::shape::{plain, rect};
 use crate::Shared;
-use crate::view::gesture::{Part, RateSetting, TimelineItem, default_tick};
+use crate::view::control::{Emphasis, Knob, Target};
+use crate::view::gesture::{Part, TimelineItem, default_tick};
 use crate::view::{Area, Frame, Handle, Px, Shape, center, px};
 
 /// The minimum size of a pointer target.
@@ -63,10 +62,10 @@ fn fault_grips(handle: &Handle, frame: &Frame) -> Html {
     }
 }
 
-/// Outlines the selected item, unless it is a lease end or a pause. [`pause`] outlines pauses.
+/// Outlines the selected item, unless it is a pause. [`pause`] outlines pauses.
 pub(super) fn selection(handle: &Handle) -> Html {
     match handle.item {
-        TimelineItem::Pause { .. } | TimelineItem::LeaseEnd(_) => Html::default(),
+        TimelineItem::Pause { .. } => Html::default(),
         TimelineItem::Message(_) | TimelineItem::Step { .. } => {
             rect(handle.area, px(9), "selected")
         }
@@ -82,25 +81,17 @@ pub(super) struct PauseProps {
     pub frame: Frame,
     pub selected: bool,
     pub editable: bool,
-    pub enabled_parts: Option<Rc<Vec<(TimelineItem, Part)>>>,
 }
 
 /// Renders the tooltip of a pause, and sliders for its body and both ends.
 pub(super) fn pause(props: &PauseProps) -> Html {
     let PauseProps { pause, frame, .. } = props;
     let name = pause.name.as_deref().unwrap_or_default();
-    let allows = |part| {
-        props.editable
-            && props
-                .enabled_parts
-                .as_ref()
-                .is_none_or(|enabled_parts| enabled_parts.contains(&(pause.item, part)))
-    };
     // A thin pause lies close to other shapes, so its selection ring gets no margin.
     let (_, (near, far)) = frame.orientation.spans(pause.area);
     let ring = pause.area.grown(px(if far - near < px(28) { 0 } else { 5 }));
     let (hit, ring) = (rect(pause.area, Px::ZERO, "hit"), rect(ring, px(6), "ring ring-body"));
-    let body = if allows(Part::Body) {
+    let body = if props.editable {
         let mut group = item_group(pause.item, "grip", format!("{}-body", pause.test_id));
         let (start, duration) =
             (pause.range.from, describe::duration(pause.duration.unwrap_or_default()));
@@ -112,8 +103,6 @@ pub(super) fn pause(props: &PauseProps) -> Html {
         group.add_attribute("data-grip", "body");
         group.add_children([hit, ring]);
         group.into()
-    } else if props.editable {
-        ring
     } else {
         hit
     };
@@ -123,8 +112,9 @@ pub(super) fn pause(props: &PauseProps) -> Html {
             role="group" aria-label={name.to_owned()}>
             <title>{ &pause.title }</title>
             { body }
-            if allows(Part::Start) { { pause_edge(pause, frame, name, Part::Start) } }
-            if allows(Part::End) { { pause_edge(pause, frame, name, Part::End) } }
+            if props.editable {
+                { for [Part::Start, Part::End].map(|part| pause_edge(pause, frame, name, part)) }
+            }
         </g>
     }
 }
@@ -175,32 +165,60 @@ fn item_group(item: TimelineItem, class: &'static str, test_id: String) -> VTag 
             set("data-process", &process.0);
             set("data-step", &step.0);
         }
-        TimelineItem::LeaseEnd(end) => {
-            set("data-process", &end.process.0);
-            set("data-whole", &end.nominal.micros());
-            match end.rate {
-                RateSetting::Allowance => set("data-speed", &"allowance"),
-                RateSetting::Clock(index) => set("data-speed", &index),
-            }
-        }
     }
     group
 }
 
-/// Adds the ARIA attributes of a slider.
+/// Renders the knob of a slider. `lane` is the name of the lane that the knob sits on.
+pub(super) fn knob((knob, lane, frame): &(Knob, String, Frame)) -> Html {
+    let (slider, mut group) = (&knob.slider, VTag::new("g"));
+    let edge = if matches!(slider.target, Target::Start(_)) { "body" } else { "end" };
+    let test_id = match slider.target {
+        Target::Start(TimelineItem::Pause { index, .. })
+        | Target::Length(TimelineItem::Pause { index, .. }) => {
+            format!("pause-{lane}-{}-{edge}", index + 1)
+        }
+        Target::ClockRate(_) | Target::Allowance => format!("scale-end-{lane}"),
+        _ => format!("control{}", slider.pointer.replace('/', "-")),
+    };
+    let is_quiet = knob.emphasis == Emphasis::Quiet;
+    group.add_attribute("class", if is_quiet { "grip knob is-quiet" } else { "grip knob" });
+    group.add_attribute("data-testid", test_id);
+    group.add_attribute("data-grip", edge);
+    group.add_attribute("data-control", slider.pointer.clone());
+    group.add_attribute("data-value", slider.file_value().unwrap_or_default());
+    group.add_attribute("data-direction", knob.direction().to_string());
+    aria(&mut group, frame, &slider.name, knob.aria_values(), slider.text());
+    group.add_child(plain(&knob.shapes));
+    html! {
+        <g>
+            { Html::from(group) }
+            <g class="knob-tip" aria-hidden="true">{ plain(&knob.tip) }</g>
+        </g>
+    }
+}
+
+/// Adds the ARIA attributes of a slider whose value is an instant.
 pub(super) fn slider(group: &mut VTag, frame: &Frame, name: &str, [min, now, max]: [Instant; 3]) {
+    let values = [min.min(now), now, max.max(now)].map(|at| at.micros() as i64);
+    aria(group, frame, name, values, frame.time(now));
+}
+
+/// Adds the ARIA attributes of a slider. The numbers are in millionths.
+fn aria(group: &mut VTag, frame: &Frame, name: &str, [min, now, max]: [i64; 3], text: String) {
     group.add_attribute("role", "slider");
     group.add_attribute("tabindex", "0");
     group.add_attribute("aria-label", name.to_owned());
     group.add_attribute("aria-orientation", frame.orientation.aria());
-    group.add_attribute("aria-valuemin", seconds(min.min(now)));
-    group.add_attribute("aria-valuemax", seconds(max.max(now)));
-    group.add_attribute("aria-valuenow", seconds(now));
-    group.add_attribute("aria-valuetext", frame.time(now));
+    group.add_attribute("aria-valuemin", decimal(min));
+    group.add_attribute("aria-valuemax", decimal(max));
+    group.add_attribute("aria-valuenow", decimal(now));
+    group.add_attribute("aria-valuetext", text);
 }
 
-/// Formats an instant in seconds. Uses integers to keep float formatting code out of the binary.
-fn seconds(at: Instant) -> String {
-    let text = format!("{}.{:06}", at.micros() / 1_000_000, at.micros() % 1_000_000);
+/// Formats millionths as a decimal. Uses integers to keep float formatting code out of the binary.
+fn decimal(millionths: i64) -> String {
+    let (sign, size) = (if millionths < 0 { "-" } else { "" }, millionths.unsigned_abs());
+    let text = format!("{sign}{}.{:06}", size / 1_000_000, size % 1_000_000);
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }

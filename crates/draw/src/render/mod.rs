@@ -22,7 +22,7 @@ use yew::{AttrValue, Html, html};
 
 use crate::Shared;
 use crate::part::{keyed, part};
-use crate::view::gesture::{Part, TimelineItem};
+use crate::view::gesture::TimelineItem;
 use crate::view::{Area, Depth, Figure, Lane, OriginalOverlay, Px, Scene, Shape, Subject, px};
 use handles::PauseProps;
 use shape::{Renderer, rect};
@@ -54,8 +54,8 @@ pub struct TimelineProps {
     pub original: Rc<OriginalOverlay>,
     /// Whether to render handles.
     pub editable: bool,
-    /// Restricts the handles to these parts of pauses. `None` enables all handles.
-    pub enabled_parts: Option<Rc<Vec<(TimelineItem, Part)>>>,
+    /// Whether the scene's knobs are the only handles, as in a lesson.
+    pub knobs_only: bool,
     /// A prefix for element ids that is unique within the document.
     pub id: AttrValue,
 }
@@ -73,7 +73,7 @@ impl TimelineProps {
             limit: None,
             original: Rc::default(),
             editable: false,
-            enabled_parts: None,
+            knobs_only: false,
             id: id.into(),
         }
     }
@@ -152,32 +152,27 @@ fn section((shapes, renderer): &(Shared<Vec<Shape>>, Renderer)) -> Html {
 
 /// Renders all handles. Their order never changes, because moving an element takes its focus away.
 fn all_handles(props: &TimelineProps) -> Html {
-    let TimelineProps { scene, before_drag, selected, editable, enabled_parts, .. } = props;
+    let TimelineProps { scene, before_drag, selected, .. } = props;
+    let editable = props.editable && !props.knobs_only;
     let before_drag = before_drag.as_ref().unwrap_or(scene);
-    let others =
-        before_drag.lanes.iter().filter(|_| *editable && enabled_parts.is_none()).map(|lane| {
-            keyed(
-                lane.process.0,
-                (Rc::clone(&lane.handles).into(), before_drag.frame),
-                handles::others,
-            )
-        });
+    let others = before_drag.lanes.iter().filter(|_| editable).map(|lane| {
+        keyed(lane.process.0, (Rc::clone(&lane.handles).into(), before_drag.frame), handles::others)
+    });
     let pauses = scene.lanes.iter().flat_map(Lane::pauses).map(|pause| {
         let (frame, selected) = (scene.frame, *selected == Some(pause.item));
-        let props = PauseProps {
-            pause: pause.clone(),
-            frame,
-            selected,
-            editable: *editable,
-            enabled_parts: enabled_parts.clone(),
-        };
+        let props = PauseProps { pause: pause.clone(), frame, selected, editable };
         keyed(pause.test_id.as_str(), props, handles::pause)
+    });
+    let knobs = scene.knobs.iter().filter(|_| props.editable).filter_map(|knob| {
+        let props = (knob.clone(), scene.lane(knob.process)?.name.clone(), scene.frame);
+        Some(keyed(knob.slider.pointer.as_str(), props, handles::knob))
     });
     html! {
         <>
             <g>{ for others }</g>
             { for selected.and_then(|item| scene.handle(item)).map(handles::selection) }
             <g>{ for pauses }</g>
+            <g>{ for knobs }</g>
         </>
     }
 }

@@ -8,6 +8,7 @@ use leaseline::time::TimeRange;
 use leaseline::trace::history::{History, Operation, StepStart};
 use leaseline::trace::{RunInfo, describe};
 
+use super::control::{Rail, Target};
 use super::gesture::TimelineItem;
 use super::orientation::Strategy;
 use super::scene::Stack;
@@ -52,6 +53,7 @@ pub(super) struct Canvas<'a> {
     /// Shaded areas, each with the CSS class that outlines text in the area's color.
     shaded: Vec<(Area, &'static str)>,
     requests: Vec<(Priority, Option<usize>, LabelRequest)>,
+    rails: Vec<Rail>,
     background: Stack,
     lanes: Vec<Lane>,
     current: Option<usize>,
@@ -83,6 +85,7 @@ impl<'a> Canvas<'a> {
             operations,
             shaded: Vec::new(),
             requests: Vec::new(),
+            rails: Vec::new(),
             background: Stack::default(),
             lanes: Vec::new(),
             current: None,
@@ -198,6 +201,38 @@ impl<'a> Canvas<'a> {
         if let Some(index) = self.current {
             Rc::make_mut(&mut self.lanes[index].handles).push(handle);
         }
+    }
+
+    /// Returns the lanes that were begun so far.
+    pub(super) fn lanes(&self) -> &[Lane] {
+        &self.lanes
+    }
+
+    /// Returns the first handle of an item, and the process whose lane holds that handle.
+    pub(super) fn find_handle(&self, item: TimelineItem) -> Option<(ProcessId, &Handle)> {
+        self.lanes.iter().find_map(|lane| {
+            Some((lane.process, lane.handles.iter().find(|handle| handle.item == item)?))
+        })
+    }
+
+    /// Puts the knob of `target` at `across` instead of on its lane's line. The first call wins.
+    pub(super) fn rail(&mut self, target: Target, across: Px) {
+        self.rails.push(Rail { target, across, bar: None });
+    }
+
+    /// Puts the knob of a clock rate or the drift allowance at the end of a process's bar.
+    pub(super) fn rate_bar(
+        &mut self,
+        target: Target,
+        process: ProcessId,
+        range: TimeRange,
+        bar: Span,
+    ) {
+        self.rails.push(Rail { target, across: center(bar), bar: Some((process, range)) });
+    }
+
+    pub(super) fn find_rail(&self, target: Target) -> Option<Rail> {
+        self.rails.iter().copied().find(|rail| rail.target == target)
     }
 
     /// Returns the visible part of a bar and keeps labels off it.

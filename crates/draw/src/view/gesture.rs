@@ -10,7 +10,7 @@ use leaseline::protocol::MessageName;
 use leaseline::time::{Duration, Instant};
 
 /// The distance in pixels at which a press becomes a drag.
-const THRESHOLD: f64 = 3.0;
+pub(super) const THRESHOLD: f64 = 3.0;
 
 /// An item that can be selected and dragged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -35,28 +35,6 @@ pub enum TimelineItem {
     Fault(usize),
     /// A leader transfer, by its index in the group's list of transfers.
     Transfer(usize),
-    /// The end of a leader's lease, or of a follower's promise not to vote for anyone else.
-    LeaseEnd(LeaseEnd),
-}
-
-/// The end of a lease or promise. Dragging it changes a clock rate or the drift allowance.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct LeaseEnd {
-    /// The replica that holds the lease or made the promise.
-    pub process: ProcessId,
-    /// The setting that determines the duration.
-    pub rate: RateSetting,
-    /// The duration when the setting is 0%.
-    pub nominal: Duration,
-}
-
-/// A Raft group setting that is expressed as a relative clock rate.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum RateSetting {
-    /// The clock drift that the lease tolerates.
-    Allowance,
-    /// The clock rate of the replica at this index.
-    Clock(usize),
 }
 
 /// The part of an item that is dragged.
@@ -149,25 +127,6 @@ pub enum GestureOutcome {
 pub const fn default_tick(until: Instant) -> Duration {
     const SHORT: u64 = 5_000_000;
     Duration::from_millis(if until.micros() < SHORT { 10 } else { 100 })
-}
-
-impl RateSetting {
-    /// Returns the minimum and maximum, in percent.
-    pub const fn bounds(self) -> (i32, i32) {
-        match self {
-            Self::Allowance => (0, 50),
-            Self::Clock(_) => (-50, 50),
-        }
-    }
-}
-
-impl LeaseEnd {
-    /// Returns the setting, in whole percent, that comes closest to producing `duration`.
-    pub fn percent(&self, duration: Duration) -> i32 {
-        let ratio = self.nominal.micros() as f64 / duration.micros().max(1) as f64;
-        let (min, max) = self.rate.bounds();
-        (((ratio - 1.0) * 100.0).round() as i32).clamp(min, max)
-    }
 }
 
 impl Change {
@@ -386,20 +345,6 @@ mod tests {
         let longer = change(260).snapped_to(Part::Start, &checks);
         assert_eq!(longer.duration, Duration::from_millis(11_008), "its end stays");
         assert_eq!(change(260).snapped_to(Part::End, &checks), change(260));
-    }
-
-    #[test]
-    fn lease_end_determines_the_rate() {
-        let nominal = Duration::from_seconds(1);
-        let end = |rate| LeaseEnd { process: ProcessId(3), rate, nominal };
-        let percent = |rate, millis| end(rate).percent(Duration::from_millis(millis));
-        assert_eq!(percent(RateSetting::Clock(1), 769), 30);
-        assert_eq!(percent(RateSetting::Clock(1), 1250), -20);
-        assert_eq!(percent(RateSetting::Allowance, 909), 10);
-        assert_eq!(
-            (percent(RateSetting::Allowance, 1300), percent(RateSetting::Allowance, 0)),
-            (0, 50)
-        );
     }
 
     #[test]

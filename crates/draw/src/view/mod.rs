@@ -14,6 +14,7 @@ macro_rules! texts {
 
 mod axis;
 mod canvas;
+pub mod control;
 mod fault;
 mod fold;
 mod frame;

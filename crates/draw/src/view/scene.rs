@@ -9,6 +9,7 @@ use leaseline::protocol::MessageName;
 use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline::trace::{Trace, describe};
 
+use super::control::{self, Emphasis, Knob, Slider};
 use super::gesture::TimelineItem;
 use super::orientation::Content;
 use super::resource::ResourceTrack;
@@ -26,6 +27,10 @@ pub struct Scene {
     pub lanes: Vec<Lane>,
     /// The name and area of each of [`SceneOptions::extra_lanes`].
     pub extra_lanes: Vec<(String, Area)>,
+    /// The handles of the sliders that are in view.
+    pub knobs: Vec<Knob>,
+    /// The space reserved for [`SceneOptions::switch`], if the switch fits on its lane.
+    pub switch_area: Option<Area>,
     /// Shapes that belong to no lane.
     pub(crate) background: Stack,
     /// The labels of the time axis, stored separately because the playhead hides some of them.
@@ -74,6 +79,12 @@ pub struct SceneOptions<'a> {
     pub complete_run: Option<&'a Run>,
     /// The same scenario run in each Raft read mode, for comparison below the lanes.
     pub read_modes: &'a [Run],
+    /// The values that get a knob.
+    pub sliders: &'a [Slider],
+    /// The prominence of the knobs.
+    pub emphasis: Emphasis,
+    /// The name of a lane, and the width of a switch that needs space on that lane.
+    pub switch: Option<(&'a str, Px)>,
     /// Replacement headings, by lane name.
     pub headings: &'a [(String, String)],
     /// Whether to write the [`Summary`] into the drawing, as in a standalone picture.
@@ -179,6 +190,8 @@ impl Scene {
             resource.draw(&mut canvas, |client| coordinator.follows_resources(client));
         }
         coordinator.draw(&mut canvas, &resources);
+        let knobs = control::knobs(&mut canvas);
+        let switch_area = control::switch_area(&mut canvas);
         let (background, lanes) = canvas.finish();
 
         let names: Vec<_> =
@@ -190,7 +203,7 @@ impl Scene {
             .iter()
             .map(|(name, lane)| (name.clone(), orientation.area(frame.edge_to_edge(), *lane)))
             .collect();
-        Self { frame, lanes, extra_lanes, background, tick_labels, summary }
+        Self { frame, lanes, knobs, switch_area, extra_lanes, background, tick_labels, summary }
     }
 
     /// Reuses the unchanged parts of an earlier scene, so that rendering can skip them by

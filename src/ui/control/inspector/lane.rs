@@ -1,9 +1,11 @@
 //! Fields for the selected client or resource.
 
 use crate::app::describe;
-use crate::app::{Command, Edit, Path, ShownScenario, ValueEdit, form};
+use crate::app::{Command, Edit, Path, ShownScenario, ValueEdit, control, form};
 use crate::ui::control::inspector::{amount_field, toggle};
-use crate::ui::control::{TimeField, filtered_keyword_menu, keyword_menu, time_field};
+use crate::ui::control::{
+    TimeField, filtered_keyword_menu, keyword_menu, option_switch, time_field,
+};
 use crate::ui::panel::click;
 use leaseline::resource::Kind;
 use leaseline::scenario::{parse_duration, print};
@@ -49,6 +51,7 @@ pub(super) fn client(shown: &ShownScenario, dispatch: &Callback<Command>, client
             { lease_field("renew_every", ("renews every", "client-renews"), min_interval) }
             { lease_field("retry_every", ("retries every", "client-retries"), min_interval) }
             { lease_field("safety_margin", ("safety margin", "client-margin"), Duration::ZERO) }
+            { for control::client_switches(shown, client).iter().map(|switch| option_switch(switch, dispatch)) }
         </>
     }
 }

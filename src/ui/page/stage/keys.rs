@@ -1,9 +1,9 @@
 //! The timeline's keyboard handlers.
 
-use crate::app::{Command, Selection, fault_target};
+use crate::app::{Command, Edit, Selection, fault_target, gesture_edit};
 use crate::ui::page::drag::Drag;
 use crate::ui::page::hit::Hit;
-use crate::ui::page::keys::{ItemKey, Key, item_key, playhead_key, timeline_key};
+use crate::ui::page::keys::{ItemKey, Key, item_key, knob_key, playhead_key, timeline_key};
 use crate::ui::page::stage::pointer::StageState;
 use leaseline::id::ProcessId;
 use leaseline_draw::view::Folding;
@@ -32,19 +32,24 @@ impl StageState {
         if key.name == "Enter" && self.unfold(event.target()) {
             return true;
         }
+        if let Some(knob) = self.knob(event.target())
+            && let Some(slider) = knob_key(key, knob, self.scene.frame.orientation)
+        {
+            Drag::nudge(&self.drag, Edit::Sliders(vec![slider]), dispatch.clone());
+            return true;
+        }
         let hit = self.hit(event.target());
         if let Some(Hit::TimelineItem(item, part)) = hit
-            && self.can_edit(item, part)
+            && self.can_edit_items()
         {
             let Some(grip) = self.grip(item, part) else { return false };
             let selection = Selection::from(item);
             dispatch.emit(Command::Select(Some(selection)));
             match (item_key(key, grip, self.until()), selection.removal()) {
                 (Some(ItemKey::Change(change)), _) => {
-                    Drag::nudge(&self.drag, part, change, dispatch.clone());
+                    Drag::nudge(&self.drag, gesture_edit(part, change), dispatch.clone());
                     return true;
                 }
-                _ if self.props.lesson.is_some() => return false,
                 (Some(ItemKey::Remove), Some(removal)) => {
                     dispatch.emit(Command::Edit(removal));
                     if let Some(element) = self.element() {

@@ -5,6 +5,7 @@
 
 mod causal_links;
 mod comparison;
+mod controls;
 mod focus;
 mod keys;
 mod pointer;
@@ -18,6 +19,7 @@ use crate::ui::page::size::{SHORT_WINDOW, use_width};
 use crate::ui::page::touch::use_touch_drag;
 use causal_links::use_causal_links;
 use comparison::{comparison_view, lay_out_comparison, use_outlines};
+use controls::Controls;
 use focus::{use_focus_recovery, use_gesture_cleanup};
 use leaseline::id::RecordId;
 use leaseline::time::{Duration, Instant, TimeRange};
@@ -95,7 +97,9 @@ pub(super) fn Stage(props: &StageProps) -> Html {
         ..if props.embedded { Layout::minimal(width) } else { Layout::full(width) }
     }
     .with_view(props.view);
-    let scene = use_scene(&props.shown, &props.lesson, layout);
+    let controls =
+        use_memo((props.shown.clone(), props.lesson.clone(), props.edit), |_| Controls::new(props));
+    let scene = use_scene(&props.shown, &props.lesson, &controls, layout);
     let before_drag = use_handle_scene(props, &scene);
     let drag = use_mut_ref(Drag::default);
     let stage = Rc::new(StageState {
@@ -131,10 +135,10 @@ pub(super) fn Stage(props: &StageProps) -> Html {
         original: outlines.clone(),
         differing: (*comparison).as_ref().map_or_else(Rc::default, |(_, ours, _)| ours.clone()),
         editable: props.edit,
-        enabled_parts: props.lesson.as_ref().map(|lesson| lesson.handles.clone()),
+        knobs_only: props.lesson.is_some(),
         id: AttrValue::Static("ll"),
     };
-    html! {
+    let drawing = html! {
         <div ref={node} class="stage" tabindex="-1" onpointerdown={stage.callback(StageState::pointer_down)}
             onpointermove={stage.callback(StageState::pointer_move)} onpointerup={stage.callback(StageState::pointer_up)}
             onpointercancel={stage.callback(StageState::pointer_cancel)} onlostpointercapture={stage.callback(StageState::pointer_cancel)}
@@ -143,9 +147,11 @@ pub(super) fn Stage(props: &StageProps) -> Html {
             {onfocusin} onfocusout={stage.callback(StageState::focus_out)}>
             { part(timeline_props, timeline) }
             { for props.lesson.iter().map(|lesson| lesson.overlay(&scene, props.shown.run(), &props.dispatch)) }
+            { for controls.on_lane(&scene, &props.dispatch) }
             { for props.compared.iter().zip(comparison.iter()).map(|(compared, comparison)| {
                 comparison_view(compared, comparison, props)
             }) }
         </div>
-    }
+    };
+    html! { <>{ controls.atop(&scene, &props.dispatch) }{ drawing }</> }
 }

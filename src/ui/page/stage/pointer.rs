@@ -2,7 +2,6 @@
 
 use crate::app::edit::new_pause;
 use crate::app::{Command, Edit, Selection, item_span, lease_check_instants};
-use crate::ui::lesson::LessonDrawing;
 use crate::ui::page::drag::{Drag, ScreenMap};
 use crate::ui::page::hit::{Hit, hit_test};
 use crate::ui::page::stage::StageProps;
@@ -10,7 +9,8 @@ use crate::ui::page::stage::causal_links::{next_mark, record_of};
 use crate::ui::page::touch::is_touch_draggable;
 use gloo_events::{EventListener, EventListenerOptions};
 use leaseline::id::ProcessId;
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::time::{Instant, TimeRange};
+use leaseline_draw::view::control::{Knob, KnobDrag};
 use leaseline_draw::view::gesture::{Grip, Part, Precision, TimelineItem, default_tick};
 use leaseline_draw::view::{Bracket, Folding, Scene, snap, tick_for_range};
 use std::cell::RefCell;
@@ -64,10 +64,6 @@ impl StageState {
     /// may clip the item.
     pub(super) fn grip(&self, item: TimelineItem, part: Part) -> Option<Grip> {
         let range = self.scene.handle(item)?.range;
-        if let TimelineItem::LeaseEnd(_) = item {
-            let (start, duration) = (range.from, range.duration());
-            return Some(Grip { item, part, start, duration, tick: Duration::from_millis(1) });
-        }
         let (start, duration) = item_span(&self.props.shown.scenario, item, range.from)?;
         Some(Grip { item, part, start, duration, tick: default_tick(self.until()) })
     }
@@ -80,10 +76,16 @@ impl StageState {
         }
     }
 
-    /// Returns whether this part of `item` is draggable. In a lesson, the task decides.
-    pub(super) fn can_edit(&self, item: TimelineItem, part: Part) -> bool {
-        let allows = |lesson: &Rc<LessonDrawing>| lesson.allows(item, part);
-        self.props.edit && self.props.lesson.as_ref().is_none_or(allows)
+    /// Returns whether timeline items can be dragged. A lesson offers only its task's knobs.
+    pub(super) fn can_edit_items(&self) -> bool {
+        self.props.edit && self.props.lesson.is_none()
+    }
+
+    /// Returns the knob that contains `target`.
+    pub(super) fn knob(&self, target: Option<web_sys::EventTarget>) -> Option<&Knob> {
+        let element = target?.dyn_into::<Element>().ok()?.closest("[data-control]").ok()??;
+        let pointer = element.get_attribute("data-control")?;
+        self.scene.knobs.iter().find(|knob| knob.slider.pointer == pointer)
     }
 
     pub(super) fn pointer_down(&self, event: &PointerEvent) {
@@ -116,8 +118,15 @@ impl StageState {
         let hit = self.hit(event.target());
         let Some(screen_map) = self.screen_map(event.pointer_id()) else { return false };
         let at = screen_map.along(f64::from(event.client_x()), f64::from(event.client_y()));
+        if let Some(knob) = self.knob(event.target()) {
+            drag.commit_nudges(&self.props.dispatch);
+            drag.start_knob(screen_map, KnobDrag::new(knob.clone(), at));
+            self.pinned_range.set(Some(screen_map.scale.range()));
+            self.props.dispatch.emit(Command::Highlight(None));
+            return true;
+        }
         match hit {
-            Some(Hit::TimelineItem(item, part)) if self.can_edit(item, part) => {
+            Some(Hit::TimelineItem(item, part)) if self.can_edit_items() => {
                 let Some(grip) = self.grip(item, part) else { return false };
                 drag.commit_nudges(&self.props.dispatch);
                 drag.start(screen_map, grip, at, self.snap_points(item));
@@ -202,7 +211,7 @@ impl StageState {
             }
             focus_closest(&target);
             match (hit_test(&target), self.screen_map(event.pointer_id())) {
-                (Some(Hit::TimelineItem(item, part)), _) if self.can_edit(item, part) => {
+                (Some(Hit::TimelineItem(item, _)), _) if self.can_edit_items() => {
                     self.props.dispatch.emit(Command::Select(Some(Selection::from(item))));
                 }
                 (_, Some(screen_map)) => self.select_lane(&screen_map, event),

@@ -1,10 +1,11 @@
 //! Layout of the current run.
 
 use super::StageProps;
+use super::controls::Controls;
 use crate::app::{Selection, ShownScenario};
 use crate::ui::lesson::LessonDrawing;
 use leaseline_draw::Shared;
-use leaseline_draw::view::{Layout, Scene};
+use leaseline_draw::view::{Layout, Scene, SceneOptions};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -13,14 +14,21 @@ use yew::prelude::*;
 pub(super) fn use_scene(
     shown: &Shared<ShownScenario>,
     lesson: &Option<Rc<LessonDrawing>>,
+    controls: &Rc<Controls>,
     layout: Layout,
 ) -> Rc<Scene> {
     let last = use_mut_ref(|| None::<Rc<Scene>>);
-    let inputs = (shown.clone(), lesson.clone(), layout);
-    let scene = use_memo(inputs, |(shown, lesson, layout)| {
+    let inputs = (shown.clone(), lesson.clone(), controls.clone(), layout);
+    let scene = use_memo(inputs, |(shown, lesson, controls, layout)| {
+        let options = SceneOptions {
+            sliders: &controls.sliders,
+            emphasis: controls.emphasis,
+            switch: controls.lane_switch(),
+            ..SceneOptions::default()
+        };
         let scene = match lesson {
-            Some(lesson) => lesson.lay_out(shown.run(), layout),
-            None => Scene::new(shown.run(), layout),
+            Some(lesson) => lesson.lay_out(shown.run(), layout, options),
+            None => Scene::with_options(shown.run(), layout, options),
         };
         match &*last.borrow() {
             Some(last) => scene.sharing(last),

@@ -7,9 +7,10 @@ use leaseline::trace::describe;
 use leaseline::trace::history::{Belief, History, SessionState};
 
 use super::{ClientTrack, events};
+use crate::view::control::Target;
 use crate::view::{
     Appearance, Area, Canvas, Depth, Figure, FoldKind, Hatch, Heading, Priority, Room, Shape, Site,
-    Span, Subject, Tone, fault, fold, pause, px, resource,
+    Span, Subject, Tone, center, fault, fold, pause, px, resource,
 };
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ClientTrack, lease_bar: Span) {
@@ -52,6 +53,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ClientTrack, lease_bar: Span
             belief_band(canvas, track, belief, lease_bar);
         }
     }
+    canvas.rail(Target::Margin(client), center(track.belief));
+    canvas.rail(Target::Renewal(client), center(track.belief));
     session(canvas, track);
     if metrics.room > Room::Tight {
         events::label_all(canvas, track);

@@ -5,8 +5,8 @@ use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline::trace::describe::duration;
 
 use super::{Group, MILLION, Replica};
-use crate::view::gesture::{LeaseEnd, RateSetting, TimelineItem};
-use crate::view::{Anchor, Canvas, Class, Depth, Font, Handle, Hatch, Px, Shape, Tone, center, px};
+use crate::view::control::Target;
+use crate::view::{Anchor, Canvas, Class, Depth, Font, Hatch, Px, Shape, Tone, center, px};
 
 /// The maximum number of ticks on a bar. More would merge into a gray band.
 const MAX_TICKS: u64 = 100;
@@ -65,9 +65,7 @@ pub(super) fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica)
     );
 
     if !is_released && has_full_duration(leader, range, group.info.lease) {
-        let title = "The end of the lease. Drag it to change how much drift the lease allows for";
-        let nominal = true_duration(leader, group.info.election_timeout);
-        end_handle(canvas, leader, range, RateSetting::Allowance, nominal, title.to_owned());
+        canvas.rate_bar(Target::Allowance, leader.process, range, bar);
     }
 }
 
@@ -117,8 +115,7 @@ pub(super) fn promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Repl
     caption(canvas, range, bar.1 - px(8), &texts, &ending, Tone::Plain);
 
     if range == promise.range && has_full_duration(follower, range, timeout) {
-        let title = format!("The end of {name}'s promise. Drag it to change {name}'s clock");
-        end_handle(canvas, follower, range, RateSetting::Clock(follower.index), timeout, title);
+        canvas.rate_bar(Target::ClockRate(follower.process), follower.process, range, bar);
     }
 }
 
@@ -130,29 +127,6 @@ fn true_duration(replica: &Replica, local: Duration) -> Duration {
 /// promise was cut short, its end does not depend on a clock rate and cannot be dragged.
 fn has_full_duration(replica: &Replica, range: TimeRange, local: Duration) -> bool {
     range.duration().micros().abs_diff(true_duration(replica, local).micros()) < 1000
-}
-
-fn end_handle(
-    canvas: &mut Canvas<'_>,
-    replica: &Replica,
-    range: TimeRange,
-    rate: RateSetting,
-    nominal: Duration,
-    title: String,
-) {
-    let (frame, end) = (canvas.frame, canvas.frame.along(range.to));
-    if frame.scale.range().contains(range.to) {
-        canvas.handle(Handle {
-            item: TimelineItem::LeaseEnd(LeaseEnd { process: replica.process, rate, nominal }),
-            area: frame.orientation.area((end - px(10), end + px(10)), replica.lease_bar),
-            range,
-            duration: None,
-            record: None,
-            test_id: format!("scale-end-{}", canvas.info.name(replica.process)),
-            name: None,
-            title,
-        });
-    }
 }
 
 /// Draws a tick along `edge` for each heartbeat interval on the replica's clock, and a post at the

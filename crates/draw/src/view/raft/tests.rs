@@ -4,7 +4,7 @@ use leaseline::Run;
 use leaseline::scenario::gallery_entry;
 use serde_json::{Value, json};
 
-use crate::view::gesture::{RateSetting, TimelineItem};
+use crate::view::gesture::TimelineItem;
 use crate::view::tests::{gallery_run, gallery_runs, has_text, points, rects, run_json};
 use crate::view::{Appearance, Area, Depth, Lane, Layout, Point, Scene, Shape, Sign, Tone, px};
 
@@ -92,24 +92,6 @@ fn partition_handles_are_in_the_followers_lanes() {
         let area = scene.handle(TimelineItem::Fault(fault)).unwrap().area;
         assert!(scene.lanes[lane].area.covers(area));
     }
-}
-
-#[test]
-fn lease_ends_have_handles_if_they_depend_on_a_rate() {
-    let ends = |name| -> Vec<_> {
-        let lanes = gallery(name).lanes;
-        let ends = lanes.iter().flat_map(|lane| lane.handles.iter()).filter_map(|handle| {
-            let TimelineItem::LeaseEnd(end) = handle.item else { return None };
-            Some((end.rate, end.percent(handle.range.duration())))
-        });
-        ends.collect()
-    };
-    let allowance = (RateSetting::Allowance, 10);
-    // C's promise began before the run.
-    assert_eq!(ends("fast-follower-clock"), [allowance, (RateSetting::Clock(1), 30)]);
-    let exact = [1, 2].map(|index| (RateSetting::Clock(index), 0));
-    assert_eq!(ends("leader-paused"), [allowance, exact[0], exact[1]]);
-    assert_eq!(ends("leader-paused, read-index"), exact);
 }
 
 #[test]

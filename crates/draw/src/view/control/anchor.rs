@@ -1,0 +1,171 @@
+//! Finds the event in a run that a slider's value determines.
+
+use leaseline::id::{ProcessId, StepId};
+use leaseline::kernel::Thread;
+use leaseline::protocol::{CountedFrom, GrantEnd, LossSignal, Note, Outcome, RequestKind};
+use leaseline::time::{Duration, Instant, TimeRange};
+
+use super::{ENDLESS, Motion, Slider, Target, micros};
+use crate::view::gesture::TimelineItem;
+use crate::view::{Area, Canvas, Px};
+
+/// The place where a lane drew the subject of a slider.
+#[derive(Clone, Copy)]
+pub(in crate::view) struct Rail {
+    pub target: Target,
+    /// The position across the time axis.
+    pub across: Px,
+    /// For a clock rate, the process that owns the bar and the time that the bar covers.
+    pub bar: Option<(ProcessId, TimeRange)>,
+}
+
+/// The event to which a knob is attached.
+pub(super) struct Event {
+    pub process: ProcessId,
+    /// The time of the event, which may lie outside the visible range.
+    pub at: Instant,
+    pub motion: Motion,
+    /// The shape of the event, if a lane gave that shape a handle.
+    pub area: Option<Area>,
+}
+
+impl Event {
+    const fn new(process: ProcessId, at: Instant, motion: Motion) -> Self {
+        Self { process, at, motion, area: None }
+    }
+
+    /// Creates the event that happens `value` microseconds after `origin`.
+    fn after(process: ProcessId, origin: Instant, value: i64) -> Self {
+        let at = micros(origin).saturating_add(value).clamp(0, micros(Instant::MAX));
+        Self::new(process, Instant::from_micros(at as u64), Motion::Since(micros(origin)))
+    }
+}
+
+/// Returns the slider's event, or `None` if the value has no effect that could be drawn.
+pub(super) fn find(canvas: &Canvas<'_>, slider: &Slider) -> Option<Event> {
+    let (history, value) = (canvas.history, slider.value);
+    let duration = Duration::from_micros(value.clamp(0, micros(Instant::MAX)) as u64);
+    let on_item = |item, event: Event| match canvas.find_handle(item) {
+        Some((process, handle)) => Event { process, area: Some(handle.area), ..event },
+        None => event,
+    };
+    Some(match slider.target {
+        Target::Start(item) => {
+            on_item(item, Event::after(owner(canvas, item)?, Instant::ZERO, value))
+        }
+        Target::Length(item) => {
+            let (process, handle) = canvas.find_handle(item)?;
+            on_item(item, Event::after(process, handle.range.from, value))
+        }
+        Target::Delay(name) => {
+            let message = history.messages.iter().find(|message| message.name == name)?;
+            let event = Event::after(message.to, message.arrives_at? - duration, value);
+            on_item(TimelineItem::Message(name), event)
+        }
+        Target::WorkBefore(client, step) => step_start(canvas, client, step)?,
+        Target::Ttl(client) => lease_end(canvas, client, value)?,
+        Target::Renewal(client) => {
+            let belief = history.clients.get(client.index())?.beliefs.first()?;
+            let start = belief.range.from;
+            if canvas.is_simple() {
+                // The notch on the lock's bar marks the arrival of the renewal.
+                let grant = history.grants.iter().find(|grant| grant.id == belief.grant)?;
+                Event::after(canvas.info.service(), start + start.since(grant.at), value)
+            } else {
+                Event::after(client, start, value)
+            }
+        }
+        Target::Margin(client) => {
+            let at = deadline(canvas, client)?;
+            Event::new(client, at, Motion::Until(at + duration))
+        }
+        Target::ClockStep(client, at) => Event::after(client, at, value),
+        Target::ClockRate(_) | Target::Allowance => {
+            let (process, range) = canvas.find_rail(slider.target)?.bar?;
+            Event::new(process, range.to, Motion::Rate(range))
+        }
+        Target::Retention(resource) => {
+            let mut writes = history.writes.iter().filter(|write| write.resource == resource);
+            let first = writes.find(|write| write.outcome == Outcome::Accepted)?;
+            Event::after(resource, first.decided_at, value)
+        }
+        Target::Fence(resource) => fence_step(canvas, resource, value == 1)?,
+    })
+}
+
+/// Returns the process that a pause or fault affects.
+fn owner(canvas: &Canvas<'_>, item: TimelineItem) -> Option<ProcessId> {
+    if let TimelineItem::Pause { process, .. } = item {
+        return Some(process);
+    }
+    let fault = canvas.info.faults.iter().find(|fault| TimelineItem::Fault(fault.index) == item)?;
+    let cut_off = fault.cuts.first().map(|(from, _)| *from);
+    Some(fault.crashed.or(cut_off).unwrap_or(canvas.info.service()))
+}
+
+fn step_start(canvas: &Canvas<'_>, client: ProcessId, step: StepId) -> Option<Event> {
+    let Canvas { history, info, .. } = *canvas;
+    let at = history.clients.get(client.index())?.steps.iter().find(|start| start.step == step)?.at;
+    let mut pauses = Vec::<TimeRange>::new();
+    for pause in history.pauses_of(client) {
+        let from = pauses.last().map_or(pause.range.from, |last| last.to.max(pause.range.from));
+        if from < pause.range.to && info.pauses[usize::from(pause.pause)].scope != Thread::Renewer {
+            pauses.push(TimeRange::new(from, pause.range.to));
+        }
+    }
+    Some(Event::new(client, at, Motion::Running(at, pauses)))
+}
+
+/// Returns the expiry of the client's first lease. For a lease that did not expire, returns the end
+/// of the countdown that came closest to running out.
+fn lease_end(canvas: &Canvas<'_>, client: ProcessId, ttl: i64) -> Option<Event> {
+    let grant = canvas.history.grants.iter().find(|grant| grant.client == client)?;
+    let service = canvas.info.service();
+    if let (Some((_, GrantEnd::Expiry)), Some(at)) = (grant.ended, grant.expires_at)
+        && ttl != ENDLESS
+    {
+        return Some(Event::new(service, at, Motion::Since(micros(at) - ttl)));
+    }
+    let mut times = vec![grant.at];
+    times.extend(grant.renewals.iter().map(|(at, _)| *at));
+    times.push(grant.ended.map_or(canvas.frame.until, |(at, _)| at));
+    let longest = times.windows(2).rev().max_by_key(|pair| pair[1].since(pair[0]))?;
+    Some(Event::after(service, longest[0], ttl))
+}
+
+/// Returns the instant at which the client's deadline passed. If the client never noticed a
+/// deadline, returns the deadline that follows from the last renewal of its first lease.
+fn deadline(canvas: &Canvas<'_>, client: ProcessId) -> Option<Instant> {
+    let history = canvas.history;
+    let noticed = history.clients.get(client.index())?.notes.iter().find(|note| {
+        matches!(note.note, Note::LossDetected { signal: LossSignal::Deadline, .. })
+            && history.pauses_of(client).all(|pause| pause.range.to != note.at)
+    });
+    if let Some(note) = noticed {
+        return Some(note.at);
+    }
+    let grant = history.grants.iter().find(|grant| grant.client == client)?;
+    let settings = canvas.run.plan.clients.get(client.index())?.lease.deadline;
+    let mut requests = history.messages.iter().filter(|message| message.from == client);
+    let request = requests.find(|message| message.name.kind == RequestKind::Acquire)?;
+    let latency = request.arrives_at?.since(request.sent_at);
+    let at = grant.expires_at? + settings.grace_period? - settings.safety_margin;
+    Some(match settings.counted_from {
+        CountedFrom::Request | CountedFrom::FirstRequest => at - latency,
+        CountedFrom::Reply | CountedFrom::Renewal => at + latency,
+    })
+}
+
+/// Returns the last rise of the fence that could happen at either a read or the following write.
+fn fence_step(canvas: &Canvas<'_>, resource: ProcessId, on_reads: bool) -> Option<Event> {
+    let history = canvas.history;
+    let writes = history.writes.iter().filter(|write| write.resource == resource);
+    let write =
+        writes.rev().max_by_key(|write| write.token).filter(|write| write.token.is_some())?;
+    let read = history.reads.iter().find(|read| {
+        (read.resource, read.grant) == (resource, write.grant) && read.decided_at < write.decided_at
+    })?;
+    let (early, late) = (read.decided_at, write.decided_at);
+    let motion = Motion::Before(early + late.since(early).divided_by(2));
+    Some(Event::new(resource, if on_reads { early } else { late }, motion))
+}

@@ -1,0 +1,180 @@
+//! The shapes and labels of knobs, and the space for switches.
+
+use leaseline::time::{Instant, TimeRange};
+use leaseline::trace::Role;
+
+use super::anchor::{self, Event};
+use super::{ENDLESS, Emphasis, Knob, Slider, Target};
+use crate::view::gesture::TimelineItem;
+use crate::view::{
+    Anchor, Area, Canvas, Depth, Frame, Label, LabelRequest, Orientation, Placement, Point, Px,
+    Shape, Tone, center, px,
+};
+
+/// Creates the knobs of the scene's sliders and labels them.
+pub(in crate::view) fn knobs(canvas: &mut Canvas<'_>) -> Vec<Knob> {
+    let sliders = canvas.options.sliders.iter();
+    let knobs: Vec<_> = sliders.filter_map(|slider| knob(canvas, slider)).collect();
+    for knob in knobs.iter().filter(|knob| knob.emphasis != Emphasis::Quiet) {
+        canvas.select_lane(Some(knob.process));
+        label(canvas, knob);
+    }
+    knobs
+}
+
+fn knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
+    let (frame, orientation) = (canvas.frame, canvas.frame.orientation);
+    let Event { process, at, motion, area } = anchor::find(canvas, slider)?;
+    let emphasis = match canvas.options.emphasis {
+        Emphasis::Quiet if !frame.shows(at) && slider.value != ENDLESS => return None,
+        Emphasis::Inviting if canvas.options.sliders.first() != Some(slider) => Emphasis::Strong,
+        emphasis => emphasis,
+    };
+    let line = canvas.lanes().iter().find(|lane| lane.process == process)?.line;
+    let rail = canvas.find_rail(slider.target).map(|rail| rail.across);
+    let mut across = rail.or(area.map(|area| orientation.across(area.middle()))).unwrap_or(line);
+    let (mut along, mut shapes) = (frame.along(at), Vec::new());
+    // A ring surrounds a symbol that a solid knob would hide.
+    let mut is_ring = false;
+    match (slider.target, area) {
+        (Target::Start(item), Some(area)) if has_duration(canvas, item) => {
+            // The caption of a block comes first, so the knob sits near the block's end.
+            let (span, _) = orientation.spans(area);
+            along = (span.1 - px(14)).max(center(span));
+            shapes.push(Shape::rect(area, "knob-target"));
+        }
+        (Target::Start(_) | Target::Delay(_) | Target::WorkBefore(..) | Target::Margin(_), _) => {
+            is_ring = true;
+        }
+        (Target::ClockStep(_, from), _) => {
+            across = rail.unwrap_or(line - px(if emphasis == Emphasis::Quiet { 14 } else { 24 }));
+            canvas.select_lane(Some(process));
+            clock_ruler(canvas, from, at, (across, line));
+        }
+        _ => {}
+    }
+    let center = orientation.point(along, across);
+    let mut tip = Vec::new();
+    if emphasis == Emphasis::Quiet {
+        shapes.extend(small_shapes(orientation, center));
+        tip.extend(tooltip(frame, center, &slider.text()));
+    } else {
+        canvas.placer.block(sized(orientation, center, if is_ring { 42 } else { 16 }, 27));
+        if emphasis == Emphasis::Inviting {
+            shapes.push(Shape::circle(center, px(21), "knob-halo"));
+        }
+        shapes.extend(large_shapes(orientation, center, is_ring));
+    }
+    let visible = frame.scale.range();
+    let at = at.clamp(visible.from, visible.to);
+    Some(Knob {
+        slider: slider.clone(),
+        process,
+        at,
+        center,
+        emphasis,
+        shapes,
+        tip,
+        motion,
+        visible,
+    })
+}
+
+fn has_duration(canvas: &Canvas<'_>, item: TimelineItem) -> bool {
+    canvas.find_handle(item).is_some_and(|(_, handle)| handle.duration.is_some())
+}
+
+/// Returns an area around `center`, given its size in pixels along and across the time axis.
+fn sized(orientation: Orientation, center: Point, along: i32, across: i32) -> Area {
+    let size = orientation.point(px(along), px(across));
+    Area::centered(center, size.x, size.y)
+}
+
+fn large_shapes(orientation: Orientation, center: Point, is_ring: bool) -> Vec<Shape> {
+    let near = |along: i32, across: i32| {
+        let offset = orientation.point(px(along), px(across));
+        center.shifted(offset.x, offset.y)
+    };
+    let mut shapes = vec![Shape::rect(Area::around(center, px(22)), "knob-target")];
+    if is_ring {
+        let arrow = |side: i32| vec![near(16 * side, -4), near(21 * side, 0), near(16 * side, 4)];
+        shapes.extend([-1, 1].map(|side| Shape::polyline(arrow(side), "knob-arrow")));
+        shapes.push(Shape::circle(center, px(12), "knob-loop"));
+        shapes.push(Shape::rounded(sized(orientation, center, 48, 32), px(16), "ring"));
+    } else {
+        let body = sized(orientation, center, 14, 27);
+        shapes.push(Shape::rounded(body, px(6), "knob-body"));
+        shapes.push(Shape::lines([-2, 2].map(|at| (near(at, -5), near(at, 5))), "knob-grooves"));
+        shapes.push(Shape::rounded(body.grown(px(3)), px(10), "ring"));
+    }
+    shapes
+}
+
+fn small_shapes(orientation: Orientation, center: Point) -> [Shape; 3] {
+    let body = sized(orientation, center, 8, 18);
+    [
+        Shape::rect(sized(orientation, center, 16, 24), "knob-target"),
+        Shape::rounded(body, px(4), "knob-body"),
+        Shape::rounded(body.grown(px(2)), px(6), "ring"),
+    ]
+}
+
+fn tooltip(frame: &Frame, knob: Point, text: &str) -> [Shape; 2] {
+    let half = Tone::Strong.font().width(text).half() + px(6);
+    let x = knob.x.min(frame.size.x - half).max(half);
+    let label = Label::centered(text, Point::new(x, (knob.y - px(24)).max(px(11))), Tone::Strong);
+    [Shape::rounded(label.area().grown(px(4)), px(4), ""), label.into()]
+}
+
+/// Draws a line from the instant of a clock step to the time that the clock shows afterward.
+fn clock_ruler(canvas: &mut Canvas<'_>, from: Instant, to: Instant, (ruler, line): (Px, Px)) {
+    let frame = canvas.frame;
+    let jump = frame.line(TimeRange::new(from.min(to), from.max(to)), ruler);
+    canvas.placer.line(jump.0, jump.1);
+    canvas
+        .add(Depth::Lines, Shape::lines([jump, frame.line_at(from, (ruler, line))], "knob-ruler"));
+}
+
+/// Writes the value, or the invitation to drag, next to a knob.
+fn label(canvas: &mut Canvas<'_>, knob: &Knob) {
+    let (text, [min, now, max]) = (knob.slider.text(), knob.aria_values());
+    let (mut earlier, mut later) = (now > min, now < max);
+    if knob.direction() < 0 {
+        (earlier, later) = (later, earlier);
+    }
+    let arrows = match canvas.frame.orientation {
+        Orientation::Horizontal => ["← ", " →"],
+        Orientation::Vertical => ["↑ ", " ↓"],
+    };
+    let (back, on) = (if earlier { arrows[0] } else { "" }, if later { arrows[1] } else { "" });
+    let texts = match (knob.slider.target, knob.emphasis) {
+        (Target::Start(_) | Target::Length(_) | Target::WorkBefore(..), Emphasis::Inviting) => {
+            texts!["{back}Drag me{on}", "Drag"]
+        }
+        // The drawing already shows these values.
+        (Target::Start(_) | Target::Length(_) | Target::WorkBefore(..), _) => return,
+        _ => texts!["{back}{text}{on}", "{text}"],
+    };
+    let near = |(dx, dy, anchor)| Placement::near(knob.center, dx, dy, anchor);
+    let row = |dy| [(0, dy, Anchor::Middle), (-10, dy, Anchor::Start), (10, dy, Anchor::End)];
+    let beside = [(24, 4, Anchor::Start), (-24, 4, Anchor::End)];
+    let spots = [-26, 28, -19].into_iter().flat_map(row).chain(beside);
+    let placements = spots.chain([36, -36, 46].into_iter().flat_map(row)).map(near).collect();
+    let frame = canvas.frame;
+    let within = frame.orientation.area(frame.edge_to_edge(), frame.lanes);
+    canvas.place(LabelRequest::new(texts, Tone::Strong, placements, within));
+}
+
+/// Reserves space for the scene's switch next to the heading of its lane, if the switch fits there.
+pub(in crate::view) fn switch_area(canvas: &mut Canvas<'_>) -> Option<Area> {
+    const HEIGHT: Px = px(24);
+    let (frame, (name, w)) = (canvas.frame, canvas.options.switch?);
+    let lane = canvas.lanes().iter().find(|lane| lane.name == name)?;
+    if frame.orientation == Orientation::Vertical || frame.is_narrow() || w > frame.size.x.half() {
+        return None;
+    }
+    let is_resource = matches!(canvas.info.role(lane.process), Role::Resource(_));
+    let y = |gap| if is_resource { lane.line + px(gap) } else { lane.line - px(gap) - HEIGHT };
+    let areas = [18, 22, 26, 32, 40].map(|gap| Area { x: frame.margin(), y: y(gap), w, h: HEIGHT });
+    canvas.placer.place_area(areas.into_iter().filter(|area| area.y >= frame.lanes.0))
+}

@@ -1,0 +1,310 @@
+//! Controls that bind a position on the time axis to a value in the scenario.
+//!
+//! A [`Slider`] names the value and its limits. After the lanes are drawn, each slider gets a
+//! [`Knob`] at the event that the value determines, such as the end of a lease for the TTL. The
+//! knob converts pointer positions and key presses back into values.
+
+mod anchor;
+mod draw;
+
+use leaseline::id::{ProcessId, StepId};
+use leaseline::protocol::MessageName;
+use leaseline::time::{Duration, Instant, Offset, TimeRange};
+use leaseline::trace::describe;
+
+use super::gesture::{Precision, THRESHOLD, TimelineItem};
+use super::{Point, Shape, TimeScale};
+
+pub(super) use anchor::Rail;
+pub(super) use draw::{knobs, switch_area};
+
+/// The value of a lease that never expires, or of keys that are kept forever.
+pub const ENDLESS: i64 = i64::MAX;
+
+const MILLION: i64 = 1_000_000;
+
+/// The meaning of a slider's value. Values are in microseconds unless stated otherwise.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Target {
+    /// The start of a pause or fault.
+    Start(TimelineItem),
+    /// The duration of a pause or fault.
+    Length(TimelineItem),
+    /// The extra delay of a message.
+    Delay(MessageName),
+    /// The duration of the work that precedes a client's step.
+    WorkBefore(ProcessId, StepId),
+    /// The TTL of a client's lease.
+    Ttl(ProcessId),
+    /// A client's renewal interval.
+    Renewal(ProcessId),
+    /// The safety margin of a client's deadline.
+    Margin(ProcessId),
+    /// The signed size of the step that a client's wall clock takes at an instant.
+    ClockStep(ProcessId, Instant),
+    /// The drift of a replica's clock, in parts per million.
+    ClockRate(ProcessId),
+    /// The drift that a leader's lease allows for, in parts per million.
+    Allowance,
+    /// The time for which a resource remembers idempotency keys.
+    Retention(ProcessId),
+    /// Whether reads raise a resource's fence (1) or only writes do (0).
+    Fence(ProcessId),
+}
+
+/// A value of the scenario that can be dragged.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Slider {
+    /// The JSON Pointer to the value.
+    pub pointer: String,
+    /// The accessible name.
+    pub name: String,
+    /// The meaning and unit of the numbers.
+    pub target: Target,
+    /// The current value, or [`ENDLESS`].
+    pub value: i64,
+    /// The lowest value.
+    pub min: i64,
+    /// The highest value. `None` allows values up to the end of the visible range.
+    pub max: Option<i64>,
+    /// The positive interval to which values snap.
+    pub step: i64,
+    /// The pointer to a second duration, and the sum of both durations, which stays constant.
+    pub complement: Option<(String, i64)>,
+}
+
+/// The prominence of knobs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Emphasis {
+    /// Small knobs, which show their values on hover and leave the layout unchanged.
+    #[default]
+    Quiet,
+    /// Large knobs with labels. These knobs stay in view whatever their values are.
+    Strong,
+    /// Like [`Self::Strong`], with an invitation to drag.
+    Inviting,
+}
+
+/// A slider's handle in a scene.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Knob {
+    /// The value that the knob edits.
+    pub slider: Slider,
+    /// The process on whose lane the knob sits.
+    pub process: ProcessId,
+    /// The visible instant that follows the pointer during a drag.
+    pub at: Instant,
+    /// The middle of the knob.
+    pub center: Point,
+    pub(crate) emphasis: Emphasis,
+    pub(crate) shapes: Vec<Shape>,
+    /// The tooltip that shows the value of a quiet knob.
+    pub(crate) tip: Vec<Shape>,
+    motion: Motion,
+    visible: TimeRange,
+}
+
+/// The relation between a knob's position and its value.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Motion {
+    /// The value is the time since an origin, which is given in microseconds.
+    Since(i64),
+    /// The value is the time that remains until an instant.
+    Until(Instant),
+    /// The value changes by the distance from an instant, not counting the given disjoint pauses.
+    Running(Instant, Vec<TimeRange>),
+    /// The value is a clock rate. A higher rate shortens the range in proportion.
+    Rate(TimeRange),
+    /// The value is 1 before an instant and 0 after that instant.
+    Before(Instant),
+}
+
+fn micros(at: Instant) -> i64 {
+    at.micros() as i64
+}
+
+impl Slider {
+    /// Returns whether the far end of the slider is [`ENDLESS`].
+    pub const fn can_be_endless(&self) -> bool {
+        matches!(self.target, Target::Ttl(_) | Target::Retention(_)) && self.max.is_none()
+    }
+
+    /// Returns the value as a scenario file spells it, or `None` if the file omits the key.
+    pub fn file_value(&self) -> Option<String> {
+        Some(match (self.target, self.value) {
+            (Target::Retention(_), ENDLESS) => return None,
+            (_, ENDLESS) => "never".to_owned(),
+            (Target::ClockRate(_) | Target::Allowance, ppm) => ppm.to_string(),
+            (Target::Fence(_), 0) => "writes".to_owned(),
+            (Target::Fence(_), _) => "reads-and-writes".to_owned(),
+            (_, value) => Offset::from_micros(value).to_string(),
+        })
+    }
+
+    /// Describes the value in a few words, such as "30% fast".
+    pub fn text(&self) -> String {
+        let time = describe::duration(Duration::from_micros(self.value.unsigned_abs()));
+        let time = time.replace(".0\u{a0}", "\u{a0}");
+        let percent = describe::percent(self.value.unsigned_abs() as u32);
+        match (self.target, self.value) {
+            (Target::Start(_), _) => format!("at {time}"),
+            (Target::Length(_), _) => format!("for {time}"),
+            (Target::Delay(_), 0) => "no delay".to_owned(),
+            (Target::Delay(_), _) => format!("delayed {time}"),
+            (Target::WorkBefore(..), _) => format!("after {time} of work"),
+            (Target::Ttl(_), ENDLESS) => "never expires".to_owned(),
+            (Target::Ttl(_), _) => format!("TTL {time}"),
+            (Target::Renewal(_), _) => format!("every {time}"),
+            (Target::Margin(_), 0) => "no margin".to_owned(),
+            (Target::Margin(_), _) => format!("{time} early"),
+            (Target::ClockStep(..) | Target::ClockRate(_), 0) => "clock on time".to_owned(),
+            (Target::ClockStep(..), ..0) => format!("clock set back {time}"),
+            (Target::ClockStep(..), _) => format!("clock set ahead {time}"),
+            (Target::ClockRate(_), ..0) => format!("{percent}% slow"),
+            (Target::ClockRate(_), _) => format!("{percent}% fast"),
+            (Target::Allowance, _) => format!("allows for {percent}%"),
+            (Target::Retention(_), ENDLESS) => "kept forever".to_owned(),
+            (Target::Retention(_), _) => format!("kept {time}"),
+            (Target::Fence(_), 0) => "rises on writes".to_owned(),
+            (Target::Fence(_), _) => "rises on reads too".to_owned(),
+        }
+    }
+
+    /// Returns the slider with `value` rounded to a step and kept within the limits.
+    #[must_use]
+    pub fn snapped(&self, value: i64, precision: Precision) -> Self {
+        let step = self.step(precision);
+        let value = value.saturating_add(step / 2).div_euclid(step) * step;
+        self.with(value.min(self.max.unwrap_or(ENDLESS)).max(self.min))
+    }
+
+    fn with(&self, value: i64) -> Self {
+        Self { value, ..self.clone() }
+    }
+
+    fn step(&self, precision: Precision) -> i64 {
+        match precision {
+            _ if matches!(self.target, Target::Fence(_)) => 1,
+            Precision::Fine => (self.step / 10).max(1),
+            Precision::Normal => self.step,
+            Precision::Coarse => self.step * 10,
+        }
+    }
+}
+
+impl Knob {
+    /// Returns 1 if moving the knob to a later time raises the value, and -1 otherwise.
+    pub const fn direction(&self) -> i64 {
+        match self.motion {
+            Motion::Since(_) | Motion::Running(..) => 1,
+            Motion::Until(_) | Motion::Rate(_) | Motion::Before(_) => -1,
+        }
+    }
+
+    /// Returns the slider after the knob was dragged to an instant.
+    fn moved_to(&self, at: Instant, precision: Precision) -> Slider {
+        let Self { slider, visible, .. } = self;
+        // The last hundredth of the axis counts as its end, so that a finger can reach the end.
+        if slider.can_be_endless() && at >= visible.to - visible.duration().divided_by(100) {
+            return slider.with(ENDLESS);
+        }
+        // A lesson chooses its own steps, and finer values could bypass the point of a task.
+        let precision =
+            if self.emphasis == Emphasis::Quiet { precision } else { Precision::Normal };
+        slider.snapped(self.value_at(at.clamp(visible.from, visible.to)), precision)
+    }
+
+    /// Returns the slider after its value was raised by a signed number of steps.
+    pub fn stepped(&self, steps: i64) -> Slider {
+        let (slider, max) = (&self.slider, self.max());
+        let value = self.finite_value().saturating_add(steps.saturating_mul(slider.step));
+        if value > max && slider.can_be_endless() {
+            return slider.with(ENDLESS);
+        }
+        // The limits themselves need not be multiples of the step.
+        match value {
+            _ if value <= slider.min => slider.with(slider.min),
+            _ if value >= max => slider.with(max),
+            _ => slider.snapped(value, Precision::Normal),
+        }
+    }
+
+    /// Returns the minimum, the value and the maximum for assistive technology, in millionths of a
+    /// second or of a percent.
+    pub(crate) fn aria_values(&self) -> [i64; 3] {
+        let (slider, now) = (&self.slider, self.finite_value());
+        let max = self.max() + if slider.can_be_endless() { slider.step } else { 0 };
+        let scale = match slider.target {
+            Target::ClockRate(_) | Target::Allowance => 100,
+            Target::Fence(_) => MILLION,
+            _ => 1,
+        };
+        [slider.min.min(now), now, max.max(now)].map(|value| value * scale)
+    }
+
+    /// Returns the value, counting [`ENDLESS`] as one step past the maximum.
+    fn finite_value(&self) -> i64 {
+        if self.slider.value == ENDLESS { self.max() + self.slider.step } else { self.slider.value }
+    }
+
+    /// Returns the highest finite value.
+    fn max(&self) -> i64 {
+        let Slider { value, min, max, step, .. } = self.slider;
+        let reach = self.value_at(self.visible.from).max(self.value_at(self.visible.to));
+        max.unwrap_or((reach / step * step).max(if value == ENDLESS { min } else { value }))
+    }
+
+    fn value_at(&self, at: Instant) -> i64 {
+        match &self.motion {
+            Motion::Since(origin) => micros(at) - origin,
+            Motion::Until(end) => micros(*end) - micros(at),
+            Motion::Running(from, pauses) => {
+                let running = |until: Instant| {
+                    let paused = pauses.iter().map(|pause| until.min(pause.to).since(pause.from));
+                    micros(paused.fold(until, |rest, pause| rest - pause))
+                };
+                self.slider.value + running(at) - running(*from)
+            }
+            Motion::Rate(range) => {
+                let length = at.since(range.from).micros().max(1);
+                let ratio = range.duration().micros() as f64 / length as f64;
+                ((MILLION + self.slider.value) as f64 * ratio) as i64 - MILLION
+            }
+            Motion::Before(middle) => i64::from(at < *middle),
+        }
+    }
+}
+
+/// A pointer drag of a knob. Positions are in pixels along the time axis.
+#[derive(Clone, Debug)]
+pub struct KnobDrag {
+    /// The knob at the time of the press. Later runs may put the knob elsewhere, but the same
+    /// pointer position must keep giving the same value.
+    knob: Knob,
+    pressed_at: f64,
+    /// The latest value, once the pointer has moved far enough for a drag.
+    value: Option<i64>,
+}
+
+impl KnobDrag {
+    /// Starts with a press on `knob`.
+    pub const fn new(knob: Knob, pressed_at: f64) -> Self {
+        Self { knob, pressed_at, value: None }
+    }
+
+    /// Returns whether the press has become a drag.
+    pub const fn has_moved(&self) -> bool {
+        self.value.is_some()
+    }
+
+    /// Handles a pointer move. Returns the slider unless its value is that of the previous move.
+    pub fn move_to(&mut self, at: f64, precision: Precision, scale: &TimeScale) -> Option<Slider> {
+        let distance = at - self.pressed_at;
+        if !self.has_moved() && distance.abs() < THRESHOLD {
+            return None;
+        }
+        let to = scale.instant_from_x(scale.x_from_instant(self.knob.at).get() + distance);
+        let slider = self.knob.moved_to(to, precision);
+        (self.value.replace(slider.value) != Some(slider.value)).then_some(slider)
+    }
+}

@@ -1,0 +1,188 @@
+//! Controls: handles and switches that are bound to values of the scenario.
+//!
+//! A lesson's task declares its controls. The workbench offers every control that has an effect on
+//! the open scenario.
+
+mod slider;
+#[cfg(test)]
+mod tests;
+
+use crate::app::edit::EditError;
+use crate::app::{Command, Edit, Path, ShownScenario, ValueEdit};
+use leaseline::protocol::{ClockKind, InFlight, LossDetection, OnLoss};
+use leaseline::resource::Check;
+use leaseline::scenario::{Changes, Control, Keyword, Scenario, parse_duration};
+use leaseline::time::Offset;
+use leaseline_draw::view::control::{ENDLESS, Slider, Target};
+use leaseline_draw::view::gesture::Precision;
+use serde_json::Value;
+use slider::slider;
+
+/// A choice among a few labeled options.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Switch {
+    /// The name of the setting.
+    pub label: String,
+    /// The lane that the switch belongs to. `None` puts the switch atop the drawing.
+    pub lane: Option<String>,
+    /// The label of each option, and the command that selects the option.
+    pub options: Vec<(String, Command)>,
+    /// The index of the current option.
+    pub selected: Option<usize>,
+}
+
+/// Returns whether a control can be dragged in the drawing.
+pub(crate) fn has_handle(control: &Control, shown: &ShownScenario) -> bool {
+    declared_slider(control, shown).is_some()
+}
+
+/// Returns the sliders of a task's controls.
+///
+/// The work before a step and the work after that step share one slider, which moves the step
+/// without moving the rest of the program.
+pub(crate) fn sliders(controls: &[Control], shown: &ShownScenario) -> Vec<Slider> {
+    let mut sliders = Vec::<Slider>::new();
+    for slider in controls.iter().filter_map(|control| declared_slider(control, shown)) {
+        match sliders.last_mut().filter(|last| surround_a_step(last, &slider)) {
+            Some(first) => {
+                let sum = first.value + slider.value;
+                first.min = first.min.max(sum - slider.max.unwrap_or(sum));
+                first.max = Some(first.max.unwrap_or(sum).min(sum - slider.min));
+                first.complement = Some((slider.pointer, sum));
+            }
+            None => sliders.push(slider),
+        }
+    }
+    sliders
+}
+
+fn surround_a_step(first: &Slider, second: &Slider) -> bool {
+    matches!((first.target, second.target),
+        (Target::WorkBefore(client, step), Target::WorkBefore(other, next))
+            if client == other && step.index() + 2 == next.index())
+}
+
+fn declared_slider(control: &Control, shown: &ShownScenario) -> Option<Slider> {
+    let slider = slider(control.path.as_ref().filter(|_| !control.is_switch())?, shown)?;
+    let [min, max, step] =
+        [&control.min, &control.max, &control.step].map(|limit| number(limit.as_ref()?));
+    let step = step.filter(|step| *step > 0).unwrap_or(slider.step);
+    Some(Slider {
+        name: control.label.clone().unwrap_or(slider.name),
+        // Default limits are rounded inward, so that every value is a multiple of the step.
+        min: min.unwrap_or(-(-slider.min).div_euclid(step) * step),
+        max: max.or(slider.max.map(|max| max / step * step)),
+        step,
+        ..slider
+    })
+}
+
+/// Converts a rate, or a duration that may be negative, to a slider's unit.
+fn number(value: &Value) -> Option<i64> {
+    let Some(text) = value.as_str() else {
+        return i32::try_from(value.as_i64()?).ok().map(i64::from);
+    };
+    let (sign, text) = text.strip_prefix('-').map_or((1, text), |rest| (-1, rest));
+    Some(sign * parse_duration(text).ok()?.micros() as i64)
+}
+
+/// Returns the sliders for the settings that a scenario uses. Pauses, faults, messages and steps
+/// need no slider in the workbench, where they can be selected and dragged as timeline items.
+pub(crate) fn workbench_sliders(shown: &ShownScenario) -> Vec<Slider> {
+    let (plan, scenario) = (shown.plan(), &shown.scenario);
+    let mut pointers = vec!["/service/ttl".to_owned(), "/group/drift_allowance_ppm".to_owned()];
+    let replicas = 0..scenario.group.as_ref().map_or(0, |group| group.replicas.len());
+    pointers.extend(replicas.map(|n| format!("/group/replicas/{n}/clock/rate_ppm")));
+    for (n, (client, settings)) in scenario.clients.iter().zip(&plan.clients).enumerate() {
+        let (lease, history) = (settings.lease, &shown.run().report.history);
+        let belief = history.clients.get(n).and_then(|client| client.beliefs.first());
+        let held = belief.map(|belief| belief.range.duration());
+        let has_deadline =
+            lease.loss.detection >= LossDetection::Deadline && lease.deadline.limit.is_none();
+        let keys = [
+            ("ttl", client.lease.ttl.is_some()),
+            ("renew_every", client.lease.renew_every.is_some() || lease.renew_every < held),
+            ("safety_margin", has_deadline || client.lease.safety_margin.is_some()),
+        ];
+        let keys = keys.iter().filter(|(_, is_used)| *is_used);
+        pointers.extend(keys.map(|(key, _)| format!("/clients/{n}/lease/{key}")));
+        let steps = 0..client.clock.steps.len();
+        pointers.extend(steps.map(|step| format!("/clients/{n}/clock/steps/{step}/by")));
+    }
+    for (n, resource) in plan.resources.iter().enumerate() {
+        pointers.push(format!("/resources/{n}/fence_on"));
+        if resource.checks.as_slice().contains(&Check::IdempotencyKey) {
+            pointers.push(format!("/resources/{n}/retention"));
+        }
+    }
+    pointers.iter().filter_map(|pointer| slider(pointer, shown)).collect()
+}
+
+/// Returns the edit that moves the controls' handles a `fraction` of the way, from 0 to 1, between
+/// their values in two scenarios.
+pub(crate) fn between(
+    controls: &[Control],
+    from: &ShownScenario,
+    to: &ShownScenario,
+    fraction: f64,
+) -> Edit {
+    let (starts, until) = (sliders(controls, from), from.plan().until().micros() as i64);
+    let moved = sliders(controls, to).into_iter().filter_map(|end| {
+        let start = starts.iter().find(|start| start.pointer == end.pointer)?;
+        let [a, b] =
+            [start.value, end.value].map(|value| if value == ENDLESS { until } else { value });
+        let partway = end.snapped(a + ((b - a) as f64 * fraction) as i64, Precision::Normal);
+        (start.value != end.value).then_some(if fraction < 1.0 { partway } else { end })
+    });
+    Edit::Sliders(moved.collect())
+}
+
+/// Writes a slider's value into the scenario.
+pub(super) fn apply(slider: &Slider, scenario: &mut Scenario) -> Result<(), EditError> {
+    let value = match slider.target {
+        Target::ClockRate(_) | Target::Allowance => Value::from(slider.value),
+        _ => slider.file_value().into(),
+    };
+    let complement = slider.complement.iter().map(|(pointer, sum)| {
+        (pointer, Offset::from_micros(sum - slider.value).to_string().into())
+    });
+    for (pointer, value) in complement.chain([(&slider.pointer, value)]) {
+        let changed = Changes::single(pointer, value).apply(scenario);
+        *scenario = changed.map_err(|errors| EditError(errors.to_string()))?;
+    }
+    Ok(())
+}
+
+/// Returns the workbench's switches for the way a client handles the end of its lease.
+pub(crate) fn client_switches(shown: &ShownScenario, client: usize) -> Vec<Switch> {
+    let settings = shown.plan().clients.get(client).filter(|_| shown.scenario.group.is_none());
+    let Some(lease) = settings.map(|settings| settings.lease) else { return Vec::new() };
+    let path = Path::default().key("clients").item(client).key("lease");
+    let clocks = [("time of day", ClockKind::Wall), ("monotonic", ClockKind::Monotonic)];
+    let reactions =
+        [("carry on", OnLoss::Ignore), ("quit", OnLoss::Stop), ("start over", OnLoss::Restart)];
+    let work = [("finish", InFlight::Finish), ("cancel", InFlight::Cancel)];
+    vec![
+        keyword_switch("clock", &path.key("deadline_clock"), lease.deadline.clock, &clocks),
+        keyword_switch("after a loss", &path.key("on_loss"), lease.loss.action, &reactions),
+        keyword_switch("unfinished work", &path.key("in_flight"), lease.loss.in_flight, &work),
+    ]
+}
+
+fn keyword_switch<K: Keyword + PartialEq>(
+    label: &str,
+    path: &Path,
+    current: K,
+    options: &[(&str, K)],
+) -> Switch {
+    let option = |&(label, value): &(&str, K)| {
+        let edit = Edit::Value(path.clone(), ValueEdit::Put(value.as_keyword().into()));
+        (label.to_owned(), Command::Edit(edit))
+    };
+    Switch {
+        label: label.to_owned(),
+        lane: None,
+        options: options.iter().map(option).collect(),
+        selected: options.iter().position(|(_, value)| *value == current),
+    }
+}

@@ -1,0 +1,158 @@
+//! Resolves a JSON Pointer to a value that has a handle in the drawing.
+
+use crate::app::edit::{fault_time, is_same_message};
+use crate::app::{PPM_PER_PERCENT, RateSetting, ShownScenario};
+use leaseline::id::{ProcessId, StepId};
+use leaseline::scenario::{Action, Fault, step_path};
+use leaseline::time::Duration;
+use leaseline::trace::describe::capitalized;
+use leaseline_draw::view::control::{ENDLESS, Slider, Target};
+use leaseline_draw::view::gesture::{TimelineItem, default_tick};
+
+/// Returns the slider for a value, with default limits, or `None` if the value has no handle.
+pub(super) fn slider(pointer: &str, shown: &ShownScenario) -> Option<Slider> {
+    let (info, resolver) = (&shown.plan().run_info, Resolver { pointer, shown });
+    let keys: Vec<_> = pointer.strip_prefix('/')?.split('/').collect();
+    match keys.as_slice() {
+        ["service", "ttl"] => {
+            let mut holders = shown.run().report.history.grants.iter().map(|grant| grant.client);
+            let inherits = |id: &ProcessId| shown.scenario.clients[id.index()].lease.ttl.is_none();
+            let target = Target::Ttl(holders.find(inherits)?);
+            Some(resolver.positive("Lease end".to_owned(), target, shown.ttl().duration()))
+        }
+        ["clients", n, rest @ ..] => resolver.client(info.clients().nth(n.parse().ok()?)?, rest),
+        ["group", "drift_allowance_ppm"] => {
+            let ppm = info.group.as_ref()?.drift_allowance_ppm.into();
+            let name = "Lease end".to_owned();
+            Some(resolver.rate(name, Target::Allowance, RateSetting::Allowance, ppm))
+        }
+        ["group", "replicas", n, "clock", "rate_ppm"] => {
+            let index: usize = n.parse().ok()?;
+            let (ppm, id) = (*info.group.as_ref()?.rates_ppm.get(index)?, info.nodes().nth(index)?);
+            let name = format!("Clock rate of {}", info.name(id));
+            Some(resolver.rate(name, Target::ClockRate(id), RateSetting::Clock(index), ppm.into()))
+        }
+        ["group", "replicas", n, "pauses", index, key] => {
+            resolver.pause(info.nodes().nth(n.parse().ok()?)?, index.parse().ok()?, key)
+        }
+        ["faults", n, rest @ ..] => resolver.fault(n.parse().ok()?, rest),
+        ["resources", n, key] => resolver.resource(n.parse().ok()?, key),
+        _ => None,
+    }
+}
+
+struct Resolver<'a> {
+    pointer: &'a str,
+    shown: &'a ShownScenario,
+}
+
+impl Resolver<'_> {
+    /// Creates a slider for an instant, or for a duration that may be zero.
+    fn time(&self, name: String, target: Target, micros: u64) -> Slider {
+        let (pointer, value) = (self.pointer.to_owned(), micros as i64);
+        let step = default_tick(self.shown.plan().until()).micros() as i64;
+        Slider { pointer, name, target, value, min: 0, max: None, step, complement: None }
+    }
+
+    /// Creates a slider for a duration that cannot be zero. A `value` of `None` is endless.
+    fn positive(&self, name: String, target: Target, value: Option<Duration>) -> Slider {
+        let slider = self.time(name, target, value.map_or(ENDLESS as u64, Duration::micros));
+        Slider { min: slider.step.min(slider.value), ..slider }
+    }
+
+    fn rate(&self, name: String, target: Target, setting: RateSetting, ppm: i64) -> Slider {
+        let ((min, max), step) = (setting.bounds(), i64::from(PPM_PER_PERCENT));
+        let (min, max) = (i64::from(min) * step, Some(i64::from(max) * step));
+        Slider { value: ppm, min, max, step, ..self.time(name, target, 0) }
+    }
+
+    fn client(&self, id: ProcessId, keys: &[&str]) -> Option<Slider> {
+        let (plan, client) = (self.shown.plan(), self.shown.scenario.clients.get(id.index())?);
+        let lease = plan.clients.get(id.index())?.lease;
+        let name = |noun: &str| format!("{noun} of {}", client.name);
+        Some(match keys {
+            ["pauses", index, key] => self.pause(id, index.parse().ok()?, key)?,
+            ["lease", "ttl"] => {
+                self.positive(name("Lease end"), Target::Ttl(id), lease.ttl.duration())
+            }
+            ["lease", "renew_every"] => {
+                self.positive(name("Renewals"), Target::Renewal(id), Some(lease.renew_every?))
+            }
+            ["lease", "safety_margin"] => {
+                let margin = lease.deadline.safety_margin.micros();
+                let slider = self.time(name("Deadline"), Target::Margin(id), margin);
+                let max = (lease.ttl.duration()?.micros() as i64 - slider.step).max(0);
+                Slider { max: Some(max), ..slider }
+            }
+            ["clock", "steps", index, "by"] => {
+                let step = client.clock.steps.get(index.parse::<usize>().ok()?)?;
+                let slider = self.time(name("Clock step"), Target::ClockStep(id, step.at), 0);
+                let value = step.by.micros();
+                Slider { value, min: value.min(-(step.at.micros() as i64)), ..slider }
+            }
+            ["steps", index, "work"] => {
+                let index: usize = index.parse().ok()?;
+                let Action::Work(work) = client.steps.get(index)?.action else { return None };
+                let mut steps = plan.run_info.steps[id.index()].iter().zip((0..).map(StepId));
+                let (info, next) = steps.find(|(_, step)| {
+                    step_path(client, *step).is_some_and(|path| path[0] > index)
+                })?;
+                let name = name(&capitalized(&info.kind.replace('_', " ")));
+                self.time(name, Target::WorkBefore(id, next), work.micros())
+            }
+            _ => return None,
+        })
+    }
+
+    fn pause(&self, process: ProcessId, index: usize, key: &str) -> Option<Slider> {
+        let pause = self.shown.scenario.pauses(process.index()).get(index)?;
+        let item = TimelineItem::Pause { process, index };
+        let name = format!("{} pause", self.shown.plan().run_info.name(process));
+        match key {
+            "at" => Some(self.time(name, Target::Start(item), pause.start.at()?.micros())),
+            "for" => Some(self.positive(name + " end", Target::Length(item), Some(pause.duration))),
+            _ => None,
+        }
+    }
+
+    fn fault(&self, index: usize, keys: &[&str]) -> Option<Slider> {
+        let (info, fault) = (&self.shown.plan().run_info, self.shown.scenario.faults.get(index)?);
+        if let (Fault::Delay { message, by }, ["delay", "by"]) = (fault, keys) {
+            let mut names = self.shown.run().report.history.messages.iter().map(|sent| sent.name);
+            let name = names
+                .find(|name| is_same_message(&name.format(info.name(name.client)), message))?;
+            return Some(self.time(
+                format!("Arrival of {message}"),
+                Target::Delay(name),
+                by.micros(),
+            ));
+        }
+        let ((at, duration), item) = (fault_time(fault)?, TimelineItem::Fault(index));
+        let name =
+            capitalized(&info.faults.iter().rfind(|fault| fault.index == index)?.description);
+        match keys {
+            ["at"] => Some(self.time(name, Target::Start(item), at.micros())),
+            ["for"] | ["crash", "restart_after"] => {
+                Some(self.positive(name + ", end", Target::Length(item), Some(duration?)))
+            }
+            _ => None,
+        }
+    }
+
+    fn resource(&self, index: usize, key: &str) -> Option<Slider> {
+        let plan = self.shown.plan();
+        let (id, settings) = (plan.run_info.resources().nth(index)?, plan.resources.get(index)?);
+        let name = |noun| format!("{noun} of {}", plan.run_info.name(id));
+        match key {
+            "retention" => {
+                Some(self.positive(name("Keys"), Target::Retention(id), settings.retention))
+            }
+            "fence_on" if plan.run_info.compares_tokens(id) => {
+                let slider =
+                    self.time(name("Fence"), Target::Fence(id), settings.fence_on_reads.into());
+                Some(Slider { max: Some(1), step: 1, ..slider })
+            }
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,172 @@
+//! Drags knobs through real scenes and checks the scenarios that result.
+
+use super::*;
+use leaseline::scenario::{Document, gallery, print};
+use leaseline::time::Instant;
+use leaseline_draw::view::control::{Emphasis, Knob, KnobDrag};
+use leaseline_draw::view::{Layout, Scene, SceneOptions};
+use serde_json::json;
+use std::rc::Rc;
+
+fn show(scenario: Scenario) -> ShownScenario {
+    ShownScenario::new(Rc::new(scenario)).unwrap()
+}
+
+/// A reads, checks at 2.8 s and is paused from 4 s to 16 s. B reads at 11 s and writes at 14 s.
+fn bank(changes: &[(&str, Value)]) -> ShownScenario {
+    let file = json!({
+        "leaseline": 1, "until": "24s", "service": { "ttl": "10s" },
+        "network": { "one_way": "100ms" }, "resources": [{ "name": "storage", "check": "token" }],
+        "clients": [
+            { "name": "A", "pauses": [{ "at": "4s", "for": "12s" }],
+              "clock": { "steps": [{ "at": "5s", "by": "0s" }] },
+              "steps": [{ "acquire": {} }, { "read": {} }, { "work": "2.4s" }, { "check": "local" },
+                        { "work": "2s" }, { "write": "a" }] },
+            { "name": "B", "starts": "10.7s", "lease": { "renew_every": "9s" },
+              "steps": [{ "acquire": {} }, { "read": {} }, { "work": "2.8s" }, { "write": "b" }] }],
+        "faults": [{ "at": "19s", "crash": { "process": "A" } },
+                   { "delay": { "message": "B.write#1", "by": "0s" } },
+                   { "at": "1s", "for": "2s", "partition": "B" }],
+    });
+    let scenario = Document::from_value(file).unwrap().scenario;
+    show(changes.iter().fold(scenario, |scenario, (pointer, value)| {
+        Changes::single(*pointer, value.clone()).apply(&scenario).unwrap()
+    }))
+}
+
+fn control(pointer: &str) -> Control {
+    Control { path: Some(pointer.to_owned()), ..Control::default() }
+}
+
+fn scene(shown: &ShownScenario, sliders: &[Slider], emphasis: Emphasis) -> Scene {
+    let options = SceneOptions { sliders, emphasis, ..SceneOptions::default() };
+    Scene::with_options(shown.run(), &Layout::full(1000), options)
+}
+
+fn knob(shown: &ShownScenario, controls: &[Control]) -> Knob {
+    scene(shown, &sliders(controls, shown), Emphasis::Strong).knobs.remove(0)
+}
+
+fn edited(shown: &ShownScenario, edit: &Edit) -> ShownScenario {
+    let mut scenario = Scenario::clone(&shown.scenario);
+    edit.apply(&mut scenario).unwrap();
+    show(scenario)
+}
+
+/// Drags the first knob by a signed number of seconds.
+fn drag(shown: &ShownScenario, controls: &[Control], seconds: f64) -> ShownScenario {
+    let frame = scene(shown, &[], Emphasis::Quiet).frame;
+    let second = frame.along(Instant::from_micros(1_000_000)) - frame.scale.start();
+    let mut drag = KnobDrag::new(knob(shown, controls), 0.0);
+    let slider = drag.move_to(seconds * second.get(), Precision::Normal, &frame.scale).unwrap();
+    edited(shown, &Edit::Sliders(vec![slider]))
+}
+
+fn value(shown: &ShownScenario, pointer: &str) -> Value {
+    print(&shown.scenario).pointer(pointer).cloned().unwrap_or_default()
+}
+
+#[test]
+fn a_drag_sets_the_value_and_the_knob_follows_the_pointer() {
+    let shown = bank(&[]);
+    for (pointer, seconds, expected) in [
+        ("/clients/0/pauses/0/for", -3.0, "9s"),
+        ("/clients/0/pauses/0/at", 1.5, "5.5s"),
+        ("/faults/0/at", -2.0, "17s"),
+        ("/faults/1/delay/by", 2.0, "2s"),
+        ("/faults/2/at", 2.0, "3s"),
+        ("/faults/2/for", 1.0, "3s"),
+        ("/service/ttl", -4.0, "6s"),
+        ("/clients/1/lease/renew_every", -6.0, "3s"),
+        ("/clients/0/lease/safety_margin", -2.0, "2s"),
+        ("/clients/0/clock/steps/0/by", -1.9, "-1.9s"),
+        ("/clients/0/steps/2/work", 12.0 + 1.5, "3.9s"),
+        ("/resources/0/fence_on", -3.0, "reads-and-writes"),
+    ] {
+        let controls = [control(pointer)];
+        let after = drag(&shown, &controls, seconds);
+        assert_eq!(value(&after, pointer), expected, "{pointer}");
+        let [from, to] = [&shown, &after].map(|shown| knob(shown, &controls).at.micros() as i64);
+        assert_eq!(to - from, (seconds * 1e6).round() as i64, "{pointer}");
+    }
+}
+
+#[test]
+fn the_far_end_is_endless_unless_there_is_a_maximum() {
+    let shown = bank(&[("/resources/0/retention", json!("5s"))]);
+    for (pointer, endless, trimmed) in
+        [("/service/ttl", json!("never"), "19.9s"), ("/resources/0/retention", Value::Null, "6s")]
+    {
+        let controls = [control(pointer)];
+        let after = drag(&shown, &controls, 99.0);
+        assert_eq!(value(&after, pointer), endless);
+        assert_eq!(value(&drag(&after, &controls, -4.0), pointer), trimmed);
+        let longest = edited(&after, &Edit::Sliders(vec![knob(&after, &controls).stepped(-1)]));
+        assert_ne!(value(&longest, pointer), endless);
+        assert_eq!(knob(&longest, &controls).stepped(1).value, ENDLESS);
+        let limited = [Control { max: Some(json!("8s")), ..control(pointer) }];
+        assert_eq!(value(&drag(&shown, &limited, 99.0), pointer), "8s");
+    }
+}
+
+#[test]
+fn declared_steps_apply_to_drags_and_keys() {
+    let (shown, pointer) = (bank(&[]), "/clients/0/lease/safety_margin");
+    let controls = [Control { step: Some(json!("1s")), ..control(pointer) }];
+    assert_eq!(value(&drag(&shown, &controls, -1.7), pointer), "2s");
+    let values = [i64::MIN, 1, i64::MAX].map(|steps| knob(&shown, &controls).stepped(steps).value);
+    assert_eq!(values, [0, 1_000_000, 9_000_000]);
+}
+
+#[test]
+fn a_step_slides_between_the_work_around_it() {
+    let pointers = ["/clients/0/steps/2/work", "/clients/0/steps/4/work"];
+    let after = drag(&bank(&[]), &pointers.map(control), 99.0);
+    assert_eq!(pointers.map(|pointer| value(&after, pointer)), ["4.4s", "0s"]);
+}
+
+#[test]
+fn a_shorter_bar_means_a_higher_rate() {
+    let shown = show(Scenario::clone(crate::app::page("leader-paused").scenario()));
+    let (rate, allowance) = ("/group/replicas/1/clock/rate_ppm", "/group/drift_allowance_ppm");
+    for (pointer, seconds, ppm) in [
+        (rate, -0.231, 300_000),
+        (rate, 0.25, -200_000),
+        (allowance, -0.109, 250_000),
+        (allowance, 0.5, 0),
+    ] {
+        assert_eq!(value(&drag(&shown, &[control(pointer)], seconds), pointer), ppm);
+    }
+}
+
+#[test]
+fn an_animation_passes_through_the_values_in_between() {
+    let pointer = "/service/ttl";
+    let [from, to] = ["never", "4s"].map(|ttl| bank(&[(pointer, json!(ttl))]));
+    let at = |fraction| edited(&from, &between(&[control(pointer)], &from, &to, fraction));
+    assert_eq!([0.5, 1.0].map(|fraction| value(&at(fraction), pointer)), ["14s", "4s"]);
+}
+
+#[test]
+fn other_values_have_no_handle() {
+    for pointer in
+        ["", "/title", "/clients/9/lease/ttl", "/faults/1/at", "/group/drift_allowance_ppm"]
+    {
+        assert!(!has_handle(&control(pointer), &bank(&[])), "{pointer}");
+    }
+}
+
+#[test]
+fn every_workbench_knob_of_the_gallery_edits_its_value() {
+    for entry in gallery() {
+        let shown = show(Document::parse(entry.json).unwrap().scenario);
+        for knob in scene(&shown, &workbench_sliders(&shown), Emphasis::Quiet).knobs {
+            let moved = knob.stepped(if knob.slider.value == ENDLESS { -1 } else { 1 });
+            let (name, pointer) = (entry.name, &moved.pointer);
+            let mut scenario = Scenario::clone(&shown.scenario);
+            assert_eq!(apply(&moved, &mut scenario), Ok(()), "{name}: {pointer}");
+            let value = slider(pointer, &show(scenario)).map(|slider| slider.value);
+            assert_eq!(value, Some(moved.value), "{name}: {pointer}");
+        }
+    }
+}
