@@ -54,7 +54,7 @@ fn strip_answers(step: &LessonStep, json: &mut Value) {
         keys.shift_remove("answer");
         keys.shift_remove("claim");
         keys.insert("change".to_owned(), task.change.clone().into());
-        keys.insert("progress".to_owned(), requires_progress(task, &step.scenario).into());
+        keys.insert("progress".to_owned(), requires_progress(task).into());
     }
 }
 

@@ -58,7 +58,7 @@ pub fn judge(task: &Task, attempt: &Scenario, playhead: Option<Instant>) -> Resu
             return Err(Unmet::new(task.feedback.as_deref().unwrap_or(direction)));
         }
     }
-    if requires_progress(task, attempt) { progress::check(attempt) } else { Ok(()) }
+    if requires_progress(task) { progress::check(attempt) } else { Ok(()) }
 }
 
 fn judge_goal(goal: &Goal, attempt: &Scenario) -> Result<(), Unmet> {

@@ -5,14 +5,17 @@ use crate::id::ProcessId;
 use crate::judge::Unmet;
 use crate::property::FindingId;
 use crate::protocol::{ExitCause, Note, Outcome};
-use crate::scenario::{Run, Scenario, Task};
+use crate::scenario::{Changes, Run, Scenario, Task};
 
 /// Returns whether a task requires every client to finish its work when nothing goes wrong. By
-/// default, a task asks no more of the student than of its own answer, applied to `scenario`.
-pub fn requires_progress(task: &Task, scenario: &Scenario) -> bool {
+/// default, a task asks no more of the student than of its own answer.
+pub fn requires_progress(task: &Task) -> bool {
     task.progress.unwrap_or_else(|| {
-        let solution = task.answer.as_ref().and_then(|answer| answer.apply(scenario).ok());
-        task.wants_protection() || solution.is_some_and(|solution| check(&solution).is_ok())
+        // The answer of a later task may not apply until the earlier tasks are solved.
+        let makes_progress = |answer: &Changes| {
+            check(answer.apply(&task.original).as_ref().unwrap_or(&task.original)).is_ok()
+        };
+        task.wants_protection() || task.answer.as_ref().is_some_and(makes_progress)
     })
 }
 

@@ -108,7 +108,8 @@ fn avoiding_harm_by_doing_no_work_is_not_a_solution() {
     let timid =
         json!({ "/clients/0/lease": { "learns_of_loss": "deadline", "safety_margin": "9.9s" } });
     assert!(feedback(&task, timid.clone()).ends_with("A does not finish."));
-    let tokenless = json!({ CHECK: "token", "/service/system": "redis" });
+    let tokenless =
+        json!({ CHECK: "token", "/clients/0/steps/2/write": { "value": "a", "token": "none" } });
     assert!(feedback(&task, tokenless).ends_with("A's write is rejected."));
     assert_eq!(judge(&task, &attempt(json!({ CHECK: "token" })), None), Ok(()));
 

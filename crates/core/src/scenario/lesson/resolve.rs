@@ -1,5 +1,7 @@
 //! Validates a lesson and resolves its references to variants, processes and messages.
 
+use std::sync::Arc;
+
 use crate::codec::{quoted, unknown};
 use crate::property::Expectation;
 use crate::protocol::RequestKind;
@@ -33,8 +35,14 @@ pub(in crate::scenario) fn resolve(
     } else if steps.len() > MAX_STEPS {
         errors.add(list, format!("must have at most {MAX_STEPS} steps (found {})", steps.len()));
     }
-    let mut resolver =
-        Resolver { lesson: &lesson, base, variants, current: None, scenario: base.clone(), errors };
+    let mut resolver = Resolver {
+        lesson: &lesson,
+        base,
+        variants,
+        current: None,
+        scenario: Arc::default(),
+        errors,
+    };
     let steps = steps.into_iter().take(MAX_STEPS).enumerate();
     let steps: Vec<_> = steps.map(|(i, step)| resolver.step(step, &list.item(i))).collect();
     let shown: Vec<_> = steps.iter().map(|step| &step.scenario).collect();
@@ -50,7 +58,7 @@ struct Resolver<'a> {
     /// The variant on display. It carries over from step to step.
     current: Option<&'a Variant>,
     /// The scenario that the current step starts with.
-    scenario: Scenario,
+    scenario: Arc<Scenario>,
     errors: &'a mut Errors,
 }
 
@@ -69,16 +77,16 @@ impl<'a> Resolver<'a> {
         if let Some(name) = &step.variant {
             self.current = self.variant(name, path);
         }
-        self.scenario = self.current.map_or(self.base, |variant| &variant.scenario).clone();
+        self.scenario = self.current.map_or(self.base, |variant| &variant.scenario).clone().into();
         match step.set.as_ref().map(|set| set.apply(&self.scenario)) {
-            Some(Ok(changed)) => self.scenario = changed,
+            Some(Ok(changed)) => self.scenario = changed.into(),
             Some(Err(errors)) => self.errors.add(path.key("set"), errors.to_string()),
             None => {}
         }
         for pointer in &step.keep {
             validate_pointer(pointer, &path.key("keep"), self.errors);
         }
-        let scenario = self.scenario.clone();
+        let scenario = Scenario::clone(&self.scenario);
         self.drawing(&step.rows, step.window, step.hide.as_deref(), &[&scenario], path);
         let list = path.key("then");
         self.limit(step.then.len(), list);
@@ -250,6 +258,7 @@ impl<'a> Resolver<'a> {
             hint: task.hint,
             done: task.done,
             claim: self.claim(task.claim, path),
+            original: Arc::clone(&self.scenario),
         };
         validate::expectation(&task.expect, &path.key("expect"), &self.scenario, self.errors);
         if task

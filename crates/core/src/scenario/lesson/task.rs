@@ -1,5 +1,7 @@
 //! Tasks, with their goals and the answers to their questions.
 
+use std::sync::Arc;
+
 use schemars::JsonSchema;
 use serde::Deserialize;
 
@@ -55,6 +57,9 @@ pub struct Task<Line: Default = Paragraph> {
     pub done: Option<String>,
     /// The outcome after the answer and the attack.
     pub claim: Option<Claim>,
+    /// The scenario of the task's step, before any edits.
+    #[serde(skip)]
+    pub(crate) original: Arc<Scenario>,
 }
 
 /// A condition that the student's attempt must meet.
