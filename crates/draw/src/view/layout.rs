@@ -1,18 +1,8 @@
 //! The size, orientation and level of detail of a drawing.
 
 use crate::view::{Bracket, Orientation};
-use leaseline::setting::keyword_enums;
+use leaseline::scenario::ViewMode;
 use leaseline::time::TimeRange;
-
-keyword_enums! {
-    /// The way a timeline is drawn.
-    pub enum ViewMode {
-        /// The lock, the programs and the data.
-        Simple = "simple",
-        /// Every message and belief.
-        Detailed = "detailed",
-    }
-}
 
 /// The settings for laying out a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -7,6 +7,7 @@ use leaseline::trace::history::PauseSpan;
 use leaseline::trace::{PauseInfo, describe};
 
 use super::gesture::TimelineItem;
+use super::text::short_duration;
 use super::{
     Anchor, Area, Canvas, Depth, Figure, Handle, Hatch, Label, Point, Priority, Px, Room, Scene,
     Shape, Site, Span, Tone, center, px,
@@ -64,6 +65,7 @@ fn block(
     let (cause, time) = (describe::pause_cause(info.cause), describe::duration(duration));
     let texts = texts!["{thread}{cause}, {time}", "{cause}, {time}", "{time}"];
     if is_simple {
+        let time = short_duration(duration);
         let verb = if info.slices.is_some() { "throttled" } else { "paused" };
         label_plainly(canvas, area, texts!["{thread}{verb} for {time}", "{verb} {time}", "{verb}"]);
     } else {

@@ -239,7 +239,7 @@ pub struct Class {
 
 impl Shape {
     /// The length of an arrowhead in pixels.
-    pub(crate) const HEAD_LENGTH: f64 = 6.0;
+    pub(crate) const HEAD_LENGTH: f64 = 7.0;
 
     pub(crate) fn rect(area: Area, class: impl Into<Class>) -> Self {
         Self::rounded(area, Px::ZERO, class)

@@ -3,6 +3,9 @@
 //! The metrics are those of Helvetica, Arial and Liberation Sans, scaled up to cover the widest
 //! of the fonts that `--sans` lists in `www/tokens.css`.
 
+use leaseline::time::Duration;
+use leaseline::trace::describe;
+
 use crate::view::Px;
 
 /// Widths of the printable ASCII characters, in hundredths of an em.
@@ -85,6 +88,11 @@ impl Font {
         }
         lines
     }
+}
+
+/// Formats a duration without a fraction of zero: "13 s" rather than "13.0 s".
+pub(super) fn short_duration(duration: Duration) -> String {
+    describe::duration(duration).replace(".0\u{a0}", "\u{a0}")
 }
 
 fn char_width(c: char) -> i32 {

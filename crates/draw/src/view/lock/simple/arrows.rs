@@ -146,7 +146,7 @@ impl Link<'_> {
     /// Puts the key, version or token of a request on its arrow. Returns the area to label.
     fn tag(&self, canvas: &mut Canvas<'_>, request: &Message, arrow: Arrow) -> Area {
         let point = |offset| self.label_point(arrow.from, arrow.to, offset);
-        let bare = Area::between(point(-6), point(6));
+        let bare = Area::between(point(-6), point(6)).grown(px(1));
         let Some(text) = credential(canvas, request).filter(|_| arrow.delivery != Delivery::Lost)
         else {
             return bare;

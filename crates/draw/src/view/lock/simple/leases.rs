@@ -6,6 +6,7 @@ use leaseline::trace::describe;
 use leaseline::trace::history::Grant;
 
 use crate::view::lock::service;
+use crate::view::text::short_duration;
 use crate::view::{
     Anchor, Appearance, Area, Canvas, Depth, Figure, Heading, Point, Priority, Px, Shape, Site,
     Span, Tone, center, px,
@@ -104,7 +105,7 @@ fn limit(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     canvas.add(Depth::Lines, Shape::polyline(corners, appearance.stroke().with("m thin")));
     canvas.placer.block(area);
 
-    let (name, ttl) = (canvas.info.name(grant.client), describe::duration(expiry.since(start)));
+    let (name, ttl) = (canvas.info.name(grant.client), short_duration(expiry.since(start)));
     let ttl = ttl.replace("\u{a0}s", "-second");
     let site = Site::Beside(Area::around(Point::new(right, top - px(1)), Px::ZERO));
     let texts = texts!["{name}'s {ttl} limit", "{ttl} limit"];

@@ -18,7 +18,8 @@ const MIN_LABELED: Px = px(24);
 enum Phase {
     Waiting,
     Working,
-    Sleeping,
+    /// Sleeping, or blocked on a response that is long in coming.
+    Idle,
 }
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
@@ -43,6 +44,7 @@ fn steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<(Phase, TimeRange
     let Canvas { frame, info, history, .. } = *canvas;
     let (client, own) = (track.client, &history.clients[track.client.index()]);
     let (mut phases, mut last_answer) = (Vec::<(Phase, TimeRange)>::new(), None);
+    let long = Px(frame.plot().w.0 / 5);
     for (index, step) in own.steps.iter().enumerate() {
         let next = own.steps.get(index + 1);
         let end = next.map(|next| next.at).or(own.program_end).unwrap_or(frame.until);
@@ -52,7 +54,10 @@ fn steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<(Phase, TimeRange
         canvas.step(client, step, range, track.line);
         let phase = match info.steps[client.index()].get(step.step.index()).map(|step| step.kind) {
             Some("acquire" | "try_acquire") => Phase::Waiting,
-            Some("wait" | "wait_until") => Phase::Sleeping,
+            Some("wait" | "wait_until") => Phase::Idle,
+            Some("read" | "write") if frame.along(range.to) - frame.along(range.from) > long => {
+                Phase::Idle
+            }
             Some("release") => continue,
             Some("check") if frame.shows(step.at) => {
                 let answer = check_result(canvas, step, next);
@@ -82,9 +87,10 @@ fn activity(canvas: &mut Canvas<'_>, track: &ProgramTrack, phases: &[(Phase, Tim
             continue;
         };
         let class = match phase {
+            Phase::Waiting if area.w < px(10) => continue,
             Phase::Waiting => "m waiting",
             Phase::Working => "m working",
-            Phase::Sleeping => "m",
+            Phase::Idle => "m",
         };
         canvas.add(
             Depth::Activity,
@@ -160,12 +166,12 @@ fn events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
                 )
             }
             Note::Exited { reason: ExitCause::Step } => continue,
+            Note::Exited { .. } if is_releasing(canvas, track, entry.at) => continue,
             Note::Exited { reason } => {
                 let stop = frame.line_at(entry.at, (area.y, area.bottom()));
                 canvas.add(Depth::Activity, Shape::lines([stop], appearance.stroke().with("m op")));
                 let texts = match reason {
                     ExitCause::NotGranted => texts!["no lock, so it quits", "quits"],
-                    ExitCause::Loss => texts!["lost the lock, quits", "quits"],
                     _ => texts!["quits"],
                 };
                 (Site::Beside(area), texts)
@@ -175,6 +181,14 @@ fn events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
         };
         canvas.label(Priority::Event, site, Tone::Holder(appearance.hue), texts);
     }
+}
+
+/// Returns whether a client has done its work and is handing the lock back.
+fn is_releasing(canvas: &Canvas<'_>, track: &ProgramTrack, at: Instant) -> bool {
+    let client = track.client.index();
+    let step = canvas.history.clients[client].steps.iter().rfind(|step| step.at <= at);
+    let info = step.and_then(|step| canvas.info.steps[client].get(step.step.index()));
+    info.is_some_and(|info| info.kind == "release")
 }
 
 /// Connects the end of each lease to its holder's line, if the holder carries on without noticing.
