@@ -193,7 +193,7 @@ pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
         }
         Some(Card::Legend) => {
             let close = panels.update(|panels| panels.card = None);
-            let marks = legend(&app.shown().plan().run_info, "ll");
+            let marks = legend(&app.shown().plan().run_info, app.settings.view, "ll");
             dialog("Legend", "legend", dispatch, close, marks)
         }
         Some(Card::Systems) => system_comparison(app, &context.replays, dispatch),

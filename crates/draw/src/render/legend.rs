@@ -5,7 +5,7 @@ use yew::{Html, html};
 
 use super::glyphs;
 use super::shape::plain;
-use crate::view::{Hatch, Point, Sign, px};
+use crate::view::{Hatch, Point, Sign, ViewMode, px};
 
 /// One layer of a 26 × 14 px swatch.
 enum Layer {
@@ -47,6 +47,21 @@ const LOCK: &[Entry] = &[
     ("request denied", &[Path("refusal", "M8 7a5 5 0 0 0 10 0A5 5 0 0 0 8 7m1.7 3.3 6.6-6.6")]),
 ];
 
+const SIMPLE_LOCK: &[Entry] = &[
+    ("who holds the lock", &[Path("h0", "M.5 2h11v10H.5z"), Path("h1", "M14 2h11v10H14z")]),
+    ("renewal", &[Path("h0", BAR), Path("notch", "M9 1l4 7 4-7")]),
+    ("waiting for the lock", &[Path("m waiting h0-line", "M1 7h24")]),
+    ("working", &[Path("m working h0-line", "M0 7h26")]),
+    PAUSE,
+    ("check of the lease", &[Path("diamond h0-line", "M13 1l6 6-6 6-6-6z")]),
+    ("the client's deadline", &[Path("flag h0", "M9 14V1l10 3-10 3")]),
+    ("read or write", &[Path("m op h0-line", "M0 7h19"), Path("h0-tip", "M26 7l-7 4V3z")]),
+    ("rejected", &[Path("m op barred", "M0 7h19"), Path("tip barred", "M26 7l-7 4V3z")]),
+    ("accepted, and it does harm", &[Symbol(Sign::Harmful)]),
+    ("outage", &[Path("fault", BAR)]),
+    ("crash or lost message", &[Path("lost", "M8 2l10 10M18 2 8 12")]),
+];
+
 const RAFT: &[Entry] = &[
     ("the leader's lease, on its own clock", &[Path("h0-tint", BAND), Path("post h0-line", POST)]),
     ("votes for nobody else, on its own clock", &[Path("promise", BAND), Path("post", POST)]),
@@ -80,8 +95,11 @@ const REGISTER: &[Entry] = &[
 ];
 
 /// Renders the legend for a run. It reuses the hatches of the drawing whose id prefix is `id`.
-pub fn legend(info: &RunInfo, id: &str) -> Html {
+pub fn legend(info: &RunInfo, view: ViewMode, id: &str) -> Html {
     let sections = match &info.group {
+        None if view == ViewMode::Simple => {
+            [SIMPLE_LOCK, &[("lower tokens are rejected", FENCE)], &[]]
+        }
         None => [LOCK, RESOURCE, &[("tokens rejected from here on", FENCE)]],
         Some(group) if group.writes_externally => {
             [RAFT, RESOURCE, &[("lower terms are rejected", FENCE)]]

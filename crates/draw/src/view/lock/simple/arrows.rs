@@ -48,8 +48,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
         .rev()
         .filter_map(|response| Some((response.in_reply_to?, response)))
         .collect();
-    let mut previous = Vec::new();
+    let (mut last_caption, mut last_payload) = (None, None);
     for request in between(program.client, resource.process) {
+        let is_repeat = last_payload.replace(request.payload) == Some(request.payload);
+        let is_retry = is_repeat && request.name.attempt > 1;
         if options.hidden_messages.contains(&request.name) {
             continue;
         }
@@ -60,12 +62,15 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
         }
         let style = Style::new(canvas, request, canvas.operation(request.record));
         let is_harmful = style.tone == Tone::BadStrong;
-        let site = Site::Beside(link.tag(canvas, request, arrow));
-        let texts = link.texts(canvas, request, response, is_harmful);
-        if texts != previous || is_harmful {
+        let texts = link.texts(canvas, request, response, is_harmful, is_retry);
+        let credential = credential(canvas, request);
+        // In a series of identical requests, only the first is labeled.
+        let caption = Some((texts.clone(), credential.clone(), style.tone));
+        if caption != last_caption || texts.is_empty() {
             let priority = if is_harmful { Priority::Outcome } else { Priority::State };
-            canvas.label(priority, site, style.tone, texts.clone());
-            previous = texts;
+            let site = Site::Beside(link.tag(canvas, credential, arrow));
+            canvas.label(priority, site, style.tone, texts);
+            last_caption = caption;
         }
     }
     link.unsent_writes(canvas);
@@ -133,9 +138,9 @@ impl Link<'_> {
     fn label_point(&self, from: Point, to: Point, offset: i32) -> Point {
         let ProgramTrack { lane, line, .. } = *self.program;
         let row = if self.resource.lane.0 > line {
-            line.lerp(lane.1, 0.6) + px(offset)
+            line.lerp(lane.1, 0.52) + px(offset)
         } else {
-            line.lerp(lane.0, 0.6) - px(offset)
+            line.lerp(lane.0, 0.52) - px(offset)
         };
         if from.y == to.y {
             return from;
@@ -144,19 +149,18 @@ impl Link<'_> {
     }
 
     /// Puts the key, version or token of a request on its arrow. Returns the area to label.
-    fn tag(&self, canvas: &mut Canvas<'_>, request: &Message, arrow: Arrow) -> Area {
+    fn tag(&self, canvas: &mut Canvas<'_>, text: Option<String>, arrow: Arrow) -> Area {
         let point = |offset| self.label_point(arrow.from, arrow.to, offset);
         let bare = Area::between(point(-6), point(6)).grown(px(1));
-        let Some(text) = credential(canvas, request).filter(|_| arrow.delivery != Delivery::Lost)
-        else {
+        let Some(text) = text.filter(|_| arrow.delivery != Delivery::Lost) else {
             return bare;
         };
         let text = Font::SMALL_BOLD.truncate(&text, px(90));
         let width = Font::SMALL_BOLD.width(&text) + px(8);
-        let choices = [-4, 0, -10, -16, -22, 8, 14]
-            .map(|offset| Area::centered(point(offset), width, px(16)));
+        let choices =
+            [-4, 2, -10, -16, 8, 14].map(|offset| Area::centered(point(offset), width, px(16)));
         let Some(area) = canvas.placer.place_area(choices.into_iter()) else { return bare };
-        let appearance = Appearance::for_client(request.from);
+        let appearance = Appearance::for_client(self.program.client);
         let label = Label::centered(&text, area.middle(), Tone::Holder(appearance.hue));
         let figure =
             Figure::new(vec![Shape::rounded(area, px(8), appearance.stroke()), label.into()]);
@@ -171,11 +175,12 @@ impl Link<'_> {
         request: &Message,
         response: Option<&Message>,
         is_harmful: bool,
+        is_retry: bool,
     ) -> Vec<String> {
         let (info, numeric) = (canvas.info, canvas.info.numeric(request.to));
         let number =
             |version: u32| self.balances.get(version as usize).map(|balance| balance.actual);
-        let verb = if request.name.attempt > 1 { "retries" } else { "writes" };
+        let verb = if is_retry { "retries" } else { "writes" };
         match (request.payload, response.map(|response| response.payload)) {
             _ if request.arrival.is_some_and(|arrival| arrival.loss.is_some()) => {
                 vec![format!("{} lost", describe::request(request.name.kind)), "lost".to_owned()]
@@ -189,9 +194,7 @@ impl Link<'_> {
             }
             (Payload::Read { .. }, _) => texts!["reads"],
             // The row that the arrow points to already names the effect.
-            (Payload::Write(_), _) if info.has_effects(request.to) && request.name.attempt <= 1 => {
-                Vec::new()
-            }
+            (Payload::Write(_), _) if info.has_effects(request.to) && !is_retry => Vec::new(),
             (Payload::Write(write), _) => {
                 let sum = write
                     .computed_from

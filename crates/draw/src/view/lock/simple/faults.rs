@@ -18,7 +18,8 @@ pub(super) fn of_service(canvas: &mut Canvas<'_>, bar: Span) {
     }
 }
 
-pub(super) fn of_client(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
+/// Draws a client's faults. Outages go on the side of the line that faces away from the data.
+pub(super) fn of_client(canvas: &mut Canvas<'_>, track: &ProgramTrack, is_above_data: bool) {
     let Canvas { frame, info, .. } = *canvas;
     for fault in fault::find(canvas, |span, _| span.process == track.client) {
         let description = &fault.info.description;
@@ -31,13 +32,17 @@ pub(super) fn of_client(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
             let spares_data = cuts.iter().all(|(from, to)| {
                 info.role(*from) == Role::Service || info.role(*to) == Role::Service
             });
-            let texts = match (cuts.is_empty(), spares_data) {
+            let texts = match (cuts.is_empty(), spares_data && info.node_count == 1) {
                 (true, _) => texts!["{description}", "slow network", "slow"],
                 (false, true) => texts!["network outage", "outage"],
                 (false, false) => texts!["{description}", "network outage", "outage"],
             };
-            let middle = center((track.lane.0, track.pause.0)) - px(2);
-            let half = (middle - track.lane.0).clamp(px(2), px(10));
+            let side = if is_above_data {
+                (track.lane.0, track.pause.0 - px(4))
+            } else {
+                (track.pause.1, track.lane.1)
+            };
+            let (middle, half) = (center(side), (side.1 - side.0).half().clamp(px(2), px(10)));
             block(canvas, &fault, (middle - half, middle + half), texts);
         }
     }

@@ -123,7 +123,7 @@ impl CoordinatorLanes for Tracks {
         }
         for track in &self.programs {
             program::draw(canvas, track);
-            faults::of_client(canvas, track);
+            faults::of_client(canvas, track, track.line < self.resources_start);
             if let Some((_, bar)) = self.lock {
                 program::unnoticed_losses(canvas, track, bar.1);
             }
