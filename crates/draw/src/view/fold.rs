@@ -302,7 +302,8 @@ fn bracket(frame: &Frame, fold: &Fold, across: Px, terse: bool) -> Option<(Area,
     };
     let (long, appearance) =
         (format!("{} more {noun}", fold.hidden_count), Appearance::for_client(fold.bracket.client));
-    let fits = frame.plot().x + Font::LABEL.width(&long).half() <= middle.x;
+    let half = Font::LABEL.width(&long).half();
+    let fits = frame.plot().x + half <= middle.x && middle.x + half + px(9) <= frame.size.x;
     let text = if terse || !fits { &format!("+{}", fold.hidden_count) } else { &long };
     let pill = Area::centered(middle, Font::LABEL.width(text) + px(18), px(20));
     let figure = Figure::new(vec![
