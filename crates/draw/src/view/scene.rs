@@ -170,7 +170,7 @@ impl Scene {
         let (orientation, scale) = (layout.orientation, metrics.scale);
         let mut lanes = (metrics.origin, coordinator.end());
         for (index, track) in resources.iter_mut().enumerate() {
-            let gap = px(if layout.is_simple() && index > 0 { 16 } else { 0 });
+            let gap = px(if layout.is_simple() && index > 0 { 6 } else { 0 });
             track.arrange(lanes.1 + gap, &metrics, orientation);
             lanes.1 = track.lane.1;
         }

@@ -10,7 +10,7 @@ use leaseline::time::Instant;
 use leaseline::trace::describe::{self, capitalized};
 use leaseline::trace::history::{GroupHistory, Operation};
 
-use super::resource::{Effect, writes};
+use super::resource::{Effect, is_counted, short_name, writes};
 use super::{Canvas, Depth, Figure, Font, Label, Point, Px, Shape, Tone, px};
 
 /// The maximum number of resources that are summarized.
@@ -44,7 +44,7 @@ impl Summary {
         {
             return Vec::from_iter(answer(run, group, now).or_else(|| leader(run, group, now)));
         }
-        let is_counted = |id| info.numeric(id).is_some() || info.has_effects(id);
+        let is_counted = |id| is_counted(info, id);
         let has_counts = info.resources().any(is_counted);
         let kind = |id| (info.kinds[info.resource_index(id)], is_counted(id));
         let summarize = |id| {
@@ -110,14 +110,15 @@ impl Resource<'_> {
         let verb = self.run.plan.run_info.effect_verb(self.id);
         let effects = Effect::all(self.run, self.id, self.now);
         let wrong: Vec<_> = effects.iter().filter(|effect| effect.is_wrong()).collect();
-        let cost = wrong.iter().map(|effect| effect.count).max().map(|count| match count {
+        let cost = wrong.first().map(|effect| match effect.count {
             0 => format!("never {verb}"),
             2 => format!("{verb} twice"),
-            _ => format!("{verb} {count} times"),
+            count => format!("{verb} {count} times"),
         });
         let cost = cost.or_else(|| self.harm());
-        if let [Effect { name, count, .. }] = &effects[..] {
-            let lead = format!("{} {verb}", capitalized(&shortened(name)));
+        let only = effects.first().filter(|_| effects.len() == 1);
+        if let Some(Effect { name, count, .. }) = wrong.first().copied().or(only) {
+            let lead = format!("{}: {verb}", capitalized(&shortened(short_name(name))));
             let note = if wrong.is_empty() { "" } else { "should be once" }.to_owned();
             return Summary { lead, value: format!("{count}×"), note, cost };
         }
@@ -143,7 +144,7 @@ impl Resource<'_> {
         Summary { lead, value, note, cost: self.harm() }
     }
 
-    /// Returns "4 from A and 1 from B" for a log with a few writers.
+    /// Returns "(4 from A and 1 from B)" for a log with a few writers.
     fn writers(&self) -> Option<String> {
         let info = &self.run.plan.run_info;
         let share = |client| {
@@ -153,7 +154,7 @@ impl Resource<'_> {
         };
         let shares: Vec<_> = info.clients().filter_map(share).collect();
         (!info.keeps_one_value(self.id) && (2..=3).contains(&shares.len()))
-            .then(|| describe::list(&shares))
+            .then(|| format!("({})", describe::list(&shares)))
     }
 
     /// Names the rejected writes, except for those that succeeded in another attempt.

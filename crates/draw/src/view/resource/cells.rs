@@ -109,15 +109,19 @@ impl Cell {
 
     /// Lays out the value with a note after it or, if the cell is too short, below it.
     fn row(&self, area: Area, tone: Tone) -> Vec<Label> {
-        let room = area.w - px(6);
-        let tone = if tone.font().width(&self.value) <= room { tone } else { Tone::Strong };
+        let room = area.w - px(4);
+        let fits = |tone: &Tone| tone.font().width(&self.value) <= room;
+        let tone = [tone, Tone::Strong].into_iter().find(fits).unwrap_or(Tone::Plain);
         let width = tone.font().width(&self.value).min(room);
         let x = area.x + (area.w - width).half().min(px(10));
         let at = Point::new(x, area.middle().y + Px(tone.font().size.0 * 35 / 100));
         let mut value = Label::truncated(&self.value, at, tone, room);
-        // A fragment of a short value, such as "$1…0", would mislead.
+        // A fragment of a short value, such as "$1…0", would mislead. Turn the value instead.
         if value.full.is_some() && value.text.chars().count() < 7 {
-            return Vec::new();
+            let at = area.middle().shifted(Px(-35), Px::ZERO);
+            let turned =
+                Label { rotated: true, ..Label::new(&self.value, at, Anchor::Middle, tone) };
+            return Vec::from_iter(area.covers(turned.area()).then_some(turned));
         }
         let after = at.shifted(width + px(if self.value.is_empty() { 0 } else { 6 }), Px::ZERO);
         let positions = [after, at.shifted(Px::ZERO, px(7))];

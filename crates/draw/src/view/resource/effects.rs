@@ -12,6 +12,7 @@ use leaseline::trace::history::Operation;
 
 use super::writes;
 use crate::view::Anchor::{End, Middle, Start};
+use crate::view::control::Target;
 use crate::view::{
     Area, Canvas, Depth, Figure, Font, Label, LabelRequest, Orientation, Placement, Point,
     Priority, Px, Shape, Sign, Span, Tone, px,
@@ -119,7 +120,7 @@ impl Rows {
             // A shared row shows its most alarming tally.
             let tallies = effects.iter().map(|effect| (effect.is_wrong(), effect.count));
             let (is_wrong, count) = tallies.max().unwrap_or_default();
-            let (text, class) = (format!("{count}×"), if is_wrong { "t-bad t-em" } else { "" });
+            let (text, class) = (format!("{count}×"), if is_wrong { "t-bad" } else { "" });
             let mut shapes = Vec::new();
             let tally = if is_horizontal {
                 let end = frame.size.x - frame.margin().half();
@@ -127,7 +128,7 @@ impl Rows {
                 shapes.extend(is_wrong.then_some(Shape::Sign { at, radius: px(6), sign }));
                 Label::new(&text, Point::new(end - px(18), line + px(5)), End, Tone::Name)
             } else {
-                Label::new(&text, Point::new(line, frame.scale.end() + px(9)), Middle, Tone::Number)
+                Label::new(&text, Point::new(line, frame.scale.end() + px(9)), Middle, Tone::Strong)
             };
             if canvas.placer.place_area([tally.area()].into_iter()).is_some() {
                 shapes.push(tally.with_class(class).into());
@@ -156,11 +157,20 @@ impl Rows {
         let accepted = writes(history, resource).filter(|op| op.outcome == Outcome::Accepted);
         for (index, (write, key)) in accepted.filter_map(|op| Some((op, op.key?))).enumerate() {
             let line = self.across(band, write);
+            if index == 0 {
+                canvas.rail(Target::Retention(resource), line);
+            }
             let end = kept.map_or(frame.until, |kept| (write.decided_at + kept).min(frame.until));
             let range = TimeRange::new(write.decided_at, end);
             let Some(area) = frame.area(range, (line - px(2), line + px(2))) else { continue };
             let title = format!("The key “{}” is remembered {period}", info.key(key));
-            let tail = Figure::new(vec![Shape::rounded(area, px(2), "key-tail")]);
+            // The tail of a repeat is pale, so that the end of the first tail stays visible.
+            let class = if run.report.harm(write.record).is_some() {
+                "key-tail unused"
+            } else {
+                "key-tail"
+            };
+            let tail = Figure::new(vec![Shape::rounded(area, px(2), class)]);
             canvas.add(Depth::Activity, tail.title(title));
             if index == 0 && frame.orientation == Orientation::Horizontal {
                 let start = Point::new(area.x, line);
@@ -175,10 +185,14 @@ impl Rows {
     }
 }
 
-/// Names a row in the gutter or, in a vertical layout, on a free stretch of its line. A name such
-/// as "Invoice 1 · Bakery" may be shortened to its first part.
+/// Returns the first part of a name such as "Invoice 1 · Bakery".
+pub(in crate::view) fn short_name(name: &str) -> &str {
+    name.split(" · ").next().unwrap_or(name)
+}
+
+/// Names a row in the gutter or, in a vertical layout, beside a free stretch of its line.
 fn row_name(canvas: &mut Canvas<'_>, name: &str, line: Px) {
-    let (frame, short) = (canvas.frame, name.split(" · ").next().unwrap_or(name));
+    let (frame, short) = (canvas.frame, short_name(name));
     if frame.orientation == Orientation::Horizontal {
         let (at, width) = (
             Point::new(frame.margin(), line + px(4)),
@@ -190,7 +204,7 @@ fn row_name(canvas: &mut Canvas<'_>, name: &str, line: Px) {
     let texts = [Font::LABEL.truncate(short, px(110))];
     let label = (0..40)
         .map(|n| (frame.scale.start(), frame.scale.end() - px(8 + 20 * n)))
-        .filter_map(|along| frame.fit(&texts, along, line, End, Tone::Faint))
+        .filter_map(|along| frame.fit(&texts, along, line - px(10), End, Tone::Faint))
         .find(|label| canvas.placer.is_free(label.area()));
     label.iter().for_each(|label| canvas.placer.block(label.area()));
     canvas.extend(Depth::Text, label.map(|label| label.with_class("halo")));

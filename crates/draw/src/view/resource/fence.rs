@@ -8,9 +8,10 @@ use leaseline::protocol::Outcome;
 use leaseline::time::{Instant, TimeRange};
 
 use super::{ResourceTrack, writes};
+use crate::view::control::Target;
 use crate::view::{
     Anchor, Area, Canvas, Depth, Label, LabelRequest, Placement, Point, Priority, Shape, Site,
-    Tone, px,
+    Tone, center, px,
 };
 
 /// The time at which the chart's line moves to a token.
@@ -35,6 +36,7 @@ impl ResourceTrack {
                 }
             }
         }
+        canvas.rail(Target::Fence(self.process), center((levels.top(), self.floor)));
         let mut line = Vec::new();
         for (index, &(from, token)) in steps.iter().enumerate() {
             let to = steps.get(index + 1).map_or(visible.to, |next| next.0);

@@ -32,6 +32,9 @@ pub(super) fn outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
             };
             (Tone::Outcome, long.into_iter().chain(texts!["rejected"]).collect())
         }
+        Sign::Deduplicated if canvas.info.has_effects(op.resource) => {
+            (Tone::Fence, texts!["skipped"])
+        }
         Sign::Deduplicated => {
             (Tone::Strong, texts!["duplicate: not applied again", "deduplicated"])
         }

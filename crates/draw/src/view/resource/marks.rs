@@ -8,7 +8,7 @@ use super::{Data, ResourceTrack};
 use crate::view::Anchor::{End, Start};
 use crate::view::{
     Appearance, Area, Canvas, Depth, Figure, LabelRequest, Placement, Point, Priority, Px, Shape,
-    Sign, Subject, Tone, px,
+    Sign, Subject, Tone, center, px,
 };
 
 /// The radius of a mark in the Simple view.
@@ -20,10 +20,13 @@ impl ResourceTrack {
         let Canvas { run, frame, info, .. } = *canvas;
         let (sign, verb) = (Sign::from_operation(&run.report, op), info.effect_verb(self.process));
         let mut at = frame.point(op.decided_at, self.landing(op, is_below));
-        let is_on_row = op.is_write && matches!(self.data, Data::Effects(_));
+        let is_on_row = self.is_on_row(op);
         let (tone, texts) = match (sign, run.report.harm(op.record)) {
             (Sign::Harmful, Some(harm)) if harm.finding == FindingId::DuplicateEffect => {
                 (Tone::BadStrong, texts!["{verb} again", "again"])
+            }
+            (Sign::Harmful, Some(harm)) if op.late && matches!(self.data, Data::Entries) => {
+                (Tone::BadStrong, vec![format!("late: {}", harm.cost), "late".to_owned()])
             }
             (Sign::Harmful, Some(harm)) => {
                 let short = op.stale.then(|| "stale".to_owned());
@@ -32,6 +35,7 @@ impl ResourceTrack {
             (Sign::Harmful, None) => (Tone::BadStrong, texts!["stale"]),
             (Sign::Rejected, _) => (Tone::FenceStrong, rejection(canvas, op)),
             (Sign::Deduplicated, _) => (Tone::Fence, texts!["skipped"]),
+            _ if is_on_row && matches!(self.data, Data::Dots) => (Tone::Plain, Vec::new()),
             _ if is_on_row => (Tone::Plain, texts!["{verb}"]),
             // The cell that a harmless write starts is its only visible mark.
             _ => return figure(canvas, op, at, sign, Shape::circle(at, RADIUS, "reach")),
@@ -48,7 +52,7 @@ impl ResourceTrack {
         canvas.placer.block(Area::around(at, RADIUS + px(1)));
         figure(canvas, op, at, sign, shape);
         let rows =
-            if is_on_row { vec![-5, 14] } else { [0, 9, 22].map(|dy| 4 + dy * outward).into() };
+            if is_on_row { vec![-5, 14] } else { [0, 9, 22].map(|dy| 3 + dy * outward).into() };
         let sides = |dy| [Placement::near(at, 11, dy, Start), Placement::near(at, -11, dy, End)];
         let mut placements: Vec<_> = rows.into_iter().flat_map(sides).collect();
         if !is_on_row {
@@ -68,12 +72,18 @@ impl ResourceTrack {
         );
     }
 
+    /// Returns whether an operation is marked on a line rather than at the edge of a cell.
+    pub(super) const fn is_on_row(&self, op: &Operation) -> bool {
+        op.is_write && matches!(self.data, Data::Effects(_) | Data::Dots)
+    }
+
     /// Returns the position at which an operation's arrow ends in the Simple view. An operation
     /// that is not applied stops short of the data.
     pub(super) fn landing(&self, op: &Operation, is_below: bool) -> Px {
         let gap = if op.outcome == Outcome::Accepted { Px::ZERO } else { RADIUS + px(1) };
         match &self.data {
             Data::Effects(rows) if op.is_write => rows.across(self.band, op),
+            Data::Dots => center(self.band),
             _ if is_below => self.band.1 + gap,
             _ if self.has_chart && op.reason == Some(Reason::StaleToken) => {
                 self.levels.across(op.highest_before) - gap

@@ -14,8 +14,8 @@ use leaseline::Run;
 use leaseline::id::{FencingToken, ProcessId};
 use leaseline::protocol::Outcome;
 use leaseline::resource::Check;
-use leaseline::trace::describe;
 use leaseline::trace::history::{History, Operation};
+use leaseline::trace::{RunInfo, describe};
 
 use super::frame::NARROW_WIDTH;
 use super::{
@@ -25,7 +25,7 @@ use super::{
 use effects::Rows;
 use levels::Levels;
 
-pub(super) use effects::Effect;
+pub(super) use effects::{Effect, short_name};
 pub(super) use marks::operation;
 
 /// The height of a row of data in the Detailed view, in pixels.
@@ -53,6 +53,8 @@ enum Data {
     Values,
     /// A log's entries.
     Entries,
+    /// One line with a dot for each write, for text that only supports a balance or tallies.
+    Dots,
     Effects(Rows),
 }
 
@@ -67,8 +69,11 @@ impl ResourceTrack {
             || levels.len() == 0
             || info.numeric(process).is_some()
             || info.has_check(process, Check::Version);
+        let is_secondary =
+            !is_counted(info, process) && info.resources().any(|other| is_counted(info, other));
         let data = match Rows::new(run, process, layout.orientation) {
             Some(rows) => Data::Effects(rows),
+            None if is_simple && is_secondary => Data::Dots,
             None if has_cells && info.keeps_one_value(process) => Data::Values,
             None if is_simple => Data::Entries,
             None => Data::Labels,
@@ -106,7 +111,11 @@ impl ResourceTrack {
         if self.is_simple {
             self.floor = start + px(if self.has_chart { 34 } else { 0 });
             self.levels.arrange(self.floor - px(2), start + px(2), Px::ZERO);
-            let (before, size) = if rows > 0 { (20, (rows * 32).min(144)) } else { (0, 38) };
+            let (before, size) = match self.data {
+                Data::Effects(_) => (20, (rows * 32).min(144)),
+                Data::Dots => (0, 26),
+                _ => (0, 38),
+            };
             self.band = (self.floor + px(before), self.floor + px(before + size));
             self.lane = (start, self.band.1);
         } else if self.has_chart || matches!(self.data, Data::Labels) {
@@ -138,6 +147,7 @@ impl ResourceTrack {
             (_, Orientation::Vertical) => (end - px(40), end),
             (_, Orientation::Horizontal) => (end, end + px(rows.max(1) * ROW_HEIGHT)),
         };
+        let (before, after) = if self.band.0 < end { (6, 10) } else { (before, after) };
         let margin = if self.band.1 > end { px(4) } else { Px::ZERO };
         self.lane = (start, self.band.1 + margin);
         let label = orientation.across(Point::new(self.levels.width(), px(9)));
@@ -168,6 +178,7 @@ impl ResourceTrack {
         }
         match &self.data {
             Data::Labels => {}
+            Data::Dots => canvas.baseline(center(self.band)),
             Data::Values => cells::draw(canvas, self.band, &cells::versions(canvas, resource)),
             Data::Entries => cells::entries(canvas, self.band, &cells::versions(canvas, resource)),
             Data::Effects(rows) => rows.draw(canvas, resource, self.band),
@@ -191,7 +202,9 @@ impl ResourceTrack {
             _ => (first.map_or(middle, |write| self.level(history, write)), middle - px(6)),
         };
         let mut heading = canvas.heading(resource, self.lane, baseline, vec![checks]);
-        heading.reserved_width = self.axis_width();
+        // A heading above rows has no bar next to it, so it may fill the whole gutter.
+        let is_above_rows = self.is_simple && matches!(self.data, Data::Effects(_));
+        heading.reserved_width = if is_above_rows { px(-10) } else { self.axis_width() };
         heading.notes_end = matches!(self.data, Data::Effects(_)).then_some(self.band.0);
         canvas.begin_lane(resource, info.name(resource), line, heading, summary);
         canvas.separator();
@@ -254,12 +267,16 @@ impl ResourceTrack {
         if !self.is_simple {
             return self.level(history, op);
         }
-        let is_on_row = op.is_write && matches!(self.data, Data::Effects(_));
-        let has_mark = is_on_row || op.outcome != Outcome::Accepted;
+        let has_mark = self.is_on_row(op) || op.outcome != Outcome::Accepted;
         let rim = if has_mark { marks::RADIUS + px(1) } else { Px::ZERO };
         let landing = self.landing(op, from > self.lane.1);
         from.clamp(landing - rim, landing + rim)
     }
+}
+
+/// Returns whether a resource has a balance or tallies, which matter more than other data.
+pub(super) fn is_counted(info: &RunInfo, resource: ProcessId) -> bool {
+    info.numeric(resource).is_some() || info.has_effects(resource)
 }
 
 pub(super) fn writes(

@@ -79,12 +79,12 @@ fn every_view_shows_the_balance_and_what_it_should_be() {
 #[test]
 fn every_view_tallies_each_effect() {
     for (keys, retention, tallies, expected) in [
-        ("abc", "1h", "1×1×1×", "3 of 3||"),
-        ("aba", "1h", "1×1×0×", "2 of 3||never charged"),
-        ("abc", "5s", "2×2×2×", "0 of 3||charged twice"),
+        ("abc", "1h", "1×1×1×", "Charged exactly once|3 of 3||"),
+        ("aba", "1h", "1×1×0×", "Invoice 3: charged|0×|should be once|never charged"),
+        ("abc", "5s", "2×2×2×", "Invoice 1: charged|2×|should be once|charged twice"),
     ] {
         let run = billing(keys, retention);
-        assert_eq!(summary(&run, None), format!("Charged exactly once|{expected}"));
+        assert_eq!(summary(&run, None), expected);
         for layout in LAYOUTS {
             let scene = Scene::new(&run, &layout);
             let texts = scene.labels().map(|label| label.text.as_str());

@@ -112,6 +112,12 @@ impl CoordinatorLanes for Tracks {
         end
     }
 
+    fn follows_resources(&self, client: ProcessId) -> bool {
+        self.programs
+            .iter()
+            .any(|track| track.client == client && track.line > self.resources_start)
+    }
+
     fn extra_lanes(&self) -> &[(String, Span)] {
         &self.extra
     }

@@ -1,0 +1,42 @@
+// The Simple and Detailed views, and the summary of the data above both.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { PHONE, currentUrl, ready, useBrowser } from "./support/browser.mjs";
+import { press } from "./support/leaseline.mjs";
+
+const open = useBrowser();
+const isSimple = (scope) => scope.getByTestId("timeline").first().evaluate((svg) => svg.classList.contains("is-simple"));
+
+test("the view survives a reload and carries over to links, images and embeds", async (t) => {
+  const page = await open(t, { query: "?scenario=paused-holder" });
+  assert.equal(await isSimple(page), false);
+  await press(page, "view-simple");
+  await page.reload();
+  await ready(page);
+  assert.equal(await isSimple(page), true);
+
+  await press(page, "share");
+  assert.match(await page.getByTestId("share-link").inputValue(), /\?view=simple#1\./);
+  await page.keyboard.press("Escape");
+  await press(page, "export");
+  assert.equal(await isSimple(page.locator("[data-export]")), true);
+  assert.match(await page.getByTestId("picture-summary").textContent(), /was rejected/);
+  await page.keyboard.press("Escape");
+  await press(page, "embed");
+  assert.equal(await isSimple(page.getByTestId("embed-preview").contentFrame()), true);
+  await page.keyboard.press("Escape");
+
+  await press(page, "view-detailed");
+  assert.equal((await currentUrl(page)).search, "?scenario=paused-holder");
+});
+
+test("the summary follows an edit without moving the timeline", async (t) => {
+  const page = await open(t, { query: "?scenario=paused-holder&ui=min&view=simple", viewport: PHONE });
+  const top = async () => (await page.getByTestId("timeline").boundingBox()).y;
+  const before = await top();
+  assert.match(await page.getByTestId("data-summary").textContent(), /A’s write was rejected/);
+  await press(page, "fencing");
+  assert.equal(await page.getByTestId("data-cost").count(), 1);
+  assert.equal(await top(), before);
+  assert.match(await page.getByTestId("open").getAttribute("href"), /view=simple/);
+});
