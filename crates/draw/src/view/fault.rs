@@ -11,6 +11,8 @@ use super::{Area, Canvas, Depth, Figure, Handle, Priority, Shape, Site, Tone, px
 /// A fault that occurred in the run.
 pub(super) struct Fault<'a> {
     pub info: &'a FaultInfo,
+    /// The process that recorded the fault.
+    pub process: ProcessId,
     pub range: TimeRange,
     record: RecordId,
 }
@@ -28,7 +30,7 @@ pub(super) fn find<'a>(
         // One scenario entry can have several spans: several processes may record it, and a slow
         // restart also records a crash. Keep only the last span.
         faults.retain(|fault| fault.info.index != info.index);
-        faults.push(Fault { info, range: TimeRange::new(info.at, end), record: span.start_record });
+        faults.push(Fault { info, process: span.process, range: TimeRange::new(info.at, end), record: span.start_record });
     }
     faults
 }

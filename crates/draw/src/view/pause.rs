@@ -67,7 +67,11 @@ fn block(
     if is_simple {
         let time = short_duration(duration);
         let verb = if info.slices.is_some() { "throttled" } else { "paused" };
-        label_plainly(canvas, area, texts!["{thread}{verb} for {time}", "{verb} {time}", "{verb}"]);
+        let mut texts = texts!["{thread}{verb} for {time}", "{verb} {time}", "{verb}"];
+        if info.stops_clock {
+            texts.splice(..0, texts!["{verb} for {time}, clock and all", "{verb}, clock and all"]);
+        }
+        label_plainly(canvas, area, texts);
     } else {
         let inner_text = label_block(canvas, area, &texts, &delayed);
         let short = cause.strip_suffix(" pause").unwrap_or(cause);

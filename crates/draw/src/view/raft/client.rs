@@ -142,21 +142,11 @@ pub(super) fn confirmed_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks
     let heading = Heading { lane, baseline, names, ..Heading::default() };
     canvas.extend(Depth::Heading, canvas.strategy.heading(frame, &heading));
 
-    let first = group.history.leaders().rfind(|span| span.range.from == Instant::ZERO);
-    let mut values = vec![(Instant::ZERO, 0, first.map(|span| span.replica), &group.info.value)];
-    let writes = group.history.operations.iter().filter(|op| op.is_write);
-    values.extend(
-        writes.filter_map(|op| Some((op.completed_at?, op.version?, op.responder, &op.value))),
-    );
-    values.sort_by_key(|(at, ..)| *at);
-    // A late confirmation may be for a version that has already been replaced.
-    values.dedup_by(|(_, later, ..), (_, earlier, ..)| later <= earlier);
-    for (index, &(from, _, leader, value)) in values.iter().enumerate() {
-        let range = TimeRange::new(from, values.get(index + 1).map_or(frame.until, |next| next.0));
+    for (index, (range, leader, value)) in group.confirmed_values(frame.until).into_iter().enumerate() {
         let appearance = leader
             .and_then(|id| tracks.replica(id))
             .map_or(Appearance::default(), Replica::appearance);
-        let (value, at) = (quoted(value), frame.precise_time(from));
+        let (value, at) = (quoted(value), frame.precise_time(range.from));
         let texts =
             if index == 0 { vec![value] } else { texts!["{value}, confirmed at {at}", "{value}"] };
         canvas.bar(range, lane, appearance.tint());

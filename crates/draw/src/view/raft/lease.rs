@@ -70,7 +70,7 @@ pub(super) fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica)
 }
 
 /// Returns the time in which the leader relied on a lease that had expired or lost its majority.
-fn misuse(group: Group<'_>, lease: TimeRange) -> Option<TimeRange> {
+pub(super) fn misuse(group: Group<'_>, lease: TimeRange) -> Option<TimeRange> {
     let mut end = group.change.relied_until.unwrap_or(lease.to);
     // Without a successor, the leader may get a new lease after its late response. Relying on the
     // new lease is not misuse, so end the range at the response.
@@ -84,11 +84,7 @@ fn misuse(group: Group<'_>, lease: TimeRange) -> Option<TimeRange> {
 /// Draws a follower's last promise to the leader not to vote for anyone else.
 pub(super) fn promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     let (change, bar, timeout) = (group.change, follower.lease_bar, group.info.election_timeout);
-    let promise = group.history.promises.iter().rfind(|promise| {
-        (promise.replica, promise.leader) == (follower.process, change.old.replica)
-            && change.until.is_none_or(|until| promise.range.from <= until)
-    });
-    let Some(promise) = promise else { return };
+    let Some(promise) = group.last_promise(follower.process) else { return };
     // The election of a successor ends the promise.
     let election = change.next.map_or(Instant::MAX, |next| next.range.from);
     let range = TimeRange::new(promise.range.from, promise.range.to.min(election));
@@ -119,13 +115,13 @@ pub(super) fn promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Repl
     }
 }
 
-fn true_duration(replica: &Replica, local: Duration) -> Duration {
+pub(super) fn true_duration(replica: &Replica, local: Duration) -> Duration {
     Duration::from_micros(local.micros() * MILLION / replica.clock_speed())
 }
 
 /// Returns whether `range` lasts for `local` on the replica's clock, to within 1 ms. If a lease or
 /// promise was cut short, its end does not depend on a clock rate and cannot be dragged.
-fn has_full_duration(replica: &Replica, range: TimeRange, local: Duration) -> bool {
+pub(super) fn has_full_duration(replica: &Replica, range: TimeRange, local: Duration) -> bool {
     range.duration().micros().abs_diff(true_duration(replica, local).micros()) < 1000
 }
 

@@ -7,7 +7,7 @@ use super::{Group, Replica};
 use crate::view::{Anchor, Canvas, Depth, Font, Px, Shape, Tone, center, fault, px};
 
 /// Heartbeats that are closer than this would merge into a gray band.
-const MIN_SPACING: Px = px(5);
+pub(super) const MIN_SPACING: Px = px(5);
 
 /// Draws a replica's heartbeats as short lines next to their recipients. The round that starts the
 /// lease is thick, and lost heartbeats end halfway.

@@ -9,6 +9,7 @@ mod client;
 mod lease;
 mod link;
 mod replica;
+pub(super) mod simple;
 
 #[cfg(test)]
 mod tests;
@@ -16,8 +17,9 @@ mod tests;
 use leaseline::Run;
 use leaseline::id::ProcessId;
 use leaseline::property::LeaderChange;
+use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::GroupInfo;
-use leaseline::trace::history::GroupHistory;
+use leaseline::trace::history::{GroupHistory, Promise, RoleSpan};
 
 use super::resource::ResourceTrack;
 use super::scene::CoordinatorLanes;
@@ -88,11 +90,8 @@ impl<'a> Tracks<'a> {
         let [lease_gap, promise_gap] = sizes.gaps.map(px);
         let bar = |start: Px, size| (start, start + px(size));
         let start = row(start, info.client_count).lane.0 + margin;
-        let leader = Group::from_run(run).map(|group| group.change.old.replica);
-        let mut order: Vec<_> = info.nodes().enumerate().collect();
-        order.sort_by_key(|(_, process)| Some(*process) != leader);
         let (mut replicas, mut end) = (Vec::<Replica>::new(), start);
-        for (index, process) in order {
+        for (index, process) in drawing_order(run) {
             let slot = start + head + px(sizes.pitch * replicas.len() as i32);
             let link = (end, slot + promise_gap);
             let (edge, role_bar, lease_bar) = if let Some(previous) = replicas.last_mut() {
@@ -155,6 +154,14 @@ impl CoordinatorLanes for Tracks<'_> {
     }
 }
 
+/// Returns the index and process of each replica, starting with the leader whose lease is drawn.
+fn drawing_order(run: &Run) -> Vec<(usize, ProcessId)> {
+    let leader = Group::from_run(run).map(|group| group.change.old.replica);
+    let mut order: Vec<_> = run.plan.run_info.nodes().enumerate().collect();
+    order.sort_by_key(|(_, process)| Some(*process) != leader);
+    order
+}
+
 impl<'a> Group<'a> {
     fn from_run(run: &'a Run) -> Option<Self> {
         Some(Self {
@@ -162,6 +169,41 @@ impl<'a> Group<'a> {
             history: run.report.history.group.as_ref()?,
             change: run.report.leader_change.as_ref()?,
         })
+    }
+
+    /// Iterates over a replica's roles, in order.
+    fn roles(self, replica: ProcessId) -> impl DoubleEndedIterator<Item = &'a RoleSpan> + Clone {
+        self.history.roles.iter().filter(move |span| span.replica == replica)
+    }
+
+    /// Iterates over a follower's promises to the old leader.
+    fn promises(self, follower: ProcessId) -> impl DoubleEndedIterator<Item = &'a Promise> {
+        let parties = (follower, self.change.old.replica);
+        self.history.promises.iter().filter(move |promise| (promise.replica, promise.leader) == parties)
+    }
+
+    /// Returns a follower's last promise before the change of leader.
+    fn last_promise(self, follower: ProcessId) -> Option<&'a Promise> {
+        let until = self.change.until.unwrap_or(Instant::MAX);
+        self.promises(follower).rfind(|promise| promise.range.from <= until)
+    }
+
+    /// Returns each value that a writer knew to be the newest, with the period for which that was
+    /// so and the leader that confirmed the value. The initial value comes first.
+    fn confirmed_values(self, until: Instant) -> Vec<(TimeRange, Option<ProcessId>, &'a str)> {
+        let first = self.history.leaders().rfind(|span| span.range.from == Instant::ZERO);
+        let mut values = vec![(Instant::ZERO, 0, first.map(|span| span.replica), &self.info.value)];
+        let writes = self.history.operations.iter().filter(|op| op.is_write);
+        values.extend(
+            writes.filter_map(|op| Some((op.completed_at?, op.version?, op.responder, &op.value))),
+        );
+        values.sort_by_key(|(at, ..)| *at);
+        // A late confirmation may be for a version that has already been replaced.
+        values.dedup_by(|(_, later, ..), (_, earlier, ..)| later <= earlier);
+        let ends = values.iter().skip(1).map(|(at, ..)| *at).chain([until]);
+        (values.iter().zip(ends))
+            .map(|(&(from, _, leader, value), to)| (TimeRange::new(from, to), leader, value.as_str()))
+            .collect()
     }
 }
 

@@ -8,13 +8,13 @@ use leaseline::trace::history::RoleSpan;
 use super::{Group, Replica};
 use crate::view::gesture::TimelineItem;
 use crate::view::{
-    Anchor, Area, Canvas, Depth, Handle, Heading, Shape, Tone, center, fault, pause, px,
+    Anchor, Area, Canvas, Depth, Handle, Heading, Px, Shape, Tone, center, fault, pause, px,
 };
 
 /// Begins a replica's lane. If `drifts` is true, the clock rate is highlighted as unsafe.
 pub(super) fn lane(canvas: &mut Canvas<'_>, replica: &Replica, drifts: bool) {
     let Replica { process, role_bar: bar, .. } = *replica;
-    let (frame, name) = (canvas.frame, canvas.info.name(process));
+    let name = canvas.info.name(process);
     let error = describe::percent(replica.rate_ppm.unsigned_abs());
     let (long, short) = match replica.rate_ppm {
         ..0 => (format!("clock {error} % slow"), format!("−{error} %")),
@@ -33,8 +33,13 @@ pub(super) fn lane(canvas: &mut Canvas<'_>, replica: &Replica, drifts: bool) {
         ..Heading::default()
     };
     canvas.begin_lane(process, name, center(bar), heading, name.to_owned());
+    interruptions(canvas, replica, px(canvas.metrics.raft.gaps[1] - 1));
+}
 
-    let overhang = px(canvas.metrics.raft.gaps[1] - 1);
+/// Draws a replica's crashes, and its pauses as blocks that exceed the role bar by `overhang`.
+pub(super) fn interruptions(canvas: &mut Canvas<'_>, replica: &Replica, overhang: Px) {
+    let Replica { process, role_bar: bar, .. } = *replica;
+    let (frame, name) = (canvas.frame, canvas.info.name(process));
     pause::draw(canvas, process, (bar.0 - overhang, bar.1 + overhang));
     for crash in fault::find(canvas, |span, info| {
         span.process == process && info.cuts.is_empty() && frame.shows(info.at)
@@ -51,8 +56,7 @@ pub(super) fn lane(canvas: &mut Canvas<'_>, replica: &Replica, drifts: bool) {
 /// Draws the bar of a replica's roles, and its leader transfers.
 pub(super) fn roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
     let (bar, appearance) = (replica.role_bar, replica.appearance());
-    let roles = group.history.roles.iter().filter(|span| span.replica == replica.process);
-    let mut remaining = roles.clone();
+    let mut remaining = group.roles(replica.process);
     while let Some(span) = remaining.next() {
         let (uncovered, term) = (uncovered(canvas, replica, span.range), span.term);
         match span.role {
@@ -80,7 +84,12 @@ pub(super) fn roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica
             }
         }
     }
+    transfers(canvas, group, replica);
+}
 
+/// Marks a replica's leader transfers on its role bar.
+pub(super) fn transfers(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
+    let (bar, appearance) = (replica.role_bar, replica.appearance());
     let (frame, name) = (canvas.frame, canvas.info.name(replica.process));
     let transfers = group.history.transfers.iter().filter(|transfer| frame.shows(transfer.at));
     for transfer in transfers.filter(|transfer| transfer.leader == replica.process) {
@@ -88,7 +97,7 @@ pub(super) fn roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica
         let line = frame.line_at(at, bar);
         canvas.add(Depth::Lines, Shape::lines([line], "hands-over"));
         let end =
-            roles.clone().find(|span| span.range.contains(at)).map_or(at, |span| span.range.to);
+            group.roles(replica.process).find(|span| span.range.contains(at)).map_or(at, |span| span.range.to);
         let texts = texts!["transfers to {target}", "to {target}"];
         let range = TimeRange::new(at, end);
         canvas.bar_text(
@@ -116,7 +125,7 @@ pub(super) fn roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica
 }
 
 /// Returns the first part of `range` that no pause covers.
-fn uncovered(canvas: &Canvas<'_>, replica: &Replica, mut range: TimeRange) -> TimeRange {
+pub(super) fn uncovered(canvas: &Canvas<'_>, replica: &Replica, mut range: TimeRange) -> TimeRange {
     for pause in canvas.history.pauses_of(replica.process).map(|pause| pause.range) {
         if pause.from <= range.from {
             range.from = range.from.max(pause.to);

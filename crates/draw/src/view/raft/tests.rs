@@ -16,17 +16,17 @@ fn gallery(name: &str) -> Scene {
     wide_scene(&gallery_run(name))
 }
 
-fn edited(name: &str, edit: impl FnOnce(&mut Value)) -> Run {
+pub(super) fn edited(name: &str, edit: impl FnOnce(&mut Value)) -> Run {
     let mut value = serde_json::from_str(gallery_entry(name).unwrap().json).unwrap();
     edit(&mut value);
     run_json(&value.to_string())
 }
 
-fn groups() -> impl Iterator<Item = (String, Run)> {
+pub(super) fn groups() -> impl Iterator<Item = (String, Run)> {
     gallery_runs().into_iter().filter(|(_, run)| run.plan.run_info.group.is_some())
 }
 
-fn signs(scene: &Scene) -> Vec<Sign> {
+pub(super) fn signs(scene: &Scene) -> Vec<Sign> {
     let sign =
         |shape: &Shape| if let Shape::Sign { sign, .. } = shape { Some(*sign) } else { None };
     scene.shapes().filter_map(sign).collect()

@@ -35,6 +35,8 @@ pub struct LeaderChange {
     pub key_read: Option<RecordId>,
     /// The request record of each stale read, and the time a client first saw the newer value.
     pub stale_reads: Vec<(RecordId, Instant)>,
+    /// The request record of each read that went unanswered because its leader reached no quorum.
+    pub reads_without_quorum: Vec<RecordId>,
 }
 
 impl LeaderChange {
@@ -234,6 +236,12 @@ impl<'a> RaftFacts<'a> {
             self.facts.monitors.findings().iter().find(|finding| finding.records == records);
         let stale_reads = (self.stale_reads())
             .filter_map(|[read, missed]| Some((read.sent_record, missed.completed_at?)));
+        let reads_without_quorum = self.group.reads().filter(|read| {
+            let arrival = || self.facts.history.message(read.sent_record)?.arrival;
+            read.completed_at.is_none()
+                && arrival().is_some_and(|arrival| arrival.loss.is_none())
+                && self.leader_without_quorum(read).is_some()
+        });
         Some(LeaderChange {
             old: *old,
             next: next.copied(),
@@ -249,6 +257,7 @@ impl<'a> RaftFacts<'a> {
             overlap: overlap.map(RawFinding::range),
             key_read: self.key_read().map(|read| read.sent_record),
             stale_reads: stale_reads.collect(),
+reads_without_quorum: reads_without_quorum.map(|read| read.sent_record).collect(),
         })
     }
 }

@@ -1,0 +1,166 @@
+//! The leader's lease and its followers' promises, each measured by its owner's clock.
+
+use leaseline::id::ProcessId;
+use leaseline::protocol::ReadMode;
+use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::trace::describe::{duration, list};
+use leaseline::trace::history::LeaseSpan;
+
+use super::{Tracks, arrow, bar, label_beside};
+use crate::view::control::Target;
+use crate::view::raft::lease::{has_full_duration, misuse, true_duration};
+use crate::view::raft::{Group, Replica};
+use crate::view::{Anchor, Canvas, Depth, Hatch, Point, Priority, Shape, Tone, center, px};
+
+/// The number of equal parts into which ticks divide a promise.
+const RULER_PARTS: u64 = 10;
+
+/// Draws the row below a replica's role bar, if the replica has such a row.
+pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
+    if replica.lease_bar.0 == replica.lease_bar.1 {
+        return;
+    }
+    if replica.process != group.change.old.replica {
+        return promise(canvas, group, replica);
+    }
+    let texts = match group.info.reads {
+        ReadMode::Lease => return lease(canvas, group, replica),
+        ReadMode::ReadIndex | ReadMode::Log => {
+            texts!["no lease: asks a majority before each answer", "asks a majority first"]
+        }
+        ReadMode::LeaseWithoutClock => {
+            texts!["answers alone for as long as it thinks it leads", "answers alone"]
+        }
+        ReadMode::Local => texts!["no lease: answers from its own copy", "answers alone"],
+    };
+    bar(canvas, group.change.old.range, replica.lease_bar, "doubt");
+    caption(canvas, replica, group.change.old.range, &texts);
+}
+
+fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
+    let Some(lease @ LeaseSpan { range, .. }) = group.change.lease else { return };
+    let (frame, across, name) = (canvas.frame, leader.lease_bar, canvas.info.name(leader.process));
+    let own = group.history.leases.iter().filter(|other| {
+        other.leader == leader.process && group.change.old.range.contains(other.range.from)
+    });
+    let texts = texts!["{name}'s lease, renewed by each heartbeat", "{name}'s lease"];
+    renewals(canvas, leader, own.map(|lease| lease.range), range, &texts);
+    bar(canvas, range, across, leader.appearance().tint());
+    let backers = canvas.info.nodes().filter(|node| {
+        *node == leader.process || acknowledged_at(group, lease, *node).is_some()
+    });
+    let backers = list(&backers.map(|node| canvas.info.name(node)).collect::<Vec<_>>());
+    let texts = texts!["{name}'s lease, backed by a majority: {backers}", "{name}'s lease, backed by {backers}", "{name}'s lease"];
+    caption(canvas, leader, range, &texts);
+
+    let overrun = misuse(group, range).map(|misuse| TimeRange::new(range.to, misuse.to));
+    if let Some(overrun) = overrun
+        && let Some(area) = canvas.reserve(overrun, across)
+    {
+        canvas.add(Depth::Bars, Shape::hatched(area, Hatch::Late, "bare"));
+        let (along, texts) = ((area.x + px(12), area.right() - px(4)), texts!["{name} still trusts it", "trusted"]);
+        let label = frame.fit(&texts, along, center(across), Anchor::Start, Tone::BadStrong);
+        canvas.extend(Depth::BarText, label.map(|label| label.with_class("halo")));
+    }
+    if has_full_duration(leader, range, group.info.lease) {
+        canvas.rate_bar(Target::Allowance, leader.process, range, across);
+    }
+}
+
+/// Returns the time at which a follower acknowledged the round of heartbeats behind a lease.
+fn acknowledged_at(group: Group<'_>, lease: LeaseSpan, follower: ProcessId) -> Option<Instant> {
+    let mut times = group.promises(follower).map(|promise| promise.range.from);
+    times.find(|at| lease.range.from < *at && *at <= lease.acked_at)
+}
+
+fn promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
+    let Some(range) = group.last_promise(follower.process).map(|promise| promise.range) else { return };
+    let (frame, across, timeout) = (canvas.frame, follower.lease_bar, group.info.election_timeout);
+    let (name, appearance) = (canvas.info.name(follower.process), follower.appearance());
+    let own = group.promises(follower.process).map(|promise| promise.range);
+    let texts = texts!["{name}'s promise, renewed by each heartbeat", "{name}'s promise"];
+    renewals(canvas, follower, own, range, &texts);
+
+    let (local, actual) = if timeout == Duration::from_seconds(1) {
+        ("one second".to_owned(), texts!["a true second", "true 1\u{a0}s"])
+    } else {
+        let time = duration(timeout);
+        (time.clone(), texts!["a true {time}"])
+    };
+    let is_whole = has_full_duration(follower, range, timeout);
+    let true_end = range.from + timeout;
+    if is_whole && range.to < true_end {
+        bar(canvas, TimeRange::new(range.from, true_end), across, "doubt");
+        let at = Point::new(frame.along(true_end), center(across));
+        label_beside(canvas, Priority::State, &[at], Tone::Faint, actual);
+    }
+    bar(canvas, range, across, appearance.tint());
+    if !is_whole {
+        return caption(canvas, follower, range, &texts[1..]);
+    }
+    let texts = texts!["{name}'s promise: “{local}” by its own clock", "{name}'s promise: “{local}”", "{name}'s promise"];
+    caption(canvas, follower, range, &texts);
+    let part = true_duration(follower, timeout).micros() / RULER_PARTS;
+    let times = (1..RULER_PARTS).map(|n| range.from + Duration::from_micros(part * n));
+    let ticks = times.filter(|at| frame.shows(*at)).map(|at| frame.line_at(at, (across.1 - px(4), across.1)));
+    canvas.add(Depth::Lines, Shape::lines(ticks.collect::<Vec<_>>(), appearance.stroke()));
+    canvas.rate_bar(Target::ClockRate(follower.process), follower.process, range, across);
+}
+
+/// Draws the leases or promises before `last` as pale bars. A pale bar gets one of `texts` if the
+/// bar is wider than the visible part of `last`.
+fn renewals(canvas: &mut Canvas<'_>, replica: &Replica, ranges: impl Iterator<Item = TimeRange>, last: TimeRange, texts: &[String]) {
+    let mut merged = Vec::<TimeRange>::new();
+    for range in ranges.filter(|range| range.from < last.from) {
+        let end = range.to.min(last.from);
+        match merged.last_mut().filter(|previous| range.from <= previous.to) {
+            Some(previous) => previous.to = previous.to.max(end),
+            None => merged.push(TimeRange::new(range.from, end)),
+        }
+    }
+    let frame = canvas.frame;
+    let width = |range: TimeRange| frame.along(range.to) - frame.along(range.from);
+    for range in merged {
+        bar(canvas, range, replica.lease_bar, replica.appearance().tint().with("unused"));
+        if width(range) > width(last) {
+            caption(canvas, replica, range, texts);
+        }
+    }
+}
+
+/// Writes on a lease or promise, leaving room for a knob at its end.
+fn caption(canvas: &mut Canvas<'_>, replica: &Replica, range: TimeRange, texts: &[String]) {
+    let ((from, to), tone) = (canvas.frame.span(range), Tone::Holder(replica.appearance().hue));
+    let (along, across) = ((from + px(9), to - px(10)), center(replica.lease_bar) - px(1));
+    canvas.extend(Depth::BarText, canvas.frame.fit(texts, along, across, Anchor::Start, tone));
+}
+
+/// Draws the heartbeat that started the last lease, unless the leader keeps renewing its lease.
+pub(super) fn last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
+    let frame = canvas.frame;
+    let is_final = |lease: &LeaseSpan| group.change.until.is_some() || lease.range.to < canvas.history.end;
+    let Some(lease) = group.change.lease.filter(is_final) else { return };
+    let Some(leader) = tracks.replica(lease.leader).filter(|_| frame.shows(lease.range.from)) else { return };
+    canvas.select_lane(Some(leader.process));
+    let from = frame.point(lease.range.from, leader.role_bar.1);
+    for follower in &tracks.replicas {
+        let Some(at) = acknowledged_at(group, lease, follower.process) else { continue };
+        let shapes = arrow(canvas, from, Point::new(frame.along(at), follower.role_bar.0), leader);
+        canvas.extend(Depth::BackLines, shapes);
+    }
+    let (at, tone) = (Point::new(from.x, leader.lease_bar.1 + px(12)), Tone::Holder(leader.appearance().hue));
+    label_beside(canvas, Priority::Event, &[at], tone, texts!["last heartbeat"]);
+}
+
+/// Shades the time in which both the old and the new leader would answer reads alone.
+pub(super) fn overlap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
+    let Some((range, next)) = group.change.overlap.zip(group.change.next) else { return };
+    let Some((old, new)) = tracks.replica(group.change.old.replica).zip(tracks.replica(next.replica)) else { return };
+    let Some(area) = canvas.frame.area(range, (old.role_bar.1, new.role_bar.0)) else { return };
+    canvas.select_lane(None);
+    canvas.add(Depth::Backdrop, Shape::rect(area, "wash"));
+    canvas.shade(area, "on-wash");
+    let row = |dy| [area.right(), area.x].map(|x| Point::new(x, old.lease_bar.1 + px(dy)));
+    let texts = texts!["both answer reads", "both answer", "both"];
+    label_beside(canvas, Priority::State, &[row(14), row(26)].concat(), Tone::Plain, texts);
+}

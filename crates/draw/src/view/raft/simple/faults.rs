@@ -1,0 +1,49 @@
+//! Partitions and other faults, drawn just above the bar of the replica that they affect.
+
+use leaseline::trace::Role;
+
+use super::{Tracks, label_beside};
+use crate::view::fault::{self, Fault};
+use crate::view::raft::Replica;
+use crate::view::{Area, Canvas, Depth, Point, Priority, Shape, Tone, px};
+
+pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
+    let (info, Some(leader)) = (canvas.info, tracks.replicas.first()) else { return };
+    let name = info.name(leader.process);
+    // A replica's crash is a gap in its role bar, and a resource draws its own faults.
+    let faults = fault::find(canvas, |span, fault| {
+        fault.crashed.is_none_or(|process| info.role(process) == Role::Client)
+            && !matches!(info.role(span.process), Role::Resource(_))
+    });
+    for fault in faults {
+        let cuts = &fault.info.cuts;
+        let is_cut_off = |replica: &&Replica| cuts.contains(&(leader.process, replica.process));
+        let cut_off: Vec<_> = tracks.replicas.iter().filter(is_cut_off).collect();
+        for follower in &cut_off {
+            mark(canvas, &fault, follower, texts!["cut off from {name}", "cut off"]);
+        }
+        if cut_off.is_empty() {
+            let replica = tracks.replica(fault.process).unwrap_or(leader);
+            mark(canvas, &fault, replica, vec![fault.info.description.clone()]);
+        }
+    }
+}
+
+fn mark(canvas: &mut Canvas<'_>, fault: &Fault<'_>, replica: &Replica, texts: Vec<String>) {
+    let (frame, across) = (canvas.frame, replica.role_bar.0 - px(5));
+    let start = Point::new(frame.along(fault.range.from), across);
+    let area = if fault.info.is_instantaneous {
+        frame.shows(fault.range.from).then(|| Area::around(start, px(3)))
+    } else {
+        frame.area(fault.range, (across, across))
+    };
+    let Some(area) = area else { return };
+    canvas.select_lane(Some(replica.process));
+    if !fault.info.is_instantaneous {
+        canvas.add(Depth::Lines, Shape::lines([frame.line(fault.range, across)], "severed"));
+    }
+    canvas.add(Depth::Lines, Shape::cross(start, px(3), "same-line"));
+    fault.add_handle(canvas, area);
+    let sites = [0.0, 0.3, 0.6].map(|fraction| Point::new(area.x.lerp(area.right(), fraction), across - px(8)));
+    label_beside(canvas, Priority::Fault, &sites, Tone::Faint, texts);
+}

@@ -1,0 +1,168 @@
+//! The Simple view of a Raft group.
+//!
+//! If a visible client reads, the drawing explains the answer with the leader's lease, the
+//! followers' promises and the stored value. Otherwise the drawing explains terms, with heartbeats,
+//! votes and the fence that each replica keeps.
+
+mod clocks;
+mod faults;
+mod requests;
+mod roles;
+mod terms;
+
+#[cfg(test)]
+mod tests;
+
+use leaseline::Run;
+use leaseline::id::ProcessId;
+use leaseline::time::{Instant, TimeRange};
+use leaseline::trace::GroupInfo;
+
+use super::{Group, Replica, Row, client, drawing_order, replica};
+use crate::view::resource::ResourceTrack;
+use crate::view::scene::CoordinatorLanes;
+use crate::view::{
+    Anchor, Canvas, Class, Depth, Heading, LabelRequest, Metrics, Placement, Point, Priority, Px,
+    SceneOptions, Shape, Span, Tone, center, px,
+};
+
+const CLIENT_ROW: Px = px(24);
+const ROLE_BAR: Px = px(26);
+const CLOCK_BAR: Px = px(22);
+const VALUE_BAR: Px = px(30);
+
+/// The positions of the visible lanes across the time axis.
+pub(in crate::view) struct Tracks {
+    clients: Vec<(ProcessId, Row)>,
+    /// The replicas in drawing order. A replica without a lease or promise has an empty `lease_bar`.
+    replicas: Vec<Replica>,
+    /// The row of the group's register.
+    value: Option<Span>,
+    explains_reads: bool,
+    end: Px,
+}
+
+impl Tracks {
+    pub(in crate::view) fn new(run: &Run, settings: &GroupInfo, metrics: &Metrics, options: &SceneOptions<'_>) -> Self {
+        let (info, group) = (&run.plan.run_info, Group::from_run(run));
+        let is_visible = |process: &ProcessId| !options.hidden_lanes.contains(process);
+        let (mut clients, mut end) = (Vec::new(), metrics.origin + px(8));
+        for client in info.clients().filter(is_visible) {
+            let lane = (end, end + CLIENT_ROW);
+            clients.push((client, Row { lane, line: center(lane) }));
+            end = lane.1;
+        }
+        let has_value = !clients.is_empty() && !settings.writes_externally;
+        let mut steps = clients.iter().flat_map(|(client, _)| &info.steps[client.index()]);
+        let explains_reads = has_value && steps.any(|step| step.kind == "read");
+        let has_clock_bar = |process| {
+            group.filter(|_| explains_reads).is_some_and(|group| {
+                process == group.change.old.replica
+                    || group.promises(process).any(|promise| promise.range.from > Instant::ZERO)
+            })
+        };
+
+        let mut replicas = Vec::<Replica>::new();
+        for (index, process) in drawing_order(run).into_iter().filter(|(_, id)| is_visible(id)) {
+            let gap = match replicas.len() {
+                0 if clients.is_empty() => 44,
+                0 => 32,
+                _ if clients.is_empty() => 78,
+                _ if !explains_reads => 46,
+                1 => 40,
+                _ => 30,
+            };
+            let link = (end, end + px(gap));
+            let role_bar = (link.1, link.1 + ROLE_BAR);
+            let lease_bar = if has_clock_bar(process) {
+                (role_bar.1 + px(4), role_bar.1 + px(4) + CLOCK_BAR)
+            } else {
+                (role_bar.1, role_bar.1)
+            };
+            end = lease_bar.1;
+            let (lane, rate_ppm) = ((link.0, end), settings.rates_ppm[index]);
+            replicas.push(Replica { process, index, rate_ppm, lane, role_bar, lease_bar, link });
+        }
+        let value = has_value.then(|| (end + px(18), end + px(18) + VALUE_BAR));
+        let end = value.map_or(end + px(36), |value| value.1 + px(6));
+        Self { clients, replicas, value, explains_reads, end }
+    }
+
+    fn replica(&self, process: ProcessId) -> Option<&Replica> {
+        self.replicas.iter().find(|replica| replica.process == process)
+    }
+}
+
+impl CoordinatorLanes for Tracks {
+    fn end(&self) -> Px {
+        self.end
+    }
+
+    fn draw(&self, canvas: &mut Canvas<'_>, resources: &[ResourceTrack]) {
+        for &(client, row) in &self.clients {
+            client::lane(canvas, client, row);
+            canvas.baseline(row.line);
+        }
+        let group = Group::from_run(canvas.run);
+        for replica in &self.replicas {
+            let (name, line) = (canvas.info.name(replica.process), center(replica.role_bar));
+            let heading = Heading {
+                appearance: Some(replica.appearance()),
+                ..canvas.heading(replica.process, replica.lane, line + px(4), Vec::new())
+            };
+            canvas.begin_lane(replica.process, name, line, heading, name.to_owned());
+            replica::interruptions(canvas, replica, Px::ZERO);
+            let Some(group) = group else {
+                canvas.baseline(line);
+                continue;
+            };
+            roles::draw(canvas, group, replica);
+            if self.explains_reads {
+                clocks::draw(canvas, group, replica);
+            } else {
+                roles::heartbeats(canvas, group, replica);
+            }
+        }
+        if let Some(group) = group {
+            requests::draw(canvas, group, self, resources);
+            if self.explains_reads {
+                clocks::last_heartbeat(canvas, group, self);
+                clocks::overlap(canvas, group, self);
+            } else {
+ terms::draw(canvas, group, self);
+}
+        } else if let Some(first) = self.replicas.first() {
+            let at = Point::new(canvas.frame.scale.start(), center(first.link));
+            label_beside(canvas, Priority::Outcome, &[at], Tone::Strong, texts!["Nobody is elected in this run."]);
+        }
+        faults::draw(canvas, self);
+    }
+}
+
+/// Draws a bar with rounded corners.
+fn bar(canvas: &mut Canvas<'_>, range: TimeRange, across: Span, class: impl Into<Class>) {
+    let area = canvas.reserve(range, across);
+    canvas.extend(Depth::Bars, area.map(|area| Shape::rounded(area, px(3), class)));
+}
+
+/// Returns the edge of a bar that faces `other`.
+fn facing(bar: Span, other: Px) -> Px {
+    if other < bar.0 { bar.0 } else { bar.1 }
+}
+
+/// Returns the shapes of an arrow in a replica's color, and keeps labels off the arrow.
+fn arrow(canvas: &mut Canvas<'_>, from: Point, to: Point, sender: &Replica) -> [Shape; 2] {
+    canvas.placer.line(from, to);
+    Shape::arrow(from, to, sender.appearance().stroke().with("m"), sender.appearance().arrowhead())
+}
+
+/// Queues a label to the right or left of one of `points`. The label may leave the current lane.
+fn label_beside(canvas: &mut Canvas<'_>, priority: Priority, points: &[Point], tone: Tone, texts: Vec<String>) {
+    let sides = |at: Point, gap: i32| {
+        [Placement::near(at, gap, 4, Anchor::Start), Placement::near(at, -gap, 4, Anchor::End)]
+    };
+    let placements = points.iter().flat_map(|at| [sides(*at, 7), sides(*at, 16)].concat()).collect();
+    let within = canvas.strategy.label_bounds(canvas.frame, canvas.frame.lanes);
+    let max_crossings = usize::from(priority <= Priority::Fault);
+    canvas.queue(priority, LabelRequest { texts, tone, placements, within, max_crossings });
+}

@@ -1,0 +1,160 @@
+//! The clients' reads and writes, and the value that the group stores.
+
+use leaseline::protocol::MessageName;
+use leaseline::time::TimeRange;
+use leaseline::trace::describe::{capitalized, duration, quoted};
+use leaseline::trace::history::{Operation, RegisterOperation};
+
+use super::{Tracks, arrow, bar, label_beside};
+use crate::view::raft::{Group, Replica, Row};
+use crate::view::resource::ResourceTrack;
+use crate::view::{
+    Area, Arrow, Canvas, Delivery, Depth, Figure, Heading, Point, Priority, Shape, Sign, Span, Subject, Tone, center, px,
+};
+
+pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, resources: &[ResourceTrack]) {
+    for &(client, row) in &tracks.clients {
+        canvas.select_lane(Some(client));
+        for op in group.history.operations.iter().filter(|op| op.client == client) {
+            request(canvas, group, tracks, row, op);
+        }
+    }
+    for track in resources {
+        for write in canvas.history.writes.iter().filter(|write| write.resource == track.process) {
+            forwarded_write(canvas, tracks, track, write);
+        }
+    }
+    if let Some(across) = tracks.value {
+        values(canvas, group, tracks, across);
+    }
+}
+
+/// Formats a value for a label. Words need quotation marks, but amounts do not.
+fn display(value: &str) -> String {
+    if value.is_empty() || value.contains(char::is_alphabetic) { quoted(value) } else { value.to_owned() }
+}
+
+/// Draws one arrow for a request: the answer to a read, or else the request itself.
+fn request(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, row: Row, op: &RegisterOperation) {
+    let frame = canvas.frame;
+    let Some(message) = canvas.history.message(op.sent_record) else { return };
+    let Some(replica) = tracks.replica(op.responder.unwrap_or(message.to)) else { return };
+    if canvas.options.hidden_messages.contains(&message.name) {
+        return;
+    }
+    let wait = TimeRange::new(op.sent_at, op.completed_at.unwrap_or(frame.until));
+    if canvas.reserve(wait, (row.line - px(1), row.line + px(1))).is_some() {
+        canvas.add(Depth::Activity, Shape::lines([frame.line(wait, row.line)], "idle"));
+    }
+    let at = op.completed_at.unwrap_or(op.sent_at);
+    if !frame.shows(at) {
+        return;
+    }
+    let (texts, is_harmful) = describe(canvas, group, op, replica);
+    let (client, server) = frame.line_at(at, (row.line, replica.role_bar.0));
+    let near = client.toward(server, if is_harmful { 10.0 } else { 3.0 });
+    let is_answer = !op.is_write && op.completed_at.is_some();
+    let (from, to) = if is_answer { (server, near) } else { (near, server) };
+    let mut shapes = arrow(canvas, from, to, replica);
+    if is_harmful {
+        shapes = Shape::arrow(from, to, "m op bad".into(), "tip bad".into());
+        canvas.placer.block(Area::around(client, px(9)));
+        canvas.add(Depth::Marks, Shape::Sign { at: client, radius: px(8), sign: Sign::Harmful });
+    }
+    let figure = Figure::new(shapes.into()).subject(subject(message.name, from, to));
+    canvas.add(Depth::BackLines, figure.title(texts[0].clone()).record(op.sent_record));
+
+    let (priority, tone) = match op.completed_at {
+        _ if is_harmful => (Priority::Outcome, Tone::BadStrong),
+        Some(_) => (Priority::Fault, Tone::Holder(replica.appearance().hue)),
+        None => (Priority::Fault, Tone::Strong),
+    };
+    // Only the last client's label can use the gap above the replicas without ambiguity.
+    let gap = tracks.replicas[0].link;
+    let below = if row.lane.1 == gap.0 { center(gap) - px(2) } else { row.lane.1 };
+    label_beside(canvas, priority, &[Point::new(client.x, below), client], tone, texts);
+}
+
+/// Returns the alternative labels of a request, and whether the request did harm.
+fn describe(canvas: &Canvas<'_>, group: Group<'_>, op: &RegisterOperation, replica: &Replica) -> (Vec<String>, bool) {
+    let (value, name) = (display(&op.value), canvas.info.name(replica.process));
+    let Some(time) = op.completed_at.map(|at| duration(at.since(op.sent_at))) else {
+        let lacks_majority = group.change.reads_without_quorum.contains(&op.sent_record);
+        let mut texts = texts!["no answer: {name} can't reach a majority", "no majority, no answer", "no answer"];
+        return (texts.split_off(if lacks_majority { 0 } else { 2 }), false);
+    };
+    if op.is_write {
+        return match canvas.run.report.harm(op.sent_record).map(|harm| &harm.cost) {
+            Some(cost) => (texts!["writes {value}: {cost}", "{cost}"], true),
+            None => (texts!["writes {value}", "writes"], false),
+        };
+    }
+    if group.change.stale_reads.iter().any(|(read, _)| *read == op.sent_record) {
+        return (texts!["reads {value}: stale", "{value}: stale", "stale"], true);
+    }
+    let mut texts = texts!["reads {value} in {time}", "{value} in {time}", "{value}", "reads"];
+    if op.quorum_confirmed {
+        texts.insert(0, format!("reads {value} in {time}, majority asked"));
+    }
+    (texts, false)
+}
+
+const fn subject(name: MessageName, from: Point, to: Point) -> Subject {
+    Subject::Message(Arrow { name, from, to, delivery: Delivery::Arrived, involves_resource: false })
+}
+
+/// Draws a write that a leader forwarded to a resource, and the client's request for that write.
+fn forwarded_write(canvas: &mut Canvas<'_>, tracks: &Tracks, track: &ResourceTrack, write: &Operation) {
+    let Canvas { frame, history, .. } = *canvas;
+    let Some(message) = write.sent_record.and_then(|sent| history.message(sent)) else { return };
+    let Some(leader) = tracks.replica(message.from) else { return };
+    let tone = Tone::Holder(leader.appearance().hue);
+    let key = (write.client, leader.process, message.name.kind, message.name.n);
+    let original = history.messages.iter().rfind(|other| {
+        (other.from, other.to, other.name.kind, other.name.n) == key && other.record < message.record
+    });
+    if original.is_some_and(|original| canvas.options.hidden_messages.contains(&original.name)) {
+        return;
+    }
+    if let Some(original) = original.filter(|original| frame.shows(original.sent_at))
+        && let Some((_, row)) = tracks.clients.iter().find(|(client, _)| *client == write.client)
+    {
+        canvas.select_lane(Some(write.client));
+        let (from, to) = frame.line_at(original.sent_at, (row.line, leader.role_bar.0));
+        let figure = Figure::new(arrow(canvas, from, to, leader).into());
+        canvas.add(Depth::BackLines, figure.subject(subject(original.name, from, to)));
+        label_beside(canvas, Priority::Event, &[from.toward(to, 12.0)], tone, texts!["asks to write"]);
+    }
+    if frame.shows(write.decided_at) {
+        canvas.select_lane(Some(leader.process));
+        let from = Point::new(frame.along(message.sent_at), leader.role_bar.1);
+        let to = frame.point(write.decided_at, track.port(history, Some(write), from.y));
+        let figure = Figure::new(arrow(canvas, from, to, leader).into());
+        canvas.add(Depth::BackLines, figure.record(message.record));
+        let term = write.token.unwrap_or_default();
+        let sites = [Point::new(to.x, tracks.end - px(20)), from.toward(to, 18.0)];
+        label_beside(canvas, Priority::State, &sites, tone, texts!["writes, term {term}", "term {term}"]);
+    }
+}
+
+/// Draws the newest value that any writer knows to be committed.
+fn values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, across: Span) {
+    let frame = canvas.frame;
+    let title = canvas.options.headings.iter().find(|(row, _)| row == "value");
+    let names = vec![capitalized(title.map_or("value", |(_, title)| title))];
+    let heading = Heading { lane: across, baseline: center(across) + px(4), names, ..Heading::default() };
+    canvas.select_lane(None);
+    canvas.extend(Depth::Heading, canvas.strategy.heading(frame, &heading));
+    for (index, (range, leader, value)) in group.confirmed_values(frame.until).into_iter().enumerate() {
+        let value = display(value);
+        if let Some(leader) = leader.filter(|_| index > 0).and_then(|leader| tracks.replica(leader)) {
+            let (name, appearance) = (canvas.info.name(leader.process), leader.appearance());
+            bar(canvas, range, across, appearance.tint());
+            let texts = texts!["{value}, written by {name}", "{value}"];
+            canvas.bar_text(&texts, range, across, Tone::Name, appearance.ink());
+        } else {
+            bar(canvas, range, across, "cell");
+            canvas.bar_text(&[value], range, across, Tone::Name, "");
+        }
+    }
+}

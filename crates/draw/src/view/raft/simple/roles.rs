@@ -1,0 +1,84 @@
+//! The bar of a replica's roles.
+
+use leaseline::protocol::{Payload, RaftMessage, ReplicaRole};
+use leaseline::time::{Instant, TimeRange};
+use leaseline::trace::history::RoleSpan;
+
+use super::{bar, label_beside, terms};
+use crate::view::raft::link::MIN_SPACING;
+use crate::view::raft::{Group, Replica, replica};
+use crate::view::{Canvas, Class, Depth, Priority, Shape, Tone, px};
+
+pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
+    let appearance = replica.appearance();
+    for span in visible_roles(canvas, group, replica) {
+        let term = span.term;
+        let (fill, tone, ink, texts) = match span.role {
+            ReplicaRole::Leader => {
+                let texts = texts!["leader, term {term}", "term {term}", "{term}"];
+                (appearance.solid(), Tone::Name, appearance.on_solid(), texts)
+            }
+            ReplicaRole::Candidate => {
+                let texts = texts!["asks for votes", "candidate"];
+                (appearance.tint(), Tone::Holder(appearance.hue), Class::default(), texts)
+            }
+            ReplicaRole::Follower => {
+                let vote = terms::votes(canvas.history, term).find(|vote| vote.from == span.replica);
+                let texts = match vote.map(|vote| canvas.info.name(vote.to)) {
+                    Some(name) => texts!["votes for {name}", "follower"],
+                    None => texts!["follower"],
+                };
+                ("follower".into(), Tone::Faint, Class::default(), texts)
+            }
+        };
+        bar(canvas, span.range, replica.role_bar, fill);
+        // A leader transfer has its own label, which takes the rest of the bar.
+        let transfers = group.history.transfers.iter();
+        let end = transfers
+            .filter(|transfer| transfer.leader == span.replica && span.range.contains(transfer.at))
+            .fold(span.range.to, |end, transfer| end.min(transfer.at));
+        let start = span.range.from.max(canvas.frame.scale.range().from);
+        let range = replica::uncovered(canvas, replica, TimeRange::new(start, end));
+        canvas.bar_text(&texts, range, replica.role_bar, tone, ink);
+    }
+    replica::transfers(canvas, group, replica);
+}
+
+/// Returns a replica's roles in the visible range. A role that is too brief to see, such as a
+/// successful candidacy, becomes part of the preceding role.
+fn visible_roles(canvas: &Canvas<'_>, group: Group<'_>, replica: &Replica) -> Vec<RoleSpan> {
+    let mut roles: Vec<_> = group.roles(replica.process).copied().collect();
+    roles.dedup_by(|span, previous| {
+        let (from, to) = canvas.frame.span(span.range);
+        let is_brief = to - from < px(6) && ![span.role, previous.role].contains(&ReplicaRole::Leader);
+        let repeats = (span.role, span.term) == (previous.role, previous.term);
+        let merges = previous.range.to == span.range.from && (is_brief || repeats);
+        if merges {
+            previous.range.to = span.range.to;
+        }
+        merges
+    });
+    roles.retain(|span| canvas.frame.area(span.range, replica.role_bar).is_some());
+    roles
+}
+
+/// Draws a notch below the role bar for each round of heartbeats.
+pub(super) fn heartbeats(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
+    let (frame, edge) = (canvas.frame, replica.role_bar.1);
+    if frame.along(frame.scale.range().from + group.info.heartbeat) - frame.scale.start() < MIN_SPACING {
+        return;
+    }
+    let mut rounds: Vec<Instant> = (canvas.history.messages.iter())
+        .filter(|message| message.from == replica.process && frame.shows(message.sent_at))
+        .filter(|message| matches!(message.payload, Payload::Raft(RaftMessage::AppendEntries { .. })))
+        .map(|message| message.sent_at)
+        .collect();
+    rounds.dedup_by(|at, previous| frame.along(*at) - frame.along(*previous) < MIN_SPACING);
+    let notches: Vec<_> = rounds.iter().map(|at| frame.line_at(*at, (edge, edge + px(6)))).collect();
+    let Some(&(_, first)) = notches.first() else { return };
+    canvas.add(Depth::Lines, Shape::lines(notches, replica.appearance().stroke().with("m")));
+    if replica.process == group.change.old.replica {
+        let (at, tone) = (first.shifted(px(-7), px(9)), Tone::Holder(replica.appearance().hue));
+        label_beside(canvas, Priority::Event, &[at], tone, texts!["heartbeats"]);
+    }
+}

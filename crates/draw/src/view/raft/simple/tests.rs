@@ -1,0 +1,68 @@
+//! The Simple view of the gallery's Raft groups.
+
+use leaseline::Run;
+use serde_json::json;
+
+use crate::view::raft::tests::{edited, groups, signs};
+use crate::view::tests::{gallery_run, has_text, label_defects};
+use crate::view::{Layout, Scene, SceneOptions, Sign, ViewMode};
+
+fn layout(width: u32) -> Layout {
+    Layout::full(width).with_view(ViewMode::Simple)
+}
+
+fn without_clients(run: &Run, layout: &Layout) -> Scene {
+    let hidden_lanes = &run.plan.run_info.clients().collect::<Vec<_>>();
+    Scene::with_options(run, layout, SceneOptions { hidden_lanes, ..SceneOptions::default() })
+}
+
+#[test]
+fn stale_read_is_explained_on_a_laptop_and_on_a_phone() {
+    let run = gallery_run("fast-follower-clock");
+    for width in [868, 390] {
+        let scene = Scene::new(&run, &layout(width));
+        for text in [": stale", "A's lease", "A and B", "B's promise", "cut off", "both", "term 8"] {
+            assert!(has_text(&scene, text), "{text} at {width}");
+        }
+        assert_eq!(signs(&scene), [Sign::Harmful]);
+    }
+}
+
+#[test]
+fn unanswered_read_is_blamed_on_the_majority_only_if_the_leader_asked_for_one() {
+    let blames_majority = |run: &Run| has_text(&Scene::new(run, &layout(868)), "can't reach a majority");
+    assert!(blames_majority(&gallery_run("read-index-waits")));
+    let isolation = json!([{ "at": "300ms", "partition": "A" }]);
+    assert!(!blames_majority(&edited("read-index-waits", |file| file["faults"] = isolation)));
+}
+
+#[test]
+fn drawing_without_readers_shows_each_replica_rejecting_the_old_term() {
+    let (run, mut layout) = (gallery_run("leader-paused"), layout(868));
+    let scene = without_clients(&run, &layout);
+    assert_eq!(signs(&scene), [Sign::Rejected; 2]);
+    assert!(has_text(&scene, "7 < 8: rejected") && has_text(&scene, "2 of 3"));
+    assert!(!has_text(&scene, "lease"));
+
+    layout.layers.tokens = false;
+    let scene = without_clients(&run, &layout);
+    assert!(signs(&scene).is_empty() && has_text(&scene, "orders, term 7"));
+}
+
+#[test]
+fn rows_stay_in_place_when_the_read_mode_or_a_clock_changes() {
+    let lines = |run: &Run| -> Vec<_> { Scene::new(run, &layout(868)).lanes.iter().map(|lane| lane.line).collect() };
+    let changed = edited("fast-follower-clock", |file| {
+        file["group"]["reads"] = json!("read-index");
+        file["group"]["replicas"][1]["clock"] = json!({ "rate_ppm": 0 });
+    });
+    assert_eq!(lines(&changed), lines(&gallery_run("fast-follower-clock")));
+}
+
+#[test]
+fn labels_are_neither_clipped_nor_overlapping() {
+    let defects = groups().flat_map(|(name, run)| {
+        [868, 390, 320].map(|width| label_defects(&name, &run, &layout(width))).concat()
+    });
+    assert_eq!(defects.collect::<Vec<_>>(), [""; 0]);
+}
