@@ -130,10 +130,14 @@ pub(crate) fn checks(checks: &[Check]) -> String {
     list(&names)
 }
 
-/// Strips the leading "At 4.2 s" from a sentence whose time is displayed separately.
-pub(crate) fn without_time(text: &str, at: Instant, time: TimeFormat) -> String {
-    let prefix = format!("At {} ", time.instant(at));
-    capitalized(&typeset(text.strip_prefix(prefix.as_str()).unwrap_or(text)))
+/// Returns an event's time, and its sentence without the leading "At 4.2 s". The time keeps the
+/// precision that it has in the sentence.
+pub(crate) fn split_time(text: &str, at: Instant, format: TimeFormat) -> (String, String) {
+    let split = [format.instant(at), format.hundredths(at)].into_iter().find_map(|time| {
+        text.strip_prefix(&format!("At {time} ")).map(|rest| (time, rest))
+    });
+    let (time, rest) = split.unwrap_or_else(|| (format.instant(at), text));
+    (time, capitalized(&typeset(rest)))
 }
 
 /// Formats a resource's contents: its number if it holds one, and otherwise a list literal.
@@ -192,12 +196,14 @@ mod tests {
     }
 
     #[test]
-    fn without_time_strips_the_leading_timestamp() {
-        let at = Instant::from_micros(500_000);
-        let time = TimeFormat::default();
-        let sentence = format!("At {} the lock service granted A’s lease.", time.instant(at));
-        assert_eq!(without_time(&sentence, at, time), "The lock service granted A’s lease.");
-        assert_eq!(without_time("A's lease was granted.", at, time), "A’s lease was granted.");
+    fn split_time_takes_the_timestamp_at_either_precision() {
+        let (at, format) = (Instant::from_micros(971_231), TimeFormat::default());
+        let rest = "The lease expired.".to_owned();
+        for time in [format.instant(at), format.hundredths(at)] {
+            let sentence = format!("At {time} the lease expired.");
+            assert_eq!(split_time(&sentence, at, format), (time, rest.clone()));
+        }
+        assert_eq!(split_time(&rest, at, format), (format.instant(at), rest));
     }
 
     #[test]

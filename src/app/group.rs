@@ -3,6 +3,7 @@
 use crate::app::run::{Run, ShownScenario};
 use crate::app::{Edit, Path, ValueEdit};
 use leaseline::id::ProcessId;
+use leaseline::property::Verdict;
 use leaseline::protocol::{ReadMode, RequestKind};
 use leaseline::scenario::Scenario;
 use leaseline::time::{Duration, HORIZON, Instant};
@@ -15,6 +16,22 @@ pub(crate) fn read_mode_runs(shown: &ShownScenario) -> Vec<(ReadMode, Run)> {
     scenarios
         .filter_map(|(mode, scenario)| Some((mode, Run::from_scenario(&scenario).ok()?)))
         .collect()
+}
+
+/// Sums up a run's reads in a few words. A run that leaves a read unanswered counts as degraded.
+pub(crate) fn summarize_reads(run: &Run) -> (Verdict, String) {
+    let report = &run.report;
+    if report.verdict == Verdict::Violated {
+        let is_stale = report.leader_change.iter().any(|change| !change.stale_reads.is_empty());
+        return (Verdict::Violated, if is_stale { "stale" } else { "harm" }.to_owned());
+    }
+    let reads = report.history.group.iter().flat_map(|group| group.reads());
+    let latencies: Option<Vec<_>> = reads.map(|read| Some(read.completed_at?.since(read.sent_at))).collect();
+    match latencies.as_deref() {
+        None => (Verdict::Degraded, "no answer".to_owned()),
+        Some([]) => (report.verdict, "no reads".to_owned()),
+        Some([.., last]) => (report.verdict, format!("fresh, {}", describe::duration(*last))),
+    }
 }
 
 /// Describes the latency of the last read and whether it needed a quorum round.
@@ -166,7 +183,6 @@ mod tests {
     use super::*;
     use crate::app::edit::new_pause;
     use crate::app::{App, Command, Edit, PauseEdit, PauseRef, Selection, fault_target};
-    use leaseline::property::Verdict;
     use leaseline::time::Instant;
 
     fn page(text: &str) -> App {
@@ -195,6 +211,14 @@ mod tests {
         for (cost, rounds) in costs.iter().zip(rounds) {
             assert!(cost.ends_with(&format!(" and {rounds}.")), "{costs:?}");
         }
+    }
+
+    #[test]
+    fn summary_tells_stale_unanswered_and_fresh_reads_apart() {
+        let summary = |name| summarize_reads(crate::app::page(name).shown().run());
+        assert_eq!(summary("leader-paused"), (Verdict::Violated, "stale".to_owned()));
+        assert_eq!(summary("read-index-waits"), (Verdict::Degraded, "no answer".to_owned()));
+        assert!(summary("drift-within-allowance").1.starts_with("fresh, 5"));
     }
 
     #[test]

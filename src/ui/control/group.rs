@@ -2,14 +2,15 @@
 
 use crate::app::{
     App, Command, Edit, PPM_PER_PERCENT, Path, RateSetting, Run, ShownScenario, ValueEdit,
-    describe, describe_read_cost, describe_read_mode, read_mode_runs, set_rate,
+    describe, describe_read_cost, describe_read_mode, read_mode_runs, set_rate, summarize_reads,
     with_election_timeout,
 };
 use crate::ui::control::field::{TimeField, time_field};
 use crate::ui::control::keyword_menu;
-use crate::ui::panel::{alternative_verdict, click};
+use crate::ui::panel::{click, verdict_glyph};
 use leaseline::lease::systems_using;
 use leaseline::protocol::ReadMode;
+use leaseline::scenario::Group;
 use leaseline::time::Duration;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
@@ -101,32 +102,33 @@ pub(crate) fn read_modes(shown: &Shared<ShownScenario>, dispatch: &Callback<Comm
 }
 
 fn read_mode_rows((shown, dispatch): &(Shared<ShownScenario>, Callback<Command>)) -> Html {
-    let follows_all_rules =
-        shown.scenario.group.as_ref().is_some_and(|group| group.without.is_empty());
-    html! {
-        <>
-            { for read_mode_runs(shown).iter().map(|(mode, run)| read_mode_row(*mode, run, dispatch)) }
-            if !follows_all_rules {
-                <p class="tried">{ "This group omits a rule that these systems follow, so their reads can be safer." }</p>
-            }
-        </>
-    }
+    let Some(group) = &shown.scenario.group else { return Html::default() };
+    read_mode_runs(shown).iter().map(|(mode, run)| read_mode_row(group, *mode, run, dispatch)).collect()
 }
 
-/// Renders a read mode's outcome, with a button that selects the mode.
-fn read_mode_row(mode: ReadMode, run: &Run, dispatch: &Callback<Command>) -> Html {
-    let keyword = mode.keyword();
+/// Renders a read mode's outcome on one line that expands, with a button that selects the mode.
+fn read_mode_row(group: &Group, mode: ReadMode, run: &Run, dispatch: &Callback<Command>) -> Html {
+    let (keyword, (verdict, outcome)) = (mode.keyword(), summarize_reads(run));
+    let is_current = mode == group.reads.unwrap_or_default();
+    let action = if is_current { "In use" } else { "Use" };
+    let sentence = describe::capitalized(&run.report.sentence);
+    let cost = describe_read_cost(run).unwrap_or_default();
     html! {
-        <div key={keyword} class="way">
-            <div>
-                { alternative_verdict(keyword, "way", run) }
-                <small>
-                    { describe_read_mode(mode) }{ " " }{ describe_read_cost(run).map(|cost| describe::typeset(&cost)) }
-                </small>
-                <small>{ format!("Used by: {}.", systems_using(mode)) }</small>
-            </div>
-            <button type="button" class="button" aria-label={format!("Use {keyword}")}
-                onclick={click(dispatch, set_read_mode(mode))}>{ "Use" }</button>
+        <div key={keyword} class="way" data-testid="way">
+            <details>
+                <summary>{ verdict_glyph(verdict, 16) }<b>{ keyword }</b><span>{ outcome }</span></summary>
+                <p>{ describe_read_mode(mode) }</p>
+                <p>{ describe::typeset(&format!("{sentence} {cost}")) }</p>
+                <p>
+                    { format!("Used by: {}.", systems_using(mode)) }
+                    if !group.without.is_empty() {
+                        { " This group omits a rule that these systems follow, so their reads can be safer." }
+                    }
+                </p>
+            </details>
+            <button type="button" class="button" aria-label={format!("{action} {keyword}")}
+                aria-disabled={is_current.then_some("true")}
+                onclick={(!is_current).then(|| click(dispatch, set_read_mode(mode)))}>{ action }</button>
         </div>
     }
 }

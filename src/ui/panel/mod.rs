@@ -16,4 +16,4 @@ pub(crate) use findings::findings;
 pub(crate) use icon::{Icon, icon, logo, verdict_glyph};
 pub(crate) use notice::notice_bar;
 pub(crate) use state::{StateCardProps, state_card};
-pub(crate) use verdict::{CausalChainProps, alternative_verdict, causal_chain, outcome, verdict};
+pub(crate) use verdict::{CausalChainProps, causal_chain, outcome, verdict};

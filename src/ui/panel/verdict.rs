@@ -3,7 +3,6 @@
 use crate::app::{Command, Run, ShownScenario, describe};
 use crate::ui::panel::button::show_record;
 use crate::ui::panel::verdict_glyph;
-use leaseline::property::Verdict;
 use leaseline::time::{Duration, Instant};
 use leaseline_draw::Shared;
 use yew::prelude::*;
@@ -82,12 +81,13 @@ pub(crate) fn causal_chain(props: &CausalChainProps) -> Html {
     let links = run.report.chain.iter().enumerate().take(visible_count).map(|(index, link)| {
         let onclick = show_record(&props.dispatch, link.at, Some(link.record));
         let current = props.current == Some(index);
+        let (time, sentence) = describe::split_time(&link.sentence, link.at, run.plan.run_info.time);
         html! {
             <li key={index} class={classes!(current.then_some("current"))}>
                 <button type="button" {onclick} aria-current={current.then_some("step")}>
                     <span class="number">{ index + 1 }</span>
-                    <span class="time">{ run.plan.run_info.time.instant(link.at) }</span>
-                    <span>{ describe::without_time(&link.sentence, link.at, run.plan.run_info.time) }</span>
+                    <span class="time">{ time }</span>
+                    <span>{ sentence }</span>
                 </button>
             </li>
         }
@@ -119,30 +119,4 @@ fn resource_contents(run: &Run) -> impl Iterator<Item = Html> + '_ {
             </div>
         }
     })
-}
-
-/// Renders a one-sentence verdict for an alternative run.
-pub(crate) fn alternative_verdict(condition: &str, testid: &'static str, other: &Run) -> Html {
-    // A run that answers none of its reads is safe but unavailable, so show it as degraded.
-    let reads = other.report.history.group.iter().flat_map(|group| group.reads());
-    let all_unanswered =
-        reads.map(|read| read.completed_at.is_none()).reduce(|all, unanswered| all && unanswered);
-    let verdict = match other.report.verdict {
-        Verdict::Safe if all_unanswered == Some(true) => Verdict::Degraded,
-        verdict => verdict,
-    };
-    let meaning = match verdict {
-        Verdict::Safe => "No harm",
-        Verdict::Degraded => "No harm, but availability suffered",
-        Verdict::Violated => "Harm",
-    };
-    html! {
-        <p class="other-run" data-testid={testid}>
-            <span role="img" aria-label={meaning}>{ verdict_glyph(verdict, 16) }</span>
-            <span>
-                <b>{ condition }{ ":" }</b>
-                { " " }{ describe::typeset(&other.report.sentence) }
-            </span>
-        </p>
-    }
 }
