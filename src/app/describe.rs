@@ -133,9 +133,9 @@ pub(crate) fn checks(checks: &[Check]) -> String {
 /// Returns an event's time, and its sentence without the leading "At 4.2 s". The time keeps the
 /// precision that it has in the sentence.
 pub(crate) fn split_time(text: &str, at: Instant, format: TimeFormat) -> (String, String) {
-    let split = [format.instant(at), format.hundredths(at)].into_iter().find_map(|time| {
-        text.strip_prefix(&format!("At {time} ")).map(|rest| (time, rest))
-    });
+    let split = [format.instant(at), format.hundredths(at)]
+        .into_iter()
+        .find_map(|time| text.strip_prefix(&format!("At {time} ")).map(|rest| (time, rest)));
     let (time, rest) = split.unwrap_or_else(|| (format.instant(at), text));
     (time, capitalized(&typeset(rest)))
 }

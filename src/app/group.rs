@@ -26,7 +26,8 @@ pub(crate) fn summarize_reads(run: &Run) -> (Verdict, String) {
         return (Verdict::Violated, if is_stale { "stale" } else { "harm" }.to_owned());
     }
     let reads = report.history.group.iter().flat_map(|group| group.reads());
-    let latencies: Option<Vec<_>> = reads.map(|read| Some(read.completed_at?.since(read.sent_at))).collect();
+    let latencies: Option<Vec<_>> =
+        reads.map(|read| Some(read.completed_at?.since(read.sent_at))).collect();
     match latencies.as_deref() {
         None => (Verdict::Degraded, "no answer".to_owned()),
         Some([]) => (report.verdict, "no reads".to_owned()),

@@ -59,7 +59,8 @@ pub(crate) use edit::{Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, V
 pub(crate) use event::EventKind;
 pub(crate) use group::{
     PPM_PER_PERCENT, RateSetting, describe_read_cost, describe_read_mode, lease_check_instants,
-    move_transfer, read_mode_runs, remove_transfer, set_rate, summarize_reads, with_election_timeout,
+    move_transfer, read_mode_runs, remove_transfer, set_rate, summarize_reads,
+    with_election_timeout,
 };
 pub(crate) use lesson::{LESSONS, LessonCommand, OpenLesson, TaskState, span_mark};
 pub(crate) use lesson_field::{FieldValue, TaskField};

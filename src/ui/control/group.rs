@@ -103,7 +103,10 @@ pub(crate) fn read_modes(shown: &Shared<ShownScenario>, dispatch: &Callback<Comm
 
 fn read_mode_rows((shown, dispatch): &(Shared<ShownScenario>, Callback<Command>)) -> Html {
     let Some(group) = &shown.scenario.group else { return Html::default() };
-    read_mode_runs(shown).iter().map(|(mode, run)| read_mode_row(group, *mode, run, dispatch)).collect()
+    read_mode_runs(shown)
+        .iter()
+        .map(|(mode, run)| read_mode_row(group, *mode, run, dispatch))
+        .collect()
 }
 
 /// Renders a read mode's outcome on one line that expands, with a button that selects the mode.

@@ -81,7 +81,8 @@ pub(crate) fn causal_chain(props: &CausalChainProps) -> Html {
     let links = run.report.chain.iter().enumerate().take(visible_count).map(|(index, link)| {
         let onclick = show_record(&props.dispatch, link.at, Some(link.record));
         let current = props.current == Some(index);
-        let (time, sentence) = describe::split_time(&link.sentence, link.at, run.plan.run_info.time);
+        let (time, sentence) =
+            describe::split_time(&link.sentence, link.at, run.plan.run_info.time);
         html! {
             <li key={index} class={classes!(current.then_some("current"))}>
                 <button type="button" {onclick} aria-current={current.then_some("step")}>

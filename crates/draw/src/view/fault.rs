@@ -30,7 +30,12 @@ pub(super) fn find<'a>(
         // One scenario entry can have several spans: several processes may record it, and a slow
         // restart also records a crash. Keep only the last span.
         faults.retain(|fault| fault.info.index != info.index);
-        faults.push(Fault { info, process: span.process, range: TimeRange::new(info.at, end), record: span.start_record });
+        faults.push(Fault {
+            info,
+            process: span.process,
+            range: TimeRange::new(info.at, end),
+            record: span.start_record,
+        });
     }
     faults
 }

@@ -161,10 +161,12 @@ impl Scene {
                 if !metrics.terse {
                     resources.iter_mut().for_each(|track| track.levels.prefix = "term ");
                 }
-let tracks: Box<dyn CoordinatorLanes> = if layout.is_simple() {
-Box::new(raft::simple::Tracks::new(complete, group, &metrics, &options))
-} else { Box::new(raft::Tracks::new(run, group, &metrics, options.read_modes)) };
-(tracks, Folding::Nothing)
+                let tracks: Box<dyn CoordinatorLanes> = if layout.is_simple() {
+                    Box::new(raft::simple::Tracks::new(complete, group, &metrics, &options))
+                } else {
+                    Box::new(raft::Tracks::new(run, group, &metrics, options.read_modes))
+                };
+                (tracks, Folding::Nothing)
             }
         };
         let (orientation, scale) = (layout.orientation, metrics.scale);

@@ -161,8 +161,8 @@ impl<'a> Resolver<'a> {
             shown.iter().copied().chain([self.base]).chain(variants).map(Names::new).collect();
         let is_row =
             |name: &str| name == "tokens" || all.iter().any(|names| names.process(name).is_some());
-        for (name, _) in rows.iter().filter(|(name, _)| !is_row(name)) {
-            let message = "must be the name of a process, \"service\" or \"tokens\"";
+        for (name, _) in rows.iter().filter(|(name, _)| name != "value" && !is_row(name)) {
+            let message = "must be the name of a process, \"service\", \"value\" or \"tokens\"";
             self.errors.add(path.key("rows").key(name), message);
         }
         if window.is_some_and(|[from, to]| from >= to) {

@@ -142,7 +142,9 @@ pub(super) fn confirmed_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks
     let heading = Heading { lane, baseline, names, ..Heading::default() };
     canvas.extend(Depth::Heading, canvas.strategy.heading(frame, &heading));
 
-    for (index, (range, leader, value)) in group.confirmed_values(frame.until).into_iter().enumerate() {
+    for (index, (range, leader, value)) in
+        group.confirmed_values(frame.until).into_iter().enumerate()
+    {
         let appearance = leader
             .and_then(|id| tracks.replica(id))
             .map_or(Appearance::default(), Replica::appearance);

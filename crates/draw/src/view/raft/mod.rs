@@ -179,7 +179,10 @@ impl<'a> Group<'a> {
     /// Iterates over a follower's promises to the old leader.
     fn promises(self, follower: ProcessId) -> impl DoubleEndedIterator<Item = &'a Promise> {
         let parties = (follower, self.change.old.replica);
-        self.history.promises.iter().filter(move |promise| (promise.replica, promise.leader) == parties)
+        self.history
+            .promises
+            .iter()
+            .filter(move |promise| (promise.replica, promise.leader) == parties)
     }
 
     /// Returns a follower's last promise before the change of leader.
@@ -202,7 +205,9 @@ impl<'a> Group<'a> {
         values.dedup_by(|(_, later, ..), (_, earlier, ..)| later <= earlier);
         let ends = values.iter().skip(1).map(|(at, ..)| *at).chain([until]);
         (values.iter().zip(ends))
-            .map(|(&(from, _, leader, value), to)| (TimeRange::new(from, to), leader, value.as_str()))
+            .map(|(&(from, _, leader, value), to)| {
+                (TimeRange::new(from, to), leader, value.as_str())
+            })
             .collect()
     }
 }

@@ -96,8 +96,10 @@ pub(super) fn transfers(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Rep
         let (at, target) = (transfer.at, canvas.info.name(transfer.to));
         let line = frame.line_at(at, bar);
         canvas.add(Depth::Lines, Shape::lines([line], "hands-over"));
-        let end =
-            group.roles(replica.process).find(|span| span.range.contains(at)).map_or(at, |span| span.range.to);
+        let end = group
+            .roles(replica.process)
+            .find(|span| span.range.contains(at))
+            .map_or(at, |span| span.range.to);
         let texts = texts!["transfers to {target}", "to {target}"];
         let range = TimeRange::new(at, end);
         canvas.bar_text(

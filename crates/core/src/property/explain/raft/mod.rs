@@ -257,7 +257,7 @@ impl<'a> RaftFacts<'a> {
             overlap: overlap.map(RawFinding::range),
             key_read: self.key_read().map(|read| read.sent_record),
             stale_reads: stale_reads.collect(),
-reads_without_quorum: reads_without_quorum.map(|read| read.sent_record).collect(),
+            reads_without_quorum: reads_without_quorum.map(|read| read.sent_record).collect(),
         })
     }
 }

@@ -46,11 +46,16 @@ fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
     let texts = texts!["{name}'s lease, renewed by each heartbeat", "{name}'s lease"];
     renewals(canvas, leader, own.map(|lease| lease.range), range, &texts);
     bar(canvas, range, across, leader.appearance().tint());
-    let backers = canvas.info.nodes().filter(|node| {
-        *node == leader.process || acknowledged_at(group, lease, *node).is_some()
-    });
+    let backers = canvas
+        .info
+        .nodes()
+        .filter(|node| *node == leader.process || acknowledged_at(group, lease, *node).is_some());
     let backers = list(&backers.map(|node| canvas.info.name(node)).collect::<Vec<_>>());
-    let texts = texts!["{name}'s lease, backed by a majority: {backers}", "{name}'s lease, backed by {backers}", "{name}'s lease"];
+    let texts = texts![
+        "{name}'s lease, backed by a majority: {backers}",
+        "{name}'s lease, backed by {backers}",
+        "{name}'s lease"
+    ];
     caption(canvas, leader, range, &texts);
 
     let overrun = misuse(group, range).map(|misuse| TimeRange::new(range.to, misuse.to));
@@ -58,7 +63,8 @@ fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
         && let Some(area) = canvas.reserve(overrun, across)
     {
         canvas.add(Depth::Bars, Shape::hatched(area, Hatch::Late, "bare"));
-        let (along, texts) = ((area.x + px(12), area.right() - px(4)), texts!["{name} still trusts it", "trusted"]);
+        let (along, texts) =
+            ((area.x + px(12), area.right() - px(4)), texts!["{name} still trusts it", "trusted"]);
         let label = frame.fit(&texts, along, center(across), Anchor::Start, Tone::BadStrong);
         canvas.extend(Depth::BarText, label.map(|label| label.with_class("halo")));
     }
@@ -74,7 +80,9 @@ fn acknowledged_at(group: Group<'_>, lease: LeaseSpan, follower: ProcessId) -> O
 }
 
 fn promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
-    let Some(range) = group.last_promise(follower.process).map(|promise| promise.range) else { return };
+    let Some(range) = group.last_promise(follower.process).map(|promise| promise.range) else {
+        return;
+    };
     let (frame, across, timeout) = (canvas.frame, follower.lease_bar, group.info.election_timeout);
     let (name, appearance) = (canvas.info.name(follower.process), follower.appearance());
     let own = group.promises(follower.process).map(|promise| promise.range);
@@ -98,18 +106,30 @@ fn promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     if !is_whole {
         return caption(canvas, follower, range, &texts[1..]);
     }
-    let texts = texts!["{name}'s promise: “{local}” by its own clock", "{name}'s promise: “{local}”", "{name}'s promise"];
+    let texts = texts![
+        "{name}'s promise: “{local}” by its own clock",
+        "{name}'s promise: “{local}”",
+        "{name}'s promise"
+    ];
     caption(canvas, follower, range, &texts);
     let part = true_duration(follower, timeout).micros() / RULER_PARTS;
     let times = (1..RULER_PARTS).map(|n| range.from + Duration::from_micros(part * n));
-    let ticks = times.filter(|at| frame.shows(*at)).map(|at| frame.line_at(at, (across.1 - px(4), across.1)));
+    let ticks = times
+        .filter(|at| frame.shows(*at))
+        .map(|at| frame.line_at(at, (across.1 - px(4), across.1)));
     canvas.add(Depth::Lines, Shape::lines(ticks.collect::<Vec<_>>(), appearance.stroke()));
     canvas.rate_bar(Target::ClockRate(follower.process), follower.process, range, across);
 }
 
 /// Draws the leases or promises before `last` as pale bars. A pale bar gets one of `texts` if the
 /// bar is wider than the visible part of `last`.
-fn renewals(canvas: &mut Canvas<'_>, replica: &Replica, ranges: impl Iterator<Item = TimeRange>, last: TimeRange, texts: &[String]) {
+fn renewals(
+    canvas: &mut Canvas<'_>,
+    replica: &Replica,
+    ranges: impl Iterator<Item = TimeRange>,
+    last: TimeRange,
+    texts: &[String],
+) {
     let mut merged = Vec::<TimeRange>::new();
     for range in ranges.filter(|range| range.from < last.from) {
         let end = range.to.min(last.from);
@@ -138,9 +158,13 @@ fn caption(canvas: &mut Canvas<'_>, replica: &Replica, range: TimeRange, texts: 
 /// Draws the heartbeat that started the last lease, unless the leader keeps renewing its lease.
 pub(super) fn last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
     let frame = canvas.frame;
-    let is_final = |lease: &LeaseSpan| group.change.until.is_some() || lease.range.to < canvas.history.end;
+    let is_final =
+        |lease: &LeaseSpan| group.change.until.is_some() || lease.range.to < canvas.history.end;
     let Some(lease) = group.change.lease.filter(is_final) else { return };
-    let Some(leader) = tracks.replica(lease.leader).filter(|_| frame.shows(lease.range.from)) else { return };
+    let Some(leader) = tracks.replica(lease.leader).filter(|_| frame.shows(lease.range.from))
+    else {
+        return;
+    };
     canvas.select_lane(Some(leader.process));
     let from = frame.point(lease.range.from, leader.role_bar.1);
     for follower in &tracks.replicas {
@@ -148,14 +172,19 @@ pub(super) fn last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: 
         let shapes = arrow(canvas, from, Point::new(frame.along(at), follower.role_bar.0), leader);
         canvas.extend(Depth::BackLines, shapes);
     }
-    let (at, tone) = (Point::new(from.x, leader.lease_bar.1 + px(12)), Tone::Holder(leader.appearance().hue));
+    let (at, tone) =
+        (Point::new(from.x, leader.lease_bar.1 + px(12)), Tone::Holder(leader.appearance().hue));
     label_beside(canvas, Priority::Event, &[at], tone, texts!["last heartbeat"]);
 }
 
 /// Shades the time in which both the old and the new leader would answer reads alone.
 pub(super) fn overlap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
     let Some((range, next)) = group.change.overlap.zip(group.change.next) else { return };
-    let Some((old, new)) = tracks.replica(group.change.old.replica).zip(tracks.replica(next.replica)) else { return };
+    let Some((old, new)) =
+        tracks.replica(group.change.old.replica).zip(tracks.replica(next.replica))
+    else {
+        return;
+    };
     let Some(area) = canvas.frame.area(range, (old.role_bar.1, new.role_bar.0)) else { return };
     canvas.select_lane(None);
     canvas.add(Depth::Backdrop, Shape::rect(area, "wash"));

@@ -44,6 +44,7 @@ fn mark(canvas: &mut Canvas<'_>, fault: &Fault<'_>, replica: &Replica, texts: Ve
     }
     canvas.add(Depth::Lines, Shape::cross(start, px(3), "same-line"));
     fault.add_handle(canvas, area);
-    let sites = [0.0, 0.3, 0.6].map(|fraction| Point::new(area.x.lerp(area.right(), fraction), across - px(8)));
+    let sites = [0.0, 0.3, 0.6]
+        .map(|fraction| Point::new(area.x.lerp(area.right(), fraction), across - px(8)));
     label_beside(canvas, Priority::Fault, &sites, Tone::Faint, texts);
 }

@@ -43,7 +43,12 @@ pub(in crate::view) struct Tracks {
 }
 
 impl Tracks {
-    pub(in crate::view) fn new(run: &Run, settings: &GroupInfo, metrics: &Metrics, options: &SceneOptions<'_>) -> Self {
+    pub(in crate::view) fn new(
+        run: &Run,
+        settings: &GroupInfo,
+        metrics: &Metrics,
+        options: &SceneOptions<'_>,
+    ) -> Self {
         let (info, group) = (&run.plan.run_info, Group::from_run(run));
         let is_visible = |process: &ProcessId| !options.hidden_lanes.contains(process);
         let (mut clients, mut end) = (Vec::new(), metrics.origin + px(8));
@@ -129,11 +134,17 @@ impl CoordinatorLanes for Tracks {
                 clocks::last_heartbeat(canvas, group, self);
                 clocks::overlap(canvas, group, self);
             } else {
- terms::draw(canvas, group, self);
-}
+                terms::draw(canvas, group, self);
+            }
         } else if let Some(first) = self.replicas.first() {
             let at = Point::new(canvas.frame.scale.start(), center(first.link));
-            label_beside(canvas, Priority::Outcome, &[at], Tone::Strong, texts!["Nobody is elected in this run."]);
+            label_beside(
+                canvas,
+                Priority::Outcome,
+                &[at],
+                Tone::Strong,
+                texts!["Nobody is elected in this run."],
+            );
         }
         faults::draw(canvas, self);
     }
@@ -157,11 +168,18 @@ fn arrow(canvas: &mut Canvas<'_>, from: Point, to: Point, sender: &Replica) -> [
 }
 
 /// Queues a label to the right or left of one of `points`. The label may leave the current lane.
-fn label_beside(canvas: &mut Canvas<'_>, priority: Priority, points: &[Point], tone: Tone, texts: Vec<String>) {
+fn label_beside(
+    canvas: &mut Canvas<'_>,
+    priority: Priority,
+    points: &[Point],
+    tone: Tone,
+    texts: Vec<String>,
+) {
     let sides = |at: Point, gap: i32| {
         [Placement::near(at, gap, 4, Anchor::Start), Placement::near(at, -gap, 4, Anchor::End)]
     };
-    let placements = points.iter().flat_map(|at| [sides(*at, 7), sides(*at, 16)].concat()).collect();
+    let placements =
+        points.iter().flat_map(|at| [sides(*at, 7), sides(*at, 16)].concat()).collect();
     let within = canvas.strategy.label_bounds(canvas.frame, canvas.frame.lanes);
     let max_crossings = usize::from(priority <= Priority::Fault);
     canvas.queue(priority, LabelRequest { texts, tone, placements, within, max_crossings });

@@ -9,10 +9,16 @@ use super::{Tracks, arrow, bar, label_beside};
 use crate::view::raft::{Group, Replica, Row};
 use crate::view::resource::ResourceTrack;
 use crate::view::{
-    Area, Arrow, Canvas, Delivery, Depth, Figure, Heading, Point, Priority, Shape, Sign, Span, Subject, Tone, center, px,
+    Area, Arrow, Canvas, Delivery, Depth, Figure, Heading, Point, Priority, Shape, Sign, Span,
+    Subject, Tone, center, px,
 };
 
-pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, resources: &[ResourceTrack]) {
+pub(super) fn draw(
+    canvas: &mut Canvas<'_>,
+    group: Group<'_>,
+    tracks: &Tracks,
+    resources: &[ResourceTrack],
+) {
     for &(client, row) in &tracks.clients {
         canvas.select_lane(Some(client));
         for op in group.history.operations.iter().filter(|op| op.client == client) {
@@ -31,11 +37,21 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, r
 
 /// Formats a value for a label. Words need quotation marks, but amounts do not.
 fn display(value: &str) -> String {
-    if value.is_empty() || value.contains(char::is_alphabetic) { quoted(value) } else { value.to_owned() }
+    if value.is_empty() || value.contains(char::is_alphabetic) {
+        quoted(value)
+    } else {
+        value.to_owned()
+    }
 }
 
 /// Draws one arrow for a request: the answer to a read, or else the request itself.
-fn request(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, row: Row, op: &RegisterOperation) {
+fn request(
+    canvas: &mut Canvas<'_>,
+    group: Group<'_>,
+    tracks: &Tracks,
+    row: Row,
+    op: &RegisterOperation,
+) {
     let frame = canvas.frame;
     let Some(message) = canvas.history.message(op.sent_record) else { return };
     let Some(replica) = tracks.replica(op.responder.unwrap_or(message.to)) else { return };
@@ -76,11 +92,20 @@ fn request(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, row: Row,
 }
 
 /// Returns the alternative labels of a request, and whether the request did harm.
-fn describe(canvas: &Canvas<'_>, group: Group<'_>, op: &RegisterOperation, replica: &Replica) -> (Vec<String>, bool) {
+fn describe(
+    canvas: &Canvas<'_>,
+    group: Group<'_>,
+    op: &RegisterOperation,
+    replica: &Replica,
+) -> (Vec<String>, bool) {
     let (value, name) = (display(&op.value), canvas.info.name(replica.process));
     let Some(time) = op.completed_at.map(|at| duration(at.since(op.sent_at))) else {
         let lacks_majority = group.change.reads_without_quorum.contains(&op.sent_record);
-        let mut texts = texts!["no answer: {name} can't reach a majority", "no majority, no answer", "no answer"];
+        let mut texts = texts![
+            "no answer: {name} can't reach a majority",
+            "no majority, no answer",
+            "no answer"
+        ];
         return (texts.split_off(if lacks_majority { 0 } else { 2 }), false);
     };
     if op.is_write {
@@ -100,18 +125,30 @@ fn describe(canvas: &Canvas<'_>, group: Group<'_>, op: &RegisterOperation, repli
 }
 
 const fn subject(name: MessageName, from: Point, to: Point) -> Subject {
-    Subject::Message(Arrow { name, from, to, delivery: Delivery::Arrived, involves_resource: false })
+    Subject::Message(Arrow {
+        name,
+        from,
+        to,
+        delivery: Delivery::Arrived,
+        involves_resource: false,
+    })
 }
 
 /// Draws a write that a leader forwarded to a resource, and the client's request for that write.
-fn forwarded_write(canvas: &mut Canvas<'_>, tracks: &Tracks, track: &ResourceTrack, write: &Operation) {
+fn forwarded_write(
+    canvas: &mut Canvas<'_>,
+    tracks: &Tracks,
+    track: &ResourceTrack,
+    write: &Operation,
+) {
     let Canvas { frame, history, .. } = *canvas;
     let Some(message) = write.sent_record.and_then(|sent| history.message(sent)) else { return };
     let Some(leader) = tracks.replica(message.from) else { return };
     let tone = Tone::Holder(leader.appearance().hue);
     let key = (write.client, leader.process, message.name.kind, message.name.n);
     let original = history.messages.iter().rfind(|other| {
-        (other.from, other.to, other.name.kind, other.name.n) == key && other.record < message.record
+        (other.from, other.to, other.name.kind, other.name.n) == key
+            && other.record < message.record
     });
     if original.is_some_and(|original| canvas.options.hidden_messages.contains(&original.name)) {
         return;
@@ -123,7 +160,13 @@ fn forwarded_write(canvas: &mut Canvas<'_>, tracks: &Tracks, track: &ResourceTra
         let (from, to) = frame.line_at(original.sent_at, (row.line, leader.role_bar.0));
         let figure = Figure::new(arrow(canvas, from, to, leader).into());
         canvas.add(Depth::BackLines, figure.subject(subject(original.name, from, to)));
-        label_beside(canvas, Priority::Event, &[from.toward(to, 12.0)], tone, texts!["asks to write"]);
+        label_beside(
+            canvas,
+            Priority::Event,
+            &[from.toward(to, 12.0)],
+            tone,
+            texts!["asks to write"],
+        );
     }
     if frame.shows(write.decided_at) {
         canvas.select_lane(Some(leader.process));
@@ -133,7 +176,13 @@ fn forwarded_write(canvas: &mut Canvas<'_>, tracks: &Tracks, track: &ResourceTra
         canvas.add(Depth::BackLines, figure.record(message.record));
         let term = write.token.unwrap_or_default();
         let sites = [Point::new(to.x, tracks.end - px(20)), from.toward(to, 18.0)];
-        label_beside(canvas, Priority::State, &sites, tone, texts!["writes, term {term}", "term {term}"]);
+        label_beside(
+            canvas,
+            Priority::State,
+            &sites,
+            tone,
+            texts!["writes, term {term}", "term {term}"],
+        );
     }
 }
 
@@ -142,12 +191,16 @@ fn values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, across: Sp
     let frame = canvas.frame;
     let title = canvas.options.headings.iter().find(|(row, _)| row == "value");
     let names = vec![capitalized(title.map_or("value", |(_, title)| title))];
-    let heading = Heading { lane: across, baseline: center(across) + px(4), names, ..Heading::default() };
+    let heading =
+        Heading { lane: across, baseline: center(across) + px(4), names, ..Heading::default() };
     canvas.select_lane(None);
     canvas.extend(Depth::Heading, canvas.strategy.heading(frame, &heading));
-    for (index, (range, leader, value)) in group.confirmed_values(frame.until).into_iter().enumerate() {
+    for (index, (range, leader, value)) in
+        group.confirmed_values(frame.until).into_iter().enumerate()
+    {
         let value = display(value);
-        if let Some(leader) = leader.filter(|_| index > 0).and_then(|leader| tracks.replica(leader)) {
+        if let Some(leader) = leader.filter(|_| index > 0).and_then(|leader| tracks.replica(leader))
+        {
             let (name, appearance) = (canvas.info.name(leader.process), leader.appearance());
             bar(canvas, range, across, appearance.tint());
             let texts = texts!["{value}, written by {name}", "{value}"];

@@ -23,7 +23,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
                 (appearance.tint(), Tone::Holder(appearance.hue), Class::default(), texts)
             }
             ReplicaRole::Follower => {
-                let vote = terms::votes(canvas.history, term).find(|vote| vote.from == span.replica);
+                let vote =
+                    terms::votes(canvas.history, term).find(|vote| vote.from == span.replica);
                 let texts = match vote.map(|vote| canvas.info.name(vote.to)) {
                     Some(name) => texts!["votes for {name}", "follower"],
                     None => texts!["follower"],
@@ -50,7 +51,8 @@ fn visible_roles(canvas: &Canvas<'_>, group: Group<'_>, replica: &Replica) -> Ve
     let mut roles: Vec<_> = group.roles(replica.process).copied().collect();
     roles.dedup_by(|span, previous| {
         let (from, to) = canvas.frame.span(span.range);
-        let is_brief = to - from < px(6) && ![span.role, previous.role].contains(&ReplicaRole::Leader);
+        let is_brief =
+            to - from < px(6) && ![span.role, previous.role].contains(&ReplicaRole::Leader);
         let repeats = (span.role, span.term) == (previous.role, previous.term);
         let merges = previous.range.to == span.range.from && (is_brief || repeats);
         if merges {
@@ -65,16 +67,21 @@ fn visible_roles(canvas: &Canvas<'_>, group: Group<'_>, replica: &Replica) -> Ve
 /// Draws a notch below the role bar for each round of heartbeats.
 pub(super) fn heartbeats(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
     let (frame, edge) = (canvas.frame, replica.role_bar.1);
-    if frame.along(frame.scale.range().from + group.info.heartbeat) - frame.scale.start() < MIN_SPACING {
+    if frame.along(frame.scale.range().from + group.info.heartbeat) - frame.scale.start()
+        < MIN_SPACING
+    {
         return;
     }
     let mut rounds: Vec<Instant> = (canvas.history.messages.iter())
         .filter(|message| message.from == replica.process && frame.shows(message.sent_at))
-        .filter(|message| matches!(message.payload, Payload::Raft(RaftMessage::AppendEntries { .. })))
+        .filter(|message| {
+            matches!(message.payload, Payload::Raft(RaftMessage::AppendEntries { .. }))
+        })
         .map(|message| message.sent_at)
         .collect();
     rounds.dedup_by(|at, previous| frame.along(*at) - frame.along(*previous) < MIN_SPACING);
-    let notches: Vec<_> = rounds.iter().map(|at| frame.line_at(*at, (edge, edge + px(6)))).collect();
+    let notches: Vec<_> =
+        rounds.iter().map(|at| frame.line_at(*at, (edge, edge + px(6)))).collect();
     let Some(&(_, first)) = notches.first() else { return };
     canvas.add(Depth::Lines, Shape::lines(notches, replica.appearance().stroke().with("m")));
     if replica.process == group.change.old.replica {

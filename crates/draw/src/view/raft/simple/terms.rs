@@ -7,7 +7,9 @@ use leaseline::trace::history::{History, Message, RoleSpan};
 
 use super::{Tracks, arrow, facing, label_beside};
 use crate::view::raft::{Group, Replica};
-use crate::view::{Anchor, Area, Canvas, Depth, Figure, Hatch, Point, Priority, Px, Shape, Sign, Tone, center, px};
+use crate::view::{
+    Anchor, Area, Canvas, Depth, Figure, Hatch, Point, Priority, Px, Shape, Sign, Tone, center, px,
+};
 
 /// The heights of a fence during the old leader's term and after that term.
 const FENCE: [Px; 2] = [px(4), px(18)];
@@ -22,7 +24,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
     // If the leaders write to a resource, the resource's fence is the one that matters.
     let shows_orders = !group.info.writes_externally;
     let has_fences = shows_orders && canvas.layout.layers.tokens;
-    let followers = tracks.replicas.iter().filter(|replica| replica.process != group.change.old.replica);
+    let followers =
+        tracks.replicas.iter().filter(|replica| replica.process != group.change.old.replica);
     for (position, follower) in (0..).zip(followers) {
         canvas.select_lane(Some(follower.process));
         let newer = group.roles(follower.process).find(|span| span.term > group.change.old.term);
@@ -49,12 +52,16 @@ fn silence(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     let Some(range) = gaps.max_by_key(|gap| gap.duration()) else { return };
     let (frame, across) = (canvas.frame, follower.role_bar.0 - px(12));
     let ends = (across, across + px(5));
-    if range.duration().divided_by(2) < group.info.heartbeat || canvas.reserve(range, ends).is_none() {
+    if range.duration().divided_by(2) < group.info.heartbeat
+        || canvas.reserve(range, ends).is_none()
+    {
         return;
     }
-    let lines = [frame.line(range, across), frame.line_at(range.from, ends), frame.line_at(range.to, ends)];
+    let lines =
+        [frame.line(range, across), frame.line_at(range.from, ends), frame.line_at(range.to, ends)];
     canvas.add(Depth::Lines, Shape::lines(lines, "lead"));
-    let (at, time) = (Point::new(frame.along(range.from), across - px(9)), duration(range.duration()));
+    let (at, time) =
+        (Point::new(frame.along(range.from), across - px(9)), duration(range.duration()));
     label_beside(canvas, Priority::State, &[at], Tone::Plain, texts!["{time} of silence"]);
 }
 
@@ -74,22 +81,41 @@ fn fence(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica, newer: O
     let order = first_stale_order(canvas.history, group, follower, rise);
     let (from, to) = frame.span(TimeRange::new(rise, order.map_or(frame.until, |(_, at)| at)));
     let texts = texts!["fence: term {term}", "term {term}", "{term}"];
-    let label = frame.fit(&texts, (from + px(8), to - px(9)), base - px(8), Anchor::Start, Tone::FenceStrong);
+    let label = frame.fit(
+        &texts,
+        (from + px(8), to - px(9)),
+        base - px(8),
+        Anchor::Start,
+        Tone::FenceStrong,
+    );
     canvas.extend(Depth::BarText, label.map(|label| label.with_class("on-fence")));
 }
 
 /// Returns the first message of the old leader's term that reached a follower after `rise`, and
 /// the time of its arrival.
-fn first_stale_order<'a>(history: &'a History, group: Group<'_>, follower: &Replica, rise: Instant) -> Option<(&'a Message, Instant)> {
+fn first_stale_order<'a>(
+    history: &'a History,
+    group: Group<'_>,
+    follower: &Replica,
+    rise: Instant,
+) -> Option<(&'a Message, Instant)> {
     history.messages.iter().filter(|message| message.to == follower.process).find_map(|message| {
-        let Payload::Raft(RaftMessage::AppendEntries { term, .. }) = message.payload else { return None };
+        let Payload::Raft(RaftMessage::AppendEntries { term, .. }) = message.payload else {
+            return None;
+        };
         let arrival = message.arrival.filter(|arrival| arrival.loss.is_none())?;
         (term == group.change.old.term && arrival.at > rise).then_some((message, arrival.at))
     })
 }
 
 /// Draws the old leader's first message to a follower that had moved on to the `newer` role.
-fn stale_order(canvas: &mut Canvas<'_>, group: Group<'_>, [leader, follower]: [&Replica; 2], newer: &RoleSpan, position: i32) {
+fn stale_order(
+    canvas: &mut Canvas<'_>,
+    group: Group<'_>,
+    [leader, follower]: [&Replica; 2],
+    newer: &RoleSpan,
+    position: i32,
+) {
     let (frame, has_fence) = (canvas.frame, canvas.layout.layers.tokens);
     let order = first_stale_order(canvas.history, group, follower, newer.range.from);
     let Some((message, arrived_at)) = order.filter(|(_, at)| frame.shows(*at)) else { return };
@@ -102,29 +128,49 @@ fn stale_order(canvas: &mut Canvas<'_>, group: Group<'_>, [leader, follower]: [&
         let (at, radius) = (to.shifted(Px::ZERO, -FENCE[1]), px(7));
         let name = canvas.info.name(follower.process);
         let sign = Figure::new(vec![Shape::Sign { at, radius, sign: Sign::Rejected }]);
-        canvas.add(Depth::Marks, sign.title(format!("{name} has seen term {new} and rejects term {old}")));
+        canvas.add(
+            Depth::Marks,
+            sign.title(format!("{name} has seen term {new} and rejects term {old}")),
+        );
         canvas.placer.block(Area::around(at, radius));
         let texts = texts!["{old} < {new}: rejected", "rejected"];
-        label_beside(canvas, Priority::Outcome, &[at.shifted(Px::ZERO, px(-14))], Tone::FenceStrong, texts);
+        label_beside(
+            canvas,
+            Priority::Outcome,
+            &[at.shifted(Px::ZERO, px(-14))],
+            Tone::FenceStrong,
+            texts,
+        );
         to = at.toward(from, radius.get());
     }
     let shapes = arrow(canvas, from, to, leader);
     canvas.add(Depth::BackLines, Figure::new(shapes.into()).record(message.record));
     if position == 0 {
         let (at, tone) = (from.toward(to, 18.0), Tone::Holder(leader.appearance().hue));
-        label_beside(canvas, Priority::Event, &[at], tone, texts!["orders, term {old}", "term {old}"]);
+        label_beside(
+            canvas,
+            Priority::Event,
+            &[at],
+            tone,
+            texts!["orders, term {old}", "term {old}"],
+        );
     }
 }
 
 /// Draws the votes that gave the new leader its majority.
 fn election(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
-    let Some(next) = group.change.next.filter(|next| canvas.frame.shows(next.range.from)) else { return };
+    let Some(next) = group.change.next.filter(|next| canvas.frame.shows(next.range.from)) else {
+        return;
+    };
     let Some(winner) = tracks.replica(next.replica) else { return };
     let is_counted = |vote: &&Message| {
         vote.to == next.replica
-            && vote.arrival.is_some_and(|arrival| arrival.loss.is_none() && arrival.record < next.record)
+            && vote
+                .arrival
+                .is_some_and(|arrival| arrival.loss.is_none() && arrival.record < next.record)
     };
-    let voters: Vec<_> = votes(canvas.history, next.term).filter(is_counted).map(|vote| vote.from).collect();
+    let voters: Vec<_> =
+        votes(canvas.history, next.term).filter(is_counted).map(|vote| vote.from).collect();
     let (x, mut sites) = (canvas.frame.along(next.range.from), Vec::new());
     canvas.select_lane(Some(next.replica));
     for voter in voters.iter().filter_map(|voter| tracks.replica(*voter)) {

@@ -21,7 +21,8 @@ fn stale_read_is_explained_on_a_laptop_and_on_a_phone() {
     let run = gallery_run("fast-follower-clock");
     for width in [868, 390] {
         let scene = Scene::new(&run, &layout(width));
-        for text in [": stale", "A's lease", "A and B", "B's promise", "cut off", "both", "term 8"] {
+        for text in [": stale", "A's lease", "A and B", "B's promise", "cut off", "both", "term 8"]
+        {
             assert!(has_text(&scene, text), "{text} at {width}");
         }
         assert_eq!(signs(&scene), [Sign::Harmful]);
@@ -30,7 +31,8 @@ fn stale_read_is_explained_on_a_laptop_and_on_a_phone() {
 
 #[test]
 fn unanswered_read_is_blamed_on_the_majority_only_if_the_leader_asked_for_one() {
-    let blames_majority = |run: &Run| has_text(&Scene::new(run, &layout(868)), "can't reach a majority");
+    let blames_majority =
+        |run: &Run| has_text(&Scene::new(run, &layout(868)), "can't reach a majority");
     assert!(blames_majority(&gallery_run("read-index-waits")));
     let isolation = json!([{ "at": "300ms", "partition": "A" }]);
     assert!(!blames_majority(&edited("read-index-waits", |file| file["faults"] = isolation)));
@@ -51,7 +53,9 @@ fn drawing_without_readers_shows_each_replica_rejecting_the_old_term() {
 
 #[test]
 fn rows_stay_in_place_when_the_read_mode_or_a_clock_changes() {
-    let lines = |run: &Run| -> Vec<_> { Scene::new(run, &layout(868)).lanes.iter().map(|lane| lane.line).collect() };
+    let lines = |run: &Run| -> Vec<_> {
+        Scene::new(run, &layout(868)).lanes.iter().map(|lane| lane.line).collect()
+    };
     let changed = edited("fast-follower-clock", |file| {
         file["group"]["reads"] = json!("read-index");
         file["group"]["replicas"][1]["clock"] = json!({ "rate_ppm": 0 });
