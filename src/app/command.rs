@@ -2,7 +2,7 @@
 
 use crate::app::draft::Draft;
 use crate::app::edit::Edit;
-use crate::app::lesson::LessonCommand;
+use crate::app::lesson::{LessonCommand, TaskCommand};
 use crate::app::panels::PanelState;
 use crate::app::playback::Speed;
 use crate::app::route::Theme;
@@ -82,6 +82,8 @@ pub(crate) enum Command {
     SetView(ViewMode),
     /// Opens, navigates or leaves a lesson.
     Lesson(LessonCommand),
+    /// Acts on the current task of a lesson.
+    Task(TaskCommand),
     /// Shows a notice.
     ShowNotice(String),
     /// Closes the notice.

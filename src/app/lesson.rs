@@ -1,16 +1,15 @@
 //! The state of an open lesson: its current step, answers and tasks.
 
-use crate::app::edit::PauseRef;
-use crate::app::lesson_field::TaskField;
-use crate::app::run::{Run, ShownScenario};
+use crate::app::lesson_animation::Animation;
+use crate::app::lesson_progress::{Status, StepProgress};
+use crate::app::run::ShownScenario;
 use crate::app::version::{Source, Version};
-use crate::app::{describe, lesson_checks};
-use leaseline::id::ProcessId;
-use leaseline::property::{Expectation, compare};
-use leaseline::scenario::{Answer, LessonStep, Mark, Scenario, Span, print};
+use leaseline::scenario::{
+    Answer, AnswerStyle, Control, LessonStep, Mark, Scenario, Span, Task, print,
+};
 use leaseline::time::Instant;
 use leaseline_draw::Shared;
-use leaseline_draw::view::gesture::{Part, TimelineItem};
+use leaseline_worker::DesignState;
 use serde_json::Value;
 use std::rc::Rc;
 
@@ -38,14 +37,35 @@ pub(crate) enum LessonCommand {
     Next,
     /// Goes to the previous step.
     Back,
-    /// Chooses the answer at an index.
-    Answer(usize),
-    /// Shows the task's hint.
-    Hint,
+    /// Shows the next action of the solution, or goes on if there is none. Clickers send this.
+    Advance,
+    /// Highlights the shape that a word refers to, or clears the highlight.
+    Highlight(Option<Mark>),
     /// Clears all progress and goes to the first step.
     Restart,
     /// Leaves the lesson for the workbench (the full editor), keeping the scenario on display.
     Leave,
+}
+
+/// An action in the current task or question.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum TaskCommand {
+    /// Chooses the answer at an index.
+    Answer(usize),
+    /// Selects an option of one of the task's switches, both by index.
+    Switch { control: usize, option: usize },
+    /// Attacks the attempt.
+    Attack,
+    /// Delivers the finished search that an attack is waiting for. `None` means the search failed.
+    Searched(Option<Rc<DesignState>>),
+    /// Performs the next action of the solution.
+    ShowMe,
+    /// Shows the hint.
+    Hint,
+    /// Returns from a counterexample to the student's own run.
+    CloseExample,
+    /// Shows the animation at a fraction of its length. A fraction of 1 ends the animation.
+    Animate(f64),
 }
 
 /// A lesson and the user's progress in it.
@@ -53,42 +73,24 @@ pub(crate) enum LessonCommand {
 pub(crate) struct OpenLesson {
     /// The document that contains the lesson.
     pub(crate) source: Rc<Source>,
-    /// The index of the current step.
-    pub(crate) index: usize,
-    /// The index of the step at which the lesson was opened.
-    pub(crate) first_index: usize,
+    /// The progress at the current step.
+    pub(crate) progress: StepProgress,
+    /// A counterexample or an animation frame that is displayed in place of the attempt.
+    pub(crate) example: Option<Shared<ShownScenario>>,
+    /// The animation that is playing.
+    pub(crate) animation: Option<Shared<Animation>>,
+    /// The shape that the hovered word refers to.
+    pub(crate) highlighted: Option<Mark>,
     /// Whether the user has switched to the workbench. Progress is kept for their return.
-    pub(crate) is_suspended: bool,
-    /// The progress at each step.
-    pub(crate) progress: Vec<StepProgress>,
-    /// The run up to the step's end time, or `None` if the whole run is visible.
-    pub(crate) truncated: Option<Shared<ShownScenario>>,
-    /// The previous step's end time, if this step continues the same run.
-    pub(crate) animate_from: Option<Instant>,
-    /// The unedited scenario of the step's task.
-    pub(crate) original: Option<Shared<ShownScenario>>,
-    /// Whether the lesson was restored from an earlier visit.
-    pub(crate) is_resumed: bool,
-}
-
-/// The user's progress at one step.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct StepProgress {
-    /// The indices of the chosen answers, oldest first.
-    pub(crate) answers: Vec<usize>,
-    /// The latest attempt at the task.
-    pub(crate) version: Option<Version>,
-    /// Whether the hint is shown.
-    pub(crate) hint: bool,
-}
-
-/// The result of checking a run against a task.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct TaskState {
-    /// The description of each requirement, and whether it is met.
-    pub checks: Vec<(String, bool)>,
-    /// The actual outcome in one sentence.
-    pub summary: String,
+    pub(super) is_suspended: bool,
+    pub(super) animate_from: Option<Instant>,
+    pub(super) is_resumed: bool,
+    index: usize,
+    /// The index of the step at which the lesson was opened.
+    first_index: usize,
+    /// The progress at each step when the user last left that step.
+    saved: Vec<Option<StepProgress>>,
+    truncated: Option<Shared<ShownScenario>>,
 }
 
 /// A lesson name and a one-based step number, as used in URLs.
@@ -96,19 +98,35 @@ pub(crate) type LessonPosition = (String, usize);
 
 impl OpenLesson {
     pub(crate) fn new(source: Rc<Source>, index: usize) -> Option<Self> {
-        let step_count = source.document.lesson.as_ref()?.steps.len();
-        let progress = vec![StepProgress::default(); step_count];
+        let steps = &source.document.lesson.as_ref()?.steps;
+        let index = index.min(steps.len() - 1);
         Some(Self {
+            progress: initial_progress(&steps[index], None),
+            saved: vec![None; steps.len()],
             source,
-            index: index.min(step_count - 1),
-            first_index: index.min(step_count - 1),
+            example: None,
+            animation: None,
+            highlighted: None,
             is_suspended: false,
-            progress,
-            truncated: None,
             animate_from: None,
-            original: None,
             is_resumed: false,
+            index,
+            first_index: index,
+            truncated: None,
         })
+    }
+
+    /// Goes to a step. The step resumes where the user left it, unless its start state has changed
+    /// because of a new solution to the step before.
+    pub(super) fn go_to(&mut self, index: usize) {
+        self.saved[self.index] = Some(self.progress.clone());
+        self.index = index.min(self.saved.len() - 1);
+        let previous = self.saved[..self.index].last().and_then(Option::as_ref);
+        let solution = previous.and_then(|progress| progress.solution.as_deref());
+        let initial = initial_progress(self.step(), solution);
+        let saved = self.saved[self.index].take().filter(|saved| saved.start == initial.start);
+        self.progress = saved.unwrap_or(initial);
+        (self.example, self.animation, self.highlighted) = (None, None, None);
     }
 
     /// Returns all steps.
@@ -147,16 +165,6 @@ impl OpenLesson {
         (self.source.name.clone(), self.index + 1)
     }
 
-    /// Returns pairs of process name and lane label.
-    pub(crate) fn lane_labels(&self) -> &[(String, String)] {
-        self.source.document.lesson.as_ref().map_or(&[], |lesson| &lesson.rows)
-    }
-
-    /// Returns `true` if the hint is shown.
-    pub(crate) fn shows_hint(&self) -> bool {
-        self.progress[self.index].hint
-    }
-
     /// Returns the time after which events are hidden, if any are.
     pub(crate) fn visible_until(&self) -> Option<Instant> {
         self.truncated.as_ref().map(|shown| shown.plan().until())
@@ -177,169 +185,123 @@ impl OpenLesson {
         self.is_resumed
     }
 
-    /// Returns the unedited scenario of the step's task.
-    pub(crate) fn original(&self) -> Option<&Shared<ShownScenario>> {
-        self.original.as_ref()
+    /// Returns the current task.
+    pub(crate) fn task(&self) -> Option<&Task> {
+        self.step().tasks().nth(self.progress.stage)
     }
 
-    /// Returns the indices of the answers chosen at this step, oldest first.
-    pub(crate) fn answers(&self) -> &[usize] {
-        &self.progress[self.index].answers
+    /// Returns the current task's controls.
+    pub(crate) fn controls(&self) -> &[Control] {
+        self.task().map_or(&[], |task| &task.controls)
     }
 
-    /// Returns the latest answer if it has its own variant to show.
-    pub(crate) fn tried_answer(&self) -> Option<&Answer> {
-        let latest = self.answers().last()?;
-        self.step().ask.get(*latest).filter(|answer| answer.variant.is_some())
+    /// Returns `true` if the current task asks the student to move the playhead.
+    pub(crate) fn has_playhead(&self) -> bool {
+        self.task().is_some_and(|task| task.playhead.is_some())
     }
 
-    /// Returns `true` if replies appear below the answers. Otherwise, answering advances the lesson
-    /// and the reply appears at the top of the next step.
-    pub(crate) fn shows_replies_inline(&self) -> bool {
-        self.tried_answer().is_some()
-            || (has_multiple_correct_answers(self.step()) && !self.answers().is_empty())
+    /// Returns the answers to the current question, in file order.
+    pub(crate) fn ask(&self) -> &[Answer] {
+        self.task().map_or(&self.step().ask, |task| &task.ask)
     }
 
-    /// Returns the user's answer and the correct answer to the previous step's question. The user's
-    /// answer is omitted if it was correct or its reply was already shown. Returns `None` unless
-    /// the question has exactly one correct answer.
-    pub(crate) fn previous_answers(&self) -> Option<(Option<&Answer>, &Answer)> {
-        let before = self.index.checked_sub(1)?;
-        let step = &self.steps()[before];
-        if has_multiple_correct_answers(step) {
-            return None;
+    /// Returns the way that the current question is answered, if there is a question.
+    pub(crate) fn answer_style(&self) -> Option<AnswerStyle> {
+        let style = || self.task().map_or(AnswerStyle::Buttons, Task::answer_style);
+        (!self.ask().is_empty()).then(style)
+    }
+
+    /// Returns the answers with their indices, in display order. A task's answers are sorted by
+    /// their instants, or else shuffled by their text, so that a whole class sees the same order.
+    pub(crate) fn ordered_answers(&self) -> Vec<(usize, &Answer)> {
+        let mut answers: Vec<_> = self.ask().iter().enumerate().collect();
+        if self.task().is_some() {
+            answers.sort_by_key(|(_, answer)| (answer.at, hash(&plain_text(&answer.answer))));
         }
-        let correct = step.ask.iter().find(|answer| answer.right)?;
-        let user_answer =
-            self.progress[before].answers.last().and_then(|index| step.ask.get(*index));
-        Some((user_answer.filter(|answer| !answer.right && answer.variant.is_none()), correct))
+        answers
     }
 
-    /// Returns `true` if the previous step's question was answered correctly.
-    pub(crate) fn answered_correctly(&self) -> bool {
-        let before = self.index.checked_sub(1);
-        before.is_some_and(|before| {
-            let latest = self.progress[before].answers.last();
-            latest.is_some_and(|index| self.steps()[before].ask[*index].right)
-        })
+    /// Returns the latest answer to the current question.
+    pub(crate) fn chosen_answer(&self) -> Option<&Answer> {
+        self.ask().get(*self.progress.answers.last()?)
     }
 
-    /// Returns `true` if this or an earlier step has introduced fencing tokens.
-    pub(crate) fn shows_tokens(&self) -> bool {
-        self.steps()[..=self.index].iter().any(|step| has_mark(step, &Mark::Tokens))
+    /// Returns `true` if the latest attempt solves the step.
+    pub(crate) fn is_solved(&self) -> bool {
+        self.progress.status == Status::Solved && self.animation.is_none()
     }
 
-    /// Returns `true` if the timeline shows when each client believes that it holds the lock.
-    pub(crate) fn shows_beliefs(&self) -> bool {
-        has_mark(self.step(), &Mark::Beliefs)
+    /// Returns `true` if the step has a task or question that the student has never solved.
+    pub(crate) fn is_pending(&self) -> bool {
+        (self.task().is_some() || !self.ask().is_empty()) && self.progress.solution.is_none()
     }
 
-    /// Returns the timeline items that the text refers to, in order of appearance.
-    pub(crate) fn marks(&self) -> Vec<Mark> {
-        if self.tried_answer().is_some() {
-            return Vec::new();
-        }
-        let step = self.step();
-        let spans = step.say.iter().chain(step.ask.iter().map(|option| &option.answer)).flatten();
-        spans.filter_map(span_mark).cloned().collect()
+    /// Returns `true` if an attack is waiting for the search.
+    pub(crate) fn is_searching(&self) -> bool {
+        self.progress.status == Status::Searching
     }
 
-    /// Returns the drag handles that the task enables.
-    pub(crate) fn handles(&self) -> Vec<(TimelineItem, Part)> {
-        let change = self.step().task.iter().flat_map(|task| &task.change);
-        change.filter_map(|path| pause_part(path)).collect()
+    /// Returns `true` if help is on offer. A task that asks for a protected design and has a hint
+    /// is a challenge, which offers no help until an attack has succeeded.
+    pub(crate) fn offers_help(&self) -> bool {
+        let is_challenge = |task: &Task| task.wants_protection() && task.hint.is_some();
+        self.is_pending() && (self.progress.was_defeated || !self.task().is_some_and(is_challenge))
     }
 
-    /// Returns the task's input fields.
-    pub(crate) fn fields(&self, scenario: &Scenario) -> Vec<TaskField> {
-        let change = self.step().task.iter().flat_map(|task| &task.change);
-        let fields = change.filter(|path| pause_part(path).is_none());
-        fields.map(|path| TaskField::new(path, scenario)).collect()
+    /// Returns `true` if the file has a solution that [`TaskCommand::ShowMe`] can perform.
+    pub(crate) fn has_solution(&self) -> bool {
+        self.ask().iter().any(|answer| answer.right)
+            || self.task().is_some_and(|task| task.answer.is_some() || task.playhead.is_some())
     }
 
-    /// Returns `true` if the step has a task that allows this change.
+    /// Returns `true` if the current task allows this change.
     pub(crate) fn allows(&self, before: &Scenario, after: &Scenario) -> bool {
-        let Some(task) = &self.step().task else { return false };
         let [mut before, mut after] = [print(before), print(after)];
-        for path in &task.change {
-            remove_pointer(&mut before, path);
-            remove_pointer(&mut after, path);
+        for path in self.controls().iter().flat_map(Control::paths) {
+            remove_pointer(&mut before, &path);
+            remove_pointer(&mut after, &path);
         }
         before == after
     }
 
-    /// Returns the saved attempt at this step, or else the initial version.
-    pub(crate) fn version(&self) -> Option<Version> {
-        self.progress[self.index].version.clone().or_else(|| self.initial_version())
+    /// Returns the attempt at this step. It counts as edited if it differs from the step's start.
+    pub(super) fn version(&self) -> Version {
+        let StepProgress { start, attempt, .. } = &self.progress;
+        Version {
+            source: self.source.clone(),
+            // An empty name refers to the base scenario.
+            variant: self.step().variant.clone().filter(|name| !name.is_empty()),
+            edited: attempt != start,
+            scenario: attempt.clone(),
+        }
     }
 
-    /// Returns the version that the step starts with.
-    pub(crate) fn initial_version(&self) -> Option<Version> {
-        let variant = self.tried_answer().map_or(&self.step().variant, |answer| &answer.variant);
-        // An empty name refers to the base scenario.
-        let variant = variant.clone().filter(|name| !name.is_empty());
-        Version::new(self.source.clone(), variant).ok()
-    }
-
-    /// Returns the step's end time, if the step hides the part of the run between then and `end`.
-    pub(crate) fn until(&self, end: Instant) -> Option<Instant> {
-        let hides_rest = self.step().task.is_none() && self.tried_answer().is_none();
-        self.step().until.filter(|until| hides_rest && *until < end)
-    }
-}
-
-impl TaskState {
-    /// Checks a run against the step's task, if it has one.
-    pub(crate) fn new(step: &LessonStep, run: &Run) -> Option<Self> {
-        let is_met = |part: &Expectation| compare(part, &run.report, &run.plan.run_info).is_empty();
-        let checks = lesson_checks::checks(&step.task.as_ref()?.expect, run.plan.run_info.time);
-        let marks = step.say.iter().flatten().filter_map(span_mark);
-        let fence_explanation =
-            marks.filter_map(|mark| lesson_checks::explain_accepted_write(mark, run)).next();
-        // Explain only the first unmet requirement.
-        let first_unmet = checks.iter().find(|(_, part)| !is_met(part));
-        let actual = || lesson_checks::describe_actual(&first_unmet?.1, run);
-        let summary = fence_explanation.or_else(actual);
-        Some(Self {
-            checks: checks.into_iter().map(|(text, part)| (text, is_met(&part))).collect(),
-            summary: summary.unwrap_or_else(|| describe::capitalized(&run.report.sentence)),
-        })
-    }
-
-    /// Returns `true` if every requirement is met.
-    pub(crate) fn is_solved(&self) -> bool {
-        self.checks.iter().all(|(_, is_met)| *is_met)
+    /// Hides the part of the run after the step's end time, unless a task or an answer needs it.
+    pub(super) fn truncate(&mut self, shown: &ShownScenario) {
+        let hides_rest = self.task().is_none() && self.progress.attempt == self.progress.start;
+        let until = self.step().until.filter(|until| hides_rest && *until < shown.plan().until());
+        self.truncated = until.map(|until| Shared::new(shown.truncated(until)));
     }
 }
 
-/// Returns the mark that a span of text refers to, if any.
-pub(crate) fn span_mark(span: &Span) -> Option<&Mark> {
-    match span {
-        Span::Mark(_, mark) => Some(mark),
-        _ => None,
-    }
+fn initial_progress(step: &LessonStep, previous_solution: Option<&Scenario>) -> StepProgress {
+    let playhead = step.window.map_or(Instant::ZERO, |[from, _]| from);
+    StepProgress::new(Rc::new(step.start(previous_solution)), playhead)
 }
 
-fn has_mark(step: &LessonStep, target: &Mark) -> bool {
-    step.say.iter().flatten().filter_map(span_mark).any(|mark| mark == target)
+/// Returns the shapes that a text refers to, in order.
+pub(crate) fn marks_in<'a>(spans: impl IntoIterator<Item = &'a Span>) -> Vec<Mark> {
+    spans.into_iter().flat_map(Span::marks).map(|(_, mark)| mark.clone()).collect()
 }
 
-fn has_multiple_correct_answers(step: &LessonStep) -> bool {
-    step.ask.iter().filter(|answer| answer.right).count() > 1
+/// Returns a text without its markup.
+pub(crate) fn plain_text(spans: &[Span]) -> String {
+    spans.iter().map(Span::text).collect()
 }
 
-/// Returns the pause handle that edits the value at a JSON Pointer.
-fn pause_part(pointer: &str) -> Option<(TimelineItem, Part)> {
-    let mut keys = pointer.strip_prefix("/clients/")?.split('/');
-    let (client, list, index) = (keys.next()?, keys.next()?, keys.next()?);
-    let pause = PauseRef { process: client.parse().ok()?, index: index.parse().ok()? };
-    let process = ProcessId(u8::try_from(pause.process).ok()?);
-    let part = match keys.next() {
-        Some("for") => Part::End,
-        Some("at") => Part::Body,
-        _ => return None,
-    };
-    (list == "pauses").then_some((TimelineItem::Pause { process, index: pause.index }, part))
+/// Returns the 32-bit FNV-1a hash, which is the same on every platform and in every release.
+fn hash(text: &str) -> u32 {
+    text.bytes().fold(0x811c_9dc5, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193))
 }
 
 /// Removes the value at a JSON Pointer, along with any parent objects that become empty.

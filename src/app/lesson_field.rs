@@ -30,7 +30,7 @@ pub(crate) enum FieldValue {
 
 impl TaskField {
     /// Creates the field for the value at a JSON Pointer.
-    pub(super) fn new(pointer: &str, scenario: &Scenario) -> Self {
+    pub(crate) fn new(pointer: &str, scenario: &Scenario) -> Self {
         let path = pointer.split('/').skip(1).fold(Path::default(), |path, key| {
             key.parse().map_or_else(|_| path.key(key), |index| path.item(index))
         });

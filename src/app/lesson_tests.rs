@@ -1,12 +1,9 @@
 use crate::app::form::{new_item, new_object};
-use crate::app::lesson::{LESSONS, LessonCommand, TaskState};
+use crate::app::lesson::{LESSONS, LessonCommand};
 use crate::app::version::built_in;
-use crate::app::{
-    App, Command, Draft, Edit, FieldValue, Path, PauseEdit, PauseRef, Route, ValueEdit, page,
-};
-use leaseline::protocol::Ttl;
+use crate::app::{App, Command, Draft, Edit, Path, PauseEdit, PauseRef, Route, ValueEdit, page};
 use leaseline::scenario::{gallery, link};
-use leaseline::time::{Duration, Instant};
+use leaseline::time::Duration;
 
 fn at_step(name: &str, step: usize) -> App {
     App::new(&Route { lesson: Some((name.to_owned(), step)), ..Route::default() })
@@ -18,11 +15,6 @@ fn send(app: &mut App, command: LessonCommand) {
 
 fn step_number(app: &App) -> usize {
     app.lesson().expect("a lesson is open").index() + 1
-}
-
-fn task(app: &App) -> TaskState {
-    let step = app.lesson().expect("a lesson is open").step();
-    TaskState::new(step, app.shown().run()).expect("a task")
 }
 
 const fn pause_for(seconds: u64) -> Edit {
@@ -42,109 +34,16 @@ fn every_gallery_lesson_is_listed() {
 }
 
 #[test]
-fn step_hides_later_events() {
-    let app = at_step("two-holders", 1);
-    let truncated = app.lesson().unwrap().truncated().expect("the run is truncated").run();
-    assert_eq!(app.lesson().unwrap().visible_until(), Some(Instant::from_micros(4_000_000)));
-    assert_eq!(truncated.report.history.grants.len(), 1);
-    assert!(truncated.report.history.writes.is_empty());
-    assert_eq!(app.shown().run().report.history.writes.len(), 2, "the full run is kept");
-    assert!(at_step("two-holders", 4).lesson().unwrap().truncated().is_none());
-}
-
-#[test]
-fn answering_advances_and_reveals_the_correct_answer() {
-    let mut app = at_step("two-holders", 3);
-    send(&mut app, LessonCommand::Answer(0));
-    assert_eq!(step_number(&app), 4);
-    let (wrong, right) = app.lesson().unwrap().previous_answers().expect("a question was asked");
-    assert!(wrong.is_some() && !app.lesson().unwrap().answered_correctly() && right.right);
-    send(&mut app, LessonCommand::Back);
-    send(&mut app, LessonCommand::Answer(2));
-    let lesson = app.lesson().unwrap();
-    assert!(lesson.answered_correctly() && lesson.previous_answers().unwrap().0.is_none());
-    send(&mut app, LessonCommand::Next);
-    assert!(app.lesson().unwrap().previous_answers().is_none(), "no question before this step");
-}
-
-#[test]
-fn a_wrong_answer_with_a_variant_shows_the_run_in_which_it_fails() {
-    let mut app = at_step("check-then-write", 3);
-    send(&mut app, LessonCommand::Answer(1));
-    assert_eq!(
-        (step_number(&app), app.document.version().variant.as_deref()),
-        (3, Some("checked twice"))
-    );
-    assert!(
-        app.lesson().unwrap().shows_replies_inline() && app.lesson().unwrap().truncated().is_none()
-    );
-    send(&mut app, LessonCommand::Answer(0));
-    assert_eq!((step_number(&app), app.document.version().variant.as_deref()), (4, None));
-}
-
-#[test]
-fn task_restricts_edits_and_is_checked_on_every_preview() {
-    let mut app = at_step("two-holders", 5);
-    assert!(!task(&app).is_solved());
-    app.apply(Command::Edit(Edit::Fencing(true)));
-    app.apply(Command::Edit(Edit::RemovePause(PauseRef { process: 0, index: 0 })));
-    assert!(!app.document.is_edited(), "the rest is locked");
-    app.apply(Command::Preview(pause_for(5)));
-    assert!(task(&app).is_solved());
-    app.apply(Command::Preview(pause_for(7)));
-    assert!(!task(&app).is_solved());
-    app.apply(Command::Cancel);
-    let mut read_only = at_step("two-holders", 4);
-    read_only.apply(Command::Edit(pause_for(5)));
-    assert!(!read_only.document.is_edited(), "steps without a task are read-only");
-}
-
-#[test]
-fn edits_survive_going_back_and_leaving() {
-    let mut app = at_step("two-holders", 5);
-    app.apply(Command::Edit(pause_for(5)));
-    send(&mut app, LessonCommand::Back);
-    assert!(!app.document.is_edited() && !app.document.can_undo());
-    send(&mut app, LessonCommand::Next);
-    assert!(task(&app).is_solved());
-    send(&mut app, LessonCommand::Leave);
-    assert!(app.lesson().is_none() && app.document.is_edited());
-    app.apply(Command::Edit(pause_for(9)));
-    let index = app.suspended_lesson().expect("a suspended lesson").index();
-    send(&mut app, LessonCommand::Open(Some("two-holders".to_owned()), index));
-    assert!(task(&app).is_solved(), "workbench edits do not affect the lesson");
-}
-
-#[test]
 fn last_step_advances_to_the_next_lesson() {
-    let mut app = at_step("two-holders", 5);
+    let mut app = at_step("two-holders", 99);
     send(&mut app, LessonCommand::Next);
     assert_eq!(
         (app.document.version().source.name.as_deref(), step_number(&app)),
         (Some("crashed-holder"), 1)
     );
-    let mut app = at_step("old-leader", 99);
-    assert_eq!(step_number(&app), 8);
+    let mut app = at_step(LESSONS[LESSONS.len() - 1], 99);
     send(&mut app, LessonCommand::Next);
     assert!(app.lesson().is_none(), "no more lessons");
-}
-
-#[test]
-fn every_task_has_a_handle_or_a_field() {
-    for name in LESSONS {
-        let source = built_in(name).source;
-        for (index, step) in source.document.lesson.as_ref().unwrap().steps.iter().enumerate() {
-            let Some(task) = &step.task else { continue };
-            let app = at_step(name, index + 1);
-            let lesson = app.lesson().unwrap();
-            let (handles, fields) = (lesson.handles(), lesson.fields(app.scenario()));
-            let control_count = handles.len() + fields.len();
-            assert_eq!((control_count, task.change.len()), (1, 1), "{name}, step {}", index + 1);
-            for field in fields {
-                assert!(!matches!(field.value, FieldValue::Text(_)), "{name}: {}", field.path);
-            }
-        }
-    }
 }
 
 #[test]
@@ -183,7 +82,7 @@ fn a_lesson_is_edited_key_by_key() {
     let mut app = page("two-holders");
     edit_lesson(&mut app, &step.key("say"), ValueEdit::Put("[A asks](A.acquire#1).".into()));
     let lesson = app.document.version().source.document.lesson.clone().expect("has a lesson");
-    assert_eq!((lesson.steps[0].say.len(), lesson.steps.len()), (1, 5));
+    assert_eq!(crate::app::plain_text(&lesson.steps[0].say[0]), "A asks.");
     assert!(
         !app.document.is_edited() && app.document.version().source.name.is_none(),
         "the lesson is now custom"
@@ -216,7 +115,7 @@ fn adding_the_first_step_creates_a_lesson() {
     edit_lesson(&mut app, &task, ValueEdit::Put(new_object("Task").unwrap()));
     assert_eq!(app.panels.notice, None);
     send(&mut app, LessonCommand::Open(None, 0));
-    assert!(!app.lesson().unwrap().handles().is_empty(), "the pause can be dragged");
+    assert!(!app.lesson().unwrap().controls().is_empty(), "the pause can be dragged");
 }
 
 #[test]
@@ -258,33 +157,4 @@ fn custom_lesson_url_includes_the_step() {
         2,
         "the URL takes precedence"
     );
-}
-
-#[test]
-fn restart_clears_progress() {
-    let mut app = at_step("two-holders", 3);
-    send(&mut app, LessonCommand::Answer(0));
-    send(&mut app, LessonCommand::Restart);
-    assert_eq!(step_number(&app), 1);
-    send(&mut app, LessonCommand::GoTo(3));
-    assert!(
-        app.lesson().unwrap().previous_answers().unwrap().0.is_none(),
-        "no answer is remembered"
-    );
-}
-
-#[test]
-fn unsolved_task_describes_the_actual_outcome() {
-    let summary = |name, step, edit: Option<Edit>| {
-        let mut app = at_step(name, step);
-        edit.into_iter().for_each(|edit| app.apply(Command::Edit(edit)));
-        assert!(!task(&app).is_solved());
-        task(&app).summary.replace('\u{a0}', " ")
-    };
-    let ttl = |seconds| Some(Edit::Ttl(Ttl::After(Duration::from_seconds(seconds))));
-    let lost = summary("crashed-holder", 4, ttl(3));
-    assert!(lost.starts_with("A got the lock at 0.1 s, then B got the lock at 3."), "{lost}");
-    assert_eq!(summary("renew-every-third", 2, None), "B's write was accepted at 11.8 s.");
-    let late = summary("renew-every-third", 3, ttl(15));
-    assert_eq!(late, "A's write was accepted at 40.3 s, but its lease had ended at 39.8 s.");
 }

@@ -22,9 +22,10 @@ pub(crate) mod form;
 mod group;
 mod history;
 mod lesson;
-mod lesson_checks;
+mod lesson_animation;
 mod lesson_field;
 mod lesson_link;
+mod lesson_progress;
 #[cfg(test)]
 mod lesson_tests;
 mod link;
@@ -62,8 +63,9 @@ pub(crate) use group::{
     move_transfer, read_mode_runs, remove_transfer, set_rate, summarize_reads,
     with_election_timeout,
 };
-pub(crate) use lesson::{LESSONS, LessonCommand, OpenLesson, TaskState, span_mark};
+pub(crate) use lesson::{LESSONS, LessonCommand, OpenLesson, TaskCommand, marks_in, plain_text};
 pub(crate) use lesson_field::{FieldValue, TaskField};
+pub(crate) use lesson_progress::Status;
 pub(crate) use panels::{Card, Compare, Detail, Embed, FieldError, Filter, PanelState};
 pub(crate) use playback::{Playback, Speed};
 pub(crate) use route::{Route, Theme};

@@ -35,6 +35,7 @@ impl App {
             Command::OpenLink(link) => self.open_link(&link),
             Command::OpenDraft(draft) => draft.open(self),
             Command::Lesson(command) => self.apply_lesson_command(command),
+            Command::Task(command) => self.apply_task_command(command),
 
             Command::Edit(Edit::Value(path, edit)) if path.is_in_lesson() => {
                 self.edit_lesson(path, edit);
@@ -127,6 +128,9 @@ impl App {
     }
 
     fn preview(&mut self, edit: Edit, is_drag: bool) {
+        if let Some(mut player) = self.player() {
+            player.finish_animation();
+        }
         if !self.document.is_continued_by(&edit) {
             self.commit();
         }
@@ -153,7 +157,19 @@ impl App {
         }
     }
 
+    /// Ends the gesture in progress. In a lesson, its result is judged.
     pub(super) fn commit(&mut self) {
+        self.commit_edit();
+        self.judge_changes();
+    }
+
+    fn judge_changes(&mut self) {
+        if let Some(mut player) = self.player() {
+            player.judge_changes();
+        }
+    }
+
+    fn commit_edit(&mut self) {
         let before = self.document.version().scenario.clone();
         let Some(edit) = self.document.commit() else { return };
         let version = self.document.version();
@@ -187,10 +203,11 @@ impl App {
 
     /// Takes one step through the undo history.
     fn traverse(&mut self, step: fn(&mut OpenDocument) -> bool) {
-        self.commit();
+        self.settle();
         if step(&mut self.document) {
             self.panels.notice = None;
             self.sync_viewport();
+            self.judge_changes();
         }
     }
 

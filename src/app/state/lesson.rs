@@ -1,9 +1,9 @@
 //! Lesson navigation.
 
 use crate::app::document::OpenDocument;
-use crate::app::lesson::{LESSONS, LessonCommand, OpenLesson, StepProgress};
+use crate::app::lesson::{LESSONS, LessonCommand, OpenLesson, TaskCommand};
+use crate::app::lesson_progress::Status;
 use crate::app::run::ShownScenario;
-use crate::app::selection::Selection;
 use crate::app::state::App;
 use crate::app::version::Version;
 use leaseline_draw::Shared;
@@ -22,6 +22,12 @@ impl App {
         self.lesson.as_ref().filter(|lesson| lesson.is_suspended).filter(is_same)
     }
 
+    /// Returns the scenario to draw, which in a lesson can be a counterexample to the user's own.
+    pub(crate) fn displayed(&self) -> &Shared<ShownScenario> {
+        let example = self.lesson().and_then(|lesson| lesson.example.as_ref());
+        example.filter(|_| !self.document.is_previewing()).unwrap_or(self.shown())
+    }
+
     /// Shows the workbench instead of the lesson.
     pub(super) fn leave_lesson(&mut self) {
         if let Some(lesson) = &mut self.lesson {
@@ -32,7 +38,7 @@ impl App {
     /// Marks the lesson as restored from an earlier visit, unless it is still at its first step.
     pub(crate) fn mark_lesson_resumed(&mut self) {
         if let Some(lesson) = &mut self.lesson {
-            lesson.is_resumed = lesson.index > 0;
+            lesson.is_resumed = lesson.index() > 0;
         }
     }
 
@@ -40,42 +46,72 @@ impl App {
         if let LessonCommand::Open(name, index) = command {
             return self.open_lesson(name, index);
         }
-        self.commit();
         let Some(lesson) = self.lesson.as_mut().filter(|lesson| !lesson.is_suspended) else {
             return;
         };
-        if lesson.step().task.is_some() {
-            lesson.progress[lesson.index].version = Some(self.document.version().clone());
-        }
-        lesson.is_resumed = false;
-        let last = lesson.steps().len() - 1;
+        let index = lesson.index();
+        let can_play = lesson.has_solution() || lesson.progress.status == Status::Ready;
         match command {
-            LessonCommand::Next if lesson.index == last => {
-                let next = lesson.gallery_index().and_then(|index| LESSONS.get(index + 1));
-                return match next {
-                    Some(name) => self.open_lesson(Some((*name).to_owned()), 0),
-                    None => self.leave_lesson(),
-                };
+            LessonCommand::Highlight(mark) => lesson.highlighted = mark,
+            LessonCommand::Advance if lesson.is_searching() => {}
+            LessonCommand::Advance if lesson.animation.is_some() => {
+                self.apply_task_command(TaskCommand::Animate(1.0));
             }
-            LessonCommand::Next => lesson.index += 1,
-            LessonCommand::Back => lesson.index = lesson.index.saturating_sub(1),
-            LessonCommand::GoTo(index) => lesson.index = index.min(last),
-            LessonCommand::Answer(answer) if answer < lesson.step().ask.len() => {
-                lesson.progress[lesson.index].answers.push(answer);
-                if !lesson.shows_replies_inline() && lesson.index < last {
-                    lesson.index += 1;
+            LessonCommand::Advance if lesson.is_pending() && can_play => {
+                self.apply_task_command(TaskCommand::ShowMe);
+            }
+            LessonCommand::Next | LessonCommand::Advance if index + 1 == lesson.steps().len() => {
+                match lesson.gallery_index().and_then(|index| LESSONS.get(index + 1)) {
+                    Some(name) => self.open_lesson(Some((*name).to_owned()), 0),
+                    None => self.open_in_workbench(),
                 }
             }
-            LessonCommand::Hint => {
-                lesson.progress[lesson.index].hint = true;
-                return;
-            }
+            LessonCommand::Next | LessonCommand::Advance => self.go_to_step(index + 1),
+            LessonCommand::Back => self.go_to_step(index.saturating_sub(1)),
+            LessonCommand::GoTo(index) | LessonCommand::Open(_, index) => self.go_to_step(index),
             LessonCommand::Restart => {
-                lesson.index = 0;
-                lesson.progress.fill(StepProgress::default());
+                self.lesson = OpenLesson::new(lesson.source.clone(), 0);
+                self.show_step();
             }
-            LessonCommand::Leave => return self.leave_lesson(),
-            LessonCommand::Answer(_) | LessonCommand::Open(..) => return,
+            LessonCommand::Leave => self.open_in_workbench(),
+        }
+    }
+
+    pub(super) fn apply_task_command(&mut self, command: TaskCommand) {
+        self.commit();
+        if let Some(mut player) = self.player() {
+            player.apply(command);
+            self.viewport.fit(self.document.shown());
+        }
+    }
+
+    /// Ends the gesture or animation in progress, so that its outcome is not lost.
+    pub(super) fn settle(&mut self) {
+        self.apply_task_command(TaskCommand::Animate(1.0));
+    }
+
+    /// Leaves the lesson and keeps the run on display.
+    fn open_in_workbench(&mut self) {
+        self.settle();
+        let scenario = self.displayed().scenario.clone();
+        let Version { source, variant, .. } = self.document.version().clone();
+        // The workbench knows nothing about steps, so a step's own changes count as edits there.
+        let document = Version::new(source, variant).and_then(|original| {
+            let edited = scenario != original.scenario;
+            OpenDocument::new(Version { edited, scenario, ..original })
+        });
+        if let Ok(document) = document {
+            self.document = document;
+        }
+        self.leave_lesson();
+        self.reset_view();
+    }
+
+    fn go_to_step(&mut self, index: usize) {
+        self.settle();
+        if let Some(lesson) = &mut self.lesson {
+            (lesson.is_suspended, lesson.is_resumed) = (false, false);
+            lesson.go_to(index);
         }
         self.show_step();
     }
@@ -83,13 +119,8 @@ impl App {
     /// Opens a lesson at a step, keeping its progress if it is already open.
     fn open_lesson(&mut self, name: Option<String>, index: usize) {
         self.commit();
-        let is_open = |lesson: &OpenLesson| name.is_some() && lesson.source.name == name;
-        if let Some(lesson) = self.lesson.as_mut().filter(|lesson| is_open(lesson)) {
-            if !lesson.is_suspended {
-                return self.apply_lesson_command(LessonCommand::GoTo(index));
-            }
-            (lesson.is_suspended, lesson.index) = (false, index.min(lesson.steps().len() - 1));
-            return self.show_step();
+        if self.lesson.as_ref().is_some_and(|lesson| name.is_some() && lesson.source.name == name) {
+            return self.go_to_step(index);
         }
         let source = match &name {
             Some(name) => Version::gallery(name).map(|version| version.source),
@@ -107,23 +138,23 @@ impl App {
 
     /// Loads the current step's scenario with an empty undo history.
     fn show_step(&mut self) {
-        let Some(version) = self.lesson.as_ref().and_then(OpenLesson::version) else { return };
+        let Some(version) = self.lesson.as_ref().map(OpenLesson::version) else { return };
         let is_same = version.scenario == self.document.version().scenario;
         let Ok(document) = OpenDocument::new(version) else { return };
         self.document = document;
         self.panels.text = None;
         self.reset_view();
         let Some(lesson) = &mut self.lesson else { return };
-        let end = self.document.shown().plan().until();
-        let until = lesson.until(end);
-        let previous_end = lesson
-            .visible_until()
-            .filter(|previous_end| is_same && *previous_end < until.unwrap_or(end));
-        lesson.animate_from = previous_end;
-        let initial = lesson.initial_version().filter(|_| lesson.step().task.is_some());
-        lesson.original =
-            initial.and_then(|initial| ShownScenario::new(initial.scenario).ok().map(Shared::new));
-        lesson.truncated = until.map(|until| Shared::new(self.document.shown().truncated(until)));
-        self.viewport.selection = lesson.handles().first().map(|(item, _)| Selection::from(*item));
+        let previous_end = lesson.visible_until().filter(|_| is_same);
+        lesson.truncate(self.document.shown());
+        let end = lesson.visible_until().unwrap_or(self.viewport.end);
+        lesson.animate_from = previous_end.filter(|previous_end| *previous_end < end);
+        self.viewport.selection = None;
+        self.viewport.seek(lesson.progress.playhead);
+        if lesson.progress.status == Status::Open
+            && let Some(mut player) = self.player()
+        {
+            player.begin_task();
+        }
     }
 }

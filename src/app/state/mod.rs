@@ -2,6 +2,9 @@
 
 mod apply;
 mod lesson;
+mod task;
+#[cfg(test)]
+mod task_tests;
 
 use crate::app::document::OpenDocument;
 use crate::app::lesson::{LessonCommand, OpenLesson};

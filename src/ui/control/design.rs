@@ -237,7 +237,7 @@ fn keyword(answer: Answer) -> &'static str {
 }
 
 /// Renders the icon for an answer. Icons differ in shape as well as color.
-fn answer_icon(answer: Option<Answer>, size: u32) -> Html {
+pub(crate) fn answer_icon(answer: Option<Answer>, size: u32) -> Html {
     let shapes = match answer {
         Some(Answer::Protected) => html! {
             <><circle class="full" cx="16" cy="16" r="14" /><path class="on" d="m9.5 16.5 4.5 4.5 8.5-9" /></>

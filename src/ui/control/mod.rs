@@ -21,7 +21,7 @@ mod text;
 mod truncation;
 
 pub(crate) use compare::compare_menu;
-pub(crate) use design::{checklist, design_panel};
+pub(crate) use design::{answer_icon, checklist, design_panel};
 pub(crate) use dialog::{CLOSE_BUTTON_ID, dialog};
 pub(crate) use export::{data_url, export_card};
 pub(crate) use field::{TimeField, time_field};

@@ -1,9 +1,11 @@
-//! A lesson's simplified timeline, with numbered marks for the items that the text mentions.
+//! The timeline options of a lesson step.
 
-use crate::app::{OpenLesson, Run, ShownScenario, Switch, span_mark};
+use crate::app::{OpenLesson, Run, ShownScenario, Switch, marks_in};
+use crate::ui::lesson::figure::switches;
+use crate::ui::lesson::targets::AnswerTarget;
 use leaseline::id::ProcessId;
 use leaseline::protocol::MessageName;
-use leaseline::scenario::{Answer, Control, Mark};
+use leaseline::scenario::{Control, Mark, ViewMode};
 use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::RunInfo;
 use leaseline_draw::Shared;
@@ -12,71 +14,95 @@ use leaseline_draw::view::{Folding, Layers, Layout, Scene, SceneOptions};
 /// The timeline options for one lesson step.
 #[derive(Clone, PartialEq)]
 pub(crate) struct LessonDrawing {
-    /// The complete run. Lanes are sized for it, so that the layout is stable between steps.
-    pub complete: Shared<ShownScenario>,
     /// The instant after which events are hidden. `None` shows the whole run.
     pub now: Option<Instant>,
-    /// The numbered items, in order.
-    pub marks: Vec<Mark>,
-    /// The task's handles and switches.
+    /// Whether the student can move the playhead.
+    pub has_playhead: bool,
+    /// The values that the student can drag.
     pub controls: Vec<Control>,
-    /// Further switches, such as one whose options are answers.
+    /// The switches that sit on lanes.
     pub switches: Vec<Switch>,
-    /// The instant from which an animation reveals the run. `None` disables the animation.
-    pub animate_from: Option<Instant>,
-    /// Whether arrows show where to drag.
+    /// Whether the handles invite the student to drag them.
     pub drag_hints: bool,
-    /// Whether client beliefs are drawn.
-    pub beliefs: bool,
-    /// Whether tokens are drawn.
-    pub tokens: bool,
-    /// Custom lane headings by process name. The key `tokens` sets the term used for tokens.
-    pub headings: Vec<(String, String)>,
-    /// The instant before which messages are faded, because an earlier step covered them.
-    pub fade_before: Option<Instant>,
+    /// The complete run. Lanes are sized for it, so that the layout is stable between steps.
+    pub(super) complete: Shared<ShownScenario>,
+    /// The shapes that the text refers to.
+    pub(super) marks: Vec<Mark>,
+    /// The shape that the hovered word refers to.
+    pub(super) highlighted: Option<Mark>,
+    /// The answers that are lanes or instants.
+    pub(super) targets: Vec<AnswerTarget>,
+    /// The instant from which an animation reveals the run. `None` disables the animation.
+    pub(super) animate_from: Option<Instant>,
     /// The message whose outcome the step's question is about.
-    pub question_message: Option<MessageName>,
-    /// The index of the answer that contains each mark, parallel to `marks`.
-    pub answers: Vec<Option<usize>>,
+    pub(super) question_message: Option<MessageName>,
+    view: ViewMode,
+    window: TimeRange,
+    layers: Layers,
+    /// Custom lane headings by process name. The key `tokens` sets the term used for tokens.
+    headings: Vec<(String, String)>,
+    hidden_lanes: Vec<ProcessId>,
+    hidden_messages: Vec<MessageName>,
+    /// The headings of the lanes that exist only as answers.
+    extra_lanes: Vec<String>,
+    /// The instant before which messages are faded, because an earlier step covered them.
+    fade_before: Option<Instant>,
 }
 
 impl LessonDrawing {
-    /// Creates the options for the current step.
+    /// The width of a lesson page's drawing on a laptop, in pixels.
+    pub(crate) const WIDTH: u32 = 868;
+
+    /// Creates the options for drawing `complete` in the current step.
     pub(crate) fn new(
         lesson: &OpenLesson,
         complete: &Shared<ShownScenario>,
-        drag_hints: bool,
+        is_previewing: bool,
     ) -> Self {
+        let (step, run, run_info) = (lesson.step(), complete.run(), &complete.plan().run_info);
+        let answers = lesson.ask().iter().map(|answer| &answer.answer);
+        let marks = marks_in(step.say.iter().chain(answers).flatten());
+        let [from, to] = step.window.unwrap_or([Instant::ZERO, complete.plan().until()]);
+        let names = run_info.names.iter().map(String::as_str).chain(["service"]);
+        let hidden_names = names.filter(|name| step.hides(name));
+        let messages = run.report.history.messages.iter().map(|message| message.name);
+        let lanes = lesson.ask().iter().filter_map(|answer| answer.lane.clone());
+        let handles = lesson.controls().iter().filter(|control| !control.is_switch());
         Self {
-            complete: complete.clone(),
             now: lesson.visible_until(),
-            marks: marks(lesson, complete.run()),
-            controls: lesson.step().task.iter().flat_map(|task| task.controls.clone()).collect(),
-            switches: Vec::new(),
+            has_playhead: lesson.has_playhead(),
+            controls: handles.cloned().collect(),
+            switches: switches(lesson).filter(|switch| switch.lane.is_some()).collect(),
+            drag_hints: lesson.progress.is_untouched()
+                && !is_previewing
+                && lesson.animation.is_none(),
+            complete: complete.clone(),
+            highlighted: lesson.highlighted.clone(),
+            targets: AnswerTarget::all(lesson),
             animate_from: lesson.animate_from(),
-            drag_hints,
-            beliefs: lesson.shows_beliefs(),
-            tokens: lesson.shows_tokens(),
-            headings: lesson.lane_labels().to_vec(),
+            question_message: question_message(lesson, run),
+            view: step.view.unwrap_or(ViewMode::Simple),
+            window: TimeRange::new(from, to),
+            layers: Layers {
+                tokens: shows_tokens(lesson),
+                beliefs: marks.contains(&Mark::Beliefs),
+                remarks: false,
+                folds: Folding::Denials,
+            },
+            marks,
+            headings: step.rows.clone(),
+            hidden_lanes: hidden_names.filter_map(|name| find_process(run_info, name)).collect(),
+            hidden_messages: messages.filter(|name| step.hides_message(*name)).collect(),
+            extra_lanes: lanes.filter(|lane| find_process(run_info, lane).is_none()).collect(),
             fade_before: fade_before(lesson),
-            question_message: question_message(lesson, complete.run()),
-            answers: answer_indices(lesson),
         }
     }
 
-    /// Lays out `run` on the complete run's time axis.
+    /// Lays out `run` in the step's view and time window.
     pub(crate) fn lay_out(&self, run: &Run, layout: &Layout, options: SceneOptions<'_>) -> Scene {
-        let full_range = TimeRange::new(Instant::ZERO, self.complete.plan().until());
         // In the vertical layout, leave room for a question below the drawing.
-        let axis_length = Some(300);
-        let layers = Layers {
-            tokens: self.tokens,
-            beliefs: self.beliefs,
-            remarks: false,
-            folds: Folding::Denials,
-        };
-        let layout =
-            Layout { range: layout.range.or(Some(full_range)), axis_length, layers, ..*layout };
+        let (range, axis_length) = (layout.range.or(Some(self.window)), Some(300));
+        let layout = Layout { range, axis_length, layers: self.layers, ..*layout };
         let message = |mark: &Mark| if let Mark::Message(name) = mark { Some(*name) } else { None };
         let token_name = self.headings.iter().find(|(row, _)| row == "tokens");
         let options = SceneOptions {
@@ -85,18 +111,26 @@ impl LessonDrawing {
             token_name: token_name.map(|(_, name)| name.as_str()),
             fade_before: self.fade_before,
             highlighted: &self.marks.iter().filter_map(message).collect::<Vec<_>>(),
+            hidden_lanes: &self.hidden_lanes,
+            hidden_messages: &self.hidden_messages,
+            extra_lanes: &self.extra_lanes,
             ..options
         };
-        Scene::with_options(run, &layout, options)
+        Scene::with_options(run, &layout.with_view(self.view), options)
     }
+}
+
+/// Returns `false` if the step hides tokens, or if a later step is the first to point at them.
+fn shows_tokens(lesson: &OpenLesson) -> bool {
+    let mut marks = lesson.steps().iter().map(|step| marks_in(step.say.iter().flatten()));
+    let introduction = marks.position(|marks| marks.contains(&Mark::Tokens));
+    !lesson.step().hides("tokens") && introduction <= Some(lesson.index())
 }
 
 /// Returns the end of the previous step if the current step continues the same run.
 fn fade_before(lesson: &OpenLesson) -> Option<Instant> {
     let previous = &lesson.steps()[lesson.index().checked_sub(1)?];
-    let step = lesson.step();
-    let continues =
-        step.variant == previous.variant && step.task.is_none() && lesson.tried_answer().is_none();
+    let continues = lesson.task().is_none() && *lesson.progress.attempt == previous.scenario;
     previous.until.filter(|_| continues)
 }
 
@@ -104,10 +138,9 @@ fn fade_before(lesson: &OpenLesson) -> Option<Instant> {
 /// Returns `None` if the answers have marks of their own.
 fn question_message(lesson: &OpenLesson, complete_run: &Run) -> Option<MessageName> {
     let (step, next) = (lesson.step(), lesson.steps().get(lesson.index() + 1)?);
-    let is_unanswered = !step.ask.is_empty() && !lesson.shows_replies_inline();
-    if !is_unanswered
+    if step.ask.is_empty()
         || step.variant != next.variant
-        || answer_indices(lesson).iter().any(Option::is_some)
+        || !marks_in(step.ask.iter().flat_map(|answer| &answer.answer)).is_empty()
     {
         return None;
     }
@@ -118,40 +151,11 @@ fn question_message(lesson: &OpenLesson, complete_run: &Run) -> Option<MessageNa
         message.is_some_and(|message| message.arrival.is_none_or(|arrival| arrival.at > now))
     };
     let mentioned_messages =
-        next.say.iter().flatten().filter_map(span_mark).filter_map(|mark| match mark {
-            Mark::Message(name) => Some(*name),
+        marks_in(next.say.iter().flatten()).into_iter().filter_map(|mark| match mark {
+            Mark::Message(name) => Some(name),
             _ => None,
         });
     mentioned_messages.into_iter().find(arrives_later)
-}
-
-/// Returns the index of the answer that contains each mark, or `None` for marks in the text.
-fn answer_indices(lesson: &OpenLesson) -> Vec<Option<usize>> {
-    let step = lesson.step();
-    let in_text = step.say.iter().flatten().filter_map(span_mark).map(|_| None);
-    let in_answer = |(n, answer): (usize, &Answer)| {
-        let marks = answer.answer.iter().filter_map(span_mark).count();
-        vec![Some(n); marks]
-    };
-    in_text.chain(step.ask.iter().enumerate().flat_map(in_answer)).collect()
-}
-
-/// Returns the step's marks. Grants and pauses in answers are marked at their start times.
-fn marks(lesson: &OpenLesson, complete_run: &Run) -> Vec<Mark> {
-    let mut marks = lesson.marks();
-    let text_mark_count = lesson.step().say.iter().flatten().filter_map(span_mark).count();
-    let (history, run_info) = (&complete_run.report.history, &complete_run.plan.run_info);
-    for mark in marks.iter_mut().skip(text_mark_count) {
-        let at = match mark {
-            Mark::Grant(n) => history.grants.get(*n - 1).map(|grant| grant.at),
-            Mark::Pause(client, n) => find_process(run_info, client)
-                .and_then(|process| history.pauses_of(process).nth(*n - 1))
-                .map(|pause| pause.range.from),
-            _ => None,
-        };
-        *mark = at.map_or(mark.clone(), Mark::Instant);
-    }
-    marks
 }
 
 /// Looks up a process by name. `service` refers to the lock service.

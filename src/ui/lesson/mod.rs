@@ -1,22 +1,27 @@
 //! Lesson components, which show the text of one step at a time beside a timeline.
 
-mod callouts;
 mod drawing;
-mod overlay;
-mod prerender;
-mod text;
-
+mod figure;
+mod focus;
 mod frame;
+mod marks;
 mod menu;
+mod overlay;
 mod page;
+mod prerender;
 mod present;
 mod question;
+mod recap;
+mod targets;
 mod task;
+mod text;
 
 pub(crate) use drawing::LessonDrawing;
+pub(crate) use figure::lesson_figure;
+pub(crate) use focus::use_lesson_focus;
 pub(crate) use frame::lesson_frame;
 pub(crate) use menu::{lesson_link, lesson_menu};
-pub(crate) use page::{lesson_page, use_lesson_focus};
+pub(crate) use page::lesson_page;
 pub use prerender::first_step;
 pub(crate) use present::use_clicker;
 pub(crate) use task::task_announcement;

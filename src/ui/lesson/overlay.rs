@@ -1,30 +1,29 @@
-//! A lesson's timeline overlay: numbered marks, question mark, remaining lease time and drag hints.
+//! A lesson's timeline overlay: highlights, answers, question mark and remaining lease time.
 
-use crate::app::{Command, LessonCommand, Run};
+use crate::app::{Command, Run};
 use crate::ui::lesson::LessonDrawing;
-use crate::ui::lesson::callouts::positions;
+use crate::ui::lesson::marks::highlight;
 use leaseline::scenario::Mark;
 use leaseline::trace::describe;
 use leaseline_draw::render::plain;
-use leaseline_draw::view::{Anchor, Area, Point, Px, Scene, Shape, Subject, Tone, px};
+use leaseline_draw::view::{Anchor, Area, Px, Scene, Shape, Subject, Tone, px};
 use yew::prelude::*;
 
 impl LessonDrawing {
-    /// Renders the overlay. Clicking an answer's number selects that answer; keyboard users have
-    /// the answer buttons instead.
+    /// Renders the overlay.
     pub(crate) fn overlay(&self, scene: &Scene, run: &Run, dispatch: &Callback<Command>) -> Html {
-        let (w, h) = (scene.frame.size.x, scene.frame.size.y);
-        let numbers = positions(scene, &self.marks, &run.plan.run_info);
+        let (w, h, run_info) = (scene.frame.size.x, scene.frame.size.y, &run.plan.run_info);
         html! {
-            <svg class={classes!(scene.frame.orientation.svg_class(), "lesson-marks")}
-                viewBox={format!("0 0 {w} {h}")} aria-hidden="true">
-                { for self.time_left(scene, run) }
-                { for self.reveal_mask(scene) }
-                { instant_lines(self, scene) }
-                { for self.question_mark(scene) }
-                { for numbers.into_iter().enumerate().filter_map(|(n, at)| {
-                    Some(number(n, at?, self.answers.get(n).copied().flatten(), dispatch))
-                }) }
+            <svg class={classes!(scene.frame.svg_class(), "lesson-marks")}
+                viewBox={format!("0 0 {w} {h}")} role="none">
+                <g aria-hidden="true">
+                    { for self.time_left(scene, run) }
+                    { for self.reveal_mask(scene) }
+                    { instant_lines(self, scene) }
+                    { for self.question_mark(scene) }
+                    { for self.highlighted.iter().map(|mark| highlight(scene, mark, run_info)) }
+                </g>
+                { for self.targets.iter().filter_map(|target| target.view(scene, run_info, dispatch)) }
             </svg>
         }
     }
@@ -100,24 +99,6 @@ impl LessonDrawing {
                 { plain(label.as_slice()) }
             </>
         })
-    }
-}
-
-/// Renders the mark with zero-based index `n`. It is clickable if it belongs to an answer.
-fn number(n: usize, at: Point, answer: Option<usize>, dispatch: &Callback<Command>) -> Html {
-    let on_answer = answer.map(|answer| {
-        dispatch.reform(move |_: MouseEvent| Command::Lesson(LessonCommand::Answer(answer)))
-    });
-    // Keep the press from reaching the timeline, which would capture the pointer and the click.
-    let onpointerdown =
-        answer.map(|_| Callback::from(|event: PointerEvent| event.stop_propagation()));
-    html! {
-        <g key={n} class={classes!("mark", format!("m{}", n + 1), answer.map(|_| "is-answer"))}
-            data-testid={format!("mark-{}", n + 1)} onclick={on_answer} {onpointerdown}>
-            <circle class="mark-ring" cx={at.x} cy={at.y} r="13" />
-            <circle class="mark-disc" cx={at.x} cy={at.y} r="8" />
-            <text x={at.x} y={at.y + Px(37)}>{ n + 1 }</text>
-        </g>
     }
 }
 

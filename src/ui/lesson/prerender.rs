@@ -1,37 +1,34 @@
 //! The first lesson step, prerendered into `index.html` so that it appears before the app loads.
 
-use crate::app::{App, LESSONS, OpenLesson, Route};
-use crate::ui::lesson::LessonDrawing;
-use crate::ui::lesson::text::{MarkCounter, heading, paragraphs};
+use crate::app::control::sliders;
+use crate::app::{App, OpenLesson, Route};
+use crate::ui::lesson::{LessonDrawing, lesson_figure, lesson_page};
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::Layout;
+use leaseline_draw::view::control::Emphasis;
+use leaseline_draw::view::{Layout, SceneOptions};
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// Renders the first step's heading, text and timeline. The style sheet selects either the wide or
-/// the narrow timeline.
+/// Renders the page of a first visit. The style sheet selects the wide or the narrow timeline.
 pub fn first_step() -> Html {
-    let lesson = Some((LESSONS[0].to_owned(), 1));
-    let app = App::new(&Route { lesson, ..Route::default() });
+    let (app, dispatch) = (App::from_page_load(&Route::default(), None, None), Callback::noop());
     let Some(lesson) = app.lesson() else { return Html::default() };
-    html! {
+    let timelines = html! {
         <>
-            { heading(lesson) }
-            <section class="lesson-text">{ paragraphs(lesson.step(), &mut MarkCounter::default()) }</section>
-            <section class="card lesson-drawing">
-                <div class="ll-wide">{ drawing(&app, lesson, 788, "first-wide") }</div>
-                <div class="ll-narrow">{ drawing(&app, lesson, 390, "first-narrow") }</div>
-            </section>
+            <div class="ll-wide">{ drawing(&app, lesson, LessonDrawing::WIDTH, "first-wide") }</div>
+            <div class="ll-narrow">{ drawing(&app, lesson, 390, "first-narrow") }</div>
         </>
-    }
+    };
+    lesson_page(&app, lesson, lesson_figure(&app, lesson, timelines, &dispatch), &dispatch)
 }
 
 fn drawing(app: &App, lesson: &OpenLesson, width: u32, id: &'static str) -> Html {
     let drawing = LessonDrawing::new(lesson, app.shown(), false);
-    let run = lesson.truncated().unwrap_or(app.shown()).run();
-    let scene = Rc::new(drawing.lay_out(run, &Layout::full(width), Default::default()));
-    let overlay = drawing.overlay(&scene, run, &Callback::noop());
-    let picture = TimelineProps { playhead: drawing.now, ..TimelineProps::picture(scene, id) };
-    html! { <div class="stage">{ part(picture, timeline) }{ overlay }</div> }
+    let sliders = &sliders(&drawing.controls, app.shown());
+    let options = SceneOptions { sliders, emphasis: Emphasis::Inviting, ..SceneOptions::default() };
+    let scene = Rc::new(drawing.lay_out(app.shown().run(), &Layout::full(width), options));
+    let props =
+        TimelineProps { editable: true, knobs_only: true, ..TimelineProps::picture(scene, id) };
+    html! { <div class="stage">{ part(props, timeline) }</div> }
 }

@@ -1,7 +1,7 @@
 //! Presentation mode for lessons, with global keyboard and clicker navigation.
 
 use crate::app::{App, Command, LessonCommand, PanelState};
-use crate::ui::lesson::page::focus_text;
+use crate::ui::lesson::focus::focus_text;
 use crate::ui::pending::Pending;
 use crate::web;
 use gloo_events::{EventListener, EventListenerOptions};
@@ -69,11 +69,11 @@ fn key_command(event: &KeyboardEvent, panels: &PanelState) -> Option<Command> {
     }
     match event.key().as_str() {
         "Escape" => Some(stop_presenting(panels)),
-        "ArrowRight" | "PageDown" => Some(Command::Lesson(LessonCommand::Next)),
+        "ArrowRight" | "PageDown" => Some(Command::Lesson(LessonCommand::Advance)),
         "ArrowLeft" | "PageUp" => Some(Command::Lesson(LessonCommand::Back)),
         // Leave the keys below to a focused button: Space clicks, Up and Down move between answers.
         _ if target_matches("button,a,[role=button]") => None,
-        "ArrowDown" | " " => Some(Command::Lesson(LessonCommand::Next)),
+        "ArrowDown" | " " => Some(Command::Lesson(LessonCommand::Advance)),
         "ArrowUp" => Some(Command::Lesson(LessonCommand::Back)),
         _ => None,
     }

@@ -1,88 +1,162 @@
-//! A lesson task: its input fields and its progress.
+//! The panel below a step's text: answers, input fields, feedback and buttons.
 
+use crate::app::control::has_handle;
 use crate::app::describe::typeset;
 use crate::app::{
-    App, Command, Edit, FieldValue, LessonCommand, OpenLesson, TaskField, TaskState, ValueEdit,
+    App, Command, Edit, FieldValue, LESSONS, LessonCommand, OpenLesson, Status, TaskCommand,
+    TaskField, ValueEdit, plain_text,
 };
 use crate::ui::control::{Choice, TimeField, menu, time_field};
+use crate::ui::lesson::question::answers;
+use crate::ui::lesson::text::Markup;
+use crate::ui::panel::click;
+use leaseline::scenario::{Paragraph, Span, Task};
 use leaseline::time::Duration;
 use yew::prelude::*;
 
-/// Renders the current step's task, if it has one.
-pub(super) fn task(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Option<Html> {
-    let state = TaskState::new(lesson.step(), app.shown().run())?;
-    Some(html! {
-        <div class="task" data-testid="task" data-solved={if state.is_solved() { "true" } else { "false" }}>
-            { fields(app, lesson, dispatch) }
-            <ul class="checks">
-                { for state.checks.iter().map(|(text, passed)| html! {
-                    <li key={text.clone()} class={passed.then_some("holds")}>
-                        { check_mark(*passed) }
-                        { typeset(text) }
-                        <span class="hidden">{ if *passed { ": yes" } else { ": not yet" } }</span>
-                    </li>
-                }) }
-            </ul>
-            { outcome(lesson, &state) }
-        </div>
-    })
+/// The response to the student's latest action.
+struct Feedback {
+    class: &'static str,
+    /// The bold words before the text.
+    lead: &'static str,
+    text: Vec<Paragraph>,
 }
 
-/// Renders the task's input fields.
-pub(super) fn fields(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
-    lesson
-        .fields(app.scenario())
-        .into_iter()
-        .map(|task_field| field(task_field, dispatch))
-        .collect()
-}
+impl Feedback {
+    fn new(lesson: &OpenLesson) -> Option<Self> {
+        let (progress, done) = (&lesson.progress, &lesson.step().done);
+        let say = |text: &str| vec![vec![Span::Text(text.to_owned())]];
+        let (class, lead, mut text) = match &progress.status {
+            _ if lesson.animation.is_some() => return None,
+            Status::NotYet(reason) => ("is-wrong", "Not yet. ", vec![reason.clone()]),
+            Status::Searching => ("is-busy", "", say("Trying pauses, delays, and crashes…")),
+            Status::Solved => match lesson.chosen_answer() {
+                Some(answer) => (
+                    "is-right",
+                    "Right. ",
+                    [&answer.reply].into_iter().chain(done).cloned().collect(),
+                ),
+                None => ("is-right", if done.is_empty() { "Solved." } else { "" }, done.clone()),
+            },
+            Status::Ready if !lesson.controls().is_empty() => ("", "", say("Now attack it.")),
+            Status::Open | Status::Ready if progress.stage == 0 => return None,
+            _ if progress.previous_result.is_empty() => ("", "", say("Good. Now the next part.")),
+            _ => ("", "", vec![progress.previous_result.clone()]),
+        };
+        text.retain(|paragraph| !paragraph.is_empty());
+        Some(Self { class, lead, text })
+    }
 
-/// Renders a circle that contains a check mark if `passed`.
-pub(super) fn check_mark(passed: bool) -> Html {
-    html! {
-        <svg class="check-mark" width="18" height="18" viewBox="0 0 18 18" aria-hidden="true">
-            <circle cx="9" cy="9" r="8" />
-            if passed { <path d="M5 9.5l2.8 2.8 5-6" /> }
-        </svg>
+    fn view(&self, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
+        let mut markup = Markup::after(&lesson.step().say, dispatch);
+        let mut text = self.text.iter().map(|paragraph| markup.spans(paragraph));
+        let first = text.next();
+        let reply =
+            lesson.chosen_answer().map(|answer| if answer.right { "truth" } else { "reply" });
+        html! {
+            <div class={classes!("result", self.class)} data-testid="result">
+                <p data-testid={reply}><b>{ self.lead }</b>{ first }</p>
+                { for text.map(|paragraph| html! { <p>{ paragraph }</p> }) }
+            </div>
+        }
     }
 }
 
-/// Renders the task's status and, if requested, its hint.
-pub(super) fn outcome(lesson: &OpenLesson, state: &TaskState) -> Html {
-    let task = lesson.step().task.as_ref();
-    let success_message = task.and_then(|task| task.done.as_deref());
-    let hint = task
-        .and_then(|task| task.hint.as_ref())
-        .filter(|_| lesson.shows_hint() && !state.is_solved());
+/// Returns the feedback and the hint for screen readers.
+pub(crate) fn task_announcement(lesson: &OpenLesson) -> String {
+    let feedback = Feedback::new(lesson).map(|Feedback { lead, text, .. }| {
+        let lead = if lead.is_empty() && lesson.is_solved() { "Solved. " } else { lead };
+        let text: Vec<_> = text.iter().map(|paragraph| plain_text(paragraph)).collect();
+        format!("{lead}{}", text.join(" "))
+    });
+    let hint = visible_hint(lesson).map(|hint| format!("Hint: {hint}"));
+    feedback.into_iter().chain(hint).collect::<Vec<_>>().join(" ")
+}
+
+fn visible_hint(lesson: &OpenLesson) -> Option<&str> {
+    lesson.task()?.hint.as_deref().filter(|_| lesson.progress.shows_hint && !lesson.is_solved())
+}
+
+/// Renders everything that follows the step's text.
+pub(super) fn task_panel(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
+    let state = match lesson.progress.status {
+        _ if lesson.animation.is_some() => "busy",
+        Status::Searching => "busy",
+        Status::Open => "open",
+        Status::NotYet(_) => "not-yet",
+        Status::Ready => "ready",
+        Status::Solved => "solved",
+    };
+    let controls = lesson.controls().iter();
+    let typed =
+        controls.filter(|control| !control.is_switch() && !has_handle(control, app.shown()));
+    let fields = typed.filter_map(|control| {
+        let default = TaskField::new(control.path.as_ref()?, app.scenario());
+        let label = control.label.clone().unwrap_or(default.label);
+        Some(field(TaskField { label, ..default }, dispatch))
+    });
     html! {
-        <>
-            if state.is_solved() {
-                <p class="outcome is-solved"><b>{ "Solved. " }</b>{ success_message.map(typeset).unwrap_or_default() }</p>
-            } else {
-                <p class="outcome"><b>{ "Not yet. " }</b>{ typeset(&state.summary) }</p>
+        <div class={classes!("task", app.document.is_dragging().then_some("is-dragging"))}
+            data-testid={lesson.task().map(|_| "task")} data-solved={lesson.is_solved().to_string()}
+            data-stage={(lesson.progress.stage + 1).to_string()} data-state={state}>
+            { answers(lesson, dispatch) }
+            { for fields }
+            { Feedback::new(lesson).map(|feedback| feedback.view(lesson, dispatch)) }
+            if let Some(hint) = visible_hint(lesson) {
+                <p class="task-hint" data-testid="hint"><b>{ "Hint: " }</b>{ typeset(hint) }</p>
             }
-            if let Some(hint) = hint { <p class="hint" data-testid="hint"><b>{ "Hint: " }</b>{ typeset(hint) }</p> }
-        </>
+            { buttons(app, lesson, dispatch) }
+        </div>
     }
 }
 
-/// Returns the task's status for screen readers.
-pub(crate) fn task_announcement(app: &App) -> Option<String> {
-    let step = app.lesson()?.step();
-    let state = TaskState::new(step, app.shown().run())?;
-    let detail =
-        if state.is_solved() { step.task.as_ref()?.done.as_deref()? } else { &state.summary };
-    Some(format!("{} {detail}", if state.is_solved() { "Solved." } else { "Not yet." }))
-}
-
-/// Renders the Hint button if there is a hint left to reveal.
-pub(super) fn hint_button(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
-    let task = lesson.step().task.as_ref();
-    if lesson.shows_hint() || task.is_none_or(|task| task.hint.is_none()) {
-        return Html::default();
+fn buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
+    let (task, progress, is_pending) = (lesson.task(), &lesson.progress, lesson.is_pending());
+    let (is_last, is_embedded) =
+        (lesson.index() + 1 == lesson.steps().len(), app.settings.is_embedded());
+    let mut buttons = Vec::new();
+    let mut add = |testid: &'static str, class: &'static str, label: &str, command| {
+        buttons.push(html! {
+            <button key={label} type="button" {class} data-testid={testid} onclick={click(dispatch, command)}>
+                { label }if class == "next" { <span aria-hidden="true">{ " →" }</span> }
+            </button>
+        });
+    };
+    if task.is_some_and(Task::has_attack) && !lesson.is_solved() {
+        let is_ready = matches!(progress.status, Status::Ready | Status::Searching);
+        let class = if is_ready { "attack is-ready" } else { "attack" };
+        add("attack", class, "Attack", Command::Task(TaskCommand::Attack));
     }
-    let onclick = dispatch.reform(|_: MouseEvent| Command::Lesson(LessonCommand::Hint));
-    html! { <button type="button" class="quiet-button" data-testid="show-hint" {onclick}>{ "Hint" }</button> }
+    // An embedded lesson does not link to the next one.
+    let has_next = !(is_last && is_embedded);
+    if has_next && !is_pending {
+        let label = match lesson.gallery_index() {
+            _ if !is_last => "Next",
+            Some(number) if number + 1 < LESSONS.len() => "Next lesson",
+            _ => "Open the workbench",
+        };
+        add("lesson-next", "next", label, Command::Lesson(LessonCommand::Next));
+    }
+    let quiet = "quiet-button";
+    if lesson.offers_help() && !progress.shows_hint && task.is_some_and(|task| task.hint.is_some())
+    {
+        add("show-hint", quiet, "Hint", Command::Task(TaskCommand::Hint));
+    }
+    if lesson.offers_help() && lesson.has_solution() {
+        add("show-me", quiet, "Show me", Command::Task(TaskCommand::ShowMe));
+    }
+    let has_back =
+        if is_embedded { lesson.can_go_back_when_embedded() } else { lesson.index() > 0 };
+    if has_back {
+        add("lesson-back", quiet, "Back", Command::Lesson(LessonCommand::Back));
+    }
+    if has_next && is_pending {
+        add("lesson-next", quiet, "Skip", Command::Lesson(LessonCommand::Next));
+    }
+    if lesson.example.is_some() && lesson.animation.is_none() {
+        add("my-run", quiet, "Show my run", Command::Task(TaskCommand::CloseExample));
+    }
+    html! { <div class="lesson-buttons">{ for buttons }</div> }
 }
 
 fn field(field: TaskField, dispatch: &Callback<Command>) -> Html {

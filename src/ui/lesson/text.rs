@@ -1,87 +1,81 @@
-//! A step's text, with numbered references to the drawing.
+//! A step's text, whose words can light up shapes in the drawing.
 
-use crate::app::OpenLesson;
-use crate::app::describe::{count, typeset};
-use leaseline::scenario::{LessonStep, Paragraph, Span};
+use crate::app::describe::typeset;
+use crate::app::{Command, LessonCommand, OpenLesson, marks_in};
+use leaseline::scenario::{Mark, Paragraph, Span};
 use yew::prelude::*;
 
-/// A counter that numbers a step's marks in the same order as the drawing.
-#[derive(Default)]
-pub(super) struct MarkCounter {
-    pub(super) last: usize,
-    /// Whether numbers are hidden because the drawing shows a different run.
-    pub(super) hidden: bool,
+/// The id of the element that holds the step's text and receives focus on each step.
+pub(super) const TEXT_ID: &str = "lesson-text";
+
+/// A renderer of lesson markup that numbers the marks for their test ids.
+pub(super) struct Markup<'a> {
+    mark_count: usize,
+    dispatch: &'a Callback<Command>,
 }
 
-impl MarkCounter {
-    /// Renders a paragraph. Marks inside a button are not focusable.
-    pub(super) fn spans(&mut self, paragraph: &Paragraph, in_button: bool) -> Html {
-        paragraph.iter().map(|span| self.span(span, in_button)).collect()
+impl<'a> Markup<'a> {
+    /// Creates a renderer for the text that follows `earlier`.
+    pub(super) fn after(earlier: &[Paragraph], dispatch: &'a Callback<Command>) -> Self {
+        Self { mark_count: marks_in(earlier.iter().flatten()).len(), dispatch }
     }
 
-    fn span(&mut self, span: &Span, in_button: bool) -> Html {
+    pub(super) fn spans(&mut self, spans: &[Span]) -> Html {
+        spans.iter().map(|span| self.span(span)).collect()
+    }
+
+    fn span(&mut self, span: &Span) -> Html {
         match span {
             Span::Text(text) => html! { { typeset(text) } },
-            Span::Term(term) => html! { <b>{ typeset(term) }</b> },
-            Span::Strong(spans) => html! { <b>{ self.spans(spans, in_button) }</b> },
-            Span::Link(label, url) => html! { <a href={url.clone()}>{ typeset(label) }</a> },
-            Span::Mark(phrase, _) => {
-                if self.hidden {
-                    return html! { { typeset(phrase) } };
+            Span::Term(term) => html! { <dfn>{ typeset(term) }</dfn> },
+            Span::Strong(spans) => html! { <strong>{ self.spans(spans) }</strong> },
+            Span::Link(label, url) => {
+                html! { <a href={url.clone()} target="_blank" rel="noreferrer">{ typeset(label) }</a> }
+            }
+            Span::Mark(phrase, mark) => {
+                self.mark_count += 1;
+                let (dispatch, mark) = (self.dispatch, Some(mark));
+                html! {
+                    <span class="points" tabindex="0" data-testid={format!("mark-{}", self.mark_count)}
+                        onmouseenter={light(dispatch, mark)} onmouseleave={light(dispatch, None)}
+                        onfocus={light(dispatch, mark)} onblur={light(dispatch, None)}>
+                        { typeset(phrase) }
+                    </span>
                 }
-                self.last += 1;
-                // Keep the number on the same line as the last word.
-                let phrase = typeset(phrase);
-                let (start, last) =
-                    phrase.rsplit_once(' ').map_or(("", phrase.as_str()), |parts| parts);
-                let content = html! {
-                    <>
-                        if !start.is_empty() { { start }{ " " } }
-                        <span class="last-word">{ last }<span class="mark-number">{ self.last }</span></span>
-                    </>
-                };
-                let class = format!("points m{}", self.last);
-                if in_button {
-                    return html! { <span {class}>{ content }</span> };
-                }
-                html! { <span {class} role="button" tabindex="0">{ content }</span> }
             }
         }
     }
 }
 
-/// Renders the lesson's title and the reader's progress.
-pub(super) fn heading(lesson: &OpenLesson) -> Html {
-    let (index, step_count) = (lesson.index(), lesson.steps().len());
-    let subtitle = if index == 0 && step_count > 1 {
-        introduction(lesson)
-    } else {
-        format!("Step {} of {step_count}", index + 1)
-    };
-    html! { <div class="lesson-head"><h1>{ typeset(lesson.title()) }</h1><p>{ subtitle }</p></div> }
+/// Returns an event handler that highlights a shape or clears the highlight.
+pub(super) fn light<E: 'static>(dispatch: &Callback<Command>, mark: Option<&Mark>) -> Callback<E> {
+    let command = Command::Lesson(LessonCommand::Highlight(mark.cloned()));
+    dispatch.reform(move |_| command.clone())
 }
 
-/// Returns the subtitle for the first step.
-fn introduction(lesson: &OpenLesson) -> String {
-    let steps = lesson.steps();
-    let task_note = match (steps.last(), steps.iter().any(|step| step.task.is_some())) {
-        (Some(last), _) if last.task.is_some() => " In the last one, you change how it ends.",
-        (_, true) => " In some of them, you change what happens.",
-        _ => "",
-    };
-    format!("A story in {} short steps.{task_note}", count(steps.len()))
-}
-
-/// Renders a step's text. If the step offers answers, its last paragraph is the question.
-pub(super) fn paragraphs(step: &LessonStep, numbers: &mut MarkCounter) -> Html {
-    let question_index = (!step.ask.is_empty()).then(|| step.say.len().saturating_sub(1));
-    let paragraph = |(n, paragraph)| {
-        let text = numbers.spans(paragraph, false);
-        if Some(n) == question_index {
-            return html! { <p key={n} id="lesson-question" class="question">{ text }</p> };
+/// Renders a step's text. An instruction that ends a paragraph becomes a paragraph of its own.
+pub(super) fn step_text(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
+    let (step, mut markup) = (lesson.step(), Markup::after(&[], dispatch));
+    let paragraphs = step.say.iter().enumerate().map(|(n, paragraph)| {
+        let is_question = !step.ask.is_empty() && n + 1 == step.say.len();
+        let (story, instruction): (&[Span], &[Span]) = match paragraph.split_last() {
+            Some((Span::Strong(instruction), story)) => (story, instruction),
+            _ if is_question => (&[], paragraph),
+            _ => (paragraph, &[]),
+        };
+        html! {
+            <>
+                if !story.is_empty() { <p>{ markup.spans(story) }</p> }
+                if !instruction.is_empty() {
+                    <p class="instruction"><strong>{ markup.spans(instruction) }</strong></p>
+                }
+            </>
         }
-        let is_task_prompt = step.task.is_some() && n == 0;
-        html! { <p key={n}>if is_task_prompt { <b>{ "Your turn. " }</b> }{ text }</p> }
-    };
-    step.say.iter().enumerate().map(paragraph).collect()
+    });
+    let label = format!("Step {} of {}", lesson.index() + 1, lesson.steps().len());
+    html! {
+        <section key={lesson.index()} id={TEXT_ID} class="lesson-text" tabindex="-1" aria-label={label}>
+            { for paragraphs }
+        </section>
+    }
 }

@@ -63,12 +63,11 @@ pub(super) fn use_announcement(app: &App) -> String {
     if !app.document.is_previewing() {
         let run = app.shown().run();
         let previous = last_run.replace(run.clone());
-        if previous != *run {
-            // In a lesson, announcing the outcome would spoil later steps.
-            message.replace(match app.lesson() {
-                Some(_) => task_announcement(app).unwrap_or_default(),
-                None => announcement(app.document.last_change(), &previous, run),
-            });
+        // In a lesson, announcing the outcome would spoil later steps.
+        if let Some(lesson) = app.lesson() {
+            message.replace(task_announcement(lesson));
+        } else if previous != *run {
+            message.replace(announcement(app.document.last_change(), &previous, run));
         }
     }
     message.borrow().clone()

@@ -1,7 +1,7 @@
 //! The `postMessage` protocol between a frame and its parent, as described in `docs/embedding.md`.
 
-use crate::app::{App, Command, TaskState, Theme};
-use crate::ui::page::effects::{use_committed_run, use_window_event};
+use crate::app::{App, Command, OpenLesson, Theme};
+use crate::ui::page::effects::use_window_event;
 use crate::ui::page::size::ResizeListener;
 use crate::web;
 use js_sys::{JSON, Object, Reflect};
@@ -55,13 +55,11 @@ enum Outgoing {
 #[hook]
 pub(super) fn use_parent(app: &App, dispatch: &Callback<Command>) {
     let report = &app.shown().run().report;
-    // Judge the task by the committed run, so that dragging past a solution does not count.
-    let committed = use_committed_run(app);
-    let task = app.lesson().and_then(|lesson| TaskState::new(lesson.step(), &committed));
+    let exercise = app.lesson().filter(|lesson| lesson.task().is_some());
     let change = Outgoing::Change {
         verdict: report.verdict.keyword(),
         findings: report.findings.iter().map(|finding| finding.id.keyword()).collect(),
-        solved: task.map(|task| task.is_solved()),
+        solved: exercise.map(OpenLesson::is_solved),
     };
     let (dispatch, latest) = (dispatch.clone(), use_mut_ref(|| change.clone()));
     latest.replace(change.clone());

@@ -1,6 +1,6 @@
 //! Connects the page to the worker that explores the current scenario.
 
-use crate::app::{App, MapPosition, SafetyMap};
+use crate::app::{App, MapPosition, OpenLesson, SafetyMap};
 use js_sys::{Function, Reflect};
 use leaseline::scenario::Scenario;
 use leaseline_draw::Shared;
@@ -19,7 +19,7 @@ pub(super) struct ExplorerResults {
     /// The latest safety map. It may lag behind during a drag.
     pub(super) map: Option<Shared<SafetyMap>>,
     /// Restarts the worker. Present only after a failure.
-    pub(super) retry: Option<Callback<MouseEvent>>,
+    pub(super) retry: Option<Callback<()>>,
 }
 
 /// The connection to the worker, with the latest request of each kind.
@@ -42,7 +42,7 @@ type Query = (Rc<Scenario>, Option<MapRequest>);
 /// A scenario and the state of its exploration.
 type DesignUpdate = (Rc<Scenario>, Rc<DesignState>);
 
-/// Explores the current scenario while the workbench is visible.
+/// Explores the current scenario while the workbench is visible or an attack needs the search.
 #[hook]
 pub(super) fn use_explorer(app: &App) -> ExplorerResults {
     let connection = use_mut_ref(Connection::default);
@@ -52,8 +52,11 @@ pub(super) fn use_explorer(app: &App) -> ExplorerResults {
     let scenario = app.document.version().scenario.clone();
     let is_visible =
         app.lesson().is_none() && !app.settings.is_embedded() && !app.panels.layout.presenting;
-    let query = is_visible
-        .then(|| (scenario.clone(), MapPosition::new(app).map(|position| position.request)));
+    let query = if is_visible {
+        Some((scenario.clone(), MapPosition::new(app).map(|position| position.request)))
+    } else {
+        app.lesson().is_some_and(OpenLesson::is_searching).then(|| (scenario.clone(), None))
+    };
     let is_paused = app.document.is_previewing() || app.viewport.playback.playing;
     // Send requests now instead of in an effect, so that the worker searches during this render.
     connection.borrow_mut().sync(query.as_ref(), is_paused);
@@ -77,7 +80,7 @@ pub(super) fn use_explorer(app: &App) -> ExplorerResults {
     });
     let update = design.as_ref().filter(|(current, _)| *current == scenario);
     let setter = failed.setter();
-    let retry = Callback::from(move |_| setter.set(None));
+    let retry = Callback::from(move |()| setter.set(None));
     ExplorerResults {
         design: update.map(|(_, state)| state.clone()),
         map: (*map).clone(),

@@ -1,36 +1,82 @@
-//! The layouts for lessons.
+//! The layouts for lessons, and the hooks that drive their animations and attacks.
 
-use crate::app::{App, OpenLesson, Ui};
-use crate::ui::lesson::{LessonDrawing, lesson_frame, lesson_page};
+use crate::app::{App, Command, OpenLesson, TaskCommand, Ui};
+use crate::ui::lesson::{LessonDrawing, lesson_figure, lesson_frame, lesson_page};
+use crate::ui::page::explorer::ExplorerResults;
+use crate::ui::page::playback::prefers_reduced_motion;
 use crate::ui::page::shell::{PageContext, dialogs, full_page_url};
 use crate::ui::page::stage::Stage;
+use crate::ui::pending::Pending;
+use gloo_render::request_animation_frame;
+use std::cell::Cell;
 use std::rc::Rc;
 use yew::prelude::*;
 
 /// Renders the open lesson, either as a full page or embedded.
 pub(super) fn lesson(app: &App, lesson: &OpenLesson, context: &PageContext) -> Html {
-    let settings = app.settings;
-    let shown = lesson.truncated().unwrap_or(app.shown());
-    let drawing = Rc::new(LessonDrawing::new(
-        lesson,
-        app.shown(),
-        !app.document.is_edited() && !app.document.is_previewing(),
-    ));
-    let can_drag = settings.edit && !drawing.controls.is_empty();
+    let (settings, dispatch) = (app.settings, &context.dispatch);
+    let shown = lesson.truncated().unwrap_or(app.displayed());
+    let previewing = app.document.is_previewing();
+    let drawing = Rc::new(LessonDrawing::new(lesson, app.displayed(), previewing));
     let timeline = html! {
-        <Stage shown={shown.clone()} playhead={app.viewport.playhead} selection={app.selection()}
-            outlined={lesson.original().filter(|_| can_drag).map(|original| original.run().clone())}
+        <Stage shown={shown.clone()} playhead={app.viewport.playhead} selection={None} outlined={None}
             compared={Rc::default() as Rc<Option<_>>} highlighted={None} window={None}
-            collapse={false} playing={false} previewing={app.document.is_previewing()} edit={can_drag}
-            shortcuts={false} embedded={settings.is_embedded()} lesson={Some(drawing)} dispatch={context.dispatch.clone()} onhelp={Callback::noop()} />
+            collapse={false} playing={false} {previewing} edit={settings.edit && lesson.task().is_some()}
+            shortcuts={false} embedded={settings.is_embedded()} lesson={Some(drawing)} dispatch={dispatch.clone()} onhelp={Callback::noop()} />
     };
+    let figure = lesson_figure(app, lesson, timeline, dispatch);
     match settings.ui {
         Ui::Full => html! {
-            <>{ lesson_page(app, lesson, timeline, &context.dispatch) }{ dialogs(app, context) }</>
+            <>{ lesson_page(app, lesson, figure, dispatch) }{ dialogs(app, context) }</>
         },
-        Ui::Min => {
-            lesson_frame(app, lesson, timeline, full_page_url(app, context), &context.dispatch)
-        }
-        Ui::Bare => html! { <main class="app frame bare lesson">{ timeline }</main> },
+        Ui::Min => lesson_frame(app, lesson, figure, full_page_url(app, context), dispatch),
+        Ui::Bare => html! { <main class="app frame bare lesson">{ figure }</main> },
     }
+}
+
+/// Plays the lesson's animation, or skips to its end if the user prefers reduced motion. Each
+/// render schedules the next frame.
+#[hook]
+pub(super) fn use_animation(app: &App, dispatch: &Callback<Command>) {
+    let animation = app.lesson().and_then(|lesson| lesson.animation.clone());
+    let started_at = use_memo(animation.clone(), |_| Cell::new(None));
+    let dispatch = dispatch.clone();
+    use_effect(move || {
+        let frame = animation.map(|animation| {
+            let frame = request_animation_frame(move |now| {
+                let start = started_at.get().unwrap_or(now);
+                started_at.set(Some(start));
+                let elapsed = ((now - start) / animation.millis()).min(1.0);
+                let eased = elapsed * elapsed * (3.0 - 2.0 * elapsed);
+                let fraction = if prefers_reduced_motion() { 1.0 } else { eased };
+                dispatch.emit(Command::Task(TaskCommand::Animate(fraction)));
+            });
+            (frame, Pending::start())
+        });
+        move || drop(frame)
+    });
+}
+
+/// Hands the worker's result to the attack that is waiting for it.
+#[hook]
+pub(super) fn use_attack_search(
+    app: &App,
+    explorer: &ExplorerResults,
+    dispatch: &Callback<Command>,
+) {
+    let is_searching = app.lesson().is_some_and(OpenLesson::is_searching);
+    let finished = explorer.design.clone().filter(|design| design.search.is_some());
+    let (retry, dispatch) = (explorer.retry.clone(), dispatch.clone());
+    let has_ended = finished.is_some() || retry.is_some();
+    use_effect_with((is_searching, has_ended), move |_| {
+        if is_searching && has_ended {
+            dispatch.emit(Command::Task(TaskCommand::Searched(finished)));
+            // Forget a failure, so that the next attack starts a new worker.
+            if let Some(retry) = retry {
+                retry.emit(());
+            }
+        }
+        let pending = is_searching.then(Pending::start);
+        move || drop(pending)
+    });
 }

@@ -27,6 +27,7 @@ use effects::{
 use embed::use_parent;
 use explorer::use_explorer;
 use files::use_drops;
+use lesson::{use_animation, use_attack_search};
 use playback::use_playback;
 use regions::use_regions;
 use shell::{PageContext, frame, presentation, workbench};
@@ -65,6 +66,8 @@ pub fn Page() -> Html {
         dispatch,
     };
     use_lesson_focus(app);
+    use_animation(app, &context.dispatch);
+    use_attack_search(app, &context.explorer, &context.dispatch);
     use_clicker(app, &context.dispatch);
     // Dropping the guard lets the page report that it is idle, so this must be the last effect.
     // Dropping it during the render is too early, because Yew may yield before running effects.

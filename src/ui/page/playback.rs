@@ -44,6 +44,6 @@ pub(super) fn use_playback(
     });
 }
 
-fn prefers_reduced_motion() -> bool {
+pub(super) fn prefers_reduced_motion() -> bool {
     super::matches_media("(prefers-reduced-motion: reduce)")
 }

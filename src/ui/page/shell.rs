@@ -46,6 +46,7 @@ pub(super) struct PageContext {
 /// Renders the workbench, with the run on the left and the exploration results on the right. On
 /// phones, they are stacked.
 pub(super) fn workbench(app: &App, context: &PageContext) -> Html {
+    let retry = context.explorer.retry.as_ref().map(|retry| retry.reform(|_: MouseEvent| ()));
     let is_group = app.scenario().group.is_some();
     // These snapshots rarely change during a drag.
     let [inspector_app, lower_app, sidebar_app] = &context.throttled;
@@ -73,7 +74,7 @@ pub(super) fn workbench(app: &App, context: &PageContext) -> Html {
                     <div class="below">{ part(lower_props, lower_panels) }</div>
                 </section>
                 <aside class={classes!("design", app.panels.layout.system_info.then_some("has-card"))} aria-label="The design">
-                    { design_panel(app, context.explorer.design.as_deref(), context.explorer.retry.as_ref(), &context.dispatch) }
+                    { design_panel(app, context.explorer.design.as_deref(), retry.as_ref(), &context.dispatch) }
                     if is_group {
                         { read_modes(sidebar_app.shown(), dispatch) }
                     } else {

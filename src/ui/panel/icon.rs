@@ -34,6 +34,7 @@ impl Icon {
     pub(crate) const MORE: Self =
         Self("", "M3 6.8h2.4v2.4H3zM6.8 6.8h2.4v2.4H6.8zM10.6 6.8H13v2.4h-2.4z");
     pub(crate) const CLOSE: Self = Self("m4 4 8 8M12 4l-8 8", "");
+    pub(crate) const CHECK: Self = Self("m3.5 8.5 3 3 6-7", "");
     pub(crate) const PLUS: Self = Self("M8 3v10M3 8h10", "");
     pub(crate) const TRASH: Self =
         Self("M3 4.5h10M6.5 4.5v-1h3v1M4.5 4.5l.6 8.5h5.8l.6-8.5M7 7v4M9 7v4", "");

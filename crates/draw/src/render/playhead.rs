@@ -11,7 +11,7 @@ use super::glyphs::badge;
 use super::handles::slider;
 use super::shape::{plain, rect, text};
 use crate::Shared;
-use crate::view::{Area, Frame, Label, Px, Scene, Shape, Subject, px};
+use crate::view::{Area, Frame, Label, Px, Scene, Shape, Subject, ViewMode, px};
 
 pub(super) fn line(frame: &Frame, at: Instant) -> Html {
     plain(&[Shape::lines([frame.line_at(at, (frame.lanes.0, frame.lanes.1 + px(6)))], "ph")])
@@ -69,6 +69,12 @@ pub(super) fn chip((frame, at, editable): &(Frame, Instant, bool)) -> Html {
         group.add_attribute(key, "playhead");
     }
     group.add_child(plain(&shapes));
+    if *editable && frame.view == ViewMode::Simple {
+        // Arrows on both sides show that the chip can be dragged.
+        let (left, right, y) = (area.x - px(3), area.right() + px(3), area.middle().y - px(4));
+        let d = format!("M{left} {y}l-5 4 5 4ZM{right} {y}l5 4-5 4Z");
+        group.add_child(html! { <path class="chip" {d} /> });
+    }
     if *editable {
         slider(&mut group, frame, "Playhead", [Instant::ZERO, *at, frame.until]);
         group.add_child(rect(area.grown(px(2)), Px::ZERO, "hit"));

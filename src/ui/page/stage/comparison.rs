@@ -22,7 +22,6 @@ pub(super) fn use_outlines(
     let other = use_memo((props.outlined.clone(), layout), |(outlined, layout)| {
         outlined.as_ref().map(|run| Scene::new(run, layout))
     });
-    let shows_decisions = props.lesson.is_none();
     let inputs = (props.shown.clone(), props.outlined.clone(), layout);
     let scene = scene.clone();
     use_memo(inputs, move |inputs: &(Shared<ShownScenario>, Option<Shared<Run>>, Layout)| {
@@ -30,7 +29,6 @@ pub(super) fn use_outlines(
             return OriginalOverlay::default();
         };
         let (_, theirs) = differing_writes(&inputs.0.run().report, &run.report);
-        let theirs = if shows_decisions { theirs } else { Vec::new() };
         OriginalOverlay::new(&scene, other, &records(run, theirs))
     })
 }

@@ -60,15 +60,16 @@ impl StageState {
                 _ => {}
             }
         }
-        // The remaining keys apply only in the workbench.
-        if self.props.lesson.is_some() {
-            return false;
-        }
         if hit == Some(Hit::Playhead)
             && let Some(command) = playhead_key(key, self.props.playhead, self.until())
         {
             dispatch.emit(command);
+            dispatch.emit(Command::Commit);
             return true;
+        }
+        // The remaining keys apply only in the workbench.
+        if self.props.lesson.is_some() {
+            return false;
         }
         match (key.name.as_str(), hit) {
             ("Escape", _) if self.props.folding != Folding::Repeats => {

@@ -73,14 +73,27 @@ pub(super) struct StageProps {
     pub(super) onhelp: Callback<()>,
 }
 
+impl StageProps {
+    /// Returns whether the user can move the playhead. In a lesson, the task decides.
+    fn can_scrub(&self) -> bool {
+        self.lesson.as_ref().is_none_or(|lesson| lesson.has_playhead)
+    }
+
+    /// Returns the playhead's position, or the instant at which a lesson step stops the run.
+    fn playhead_line(&self) -> Option<Instant> {
+        if self.can_scrub() { Some(self.playhead) } else { self.lesson.as_ref()?.now }
+    }
+}
+
 /// The interactive timeline.
 #[component]
 pub(super) fn Stage(props: &StageProps) -> Html {
     let node = use_node_ref();
     let width = use_width(&node);
     let is_short = use_media(SHORT_WINDOW) && !props.embedded && props.lesson.is_none();
-    // Lessons are laid out narrower and then scaled up, which enlarges their labels.
-    let width = if props.lesson.is_some() && width > 760 { width * 17 / 20 } else { width };
+    // A wider lesson page, such as a presentation, magnifies the drawing along with its labels.
+    let is_lesson_page = props.lesson.is_some() && !props.embedded;
+    let width = if is_lesson_page { width.min(LessonDrawing::WIDTH) } else { width };
     use_touch_drag(&node);
     let pinned_range = use_state_eq(|| None::<TimeRange>);
     let full_range = |run: &Run| TimeRange::new(Instant::ZERO, run.plan.until());
@@ -128,7 +141,7 @@ pub(super) fn Stage(props: &StageProps) -> Html {
     let timeline_props = TimelineProps {
         scene: scene.clone(),
         before_drag,
-        playhead: props.lesson.as_ref().map_or(Some(props.playhead), |lesson| lesson.now),
+        playhead: props.playhead_line(),
         hides_future: props.playing,
         selected: props.selection.and_then(Selection::item),
         limit: props.limit.filter(|_| !props.playing),

@@ -135,7 +135,7 @@ impl StageState {
                 // Clear the highlight, because updating it on every frame would slow the drag.
                 self.props.dispatch.emit(Command::Highlight(None));
             }
-            _ if self.props.lesson.is_some() => return false,
+            _ if !self.props.can_scrub() => return false,
             // The lane headings come before the start of the time axis.
             hit if hit != Some(Hit::Playhead) && at < self.scene.frame.scale.start().get() => {
                 self.select_lane(&screen_map, event);
@@ -191,6 +191,10 @@ impl StageState {
     pub(super) fn pointer_up(&self, event: &PointerEvent) {
         let was_dragged = self.drag.borrow_mut().release(event.pointer_id(), &self.props.dispatch);
         if was_dragged {
+            // A lesson judges the playhead's position once the gesture is committed.
+            if self.props.lesson.is_some() && self.props.can_scrub() {
+                self.props.dispatch.emit(Command::Commit);
+            }
             self.pinned_range.set(None);
         }
         if event.pointer_type() == "touch" {

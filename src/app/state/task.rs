@@ -1,0 +1,292 @@
+//! Playing a lesson's tasks: attempts, answers, attacks and demonstrations.
+
+use crate::app::document::OpenDocument;
+use crate::app::edit::Edit;
+use crate::app::lesson::{OpenLesson, TaskCommand};
+use crate::app::lesson_animation::{Animation, interpolate};
+use crate::app::lesson_progress::Status;
+use crate::app::run::ShownScenario;
+use crate::app::state::App;
+use crate::app::version::Version;
+use leaseline::Answer;
+use leaseline::judge::{self, Attack, SearchResult};
+use leaseline::scenario::{Control, Scenario, Span, Task, print};
+use leaseline::time::Instant;
+use leaseline_draw::Shared;
+use leaseline_worker::DesignState;
+use std::rc::Rc;
+
+/// The parts of the app that a task changes.
+pub(super) struct Player<'a> {
+    lesson: &'a mut OpenLesson,
+    document: &'a mut OpenDocument,
+    playhead: &'a mut Instant,
+}
+
+impl App {
+    /// Returns the player of the active lesson.
+    pub(super) fn player(&mut self) -> Option<Player<'_>> {
+        let lesson = self.lesson.as_mut().filter(|lesson| !lesson.is_suspended)?;
+        Some(Player { lesson, document: &mut self.document, playhead: &mut self.viewport.playhead })
+    }
+}
+
+impl Player<'_> {
+    /// Executes a command. Returns `None` if the command does not apply to the current task.
+    pub(super) fn apply(&mut self, command: TaskCommand) -> Option<()> {
+        if !matches!(command, TaskCommand::Animate(..1.0)) {
+            self.finish_animation();
+        }
+        match command {
+            TaskCommand::Answer(index) => self.answer(index)?,
+            TaskCommand::Switch { control, option } => {
+                let control = self.lesson.controls().get(control)?;
+                self.edit(control.select(option, &self.attempt()).ok()?)?;
+            }
+            TaskCommand::Attack => self.attack(None)?,
+            TaskCommand::Searched(_) if !self.lesson.is_searching() => {}
+            TaskCommand::Searched(Some(state)) => self.attack(Some(&search_result(&state)))?,
+            TaskCommand::Searched(None) => {
+                self.set_status(Status::not_yet("The search could not run. Attack again."));
+            }
+            TaskCommand::ShowMe => self.show_me()?,
+            TaskCommand::Hint => self.lesson.progress.shows_hint = true,
+            TaskCommand::CloseExample => self.lesson.example = None,
+            TaskCommand::Animate(fraction) => self.show_frame(fraction)?,
+        }
+        Some(())
+    }
+
+    /// Sets the initial status of the current task.
+    pub(super) fn begin_task(&mut self) {
+        let is_ready =
+            |task: &Task| task.has_attack() && task.controls.is_empty() && self.judge(task).is_ok();
+        if self.lesson.task().is_some_and(is_ready) {
+            self.set_status(Status::Ready);
+        }
+    }
+
+    /// Judges the committed scenario and the playhead if either has changed.
+    pub(super) fn judge_changes(&mut self) -> Option<()> {
+        let (attempt, progress) = (self.attempt(), &self.lesson.progress);
+        let has_moved = self.lesson.has_playhead() && progress.playhead != *self.playhead;
+        if self.lesson.animation.is_some() || (progress.attempt == attempt && !has_moved) {
+            return None;
+        }
+        self.judge_attempt()
+    }
+
+    fn judge_attempt(&mut self) -> Option<()> {
+        let attempt = self.attempt();
+        let progress = &mut self.lesson.progress;
+        (progress.attempt, progress.playhead) = (attempt.clone(), *self.playhead);
+        progress.is_protected = false;
+        self.lesson.example = None;
+        let task = self.lesson.task()?.clone();
+        if !task.ask.is_empty() {
+            // The reply to a wrong answer describes a run that is no longer on display.
+            if !self.lesson.is_solved() {
+                self.set_status(Status::Open);
+            }
+            return Some(());
+        }
+        match self.judge(&task) {
+            Ok(()) if task.has_attack() => self.set_status(Status::Ready),
+            Ok(()) => {
+                let sweep = task.goals.iter().find_map(|goal| goal.wherever.as_ref());
+                if let Some(sweep) = sweep.filter(|_| !self.lesson.is_solved()) {
+                    self.animate(Animation::Sweep(sweep.scenarios(&attempt).unwrap_or_default()));
+                }
+                self.pass(attempt);
+            }
+            Err(unmet) => {
+                self.set_status(Status::not_yet(unmet.feedback));
+                // An example must not take away the handle that the student is using.
+                let example =
+                    unmet.example.filter(|example| agree_on(&task.controls, example, &attempt));
+                self.show_example(*example?);
+            }
+        }
+        Some(())
+    }
+
+    fn judge(&self, task: &Task) -> Result<(), judge::Unmet> {
+        judge::judge(task, &self.attempt(), Some(*self.playhead))
+    }
+
+    fn answer(&mut self, index: usize) -> Option<()> {
+        let (lesson, answer) = (&self.lesson, self.lesson.ask().get(index)?.clone());
+        self.load(answer.scenario(&lesson.source.document, &lesson.progress.stage_start).ok()?)?;
+        self.lesson.progress.answers.push(index);
+        self.lesson.truncate(self.document.shown());
+        if answer.right {
+            self.pass(self.attempt());
+        } else {
+            self.set_status(Status::NotYet(answer.reply));
+        }
+        Some(())
+    }
+
+    fn attack(&mut self, search: Option<&SearchResult>) -> Option<()> {
+        let task = self.lesson.task().filter(|task| task.has_attack())?;
+        if self.judge(task).is_err() {
+            self.lesson.progress.was_defeated = true;
+            return self.judge_attempt();
+        }
+        match judge::attack(task, &self.attempt(), search) {
+            None => {
+                self.lesson.example = None;
+                self.set_status(Status::Searching);
+            }
+            Some(attack) if attack.replay.as_ref().is_some_and(|run| *run != *self.attempt()) => {
+                self.set_status(Status::Ready);
+                self.animate(Animation::Attack(Box::new(attack)));
+            }
+            Some(attack) => self.conclude(&attack)?,
+        }
+        Some(())
+    }
+
+    /// Applies the outcome of an attack.
+    fn conclude(&mut self, attack: &Attack) -> Option<()> {
+        let attempt = self.attempt();
+        self.load(attack.next.clone())?;
+        if let Some(replay) = &attack.replay {
+            self.show_example(replay.clone());
+        }
+        if attack.passed {
+            self.lesson.progress.is_protected = self.lesson.task()?.wants_protection();
+            self.pass(attempt);
+        } else {
+            self.lesson.progress.was_defeated = true;
+            self.set_status(Status::not_yet(&attack.feedback));
+        }
+        Some(())
+    }
+
+    /// Performs the next action of the solution: an answer, a gesture or the attack.
+    fn show_me(&mut self) -> Option<()> {
+        if let Some(right) = self.lesson.ask().iter().position(|answer| answer.right) {
+            return self.answer(right);
+        }
+        let (task, start) = (self.lesson.task()?, &self.lesson.progress.stage_start);
+        let solution = match &task.answer {
+            Some(answer) => Rc::new(answer.apply(start).ok()?),
+            None => self.attempt(),
+        };
+        let target = task.playhead.as_ref().and_then(|bounds| bounds.min.or(bounds.max));
+        let playhead = target.unwrap_or(*self.playhead);
+        if solution == self.attempt() && playhead == *self.playhead {
+            return if task.has_attack() { self.attack(None) } else { self.judge_attempt() };
+        }
+        let to = Shared::new(ShownScenario::new(solution).ok()?);
+        let only_switches = target.is_none() && task.controls.iter().all(Control::is_switch);
+        self.animate(Animation::Gesture { to, playhead });
+        if only_switches {
+            self.finish_animation();
+        }
+        Some(())
+    }
+
+    /// Goes on to the step's next task, or marks the step as solved.
+    fn pass(&mut self, solution: Rc<Scenario>) {
+        let lesson = &mut *self.lesson;
+        if lesson.progress.stage + 1 >= lesson.step().tasks().count() {
+            lesson.progress.solution = Some(solution);
+            return self.set_status(Status::Solved);
+        }
+        let done = lesson.task().and_then(|task| task.done.clone());
+        let reply = lesson.chosen_answer().map(|answer| answer.reply.clone());
+        let result = done.map(|done| vec![Span::Text(done)]).or(reply);
+        lesson.progress.next_stage(result.unwrap_or_default());
+        self.document.clear_history();
+        self.begin_task();
+    }
+
+    fn animate(&mut self, animation: Animation) {
+        self.lesson.example = None;
+        self.lesson.animation = Some(Shared::new(animation));
+    }
+
+    fn show_frame(&mut self, fraction: f64) -> Option<()> {
+        let animation = self.lesson.animation.clone()?;
+        if let Animation::Gesture { playhead, .. } = *animation {
+            let from = self.lesson.progress.playhead.micros();
+            *self.playhead = Instant::from_micros(interpolate(from, playhead.micros(), fraction));
+        }
+        let frame = animation.frame(self.document.shown(), self.lesson.controls(), fraction)?;
+        self.lesson.example = Some(Shared::new(frame));
+        Some(())
+    }
+
+    /// Skips to the end of the animation, if one is playing.
+    pub(super) fn finish_animation(&mut self) -> Option<()> {
+        let animation = self.lesson.animation.take()?;
+        self.lesson.example = None;
+        match &*animation {
+            Animation::Gesture { to, playhead } => {
+                *self.playhead = *playhead;
+                self.edit(Scenario::clone(&to.scenario))
+            }
+            Animation::Attack(attack) => self.conclude(attack),
+            Animation::Sweep(_) => Some(()),
+        }
+    }
+
+    /// Makes `scenario` the student's attempt, as one undo step, and judges it.
+    fn edit(&mut self, scenario: Scenario) -> Option<()> {
+        let edit = Edit::Replace(Rc::new(scenario.clone()), "Changed the design".to_owned());
+        self.document.preview(edit, scenario, false).ok()?;
+        self.document.commit();
+        self.judge_changes()
+    }
+
+    /// Makes `scenario` the student's attempt without judging it, and clears the undo history.
+    fn load(&mut self, scenario: Scenario) -> Option<()> {
+        let (scenario, progress) = (Rc::new(scenario), &mut self.lesson.progress);
+        let edited = scenario != progress.start;
+        let version =
+            Version { edited, scenario: scenario.clone(), ..self.document.version().clone() };
+        *self.document = OpenDocument::new(version).ok()?;
+        if progress.attempt != scenario {
+            (progress.attempt, progress.is_protected) = (scenario, false);
+        }
+        self.lesson.example = None;
+        Some(())
+    }
+
+    fn show_example(&mut self, example: Scenario) {
+        if example != *self.attempt() {
+            self.lesson.example = ShownScenario::new(Rc::new(example)).ok().map(Shared::new);
+        }
+    }
+
+    fn set_status(&mut self, status: Status) {
+        self.lesson.progress.status = status;
+    }
+
+    fn attempt(&self) -> Rc<Scenario> {
+        self.document.version().scenario.clone()
+    }
+}
+
+/// Returns `true` if every control has the same value in both scenarios.
+fn agree_on(controls: &[Control], first: &Scenario, second: &Scenario) -> bool {
+    let (first, second) = (print(first), print(second));
+    let mut paths = controls.iter().filter_map(|control| control.path.as_deref());
+    paths.all(|path| first.pointer(path) == second.pointer(path))
+}
+
+fn search_result(state: &DesignState) -> SearchResult {
+    let assumes = state.assumes.iter().map(|assumption| judge::Assumption {
+        id: assumption.id.clone(),
+        sentence: assumption.sentence.clone(),
+        counterexample: assumption.counterexample.as_deref().cloned(),
+    });
+    SearchResult {
+        answer: state.answer.unwrap_or(Answer::NotKnown),
+        sentence: state.sentence.clone(),
+        counterexample: state.counterexample.as_deref().cloned(),
+        assumes: assumes.collect(),
+    }
+}

@@ -1,0 +1,89 @@
+//! The card around a lesson's timeline, with the data summary, switches and badge on top.
+
+use crate::app::describe::typeset;
+use crate::app::{App, Command, OpenLesson, Switch, TaskCommand, plain_text};
+use crate::ui::control::{answer_icon, option_switch};
+use crate::ui::lesson::recap::recap;
+use crate::ui::lesson::targets::Piece;
+use leaseline::scenario::AnswerStyle;
+use leaseline::{Answer, Verdict};
+use leaseline_draw::render::summary;
+use yew::prelude::*;
+
+/// Renders the card around `timeline`, or the step's recap in its place.
+pub(crate) fn lesson_figure(
+    app: &App,
+    lesson: &OpenLesson,
+    timeline: Html,
+    dispatch: &Callback<Command>,
+) -> Html {
+    let step = lesson.step();
+    if !step.recap.is_empty() {
+        return recap(&step.recap, dispatch);
+    }
+    let run = lesson.truncated().unwrap_or(app.displayed()).run();
+    let at = lesson.has_playhead().then_some(app.viewport.playhead).or(lesson.visible_until());
+    // Only an attack can show that a design is protected. Until then, a harmless run has no badge.
+    let is_attempt = app.displayed().scenario == lesson.progress.attempt;
+    let is_protected = lesson.progress.is_protected && is_attempt;
+    let badge = match run.report.verdict {
+        _ if step.hides("badge") => None,
+        Verdict::Violated => Some(Answer::Unsafe),
+        _ => is_protected.then_some(Answer::Protected),
+    };
+    let atop = switches(lesson).filter(|switch| switch.lane.is_none());
+    html! {
+        <section class={classes!("lesson-drawing", lesson.has_playhead().then_some("has-playhead"))} aria-label="Timeline">
+            <div class="drawing-top">
+                <div class="switches">{ for atop.map(|switch| option_switch(&switch, dispatch)) }</div>
+                if lesson.answer_style() == Some(AnswerStyle::Lanes) {
+                    <Piece label={answer_label(lesson)} dispatch={dispatch.clone()} />
+                }
+                <div class="drawing-outcome">
+                    { summary(run, at, badge.is_none()) }
+                    if let Some(answer) = badge {
+                        <span class={classes!("lesson-badge", (answer == Answer::Unsafe).then_some("is-unsafe"))} data-testid="badge">
+                            { answer_icon(badge, 22) }{ answer.title() }
+                        </span>
+                    }
+                </div>
+            </div>
+            { timeline }
+        </section>
+    }
+}
+
+/// Returns the current task's switches, including answers that take the form of a switch.
+pub(super) fn switches(lesson: &OpenLesson) -> impl Iterator<Item = Switch> {
+    let controls = lesson.controls().iter().enumerate().filter(|(_, control)| control.is_switch());
+    let switches = controls.map(|(index, control)| {
+        let options = control.options.iter().enumerate().map(|(option, choice)| {
+            (typeset(&choice.label), Command::Task(TaskCommand::Switch { control: index, option }))
+        });
+        Switch {
+            label: typeset(control.label.as_deref().unwrap_or_default()),
+            lane: control.lane.clone(),
+            options: options.collect(),
+            selected: control.selected(&lesson.progress.attempt),
+        }
+    });
+    switches
+        .chain((lesson.answer_style() == Some(AnswerStyle::Switch)).then(|| answer_switch(lesson)))
+}
+
+fn answer_switch(lesson: &OpenLesson) -> Switch {
+    let (answers, chosen) = (lesson.ordered_answers(), lesson.progress.answers.last());
+    let options = answers.iter().map(|(index, answer)| {
+        (typeset(&plain_text(&answer.answer)), Command::Task(TaskCommand::Answer(*index)))
+    });
+    Switch {
+        label: answer_label(lesson),
+        lane: None,
+        options: options.collect(),
+        selected: answers.iter().position(|(index, _)| Some(index) == chosen),
+    }
+}
+
+fn answer_label(lesson: &OpenLesson) -> String {
+    typeset(lesson.task().and_then(|task| task.label.as_deref()).unwrap_or("Answer"))
+}

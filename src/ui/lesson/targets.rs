@@ -1,0 +1,156 @@
+//! Answers that are places in the drawing: instants to pick, and lanes to drop a piece on.
+
+use crate::app::{Command, OpenLesson, TaskCommand, plain_text};
+use crate::ui::lesson::marks::lane_band;
+use crate::ui::lesson::question::verdict_class;
+use crate::ui::panel::click;
+use crate::web;
+use leaseline::scenario::Answer;
+use leaseline::trace::RunInfo;
+use leaseline_draw::view::{Area, Scene, px};
+use web_sys::{Element, HtmlElement};
+use yew::prelude::*;
+
+/// The outline of the piece, a shield centered on the origin.
+const SHIELD: &str = "M0-9 7.5-6.5V0C7.5 5 3.5 8 0 9.5-3.5 8-7.5 5-7.5 0V-6.5Z";
+
+/// An answer with a lane or an instant.
+#[derive(Clone, PartialEq)]
+pub(super) struct AnswerTarget {
+    index: usize,
+    answer: Answer,
+    is_chosen: bool,
+}
+
+impl AnswerTarget {
+    /// Returns the targets of the current question.
+    pub(super) fn all(lesson: &OpenLesson) -> Vec<Self> {
+        let chosen = lesson.progress.answers.last();
+        let answers = lesson.ask().iter().enumerate();
+        answers
+            .filter(|(_, answer)| answer.lane.is_some() || answer.at.is_some())
+            .map(|(index, answer)| Self {
+                index,
+                answer: answer.clone(),
+                is_chosen: chosen == Some(&index),
+            })
+            .collect()
+    }
+
+    /// Renders the target. Instants are for the pointer only, because they also have buttons.
+    pub(super) fn view(
+        &self,
+        scene: &Scene,
+        run_info: &RunInfo,
+        dispatch: &Callback<Command>,
+    ) -> Option<Html> {
+        let (frame, command) = (&scene.frame, Command::Task(TaskCommand::Answer(self.index)));
+        let verdict = self.is_chosen.then_some(verdict_class(self.answer.right));
+        let (onclick, name) = (click(dispatch, command.clone()), plain_text(&self.answer.answer));
+        // Keep the press from reaching the timeline, which would capture the pointer and the click.
+        let onpointerdown = |event: PointerEvent| event.stop_propagation();
+        if let Some(at) = self.answer.at {
+            let (from, to) = frame.line_at(at, frame.lanes);
+            return Some(html! {
+                <g class={classes!("pin", verdict)} aria-hidden="true">
+                    <line x1={from.x} y1={from.y} x2={to.x} y2={to.y} />
+                    <circle cx={to.x} cy={to.y} r="5" data-testid={format!("instant-{}", self.index + 1)}
+                        {onclick} {onpointerdown}><title>{ name }</title></circle>
+                </g>
+            });
+        }
+        let area @ Area { x, y, w, h } = lane_band(scene, self.answer.lane.as_ref()?, run_info)?;
+        let ((_, end), _) = frame.orientation.spans(area);
+        let slot = frame.orientation.point(end - px(11), frame.orientation.across(area.middle()));
+        let dispatch = dispatch.clone();
+        let onkeydown = move |event: KeyboardEvent| {
+            if matches!(event.key().as_str(), "Enter" | " ") {
+                event.prevent_default();
+                dispatch.emit(command.clone());
+            }
+        };
+        Some(html! {
+            <g class={classes!("drop-lane", verdict)} role="button" tabindex="0" aria-label={name}
+                aria-pressed={self.is_chosen.to_string()} data-answer={self.index.to_string()}
+                data-testid={format!("answer-{}", self.index + 1)} {onclick} {onpointerdown} {onkeydown}>
+                <rect {x} {y} width={w} height={h} rx="6" />
+                <path d={SHIELD} transform={format!("translate({} {})", slot.x, slot.y)} />
+            </g>
+        })
+    }
+}
+
+/// Properties of [`Piece`].
+#[derive(PartialEq, Properties)]
+pub(super) struct PieceProps {
+    pub(super) label: String,
+    pub(super) dispatch: Callback<Command>,
+}
+
+/// The piece that the student drags onto a lane. Keyboard users press the lane instead.
+#[component]
+pub(super) fn Piece(props: &PieceProps) -> Html {
+    let node = use_node_ref();
+    let drag = use_mut_ref(PieceDrag::default);
+    let on = |handler: fn(&mut PieceDrag, &HtmlElement, &PointerEvent) -> Option<usize>| {
+        let (node, drag, dispatch) = (node.clone(), drag.clone(), props.dispatch.clone());
+        Callback::from(move |event: PointerEvent| {
+            let answer =
+                node.cast().and_then(|piece| handler(&mut drag.borrow_mut(), &piece, &event));
+            if let Some(index) = answer {
+                dispatch.emit(Command::Task(TaskCommand::Answer(index)));
+            }
+        })
+    };
+    html! {
+        <span ref={node.clone()} class="piece" data-testid="guard" onpointerdown={on(PieceDrag::start)}
+            onpointermove={on(PieceDrag::follow)} onpointerup={on(PieceDrag::release)}
+            onpointercancel={on(|drag, piece, event| drag.release(piece, event).and(None))}>
+            <svg viewBox="-10 -10 20 20" width="20" height="20" aria-hidden="true"><path d={SHIELD} /></svg>
+            { &props.label }
+        </span>
+    }
+}
+
+/// A drag of the piece. Each handler returns the index of the answer to choose, if any.
+#[derive(Default)]
+struct PieceDrag {
+    /// The pointer's position when it was pressed, in screen pixels.
+    origin: Option<(i32, i32)>,
+    /// The lane under the pointer.
+    lane: Option<Element>,
+}
+
+impl PieceDrag {
+    fn start(&mut self, piece: &HtmlElement, event: &PointerEvent) -> Option<usize> {
+        if event.button() == 0 {
+            piece.set_pointer_capture(event.pointer_id()).ok()?;
+            piece.set_attribute("data-held", "").ok()?;
+            self.origin = Some((event.client_x(), event.client_y()));
+        }
+        None
+    }
+
+    fn follow(&mut self, piece: &HtmlElement, event: &PointerEvent) -> Option<usize> {
+        let ((left, top), x, y) = (self.origin?, event.client_x(), event.client_y());
+        piece.style().set_property("translate", &format!("{}px {}px", x - left, y - top)).ok()?;
+        self.leave_lane();
+        let below = web::document()?.element_from_point(x as f32, y as f32)?;
+        self.lane = below.closest("[data-answer]").ok()?;
+        self.lane.as_ref()?.set_attribute("data-over", "").ok()?;
+        None
+    }
+
+    fn release(&mut self, piece: &HtmlElement, _: &PointerEvent) -> Option<usize> {
+        self.origin = None;
+        piece.style().remove_property("translate").ok()?;
+        piece.remove_attribute("data-held").ok()?;
+        self.leave_lane()?.get_attribute("data-answer")?.parse().ok()
+    }
+
+    fn leave_lane(&mut self) -> Option<Element> {
+        let lane = self.lane.take()?;
+        lane.remove_attribute("data-over").ok()?;
+        Some(lane)
+    }
+}
