@@ -9,7 +9,7 @@ use crate::judge::{SearchResult, attack, judge};
 use crate::property::compare;
 use crate::scenario::{
     Answer, Changes, Claim, Control, Document, Errors, LessonStep, Mark, Recap, Run, Scenario,
-    Span, Task, gallery_entry, print,
+    Span, Task, course_lesson, print,
 };
 use crate::time::Instant;
 use crate::trace::RecordKind;
@@ -272,10 +272,10 @@ impl Verifier<'_> {
     }
 }
 
-/// Returns whether the gallery has the lesson step that a takeaway links to.
+/// Returns whether the course has the lesson step that a takeaway links to.
 fn exists(recap: &Recap) -> bool {
     let lesson =
-        gallery_entry(&recap.lesson).and_then(|entry| Document::parse(entry.json).ok()?.lesson);
+        course_lesson(&recap.lesson).and_then(|entry| Document::parse(entry.json).ok()?.lesson);
     lesson.is_some_and(|lesson| (1..=lesson.steps.len()).contains(&recap.step.unwrap_or(1)))
 }
 

@@ -1,9 +1,9 @@
-//! The built-in scenarios.
+//! The built-in scenarios and lessons.
 
 /// A built-in scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// The file name without `.json`.
+    /// The file's path within `scenarios/`, without `.json`.
     pub name: &'static str,
     /// The menu heading under which the scenario is listed.
     pub group: &'static str,
@@ -25,14 +25,52 @@ macro_rules! entries {
 
 const ENTRIES: &[Entry] = include!("../../../../scenarios/gallery.in");
 
-/// Returns all built-in scenarios.
+/// Defines the course from the names of the files in `scenarios/course/`.
+macro_rules! course {
+    ($($name:literal),* $(,)?) => {
+        /// The names of the built-in lessons, in teaching order.
+        pub const LESSONS: [&str; COURSE.len()] = [$($name),*];
+
+        const COURSE: &[Entry] = &[$(Entry {
+            name: concat!("course/", $name),
+            group: "Lessons",
+            json: include_str!(concat!("../../../../scenarios/course/", $name, ".json")),
+        }),*];
+    };
+}
+
+course![
+    "two-holders",
+    "crashed-holder",
+    "renew-every-third",
+    "check-then-write",
+    "two-holders-fenced",
+    "stop-before-expiry",
+    "billing-twice",
+    "forgotten-counter",
+    "old-leader",
+    "challenges",
+];
+
+/// Returns the built-in lessons, in teaching order.
+pub const fn course() -> &'static [Entry] {
+    COURSE
+}
+
+/// Looks up a built-in lesson by its name in [`LESSONS`]. A gallery scenario of the same name covers
+/// the same topic, but is a different file.
+pub fn course_lesson(name: &str) -> Option<&'static Entry> {
+    LESSONS.iter().position(|lesson| *lesson == name).map(|index| &COURSE[index])
+}
+
+/// Returns the built-in scenarios other than the lessons.
 pub const fn gallery() -> &'static [Entry] {
     ENTRIES
 }
 
-/// Looks up a built-in scenario by name.
+/// Looks up a built-in scenario by name. A lesson's scenario is named `course/LESSON`.
 pub fn gallery_entry(name: &str) -> Option<&'static Entry> {
-    gallery().iter().find(|entry| entry.name == name)
+    gallery().iter().chain(course()).find(|entry| entry.name == name)
 }
 
 /// The scenario that the workbench opens by default.
@@ -55,16 +93,21 @@ mod tests {
 
     #[test]
     fn every_file_is_listed_once() {
-        let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scenarios");
+        assert_lists("", gallery());
+        assert_lists("course/", course());
+    }
+
+    fn assert_lists(prefix: &str, entries: &[Entry]) {
+        let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scenarios").join(prefix);
         let files: BTreeSet<String> = std::fs::read_dir(directory)
             .unwrap()
             .map(|file| file.unwrap().path())
             .filter(|path| path.extension().is_some_and(|extension| extension == "json"))
-            .map(|path| path.file_stem().unwrap().to_str().unwrap().to_owned())
+            .map(|path| format!("{prefix}{}", path.file_stem().unwrap().display()))
             .collect();
-        let listed: BTreeSet<String> = gallery().iter().map(|e| e.name.to_owned()).collect();
+        let listed: BTreeSet<String> = entries.iter().map(|e| e.name.to_owned()).collect();
         assert_eq!(files, listed);
-        assert_eq!(gallery().len(), listed.len(), "a name is listed twice");
+        assert_eq!(entries.len(), listed.len(), "a name is listed twice");
     }
 
     #[test]
@@ -84,7 +127,7 @@ mod tests {
 
     #[test]
     fn every_scenario_compiles_cleanly_and_has_an_expectation() {
-        for entry in gallery() {
+        for entry in gallery().iter().chain(course()) {
             let document = Document::parse(entry.json)
                 .unwrap_or_else(|errors| panic!("{}:\n{errors}", entry.name));
             assert!(!document.scenario.title.is_empty(), "{} has no title", entry.name);
