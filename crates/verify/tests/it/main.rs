@@ -7,6 +7,7 @@ mod cards;
 mod causes;
 mod conformance;
 mod contrast;
+mod course;
 mod documents;
 mod errors;
 mod explore;
