@@ -24,7 +24,7 @@ test("the first visit opens lesson 1, and later visits resume where the user lef
   await idle(page);
   await revisit();
   assert.equal(await page.getByTestId("lesson").count(), 0);
-  assert.equal(await page.getByTestId("gallery").inputValue(), "two-holders");
+  assert.equal(await page.getByTestId("gallery").inputValue(), "course/two-holders");
 });
 
 test("the first lesson step is prerendered without a layout shift", async (t) => {
@@ -41,8 +41,8 @@ test("the gallery's menu begins with the lessons", async (t) => {
   const page = await open(t);
   const start = page.getByTestId("gallery").locator("optgroup").first();
   assert.equal(await start.getAttribute("label"), "Start here");
-  await page.getByTestId("gallery").selectOption({ label: "All nine lessons" });
-  await page.getByRole("button", { name: "How long must the TTL be?" }).click();
+  await page.getByTestId("gallery").selectOption({ label: "All ten lessons" });
+  await page.getByRole("button", { name: "How long should a lease last?" }).click();
   await idle(page);
   assert.equal(await page.getByTestId("lesson").getAttribute("data-step"), "1");
 });

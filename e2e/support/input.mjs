@@ -1,23 +1,58 @@
-// Mouse, keyboard and touch input behind one interface: press a button, drag a handle by a number
-// of seconds, fill in a field, choose an option.
+// Mouse, keyboard and touch input behind one interface: press a button, slide a handle until it
+// reaches a value, and drop a piece on a target.
 import assert from "node:assert/strict";
 import { idle } from "./browser.mjs";
-import { drag, center } from "./leaseline.mjs";
+import { center } from "./leaseline.mjs";
+
+/** Calls `nudge` with 1 (right) or -1 (left) until a slider reaches or passes `target`. The second
+    argument of `nudge` estimates how many more of the previous nudge it takes to get there. */
+async function approach(slider, target, nudge) {
+  const read = () => slider.evaluate(async (element) => {
+    await window.leaseline.idle();
+    return [element.ariaValueNow, element.ariaValueMax, element.dataset.direction ?? 1].map(Number);
+  });
+  let [value, max, direction] = await read();
+  const goal = Math.min(target, max);
+  const sign = Math.sign(goal - value);
+  for (let n = 0, stride = Infinity; sign * (goal - value) > 0; n++) {
+    assert.ok(n < 60, `${slider} is stuck at ${value} on its way to ${goal}`);
+    await nudge(sign * direction, Math.abs(goal - value) / stride);
+    const [next] = await read();
+    [stride, value] = [Math.abs(next - value) || Infinity, next];
+  }
+}
+
+/** Builds the gestures of a pointer. `hold` presses it at a point and returns `{ move, release }`. */
+const gestures = (hold) => ({
+  async slide(page, slider, target) {
+    const at = await center(slider);
+    const pointer = await hold(page, at);
+    await approach(slider, target, (side) => {
+      at.x += (side * page.viewportSize().width) / 40;
+      return pointer.move(at);
+    });
+    await pointer.release();
+    await idle(page);
+  },
+  async drop(page, piece, target) {
+    await target.scrollIntoViewIfNeeded();
+    const pointer = await hold(page, await center(piece));
+    await pointer.move(await center(target));
+    await pointer.release();
+    await idle(page);
+  },
+});
+
+async function holdMouse(page, { x, y }) {
+  await page.mouse.move(x, y);
+  await page.mouse.down();
+  return { move: (to) => page.mouse.move(to.x, to.y), release: () => page.mouse.up() };
+}
 
 export const mouse = {
+  ...gestures(holdMouse),
   async press(page, locator) {
     await locator.click();
-    await idle(page);
-  },
-  async drag(page, handle, seconds, scale) {
-    await drag(page, handle, { x: seconds * scale.x, y: seconds * scale.y });
-  },
-  async fill(page, field, value) {
-    await field.fill(value);
-    await idle(page);
-  },
-  async choose(page, menu, value) {
-    await menu.selectOption(value);
     await idle(page);
   },
 };
@@ -36,43 +71,37 @@ export const keyboard = {
     await page.keyboard.press("Enter");
     await idle(page);
   },
-  async drag(page, handle, seconds) {
-    await tabTo(page, handle);
-    const [steps, rest] = [Math.trunc(seconds), Math.round((seconds % 1) * 10)];
-    const key = seconds > 0 ? "ArrowRight" : "ArrowLeft";
-    for (let n = 0; n < Math.abs(steps); n++) await page.keyboard.press(`Shift+${key}`);
-    for (let n = 0; n < Math.abs(rest); n++) await page.keyboard.press(key);
-    await idle(page);
+  async slide(page, slider, target) {
+    await tabTo(page, slider);
+    let steps = 1;
+    await approach(slider, target, (side, remaining) => {
+      steps = remaining * steps >= 10 ? 10 : 1;
+      return page.keyboard.press(`${steps > 1 ? "Shift+" : ""}${side > 0 ? "ArrowRight" : "ArrowLeft"}`);
+    });
   },
-  async fill(page, field, value) {
-    await tabTo(page, field);
-    await page.keyboard.press("Control+a");
-    await page.keyboard.type(value);
-    await idle(page);
-  },
-  async choose(page, menu, value) {
-    await tabTo(page, menu);
-    const label = await menu.locator(`option[value="${value}"]`).innerText();
-    await page.keyboard.type(label);
-    await idle(page);
-  },
+  drop: (page, _piece, target) => keyboard.press(page, target),
 };
 
-/** Drags on the screen with a finger. */
-export async function swipe(page, from, by) {
+async function holdFinger(page, from) {
   const session = await page.context().newCDPSession(page);
   const send = (type, at) => session.send("Input.dispatchTouchEvent", { type, touchPoints: at ? [at] : [] });
   await send("touchStart", from);
+  return { move: (to) => send("touchMove", to), release: () => send("touchEnd").then(() => session.detach()) };
+}
+
+/** Drags on the screen with a finger. */
+export async function swipe(page, from, by) {
+  const finger = await holdFinger(page, from);
   const steps = 8;
   for (let step = 1; step <= steps; step++) {
-    await send("touchMove", { x: from.x + (by.x * step) / steps, y: from.y + (by.y * step) / steps });
+    await finger.move({ x: from.x + (by.x * step) / steps, y: from.y + (by.y * step) / steps });
   }
-  await send("touchEnd");
-  await session.detach();
+  await finger.release();
   await idle(page);
 }
 
 export const touch = {
+  ...gestures(holdFinger),
   async press(page, locator) {
     await locator.tap();
     await idle(page);
@@ -80,6 +109,4 @@ export const touch = {
   async drag(page, handle, seconds, scale) {
     await swipe(page, await center(handle), { x: seconds * scale.x, y: seconds * scale.y });
   },
-  fill: mouse.fill,
-  choose: mouse.choose,
 };
