@@ -100,16 +100,16 @@ async function mountElement(page, attributes) {
 
 test("an exercise fits in a frame and notifies the host page when solved", async (t) => {
   const page = await open(t, { viewport: { width: 760, height: 900 } });
-  const frame = await mountElement(page, 'lesson="two-holders-fenced" step="6" style="width: 760px; margin: -8px"');
+  const frame = await mountElement(page, 'lesson="two-holders" step="1" style="width: 760px; margin: -8px"');
   const height = await frame.evaluate(() => document.documentElement.scrollHeight);
   assert.ok(height <= 520, `${height} px high`);
   assert.equal((await page.evaluate(() => window.changes.at(-1))).solved, false);
   const fullPageUrl = new URL(await frame.getByTestId("open").getAttribute("href"));
-  assert.equal(fullPageUrl.search, "?lesson=two-holders-fenced&step=6");
+  assert.equal(fullPageUrl.search, "?lesson=two-holders&step=1");
   const scale = (await frame.locator(".pause").first().boundingBox()).width / 3;
   const solved = () => frame.getByTestId("task").getAttribute("data-solved");
   await drag(page, frame.getByTestId("pause-A-1-end"), { x: 6 * scale, y: 0 }, async () => {
-    assert.equal(await solved(), "true", "evaluated while dragging");
+    assert.equal(await solved(), "false", "judged once the pointer is up");
     assert.equal((await page.evaluate(() => window.changes.at(-1))).solved, false, "not reported until the drag ends");
   });
   await page.waitForFunction(() => window.changes.at(-1).solved);
@@ -117,7 +117,7 @@ test("an exercise fits in a frame and notifies the host page when solved", async
 
 test("every gallery exercise fits the frame size in the embed snippet", async (t) => {
   const page = await open(t, { viewport: { width: 760, height: 520 } });
-  const scenarios = new URL("../scenarios/", import.meta.url);
+  const scenarios = new URL("../scenarios/course/", import.meta.url);
   for (const file of readdirSync(scenarios).filter((name) => name.endsWith(".json"))) {
     const { lesson } = JSON.parse(readFileSync(new URL(file, scenarios), "utf8"));
     for (const [n, { task }] of (lesson?.steps ?? []).entries()) {

@@ -24,8 +24,8 @@ impl Version {
 
     /// Returns the file name without an extension.
     pub(crate) fn file_name(&self) -> String {
-        if let Some(name) = &self.source.name {
-            return name.clone();
+        if let Some(name) = self.source.lesson_name().or(self.source.name.as_deref()) {
+            return name.to_owned();
         }
         let title = self.scenario.title.to_lowercase();
         let words = title.split(|character: char| !character.is_alphanumeric());

@@ -53,7 +53,7 @@ impl Draft {
         Self {
             format_version: 1,
             gallery: source.name.clone().filter(|_| step.is_none()),
-            lesson: source.name.clone().filter(|_| step.is_some()),
+            lesson: source.lesson_name().map(str::to_owned).filter(|_| step.is_some()),
             base: source.name.is_none().then(|| source.document.value.clone()),
             variant: variant.clone().filter(|_| step.is_none()),
             step,
@@ -85,9 +85,10 @@ impl Draft {
 
     fn version(&self) -> Option<Version> {
         let parse = |value: &Option<Value>| Document::from_value(value.clone()?).ok();
-        let original = match self.gallery.as_ref().or(self.lesson.as_ref()) {
-            Some(name) => Version::gallery(name).ok()?,
-            None => Version::from_document(parse(&self.base)?).ok()?,
+        let original = match (&self.gallery, &self.lesson) {
+            (Some(name), _) => Version::gallery(name).ok()?,
+            (None, Some(name)) => Version::lesson(name).ok()?,
+            (None, None) => Version::from_document(parse(&self.base)?).ok()?,
         };
         let original = Version::new(original.source, self.variant.clone()).ok()?;
         Some(match parse(&self.scenario) {

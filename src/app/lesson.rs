@@ -13,18 +13,7 @@ use leaseline_worker::DesignState;
 use serde_json::Value;
 use std::rc::Rc;
 
-/// The gallery's lessons in teaching order.
-pub(crate) const LESSONS: [&str; 9] = [
-    "two-holders",
-    "crashed-holder",
-    "renew-every-third",
-    "check-then-write",
-    "two-holders-fenced",
-    "stop-before-expiry",
-    "billing-twice",
-    "forgotten-counter",
-    "old-leader",
-];
+pub(crate) use leaseline::scenario::LESSONS;
 
 /// A user action in a lesson.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -157,12 +146,12 @@ impl OpenLesson {
 
     /// Returns the lesson's index in [`LESSONS`].
     pub(crate) fn gallery_index(&self) -> Option<usize> {
-        LESSONS.iter().position(|name| self.source.name.as_deref() == Some(name))
+        LESSONS.iter().position(|name| self.source.lesson_name() == Some(name))
     }
 
     /// Returns the gallery name, if any, and the one-based step number.
     pub(crate) fn route(&self) -> (Option<String>, usize) {
-        (self.source.name.clone(), self.index + 1)
+        (self.source.lesson_name().map(str::to_owned), self.index + 1)
     }
 
     /// Returns the time after which events are hidden, if any are.

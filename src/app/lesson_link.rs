@@ -15,8 +15,8 @@ impl Source {
         first: usize,
         answers: bool,
     ) -> Result<LinkTarget, LinkError> {
-        if let (Some(name), true) = (&self.name, answers) {
-            return Ok(LinkTarget::Lesson((name.clone(), first + 1)));
+        if let (Some(name), true) = (self.lesson_name(), answers) {
+            return Ok(LinkTarget::Lesson((name.to_owned(), first + 1)));
         }
         let mut value = self.document.value.clone();
         if let Some(lesson) = &self.document.lesson
@@ -61,12 +61,11 @@ fn strip_answers(step: &LessonStep, json: &mut Value) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::lesson::LESSONS;
     use crate::app::version::built_in;
 
     #[test]
     fn gallery_lesson_is_linked_by_name() {
-        let target = built_in("two-holders").source.lesson_target(4, true).unwrap();
+        let target = built_in("course/two-holders").source.lesson_target(4, true).unwrap();
         assert_eq!(target, LinkTarget::Lesson(("two-holders".to_owned(), 5)));
         let url = "https://a.example/?ui=min&lesson=two-holders&step=5";
         assert_eq!(target.url("https://a.example/", &["ui=min".to_owned()]), url);
@@ -74,8 +73,8 @@ mod tests {
 
     #[test]
     fn stripping_the_answer_preserves_the_rest_of_a_task() {
-        for name in LESSONS {
-            let source = built_in(name).source;
+        for entry in leaseline::scenario::course() {
+            let source = built_in(entry.name).source;
             let steps = &source.document.lesson.as_ref().unwrap().steps;
             for (index, step) in steps.iter().enumerate().filter(|(_, step)| step.task.is_some()) {
                 let LinkTarget::Link(link) = source.lesson_target(index, false).unwrap() else {

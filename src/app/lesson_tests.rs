@@ -1,8 +1,7 @@
 use crate::app::form::{new_item, new_object};
 use crate::app::lesson::{LESSONS, LessonCommand};
-use crate::app::version::built_in;
 use crate::app::{App, Command, Draft, Edit, Path, PauseEdit, PauseRef, Route, ValueEdit, page};
-use leaseline::scenario::{gallery, link};
+use leaseline::scenario::link;
 use leaseline::time::Duration;
 
 fn at_step(name: &str, step: usize) -> App {
@@ -23,23 +22,12 @@ const fn pause_for(seconds: u64) -> Edit {
 }
 
 #[test]
-fn every_gallery_lesson_is_listed() {
-    let has_lesson = |name: &&str| built_in(name).source.document.lesson.is_some();
-    let mut in_gallery: Vec<&str> =
-        gallery().iter().map(|entry| entry.name).filter(has_lesson).collect();
-    let mut listed = LESSONS.to_vec();
-    in_gallery.sort_unstable();
-    listed.sort_unstable();
-    assert_eq!(in_gallery, listed);
-}
-
-#[test]
 fn last_step_advances_to_the_next_lesson() {
     let mut app = at_step("two-holders", 99);
     send(&mut app, LessonCommand::Next);
     assert_eq!(
         (app.document.version().source.name.as_deref(), step_number(&app)),
-        (Some("crashed-holder"), 1)
+        (Some("course/crashed-holder"), 1)
     );
     let mut app = at_step(LESSONS[LESSONS.len() - 1], 99);
     send(&mut app, LessonCommand::Next);
@@ -79,7 +67,7 @@ fn edit_lesson(app: &mut App, path: &Path, edit: ValueEdit) {
 #[test]
 fn a_lesson_is_edited_key_by_key() {
     let step = Path::default().key("lesson").key("steps").item(0);
-    let mut app = page("two-holders");
+    let mut app = page("course/two-holders");
     edit_lesson(&mut app, &step.key("say"), ValueEdit::Put("[A asks](A.acquire#1).".into()));
     let lesson = app.document.version().source.document.lesson.clone().expect("has a lesson");
     assert_eq!(crate::app::plain_text(&lesson.steps[0].say[0]), "A asks.");
@@ -95,7 +83,7 @@ fn a_lesson_is_edited_key_by_key() {
     app.apply(Command::Undo);
     assert_eq!(
         app.document.version().source.name.as_deref(),
-        Some("two-holders"),
+        Some("course/two-holders"),
         "undone in one step"
     );
 }

@@ -34,10 +34,10 @@ impl Version {
         Self::from_document(document)
     }
 
-    /// Returns the gallery name if the version is unedited, or else an encoded link.
+    /// Returns the gallery name of an unedited gallery scenario, or else an encoded link.
     pub(crate) fn link_target(&self) -> Result<LinkTarget, LinkError> {
         match &self.source.name {
-            Some(name) if !self.edited => {
+            Some(name) if !self.edited && self.source.lesson_name().is_none() => {
                 Ok(LinkTarget::Gallery { name: name.clone(), variant: self.variant.clone() })
             }
             _ => self.link().map(LinkTarget::Link),

@@ -78,7 +78,7 @@ pub(crate) use source::{Problem, SourceText};
 pub(crate) use state::App;
 pub(crate) use status::announcement;
 pub(crate) use systems::Replay;
-pub(crate) use version::{Version, gallery_titles};
+pub(crate) use version::{Version, entry_title};
 
 /// Creates an app that shows a gallery scenario.
 #[cfg(test)]

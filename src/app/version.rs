@@ -14,6 +14,15 @@ pub(crate) struct Source {
     pub document: Document,
 }
 
+impl Source {
+    /// Returns the name that opens the document as a lesson, if it is part of the course.
+    pub(crate) fn lesson_name(&self) -> Option<&'static str> {
+        let name = self.name.as_deref()?;
+        let index = scenario::course().iter().position(|entry| entry.name == name)?;
+        Some(scenario::LESSONS[index])
+    }
+}
+
 /// A scenario with its origin: one state of the undo history.
 #[derive(Clone, Debug)]
 pub(crate) struct Version {
@@ -117,6 +126,13 @@ impl Version {
         Self::new(Rc::new(Source { name: None, document }), None)
     }
 
+    /// Loads a lesson of the course by name.
+    pub(crate) fn lesson(name: &str) -> Result<Self, String> {
+        let entry =
+            scenario::course_lesson(name).ok_or_else(|| format!("There is no lesson “{name}”."))?;
+        Self::gallery(entry.name)
+    }
+
     /// Loads a gallery scenario by name.
     pub(crate) fn gallery(name: &str) -> Result<Self, String> {
         let entry = scenario::gallery_entry(name)
@@ -127,11 +143,10 @@ impl Version {
     }
 }
 
-/// Returns the name and title of each gallery scenario.
-pub(crate) fn gallery_titles() -> Vec<(&'static str, String)> {
-    let title = |json| Document::parse(json).map(|document| document.scenario.title);
-    let entries = scenario::gallery().iter();
-    entries.map(|entry| (entry.name, title(entry.json).unwrap_or_default())).collect()
+/// Returns the title of a built-in scenario or lesson without validating its file.
+pub(crate) fn entry_title(entry: &scenario::Entry) -> String {
+    let file: Value = serde_json::from_str(entry.json).unwrap_or_default();
+    file["title"].as_str().unwrap_or_default().to_owned()
 }
 
 /// Loads a gallery scenario. Panics if it is missing or invalid.

@@ -119,11 +119,15 @@ impl App {
     /// Opens a lesson at a step, keeping its progress if it is already open.
     fn open_lesson(&mut self, name: Option<String>, index: usize) {
         self.commit();
-        if self.lesson.as_ref().is_some_and(|lesson| name.is_some() && lesson.source.name == name) {
+        if self
+            .lesson
+            .as_ref()
+            .is_some_and(|lesson| name.is_some() && lesson.source.lesson_name() == name.as_deref())
+        {
             return self.go_to_step(index);
         }
         let source = match &name {
-            Some(name) => Version::gallery(name).map(|version| version.source),
+            Some(name) => Version::lesson(name).map(|version| version.source),
             None => Ok(self.document.version().source.clone()),
         };
         match source.map(|source| OpenLesson::new(source, index)) {

@@ -1,6 +1,6 @@
 //! The page header: scenario menus, undo and redo, theme and file actions.
 
-use crate::app::{App, Card, Command, LESSONS, LessonCommand, Version, describe, gallery_titles};
+use crate::app::{App, Card, Command, LESSONS, LessonCommand, Version, describe, entry_title};
 use crate::ui::control::{Choice, compact_menu, compare_menu};
 use crate::ui::lesson::lesson_menu;
 use crate::ui::panel::{Icon, click, icon, icon_button, logo};
@@ -94,12 +94,12 @@ fn more_menu(app: &App, dispatch: &Callback<Command>, onpick: Callback<Event>) -
 pub(crate) fn scenario_menus((version, dispatch): &(Version, Callback<Command>)) -> Html {
     let name = version.source.name.clone().unwrap_or_default();
     let mut scenarios = gallery_choices();
-    if version.source.name.is_none() {
+    if scenarios.iter().all(|choice| *choice.value != *name) {
         let title = match version.source.document.scenario.title.as_str() {
             "" => "Untitled".to_owned(),
             title => title.to_owned(),
         };
-        scenarios.insert(0, Choice::new("", title));
+        scenarios.insert(0, Choice::new(name.clone(), title));
     }
     let mut variants = vec![Choice::new(BASE, "Original")];
     variants.extend(version.source.document.variants.iter().map(|variant| {
@@ -162,9 +162,10 @@ fn insert_variants(scenarios: &mut Vec<Choice>, current_name: &str, variants: &[
 
 /// Returns the gallery entries under their group headings, plus links to the lessons and incidents.
 fn gallery_choices() -> Vec<Choice> {
-    let entries = gallery_titles().into_iter().zip(gallery());
+    let entries = gallery().iter();
     let mut choices: Vec<_> = entries
-        .map(|((name, title), entry)| {
+        .map(|entry| {
+            let (name, title) = (entry.name, entry_title(entry));
             let suffix = if LESSONS.contains(&name) { " · lesson" } else { "" };
             Choice::new(name, format!("{title}{suffix}")).in_group(entry.group)
         })

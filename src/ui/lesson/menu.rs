@@ -1,9 +1,8 @@
 //! The list of lessons.
 
-use crate::app::{
-    App, Card, Command, LESSONS, LessonCommand, OpenLesson, PanelState, gallery_titles,
-};
+use crate::app::{App, Card, Command, LESSONS, LessonCommand, OpenLesson, PanelState, entry_title};
 use crate::ui::panel::{Icon, icon};
+use leaseline::scenario::course;
 use leaseline_draw::part::part;
 use yew::prelude::*;
 
@@ -25,15 +24,14 @@ pub(crate) fn lesson_menu(
 }
 
 fn menu(props: &MenuProps) -> Html {
-    let titles = gallery_titles();
-    let lessons = LESSONS.iter().filter_map(|name| titles.iter().find(|(entry, _)| entry == name));
+    let lessons = LESSONS.iter().zip(course().iter().map(entry_title));
     let lessons = lessons.enumerate().map(|(n, (name, title))| {
         let open = LessonCommand::Open(Some((*name).to_owned()), 0);
         let onclick = props.dispatch.reform(move |_: MouseEvent| Command::Lesson(open.clone()));
         html! {
             <li key={*name}>
                 <button type="button" class="plain" popovertarget="lesson-list" {onclick}>
-                    <span class="number">{ n + 1 }</span>{ crate::app::describe::typeset(title) }
+                    <span class="number">{ n + 1 }</span>{ crate::app::describe::typeset(&title) }
                 </button>
             </li>
         }
@@ -71,11 +69,14 @@ fn teacher_actions(panels: &PanelState, dispatch: &Callback<Command>) -> Html {
 /// Renders a button that opens or resumes the current scenario's lesson, if it has one.
 pub(crate) fn lesson_link(app: &App, dispatch: &Callback<Command>) -> Html {
     let source = &app.document.version().source;
-    if source.document.lesson.is_none() {
+    // A gallery scenario leads to the lesson of the same name.
+    let name =
+        source.lesson_name().or(source.name.as_deref().filter(|name| LESSONS.contains(name)));
+    if name.is_none() && source.document.lesson.is_none() {
         return Html::default();
     }
     let resume_step = app.suspended_lesson().map(OpenLesson::index);
-    let open = LessonCommand::Open(source.name.clone(), resume_step.unwrap_or(0));
+    let open = LessonCommand::Open(name.map(str::to_owned), resume_step.unwrap_or(0));
     let label = match resume_step {
         Some(index) => format!("Back to the lesson, step {}", index + 1),
         None => "Open the lesson".to_owned(),

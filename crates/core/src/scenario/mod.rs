@@ -38,7 +38,9 @@ pub use document::{Document, Variant};
 pub use duration::duration as parse_duration;
 pub use error::{Error, Errors};
 pub use format::{print, schema};
-pub use gallery::{DEFAULT_SCENARIO, Entry, LESSONS, course, course_lesson, gallery, gallery_entry, picture_name};
+pub use gallery::{
+    DEFAULT_SCENARIO, Entry, LESSONS, course, course_lesson, gallery, gallery_entry, picture_name,
+};
 pub use lesson::{
     Answer, AnswerStyle, Changes, Claim, Control, Goal, Lesson, LessonStep, Mark, Paragraph, Recap,
     Span, SwitchOption, Task, ValueRange, ViewMode,

@@ -21,7 +21,8 @@ const ALLOWANCE: &str = "/group/drift_allowance_ppm";
 /// Every step with its number, such as "5.3".
 static STEPS: LazyLock<Vec<(String, LessonStep)>> = LazyLock::new(|| {
     let lessons = course().iter().zip(1..).flat_map(|(entry, lesson)| {
-        let steps = Document::parse(entry.json).expect("a valid file").lesson.expect("a lesson").steps;
+        let steps =
+            Document::parse(entry.json).expect("a valid file").lesson.expect("a lesson").steps;
         steps.into_iter().zip(1..).map(move |(step, n)| (format!("{lesson}.{n}"), step))
     });
     lessons.collect()
@@ -47,7 +48,8 @@ fn solves(task: &Task, attempt: &Scenario) -> bool {
         attack(task, attempt, Some(&attempt.explore(options).expect("a valid attempt").into()))
     };
     let result = || attack(task, attempt, None).or_else(|| task.wants_protection().then(search)?);
-    judge(task, attempt, None).is_ok() && (!task.has_attack() || result().is_some_and(|result| result.passed))
+    judge(task, attempt, None).is_ok()
+        && (!task.has_attack() || result().is_some_and(|result| result.passed))
 }
 
 #[test]
@@ -116,8 +118,13 @@ fn harmless_runs_that_miss_the_point_solve_nothing() {
         ("10.3", json!({ ALLOWANCE: 250_000, "/group/without": null })),
     ];
     for (number, values) in shortcuts {
-        let (task, attempt) = (step(number).tasks().last().unwrap(), attempt(number, values.clone()));
-        assert_ne!(attempt.run().unwrap().report.verdict.keyword(), "violated", "{number}: {values}");
+        let (task, attempt) =
+            (step(number).tasks().last().unwrap(), attempt(number, values.clone()));
+        assert_ne!(
+            attempt.run().unwrap().report.verdict.keyword(),
+            "violated",
+            "{number}: {values}"
+        );
         assert!(!solves(task, &attempt), "{number}: {values}");
     }
 }
@@ -134,12 +141,19 @@ fn solving_switches(number: &str, values: Value) -> Vec<Vec<&'static str>> {
             }
         }
     }
-    attempts.into_iter().filter(|(_, attempt)| solves(task, attempt)).map(|(labels, _)| labels).collect()
+    attempts
+        .into_iter()
+        .filter(|(_, attempt)| solves(task, attempt))
+        .map(|(labels, _)| labels)
+        .collect()
 }
 
 #[test]
 fn the_challenges_accept_only_sound_designs() {
     assert_eq!(solving_switches("10.1", json!({})), [["version"]]);
-    assert_eq!(solving_switches("10.2", json!({})), [["token, reads too", "month"], ["version", "month"]]);
+    assert_eq!(
+        solving_switches("10.2", json!({})),
+        [["token, reads too", "month"], ["version", "month"]]
+    );
     assert_eq!(solving_switches("10.3", json!({ ALLOWANCE: 300_000 })), [["lease", "each read"]]);
 }
