@@ -216,10 +216,12 @@ mod tests {
 
     #[test]
     fn summary_tells_stale_unanswered_and_fresh_reads_apart() {
-        let summary = |name| summarize_reads(crate::app::page(name).shown().run());
-        assert_eq!(summary("leader-paused"), (Verdict::Violated, "stale".to_owned()));
-        assert_eq!(summary("read-index-waits"), (Verdict::Degraded, "no answer".to_owned()));
-        assert!(summary("drift-within-allowance").1.starts_with("fresh, 5"));
+        let summary = |name, mode: usize| {
+            summarize_reads(&read_mode_runs(crate::app::page(name).shown())[mode].1)
+        };
+        assert_eq!(summary("fast-follower-clock", 0), (Verdict::Degraded, "no answer".to_owned()));
+        assert_eq!(summary("fast-follower-clock", 1), (Verdict::Violated, "stale".to_owned()));
+        assert!(summary("read-index-waits", 0).1.starts_with("fresh, 83"));
     }
 
     #[test]

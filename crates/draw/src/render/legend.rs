@@ -79,6 +79,18 @@ const RAFT: &[Entry] = &[
     PAUSE,
 ];
 
+const SIMPLE_RAFT: &[Entry] = &[
+    ("leader, follower", &[Path("h0", "M.5 2h11v10H.5z"), Path("follower", "M14 2h11v10H14z")]),
+    ("lease or promise, on its owner's clock", &[Path("h0-tint", BAND)]),
+    ("the lease is relied on for too long", &[Path("cell-wrong", BAND)]),
+    ("two leaders would answer", &[Path("wash", BAR)]),
+    ("heartbeats", &[Path("m h0-line", "M4 4v6M13 4v6M22 4v6")]),
+    ("a cut or slow link", &[Path("severed", "M0 7h26")]),
+    PAUSE,
+    ("stale read, or harmful write", &[Symbol(Sign::Harmful)]),
+    ("lower terms are rejected", FENCE),
+];
+
 const RESOURCE: &[Entry] = &[
     ("write accepted", &[Symbol(Sign::Accepted)]),
     ("write rejected", &[Symbol(Sign::Rejected)]),
@@ -101,6 +113,7 @@ pub fn legend(info: &RunInfo, view: ViewMode, id: &str) -> Html {
             [SIMPLE_LOCK, &[("lower tokens are rejected", FENCE)], &[]]
         }
         None => [LOCK, RESOURCE, &[("tokens rejected from here on", FENCE)]],
+        Some(_) if view == ViewMode::Simple => [SIMPLE_RAFT, &[], &[]],
         Some(group) if group.writes_externally => {
             [RAFT, RESOURCE, &[("lower terms are rejected", FENCE)]]
         }

@@ -3,14 +3,14 @@
 use leaseline::id::ProcessId;
 use leaseline::protocol::ReadMode;
 use leaseline::time::{Duration, Instant, TimeRange};
-use leaseline::trace::describe::{duration, list};
+use leaseline::trace::describe::{duration, list, percent};
 use leaseline::trace::history::LeaseSpan;
 
 use super::{Tracks, arrow, bar, label_beside};
 use crate::view::control::Target;
 use crate::view::raft::lease::{has_full_duration, misuse, true_duration};
 use crate::view::raft::{Group, Replica};
-use crate::view::{Anchor, Canvas, Depth, Hatch, Point, Priority, Shape, Tone, center, px};
+use crate::view::{Anchor, Canvas, Depth, Point, Priority, Shape, Tone, center, px};
 
 /// The number of equal parts into which ticks divide a promise.
 const RULER_PARTS: u64 = 10;
@@ -19,6 +19,18 @@ const RULER_PARTS: u64 = 10;
 pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
     if replica.lease_bar.0 == replica.lease_bar.1 {
         return;
+    }
+    if replica.rate_ppm != 0 {
+        let (frame, error) = (canvas.frame, percent(replica.rate_ppm.unsigned_abs()));
+        let pace = if replica.rate_ppm > 0 { "fast" } else { "slow" };
+        let (texts, gutter) = (
+            texts!["clock {error}% {pace}", "{error}% {pace}"],
+            (frame.margin(), frame.scale.start() - px(4)),
+        );
+        canvas.extend(
+            Depth::Text,
+            frame.fit(&texts, gutter, center(replica.lease_bar), Anchor::Start, Tone::Faint),
+        );
     }
     if replica.process != group.change.old.replica {
         return promise(canvas, group, replica);
@@ -39,7 +51,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
 
 fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
     let Some(lease @ LeaseSpan { range, .. }) = group.change.lease else { return };
-    let (frame, across, name) = (canvas.frame, leader.lease_bar, canvas.info.name(leader.process));
+    let (across, name) = (leader.lease_bar, canvas.info.name(leader.process));
     let own = group.history.leases.iter().filter(|other| {
         other.leader == leader.process && group.change.old.range.contains(other.range.from)
     });
@@ -58,15 +70,10 @@ fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
     ];
     caption(canvas, leader, range, &texts);
 
-    let overrun = misuse(group, range).map(|misuse| TimeRange::new(range.to, misuse.to));
-    if let Some(overrun) = overrun
-        && let Some(area) = canvas.reserve(overrun, across)
-    {
-        canvas.add(Depth::Bars, Shape::hatched(area, Hatch::Late, "bare"));
-        let (along, texts) =
-            ((area.x + px(12), area.right() - px(4)), texts!["{name} still trusts it", "trusted"]);
-        let label = frame.fit(&texts, along, center(across), Anchor::Start, Tone::BadStrong);
-        canvas.extend(Depth::BarText, label.map(|label| label.with_class("halo")));
+    if let Some(overrun) = misuse(group, range).map(|misuse| TimeRange::new(range.to, misuse.to)) {
+        bar(canvas, overrun, across, "cell-wrong");
+        let texts = texts!["{name} still trusts it", "trusted"];
+        canvas.bar_text(&texts, overrun, across, Tone::BadStrong, "");
     }
     if has_full_duration(leader, range, group.info.lease) {
         canvas.rate_bar(Target::Allowance, leader.process, range, across);
@@ -174,7 +181,13 @@ pub(super) fn last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: 
     }
     let (at, tone) =
         (Point::new(from.x, leader.lease_bar.1 + px(12)), Tone::Holder(leader.appearance().hue));
-    label_beside(canvas, Priority::Event, &[at], tone, texts!["last heartbeat"]);
+    label_beside(
+        canvas,
+        Priority::Event,
+        &[at],
+        tone,
+        texts!["last heartbeat a majority answered", "last heartbeat"],
+    );
 }
 
 /// Shades the time in which both the old and the new leader would answer reads alone.

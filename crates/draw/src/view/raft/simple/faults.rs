@@ -10,7 +10,10 @@ use crate::view::{Area, Canvas, Depth, Point, Priority, Shape, Tone, px};
 pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     let (info, Some(leader)) = (canvas.info, tracks.replicas.first()) else { return };
     let name = info.name(leader.process);
-    // A replica's crash is a gap in its role bar, and a resource draws its own faults.
+    for replica in &tracks.replicas {
+        crashes(canvas, replica);
+    }
+    // A resource draws its own faults.
     let faults = fault::find(canvas, |span, fault| {
         fault.crashed.is_none_or(|process| info.role(process) == Role::Client)
             && !matches!(info.role(span.process), Role::Resource(_))
@@ -29,6 +32,25 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     }
 }
 
+/// Marks the start of each gap in a role bar, because a quick restart leaves no visible gap.
+fn crashes(canvas: &mut Canvas<'_>, replica: &Replica) {
+    let frame = canvas.frame;
+    canvas.select_lane(Some(replica.process));
+    for outage in
+        canvas.history.outages_of(replica.process).filter(|outage| frame.shows(outage.range.from))
+    {
+        let at = frame.point(outage.range.from, replica.role_bar.0);
+        canvas.add(Depth::Marks, Shape::cross(at, px(5), "lost"));
+        label_beside(
+            canvas,
+            Priority::Fault,
+            &[at.shifted(px(0), px(-11))],
+            Tone::Bad,
+            texts!["crashes"],
+        );
+    }
+}
+
 fn mark(canvas: &mut Canvas<'_>, fault: &Fault<'_>, replica: &Replica, texts: Vec<String>) {
     let (frame, across) = (canvas.frame, replica.role_bar.0 - px(5));
     let start = Point::new(frame.along(fault.range.from), across);
@@ -42,7 +64,7 @@ fn mark(canvas: &mut Canvas<'_>, fault: &Fault<'_>, replica: &Replica, texts: Ve
     if !fault.info.is_instantaneous {
         canvas.add(Depth::Lines, Shape::lines([frame.line(fault.range, across)], "severed"));
     }
-    canvas.add(Depth::Lines, Shape::cross(start, px(3), "same-line"));
+    canvas.add(Depth::Lines, Shape::cross(start, px(3), "asks"));
     fault.add_handle(canvas, area);
     let sites = [0.0, 0.3, 0.6]
         .map(|fraction| Point::new(area.x.lerp(area.right(), fraction), across - px(8)));

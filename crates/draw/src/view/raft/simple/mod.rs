@@ -72,10 +72,10 @@ impl Tracks {
             let gap = match replicas.len() {
                 0 if clients.is_empty() => 44,
                 0 => 32,
-                _ if clients.is_empty() => 78,
-                _ if !explains_reads => 46,
-                1 => 40,
-                _ => 30,
+                _ if settings.writes_externally => 46,
+                _ if !explains_reads => 78,
+                1 => 44,
+                _ => 34,
             };
             let link = (end, end + px(gap));
             let role_bar = (link.1, link.1 + ROLE_BAR);

@@ -33,7 +33,9 @@ fn stale_read_is_explained_on_a_laptop_and_on_a_phone() {
 fn unanswered_read_is_blamed_on_the_majority_only_if_the_leader_asked_for_one() {
     let blames_majority =
         |run: &Run| has_text(&Scene::new(run, &layout(868)), "can't reach a majority");
-    assert!(blames_majority(&gallery_run("read-index-waits")));
+    assert!(blames_majority(
+        &edited("fast-follower-clock", |file| file["group"]["reads"] = json!("read-index"))
+    ));
     let isolation = json!([{ "at": "300ms", "partition": "A" }]);
     assert!(!blames_majority(&edited("read-index-waits", |file| file["faults"] = isolation)));
 }
