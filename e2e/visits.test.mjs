@@ -41,7 +41,7 @@ test("the gallery's menu begins with the lessons", async (t) => {
   const page = await open(t);
   const start = page.getByTestId("gallery").locator("optgroup").first();
   assert.equal(await start.getAttribute("label"), "Start here");
-  await page.getByTestId("gallery").selectOption({ label: "All ten lessons" });
+  await page.getByTestId("gallery").selectOption({ label: "All 10 lessons" });
   await page.getByRole("button", { name: "How long should a lease last?" }).click();
   await idle(page);
   assert.equal(await page.getByTestId("lesson").getAttribute("data-step"), "1");
