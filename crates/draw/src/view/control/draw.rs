@@ -173,8 +173,13 @@ pub(in crate::view) fn switch_area(canvas: &mut Canvas<'_>) -> Option<Area> {
     if frame.orientation == Orientation::Vertical || frame.is_narrow() || w > frame.size.x.half() {
         return None;
     }
-    let is_resource = matches!(canvas.info.role(lane.process), Role::Resource(_));
-    let y = |gap| if is_resource { lane.line + px(gap) } else { lane.line - px(gap) - HEIGHT };
+    let is_below = match canvas.info.role(lane.process) {
+        Role::Resource(_) => true,
+        // The Simple view puts the lock at the top of the drawing.
+        Role::Service => canvas.is_simple() && canvas.info.group.is_none(),
+        Role::Client => false,
+    };
+    let y = |gap| if is_below { lane.line + px(gap) } else { lane.line - px(gap) - HEIGHT };
     let areas = [18, 22, 26, 32, 40].map(|gap| Area { x: frame.margin(), y: y(gap), w, h: HEIGHT });
     canvas.placer.place_area(areas.into_iter().filter(|area| area.y >= frame.lanes.0))
 }

@@ -5,7 +5,7 @@ use crate::view::Anchor::{End, Middle, Start};
 use crate::view::frame::NARROW_WIDTH;
 use crate::view::{
     Area, Density, Font, Frame, Hatch, Label, Layout, Placement, Point, Priority, Px, Shape, Span,
-    TimeScale, Tone, px,
+    TimeScale, Tone, ViewMode, px,
 };
 
 /// Leaves room for the playhead's chip at the end of the axis.
@@ -51,7 +51,7 @@ impl Strategy for Horizontal {
         let width = layout.width as i32 * 100 / layout.zoom();
         let is_narrow = layout.is_simple() && px(width) < NARROW_WIDTH;
         let (width, gutter, chart) = if layout.is_simple() {
-            let (min, max) = if is_narrow { (70, 76) } else { (120, width / 4) };
+            let (min, max) = if is_narrow { (70, 78) } else { (120, width / 4) };
             (width, content.heading_width.max(px(min)).min(px(max)), chart)
         } else if content.replica_count > 0 {
             (width.max(700), px(150), raft_chart)
@@ -93,7 +93,8 @@ impl Strategy for Horizontal {
     fn heading(&self, frame: &Frame, heading: &Heading) -> Vec<Shape> {
         let indent = px(if heading.appearance.is_some() { 18 } else { 0 });
         let mut at = Point::new(frame.margin() + indent, heading.baseline);
-        let width = frame.scale.start() - at.x - heading.reserved_width - px(6);
+        let gap = px(if frame.view == ViewMode::Simple && frame.is_narrow() { 0 } else { 6 });
+        let width = frame.scale.start() - at.x - heading.reserved_width - gap;
         let mut shapes = heading.name_and_badge(at, width);
         for line in heading.notes.iter().flat_map(|note| Font::LABEL.wrap(note, width)) {
             at.y += px(15);
@@ -157,12 +158,18 @@ impl Strategy for Horizontal {
                         near(middle, -8, 0, End),
                     ]
                 };
-                [area.y - px(9), area.bottom() + px(15)].map(row).concat()
+                let mut placements = [area.y - px(9), area.bottom() + px(15)].map(row).concat();
+                // A knob and its caption may take up the space next to the shape.
+                let top = Point::new(area.middle().x, area.y - px(9));
+                placements.extend([near(top, 52, 0, Start), near(top, -52, 0, End)]);
+                placements
             }
             Site::Beside(area) => {
                 let [left, right] = [area.x, area.right()].map(|x| Point::new(x, area.middle().y));
                 let row = |dy| [near(right, 6, dy, Start), near(left, -6, dy, End)];
-                [4, -3, 11, -11, 19].map(row).concat()
+                let mut placements = [4, -3, 11, -11, 19].map(row).concat();
+                placements.extend([near(right, 16, 4, Start), near(left, -16, 4, End)]);
+                placements
             }
             Site::Pause(_) => Vec::new(),
             Site::Limit(area) => {

@@ -55,7 +55,13 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
         if options.hidden_messages.contains(&request.name) {
             continue;
         }
-        let response = responses.get(&request.record).copied();
+        // A crash already explains why the response to a write goes unseen.
+        let is_down =
+            |at| history.outages_of(program.client).any(|outage| outage.range.contains(at));
+        let response = responses.get(&request.record).copied().filter(|response| {
+            !(matches!(request.payload, Payload::Write(_))
+                && response.arrives_at.is_some_and(is_down))
+        });
         let Some(arrow) = link.exchange(canvas, request, response) else { continue };
         if canvas.metrics.room == Room::Tight {
             continue;

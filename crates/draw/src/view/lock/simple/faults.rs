@@ -9,7 +9,10 @@ use crate::view::{Anchor, Area, Canvas, Depth, Priority, Shape, Site, Span, Tone
 pub(super) fn of_service(canvas: &mut Canvas<'_>, bar: Span) {
     let info = canvas.info;
     for fault in fault::find(canvas, |span, _| info.role(span.process) == Role::Service) {
-        let texts = vec![fault.info.description.clone()];
+        let description = &fault.info.description;
+        // The lane's heading already names the lock service.
+        let mut texts = vec![description.trim_start_matches("lock service ").to_owned()];
+        texts.extend(fault.info.crashed.map(|_| "down".to_owned()));
         if fault.info.is_instantaneous || fault.range.is_empty() {
             post(canvas, &fault, (bar.0 - px(3), bar.1 + px(3)), texts);
         } else {

@@ -103,7 +103,7 @@ fn limit(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     let corners = [(left, bottom), (left, top), (right, top), (right, bottom)];
     let corners = corners.map(|(x, y)| Point::new(x, y)).into();
     canvas.add(Depth::Lines, Shape::polyline(corners, appearance.stroke().with("m thin")));
-    canvas.placer.block(area);
+    canvas.placer.block(area.grown(px(2)));
 
     let (name, ttl) = (canvas.info.name(grant.client), short_duration(expiry.since(start)));
     let ttl = ttl.replace("\u{a0}s", "-second");

@@ -137,7 +137,9 @@ fn check(
     canvas.add(Depth::Marks, figure.record(step.record));
     canvas.placer.block(Area::around(at, px(8)));
     if is_labeled {
-        let site = Site::Around(Area::around(at, track.pause.1 - track.line));
+        let is_paused = canvas.history.pauses_of(track.client).next().is_some();
+        let clearance = if is_paused { track.pause.1 - track.line } else { px(5) };
+        let site = Site::Around(Area::around(at, clearance));
         let texts = texts!["still mine? {answer}", "{answer}"];
         canvas.label(Priority::State, site, Tone::Holder(appearance.hue), texts);
     }
