@@ -94,7 +94,7 @@ test("embed.js is at most 3 kB gzipped", () => {
 test("attributes map to the frame's query parameters", async (t) => {
   const page = await openHost(
     t,
-    `<lease-timeline scenario="paused-holder" variant="fencing off" theme="dark" t="15.4s" edit="0">${PLACEHOLDER}</lease-timeline>`,
+    `<lease-timeline scenario="paused-holder" variant="fencing off" theme="dark" t="15.4s" edit="0" view="simple">${PLACEHOLDER}</lease-timeline>`,
   );
   const url = new URL((await liveFrame(page)).url());
   assert.equal(url.pathname, "/v1/");
@@ -102,6 +102,7 @@ test("attributes map to the frame's query parameters", async (t) => {
     scenario: "paused-holder",
     variant: "fencing off",
     edit: "0",
+    view: "simple",
     t: "15.4s",
     ui: "min",
     theme: "dark",

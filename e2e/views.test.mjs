@@ -30,13 +30,16 @@ test("the view survives a reload and carries over to links, images and embeds", 
   assert.equal((await currentUrl(page)).search, "?scenario=paused-holder");
 });
 
-test("the summary follows an edit without moving the timeline", async (t) => {
-  const page = await open(t, { query: "?scenario=paused-holder&ui=min&view=simple", viewport: PHONE });
-  const top = async () => (await page.getByTestId("timeline").boundingBox()).y;
-  const before = await top();
+test("the summary follows an edit", async (t) => {
+  const page = await open(t, { query: "?scenario=paused-holder" });
   assert.match(await page.getByTestId("data-summary").textContent(), /A’s write was rejected/);
   await press(page, "fencing");
   assert.equal(await page.getByTestId("data-cost").count(), 1);
-  assert.equal(await top(), before);
+});
+
+test("an embed switches views, and its link to the full page follows", async (t) => {
+  const page = await open(t, { query: "?scenario=paused-holder&ui=min", viewport: PHONE });
+  await press(page, "view-simple");
+  assert.equal(await isSimple(page), true);
   assert.match(await page.getByTestId("open").getAttribute("href"), /view=simple/);
 });

@@ -4,7 +4,7 @@ use crate::app::{App, Card, Command, ComparedRun, Replay, Run, Ui};
 use crate::ui::control::{
     checklist, design_panel, dialog, embed_card, export_card, group_fields, header, help,
     play_button, playback_controls, read_modes, safety_map, scenario_menus, share_card,
-    system_card, system_comparison,
+    system_card, system_comparison, view_switch,
 };
 use crate::ui::page::effects::PanelSnapshots;
 use crate::ui::page::explorer::ExplorerResults;
@@ -132,10 +132,10 @@ pub(super) fn frame(app: &App, context: &PageContext) -> Html {
             <header>
                 <h1>{ &app.scenario().title }</h1>
                 <span class="grow" />
+                { view_switch(app.settings.view, &context.dispatch) }
                 { switch(app, context) }
             </header>
             { notices(app, context) }
-            { data_row(app, context) }
             { stage(app, context) }
             { warnings(app) }
             <footer>

@@ -24,7 +24,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Vec<Label> {
         canvas.add(Depth::Grid, Shape::lines(grid, "grid"));
     } else if frame.time_format.start.is_none() {
         let at = Point::new(frame.margin(), frame.axis + px(20));
-        labels.push(Label::new("time →", at, Anchor::Start, Tone::Number));
+        labels.push(Label::new("time →", at, Anchor::Start, Tone::Number).with_class("axis-name"));
     }
     canvas.add(Depth::Guides, Shape::lines(axis, "axis"));
     for gap in frame.scale.gaps().iter() {

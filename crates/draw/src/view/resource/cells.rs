@@ -97,7 +97,8 @@ impl Cell {
         // A small gap separates neighboring cells.
         let outline = if area.w.min(area.h) > px(4) { area.grown(Px(-7)) } else { area };
         let figure = Figure::new(vec![Shape::rounded(outline, px(3), fill)]);
-        canvas.add(Depth::Bars, figure.title(self.title.clone()));
+        // Arrows to other resources pass behind the cell.
+        canvas.add(Depth::BarText, figure.title(self.title.clone()));
         if canvas.metrics.strict_lanes {
             canvas.placer.block(area);
         }
@@ -116,12 +117,16 @@ impl Cell {
         let x = area.x + (area.w - width).half().min(px(10));
         let at = Point::new(x, area.middle().y + Px(tone.font().size.0 * 35 / 100));
         let mut value = Label::truncated(&self.value, at, tone, room);
-        // A fragment of a short value, such as "$1…0", would mislead. Turn the value instead.
+        // A fragment of a short value, such as "$1…0", would mislead. Wrap or turn the value.
         if value.full.is_some() && value.text.chars().count() < 7 {
+            let at = area.middle().shifted(Px::ZERO, px(-3));
+            let wrapped = Label::new(&self.value.replacen(' ', "\n", 1), at, Anchor::Middle, tone);
             let at = area.middle().shifted(Px(-35), Px::ZERO);
             let turned =
                 Label { rotated: true, ..Label::new(&self.value, at, Anchor::Middle, tone) };
-            return Vec::from_iter(area.covers(turned.area()).then_some(turned));
+            return Vec::from_iter(
+                [wrapped, turned].into_iter().find(|label| area.grown(Px(-5)).covers(label.area())),
+            );
         }
         let after = at.shifted(width + px(if self.value.is_empty() { 0 } else { 6 }), Px::ZERO);
         let positions = [after, at.shifted(Px::ZERO, px(7))];

@@ -5,7 +5,7 @@ use leaseline::protocol::{Outcome, Reason};
 use leaseline::trace::history::Operation;
 
 use super::{Data, ResourceTrack};
-use crate::view::Anchor::{End, Start};
+use crate::view::Anchor::{End, Middle, Start};
 use crate::view::{
     Appearance, Area, Canvas, Depth, Figure, LabelRequest, Placement, Point, Priority, Px, Shape,
     Sign, Subject, Tone, center, px,
@@ -25,8 +25,8 @@ impl ResourceTrack {
             (Sign::Harmful, Some(harm)) if harm.finding == FindingId::DuplicateEffect => {
                 (Tone::BadStrong, texts!["{verb} again", "again"])
             }
-            (Sign::Harmful, Some(harm)) if op.late && matches!(self.data, Data::Entries) => {
-                (Tone::BadStrong, vec![format!("late: {}", harm.cost), "late".to_owned()])
+            (Sign::Harmful, Some(_)) if op.late && matches!(self.data, Data::Entries) => {
+                (Tone::BadStrong, texts!["late"])
             }
             (Sign::Harmful, Some(harm)) => {
                 let short = op.stale.then(|| "stale".to_owned());
@@ -55,7 +55,10 @@ impl ResourceTrack {
             if is_on_row { vec![-5, 14] } else { [0, 9, 22].map(|dy| 3 + dy * outward).into() };
         let sides = |dy| [Placement::near(at, 11, dy, Start), Placement::near(at, -11, dy, End)];
         let mut placements: Vec<_> = rows.into_iter().flat_map(sides).collect();
-        if !is_on_row {
+        if is_on_row {
+            // The side opposite the arrow is free even if other marks are close.
+            placements.push(Placement::near(at, 0, 4 - 15 * outward, Middle));
+        } else {
             // The far side of the lane is the last resort.
             let far =
                 Point::new(at.x, if is_below { self.lane.0 - px(6) } else { self.lane.1 + px(14) });
