@@ -51,13 +51,13 @@ test("causes, result, remedies and map fit a laptop screen without scrolling", a
 });
 
 test("a protected design offers a CI check", async (t) => {
-  const page = await open(t, { query: "?scenario=kubernetes-split-brain" });
+  const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
   await waitForAnswer(page, "unsafe");
   assert.equal(await page.getByTestId("to-ci").count(), 0, "a check that expects harm would pass on an unsafe design");
   await press(page, "fencing");
   await waitForAnswer(page, "protected");
   await press(page, "to-ci");
-  assert.match(await page.getByTestId("about-check").innerText(), /leaseline check kubernetes-split-brain-check.json/);
+  assert.match(await page.getByTestId("about-check").innerText(), /leaseline check paused-holder\S*-check.json/);
 });
 
 test("adds a client, with or without a replica group", async (t) => {

@@ -72,7 +72,7 @@ impl ShownScenario {
         let example = if unprotected.is_some() { self.first_late_write() } else { rejected };
         let evidence = match unprotected {
             Some(unprotected) => {
-                let name = describe::capitalized(run_info.name(unprotected));
+                let name = describe::leading_name(run_info.name(unprotected));
                 format!("{name} does not compare tokens")
             }
             None if run_info.resources().all(rejects_stale) => {

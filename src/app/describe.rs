@@ -11,7 +11,7 @@ use leaseline::time::{Duration, Instant, LocalTime};
 
 use leaseline::trace::describe::pause_cause;
 pub(crate) use leaseline::trace::describe::{
-    TimeFormat, activity, capitalized, duration, heading, list, lower_first, process,
+    TimeFormat, activity, capitalized, duration, heading, leading_name, list, lower_first, process,
     service_heading, session, time_of_day, token_of, typeset,
 };
 

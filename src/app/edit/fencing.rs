@@ -32,7 +32,7 @@ impl ShownScenario {
     pub(crate) fn no_fencing_reason(&self) -> Option<String> {
         let run_info = &self.plan().run_info;
         let (resource, settings) = run_info.resources().zip(&self.plan().resources).next()?;
-        let name = describe::capitalized(run_info.name(resource));
+        let name = describe::leading_name(run_info.name(resource));
         let has_no_tokens = issues_tokens(self.run()) == Some(false);
         self.fencing().is_none().then(|| match settings.checks.as_slice() {
             [Check::None] if has_no_tokens => format!(

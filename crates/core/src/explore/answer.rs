@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::explore::counterexample::Counterexample;
 use crate::explore::describe::Describer;
 use crate::explore::search::{Baseline, Search};
-use crate::explore::{Assumed, Coverage, Remedy, Task};
+use crate::explore::{Assumed, Coverage, Remedy, Task as _};
 use crate::guarantee::{Assumption, Breach, Gap};
 use crate::property::{FindingId, RawFinding};
 use crate::scenario::Scenario;

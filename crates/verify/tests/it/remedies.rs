@@ -10,15 +10,15 @@ use serde_json::{Value, json};
 const NO_SEARCH: Budget = Budget { singles: 0, pairs: 0, shards: 1 };
 
 fn gallery(name: &str, variant: &str) -> Value {
-    let document = Document::parse(gallery_entry(name).unwrap().json).unwrap();
-    document.variant(variant).unwrap().value
+    let document = Document::parse(gallery_entry(name).expect("a gallery name").json).expect("the scenario is valid");
+    document.variant(variant).expect("the variant exists").value
 }
 
 /// Builds a design in which two clients do `steps` under the lock. `ME` is the client's name.
 fn design(system: &str, resource: &Value, steps: &[Value]) -> Value {
     let steps = json!([&[json!({ "acquire": {} })], steps, &[json!({ "release": {} })]].concat());
     let client = |name, starts| {
-        let steps: Value = steps.to_string().replace("ME", name).parse().unwrap();
+        let steps: Value = steps.to_string().replace("ME", name).parse().expect("the scenario is valid");
         json!({ "name": name, "starts": starts, "steps": steps })
     };
     let mut design = json!({ "leaseline": 1, "service": { "system": system },
@@ -38,13 +38,13 @@ fn read_modify_write() -> Vec<Value> {
 
 /// Returns a file's remedies, after checking what must hold for every remedy.
 fn remedies(file: &Value, budget: Budget) -> Vec<Remedy> {
-    let scenario = Document::from_value(file.clone()).unwrap().scenario;
+    let scenario = Document::from_value(file.clone()).expect("the scenario is valid").scenario;
     let options = Options { moves: 1, budget, ..Options::default() };
-    let remedies = scenario.explore(options).unwrap().remedies;
+    let remedies = scenario.explore(options).expect("the scenario is valid").remedies;
     for remedy in &remedies {
         let mut file = file.clone();
         file["variants"] = json!({ "changed": { "patch": remedy.patch(&scenario) } });
-        let patched = Document::from_value(file).unwrap().variant("changed").unwrap().scenario;
+        let patched = Document::from_value(file).expect("the scenario is valid").variant("changed").expect("the variant exists").scenario;
         assert_eq!(patched, remedy.scenario, "{}", remedy.id);
         for index in 0..scenario.resources.len() {
             assert_eq!(patched.resource_kind(index), scenario.resource_kind(index));
@@ -215,4 +215,18 @@ fn moving_the_data_into_the_lock_service_warns_if_that_service_loses_writes() {
         let is_warning = |remedy: &Remedy| remedy.sentence.contains("lose the data itself");
         assert_eq!(remedies.iter().any(is_warning), warns, "{system}");
     }
+}
+
+#[test]
+fn a_cloud_api_is_never_asked_to_check_tokens() {
+    let file = gallery_entry("kubernetes-split-brain").unwrap().json.parse().unwrap();
+    assert!(remedies(&file, NO_SEARCH).iter().all(|remedy| remedy.id != "token"));
+}
+
+#[test]
+fn a_remedy_keeps_an_identifier_as_typed() {
+    let mut file = design("generic", &json!({}), &overwrite());
+    file["resources"][0]["name"] = json!("orders-db");
+    let title = &remedies(&file, NO_SEARCH)[0].title;
+    assert!(title.starts_with("orders-db "), "{title}");
 }

@@ -69,7 +69,7 @@ impl Races {
             let others = (0..original.plan.clients.len()).filter(|client| *client != own);
             let rivals = others.filter(writes).take(MAX_RIVALS).chain(Some(own).filter(writes));
             let rivals = [None].into_iter().chain(rivals.map(Some));
-            pending.extend(rivals.map(|rival| Race { access: access.clone(), rival }));
+            pending.extend(rivals.map(|rival| Race { access: *access, rival }));
         }
         pending.reverse();
         let runner = Runner::new(guarantee, &breaches);

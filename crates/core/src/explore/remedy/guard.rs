@@ -11,7 +11,7 @@ use crate::lease::Terms;
 use crate::resource::{Check, Kind};
 use crate::scenario::{Action, FenceOn, Resource, ServedBy, Service, Step};
 use crate::setting::Value;
-use crate::trace::describe::capitalized;
+use crate::trace::describe::leading_name;
 
 /// Describes what a check makes a resource do, or returns `None` if it offers no protection.
 pub(super) fn check_title(resource: &Resource, check: Check, terms: Terms) -> Option<String> {
@@ -22,7 +22,7 @@ pub(super) fn check_title(resource: &Resource, check: Check, terms: Terms) -> Op
         Check::LockKey => "accepts writes only from the lock holder",
         Check::None | Check::External | Check::TokenEqual => return None,
     };
-    Some(format!("{} {phrase}", capitalized(&resource.name)))
+    Some(format!("{} {phrase}", leading_name(&resource.name)))
 }
 
 /// Adds a check to the resource and returns a title, or `None` if it already has that check.
@@ -91,7 +91,7 @@ pub(super) fn accept_newer_tokens(site: &mut Site<'_>) -> Option<String> {
         site.resource().filter(|resource| checks(resource).contains(&Check::TokenEqual))?;
     let relax = |check| if check == Check::TokenEqual { Check::Token } else { check };
     resource.check = Some(checks(resource).iter().copied().map(relax).collect::<Vec<_>>().into());
-    Some(format!("{} also accepts newer tokens", capitalized(&resource.name)))
+    Some(format!("{} also accepts newer tokens", leading_name(&resource.name)))
 }
 
 pub(super) fn compare_and_set(site: &mut Site<'_>) -> Option<String> {
@@ -147,7 +147,7 @@ pub(super) fn keep_keys(site: &mut Site<'_>) -> Option<String> {
     let resource =
         site.resource().filter(|resource| checks(resource).contains(&Check::IdempotencyKey))?;
     resource.retention.take()?;
-    Some(format!("{} never forgets an idempotency key", capitalized(&resource.name)))
+    Some(format!("{} never forgets an idempotency key", leading_name(&resource.name)))
 }
 
 pub(super) fn send_own_token(site: &mut Site<'_>) -> Option<String> {

@@ -57,6 +57,13 @@ pub fn capitalized(text: &str) -> String {
     text
 }
 
+/// Returns a process's name for the start of a sentence or heading. A plain word is capitalized,
+/// but an identifier such as `cloud-api` or `iTop` stays as the user typed it.
+pub fn leading_name(name: &str) -> String {
+    let is_word = name.chars().all(|c| c.is_ascii_lowercase());
+    if is_word { capitalized(name) } else { name.to_owned() }
+}
+
 /// Converts the first character to lowercase if it is ASCII.
 pub fn lower_first(text: &str) -> String {
     let mut text = text.to_owned();
@@ -96,7 +103,7 @@ pub fn heading(run_info: &RunInfo, process: ProcessId) -> String {
         }
         Role::Client => name.to_owned(),
         Role::Service if run_info.node_count <= 1 => service_heading(run_info),
-        _ => capitalized(name),
+        _ => leading_name(name),
     }
 }
 
