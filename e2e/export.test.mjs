@@ -1,10 +1,10 @@
 // The Export dialog: scenario files, and images that match the CLI's.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { useBrowser } from "./support/browser.mjs";
 import { press } from "./support/leaseline.mjs";
+import { runCli } from "./support/programs.mjs";
 
 const open = useBrowser();
 const PNG = [0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a];
@@ -36,8 +36,7 @@ const flattenSvg = (page, svg) =>
     return tokens;
   }, svg);
 
-const renderWithCli = (...args) =>
-  execFileSync("cargo", ["run", "--quiet", "--bin", "leaseline", "--", "svg", ...args], { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] });
+const renderWithCli = (...args) => runCli("svg", ...args);
 
 for (const theme of ["light", "dark", "print"]) {
   test(`the exported SVG matches the CLI's: ${theme}`, async (t) => {

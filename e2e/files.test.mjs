@@ -200,7 +200,7 @@ test("builds the flagship violation from an empty document by keyboard", async (
   await unfold("clients[0].pauses[0]");
   await type(setup.locator('[data-place="clients[0].pauses[0].for"]'), "14");
   await add("clients");
-  await page.getByRole("switch", { name: /fencing/ }).focus();
+  await page.getByRole("switch", { name: /Fencing/ }).focus();
   await page.keyboard.press("Space");
   await idle(page);
   assert.equal(await verdict(page), "violated");

@@ -1,21 +1,15 @@
 // Scenario links in the URL, the clipboard and the browser history.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { test } from "node:test";
 import { currentUrl, idle, ready, useBrowser } from "./support/browser.mjs";
 import { outcome, press, verdict } from "./support/leaseline.mjs";
+import { runExample } from "./support/programs.mjs";
 
 const open = useBrowser();
 const fragment = async (page) => (await currentUrl(page)).hash;
 
 /** Returns the same malicious links that the native tests use. */
-function hostileLinks() {
-  // With --workspace, Cargo reuses the build of the native tests. `cargo run` has no such flag.
-  const args = ["build", "--quiet", "--workspace", "--example", "hostile_links", "--message-format", "json"];
-  const options = { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"], maxBuffer: 1e8 };
-  const messages = execFileSync("cargo", args, options).trim().split("\n").map((line) => JSON.parse(line));
-  return JSON.parse(execFileSync(messages.find((message) => message.executable).executable, options));
-}
+const hostileLinks = () => JSON.parse(runExample("hostile_links"));
 
 test("the URL updates on every edit and restores the scenario", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&theme=dark" });

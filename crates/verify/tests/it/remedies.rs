@@ -10,7 +10,8 @@ use serde_json::{Value, json};
 const NO_SEARCH: Budget = Budget { singles: 0, pairs: 0, shards: 1 };
 
 fn gallery(name: &str, variant: &str) -> Value {
-    let document = Document::parse(gallery_entry(name).expect("a gallery name").json).expect("the scenario is valid");
+    let document = Document::parse(gallery_entry(name).expect("a gallery name").json)
+        .expect("the scenario is valid");
     document.variant(variant).expect("the variant exists").value
 }
 
@@ -18,7 +19,8 @@ fn gallery(name: &str, variant: &str) -> Value {
 fn design(system: &str, resource: &Value, steps: &[Value]) -> Value {
     let steps = json!([&[json!({ "acquire": {} })], steps, &[json!({ "release": {} })]].concat());
     let client = |name, starts| {
-        let steps: Value = steps.to_string().replace("ME", name).parse().expect("the scenario is valid");
+        let steps: Value =
+            steps.to_string().replace("ME", name).parse().expect("the scenario is valid");
         json!({ "name": name, "starts": starts, "steps": steps })
     };
     let mut design = json!({ "leaseline": 1, "service": { "system": system },
@@ -44,7 +46,11 @@ fn remedies(file: &Value, budget: Budget) -> Vec<Remedy> {
     for remedy in &remedies {
         let mut file = file.clone();
         file["variants"] = json!({ "changed": { "patch": remedy.patch(&scenario) } });
-        let patched = Document::from_value(file).expect("the scenario is valid").variant("changed").expect("the variant exists").scenario;
+        let patched = Document::from_value(file)
+            .expect("the scenario is valid")
+            .variant("changed")
+            .expect("the variant exists")
+            .scenario;
         assert_eq!(patched, remedy.scenario, "{}", remedy.id);
         for index in 0..scenario.resources.len() {
             assert_eq!(patched.resource_kind(index), scenario.resource_kind(index));

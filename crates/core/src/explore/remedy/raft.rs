@@ -85,7 +85,10 @@ pub(super) fn check_term(site: &mut Site<'_>) -> Option<String> {
         return None;
     }
     add_check(site, Check::Token)?;
-    Some(format!("{} checks the term", crate::trace::describe::leading_name(&site.resource()?.name)))
+    Some(format!(
+        "{} checks the term",
+        crate::trace::describe::leading_name(&site.resource()?.name)
+    ))
 }
 
 /// Returns each safeguard's id and title, and the scenario without it.
