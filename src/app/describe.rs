@@ -11,8 +11,8 @@ use leaseline::time::{Duration, Instant, LocalTime};
 
 use leaseline::trace::describe::pause_cause;
 pub(crate) use leaseline::trace::describe::{
-    TimeFormat, activity, capitalized, count, duration, heading, list, lower_first, process,
-    service_heading, session, time_of_day, token_of, typeset,
+    TimeFormat, activity, capitalized, count, duration, heading, leading_name, list, lower_first,
+    process, service_heading, session, time_of_day, token_of, typeset,
 };
 
 /// Formats a clock reading and its offset from true time, if any.
