@@ -5,19 +5,13 @@ use crate::property::{
     ExpectedWrite, Metric, Verdict, compare,
 };
 use crate::protocol::Outcome;
-use crate::scenario::{Goal, Run, Task};
+use crate::scenario::{Goal, Run};
 use crate::time::{Duration, Instant};
 use crate::trace::describe::{TimeFormat, capitalized, count, duration, list};
 use crate::trace::history::{GroupHistory, Operation, RegisterOperation};
 
 /// The maximum number of events that feedback lists.
 const MAX_EVENTS: usize = 3;
-
-/// Describes each requirement of a task's `expect`.
-pub fn checklist(task: &Task, time: TimeFormat) -> Vec<String> {
-    let run = requirements(&task.expect, time).into_iter().map(|(text, _)| capitalized(&text));
-    run.chain(task.wants_protection().then(|| "The design is Protected".to_owned())).collect()
-}
 
 /// States the first requirement of a goal that a run misses, and what happened instead.
 pub(super) fn explain(goal: &Goal, run: &Run) -> Option<String> {

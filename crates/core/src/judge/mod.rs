@@ -12,7 +12,6 @@ mod tests;
 mod verify;
 
 pub use attack::{Assumption, Attack, SearchResult, attack};
-pub use feedback::checklist;
 pub use progress::requires_progress;
 pub use verify::{verify_lesson, verify_lesson_within};
 

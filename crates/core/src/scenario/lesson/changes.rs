@@ -67,6 +67,8 @@ impl Changes {
                 values.iter().try_for_each(|(path, value)| set(&mut json, path, value))?;
             }
             Self::Patch(patch) => {
+                // Compiling the whole patch first enforces the limit on its length.
+                patch::compile(patch, &Path::Root)?;
                 for operation in patch {
                     // The patch may target a default value that is in the file but is not printed.
                     let is_printed = json.pointer(&operation.path).is_some();
