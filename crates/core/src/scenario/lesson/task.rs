@@ -14,8 +14,8 @@ use crate::time::Instant;
 #[serde(deny_unknown_fields)]
 pub struct Task<Line: Default = Paragraph> {
     /// The goal for the student's run. With `protected`, the design must also survive an attack.
-    #[serde(default)]
-    #[schemars(!default, extend("x-kind" = "json"))]
+    #[serde(default, skip_serializing_if = "crate::codec::is_default")]
+    #[schemars(extend("x-kind" = "json"))]
     pub expect: Expectation,
     /// The text shown while `expect` is not met (default: the goal and what happened instead).
     #[schemars(extend("x-kind" = "prose"))]
@@ -67,8 +67,7 @@ pub struct Task<Line: Default = Paragraph> {
 #[serde(deny_unknown_fields)]
 pub struct Goal {
     /// The required outcome.
-    #[serde(default)]
-    #[schemars(!default)]
+    #[serde(default, skip_serializing_if = "crate::codec::is_default")]
     pub expect: Expectation,
     /// Whether to judge the run without pauses, faults and clock steps (default `false`).
     #[serde(default)]
