@@ -1,0 +1,49 @@
+// The workbench's handles and switches for settings. The lessons' tests cover the same controls in
+// tasks, and src/app/control/tests.rs covers the values that each handle produces.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { idle, useBrowser } from "./support/browser.mjs";
+import { swipe } from "./support/input.mjs";
+import { center, drag, edit, pixelsPerSecond, press } from "./support/leaseline.mjs";
+
+const open = useBrowser();
+
+for (const view of ["detailed", "simple"]) {
+  test(`the lease's end sets the TTL in the ${view} view`, async (t) => {
+    const page = await open(t, { query: "?scenario=two-holders", hasTouch: true });
+    await press(page, `view-${view}`);
+    const knob = page.getByTestId("control-service-ttl");
+    const ttl = () => knob.getAttribute("data-value");
+    const seconds = async (edge) => Number(await page.getByTestId(`pause-A-1-${edge}`).getAttribute("aria-valuenow"));
+    const scale = await pixelsPerSecond(page, "pause-A-1", (await seconds("end")) - (await seconds("start")));
+    const earlier = { x: -2 * scale.x, y: 0 };
+
+    await drag(page, knob, earlier, async () => {
+      assert.equal(await ttl(), "8s", "while dragging");
+      await page.keyboard.press("Escape");
+    });
+    assert.equal(await ttl(), "10s", "Escape cancels the drag");
+    await drag(page, knob, earlier);
+    await press(page, "undo");
+    assert.equal(await ttl(), "10s", "a drag is one undo step");
+
+    await knob.tap();
+    await swipe(page, await center(knob), earlier);
+    assert.equal(await ttl(), "8s", "by touch");
+
+    for (const [key, value] of [["ArrowRight", "8.1s"], ["Shift+ArrowLeft", "7.1s"], ["End", "never"]]) {
+      await page.keyboard.press(key);
+      await idle(page);
+      assert.equal(await ttl(), value, key);
+    }
+  });
+}
+
+test("a client's switch changes its setting", async (t) => {
+  const page = await open(t, { query: "?scenario=two-holders" });
+  await edit(page, "Client A");
+  const options = page.getByRole("group", { name: "after a loss" });
+  await options.getByRole("button", { name: "start over" }).click();
+  await idle(page);
+  assert.equal(await options.getByRole("button", { pressed: true }).textContent(), "start over");
+});
