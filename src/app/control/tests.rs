@@ -4,7 +4,7 @@ use super::*;
 use leaseline::scenario::{Document, gallery, print};
 use leaseline::time::Instant;
 use leaseline_draw::view::control::{Emphasis, Knob, KnobDrag};
-use leaseline_draw::view::{Layout, Scene, SceneOptions};
+use leaseline_draw::view::{Layout, Scene, SceneOptions, ViewMode, px};
 use serde_json::json;
 use std::rc::Rc;
 
@@ -168,5 +168,23 @@ fn every_workbench_knob_of_the_gallery_edits_its_value() {
             let value = slider(pointer, &show(scenario)).map(|slider| slider.value);
             assert_eq!(value, Some(moved.value), "{name}: {pointer}");
         }
+    }
+}
+
+#[test]
+fn a_switch_finds_room_on_each_lane_except_on_a_phone() {
+    let shown = bank(&[("/faults", json!([]))]);
+    for lane in ["service", "A", "storage"] {
+        let options = SceneOptions { switch: Some((lane, px(200))), ..SceneOptions::default() };
+        let [laptop, phone] = [868, 390].map(|width| {
+            Scene::with_options(
+                shown.run(),
+                &Layout::full(width).with_view(ViewMode::Simple),
+                options,
+            )
+        });
+        let area = laptop.switch_area.expect(lane);
+        assert!(laptop.labels().all(|label| !label.area().overlaps(area)), "{lane}");
+        assert_eq!(phone.switch_area, None);
     }
 }

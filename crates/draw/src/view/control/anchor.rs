@@ -4,6 +4,7 @@ use leaseline::id::{ProcessId, StepId};
 use leaseline::kernel::Thread;
 use leaseline::protocol::{CountedFrom, GrantEnd, LossSignal, Note, Outcome, RequestKind};
 use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::trace::history::Grant;
 
 use super::{ENDLESS, Motion, Slider, Target, micros};
 use crate::view::gesture::TimelineItem;
@@ -126,11 +127,16 @@ fn lease_end(canvas: &Canvas<'_>, client: ProcessId, ttl: i64) -> Option<Event> 
     {
         return Some(Event::new(service, at, Motion::Since(micros(at) - ttl)));
     }
+    Some(Event::after(service, closest_countdown(grant, canvas.frame.until), ttl))
+}
+
+/// Returns the start of the longest time that a lease went without a renewal.
+pub(in crate::view) fn closest_countdown(grant: &Grant, until: Instant) -> Instant {
     let mut times = vec![grant.at];
     times.extend(grant.renewals.iter().map(|(at, _)| *at));
-    times.push(grant.ended.map_or(canvas.frame.until, |(at, _)| at));
-    let longest = times.windows(2).rev().max_by_key(|pair| pair[1].since(pair[0]))?;
-    Some(Event::after(service, longest[0], ttl))
+    times.push(grant.ended.map_or(until, |(at, _)| at));
+    let longest = times.windows(2).rev().max_by_key(|pair| pair[1].since(pair[0]));
+    longest.map_or(grant.at, |pair| pair[0])
 }
 
 /// Returns the instant at which the client's deadline passed. If the client never noticed a

@@ -32,7 +32,7 @@ fn knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
     };
     let line = canvas.lanes().iter().find(|lane| lane.process == process)?.line;
     let rail = canvas.find_rail(slider.target).map(|rail| rail.across);
-    let mut across = rail.or(area.map(|area| orientation.across(area.middle()))).unwrap_or(line);
+    let across = rail.or(area.map(|area| orientation.across(area.middle()))).unwrap_or(line);
     let (mut along, mut shapes) = (frame.along(at), Vec::new());
     // A ring surrounds a symbol that a solid knob would hide.
     let mut is_ring = false;
@@ -43,13 +43,19 @@ fn knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
             along = (span.1 - px(14)).max(center(span));
             shapes.push(Shape::rect(area, "knob-target"));
         }
-        (Target::Start(_) | Target::Delay(_) | Target::WorkBefore(..) | Target::Margin(_), _) => {
+        (
+            Target::Start(_)
+            | Target::Delay(_)
+            | Target::WorkBefore(..)
+            | Target::Margin(_)
+            | Target::Renewal(_),
+            _,
+        ) => {
             is_ring = true;
         }
         (Target::ClockStep(_, from), _) => {
-            across = rail.unwrap_or(line - px(if emphasis == Emphasis::Quiet { 14 } else { 24 }));
             canvas.select_lane(Some(process));
-            clock_ruler(canvas, from, at, (across, line));
+            clock_ruler(canvas, from, at, (across + px(10), across));
         }
         _ => {}
     }
@@ -147,7 +153,15 @@ fn label(canvas: &mut Canvas<'_>, knob: &Knob) {
         Orientation::Vertical => ["↑ ", " ↓"],
     };
     let (back, on) = (if earlier { arrows[0] } else { "" }, if later { arrows[1] } else { "" });
+    let name = &knob.slider.name;
     let texts = match (knob.slider.target, knob.emphasis) {
+        // The lock service's lane has no room for both the knob's label and the fault's label.
+        (Target::Start(TimelineItem::Fault(_)), _)
+            if knob.process == canvas.info.service() && canvas.info.group.is_none() =>
+        {
+            texts!["{back}{name}{on}", "{back}Drag me{on}"]
+        }
+        (Target::Ttl(_), _) if knob.slider.value == ENDLESS => texts!["{back}Drag me"],
         (Target::Start(_) | Target::Length(_) | Target::WorkBefore(..), Emphasis::Inviting) => {
             texts!["{back}Drag me{on}", "Drag"]
         }
@@ -157,7 +171,8 @@ fn label(canvas: &mut Canvas<'_>, knob: &Knob) {
     };
     let near = |(dx, dy, anchor)| Placement::near(knob.center, dx, dy, anchor);
     let row = |dy| [(0, dy, Anchor::Middle), (-10, dy, Anchor::Start), (10, dy, Anchor::End)];
-    let beside = [(24, 4, Anchor::Start), (-24, 4, Anchor::End)];
+    let beside =
+        [4, -3].into_iter().flat_map(|dy| [(24, dy, Anchor::Start), (-24, dy, Anchor::End)]);
     let spots = [-26, 28, -19].into_iter().flat_map(row).chain(beside);
     let placements = spots.chain([36, -36, 46].into_iter().flat_map(row)).map(near).collect();
     let frame = canvas.frame;
@@ -173,13 +188,13 @@ pub(in crate::view) fn switch_area(canvas: &mut Canvas<'_>) -> Option<Area> {
     if frame.orientation == Orientation::Vertical || frame.is_narrow() || w > frame.size.x.half() {
         return None;
     }
-    let is_below = match canvas.info.role(lane.process) {
-        Role::Resource(_) => true,
-        // The Simple view puts the lock at the top of the drawing.
-        Role::Service => canvas.is_simple() && canvas.info.group.is_none(),
-        Role::Client => false,
-    };
-    let y = |gap| if is_below { lane.line + px(gap) } else { lane.line - px(gap) - HEIGHT };
-    let areas = [18, 22, 26, 32, 40].map(|gap| Area { x: frame.margin(), y: y(gap), w, h: HEIGHT });
-    canvas.placer.place_area(areas.into_iter().filter(|area| area.y >= frame.lanes.0))
+    let is_resource = matches!(canvas.info.role(lane.process), Role::Resource(_));
+    let gaps = [18, 20, 22, 26, 32].map(px);
+    let (above, below) =
+        (gaps.map(|gap| lane.line - gap - HEIGHT), gaps.map(|gap| lane.line + gap));
+    let rows = if is_resource { [below, above] } else { [above, below] }.into_iter().flatten();
+    let rows = rows.filter(|y| frame.lanes.0 <= *y && *y + HEIGHT <= frame.lanes.1);
+    let areas = rows.map(|y| Area { x: frame.margin(), y, w, h: HEIGHT });
+    let clear: Vec<_> = areas.filter(|area| canvas.placer.crossings(*area) == 0).collect();
+    canvas.placer.place_area(clear.into_iter())
 }

@@ -13,9 +13,10 @@ use leaseline::time::{Duration, Instant, Offset, TimeRange};
 use leaseline::trace::describe;
 
 use super::gesture::{Precision, THRESHOLD, TimelineItem};
+use super::text::short_duration;
 use super::{Point, Shape, TimeScale};
 
-pub(super) use anchor::Rail;
+pub(super) use anchor::{Rail, closest_countdown};
 pub(super) use draw::{knobs, switch_area};
 
 /// The value of a lease that never expires, or of keys that are kept forever.
@@ -143,8 +144,7 @@ impl Slider {
 
     /// Describes the value in a few words, such as "30% fast".
     pub fn text(&self) -> String {
-        let time = describe::duration(Duration::from_micros(self.value.unsigned_abs()));
-        let time = time.replace(".0\u{a0}", "\u{a0}");
+        let time = short_duration(Duration::from_micros(self.value.unsigned_abs()));
         let percent = describe::percent(self.value.unsigned_abs() as u32);
         match (self.target, self.value) {
             (Target::Start(_), _) => format!("at {time}"),
@@ -154,9 +154,9 @@ impl Slider {
             (Target::WorkBefore(..), _) => format!("after {time} of work"),
             (Target::Ttl(_), ENDLESS) => "never expires".to_owned(),
             (Target::Ttl(_), _) => format!("TTL {time}"),
-            (Target::Renewal(_), _) => format!("every {time}"),
-            (Target::Margin(_), 0) => "no margin".to_owned(),
-            (Target::Margin(_), _) => format!("{time} early"),
+            (Target::Renewal(_), _) => format!("renews every {time}"),
+            (Target::Margin(_), 0) => "deadline at expiry".to_owned(),
+            (Target::Margin(_), _) => format!("deadline {time} early"),
             (Target::ClockStep(..) | Target::ClockRate(_), 0) => "clock on time".to_owned(),
             (Target::ClockStep(..), ..0) => format!("clock set back {time}"),
             (Target::ClockStep(..), _) => format!("clock set ahead {time}"),

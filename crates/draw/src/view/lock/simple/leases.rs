@@ -5,6 +5,7 @@ use leaseline::time::TimeRange;
 use leaseline::trace::describe;
 use leaseline::trace::history::Grant;
 
+use crate::view::control::{Target, closest_countdown};
 use crate::view::lock::service;
 use crate::view::text::short_duration;
 use crate::view::{
@@ -25,6 +26,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, lane: Span, bar: Span) {
     service::lock_delays(canvas, bar);
     let mut is_explained = false;
     for (index, grant) in history.grants.iter().enumerate() {
+        canvas.rail(Target::Renewal(grant.client), bar.0 - px(3));
         for held in &grant.held {
             lease(canvas, grant, *held, bar, history.grants.get(index + 1));
         }
@@ -90,13 +92,15 @@ fn notches(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) -> Option<Area> {
     renewals.first().map(|(at, _)| Area::around(frame.point(*at, bar.0 + px(3)), Px::ZERO))
 }
 
-/// Draws a bracket up to the time at which a released lease would have expired.
+/// Draws a bracket over the countdown in which a released lease came closest to expiring.
 fn limit(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     let (frame, appearance) = (canvas.frame, Appearance::for_client(grant.client));
     let (Some((_, GrantEnd::Release)), Some(expiry)) = (grant.ended, grant.expires_at) else {
         return;
     };
-    let start = grant.renewals.last().map_or(grant.at, |(at, _)| *at);
+    let start = closest_countdown(grant, frame.until);
+    let expiry = start + expiry.since(grant.renewals.last().map_or(grant.at, |(at, _)| *at));
+    canvas.rail(Target::Ttl(grant.client), bar.0 - px(6));
     let area = frame.area(TimeRange::new(start, expiry), (bar.0 - px(8), bar.0 - px(4)));
     let Some(area) = area.filter(|_| frame.shows(expiry)) else { return };
     let (left, right, top, bottom) = (area.x, area.right(), area.y, area.bottom());

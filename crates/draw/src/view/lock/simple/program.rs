@@ -6,6 +6,7 @@ use leaseline::trace::history::StepStart;
 use leaseline::trace::{RecordKind, describe};
 
 use super::ProgramTrack;
+use crate::view::control::Target;
 use crate::view::{
     Appearance, Area, Canvas, Depth, Figure, Heading, Priority, Px, Shape, Site, Tone, pause, px,
     resource,
@@ -149,6 +150,7 @@ fn check(
 fn events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
     let Canvas { frame, history, .. } = *canvas;
     let appearance = Appearance::for_client(track.client);
+    canvas.rail(Target::Margin(track.client), track.line - px(18));
     let notes = &history.clients[track.client.index()].notes;
     for entry in notes.iter().filter(|entry| frame.shows(entry.at)) {
         let at = frame.point(entry.at, track.line);
