@@ -198,7 +198,11 @@ impl Player<'_> {
         let done = lesson.task().and_then(|task| task.done.clone());
         let reply = lesson.chosen_answer().map(|answer| answer.reply.clone());
         let result = done.map(|done| vec![Span::Text(done)]).or(reply);
-        lesson.progress.next_stage(result.unwrap_or_default());
+        let mut result = result.unwrap_or_default();
+        if lesson.chosen_answer().is_some() {
+            result.insert(0, Span::Strong(vec![Span::Text("Right. ".to_owned())]));
+        }
+        lesson.progress.next_stage(result);
         self.document.clear_history();
         self.begin_task();
     }

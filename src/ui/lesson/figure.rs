@@ -3,14 +3,13 @@
 use crate::app::describe::typeset;
 use crate::app::{App, Command, OpenLesson, Switch, TaskCommand, plain_text};
 use crate::ui::control::{answer_icon, option_switch};
-use crate::ui::lesson::recap::recap;
 use crate::ui::lesson::targets::Piece;
 use leaseline::scenario::AnswerStyle;
 use leaseline::{Answer, Verdict};
 use leaseline_draw::render::summary;
 use yew::prelude::*;
 
-/// Renders the card around `timeline`, or the step's recap in its place.
+/// Renders the card around `timeline`. A step with a recap has no drawing.
 pub(crate) fn lesson_figure(
     app: &App,
     lesson: &OpenLesson,
@@ -19,7 +18,7 @@ pub(crate) fn lesson_figure(
 ) -> Html {
     let step = lesson.step();
     if !step.recap.is_empty() {
-        return recap(&step.recap, dispatch);
+        return Html::default();
     }
     let run = lesson.truncated().unwrap_or(app.displayed()).run();
     let at = lesson.has_playhead().then_some(app.viewport.playhead).or(lesson.visible_until());

@@ -40,11 +40,11 @@ pub(super) fn focus_text() -> Option<()> {
     find(&format!("#{TEXT_ID}"))?.focus().ok()
 }
 
-/// Focuses the first button if the button that was pressed has disappeared.
+/// Focuses Next or Attack, or else the task panel, if the button that was pressed has disappeared.
 fn recover_focus() -> Option<()> {
     let document = web::document()?;
     if document.has_focus().ok()? && document.active_element() == document.body().map(Into::into) {
-        find(".lesson-buttons button")?.focus().ok()?;
+        find(".next, .attack").or_else(|| find(".task"))?.focus().ok()?;
     }
     Some(())
 }

@@ -98,7 +98,7 @@ pub(super) fn task_panel(app: &App, lesson: &OpenLesson, dispatch: &Callback<Com
     html! {
         <div class={classes!("task", app.document.is_dragging().then_some("is-dragging"))}
             data-testid={lesson.task().map(|_| "task")} data-solved={lesson.is_solved().to_string()}
-            data-stage={(lesson.progress.stage + 1).to_string()} data-state={state}>
+            data-stage={(lesson.progress.stage + 1).to_string()} data-state={state} tabindex="-1">
             { answers(lesson, dispatch) }
             { for fields }
             { Feedback::new(lesson).map(|feedback| feedback.view(lesson, dispatch)) }

@@ -2,6 +2,7 @@
 
 use crate::app::describe::typeset;
 use crate::app::{Command, LessonCommand, OpenLesson, marks_in};
+use crate::ui::lesson::recap::recap;
 use leaseline::scenario::{Mark, Paragraph, Span};
 use yew::prelude::*;
 
@@ -54,18 +55,20 @@ pub(super) fn light<E: 'static>(dispatch: &Callback<Command>, mark: Option<&Mark
 }
 
 /// Renders a step's text. An instruction that ends a paragraph becomes a paragraph of its own.
+/// A recap comes before the last instruction.
 pub(super) fn step_text(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
     let (step, mut markup) = (lesson.step(), Markup::after(&[], dispatch));
     let paragraphs = step.say.iter().enumerate().map(|(n, paragraph)| {
-        let is_question = !step.ask.is_empty() && n + 1 == step.say.len();
+        let is_last = n + 1 == step.say.len();
         let (story, instruction): (&[Span], &[Span]) = match paragraph.split_last() {
             Some((Span::Strong(instruction), story)) => (story, instruction),
-            _ if is_question => (&[], paragraph),
+            _ if is_last && !step.ask.is_empty() => (&[], paragraph),
             _ => (paragraph, &[]),
         };
         html! {
             <>
                 if !story.is_empty() { <p>{ markup.spans(story) }</p> }
+                if is_last && !step.recap.is_empty() { { recap(&step.recap, dispatch) } }
                 if !instruction.is_empty() {
                     <p class="instruction"><strong>{ markup.spans(instruction) }</strong></p>
                 }
