@@ -210,20 +210,3 @@ test("enters and leaves presentation mode", async (t) => {
   await press(page, "leave");
   assert.equal(await page.getByTestId("event-table").count(), 1);
 });
-
-test("a presented lesson uses larger text and responds to clicker keys", async (t) => {
-  const page = await open(t, { query: "?lesson=two-holders" });
-  const lesson = page.getByTestId("lesson");
-  const size = () => lesson.evaluate((element) => parseFloat(getComputedStyle(element).fontSize));
-  const before = await size();
-  await press(page, "lessons");
-  await press(page, "present-lesson");
-  assert.ok((await size()) > 1.2 * before);
-  for (const [key, step] of [["PageDown", "2"], [" ", "3"], ["ArrowRight", "4"], ["PageUp", "3"]]) {
-    await page.keyboard.press(key);
-    await idle(page);
-    assert.equal(await lesson.getAttribute("data-step"), step, key);
-  }
-  await press(page, "leave-lesson");
-  assert.equal(await size(), before);
-});

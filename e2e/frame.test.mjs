@@ -1,7 +1,5 @@
 // The page in an iframe: it needs no host script or storage and never changes its URL.
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
-import path from "node:path";
 import { test } from "node:test";
 import { ready, useBrowser } from "./support/browser.mjs";
 import { drag, press, verdict } from "./support/leaseline.mjs";
@@ -113,22 +111,6 @@ test("an exercise fits in a frame and notifies the host page when solved", async
     assert.equal((await page.evaluate(() => window.changes.at(-1))).solved, false, "not reported until the drag ends");
   });
   await page.waitForFunction(() => window.changes.at(-1).solved);
-});
-
-test("every gallery exercise fits the frame size in the embed snippet", async (t) => {
-  const page = await open(t, { viewport: { width: 760, height: 520 } });
-  const scenarios = new URL("../scenarios/course/", import.meta.url);
-  for (const file of readdirSync(scenarios).filter((name) => name.endsWith(".json"))) {
-    const { lesson } = JSON.parse(readFileSync(new URL(file, scenarios), "utf8"));
-    for (const [n, { task }] of (lesson?.steps ?? []).entries()) {
-      if (!task) continue;
-      const query = `?ui=min&lesson=${path.basename(file, ".json")}&step=${n + 1}`;
-      await page.goto(new URL(query, page.url()).href);
-      await ready(page);
-      const overflow = await page.evaluate(() => document.documentElement.scrollHeight - innerHeight);
-      assert.ok(overflow <= 0, `${query}: ${overflow} px do not fit`);
-    }
-  }
 });
 
 test("the element loads the real page, resizes, follows the theme and reports changes", async (t) => {

@@ -65,8 +65,8 @@ pub struct Snippet {
 /// Taller content scrolls.
 pub const HEIGHT: u32 = 520;
 
-/// The frame height for a lesson, in pixels. It fits a question with four answers.
-pub(crate) const LESSON_HEIGHT: u32 = 640;
+/// The frame height for a lesson, in pixels. It fits every step of the course with its feedback.
+pub(crate) const LESSON_HEIGHT: u32 = 660;
 
 impl LinkTarget {
     /// Returns the target's URL. `settings` are extra query parameters in `key=value` form.

@@ -83,10 +83,7 @@ pub(crate) fn embed_card(app: &App, base_url: &str, dispatch: &Callback<Command>
             } else {
                 Settings { view: app.settings.view, ..settings }
             };
-            // A single-step lesson is shown as an exercise, which fits the default frame height.
-            let step_count =
-                lesson.filter(|_| shows_lesson).map_or(0, |lesson| lesson.steps.len() - first_step);
-            let height = if step_count > 1 { LESSON_HEIGHT } else { HEIGHT };
+            let height = if shows_lesson { LESSON_HEIGHT } else { HEIGHT };
             let snippet =
                 Snippet { base_url: base_url.to_owned(), target, title, settings, height };
             let text = snippet.render(tool);

@@ -1,0 +1,140 @@
+// The lesson player: feedback, animations, layout and accessibility.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { axeViolations } from "./support/axe.mjs";
+import { idle, ready, useBrowser, PHONE } from "./support/browser.mjs";
+import { COURSE, handle, taskState } from "./support/course.mjs";
+import { drag, press } from "./support/leaseline.mjs";
+
+const open = useBrowser();
+const lesson = (name, step = 1) => ({ query: `?lesson=${name}&step=${step}`, reducedMotion: "reduce" });
+const step = (page) => page.getByTestId("lesson").getAttribute("data-step").then(Number);
+const focused = (page) => page.evaluate(() => document.activeElement.dataset.testid ?? document.activeElement.id);
+const overflow = (page) => page.evaluate(() => {
+  const { scrollWidth, scrollHeight } = document.documentElement;
+  return { x: scrollWidth - innerWidth, y: scrollHeight - innerHeight };
+});
+
+async function key(page, name) {
+  await page.keyboard.press(name);
+  await idle(page);
+}
+
+test("the balance follows a drag, and the success text waits for the release", async (t) => {
+  const page = await open(t, lesson("two-holders"));
+  await drag(page, handle(page, "/clients/0/pauses/0/for"), { x: 340, y: 0 }, async () => {
+    assert.match(await page.getByTestId("data-summary").innerText(), /should be \$170/);
+    assert.equal(await page.getByTestId("result").count(), 0);
+  });
+  assert.match(await page.getByRole("status").innerText(), /^Solved\. Both programs/);
+});
+
+for (const [button, number] of [["show-me", 1], ["attack", 4]]) {
+  test(`${button} grows the pause frame by frame, unless motion is reduced`, async (t) => {
+    for (const reducedMotion of ["no-preference", "reduce"]) {
+      const page = await open(t, { ...lesson("two-holders", number), reducedMotion });
+      // Frames are 200 ms apart on this clock, however fast the machine is.
+      await page.evaluate(() => {
+        const request = requestAnimationFrame;
+        let now = 0;
+        window.widths = new Set();
+        window.requestAnimationFrame = (callback) => request(() => {
+          window.widths.add(document.querySelector(".pause").getBBox().width);
+          callback((now += 200));
+        });
+      });
+      await press(page, button);
+      assert.equal((await page.evaluate(() => window.widths.size)) > 2, reducedMotion !== "reduce");
+      assert.deepEqual([await taskState(page), await focused(page)], ["solved", "lesson-next"]);
+    }
+  });
+}
+
+test("hovering a word lights up its shape", async (t) => {
+  const page = await open(t, lesson("two-holders"));
+  await page.locator(".points", { hasText: "pause" }).hover();
+  await idle(page);
+  const [light, pause] = await Promise.all([".spotlight", ".pause"].map((shape) => page.locator(shape).first().boundingBox()));
+  for (const side of ["x", "y", "width"]) assert.ok(Math.abs(light[side] - pause[side]) < 10, side);
+  await page.mouse.move(0, 0);
+  await idle(page);
+  assert.equal(await page.getByTestId("spotlight").count(), 0);
+});
+
+test("arrow keys move between steps and answers, and only chosen answers are revealed", async (t) => {
+  const page = await open(t, lesson("check-then-write", 3));
+  await page.getByTestId("lesson-next").focus();
+  await key(page, "ArrowRight");
+  assert.deepEqual([await step(page), await focused(page)], [4, "lesson-text"]);
+  await page.locator(".answer").first().focus();
+  await key(page, "ArrowDown");
+  assert.equal(await focused(page), await page.locator(".answer").nth(1).getAttribute("data-testid"));
+  const revealed = () => Promise.all([/, wrong$/, /, right$/].map((name) => page.getByRole("button", { name }).count()));
+  await press(page, "answer-1");
+  assert.deepEqual(await revealed(), [1, 0]);
+  await press(page, "answer-3");
+  assert.deepEqual(await revealed(), [1, 1]);
+});
+
+test("a presented lesson has larger text, and a clicker plays each task before it goes on", async (t) => {
+  const page = await open(t, lesson("two-holders"));
+  const size = () => page.getByTestId("lesson").evaluate((element) => parseFloat(getComputedStyle(element).fontSize));
+  const before = await size();
+  await press(page, "lessons");
+  await press(page, "present-lesson");
+  assert.ok((await size()) > 1.2 * before);
+  for (const [name, ...expected] of [["PageDown", 1, "solved"], [" ", 2, "open"], ["ArrowRight", 2, "solved"], ["PageUp", 1, "solved"]]) {
+    await key(page, name);
+    assert.deepEqual([await step(page), await taskState(page)], expected, name);
+  }
+  await press(page, "leave-lesson");
+  assert.equal(await size(), before);
+});
+
+test("a recap card opens its lesson", async (t) => {
+  const page = await open(t, lesson("challenges", 4));
+  await press(page, "recap-1");
+  assert.equal(await page.getByRole("heading", { level: 1 }).innerText(), COURSE[2].title);
+});
+
+for (const [screen, ui, width, height] of [["a laptop", "full", 1366, 700], ["the embed snippet's frame", "min", 760, 660]]) {
+  test(`every step fits ${screen}, before and after Show me`, async (t) => {
+    const page = await open(t, { ...lesson("two-holders"), viewport: { width, height } });
+    const pressIfPresent = (id) => page.evaluate((id) => {
+      document.querySelector(`[data-testid=${id}]`)?.click();
+      return window.leaseline.idle();
+    }, id);
+    for (const { name, steps } of COURSE) {
+      await page.goto(new URL(`?ui=${ui}&lesson=${name}`, page.url()).href);
+      await ready(page);
+      for (let number = 1; number <= steps.length; number++) {
+        for (const button of ["show-me", "lesson-next"]) {
+          assert.deepEqual(await overflow(page), { x: 0, y: 0 }, `${name}, step ${number}`);
+          await pressIfPresent(button);
+        }
+      }
+    }
+  });
+}
+
+test("on a phone, the feedback scrolls into view above Next", async (t) => {
+  const page = await open(t, { ...lesson("two-holders", 2), viewport: { ...PHONE, height: 660 }, hasTouch: true });
+  await press(page, "show-me");
+  const [text, next] = await Promise.all(["result", "lesson-next"].map((id) => page.getByTestId(id).boundingBox()));
+  assert.ok(text.y > 0 && text.y + text.height <= next.y && next.y + next.height <= 660);
+});
+
+test("each kind of task passes axe", async (t) => {
+  for (const [name, number, button, screen] of [
+    ["two-holders", 2, "show-me", {}],
+    ["two-holders-fenced", 1, "answer-1", { viewport: PHONE, hasTouch: true }],
+    ["two-holders-fenced", 2, "answer-1", { colorScheme: "dark" }],
+    ["challenges", 2, "attack", { viewport: PHONE, colorScheme: "dark" }],
+    ["challenges", 3, "lesson-next", {}],
+  ]) {
+    const page = await open(t, { ...lesson(name, number), ...screen });
+    await press(page, button);
+    assert.deepEqual(await axeViolations(page), [], `${name}, step ${number}`);
+    assert.equal((await overflow(page)).x, 0);
+  }
+});
