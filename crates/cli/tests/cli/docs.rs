@@ -13,7 +13,8 @@ fn documents() -> Vec<String> {
 #[test]
 fn relative_links_resolve() {
     for document in documents() {
-        let text = files::read(&document);
+        // Markdown has no links inside code blocks.
+        let text: String = files::read(&document).split("```").step_by(2).collect();
         let directory = document.rsplit_once('/').map_or("", |(directory, _)| directory);
         for (_, rest) in text.match_indices("](").map(|(at, _)| text.split_at(at + 2)) {
             let target = rest.split([')', '#']).next().unwrap_or_default();
