@@ -119,7 +119,7 @@ fn harmless_runs_that_miss_the_point_solve_nothing() {
     ];
     for (number, values) in shortcuts {
         let (task, attempt) =
-            (step(number).tasks().last().unwrap(), attempt(number, values.clone()));
+            (step(number).tasks().filter(|task| task.ask.is_empty()).last().unwrap(), attempt(number, values.clone()));
         assert_ne!(
             attempt.run().unwrap().report.verdict.keyword(),
             "violated",
