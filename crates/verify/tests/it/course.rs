@@ -118,8 +118,10 @@ fn harmless_runs_that_miss_the_point_solve_nothing() {
         ("10.3", json!({ ALLOWANCE: 250_000, "/group/without": null })),
     ];
     for (number, values) in shortcuts {
-        let (task, attempt) =
-            (step(number).tasks().filter(|task| task.ask.is_empty()).last().unwrap(), attempt(number, values.clone()));
+        let (task, attempt) = (
+            step(number).tasks().filter(|task| task.ask.is_empty()).last().unwrap(),
+            attempt(number, values.clone()),
+        );
         assert_ne!(
             attempt.run().unwrap().report.verdict.keyword(),
             "violated",
