@@ -6,7 +6,7 @@ use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline::trace::describe::{duration, list, percent};
 use leaseline::trace::history::LeaseSpan;
 
-use super::{Tracks, arrow, bar, label_beside};
+use super::{Tracks, arrow, bar, fits, label_beside};
 use crate::view::control::Target;
 use crate::view::raft::lease::{has_full_duration, misuse, true_duration};
 use crate::view::raft::{Group, Replica};
@@ -73,7 +73,13 @@ fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
     if let Some(overrun) = misuse(group, range).map(|misuse| TimeRange::new(range.to, misuse.to)) {
         bar(canvas, overrun, across, "cell-wrong");
         let texts = texts!["{name} still trusts it", "trusted"];
-        canvas.bar_text(&texts, overrun, across, Tone::BadStrong, "");
+        let (from, to) = canvas.frame.span(overrun);
+        if fits(canvas, &texts[0], overrun, Tone::BadStrong) {
+            canvas.bar_text(&texts, overrun, across, Tone::BadStrong, "");
+        } else if from < to {
+            let at = Point::new(to, center(across));
+            label_beside(canvas, Priority::Outcome, &[at], Tone::BadStrong, texts);
+        }
     }
     if has_full_duration(leader, range, group.info.lease) {
         canvas.rate_bar(Target::Allowance, leader.process, range, across);
@@ -203,6 +209,6 @@ pub(super) fn overlap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks
     canvas.add(Depth::Backdrop, Shape::rect(area, "wash"));
     canvas.shade(area, "on-wash");
     let row = |dy| [area.right(), area.x].map(|x| Point::new(x, old.lease_bar.1 + px(dy)));
-    let texts = texts!["both answer reads", "both answer", "both"];
-    label_beside(canvas, Priority::State, &[row(14), row(26)].concat(), Tone::Plain, texts);
+    let texts = texts!["both answer", "both"];
+    label_beside(canvas, Priority::Event, &[row(31), row(12)].concat(), Tone::Plain, texts);
 }

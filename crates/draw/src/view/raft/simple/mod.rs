@@ -29,7 +29,7 @@ use crate::view::{
 const CLIENT_ROW: Px = px(24);
 const ROLE_BAR: Px = px(26);
 const CLOCK_BAR: Px = px(22);
-const VALUE_BAR: Px = px(30);
+const VALUE_BAR: Px = px(28);
 
 /// The positions of the visible lanes across the time axis.
 pub(in crate::view) struct Tracks {
@@ -88,8 +88,8 @@ impl Tracks {
             let (lane, rate_ppm) = ((link.0, end), settings.rates_ppm[index]);
             replicas.push(Replica { process, index, rate_ppm, lane, role_bar, lease_bar, link });
         }
-        let value = has_value.then(|| (end + px(18), end + px(18) + VALUE_BAR));
-        let end = value.map_or(end + px(36), |value| value.1 + px(6));
+        let value = has_value.then(|| (end + px(12), end + px(12) + VALUE_BAR));
+        let end = value.map_or(end + px(36), |value| value.1 + px(2));
         Self { clients, replicas, value, explains_reads, end }
     }
 
@@ -154,6 +154,12 @@ impl CoordinatorLanes for Tracks {
 fn bar(canvas: &mut Canvas<'_>, range: TimeRange, across: Span, class: impl Into<Class>) {
     let area = canvas.reserve(range, across);
     canvas.extend(Depth::Bars, area.map(|area| Shape::rounded(area, px(3), class)));
+}
+
+/// Returns whether [`Canvas::bar_text`] has room for `text` on the bar of `range`.
+fn fits(canvas: &Canvas<'_>, text: &str, range: TimeRange, tone: Tone) -> bool {
+    let (from, to) = canvas.frame.span(range);
+    tone.font().width(text) + px(13) <= to - from
 }
 
 /// Returns the edge of a bar that faces `other`.

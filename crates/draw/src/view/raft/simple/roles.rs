@@ -4,13 +4,14 @@ use leaseline::protocol::{Payload, RaftMessage, ReplicaRole};
 use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::history::RoleSpan;
 
-use super::{bar, label_beside, terms};
+use super::{bar, fits, label_beside, terms};
 use crate::view::raft::link::MIN_SPACING;
 use crate::view::raft::{Group, Replica, replica};
-use crate::view::{Canvas, Class, Depth, Priority, Shape, Tone, px};
+use crate::view::{Canvas, Class, Depth, Point, Priority, Shape, Tone, px};
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
     let appearance = replica.appearance();
+    let is_old_leader = replica.process == group.change.old.replica;
     for span in visible_roles(canvas, group, replica) {
         let term = span.term;
         let (fill, tone, ink, texts) = match span.role {
@@ -27,6 +28,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
                     terms::votes(canvas.history, term).find(|vote| vote.from == span.replica);
                 let texts = match vote.map(|vote| canvas.info.name(vote.to)) {
                     Some(name) => texts!["votes for {name}", "follower"],
+                    None if is_old_leader && span.range.from == group.change.old.range.to => texts!["steps down", "follower"],
                     None => texts!["follower"],
                 };
                 ("follower".into(), Tone::Faint, Class::default(), texts)
@@ -40,7 +42,13 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
             .fold(span.range.to, |end, transfer| end.min(transfer.at));
         let start = span.range.from.max(canvas.frame.scale.range().from);
         let range = replica::uncovered(canvas, replica, TimeRange::new(start, end));
-        canvas.bar_text(&texts, range, replica.role_bar, tone, ink);
+        // The first bar introduces the word "leader", so its text moves out instead of shrinking.
+        if span.record == group.change.old.record && !fits(canvas, &texts[0], range, tone) {
+            let at = Point::new(canvas.frame.along(start) - px(7), replica.role_bar.0 - px(13));
+            label_beside(canvas, Priority::Fault, &[at], Tone::Holder(appearance.hue), texts);
+        } else {
+            canvas.bar_text(&texts, range, replica.role_bar, tone, ink);
+        }
     }
     replica::transfers(canvas, group, replica);
 }

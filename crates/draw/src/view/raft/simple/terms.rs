@@ -73,7 +73,7 @@ fn fence(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica, newer: O
     let mut outline = Vec::new();
     for (range, height) in ranges.into_iter().zip(FENCE) {
         let Some(area) = canvas.reserve(range, (base - height, base)) else { continue };
-        canvas.add(Depth::Shading, Shape::hatched(area, Hatch::Fence, ""));
+        canvas.add(Depth::Bars, Shape::hatched(area, Hatch::Fence, ""));
         outline.extend([area.x, area.right()].map(|x| Point::new(x, area.y)));
     }
     canvas.add(Depth::Lines, Shape::polyline(outline, "step"));
