@@ -7,12 +7,16 @@ use super::anchor::{self, Event};
 use super::{ENDLESS, Emphasis, Knob, Slider, Target};
 use crate::view::gesture::TimelineItem;
 use crate::view::{
-    Anchor, Area, Canvas, Depth, Frame, Label, LabelRequest, Orientation, Placement, Point, Px,
+    Anchor, Area, Canvas, Depth, Frame, Label, LabelRequest, Lane, Orientation, Placement, Point, Priority, Px,
     Shape, Tone, center, px,
 };
 
 /// Creates the knobs of the scene's sliders and labels them.
 pub(in crate::view) fn knobs(canvas: &mut Canvas<'_>) -> Vec<Knob> {
+    if canvas.options.emphasis == Emphasis::Quiet && canvas.options.switch.is_none() {
+        // Quiet knobs yield to labels, whereas labels yield to other knobs and to a switch.
+        canvas.place_labels(Priority::Remark);
+    }
     let sliders = canvas.options.sliders.iter();
     let knobs: Vec<_> = sliders.filter_map(|slider| knob(canvas, slider)).collect();
     for knob in knobs.iter().filter(|knob| knob.emphasis != Emphasis::Quiet) {
@@ -59,9 +63,10 @@ fn knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
         }
         _ => {}
     }
-    let center = orientation.point(along, across);
+    let mut center = orientation.point(along, across);
     let mut tip = Vec::new();
     if emphasis == Emphasis::Quiet {
+        center = clear_of_text(canvas, center);
         shapes.extend(small_shapes(orientation, center));
         tip.extend(tooltip(frame, center, &slider.text()));
     } else {
@@ -84,6 +89,18 @@ fn knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
         motion,
         visible,
     })
+}
+
+/// Moves a quiet knob across the time axis by the shortest distance that uncovers all text.
+fn clear_of_text(canvas: &Canvas<'_>, center: Point) -> Point {
+    let orientation = canvas.frame.orientation;
+    let reach = sized(orientation, center, 8, 72);
+    // Measuring text is slow, so skip the lanes that are out of reach.
+    let lanes = canvas.lanes().iter().filter(|lane| lane.area.overlaps(reach));
+    let texts: Vec<_> = lanes.flat_map(Lane::labels).map(Label::area).collect();
+    let is_clear = |at: &Point| !texts.iter().any(|text| text.overlaps(sized(orientation, *at, 8, 18)));
+    let offsets = (0..=24).step_by(4).flat_map(|distance| [px(-distance), px(distance)]);
+    offsets.map(|offset| orientation.shift(center, Px::ZERO, offset)).find(is_clear).unwrap_or(center)
 }
 
 fn has_duration(canvas: &Canvas<'_>, item: TimelineItem) -> bool {
