@@ -7,8 +7,8 @@ use super::anchor::{self, Event};
 use super::{ENDLESS, Emphasis, Knob, Slider, Target};
 use crate::view::gesture::TimelineItem;
 use crate::view::{
-    Anchor, Area, Canvas, Depth, Frame, Label, LabelRequest, Lane, Orientation, Placement, Point, Priority, Px,
-    Shape, Tone, center, px,
+    Anchor, Area, Canvas, Depth, Frame, Label, LabelRequest, Lane, Orientation, Placement, Point,
+    Priority, Px, Shape, Tone, center, px,
 };
 
 /// Creates the knobs of the scene's sliders and labels them.
@@ -98,9 +98,13 @@ fn clear_of_text(canvas: &Canvas<'_>, center: Point) -> Point {
     // Measuring text is slow, so skip the lanes that are out of reach.
     let lanes = canvas.lanes().iter().filter(|lane| lane.area.overlaps(reach));
     let texts: Vec<_> = lanes.flat_map(Lane::labels).map(Label::area).collect();
-    let is_clear = |at: &Point| !texts.iter().any(|text| text.overlaps(sized(orientation, *at, 8, 18)));
+    let is_clear =
+        |at: &Point| !texts.iter().any(|text| text.overlaps(sized(orientation, *at, 8, 18)));
     let offsets = (0..=24).step_by(4).flat_map(|distance| [px(-distance), px(distance)]);
-    offsets.map(|offset| orientation.shift(center, Px::ZERO, offset)).find(is_clear).unwrap_or(center)
+    offsets
+        .map(|offset| orientation.shift(center, Px::ZERO, offset))
+        .find(is_clear)
+        .unwrap_or(center)
 }
 
 fn has_duration(canvas: &Canvas<'_>, item: TimelineItem) -> bool {

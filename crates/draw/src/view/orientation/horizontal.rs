@@ -61,7 +61,8 @@ impl Strategy for Horizontal {
         };
         let length = (px(width) - gutter - RIGHT_MARGIN.max(content.trailing_width)).max(px(120));
         let (queue_rows, queue_row) = if full { (3, 16) } else { (1, 14) };
-        let is_sparse = content.time_format.start.is_some() || layout.is_simple() && !is_narrow && content.replica_count == 0;
+        let is_sparse = content.time_format.start.is_some()
+            || layout.is_simple() && !is_narrow && content.replica_count == 0;
         Metrics {
             scale: TimeScale::new(content.range, gutter, length).with_gaps(content.gaps),
             origin: Px::ZERO,

@@ -28,7 +28,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
                     terms::votes(canvas.history, term).find(|vote| vote.from == span.replica);
                 let texts = match vote.map(|vote| canvas.info.name(vote.to)) {
                     Some(name) => texts!["votes for {name}", "follower"],
-                    None if is_old_leader && span.range.from == group.change.old.range.to => texts!["steps down", "follower"],
+                    None if is_old_leader && span.range.from == group.change.old.range.to => {
+                        texts!["steps down", "follower"]
+                    }
                     None => texts!["follower"],
                 };
                 ("follower".into(), Tone::Faint, Class::default(), texts)
