@@ -23,7 +23,7 @@ test("the view survives a reload and carries over to links, images and embeds", 
   assert.match(await page.getByTestId("picture-summary").textContent(), /was rejected/);
   await page.keyboard.press("Escape");
   await press(page, "embed");
-  assert.equal(await isSimple(page.getByTestId("embed-preview").contentFrame()), true);
+  assert.equal(await isSimple(page.getByTestId("embed-preview").contentFrame().locator("#app")), true);
   await page.keyboard.press("Escape");
 
   await press(page, "view-detailed");

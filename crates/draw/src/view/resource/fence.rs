@@ -107,6 +107,7 @@ impl ResourceTrack {
     /// Names the fence in the gutter, and writes the token on each of its steps.
     fn label_each_step(&self, canvas: &mut Canvas<'_>, steps: &[Step]) {
         let (frame, noun) = (canvas.frame, canvas.token_name());
+        let settings = &canvas.run.plan.resources[canvas.info.resource_index(self.process)];
         let at = Point::new(frame.margin(), self.floor - px(7));
         canvas.add(Depth::Text, Label::new("Fence", at, Anchor::Start, Tone::FenceStrong));
         for (index, &(from, token)) in steps.iter().enumerate() {
@@ -116,6 +117,7 @@ impl ResourceTrack {
             let (start, text) =
                 (Point::new(within.x, self.levels.across(token)), self.levels.text(token.0));
             let (tone, texts) = match (token.0, index) {
+                (0, 0) if !settings.fence_on_reads => (Tone::Fence, texts!["no write yet"]),
                 (0, 0) => (Tone::Fence, texts!["no {noun} seen yet"]),
                 (0, _) => (Tone::Fence, texts!["fence forgotten", "forgotten"]),
                 _ => (Tone::FenceStrong, vec![text]),

@@ -33,6 +33,10 @@ impl ResourceTrack {
                 (Tone::BadStrong, [harm.cost.clone()].into_iter().chain(short).collect())
             }
             (Sign::Harmful, None) => (Tone::BadStrong, texts!["stale"]),
+            (Sign::Rejected, _) if matches!(self.data, Data::Dots) => {
+                let client = info.name(op.client);
+                (Tone::FenceStrong, texts!["{client} is rejected", "rejected"])
+            }
             (Sign::Rejected, _) => (Tone::FenceStrong, rejection(canvas, op)),
             (Sign::Deduplicated, _) => (Tone::Fence, texts!["skipped"]),
             _ if is_on_row && matches!(self.data, Data::Dots) => (Tone::Plain, Vec::new()),
