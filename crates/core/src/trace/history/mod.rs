@@ -56,7 +56,7 @@ pub struct History {
     /// The periods in which processes were down.
     pub(crate) outages: Vec<Outage>,
     /// All wall clock steps, in chronological order.
-    pub(crate) clock_steps: Vec<ClockStep>,
+    pub clock_steps: Vec<ClockStep>,
     /// The history of the Raft group, if the run has one.
     pub group: Option<GroupHistory>,
     /// The clients that waited at the lock service, in arrival order.

@@ -357,11 +357,11 @@ pub struct Outage {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClockStep {
     /// The affected process.
-    pub(crate) process: ProcessId,
+    pub process: ProcessId,
     /// The true time of the step.
-    pub(crate) at: Instant,
+    pub at: Instant,
     /// The size of the step; negative if the clock was set back.
-    pub(crate) by: Offset,
+    pub by: Offset,
     /// The corresponding record.
     pub(crate) record: RecordId,
 }

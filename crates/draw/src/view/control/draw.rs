@@ -1,13 +1,12 @@
 //! The shapes and labels of knobs, and the space for switches.
 
-use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::Role;
 
 use super::anchor::{self, Event};
 use super::{ENDLESS, Emphasis, Knob, Slider, Target};
 use crate::view::gesture::TimelineItem;
 use crate::view::{
-    Anchor, Area, Canvas, Depth, Frame, Label, LabelRequest, Lane, Orientation, Placement, Point,
+    Anchor, Area, Canvas, Frame, Label, LabelRequest, Lane, Orientation, Placement, Point,
     Priority, Px, Shape, Tone, center, px,
 };
 
@@ -57,19 +56,27 @@ fn knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
         ) => {
             is_ring = true;
         }
-        (Target::ClockStep(_, from), _) => {
-            canvas.select_lane(Some(process));
-            clock_ruler(canvas, from, at, (across + px(10), across));
-        }
         _ => {}
     }
     let mut center = orientation.point(along, across);
     let mut tip = Vec::new();
     if emphasis == Emphasis::Quiet {
-        center = clear_of_text(canvas, center);
+        center = clear_of_text(canvas, center, 8, 18);
         shapes.extend(small_shapes(orientation, center));
         tip.extend(tooltip(frame, center, &slider.text()));
     } else {
+        if is_ring {
+            let symbol = center;
+            center = clear_of_text(canvas, symbol, 40, 22);
+            // A stem ties the ring to a symbol that the ring no longer surrounds.
+            let distance = center.distance(symbol);
+            if distance > 12.0 {
+                shapes.push(Shape::lines(
+                    [(center.lerp(symbol, 12.0 / distance), symbol)],
+                    "knob-loop",
+                ));
+            }
+        }
         canvas.placer.block(sized(orientation, center, if is_ring { 42 } else { 16 }, 27));
         if emphasis == Emphasis::Inviting {
             shapes.push(Shape::circle(center, px(21), "knob-halo"));
@@ -91,15 +98,17 @@ fn knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
     })
 }
 
-/// Moves a quiet knob across the time axis by the shortest distance that uncovers all text.
-fn clear_of_text(canvas: &Canvas<'_>, center: Point) -> Point {
+/// Moves a knob across the time axis by the shortest distance that uncovers all text. The knob's
+/// size is in pixels.
+fn clear_of_text(canvas: &Canvas<'_>, center: Point, along: i32, across: i32) -> Point {
     let orientation = canvas.frame.orientation;
-    let reach = sized(orientation, center, 8, 72);
+    let reach = sized(orientation, center, along, 72);
     // Measuring text is slow, so skip the lanes that are out of reach.
     let lanes = canvas.lanes().iter().filter(|lane| lane.area.overlaps(reach));
     let texts: Vec<_> = lanes.flat_map(Lane::labels).map(Label::area).collect();
-    let is_clear =
-        |at: &Point| !texts.iter().any(|text| text.overlaps(sized(orientation, *at, 8, 18)));
+    let is_clear = |at: &Point| {
+        !texts.iter().any(|text| text.overlaps(sized(orientation, *at, along, across)))
+    };
     let offsets = (0..=24).step_by(4).flat_map(|distance| [px(-distance), px(distance)]);
     offsets
         .map(|offset| orientation.shift(center, Px::ZERO, offset))
@@ -153,15 +162,6 @@ fn tooltip(frame: &Frame, knob: Point, text: &str) -> [Shape; 2] {
     [Shape::rounded(label.area().grown(px(4)), px(4), ""), label.into()]
 }
 
-/// Draws a line from the instant of a clock step to the time that the clock shows afterward.
-fn clock_ruler(canvas: &mut Canvas<'_>, from: Instant, to: Instant, (ruler, line): (Px, Px)) {
-    let frame = canvas.frame;
-    let jump = frame.line(TimeRange::new(from.min(to), from.max(to)), ruler);
-    canvas.placer.line(jump.0, jump.1);
-    canvas
-        .add(Depth::Lines, Shape::lines([jump, frame.line_at(from, (ruler, line))], "knob-ruler"));
-}
-
 /// Writes the value, or the invitation to drag, next to a knob.
 fn label(canvas: &mut Canvas<'_>, knob: &Knob) {
     let (text, [min, now, max]) = (knob.slider.text(), knob.aria_values());
@@ -174,27 +174,21 @@ fn label(canvas: &mut Canvas<'_>, knob: &Knob) {
         Orientation::Vertical => ["↑ ", " ↓"],
     };
     let (back, on) = (if earlier { arrows[0] } else { "" }, if later { arrows[1] } else { "" });
-    let name = &knob.slider.name;
     let texts = match (knob.slider.target, knob.emphasis) {
-        // The lock service's lane has no room for both the knob's label and the fault's label.
-        (Target::Start(TimelineItem::Fault(_)), _)
-            if knob.process == canvas.info.service() && canvas.info.group.is_none() =>
-        {
-            texts!["{back}{name}{on}", "{back}Drag me{on}"]
-        }
         (Target::Ttl(_), _) if knob.slider.value == ENDLESS => texts!["{back}Drag me"],
         (Target::Start(_) | Target::Length(_) | Target::WorkBefore(..), Emphasis::Inviting) => {
             texts!["{back}Drag me{on}", "Drag"]
         }
         // The drawing already shows these values.
+        (Target::ClockStep(..), _) if canvas.is_simple() && knob.slider.value != 0 => return,
         (Target::Start(_) | Target::Length(_) | Target::WorkBefore(..), _) => return,
         _ => texts!["{back}{text}{on}", "{text}"],
     };
     let near = |(dx, dy, anchor)| Placement::near(knob.center, dx, dy, anchor);
     let row = |dy| [(0, dy, Anchor::Middle), (-10, dy, Anchor::Start), (10, dy, Anchor::End)];
     let beside =
-        [4, -3].into_iter().flat_map(|dy| [(24, dy, Anchor::Start), (-24, dy, Anchor::End)]);
-    let spots = [-26, 28, -19].into_iter().flat_map(row).chain(beside);
+        [4, -3, -7].into_iter().flat_map(|dy| [(24, dy, Anchor::Start), (-24, dy, Anchor::End)]);
+    let spots = [-26, 28, -19, 24].into_iter().flat_map(row).chain(beside);
     let placements = spots.chain([36, -36, 46].into_iter().flat_map(row)).map(near).collect();
     let frame = canvas.frame;
     let within = frame.orientation.area(frame.edge_to_edge(), frame.lanes);

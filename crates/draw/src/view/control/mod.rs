@@ -124,6 +124,12 @@ fn micros(at: Instant) -> i64 {
     at.micros() as i64
 }
 
+/// Describes a clock step of a signed number of microseconds.
+pub(super) fn clock_step_text(by: i64) -> String {
+    let size = short_duration(Duration::from_micros(by.unsigned_abs()));
+    format!("clock set {} {size}", if by < 0 { "back" } else { "ahead" })
+}
+
 impl Slider {
     /// Returns whether the far end of the slider is [`ENDLESS`].
     pub const fn can_be_endless(&self) -> bool {
@@ -158,8 +164,7 @@ impl Slider {
             (Target::Margin(_), 0) => "deadline at expiry".to_owned(),
             (Target::Margin(_), _) => format!("deadline {time} early"),
             (Target::ClockStep(..) | Target::ClockRate(_), 0) => "clock on time".to_owned(),
-            (Target::ClockStep(..), ..0) => format!("clock set back {time}"),
-            (Target::ClockStep(..), _) => format!("clock set ahead {time}"),
+            (Target::ClockStep(..), by) => clock_step_text(by),
             (Target::ClockRate(_), ..0) => format!("{percent}% slow"),
             (Target::ClockRate(_), _) => format!("{percent}% fast"),
             (Target::Allowance, _) => format!("allows for {percent}%"),

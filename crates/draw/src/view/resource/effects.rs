@@ -170,6 +170,7 @@ impl Rows {
             } else {
                 "key-tail"
             };
+            canvas.placer.block(area);
             let tail = Figure::new(vec![Shape::rounded(area, px(2), class)]);
             canvas.add(Depth::Activity, tail.title(title));
             if index == 0 && frame.orientation == Orientation::Horizontal {

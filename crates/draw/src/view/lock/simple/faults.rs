@@ -1,8 +1,10 @@
 //! Crashes, network outages and failures of the lock service.
 
+use leaseline::time::Instant;
 use leaseline::trace::Role;
 
 use super::ProgramTrack;
+use crate::view::control::clock_step_text;
 use crate::view::fault::{self, Fault};
 use crate::view::{Anchor, Area, Canvas, Depth, Priority, Shape, Site, Span, Tone, center, px};
 
@@ -24,6 +26,7 @@ pub(super) fn of_service(canvas: &mut Canvas<'_>, bar: Span) {
 /// Draws a client's faults. Outages go on the side of the line that faces away from the data.
 pub(super) fn of_client(canvas: &mut Canvas<'_>, track: &ProgramTrack, is_above_data: bool) {
     let Canvas { frame, info, .. } = *canvas;
+    clock_steps(canvas, track);
     for fault in fault::find(canvas, |span, _| span.process == track.client) {
         let description = &fault.info.description;
         if fault.info.crashed.is_some() {
@@ -92,4 +95,24 @@ fn block(canvas: &mut Canvas<'_>, fault: &Fault<'_>, across: Span, texts: Vec<St
         None => canvas.label(Priority::Fault, Site::Beside(area), Tone::Bad, texts),
     }
     fault.draw(canvas, Shape::rounded(area, px(3), "fault"), area);
+}
+
+/// Draws a bracket from each step of the client's clock to the time that the clock shows afterward.
+fn clock_steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
+    let Canvas { frame, history, .. } = *canvas;
+    let steps = history.clock_steps.iter().filter(|step| step.process == track.client);
+    for step in steps.filter(|step| step.by.micros() != 0 && frame.shows(step.at)) {
+        let shown = Instant::from_micros(step.at.micros().saturating_add_signed(step.by.micros()));
+        let [from, to] =
+            [step.at, shown].map(|at| frame.line_at(at, (track.line - px(10), track.line)));
+        canvas.add(Depth::Lines, Shape::lines([from, (from.0, to.0), to], "clock-step"));
+        let top = Area::between(from.0, to.0).grown(px(1));
+        canvas.placer.block(top);
+        canvas.label(
+            Priority::Fault,
+            Site::Beside(top),
+            Tone::Strong,
+            vec![clock_step_text(step.by.micros())],
+        );
+    }
 }
