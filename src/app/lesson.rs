@@ -230,6 +230,12 @@ impl OpenLesson {
         self.progress.status == Status::Searching
     }
 
+    /// Returns `true` if the run on display comes from an attack rather than from the student.
+    pub(crate) fn is_replay(&self, displayed: &Scenario) -> bool {
+        matches!(self.animation.as_deref(), Some(Animation::Attack(_)))
+            || self.progress.replay.as_deref() == Some(displayed)
+    }
+
     /// Returns `true` if help is on offer. A task that asks for a protected design and has a hint
     /// is a challenge, which offers no help until an attack has succeeded.
     pub(crate) fn offers_help(&self) -> bool {

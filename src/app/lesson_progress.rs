@@ -36,6 +36,8 @@ pub(crate) struct StepProgress {
     pub was_defeated: bool,
     /// Whether an attack has shown that `attempt` is protected.
     pub is_protected: bool,
+    /// The counterexample of the latest attack, if it differs from the attempt that was attacked.
+    pub(super) replay: Option<Rc<Scenario>>,
     /// The scenario that the step started with.
     pub(super) start: Rc<Scenario>,
     /// The scenario that the current task started with.
@@ -64,6 +66,7 @@ impl StepProgress {
             shows_hint: false,
             was_defeated: false,
             is_protected: false,
+            replay: None,
             stage_start: start.clone(),
             attempt: start.clone(),
             start,
@@ -83,6 +86,7 @@ impl StepProgress {
             stage: self.stage + 1,
             previous_result,
             is_protected: self.is_protected,
+            replay: self.replay.take(),
             start: self.start.clone(),
             ..Self::new(self.attempt.clone(), self.playhead)
         };

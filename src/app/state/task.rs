@@ -151,7 +151,8 @@ impl Player<'_> {
     fn conclude(&mut self, attack: &Attack) -> Option<()> {
         let attempt = self.attempt();
         self.load(attack.next.clone())?;
-        if let Some(replay) = &attack.replay {
+        if let Some(replay) = attack.replay.as_ref().filter(|replay| **replay != *attempt) {
+            self.lesson.progress.replay = Some(Rc::new(replay.clone()));
             self.show_example(replay.clone());
         }
         if attack.passed {
@@ -198,11 +199,7 @@ impl Player<'_> {
         let done = lesson.task().and_then(|task| task.done.clone());
         let reply = lesson.chosen_answer().map(|answer| answer.reply.clone());
         let result = done.map(|done| vec![Span::Text(done)]).or(reply);
-        let mut result = result.unwrap_or_default();
-        if lesson.chosen_answer().is_some() {
-            result.insert(0, Span::Strong(vec![Span::Text("Right. ".to_owned())]));
-        }
-        lesson.progress.next_stage(result);
+        lesson.progress.next_stage(result.unwrap_or_default());
         self.document.clear_history();
         self.begin_task();
     }

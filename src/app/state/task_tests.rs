@@ -162,6 +162,10 @@ fn only_a_finished_search_of_the_attempt_proves_protection() {
     assert!(!lesson(&app).offers_help());
     play(&mut app, TaskCommand::Attack);
     assert_eq!((pauses(&app), lesson(&app).offers_help()), ((3, 13), true));
+    assert!(
+        lesson(&app).is_replay(&app.displayed().scenario)
+            && !lesson(&app).is_replay(app.scenario())
+    );
     play(&mut app, TaskCommand::Switch { control: 0, option: 1 });
     play(&mut app, searched(Answer::Protected));
     assert_eq!(lesson(&app).progress.status, Status::Ready, "nothing has asked for that search");

@@ -30,6 +30,7 @@ pub(crate) fn lesson_figure(
         Verdict::Violated => Some(Answer::Unsafe),
         _ => is_protected.then_some(Answer::Protected),
     };
+    let is_replay = lesson.is_replay(&app.displayed().scenario);
     let atop = switches(lesson).filter(|switch| switch.lane.is_none());
     html! {
         <section class={classes!("lesson-drawing", lesson.has_playhead().then_some("has-playhead"))} aria-label="Timeline">
@@ -42,7 +43,8 @@ pub(crate) fn lesson_figure(
                     { summary(run, at, badge.is_none()) }
                     if let Some(answer) = badge {
                         <span class={classes!("lesson-badge", (answer == Answer::Unsafe).then_some("is-unsafe"))} data-testid="badge">
-                            { answer_icon(badge, 22) }{ answer.title() }
+                            { answer_icon(badge, 22) }
+                            <span>if is_replay { <small>{ "Attack’s run: " }</small> }{ answer.title() }</span>
                         </span>
                     }
                 </div>

@@ -36,6 +36,17 @@ pub(super) fn answers(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
     html! { <ul class="answers" aria-label="Answers">{ for items }</ul> }
 }
 
+/// Renders the right answers to the step's earlier questions, which its text still asks.
+pub(super) fn earlier_answers(lesson: &OpenLesson) -> Html {
+    let answers = lesson.step().tasks().take(lesson.progress.stage).flat_map(|task| &task.ask);
+    let lines = answers.filter(|answer| answer.right).map(|answer| html! {
+        <p class="answered is-right">
+            <span class="choice">{ icon(Icon::CHECK) }</span>{ typeset(&plain_text(&answer.answer)) }
+        </p>
+    });
+    lines.collect()
+}
+
 /// Returns the class of an answer that the student has tried.
 pub(super) const fn verdict_class(is_right: bool) -> &'static str {
     if is_right { "is-right" } else { "is-wrong" }

@@ -7,7 +7,7 @@ use crate::app::{
     TaskField, ValueEdit, plain_text,
 };
 use crate::ui::control::{Choice, TimeField, menu, time_field};
-use crate::ui::lesson::question::answers;
+use crate::ui::lesson::question::{answers, earlier_answers};
 use crate::ui::lesson::text::Markup;
 use crate::ui::panel::click;
 use leaseline::scenario::{Paragraph, Span, Task};
@@ -99,6 +99,7 @@ pub(super) fn task_panel(app: &App, lesson: &OpenLesson, dispatch: &Callback<Com
         <div class={classes!("task", app.document.is_dragging().then_some("is-dragging"))}
             data-testid={lesson.task().map(|_| "task")} data-solved={lesson.is_solved().to_string()}
             data-stage={(lesson.progress.stage + 1).to_string()} data-state={state} tabindex="-1">
+            { earlier_answers(lesson) }
             { answers(lesson, dispatch) }
             { for fields }
             { Feedback::new(lesson).map(|feedback| feedback.view(lesson, dispatch)) }
