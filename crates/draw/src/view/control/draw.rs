@@ -189,10 +189,15 @@ fn label(canvas: &mut Canvas<'_>, knob: &Knob) {
     let beside =
         [4, -3, -7].into_iter().flat_map(|dy| [(24, dy, Anchor::Start), (-24, dy, Anchor::End)]);
     let spots = [-26, 28, -19, 24].into_iter().flat_map(row).chain(beside);
-    let placements = spots.chain([36, -36, 46].into_iter().flat_map(row)).map(near).collect();
+    let placements: Vec<_> =
+        spots.chain([36, -36, 46].into_iter().flat_map(row)).map(near).collect();
     let frame = canvas.frame;
     let within = frame.orientation.area(frame.edge_to_edge(), frame.lanes);
-    canvas.place(LabelRequest::new(texts, Tone::Strong, placements, within));
+    let request = || LabelRequest::new(texts.clone(), Tone::Strong, placements.clone(), within);
+    // The label lies across a line only if no spot is clear.
+    if canvas.place(LabelRequest { max_crossings: 0, ..request() }).is_none() {
+        canvas.place(request());
+    }
 }
 
 /// Reserves space for the scene's switch next to the heading of its lane, if the switch fits there.
