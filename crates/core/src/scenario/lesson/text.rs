@@ -21,7 +21,7 @@ pub enum Span {
     Mark(String, Mark),
     /// The instruction.
     Strong(Vec<Span>),
-    /// A label and its address, which starts with `https://` or, for Leaseline's own pages, `docs/`.
+    /// A label and its address, which starts with `https://`.
     Link(String, String),
 }
 
@@ -96,7 +96,7 @@ pub(super) fn parse_spans(text: &str, scenario: &Scenario) -> Result<Paragraph, 
         let (target, after) = target.ok_or_else(|| {
             format!("[{label}] must be followed by a target in parentheses, as in [A](A.write#1)")
         })?;
-        spans.push(match target.starts_with("https://") || target.starts_with("docs/") {
+        spans.push(match target.starts_with("https://") {
             true => Span::Link(label.to_owned(), target.to_owned()),
             false => Span::Mark(label.to_owned(), parse_mark(target, scenario)?),
         });
