@@ -33,7 +33,8 @@ impl ShownScenario {
     }
 
     fn find_cut_off(&self) -> Option<CutOff> {
-        let sentence = format!("{}.", describe::capitalized(self.run().report.cut_off.as_ref()?));
+        let sentence =
+            format!("{}.", describe::capitalized(self.run().report.cut_off_clause.as_ref()?));
         let end = self.plan().until();
         // Without `until`, the run lasts until the last program ends. If the programs never end,
         // double the length of the run instead.

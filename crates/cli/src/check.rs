@@ -139,7 +139,7 @@ fn check_one(name: &str, strict: bool) -> Result<CheckResult> {
         let label = variant.map_or("base", |variant| &variant.name);
         let run = input.run(scenario)?;
         result.run_count += 1;
-        let cut_off = run.report.cut_off.as_deref().map(describe::plain);
+        let cut_off = run.report.cut_off_clause.as_deref().map(describe::plain);
         result.warnings.extend(run.warnings.iter().chain(&cut_off).map(|warning| match variant {
             Some(_) => format!("{label}: {warning}"),
             None => warning.clone(),

@@ -56,7 +56,7 @@ impl Moment {
                 let no_start_time = "--at: a time of day requires the scenario to set `began`; \
                            use an offset from the start, such as 15.3s";
                 let start_time =
-                    scenario.began.as_ref().ok_or_else(|| Error(no_start_time.to_owned()))?;
+                    scenario.start_time.as_ref().ok_or_else(|| Error(no_start_time.to_owned()))?;
                 let too_early = "--at: that time is before the start of the run";
                 start_time.instant(time).ok_or_else(|| Error(too_early.to_owned()))?
             }

@@ -76,7 +76,7 @@ pub fn scenario(rng: &mut Rng, read_mode: ReadMode, dropped: &DroppedAssumptions
     let group = Group {
         replicas,
         reads: Some(read_mode),
-        without: dropped.rules.clone(),
+        disabled_rules: dropped.rules.clone(),
         start: GroupStart { leader, ..GroupStart::default() },
         transfers: (0..rng.usize(..2)).map(|_| transfer.clone()).collect(),
         ..Group::default()

@@ -117,7 +117,7 @@ impl ValueEdit {
         if path.0.first() == Some(&Key::Name("began".to_owned())) {
             // Without `began`, times are serialized as offsets instead of times of day. Events
             // then shift along with the new start time.
-            value = print(&Scenario { began: None, ..scenario.clone() });
+            value = print(&Scenario { start_time: None, ..scenario.clone() });
         }
         self.apply_unchecked(path, &mut value)?;
         let document =

@@ -93,7 +93,7 @@ impl Player<'_> {
         match self.judge(&task) {
             Ok(()) if task.has_attack() => self.set_status(Status::Ready),
             Ok(()) => {
-                let sweep = task.goals.iter().find_map(|goal| goal.wherever.as_ref());
+                let sweep = task.goals.iter().find_map(|goal| goal.sweep.as_ref());
                 if let Some(sweep) = sweep.filter(|_| !self.lesson.is_solved()) {
                     self.animate(Animation::Sweep(sweep.scenarios(&attempt).unwrap_or_default()));
                 }

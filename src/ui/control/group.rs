@@ -124,7 +124,7 @@ fn read_mode_row(group: &Group, mode: ReadMode, run: &Run, dispatch: &Callback<C
                 <p>{ describe::typeset(&format!("{sentence} {cost}")) }</p>
                 <p>
                     { format!("Used by: {}.", systems_using(mode)) }
-                    if !group.without.is_empty() {
+                    if !group.disabled_rules.is_empty() {
                         { " This group omits a rule that these systems follow, so their reads can be safer." }
                     }
                 </p>

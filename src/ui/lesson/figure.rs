@@ -65,7 +65,7 @@ pub(super) fn switches(lesson: &OpenLesson) -> impl Iterator<Item = Switch> {
             label: typeset(control.label.as_deref().unwrap_or_default()),
             lane: control.lane.clone(),
             options: options.collect(),
-            selected: control.selected(&lesson.progress.attempt),
+            selected: control.selected_index(&lesson.progress.attempt),
         }
     });
     switches

@@ -35,7 +35,7 @@ fn sentence(run: &Shared<Run>, glyph: Option<Html>) -> Html {
     let report = &run.report;
     let text = describe::capitalized(&describe::typeset(&report.sentence));
     // The causes come first, if any. The next clause states the outcome, and the rest explains it.
-    let lead = report.lead.as_ref().map(|lead| describe::typeset(lead) + ", so ");
+    let lead = report.cause_clause.as_ref().map(|lead| describe::typeset(lead) + ", so ");
     let (lead, text) =
         text.split_at_checked(lead.map_or(0, |lead| lead.len())).unwrap_or(("", &text));
     let (headline, rest) = text.split_at(first_clause_end(text));

@@ -55,8 +55,8 @@ impl Run {
         causes.extend(program::flaw(&self.plan, &self.report, &problem.finding, &causes));
 
         let report = &mut self.report;
-        report.lead = lead(&causes);
-        if let Some(lead) = &report.lead {
+        report.cause_clause = lead(&causes);
+        if let Some(lead) = &report.cause_clause {
             let clause = format!("{lead}, so {}", problem.consequence);
             report.sentence = report.sentence.replacen(&problem.clause, &clause, 1);
         }

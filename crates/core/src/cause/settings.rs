@@ -293,7 +293,7 @@ impl Suspects<'_> {
         else {
             return;
         };
-        for (index, rule) in group.without.iter().enumerate() {
+        for (index, rule) in group.disabled_rules.iter().enumerate() {
             let (subject, predicate) = match rule {
                 SafetyRule::VoteRefusal => ("followers", "voted during the leader's lease"),
                 SafetyRule::QuietRestart => ("a replica", "voted right after restarting"),
@@ -303,7 +303,7 @@ impl Suspects<'_> {
             };
             self.add(format!("group.without[{index}]"), subject, predicate, move |scenario| {
                 if let Some(group) = &mut scenario.group {
-                    group.without.remove(index);
+                    group.disabled_rules.remove(index);
                 }
             });
         }

@@ -187,6 +187,8 @@ impl Search {
         if self.baseline_run(Baseline::FaultFree).harm.is_some() {
             return Cause::OtherHarm(summary());
         }
-        Cause::Faults(self.original().scenario.explain().ok().and_then(|run| run.report.lead))
+        Cause::Faults(
+            self.original().scenario.explain().ok().and_then(|run| run.report.cause_clause),
+        )
     }
 }

@@ -20,8 +20,8 @@ pub(super) fn explain(goal: &Goal, run: &Run) -> Option<String> {
     let (text, part) =
         requirements.find(|(_, part)| !compare(part, &run.report, run_info).is_empty())?;
     let context = match goal {
-        Goal { wherever: Some(_), .. } => "In one case",
-        Goal { healthy: true, .. } => "When nothing goes wrong",
+        Goal { sweep: Some(_), .. } => "In one case",
+        Goal { without_faults: true, .. } => "When nothing goes wrong",
         _ => "Right now",
     };
     let actual = actual(&part, run).map_or_else(
@@ -206,7 +206,7 @@ fn reads_text(reads: &[ExpectedRead], time: TimeFormat) -> String {
             Some(None) => "gets no answer".to_owned(),
             None => "reads".to_owned(),
         };
-        let takes = read.takes.map(|takes| format!(" in {}", takes.describe(duration)));
+        let takes = read.latency.map(|takes| format!(" in {}", takes.describe(duration)));
         format!("{name} {action}{}{}", takes.unwrap_or_default(), time_phrase(read.at, time))
     });
     sequence(clauses, "nobody reads")

@@ -61,13 +61,13 @@ pub fn judge(task: &Task, attempt: &Scenario, playhead: Option<Instant>) -> Resu
 }
 
 fn judge_goal(goal: &Goal, attempt: &Scenario) -> Result<(), Unmet> {
-    if goal.has.as_ref().is_some_and(|values| !values.holds(attempt)) {
+    if goal.required_values.as_ref().is_some_and(|values| !values.is_applied_to(attempt)) {
         return Err(Unmet::new(
             goal.feedback.as_deref().unwrap_or("That is not the setting that the task asks for."),
         ));
     }
-    let base = if goal.healthy { progress::healthy(attempt) } else { attempt.clone() };
-    let scenarios = match &goal.wherever {
+    let base = if goal.without_faults { progress::healthy(attempt) } else { attempt.clone() };
+    let scenarios = match &goal.sweep {
         Some(range) => range.scenarios(&base)?,
         None => vec![base],
     };

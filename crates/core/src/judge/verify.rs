@@ -190,7 +190,7 @@ impl Verifier<'_> {
         for i in 0..control.options.len() {
             self.valid(control.select(i, start), &format!("{path}.options[{i}]"));
         }
-        if control.is_switch() && control.selected(start).is_none() {
+        if control.is_switch() && control.selected_index(start).is_none() {
             self.add(path, "has no option that matches the start of the task");
         }
     }

@@ -245,7 +245,7 @@ impl TraceBuilder {
 
     /// Builds the paused-holder scenario: A is paused from 4.2 s to 15.2 s and B writes at 12.0 s.
     /// `last` is the decision on A's write at 15.3 s.
-    pub(crate) fn flagship(last: Decision) -> Self {
+    pub(crate) fn paused_holder(last: Decision) -> Self {
         let mut builder = Self::new(220);
         builder.note(4, A, Note::WaitStarted);
         builder.grant_to(5, A);

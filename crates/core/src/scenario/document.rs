@@ -50,7 +50,7 @@ impl Document {
     /// validation errors. Each error has a path and a byte range in `text`.
     pub fn parse(text: &str) -> Result<Self, Errors> {
         let json::Parsed { value, position, errors } = json::parse(text)?;
-        Self::validated(value, errors).map_err(|mut errors| {
+        Self::decode_and_validate(value, errors).map_err(|mut errors| {
             for error in &mut errors.0 {
                 error.range = Some(position.find(&error.path));
             }
@@ -64,12 +64,12 @@ impl Document {
     ///
     /// Fails like [`Document::parse`], but the errors have no byte ranges.
     pub fn from_value(value: Value) -> Result<Self, Errors> {
-        Self::validated(value, Errors::default())
+        Self::decode_and_validate(value, Errors::default())
     }
 
     /// Deserializes and validates a file. `errors` holds any errors from the JSON parser.
-    fn validated(value: Value, mut errors: Errors) -> Result<Self, Errors> {
-        let Some(file) = errors.collect(File::from_value(&value)) else { return Err(errors) };
+    fn decode_and_validate(value: Value, mut errors: Errors) -> Result<Self, Errors> {
+        let Some(file) = errors.ok_or_append(File::from_value(&value)) else { return Err(errors) };
         let File { scenario, variants, expect, lesson, .. } = file;
         errors.0.extend(validate::check(&scenario).0);
         if let Some(expect) = &expect {
@@ -137,7 +137,8 @@ fn resolve_variants(
         let path = path.key(&name);
         validate::text(&path.key("title"), title.as_deref().unwrap_or_default(), errors);
         validate::text(&path, &name, errors);
-        let Some(patched) = errors.collect(patch::apply(file, &patch, &path.key("patch"))) else {
+        let Some(patched) = errors.ok_or_append(patch::apply(file, &patch, &path.key("patch")))
+        else {
             continue;
         };
         let (variant_errors, scenario) = match File::from_value(&patched) {
@@ -150,7 +151,9 @@ fn resolve_variants(
         let Some(scenario) = scenario else { continue };
         let path = path.key("expect");
         let expect = expect
-            .and_then(|expect| errors.collect(decode(&expect, &path, scenario.began.as_ref())))
+            .and_then(|expect| {
+                errors.ok_or_append(decode(&expect, &path, scenario.start_time.as_ref()))
+            })
             .inspect(|expect| validate::expectation(expect, &path, &scenario, errors));
         variants.push(Variant { name, title, patch, expect, scenario });
     }

@@ -1,4 +1,4 @@
-//! Simulates past the end of a run to find out what the end leaves out.
+//! Simulates past the end of a run to find out whether any work was cut off.
 
 use crate::client::{Op, OpKind};
 use crate::id::ProcessId;
@@ -16,12 +16,12 @@ const MAX_ROUNDS: usize = 16;
 /// For programs that loop forever, returns the last time that a program reached a new step.
 pub(super) fn last_activity(plan: &Plan) -> Instant {
     let mut simulator = Simulator::default();
-    let mut activity = Activity::new(plan, Instant::ZERO);
-    simulator.reset(plan, &mut activity);
+    let mut progress = Progress::new(plan, Instant::ZERO);
+    simulator.reset(plan, &mut progress);
     let step_count: usize = plan.clients.iter().map(|client| client.program.len()).sum();
-    let is_looping = |activity: &Activity| activity.repeated_steps > MAX_ROUNDS * step_count;
-    settle(&mut simulator, plan, &mut activity, |_| true, is_looping);
-    if is_looping(&activity) { activity.last_new_step } else { activity.last }
+    let is_looping = |progress: &Progress| progress.repeated_steps > MAX_ROUNDS * step_count;
+    run_until_settled(&mut simulator, plan, &mut progress, |_| true, is_looping);
+    if is_looping(&progress) { progress.last_new_step_at } else { progress.last_active_at }
 }
 
 /// Returns the clients whose reads or writes were cut off by the end of the run.
@@ -33,11 +33,11 @@ pub(super) fn cut_off_clients(simulator: &mut Simulator, plan: &Plan) -> Vec<Pro
         return Vec::new();
     }
     let is_access = |op: &Op| matches!(op.kind, OpKind::Read { .. } | OpKind::Write(_));
-    let mut clients = Pending::new(simulator, plan, plan.until(), is_access).clients;
-    let mut activity = Activity::new(plan, plan.until());
-    let has_access = |activity: &Activity| activity.accessed_by.is_some();
-    let is_settled = settle(simulator, plan, &mut activity, is_access, has_access);
-    match activity.accessed_by {
+    let mut clients = PendingWork::new(simulator, plan, plan.until(), is_access).clients;
+    let mut progress = Progress::new(plan, plan.until());
+    let has_access = |progress: &Progress| progress.last_served_client.is_some();
+    let is_settled = run_until_settled(simulator, plan, &mut progress, is_access, has_access);
+    match progress.last_served_client {
         None if is_settled => clients.clear(),
         Some(client) if clients.is_empty() => clients.push(client),
         _ => {}
@@ -45,49 +45,49 @@ pub(super) fn cut_off_clients(simulator: &mut Simulator, plan: &Plan) -> Vec<Pro
     clients
 }
 
-/// Continues a run until no operation that `matters` can follow.
+/// Continues a run until no more operations that satisfy `is_relevant` can occur.
 ///
 /// Returns `false` if the record limit, the horizon or `should_stop` ends the run first.
-fn settle(
+fn run_until_settled(
     simulator: &mut Simulator,
     plan: &Plan,
-    activity: &mut Activity,
-    matters: fn(&Op) -> bool,
-    should_stop: impl Fn(&Activity) -> bool,
+    progress: &mut Progress,
+    is_relevant: fn(&Op) -> bool,
+    should_stop: impl Fn(&Progress) -> bool,
 ) -> bool {
     let (horizon, last_fault) = (Instant::ZERO + HORIZON, last_fault(plan));
     let longest_wait = longest_wait(plan);
-    let (mut now, mut stride) = (activity.last, Duration::from_millis(100));
-    while !simulator.kernel.is_truncated() && !should_stop(activity) {
-        let pending = Pending::new(simulator, plan, now, matters);
+    let (mut now, mut stride) = (progress.last_active_at, Duration::from_millis(100));
+    while !simulator.kernel.is_truncated() && !should_stop(progress) {
+        let pending = PendingWork::new(simulator, plan, now, is_relevant);
         let settles_at = match pending.clients[..] {
             [] if plan.kernel.relayed.is_empty() => now,
             // A paused Raft leader can forward a write after the writer has given up.
             [] => last_fault + plan.coordinator.failover_time(plan.ttl),
             _ if pending.is_advancing => Instant::MAX,
-            _ => activity.last.max(last_fault) + longest_wait,
+            _ => progress.last_active_at.max(last_fault) + longest_wait,
         };
         if now >= settles_at.min(horizon) {
             return now >= settles_at;
         }
         now = (now + stride).min(settles_at).min(horizon);
         stride = stride.times(2).min(HORIZON);
-        simulator.run_until(plan, now, None, activity);
+        simulator.run_until(plan, now, None, progress);
     }
     false
 }
 
 /// The work that remains at one instant of a run.
 #[derive(Default)]
-struct Pending {
-    /// The clients with a write in flight, or with remaining operations that matter.
+struct PendingWork {
+    /// The clients with a write in flight, or with relevant operations still to run.
     clients: Vec<ProcessId>,
     /// Whether any client, listed or not, is certain to make progress.
     is_advancing: bool,
 }
 
-impl Pending {
-    fn new(simulator: &Simulator, plan: &Plan, now: Instant, matters: fn(&Op) -> bool) -> Self {
+impl PendingWork {
+    fn new(simulator: &Simulator, plan: &Plan, now: Instant, is_relevant: fn(&Op) -> bool) -> Self {
         let writers: Vec<ProcessId> = (simulator.kernel.in_flight())
             .filter(|message| matches!(message.payload, Payload::Write(_)))
             .map(|message| MessageName::from_label(message.label).client)
@@ -102,7 +102,7 @@ impl Pending {
             let ops = if will_restart { &settings.program } else { client.remaining(settings) };
             let is_writing = writers.contains(&id);
             pending.is_advancing |= will_restart || is_writing || client.is_advancing();
-            if is_writing || ops.iter().any(matters) {
+            if is_writing || ops.iter().any(is_relevant) {
                 pending.clients.push(id);
             }
         }
@@ -111,48 +111,54 @@ impl Pending {
 }
 
 /// Tracks the progress of the programs.
-struct Activity {
+struct Progress {
     /// The last time that a step started, a program ended, or a read or write was served.
-    last: Instant,
-    last_new_step: Instant,
+    last_active_at: Instant,
+    last_new_step_at: Instant,
     /// For each client, the index after the furthest step that the client has started.
-    reached: Vec<usize>,
-    /// The number of steps started since `last_new_step`.
+    steps_reached: Vec<usize>,
+    /// The number of steps started since `last_new_step_at`.
     repeated_steps: usize,
     /// The client whose read or write was served last.
-    accessed_by: Option<ProcessId>,
+    last_served_client: Option<ProcessId>,
 }
 
-impl Activity {
+impl Progress {
     fn new(plan: &Plan, start: Instant) -> Self {
-        let reached = vec![0; plan.clients.len()];
-        Self { last: start, last_new_step: start, reached, repeated_steps: 0, accessed_by: None }
+        let steps_reached = vec![0; plan.clients.len()];
+        Self {
+            last_active_at: start,
+            last_new_step_at: start,
+            steps_reached,
+            repeated_steps: 0,
+            last_served_client: None,
+        }
     }
 }
 
-impl Observer<Payload, Note> for Activity {
+impl Observer<Payload, Note> for Progress {
     fn observe(&mut self, record: &Record) {
         match record.kind {
             RecordKind::Note { note: Note::StepStarted { step, .. }, .. } => {
-                let reached = &mut self.reached[record.process.index()];
+                let steps_reached = &mut self.steps_reached[record.process.index()];
                 self.repeated_steps += 1;
-                if step.index() >= *reached {
-                    *reached = step.index() + 1;
-                    (self.last_new_step, self.repeated_steps) = (record.at, 0);
+                if step.index() >= *steps_reached {
+                    *steps_reached = step.index() + 1;
+                    (self.last_new_step_at, self.repeated_steps) = (record.at, 0);
                 }
             }
             RecordKind::Note { note: Note::ProgramEnded | Note::Exited { .. }, .. } => {}
             RecordKind::Note { note: Note::CacheRead { .. }, .. } => {
-                self.accessed_by = Some(record.process);
+                self.last_served_client = Some(record.process);
             }
             RecordKind::Sent {
                 label,
                 payload: Payload::ReadResponse { .. } | Payload::WriteResponse { .. },
                 ..
-            } => self.accessed_by = Some(MessageName::from_label(label).client),
+            } => self.last_served_client = Some(MessageName::from_label(label).client),
             _ => return,
         }
-        self.last = record.at;
+        self.last_active_at = record.at;
     }
 }
 
@@ -188,18 +194,20 @@ fn longest_wait(plan: &Plan) -> Duration {
         MessageFault::Drop => Duration::ZERO,
     });
     // A wrong wall clock can extend a lease by the size of its error.
-    let errors = kernel
+    let clock_errors = kernel
         .processes
         .iter()
         .flat_map(|process| process.clock_steps.iter().map(|(_, by)| *by).chain([process.offset]));
-    let errors = errors.chain(kernel.faults.iter().filter_map(|fault| match fault.kind {
-        FaultKind::ClockStep(_, by) => Some(by),
-        _ => None,
-    }));
-    let errors = errors.map(|error| Duration::from_micros(error.micros().unsigned_abs()));
+    let clock_errors =
+        clock_errors.chain(kernel.faults.iter().filter_map(|fault| match fault.kind {
+            FaultKind::ClockStep(_, by) => Some(by),
+            _ => None,
+        }));
+    let clock_errors =
+        clock_errors.map(|error| Duration::from_micros(error.micros().unsigned_abs()));
     // A clock may run at half speed, and each crashed waiter may be granted the lock in turn.
     let crashes = kernel.faults.iter().filter(|fault| matches!(fault.kind, FaultKind::Crash(..)));
     let handover = plan.coordinator.failover_time(plan.ttl) + attempts.max().unwrap_or_default();
-    (pauses.map(|pause| pause.duration).chain(delays).chain(errors))
+    (pauses.map(|pause| pause.duration).chain(delays).chain(clock_errors))
         .fold(handover.times(2 + crashes.count() as u64), |sum, duration| sum + duration)
 }

@@ -52,7 +52,7 @@ impl Errors {
     }
 
     /// Returns the value of `result`, or appends its errors to `self` and returns `None`.
-    pub(super) fn collect<T>(&mut self, result: Result<T, Self>) -> Option<T> {
+    pub(super) fn ok_or_append<T>(&mut self, result: Result<T, Self>) -> Option<T> {
         result.map_err(|errors| self.0.extend(errors.0)).ok()
     }
 }

@@ -16,7 +16,8 @@ impl Scenario {
     ///   write has an idempotency key or the resource is `external`. Files that predate the
     ///   `effects` kind describe a billing job this way.
     ///
-    /// Neither case applies if a program repeats a value, because the value then names no effect.
+    /// Neither case applies if a program repeats a value, because the value then cannot identify
+    /// a single effect.
     ///
     /// # Panics
     ///
@@ -28,7 +29,7 @@ impl Scenario {
             None if resource.initial.is_some() => return Kind::Register,
             Some(Kind::Log) | None => {}
         }
-        let mut jobs = BTreeSet::new();
+        let mut value_sets = BTreeSet::new();
         let (mut has_keys, mut repeats_value) = (true, false);
         for client in &self.clients {
             let mut values = BTreeSet::new();
@@ -39,12 +40,13 @@ impl Scenario {
                 }
             });
             if !values.is_empty() {
-                jobs.insert(values);
+                value_sets.insert(values);
             }
         }
-        let is_external = resource.check.as_ref().is_some_and(|all| all.contains(Check::External));
-        let all_values: BTreeSet<_> = jobs.iter().flatten().copied().collect();
-        let is_one_job = jobs.contains(&all_values) && (has_keys || is_external);
+        let is_external =
+            resource.check.as_ref().is_some_and(|checks| checks.contains(Check::External));
+        let all_values: BTreeSet<_> = value_sets.iter().flatten().copied().collect();
+        let is_one_job = value_sets.contains(&all_values) && (has_keys || is_external);
         let has_effects = is_one_job || is_external && resource.kind.is_none();
         if has_effects && !repeats_value { Kind::Effects } else { Kind::Log }
     }
@@ -61,7 +63,7 @@ impl Scenario {
     }
 }
 
-/// Calls `visit` with each write step, and with whether a repeat runs that step several times.
+/// Calls `visit` with each write step, and a flag that is set if the step runs more than once.
 fn visit_writes<'a>(steps: &'a [Step], is_repeated: bool, visit: &mut impl FnMut(&'a Write, bool)) {
     for step in steps {
         match &step.action {

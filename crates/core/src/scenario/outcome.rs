@@ -53,7 +53,7 @@ fn expectation(Run { plan, report, .. }: &Run) -> Expectation {
         let reads = group.reads().map(|read| ExpectedRead {
             client: Some(name(read.client)),
             value: Some(read.completed_at.map(|_| read.value.clone())),
-            takes: None,
+            latency: None,
             at: read.completed_at.map(Bounds::exactly),
         });
         expect.leaders = Some(leaders.collect());

@@ -12,7 +12,7 @@ use serde_json::Value;
 use crate::codec::quoted;
 use crate::scenario::Errors;
 use crate::scenario::error::Path;
-use crate::scenario::json::FILE_LIMIT;
+use crate::scenario::json::MAX_FILE_BYTES;
 use crate::setting::keyword_enums;
 
 /// The maximum number of operations in a patch.
@@ -140,7 +140,7 @@ pub(super) fn apply(
     let entries = entries.filter(|(key, _)| !DOCUMENT_KEYS.contains(&key.as_str()));
     let mut scenario: Value = entries.map(|(key, value)| (key, value.clone())).collect();
     // Each `copy` can double the scenario's size, so check the budget before running an operation.
-    let mut budget = 2 * FILE_LIMIT;
+    let mut budget = 2 * MAX_FILE_BYTES;
     for (i, (operation, compiled)) in patch.iter().zip(compile(patch, location)?).enumerate() {
         let remaining = operation.cost(&scenario).and_then(|cost| budget.checked_sub(cost));
         budget = remaining.ok_or_else(|| Errors::single(location.item(i), TOO_LARGE))?;
@@ -149,7 +149,7 @@ pub(super) fn apply(
             Errors::single(location.item(i), operation.explain(&error.kind, &scenario))
         })?;
     }
-    if size(&scenario, MAX_DEPTH).is_none_or(|size| size > FILE_LIMIT) {
+    if size(&scenario, MAX_DEPTH).is_none_or(|size| size > MAX_FILE_BYTES) {
         return Err(Errors::single(location, TOO_LARGE));
     }
     if DOCUMENT_KEYS.iter().any(|key| scenario.get(key).is_some()) {

@@ -95,7 +95,7 @@ pub(super) fn step_count(steps: &[Step]) -> u64 {
 pub(super) fn flatten(client: &Client) -> Vec<FlatOp<'_>> {
     let mut flat = Vec::new();
     for (source, step) in client.steps.iter().enumerate() {
-        push(&mut flat, step, source as u16, 0);
+        unroll_step(&mut flat, step, source as u16, 0);
     }
     let mut counts = [0_u16; RequestKind::Event as usize + 1];
     for op in &mut flat {
@@ -109,7 +109,7 @@ pub(super) fn flatten(client: &Client) -> Vec<FlatOp<'_>> {
     flat
 }
 
-fn push<'a>(flat: &mut Vec<FlatOp<'a>>, step: &'a Step, source: u16, slot: u8) {
+fn unroll_step<'a>(flat: &mut Vec<FlatOp<'a>>, step: &'a Step, source: u16, slot: u8) {
     let Action::Repeat { times, every, steps } = &step.action else {
         flat.push(FlatOp { kind: FlatKind::Step(step), n: 0, source });
         return;
@@ -123,7 +123,7 @@ fn push<'a>(flat: &mut Vec<FlatOp<'a>>, step: &'a Step, source: u16, slot: u8) {
             flat.push(FlatOp { kind: FlatKind::AwaitIteration { slot, after }, n: 0, source });
         }
         for step in steps {
-            push(flat, step, source, slot.saturating_add(u8::from(every.is_some())));
+            unroll_step(flat, step, source, slot.saturating_add(u8::from(every.is_some())));
         }
     }
 }
@@ -165,9 +165,10 @@ pub(super) fn find_step(program: &[FlatOp<'_>], reference: &str) -> Option<usize
         Some((name, n)) => (name, parse_ordinal(n)),
         None => (reference, Some(1)),
     };
-    let labeled = |label: &str, n| nth(program, n, |step| step.label.as_deref() == Some(label));
+    let labeled =
+        |label: &str, n| nth_matching_step(program, n, |step| step.label.as_deref() == Some(label));
     labeled(reference, 1)
-        .or_else(|| nth(program, n?, |step| is_kind(&step.action, name)))
+        .or_else(|| nth_matching_step(program, n?, |step| is_kind(&step.action, name)))
         .or_else(|| labeled(name, n?))
 }
 
@@ -198,7 +199,11 @@ fn is_kind(action: &Action, name: &str) -> bool {
     action.keyword() == name || counts_as.is_some_and(|kind| kind.keyword() == name)
 }
 
-fn nth(program: &[FlatOp<'_>], n: u16, predicate: impl Fn(&Step) -> bool) -> Option<usize> {
+fn nth_matching_step(
+    program: &[FlatOp<'_>],
+    n: u16,
+    predicate: impl Fn(&Step) -> bool,
+) -> Option<usize> {
     let matching = program.iter().enumerate().filter(|(_, op)| match op.kind {
         FlatKind::Step(step) => predicate(step),
         _ => false,
@@ -218,7 +223,7 @@ mod tests {
                 .map_or((None, *text), |(label, keyword)| (Some(label), keyword));
             let action = match keyword {
                 "acquire" => Action::Acquire { retry_every: None, give_up_after: None },
-                "try_acquire" => Action::TryAcquire { or: None },
+                "try_acquire" => Action::TryAcquire { on_failure: None },
                 "release" => Action::Release,
                 _ => Action::Work(Duration::from_seconds(1)),
             };

@@ -22,7 +22,7 @@ pub struct Run {
 impl Scenario {
     /// Returns the format for displaying this scenario's instants: elapsed time or time of day.
     pub fn time_format(&self) -> TimeFormat {
-        TimeFormat { start: self.began.as_ref().map(StartTime::time) }
+        TimeFormat { start: self.start_time.as_ref().map(StartTime::time) }
     }
 
     /// Simulates the scenario and checks the result. The same scenario always gives the same run.

@@ -49,7 +49,7 @@ pub struct RunInfo {
     pub kinds: Vec<Kind>,
     /// The registers that hold a number.
     pub(crate) numeric: BTreeMap<ProcessId, Numeric>,
-    /// The `unit` of each resource that has effects, if it sets a unit.
+    /// The verb for each resource's effects, such as "charged". It comes from the `unit` key.
     pub(crate) effect_verbs: BTreeMap<ProcessId, String>,
     /// The amount of each write with `add`, by client and write number.
     pub(crate) additions: BTreeMap<(ProcessId, u16), i64>,

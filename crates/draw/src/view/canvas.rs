@@ -268,8 +268,8 @@ impl<'a> Canvas<'a> {
         let mut title = format!("{name}, step {number}: {}", info.kind.replace('_', " "));
         title.extend(info.label.iter().map(|label| format!(" ({label})")));
         title += &format!(", started at {}", frame.time(step.at));
-        if step.due < step.at {
-            title += &format!("; it was due at {}", frame.time(step.due));
+        if step.due_at < step.at {
+            title += &format!("; it was due at {}", frame.time(step.due_at));
         }
         let at = frame.point(step.at, line);
         let item = TimelineItem::Step { process: client, step: step.step };

@@ -109,14 +109,14 @@ fn delayed_steps(
 ) -> Vec<(Instant, Vec<String>)> {
     let Some(client) = canvas.history.clients.get(process.index()) else { return Vec::new() };
     let steps =
-        client.steps.iter().filter(|step| step.due < step.at && canvas.frame.shows(step.due));
+        client.steps.iter().filter(|step| step.due_at < step.at && canvas.frame.shows(step.due_at));
     steps
-        .filter(|step| pause.from < step.due && pause.contains(step.due))
+        .filter(|step| pause.from < step.due_at && pause.contains(step.due_at))
         .filter_map(|step| {
             let info = canvas.info.steps[process.index()].get(step.step.index())?;
-            let (kind, due) = (info.kind.replace('_', " "), canvas.frame.time(step.due));
+            let (kind, due) = (info.kind.replace('_', " "), canvas.frame.time(step.due_at));
             Some((
-                step.due,
+                step.due_at,
                 texts!["its {kind} was due at {due}", "{kind} due {due}", "{kind} due"],
             ))
         })

@@ -73,7 +73,7 @@ fn a_write_that_is_always_swallowed_is_blocked() {
 fn the_search_moves_a_read_earlier_to_expose_a_fast_clock() {
     let json = gallery_entry("fast-follower-clock").unwrap().json;
     let mut scenario = Document::parse(json).unwrap().scenario;
-    scenario.group.as_mut().unwrap().without.clear();
+    scenario.group.as_mut().unwrap().disabled_rules.clear();
     let reader = scenario.clients.iter_mut().find(|client| client.name == "reader").unwrap();
     reader.starts = Some(Instant::from_micros(1_300_000));
     let conclusion = explore(&scenario);

@@ -150,7 +150,7 @@ fn every_harmful_incident_and_gallery_scenario_has_a_cause() {
         let report = explain_file(&text).report;
         assert!(!report.has_untested_causes, "{}", report.sentence);
         assert!(
-            report.verdict != Verdict::Violated || report.lead.is_some(),
+            report.verdict != Verdict::Violated || report.cause_clause.is_some(),
             "{}",
             report.sentence
         );

@@ -78,7 +78,7 @@ impl Races {
         // Election timeouts are random, so the successor may draw the shortest possible value.
         let follower = |index: usize| FollowerStart {
             name: names[index].clone(),
-            heard: None,
+            since_heartbeat: None,
             first_timeout: Some(timeout.times(if index == successor { 1 } else { 2 })),
         };
         group.start.followers = (0..names.len()).filter(|i| *i != leader).map(follower).collect();

@@ -177,8 +177,8 @@ pub(super) fn use_one_node(site: &mut Site<'_>) -> Option<String> {
 pub(super) fn exit_if_denied(site: &mut Site<'_>) -> Option<String> {
     let mut changed = false;
     for step in all_steps(site.scenario) {
-        if let Action::TryAcquire { or } = &mut step.action {
-            changed |= or.take_if(|or| *or == Else::Continue).is_some();
+        if let Action::TryAcquire { on_failure } = &mut step.action {
+            changed |= on_failure.take_if(|on_failure| *on_failure == Else::Continue).is_some();
         }
     }
     changed.then(|| "Skip the work if the lock is not granted".to_owned())

@@ -78,7 +78,7 @@ pub(super) fn renew(site: &mut Site<'_>) -> Option<String> {
 pub(super) fn check_before_write(site: &mut Site<'_>) -> Option<String> {
     let target = site.target()?;
     let writes = |step: &Step| target.is_written_by(step);
-    let check = Action::Check(CheckStep { how: CheckMethod::Service, or: None });
+    let check = Action::Check(CheckStep { method: CheckMethod::Service, on_failure: None });
     let mut changed = false;
     for client in holders(site.scenario) {
         changed |= insert_before(&mut client.steps, &writes, &check);
@@ -91,7 +91,7 @@ pub(super) fn stop_before_expiry(site: &mut Site<'_>) -> Option<String> {
     let margin = Duration::from_micros(ttl.micros() / 5);
     let target = site.target()?;
     let writes = |step: &Step| target.is_written_by(step);
-    let check = Action::Check(CheckStep { how: CheckMethod::Local, or: None });
+    let check = Action::Check(CheckStep { method: CheckMethod::Local, on_failure: None });
     let mut changed = false;
     for client in holders(site.scenario) {
         let old = client.lease;

@@ -22,7 +22,9 @@ pub(super) fn use_read_index(site: &mut Site<'_>) -> Option<String> {
     group.reads = Some(ReadMode::ReadIndex);
     // The settings of the lease would be left without effect.
     group.drift_allowance_ppm = None;
-    group.without.retain(|rule| matches!(rule, SafetyRule::VoteRefusal | SafetyRule::QuietRestart));
+    group
+        .disabled_rules
+        .retain(|rule| matches!(rule, SafetyRule::VoteRefusal | SafetyRule::QuietRestart));
     Some(READ_INDEX_TITLE.to_owned())
 }
 
@@ -37,18 +39,19 @@ pub(super) fn use_lease(site: &mut Site<'_>) -> Option<String> {
 
 pub(super) fn check_each_read(site: &mut Site<'_>) -> Option<String> {
     let group = site.scenario.group.as_mut()?;
-    let old_len = group.without.len();
-    group.without.retain(|rule| *rule != SafetyRule::CheckForEachRead);
-    (group.without.len() < old_len).then(|| rule_title(SafetyRule::CheckForEachRead).to_owned())
+    let old_len = group.disabled_rules.len();
+    group.disabled_rules.retain(|rule| *rule != SafetyRule::CheckForEachRead);
+    (group.disabled_rules.len() < old_len)
+        .then(|| rule_title(SafetyRule::CheckForEachRead).to_owned())
 }
 
 pub(super) fn enable_all_rules(site: &mut Site<'_>) -> Option<String> {
     let group = site.scenario.group.as_mut()?;
     // If `CheckForEachRead` is the only disabled rule, `check_each_read` offers the same remedy.
-    if group.without.iter().all(|rule| *rule == SafetyRule::CheckForEachRead) {
+    if group.disabled_rules.iter().all(|rule| *rule == SafetyRule::CheckForEachRead) {
         return None;
     }
-    let disabled = std::mem::take(&mut group.without);
+    let disabled = std::mem::take(&mut group.disabled_rules);
     let [rule] = disabled[..] else { return Some("Enable every safety rule".to_owned()) };
     Some(rule_title(rule).to_owned())
 }
@@ -108,12 +111,12 @@ pub(super) fn removals(scenario: &Scenario) -> Vec<(&'static str, String, Scenar
         }
         ReadMode::Lease => {
             let enabled_rules =
-                SafetyRule::ALL.into_iter().filter(|rule| !group.without.contains(rule));
+                SafetyRule::ALL.into_iter().filter(|rule| !group.disabled_rules.contains(rule));
             let rules = enabled_rules.map(|rule| {
                 (
                     rule.keyword(),
                     rule_title(rule).to_owned(),
-                    edit_group(&|group| group.without.push(rule)),
+                    edit_group(&|group| group.disabled_rules.push(rule)),
                 )
             });
             [("lease", LEASE_TITLE.to_owned(), without_clock)].into_iter().chain(rules).collect()

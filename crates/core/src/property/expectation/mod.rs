@@ -266,10 +266,11 @@ impl Comparison<'_> {
                     expected_value.map_or("no response".to_owned(), |value| format!("{value:?}"));
                 self.check_eq(&format!("reads[{index}].value"), &expected_value, &value(got));
             }
-            if let Some(takes) = want.takes {
-                let (path, takes) = (format!("reads[{index}].takes"), takes.map(Duration::micros));
+            if let Some(bounds) = want.latency {
+                let (path, bounds) =
+                    (format!("reads[{index}].takes"), bounds.map(Duration::micros));
                 match got.latency() {
-                    Some(latency) => self.check_bounds(&path, takes, latency.micros(), true),
+                    Some(latency) => self.check_bounds(&path, bounds, latency.micros(), true),
                     None => self.add(&path, "a response".to_owned(), "no response".to_owned()),
                 }
             }

@@ -156,8 +156,8 @@ pub struct ExpectedRead {
     #[schemars(extend("nullable" = true))]
     pub value: Option<Option<String>>,
     /// The time from the request to the response.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub takes: Option<Bounds<Duration>>,
+    #[serde(rename = "takes", skip_serializing_if = "Option::is_none")]
+    pub latency: Option<Bounds<Duration>>,
     /// The time at which the response arrives.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub at: Option<Bounds<Instant>>,

@@ -88,7 +88,7 @@ impl<'a> Facts<'a> {
 
     /// Names an operation: "A's write".
     pub(crate) fn describe_request(&self, operation: &Operation) -> String {
-        format!("{}'s {}", self.sender_name(operation), self.noun(operation))
+        format!("{}'s {}", self.sender_name(operation), self.operation_noun(operation))
     }
 
     /// Returns " with token 33", " without a token", or an empty string if tokens are not in use.
@@ -103,7 +103,7 @@ impl<'a> Facts<'a> {
         }
     }
 
-    pub(crate) fn noun(&self, operation: &Operation) -> &'static str {
+    pub(crate) fn operation_noun(&self, operation: &Operation) -> &'static str {
         if operation.is_write { "write" } else { "read" }
     }
 

@@ -36,7 +36,7 @@ impl FindingFormatter<'_> {
     }
 
     /// Formats a finding's time range: "for 4.2 s, from 11.3 s to 15.5 s".
-    pub(super) fn span(&self, finding: &RawFinding) -> String {
+    pub(super) fn time_range(&self, finding: &RawFinding) -> String {
         let TimeRange { from, to } = finding.range();
         let duration = describe::duration(to.since(from));
         let times = format!(", from {} to {}", self.facts.time(from), self.facts.time(to));
@@ -55,7 +55,7 @@ impl FindingFormatter<'_> {
                 text
             }
             (FindingId::Overlap, _) => {
-                format!("{}, {}", self.span(finding), describe_overlap(facts, finding))
+                format!("{}, {}", self.time_range(finding), describe_overlap(facts, finding))
             }
             (FindingId::StaleWriteRejected, Some(write)) => self.rejected_write(write),
             (FindingId::RightfulWriteRefused, Some(write)) => {
@@ -85,12 +85,12 @@ impl FindingFormatter<'_> {
             (FindingId::HeldByTheDead, _) => format!(
                 "{names} {} without releasing the lease, and others waited for it {}",
                 facts.last_termination(finding),
-                self.span(finding)
+                self.time_range(finding)
             ),
             (FindingId::HeldByAStuckWorker, _) => format!(
                 "{names}'s worker was paused while {names} held the lease, and others waited for \
                  it {}",
-                self.span(finding)
+                self.time_range(finding)
             ),
             (FindingId::HeldWithoutKnowing, _) => self.held_without_knowing(finding),
             (FindingId::ExpiredLate, _) => {
@@ -98,13 +98,13 @@ impl FindingFormatter<'_> {
                 format!(
                     "{}'s lease outlived its TTL {}, and {names} waited for it",
                     holder.map_or("a client", |holder| facts.name(holder.client)),
-                    self.span(finding)
+                    self.time_range(finding)
                 )
             }
             (FindingId::LockDelay, _) => format!(
                 "nobody could get the lock {}, because its last holder had not released it \
                  (lock-delay), and {names} waited for it",
-                self.span(finding)
+                self.time_range(finding)
             ),
             (FindingId::ThunderingHerd, _) => format!(
                 "{names} were all woken{} for one lock, which only one of them could get",
@@ -143,8 +143,8 @@ impl FindingFormatter<'_> {
                     (facts.name(write.resource), self.describe_other(earlier, "update"));
                 let is_unguarded = write.epoch().is_none()
                     && facts.run_info.has_check(write.resource, Check::None);
-                let gap = if is_unguarded { ", with no version check" } else { "" };
-                format!("{names}'s write to {resource} overwrote {update}{gap}")
+                let missing_check = if is_unguarded { ", with no version check" } else { "" };
+                format!("{names}'s write to {resource} overwrote {update}{missing_check}")
             }
             (FindingId::RightfulWriteRefused, Some(write)) => {
                 let (resource, reason) =
@@ -157,14 +157,14 @@ impl FindingFormatter<'_> {
             (FindingId::Unavailability, _) if facts.raft().is_none() => {
                 format!(
                     "nobody could work {} while {names} waited for the lock",
-                    self.span(finding)
+                    self.time_range(finding)
                 )
             }
             (FindingId::HeldByTheDead, _) if facts.last_termination(finding) != "crashed" => {
                 self.clause(finding)
             }
             (FindingId::HeldByTheDead | FindingId::HeldByAStuckWorker, _) => {
-                format!("{names}'s unused lease kept others waiting {}", self.span(finding))
+                format!("{names}'s unused lease kept others waiting {}", self.time_range(finding))
             }
             _ => self.clause(finding),
         }
@@ -291,7 +291,7 @@ impl FindingFormatter<'_> {
     }
 
     fn unavailability(&self, finding: &RawFinding) -> String {
-        let (span, waiters) = (self.span(finding), self.facts.names(finding.clients));
+        let (span, waiters) = (self.time_range(finding), self.facts.names(finding.clients));
         let ttl = self.facts.config.ttl.map_or(String::new(), |ttl| {
             format!(", longer than one TTL ({}),", describe::duration(ttl))
         });
@@ -311,8 +311,8 @@ impl FindingFormatter<'_> {
     }
 
     fn held_without_knowing(&self, finding: &RawFinding) -> String {
-        let (names, span) = (self.facts.names(finding.clients), self.span(finding));
-        let other_name = if self.facts.others_waited(finding) { "others " } else { "" };
+        let (names, span) = (self.facts.names(finding.clients), self.time_range(finding));
+        let subject = if self.facts.others_waited(finding) { "others " } else { "" };
         let beliefs = self.facts.history.beliefs().filter(|belief| {
             finding.clients.contains(belief.client)
                 && belief.range.to <= finding.at
@@ -325,7 +325,7 @@ impl FindingFormatter<'_> {
         match beliefs.last().and_then(|belief| self.facts.early_step_down(belief)) {
             Some(step_down) => format!("{step_down}, and nobody worked {span}"),
             None => format!(
-                "{names} held the lease without knowing it, and {other_name}waited for it {span}"
+                "{names} held the lease without knowing it, and {subject}waited for it {span}"
             ),
         }
     }

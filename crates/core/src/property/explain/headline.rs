@@ -61,8 +61,8 @@ fn select_subject<'a>(
     let chosen = match verdict {
         Verdict::Violated => {
             let harms = || findings.iter().filter(|raw| raw.id.severity() == Severity::Harm);
-            // Prefer a writer whose lease another client released. That story includes both
-            // failures: the releasing client's lost lease, and its release.
+            // Prefer a writer whose lease another client released. Its causal chain shows both
+            // failures: the other client lost its own lease, and then released the writer's.
             let is_victim = |raw: &RawFinding| {
                 facts
                     .grant(raw.grant)

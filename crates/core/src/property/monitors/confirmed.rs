@@ -13,10 +13,10 @@ pub(crate) struct ConfirmedWrites {
     /// Each client's write in flight.
     pending: Vec<Option<PendingWrite>>,
     /// The last confirmed write, indexed by resource and client.
-    last: Vec<Option<AcceptedWrite>>,
+    last_confirmed: Vec<Option<AcceptedWrite>>,
 }
 
-clone_in_place!(ConfirmedWrites { client_count, pending, last });
+clone_in_place!(ConfirmedWrites { client_count, pending, last_confirmed });
 
 #[derive(Clone, Copy, Debug)]
 struct PendingWrite {
@@ -29,8 +29,8 @@ impl ConfirmedWrites {
         self.client_count = client_count;
         self.pending.clear();
         self.pending.resize(client_count, None);
-        self.last.clear();
-        self.last.resize(client_count * resource_count, None);
+        self.last_confirmed.clear();
+        self.last_confirmed.resize(client_count * resource_count, None);
     }
 
     pub(crate) fn on_sent(&mut self, request: Label) {
@@ -58,7 +58,8 @@ impl ConfirmedWrites {
         let pending = &mut self.pending[client.index()];
         let completed = pending.take_if(|pending| pending.response == message);
         if let Some((resource, write)) = completed.and_then(|pending| pending.accepted) {
-            self.last[resource.index() * self.client_count + client.index()] = Some(write);
+            self.last_confirmed[resource.index() * self.client_count + client.index()] =
+                Some(write);
         }
     }
 
@@ -74,7 +75,7 @@ impl ConfirmedWrites {
         reader: ProcessId,
         version: u32,
     ) -> Option<RecordId> {
-        let by_client = self.last.chunks(self.client_count).nth(resource.index())?;
+        let by_client = self.last_confirmed.chunks(self.client_count).nth(resource.index())?;
         let others = by_client.iter().enumerate().filter(|(writer, _)| *writer != reader.index());
         let newest = others.filter_map(|(_, write)| *write).max_by_key(|write| write.version);
         newest.filter(|write| write.version > version).map(|write| write.record)

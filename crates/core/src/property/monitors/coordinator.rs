@@ -4,8 +4,8 @@ use crate::copy::clone_in_place;
 use crate::id::RecordId;
 use crate::property::RawFinding;
 use crate::property::monitors::leaders::Leaders;
-use crate::property::monitors::lock::Lock;
-use crate::property::monitors::register::Register;
+use crate::property::monitors::lock::LockMonitor;
+use crate::property::monitors::register::RegisterMonitor;
 use crate::protocol::Decision;
 use crate::time::{Duration, Instant};
 use crate::trace::{Record, RunInfo};
@@ -18,9 +18,9 @@ pub(crate) type Epoch = u64;
 #[derive(Debug, Default)]
 pub(super) struct CoordinatorMonitor {
     pub(super) is_raft: bool,
-    pub(super) lock: Lock,
+    pub(super) lock: LockMonitor,
     pub(super) leaders: Leaders,
-    register: Register,
+    register: RegisterMonitor,
 }
 
 clone_in_place!(CoordinatorMonitor { is_raft, lock, leaders, register });
@@ -62,7 +62,10 @@ impl CoordinatorMonitor {
     }
 
     /// Returns the records that started and, if applicable, ended an operation's epoch.
-    pub(super) fn tenure(&self, decision: &Decision) -> Option<(RecordId, Option<RecordId>)> {
+    pub(super) fn epoch_records(
+        &self,
+        decision: &Decision,
+    ) -> Option<(RecordId, Option<RecordId>)> {
         if let Some(grant) = decision.grant {
             return self.lock.grants.get(grant).map(|grant| (grant.record, grant.end_record));
         }

@@ -21,10 +21,10 @@ pub(crate) struct GrantTable {
     held_counts: Vec<u16>,
     pub(crate) holders: ClientSet,
     /// The highest token issued, and the record of its grant.
-    highest: Option<(FencingToken, RecordId)>,
+    highest_token: Option<(FencingToken, RecordId)>,
 }
 
-clone_in_place!(GrantTable { grants, held_counts, holders, highest });
+clone_in_place!(GrantTable { grants, held_counts, holders, highest_token });
 
 impl GrantTable {
     pub(crate) fn reset(&mut self, client_count: usize) {
@@ -32,7 +32,7 @@ impl GrantTable {
         self.held_counts.clear();
         self.held_counts.resize(client_count, 0);
         self.holders = ClientSet::EMPTY;
-        self.highest = None;
+        self.highest_token = None;
     }
 
     pub(crate) fn get(&self, grant: GrantId) -> Option<&GrantState> {
@@ -68,10 +68,10 @@ impl GrantTable {
         self.grants.push(GrantState { client, is_active: true, record, end_record: None });
         self.add_holder(client);
         let token = token?;
-        match self.highest {
-            Some((highest, earlier)) if token <= highest => Some(earlier),
+        match self.highest_token {
+            Some((highest_token, earlier)) if token <= highest_token => Some(earlier),
             _ => {
-                self.highest = Some((token, record));
+                self.highest_token = Some((token, record));
                 None
             }
         }

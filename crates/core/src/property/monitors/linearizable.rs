@@ -18,10 +18,10 @@ pub fn is_linearizable(group: &GroupHistory) -> bool {
 pub(crate) fn counterexample(group: &GroupHistory) -> Vec<RegisterOperation> {
     let applied = group.operations.iter().filter_map(|op| {
         let (invoked, returned) = (op.sent_record, op.response_record);
-        Some((op, RegisterCall { invoked, returned, is_write: op.is_write, write: op.version? }))
+        Some((op, RegisterCall { invoked, returned, is_write: op.is_write, version: op.version? }))
     });
     let (operations, calls): (Vec<&RegisterOperation>, Vec<_>) = applied.unzip();
-    contradiction(&calls).into_iter().flatten().map(|index| operations[index].clone()).collect()
+    minimal_violation(&calls).into_iter().flatten().map(|index| operations[index].clone()).collect()
 }
 
 /// One operation. Record ids serve as timestamps.
@@ -32,13 +32,13 @@ struct RegisterCall {
     returned: Option<RecordId>,
     is_write: bool,
     /// The version written or read; 0 is the initial value.
-    write: u32,
+    version: u32,
 }
 
 /// A write and the reads that saw it.
 #[derive(Clone, Copy, Debug)]
 struct Cluster {
-    write: u32,
+    version: u32,
     /// The earliest response and the index of its call. Always `None` for the initial value.
     first_return: Option<(RecordId, usize)>,
     /// The latest request and the index of its call.
@@ -47,12 +47,12 @@ struct Cluster {
 
 /// Returns the indices of a minimal non-linearizable subset in invocation order, or `None` if the
 /// history is linearizable.
-fn contradiction(calls: &[RegisterCall]) -> Option<Vec<usize>> {
+fn minimal_violation(calls: &[RegisterCall]) -> Option<Vec<usize>> {
     let clusters = clusters(calls);
     let mut shortest: Option<Vec<usize>> = None;
     for (index, cluster) in clusters.iter().enumerate() {
         for other in &clusters[index + 1..] {
-            if !contradict(cluster, other) {
+            if !are_in_conflict(cluster, other) {
                 continue;
             }
             let ends = [
@@ -62,7 +62,7 @@ fn contradiction(calls: &[RegisterCall]) -> Option<Vec<usize>> {
                 other.last_invocation,
             ];
             let writes = calls.iter().enumerate().filter(|(_, call)| {
-                call.is_write && (call.write == cluster.write || call.write == other.write)
+                call.is_write && (call.version == cluster.version || call.version == other.version)
             });
             let mut subset: Vec<usize> = ends.iter().flatten().map(|(_, index)| *index).collect();
             subset.extend(writes.map(|(index, _)| index));
@@ -77,29 +77,33 @@ fn contradiction(calls: &[RegisterCall]) -> Option<Vec<usize>> {
     shortest
 }
 
-/// Removes the calls that the contradiction does not need, except writes that a read saw.
+/// Removes the calls that the violation does not need, except writes that a read saw.
 fn minimize(calls: &[RegisterCall], mut subset: Vec<usize>) -> Vec<usize> {
     for index in subset.clone() {
         let rest: Vec<usize> = subset.iter().copied().filter(|other| *other != index).collect();
         let remaining_calls: Vec<RegisterCall> = rest.iter().map(|other| calls[*other]).collect();
         let candidate = calls[index];
         let is_seen = candidate.is_write
-            && remaining_calls.iter().any(|call| !call.is_write && call.write == candidate.write);
-        if !is_seen && has_contradiction(&remaining_calls) {
+            && remaining_calls
+                .iter()
+                .any(|call| !call.is_write && call.version == candidate.version);
+        if !is_seen && has_violation(&remaining_calls) {
             subset = rest;
         }
     }
     subset
 }
 
-fn has_contradiction(calls: &[RegisterCall]) -> bool {
+fn has_violation(calls: &[RegisterCall]) -> bool {
     let clusters = clusters(calls);
     let mut all = clusters.iter().enumerate();
-    all.any(|(index, cluster)| clusters[index + 1..].iter().any(|other| contradict(cluster, other)))
+    all.any(|(index, cluster)| {
+        clusters[index + 1..].iter().any(|other| are_in_conflict(cluster, other))
+    })
 }
 
 /// Returns whether each of two writes must precede the other.
-fn contradict(cluster: &Cluster, other: &Cluster) -> bool {
+fn are_in_conflict(cluster: &Cluster, other: &Cluster) -> bool {
     cluster.is_before(other) && other.is_before(cluster)
 }
 
@@ -108,26 +112,30 @@ impl Cluster {
     fn is_before(&self, other: &Self) -> bool {
         match (self.first_return, other.last_invocation) {
             (Some((returned, _)), Some((invoked, _))) => returned < invoked,
-            (None, Some(_)) => self.write == 0,
+            (None, Some(_)) => self.version == 0,
             _ => false,
         }
     }
 }
 
 fn clusters(calls: &[RegisterCall]) -> Vec<Cluster> {
-    let mut clusters = vec![Cluster { write: 0, first_return: None, last_invocation: None }];
+    let mut clusters = vec![Cluster { version: 0, first_return: None, last_invocation: None }];
     for (index, call) in calls.iter().enumerate() {
         // A read without a response imposes no constraint.
         if !call.is_write && call.returned.is_none() {
             continue;
         }
-        let position = clusters.iter().position(|cluster| cluster.write == call.write);
+        let position = clusters.iter().position(|cluster| cluster.version == call.version);
         let position = position.unwrap_or_else(|| {
-            clusters.push(Cluster { write: call.write, first_return: None, last_invocation: None });
+            clusters.push(Cluster {
+                version: call.version,
+                first_return: None,
+                last_invocation: None,
+            });
             clusters.len() - 1
         });
         let cluster = &mut clusters[position];
-        if let Some(returned) = call.returned.filter(|_| call.write != 0)
+        if let Some(returned) = call.returned.filter(|_| call.version != 0)
             && cluster.first_return.is_none_or(|(first, _)| returned < first)
         {
             cluster.first_return = Some((returned, index));
@@ -145,19 +153,23 @@ mod tests {
 
     use super::*;
 
-    fn call(invoked: u32, returned: Option<u32>, is_write: bool, write: u32) -> RegisterCall {
+    fn call(invoked: u32, returned: Option<u32>, is_write: bool, version: u32) -> RegisterCall {
         let (invoked, returned) = (RecordId::after(invoked), returned.map(RecordId::after));
-        RegisterCall { invoked, returned, is_write, write }
+        RegisterCall { invoked, returned, is_write, version }
     }
 
     #[test]
     fn read_after_a_confirmed_write_must_see_it() {
         let fresh = [call(1, Some(2), true, 1), call(3, Some(4), false, 1)];
-        assert_eq!(contradiction(&fresh), None);
+        assert_eq!(minimal_violation(&fresh), None);
         let stale = [call(1, Some(2), true, 1), call(3, Some(4), false, 0)];
-        assert_eq!(contradiction(&stale), Some(vec![0, 1]));
+        assert_eq!(minimal_violation(&stale), Some(vec![0, 1]));
         let early = [call(1, Some(3), true, 1), call(2, Some(4), false, 0)];
-        assert_eq!(contradiction(&early), None, "the read was sent before the write was confirmed");
+        assert_eq!(
+            minimal_violation(&early),
+            None,
+            "the read was sent before the write was confirmed"
+        );
     }
 
     #[test]
@@ -168,7 +180,7 @@ mod tests {
             call(4, Some(5), false, 0),
             call(6, Some(7), false, 1),
         ];
-        assert_eq!(contradiction(&calls), Some(vec![0, 1, 2]));
+        assert_eq!(minimal_violation(&calls), Some(vec![0, 1, 2]));
     }
 
     /// Tries every order of the calls that is consistent with real time.
@@ -183,12 +195,12 @@ mod tests {
             let is_blocked = (0..calls.len()).any(|other| {
                 is_pending(other, done) && calls[other].returned.is_some_and(|at| at < call.invoked)
             });
-            let is_legal = call.is_write || call.write == current;
+            let is_legal = call.is_write || call.version == current;
             if !is_pending(index, done) || is_blocked || !is_legal {
                 continue;
             }
             done.push(index);
-            let current = if call.is_write { call.write } else { current };
+            let current = if call.is_write { call.version } else { current };
             let found = has_linearization(calls, done, current);
             done.pop();
             if found {
@@ -213,13 +225,13 @@ mod tests {
                 call(start, Some(start + len * 6), *is_write, write)
             }).collect();
             // Skip histories in which a read returns a value before its write is invoked.
-            let writes = |write| calls.iter().find(move |op| op.is_write && op.write == write);
+            let writes = |write| calls.iter().find(move |op| op.is_write && op.version == write);
             let is_possible = |op: &RegisterCall| {
-                writes(op.write).is_none_or(|write| op.returned > Some(write.invoked))
+                writes(op.version).is_none_or(|write| op.returned > Some(write.invoked))
             };
             prop_assume!(calls.iter().all(is_possible));
             let fits = has_linearization(&calls, &mut Vec::new(), 0);
-            prop_assert_eq!(contradiction(&calls).is_none(), fits, "{:?}", calls);
+            prop_assert_eq!(minimal_violation(&calls).is_none(), fits, "{:?}", calls);
         }
     }
 }

@@ -12,7 +12,7 @@ use crate::time::{Duration, Instant};
 use crate::trace::{Record, RecordKind, RunInfo};
 
 #[derive(Debug, Default)]
-pub(super) struct Lock {
+pub(super) struct LockMonitor {
     ttl: Option<Duration>,
     pub(super) grants: GrantTable,
     pub(super) beliefs: Beliefs,
@@ -20,9 +20,9 @@ pub(super) struct Lock {
     handover: Handover,
 }
 
-clone_in_place!(Lock { ttl, grants, beliefs, availability, handover });
+clone_in_place!(LockMonitor { ttl, grants, beliefs, availability, handover });
 
-impl Lock {
+impl LockMonitor {
     pub(super) fn reset(&mut self, run_info: &RunInfo, ttl: Option<Duration>) {
         self.ttl = ttl;
         self.grants.reset(run_info.client_count);

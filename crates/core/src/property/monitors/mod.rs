@@ -132,7 +132,7 @@ impl Monitors {
             believed_after_expiry: self.coordinator.lock.beliefs.after_expiry,
             ..Metrics::default()
         };
-        self.findings.iter().for_each(|finding| self.metrics.count(finding.id));
+        self.findings.iter().for_each(|finding| self.metrics.increment(finding.id));
     }
 
     /// Returns the verdict, which follows from the most severe finding.

@@ -12,11 +12,11 @@ use crate::trace::{Record, RecordKind, RunInfo};
 type Observation = (u32, Option<RecordId>);
 
 #[derive(Debug, Default)]
-pub(super) struct Register {
+pub(super) struct RegisterMonitor {
     node_count: usize,
     writes_externally: bool,
     newest: Observation,
-    clients: Vec<Client>,
+    clients: Vec<ClientState>,
     /// Each response that a replica sent, with the version in it.
     responses: Vec<(RecordId, u32)>,
     /// The writes sent so far that depend on a read.
@@ -24,7 +24,7 @@ pub(super) struct Register {
     updates: Updates,
 }
 
-clone_in_place!(Register {
+clone_in_place!(RegisterMonitor {
     node_count,
     writes_externally,
     newest,
@@ -35,22 +35,22 @@ clone_in_place!(Register {
 });
 
 #[derive(Clone, Copy, Debug, Default)]
-struct Client {
+struct ClientState {
     /// The attempt in flight. The client ignores responses to earlier attempts.
-    pending: Option<MessageName>,
+    pending_request: Option<MessageName>,
     /// The current read's sequence number, and the newest version that any client had observed
     /// when the read was first sent.
-    read: Option<(u16, Observation)>,
+    current_read: Option<(u16, Observation)>,
     /// The number of the last write that the group applied.
     last_applied: u16,
 }
 
-impl Register {
+impl RegisterMonitor {
     pub(super) fn reset(&mut self, run_info: &RunInfo, writes_externally: bool) {
         (self.node_count, self.writes_externally) = (run_info.node_count, writes_externally);
         self.newest = (0, None);
         self.clients.clear();
-        self.clients.resize(run_info.client_count, Client::default());
+        self.clients.resize(run_info.client_count, ClientState::default());
         self.responses.clear();
         self.dependent_writes.clear();
         self.updates = Updates::default();
@@ -95,10 +95,10 @@ impl Register {
             }
             (RecordKind::Sent { label, payload, .. }, Some(client)) => {
                 let name = MessageName::from_label(*label);
-                let retried = client.read.filter(|(n, _)| *n == name.n);
-                let read = retried.unwrap_or((name.n, self.newest));
-                client.read = (name.kind == RequestKind::Read).then_some(read);
-                client.pending = Some(name);
+                let retried = client.current_read.filter(|(n, _)| *n == name.n);
+                let current_read = retried.unwrap_or((name.n, self.newest));
+                client.current_read = (name.kind == RequestKind::Read).then_some(current_read);
+                client.pending_request = Some(name);
                 if let Payload::Write(write) = payload
                     && write.computed_from.is_some()
                 {
@@ -108,16 +108,16 @@ impl Register {
                 }
             }
             (RecordKind::Note { note: Note::TimedOut { .. }, .. }, Some(client)) => {
-                client.pending = None
+                client.pending_request = None
             }
             (RecordKind::Delivered { message, label, .. }, Some(client)) => {
                 let name = MessageName::from_label(*label);
                 let response = self.responses.iter().rfind(|(sent, _)| sent == message);
                 let Some(&(_, version)) = response else { return };
-                if client.pending.take_if(|request| request.response() == name).is_none() {
+                if client.pending_request.take_if(|request| request.response() == name).is_none() {
                     return;
                 }
-                if let Some((_, (newest, evidence))) = client.read.take()
+                if let Some((_, (newest, evidence))) = client.current_read.take()
                     && version < newest
                 {
                     findings.push(RawFinding {

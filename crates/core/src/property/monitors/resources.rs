@@ -60,9 +60,9 @@ clone_in_place!(Resources {
 struct ResourceState {
     has_effects: bool,
     /// The latest epoch in which a write was accepted, and the record of that epoch's first write.
-    written: Option<(Epoch, RecordId)>,
-    /// Like `written`, but includes reads that raised the fence.
-    fenced: Option<(Epoch, RecordId)>,
+    write_epoch: Option<(Epoch, RecordId)>,
+    /// Like `write_epoch`, but includes reads that raised the fence.
+    fence_epoch: Option<(Epoch, RecordId)>,
     updates: Updates,
 }
 
@@ -194,8 +194,8 @@ impl Resources {
         match outcome {
             Outcome::Accepted if is_write => {
                 report(FindingId::StaleWriteAccepted, superseded_by);
-                raise(&mut state.written);
-                raise(&mut state.fenced);
+                raise(&mut state.write_epoch);
+                raise(&mut state.fence_epoch);
                 let accepted_write = AcceptedWrite { record, version };
                 let update = Update { client, n: request.n, base: decision.computed_from };
                 let is_addition = self.additions.binary_search(&(client, request.n)).is_ok();
@@ -212,7 +212,7 @@ impl Resources {
                 }
             }
             Outcome::Accepted if decision.highest_after > decision.highest_before => {
-                raise(&mut state.fenced);
+                raise(&mut state.fence_epoch);
             }
             Outcome::Rejected if is_write => report(FindingId::StaleWriteRejected, superseded_by),
             _ => {}
@@ -259,8 +259,8 @@ impl Resources {
         let state = &self.resources[resource.index()];
         let latest = match decision.outcome {
             Outcome::Accepted if !decision.is_write => None,
-            Outcome::Accepted => state.written,
-            Outcome::Rejected | Outcome::Deduplicated => state.fenced,
+            Outcome::Accepted => state.write_epoch,
+            Outcome::Rejected | Outcome::Deduplicated => state.fence_epoch,
         };
         let (_, first) = latest.filter(|(later, _)| *later > epoch)?;
         let mut later = self.writes.iter().filter(|op| op.resource == resource && op.epoch > epoch);
@@ -291,7 +291,9 @@ impl Resources {
             {
                 report(FindingId::WrittenWithoutLock, holder.record);
             }
-            let Some((start_record, end_record)) = coordinator.tenure(&decision) else { continue };
+            let Some((start_record, end_record)) = coordinator.epoch_records(&decision) else {
+                continue;
+            };
             classification.late = end_record.is_some();
             match (decision.is_write, decision.outcome, end_record) {
                 (true, Outcome::Accepted, Some(end)) => report(FindingId::LateWriteAccepted, end),

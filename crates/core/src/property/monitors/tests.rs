@@ -27,7 +27,7 @@ fn metrics(builder: &TraceBuilder) -> Metrics {
 
 #[test]
 fn the_fence_makes_the_late_write_harmless() {
-    let builder = TraceBuilder::flagship(rejected(write(A, 1), Reason::StaleToken));
+    let builder = TraceBuilder::paused_holder(rejected(write(A, 1), Reason::StaleToken));
     let monitors = builder.monitors();
     assert_eq!(monitors.verdict(), Verdict::Safe);
     let expected = Metrics {
@@ -47,7 +47,7 @@ fn the_fence_makes_the_late_write_harmless() {
 
 #[test]
 fn without_the_fence_the_stale_write_is_accepted() {
-    let builder = TraceBuilder::flagship(write(A, 1));
+    let builder = TraceBuilder::paused_holder(write(A, 1));
     assert_eq!(builder.monitors().verdict(), Verdict::Violated);
     assert_eq!(ids(&builder), ["overlap", "stale-write-accepted", "late-write-accepted"]);
 }
@@ -620,7 +620,7 @@ fn truncated_run_is_checked_up_to_the_truncation() {
 #[test]
 fn reset_clears_the_previous_run() {
     use crate::kernel::Observer as _;
-    let first = TraceBuilder::flagship(write(A, 1));
+    let first = TraceBuilder::paused_holder(write(A, 1));
     let second = with_waiter(|_| {});
     let mut monitors = first.monitors();
     monitors.reset(&second.run_info, &second.config);
@@ -635,7 +635,7 @@ fn reset_clears_the_previous_run() {
 
 #[test]
 fn findings_name_the_records_that_prove_them() {
-    let builder = TraceBuilder::flagship(write(A, 1));
+    let builder = TraceBuilder::paused_holder(write(A, 1));
     let monitors = builder.monitors();
     let stale = monitors.findings().iter().find(|f| f.id == FindingId::StaleWriteAccepted);
     let records = stale
@@ -651,7 +651,7 @@ fn findings_name_the_records_that_prove_them() {
 fn harms_identify_the_write_and_its_time() {
     let second_write =
         Decision { request: MessageName { n: 2, ..write(A, 1).request }, ..write(A, 1) };
-    let mut builder = TraceBuilder::flagship(second_write);
+    let mut builder = TraceBuilder::paused_holder(second_write);
     builder.decide(170, TraceBuilder::keyed(write(B, 2), 0));
     let monitors = builder.monitors();
     let harms = monitors.harms().map(|harm| {

@@ -30,8 +30,10 @@ pub(super) struct Updates {
 impl Updates {
     /// Records an applied write, and returns the newest update that the write erases, if any.
     ///
-    /// A client is assumed to account for its own earlier writes, except in an addition, whose
-    /// result follows from its base alone. Applying a write twice in a row counts as one update.
+    /// A write is assumed to include its client's own earlier writes. An addition is the exception,
+    /// because its result depends only on the base version.
+    ///
+    /// Applying a write twice in a row counts as one update.
     pub(super) fn apply(
         &mut self,
         update: Update,

@@ -79,7 +79,7 @@ fn losses(run_info: &RunInfo, history: &History) -> BTreeMap<RecordId, String> {
 }
 
 /// Returns " The balance is $150. It should be $170." for each register that ends up wrong.
-pub(super) fn wrong_balances(run_info: &RunInfo, history: &History) -> String {
+pub(super) fn describe_wrong_balances(run_info: &RunInfo, history: &History) -> String {
     let sentences = run_info.numeric.iter().filter_map(|(resource, numeric)| {
         let Balance { actual, expected, .. } = history.balances(*resource).pop()?;
         let place = match run_info.resource_count() {

@@ -211,10 +211,10 @@ pub struct Report {
     /// [`Run::with_causes`](crate::Run::with_causes) looks for them.
     pub causes: Vec<Cause>,
     /// The main causes as one clause. The headline starts with this clause, followed by ", so ".
-    pub lead: Option<String>,
+    pub cause_clause: Option<String>,
     /// Whether the scenario was too large to test every possible cause.
     pub has_untested_causes: bool,
-    /// The headline's harm or hindrance, until its causes have been looked for.
+    /// The headline's harm or hindrance. The search for causes consumes it.
     pub(crate) problem: Option<Problem>,
     /// The events that led to the verdict, in at most seven sentences.
     pub chain: Vec<ChainLink>,
@@ -234,7 +234,7 @@ pub struct Report {
     pub leader_change: Option<LeaderChange>,
     /// A clause that names the unfinished clients, if the run ended before their last read or
     /// write. A run that reaches the record limit has a [`FindingId::RunCutShort`] finding instead.
-    pub cut_off: Option<String>,
+    pub cut_off_clause: Option<String>,
 }
 
 keyword_enums! {
@@ -275,7 +275,7 @@ impl Metric {
     pub(crate) fn is_harm(self) -> bool {
         let counts = |id: &FindingId| {
             let mut metrics = Metrics::default();
-            metrics.count(*id);
+            metrics.increment(*id);
             metrics.get(self) > 0
         };
         FindingId::ALL.iter().filter(|id| id.severity() == Severity::Harm).any(counts)
@@ -284,7 +284,7 @@ impl Metric {
 
 impl Metrics {
     /// Increments the counter for this kind of finding. Some kinds have no counter.
-    pub(crate) const fn count(&mut self, id: FindingId) {
+    pub(crate) const fn increment(&mut self, id: FindingId) {
         let counter = match id {
             FindingId::StaleWriteAccepted => &mut self.stale_writes_accepted,
             FindingId::StaleWriteRejected => &mut self.stale_writes_rejected,
@@ -338,10 +338,10 @@ impl Report {
         };
         Self {
             verdict: monitors.verdict(),
-            sentence: sentence + &harm::wrong_balances(run_info, &history),
+            sentence: sentence + &harm::describe_wrong_balances(run_info, &history),
             harms: harm::harms(run_info, &history, monitors),
             causes: Vec::new(),
-            lead: None,
+            cause_clause: None,
             has_untested_causes: false,
             problem: facts.problem(),
             chain,
@@ -352,12 +352,12 @@ impl Report {
             unavailable: monitors.unavailable().iter().map(|span| span.range).collect(),
             metrics: *monitors.metrics(),
             leader_change: facts.raft().and_then(|raft| raft.leader_change()),
-            cut_off: None,
+            cut_off_clause: None,
             history,
         }
     }
 
-    /// Adds to the headline that the run ended before the `unfinished` clients did, if any.
+    /// Notes in the headline that the run was cut off, unless `unfinished` is empty.
     pub(crate) fn note_cut_off(&mut self, run_info: &RunInfo, unfinished: &[ProcessId]) {
         let names: Vec<_> = unfinished.iter().map(|client| run_info.name(*client)).collect();
         let names = match names[..] {
@@ -371,7 +371,7 @@ impl Report {
             Verdict::Safe => format!("{clause}; until then, {}", self.sentence),
             _ => format!("{}; {clause}.", self.sentence.trim_end_matches('.')),
         };
-        self.cut_off = Some(clause);
+        self.cut_off_clause = Some(clause);
     }
 
     /// Returns the instant that the drawing initially shows: the last event of the causal chain.

@@ -44,7 +44,7 @@ fn register_keeps_the_last_value_and_log_keeps_all() {
 }
 
 #[test]
-fn quiet_runs_have_a_sentence_too() {
+fn uneventful_runs_have_a_headline() {
     let mut builder = TraceBuilder::new(100);
     assert_eq!(sentence(&builder), "safe: nobody was granted the lease, and nobody wrote.");
     builder.grant_to(5, A);
@@ -67,7 +67,7 @@ fn quiet_runs_have_a_sentence_too() {
 }
 
 #[test]
-fn a_defective_token_and_a_cut_run_in_words() {
+fn describes_a_defective_token_and_a_truncated_run() {
     let mut builder = TraceBuilder::new(200);
     let token = Some(crate::id::FencingToken(33));
     builder.grant_with_token(5, A, token);
@@ -90,8 +90,8 @@ fn a_chain_has_at_most_seven_sentences_in_order() {
 }
 
 #[test]
-fn the_object_has_the_formats_keys_in_order() {
-    let builder = TraceBuilder::flagship(rejected(write(A, 1), Reason::StaleToken));
+fn json_keys_are_in_the_documented_order() {
+    let builder = TraceBuilder::paused_holder(rejected(write(A, 1), Reason::StaleToken));
     let header =
         crate::property::ReportHeader { title: "Paused holder", variant: None, warnings: &[] };
     let object = builder.report().to_json(&builder.run_info, &builder.trace, &header);
@@ -149,7 +149,7 @@ fn chain_mentions_that_the_client_learned_of_its_loss() {
 }
 
 #[test]
-fn a_waiter_that_was_frozen_itself_is_not_said_to_wait_for_others() {
+fn paused_waiter_is_blamed_for_its_own_wait() {
     let mut builder = TraceBuilder::new(400);
     builder.grant_to(5, A);
     builder.note(10, B, Note::WaitStarted);
@@ -189,7 +189,7 @@ fn the_same_value_accepted_twice_may_be_the_same_effect() {
 
 #[test]
 fn text_about_an_external_api_omits_tokens() {
-    let mut builder = TraceBuilder::flagship(write(A, 1));
+    let mut builder = TraceBuilder::paused_holder(write(A, 1));
     builder.run_info.checks = vec![vec![Check::External]];
     let text = render(&builder.report());
     let relevant = text.lines().filter(|line| line.contains("storage") || line.contains("write"));

@@ -13,12 +13,12 @@ use crate::scenario::{
 use crate::trace::{PauseInfo, StepInfo};
 
 impl<'a> Compiler<'a> {
-    pub(super) fn client(&mut self, client: &'a Client) -> Settings {
+    pub(super) fn compile_client(&mut self, client: &'a Client) -> Settings {
         let flat = flatten(client);
         let process = self.names.client(&client.name).unwrap_or(ProcessId(0));
         let mut program: Vec<Op> = Vec::with_capacity(flat.len());
         for op in &flat {
-            let kind = self.op(op, &program);
+            let kind = self.compile_op(op, &program);
             if let OpKind::Write(WriteOp { add: Some(amount), .. }) = kind {
                 self.run_info.additions.insert((process, op.n), amount);
             }
@@ -32,7 +32,7 @@ impl<'a> Compiler<'a> {
             {
                 pinned_pauses.push((step_index as u16, self.kernel.pauses.len() as u16));
             }
-            self.pause(process, index, pause);
+            self.add_pause(process, index, pause);
         }
         pinned_pauses.sort_by_key(|pin| *pin);
         let uses_all_nodes = self.scenario.service.system.has_independent_nodes;
@@ -64,7 +64,7 @@ impl<'a> Compiler<'a> {
     }
 
     /// Adds a pause. `index` is its position among the pauses of `process`.
-    pub(super) fn pause(&mut self, process: ProcessId, index: usize, pause: &Pause) {
+    pub(super) fn add_pause(&mut self, process: ProcessId, index: usize, pause: &Pause) {
         let cause = pause.cause.unwrap_or(PauseCause::Gc);
         let scope = pause.scope.unwrap_or(Thread::Any);
         let (at, duration, slices) =
@@ -115,7 +115,7 @@ impl<'a> Compiler<'a> {
         IdentityId { name: first.unwrap_or(0) as u8, incarnation: 0 }
     }
 
-    fn op(&mut self, op: &FlatOp<'_>, preceding: &[Op]) -> OpKind {
+    fn compile_op(&mut self, op: &FlatOp<'_>, preceding: &[Op]) -> OpKind {
         let step = match op.kind {
             FlatKind::Step(step) => step,
             FlatKind::RepeatStart { slot } => return OpKind::RepeatStart { slot },
@@ -127,26 +127,26 @@ impl<'a> Compiler<'a> {
             Action::Acquire { retry_every, give_up_after } => {
                 OpKind::Acquire { retry_every: *retry_every, give_up_after: *give_up_after }
             }
-            Action::TryAcquire { or } => {
-                OpKind::TryAcquire { on_failure: or.unwrap_or(Else::Exit) }
+            Action::TryAcquire { on_failure } => {
+                OpKind::TryAcquire { on_failure: on_failure.unwrap_or(Else::Exit) }
             }
             Action::Work(duration) => OpKind::Work(*duration),
             Action::Wait(duration) => OpKind::Wait(*duration),
             Action::WaitUntil(at) => OpKind::WaitUntil(*at),
-            Action::Check(CheckStep { how: CheckMethod::Local, or }) => {
-                OpKind::CheckLocal { on_failure: or.unwrap_or(Else::Exit) }
+            Action::Check(CheckStep { method: CheckMethod::Local, on_failure }) => {
+                OpKind::CheckLocal { on_failure: on_failure.unwrap_or(Else::Exit) }
             }
-            Action::Check(CheckStep { how: CheckMethod::Service, or }) => {
-                OpKind::CheckService { on_failure: or.unwrap_or(Else::Exit) }
+            Action::Check(CheckStep { method: CheckMethod::Service, on_failure }) => {
+                OpKind::CheckService { on_failure: on_failure.unwrap_or(Else::Exit) }
             }
             Action::Read { from, served_by } => OpKind::Read {
-                from: self.resource(from.as_deref()),
+                from: self.resource_id(from.as_deref()),
                 cached: *served_by == Some(ServedBy::OwnCopy),
             },
-            Action::Write(write) => OpKind::Write(self.write(write, preceding)),
+            Action::Write(write) => OpKind::Write(self.compile_write(write, preceding)),
             Action::FenceOut { client, from } => OpKind::FenceOut {
                 client: self.names.client(client).unwrap_or(ProcessId(0)),
-                from: from.as_deref().map(|name| self.resource(Some(name))),
+                from: from.as_deref().map(|name| self.resource_id(Some(name))),
             },
             Action::Release => OpKind::Release,
             // Repeats have already been unrolled.
@@ -156,16 +156,16 @@ impl<'a> Compiler<'a> {
 
     /// Resolves a resource name. The default is the Raft group's register if there is a group, and
     /// the first resource otherwise. The register's ID follows the IDs of all declared resources.
-    fn resource(&self, name: Option<&str>) -> ResourceId {
+    fn resource_id(&self, name: Option<&str>) -> ResourceId {
         let register = self.scenario.resources.len() as u8;
         let default = ResourceId(if self.scenario.group.is_some() { register } else { 0 });
         name.and_then(|name| self.names.resource(name)).unwrap_or(default)
     }
 
-    fn write(&mut self, write: &Write, preceding: &[Op]) -> WriteOp {
-        let to = self.resource(write.to.as_deref());
+    fn compile_write(&mut self, write: &Write, preceding: &[Op]) -> WriteOp {
+        let to = self.resource_id(write.to.as_deref());
         let forwards_to = self.scenario.group.as_ref().and_then(|group| group.writes_to.as_deref());
-        let store = self.resource(write.to.as_deref().or(forwards_to));
+        let store = self.resource_id(write.to.as_deref().or(forwards_to));
         let reads_store = |op: &Op| matches!(op.kind, OpKind::Read { from, .. } if from == store);
         let retry_from = preceding.iter().rposition(reads_store).unwrap_or(preceding.len());
         let key = write.idempotency_key.as_deref();
@@ -179,7 +179,7 @@ impl<'a> Compiler<'a> {
             key: key.map(|key| KeyId(intern(&mut self.run_info.keys, key))),
             token: write.token.unwrap_or(TokenChoice::Own),
             depends_on_read: write.depends_on_read.unwrap_or(write.add.is_some()),
-            on_failure: write.or.unwrap_or(WriteElse::Continue),
+            on_failure: write.on_failure.unwrap_or(WriteElse::Continue),
             retry_from: retry_from as u16,
         }
     }

@@ -13,43 +13,61 @@ use crate::trace::FaultInfo;
 
 impl<'a> Compiler<'a> {
     /// Compiles all faults, checking message faults against the programs of `clients`.
-    pub(super) fn faults(&mut self, clients: &[Settings]) {
+    pub(super) fn compile_faults(&mut self, clients: &[Settings]) {
         for (index, fault) in self.scenario.faults.iter().enumerate() {
             match fault {
                 Fault::Delay { message, by } => {
-                    self.message_fault(index, "delay", message, MessageFault::Delay(*by), clients);
+                    self.add_message_fault(
+                        index,
+                        "delay",
+                        message,
+                        MessageFault::Delay(*by),
+                        clients,
+                    );
                 }
                 Fault::Drop { message } => {
-                    self.message_fault(index, "drop", message, MessageFault::Drop, clients);
+                    self.add_message_fault(index, "drop", message, MessageFault::Drop, clients);
                 }
                 Fault::Duplicate { message, after } => {
                     let fault = MessageFault::Duplicate(*after);
-                    self.message_fault(index, "duplicate", message, fault, clients);
+                    self.add_message_fault(index, "duplicate", message, fault, clients);
                 }
                 Fault::Partition { cut, at, duration } => {
-                    let (links, description) = self.cut(cut);
-                    self.push(index, *at, *duration, FaultKind::Partition(links), description);
+                    let (links, description) = self.compile_cut(cut);
+                    self.add_timed_fault(
+                        index,
+                        *at,
+                        *duration,
+                        FaultKind::Partition(links),
+                        description,
+                    );
                 }
                 Fault::Slow { between: [a, b], one_way, at, duration } => {
                     let links = self.bidirectional_links(a, b);
                     let description = format!("slow link between {a} and {b}, {one_way} one way");
-                    self.push(index, *at, *duration, FaultKind::Slow(links, *one_way), description);
+                    self.add_timed_fault(
+                        index,
+                        *at,
+                        *duration,
+                        FaultKind::Slow(links, *one_way),
+                        description,
+                    );
                 }
                 Fault::Crash { process, restart_after, at } => {
-                    let crashed = self.process(process);
+                    let crashed = self.process_id(process);
                     let kind = FaultKind::Crash(crashed, *restart_after);
-                    self.push(index, *at, None, kind, format!("crash of {process}"));
+                    self.add_timed_fault(index, *at, None, kind, format!("crash of {process}"));
                 }
                 Fault::ForgetFence { resource, at } => {
-                    let kind = FaultKind::Custom(self.process(resource));
+                    let kind = FaultKind::Custom(self.process_id(resource));
                     let description = format!("restart of {resource} without its fence");
-                    self.push(index, *at, None, kind, description);
+                    self.add_timed_fault(index, *at, None, kind, description);
                 }
                 Fault::Service { fault, node, at, duration, by } => {
                     let node = node.as_deref().unwrap_or(SERVICE);
-                    let node = self.process(node);
+                    let node = self.process_id(node);
                     if let Some(fault) = self.scenario.service.system.fault(fault) {
-                        self.service_fault(
+                        self.add_service_fault(
                             index,
                             fault,
                             node,
@@ -64,7 +82,7 @@ impl<'a> Compiler<'a> {
 
     /// Finds the writes that a Raft leader forwards to a resource, and marks their messages as
     /// relayed. This covers every attempt of each write, and the responses.
-    pub(super) fn forwarded_writes(&mut self, clients: &[Settings]) {
+    pub(super) fn mark_forwarded_writes(&mut self, clients: &[Settings]) {
         for (client, settings) in self.run_info.clients().zip(clients) {
             for op in &settings.program {
                 if let OpKind::Write(write) = &op.kind
@@ -80,7 +98,7 @@ impl<'a> Compiler<'a> {
         }
     }
 
-    fn message_fault(
+    fn add_message_fault(
         &mut self,
         index: usize,
         kind: &str,
@@ -122,7 +140,7 @@ impl<'a> Compiler<'a> {
     }
 
     /// Adds a lock service fault, which may expand to two kernel faults.
-    fn service_fault(
+    fn add_service_fault(
         &mut self,
         index: usize,
         fault: &'static ServiceFault,
@@ -141,14 +159,14 @@ impl<'a> Compiler<'a> {
             if is_notification {
                 self.service.faults.push((self.kernel.faults.len() as u16, fault.keyword));
             }
-            self.push(index, at, setup.duration, setup.kind, description);
+            self.add_timed_fault(index, at, setup.duration, setup.kind, description);
             if let Some(info) = self.run_info.faults.last_mut().filter(|_| is_notification) {
                 info.forgets_tokens = fault.resets_tokens();
             }
         }
     }
 
-    fn push(
+    fn add_timed_fault(
         &mut self,
         index: usize,
         at: Instant,
@@ -186,7 +204,7 @@ impl<'a> Compiler<'a> {
         self.kernel.faults.push(FaultSetup { at, duration, kind });
     }
 
-    fn cut(&self, cut: &Cut) -> (Vec<(ProcessId, ProcessId)>, String) {
+    fn compile_cut(&self, cut: &Cut) -> (Vec<(ProcessId, ProcessId)>, String) {
         match cut {
             Cut::Between([a, b]) => {
                 (self.bidirectional_links(a, b), format!("partition between {a} and {b}"))
@@ -212,7 +230,7 @@ impl<'a> Compiler<'a> {
         links.into_iter().flat_map(|(a, b)| [(a, b), (b, a)]).collect()
     }
 
-    fn process(&self, name: &str) -> ProcessId {
+    fn process_id(&self, name: &str) -> ProcessId {
         self.names.process(name).unwrap_or(ProcessId(0))
     }
 }

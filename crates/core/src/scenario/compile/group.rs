@@ -34,7 +34,7 @@ impl Compiler<'_> {
         }
     }
 
-    pub(super) fn group(&mut self, group: &Group) -> Settings {
+    pub(super) fn compile_group(&mut self, group: &Group) -> Settings {
         let leader = group.start.leader.as_deref().and_then(|name| self.names.node(name));
         let resources = self.run_info.resources().zip(&self.scenario.resources);
         let external = group.writes_to.as_deref().and_then(|name| {
@@ -46,9 +46,9 @@ impl Compiler<'_> {
             election_timeout: group.election_timeout.unwrap_or(defaults::ELECTION_TIMEOUT),
             heartbeat,
             drift_allowance_ppm: group.drift_allowance_ppm.unwrap_or(defaults::DRIFT_ALLOWANCE_PPM),
-            read_time: group.answers_in.unwrap_or(defaults::READ_TIME),
+            read_time: group.read_time.unwrap_or(defaults::READ_TIME),
             reads: group.reads.unwrap_or_default(),
-            disabled_rules: group.without.clone(),
+            disabled_rules: group.disabled_rules.clone(),
             writes_to: external,
             leader,
             term: group.start.term.unwrap_or(u32::from(leader.is_some())),
@@ -56,7 +56,7 @@ impl Compiler<'_> {
             replicas: group
                 .replicas
                 .iter()
-                .map(|replica| self.replica(group, &replica.name))
+                .map(|replica| self.replica_start(group, &replica.name))
                 .collect(),
         };
         let clocks = self.run_info.nodes().map(|node| self.kernel.processes[node.index()].rate_ppm);
@@ -80,13 +80,13 @@ impl Compiler<'_> {
         settings
     }
 
-    fn replica(&self, group: &Group, name: &str) -> ReplicaStart {
+    fn replica_start(&self, group: &Group, name: &str) -> ReplicaStart {
         let start = group.start.followers.iter().find(|follower| follower.name == name);
         let transfer = group.transfers.iter().find(|transfer| transfer.from == name);
         let node_id = |name: &str| self.names.node(name).unwrap_or(ProcessId(0));
         ReplicaStart {
             since_heartbeat: start
-                .and_then(|start| start.heard)
+                .and_then(|start| start.since_heartbeat)
                 .unwrap_or(group.heartbeat.unwrap_or(defaults::HEARTBEAT)),
             first_timeout: start.and_then(|start| start.first_timeout),
             transfer: transfer.map(|transfer| (transfer.at, node_id(&transfer.to))),

@@ -38,7 +38,7 @@ pub struct Compiled {
 /// Fails if the scenario is invalid, or if it omits `until` and would run for more than 30 days.
 pub fn compile(scenario: &Scenario) -> Result<Compiled, Errors> {
     validate::check(scenario).into_result(())?;
-    let until = until::until(scenario);
+    let until = until::estimate(scenario);
     if until.since(Instant::ZERO) > HORIZON {
         let message = "is required because the run would otherwise last longer than 30 days";
         return Err(Errors::single("until", message));
@@ -104,20 +104,20 @@ impl<'a> Compiler<'a> {
     }
 
     fn compile(mut self) -> Compiled {
-        self.processes();
-        self.network();
+        self.compile_processes();
+        self.compile_network();
         let clients: Vec<lease_client::Settings> =
-            self.scenario.clients.iter().map(|client| self.client(client)).collect();
+            self.scenario.clients.iter().map(|client| self.compile_client(client)).collect();
         for (node, process) in self.scenario.nodes().iter().zip(self.run_info.nodes()) {
             for (index, pause) in node.pauses.iter().enumerate() {
-                self.pause(process, index, pause);
+                self.add_pause(process, index, pause);
             }
         }
-        self.faults(&clients);
-        self.forwarded_writes(&clients);
-        let resources = self.resources();
+        self.compile_faults(&clients);
+        self.mark_forwarded_writes(&clients);
+        let resources = self.compile_resources();
         self.warn_about_numeric_writes(&clients);
-        let group = self.scenario.group.as_ref().map(|group| self.group(group));
+        let group = self.scenario.group.as_ref().map(|group| self.compile_group(group));
         if group.is_some() {
             self.warn_about_lock_settings(&clients, &resources);
         }
@@ -136,7 +136,7 @@ impl<'a> Compiler<'a> {
         }
     }
 
-    fn processes(&mut self) {
+    fn compile_processes(&mut self) {
         let service = self.run_info.service();
         let clients = self.scenario.clients.iter().map(|client| process_setup(&client.clock));
         let resources = self.scenario.resources.iter().map(|resource| ProcessSetup {
@@ -152,7 +152,7 @@ impl<'a> Compiler<'a> {
         self.kernel.processes = clients.chain(nodes).chain(resources).collect();
     }
 
-    fn resources(&mut self) -> Vec<resource::Settings> {
+    fn compile_resources(&mut self) -> Vec<resource::Settings> {
         let settings =
             |(index, resource): (usize, &crate::scenario::Resource)| resource::Settings {
                 checks: resource.check.clone().unwrap_or_default(),

@@ -16,7 +16,7 @@ impl Compiler<'_> {
     ///
     /// A resource inside the lock service's store is reached over the lock service's link, unless
     /// the scenario declares a link to the resource itself.
-    pub(super) fn network(&mut self) {
+    pub(super) fn compile_network(&mut self) {
         let n = self.run_info.names.len();
         let network = &self.scenario.network;
         self.kernel.one_way = vec![network.one_way.unwrap_or(defaults::ONE_WAY); n * n];

@@ -17,7 +17,7 @@ pub(super) fn after_last_program(scenario: &Scenario, plan: &Plan) -> Instant {
 
 /// Returns the scenario's `until`, or else an estimate: two TTLs after the last scheduled instant
 /// or the earliest possible end of the last program, whichever is later.
-pub(super) fn until(scenario: &Scenario) -> Instant {
+pub(super) fn estimate(scenario: &Scenario) -> Instant {
     if let Some(until) = scenario.until {
         return until;
     }

@@ -129,11 +129,11 @@ impl Abbreviate for CheckStep {
     type Short = CheckMethod;
 
     fn abbreviate(&self) -> CheckMethod {
-        self.how
+        self.method
     }
 
-    fn expand(how: CheckMethod) -> Self {
-        Self { how, or: None }
+    fn expand(method: CheckMethod) -> Self {
+        Self { method, on_failure: None }
     }
 }
 

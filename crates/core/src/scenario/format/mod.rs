@@ -135,7 +135,7 @@ pub fn print(scenario: &Scenario) -> Value {
     }
 
     let mut value = codec::to_value(&Versioned { leaseline: VERSION, scenario });
-    if let Some(start_time) = &scenario.began {
+    if let Some(start_time) = &scenario.start_time {
         start_time.restore_times_of_day(&mut value);
     }
     value

@@ -11,7 +11,7 @@ use serde_json::Value;
 use crate::scenario::Errors;
 
 /// The maximum size of a file, in bytes.
-pub(super) const FILE_LIMIT: usize = 256 * 1024;
+pub(super) const MAX_FILE_BYTES: usize = 256 * 1024;
 
 /// A parsed JSON file.
 pub(super) struct Parsed {
@@ -23,8 +23,9 @@ pub(super) struct Parsed {
 
 /// Parses a file, which may start with a byte order mark.
 pub(super) fn parse(text: &str) -> Result<Parsed, Errors> {
-    if text.len() > FILE_LIMIT {
-        let message = format!("the file must be at most {FILE_LIMIT} bytes (found {})", text.len());
+    if text.len() > MAX_FILE_BYTES {
+        let message =
+            format!("the file must be at most {MAX_FILE_BYTES} bytes (found {})", text.len());
         return Err(Errors::single("", message));
     }
     let json = text.strip_prefix('\u{feff}').unwrap_or(text);
@@ -113,8 +114,8 @@ mod tests {
 
     #[test]
     fn file_size_is_limited() {
-        assert!(parse(&format!("\"{}\"", "x".repeat(FILE_LIMIT - 2))).is_ok());
-        let error = parse(&" ".repeat(FILE_LIMIT + 1)).err().unwrap().to_string();
+        assert!(parse(&format!("\"{}\"", "x".repeat(MAX_FILE_BYTES - 2))).is_ok());
+        let error = parse(&" ".repeat(MAX_FILE_BYTES + 1)).err().unwrap().to_string();
         assert!(error.contains("at most 262144 bytes"), "{error}");
     }
 }

@@ -89,7 +89,7 @@ impl Changes {
     }
 
     /// Returns whether a scenario already has these changes.
-    pub fn holds(&self, scenario: &Scenario) -> bool {
+    pub fn is_applied_to(&self, scenario: &Scenario) -> bool {
         self.apply(scenario).is_ok_and(|changed| changed == *scenario)
     }
 
@@ -99,7 +99,7 @@ impl Changes {
             Self::Values(values) => {
                 values.iter().for_each(|(pointer, _)| validate_pointer(pointer, path, errors));
             }
-            Self::Patch(patch) => drop(errors.collect(patch::compile(patch, path))),
+            Self::Patch(patch) => drop(errors.ok_or_append(patch::compile(patch, path))),
         }
     }
 }

@@ -76,9 +76,9 @@ impl Control {
     }
 
     /// Returns the index of the first option that a scenario matches.
-    pub fn selected(&self, scenario: &Scenario) -> Option<usize> {
+    pub fn selected_index(&self, scenario: &Scenario) -> Option<usize> {
         (0..self.options.len())
-            .find(|index| self.changes(*index).is_some_and(|set| set.holds(scenario)))
+            .find(|index| self.changes(*index).is_some_and(|set| set.is_applied_to(scenario)))
     }
 
     /// Returns a copy of a scenario with the switch set to the option at `index`.
@@ -96,16 +96,16 @@ impl Control {
     /// `never`, is within every handle's limits.
     pub(crate) fn can_reach(&self, scenario: &Scenario) -> bool {
         if self.is_switch() {
-            return self.selected(scenario).is_some();
+            return self.selected_index(scenario).is_some();
         }
-        let value = self.path.as_ref().and_then(|path| magnitude(print(scenario).pointer(path)?));
+        let value = self.path.as_ref().and_then(|path| to_integer(print(scenario).pointer(path)?));
         let [min, max] = self.limits();
         value.is_none_or(|value| (min..=max).contains(&value))
     }
 
     fn limits(&self) -> [i64; 2] {
         [(&self.min, i64::MIN), (&self.max, i64::MAX)]
-            .map(|(limit, default)| limit.as_ref().and_then(magnitude).unwrap_or(default))
+            .map(|(limit, default)| limit.as_ref().and_then(to_integer).unwrap_or(default))
     }
 
     fn changes(&self, index: usize) -> Option<Changes> {
@@ -122,7 +122,7 @@ impl Control {
         if !self.limits().is_sorted() {
             errors.add(path, "must have a min no greater than its max");
         }
-        if self.step.as_ref().is_some_and(|step| magnitude(step) <= Some(0)) {
+        if self.step.as_ref().is_some_and(|step| to_integer(step) <= Some(0)) {
             errors.add(path.key("step"), "must be a positive duration or whole number");
         }
         let list = path.key("options");
@@ -151,8 +151,9 @@ impl ValueRange {
     }
 
     pub(super) fn values(&self, path: &Path<'_>) -> Result<Vec<Value>, Errors> {
-        let (keys, is_time) = ([&self.min, &self.max, &self.step], self.step.is_string());
-        let numbers = keys.map(|value| magnitude(value).filter(|_| value.is_string() == is_time));
+        let (fields, is_time) = ([&self.min, &self.max, &self.step], self.step.is_string());
+        let numbers =
+            fields.map(|value| to_integer(value).filter(|_| value.is_string() == is_time));
         let [Some(min), Some(max), Some(step @ 1..)] = numbers else {
             let message = "must have a min, a max and a positive step that are all times or all whole numbers";
             return Err(Errors::single(path, message));
@@ -175,7 +176,7 @@ impl ValueRange {
 }
 
 /// Returns a whole number as it is, or a time in microseconds.
-fn magnitude(value: &Value) -> Option<i64> {
+fn to_integer(value: &Value) -> Option<i64> {
     let Some(text) = value.as_str() else { return value.as_i64() };
     let (is_negative, duration) = signed_duration(text).ok()?;
     let micros = i64::try_from(duration.micros()).ok()?;

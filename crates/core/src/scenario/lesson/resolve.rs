@@ -17,13 +17,13 @@ use crate::time::Instant;
 
 /// The maximum number of steps in a lesson. Verifying a lesson runs the scenario for each step.
 const MAX_STEPS: usize = 100;
-/// The maximum length of the lists within a step whose items each cost a simulation or more.
+/// The maximum length of each list in a step. Verifying an item can take several simulations.
 const MAX_ITEMS: usize = 16;
 
-type Source = Lesson<String, String>;
+type RawLesson = Lesson<String, String>;
 
 pub(in crate::scenario) fn resolve(
-    mut lesson: Source,
+    mut lesson: RawLesson,
     base: &Scenario,
     variants: &[Variant],
     errors: &mut Errors,
@@ -39,45 +39,52 @@ pub(in crate::scenario) fn resolve(
         lesson: &lesson,
         base,
         variants,
-        current: None,
+        current_variant: None,
         scenario: Arc::default(),
         errors,
     };
     let steps = steps.into_iter().take(MAX_STEPS).enumerate();
-    let steps: Vec<_> = steps.map(|(i, step)| resolver.step(step, &list.item(i))).collect();
-    let shown: Vec<_> = steps.iter().map(|step| &step.scenario).collect();
-    resolver.drawing(&lesson.rows, lesson.window, lesson.hide.as_deref(), &shown, &path);
+    let steps: Vec<_> = steps.map(|(i, step)| resolver.resolve_step(step, &list.item(i))).collect();
+    let step_scenarios: Vec<_> = steps.iter().map(|step| &step.scenario).collect();
+    resolver.check_drawing(
+        &lesson.rows,
+        lesson.window,
+        lesson.hide.as_deref(),
+        &step_scenarios,
+        &path,
+    );
     let Lesson { rows, view, window, hide, .. } = lesson;
     Lesson { rows, view, window, hide, steps }
 }
 
 struct Resolver<'a> {
-    lesson: &'a Source,
+    lesson: &'a RawLesson,
     base: &'a Scenario,
     variants: &'a [Variant],
     /// The variant on display. It carries over from step to step.
-    current: Option<&'a Variant>,
+    current_variant: Option<&'a Variant>,
     /// The scenario that the current step starts with.
     scenario: Arc<Scenario>,
     errors: &'a mut Errors,
 }
 
 impl<'a> Resolver<'a> {
-    fn report<T: Default>(&mut self, path: Path<'_>, result: Result<T, String>) -> T {
+    fn unwrap_or_report<T: Default>(&mut self, path: Path<'_>, result: Result<T, String>) -> T {
         result.map_err(|message| self.errors.add(path, message)).unwrap_or_default()
     }
 
-    fn limit(&mut self, count: usize, path: Path<'_>) {
+    fn check_length(&mut self, count: usize, path: Path<'_>) {
         if count > MAX_ITEMS {
             self.errors.add(path, format!("must have at most {MAX_ITEMS} items (found {count})"));
         }
     }
 
-    fn step(&mut self, step: LessonStep<String, String>, path: &Path<'_>) -> LessonStep {
+    fn resolve_step(&mut self, step: LessonStep<String, String>, path: &Path<'_>) -> LessonStep {
         if let Some(name) = &step.variant {
-            self.current = self.variant(name, path);
+            self.current_variant = self.find_variant(name, path);
         }
-        self.scenario = self.current.map_or(self.base, |variant| &variant.scenario).clone().into();
+        self.scenario =
+            self.current_variant.map_or(self.base, |variant| &variant.scenario).clone().into();
         match step.set.as_ref().map(|set| set.apply(&self.scenario)) {
             Some(Ok(changed)) => self.scenario = changed.into(),
             Some(Err(errors)) => self.errors.add(path.key("set"), errors.to_string()),
@@ -87,23 +94,23 @@ impl<'a> Resolver<'a> {
             validate_pointer(pointer, &path.key("keep"), self.errors);
         }
         let scenario = Scenario::clone(&self.scenario);
-        self.drawing(&step.rows, step.window, step.hide.as_deref(), &[&scenario], path);
+        self.check_drawing(&step.rows, step.window, step.hide.as_deref(), &[&scenario], path);
         let list = path.key("then");
-        self.limit(step.then.len(), list);
-        self.limit(step.recap.len(), path.key("recap"));
+        self.check_length(step.then.len(), list);
+        self.check_length(step.recap.len(), path.key("recap"));
         if step.task.is_none() && !step.then.is_empty() {
             self.errors.add(list, "must follow a \"task\"");
         }
-        let say = self.text(&step.say, path.key("say"));
-        // A task can add a pause, so only verifying the lesson can check the links of its step.
+        let say = self.parse_text(&step.say, path.key("say"));
+        // A task can add a pause, so its step's links are checked when the lesson is verified.
         if step.task.is_none() {
-            self.pauses(&say, path.key("say"));
+            self.check_pause_links(&say, path.key("say"));
         }
         let done = if step.done.is_empty() {
             let plain = step.then.last().or(step.task.as_ref()).and_then(|task| task.done.clone());
             plain.map(|text| vec![Span::Text(text)]).into_iter().collect()
         } else {
-            self.text(&step.done, path.key("done"))
+            self.parse_text(&step.done, path.key("done"))
         };
         let mut rows = self.lesson.rows.clone();
         rows.retain(|(name, _)| step.rows.iter().all(|(other, _)| other != name));
@@ -113,29 +120,29 @@ impl<'a> Resolver<'a> {
             say,
             done,
             until: step.until,
-            variant: self.current.map(|variant| variant.name.clone()),
+            variant: self.current_variant.map(|variant| variant.name.clone()),
             set: step.set,
             keep: step.keep,
             scenario,
-            claim: self.claim(step.claim, path),
+            claim: self.check_claim(step.claim, path),
             rows,
             view: step.view.or(self.lesson.view),
             window: step.window.or(self.lesson.window),
             hide: step.hide.or_else(|| self.lesson.hide.clone()),
-            ask: self.answers(step.ask, &path.key("ask")),
-            task: step.task.map(|task| self.task(task, &path.key("task"))),
-            then: then.map(|(i, task)| self.task(task, &list.item(i))).collect(),
+            ask: self.resolve_answers(step.ask, &path.key("ask")),
+            task: step.task.map(|task| self.resolve_task(task, &path.key("task"))),
+            then: then.map(|(i, task)| self.resolve_task(task, &list.item(i))).collect(),
             recap: step.recap,
         }
     }
 
-    fn text(&mut self, text: &str, path: Path<'_>) -> Vec<Vec<Span>> {
+    fn parse_text(&mut self, text: &str, path: Path<'_>) -> Vec<Vec<Span>> {
         validate::text(&path, text, self.errors);
-        self.report(path, parse_paragraphs(text, &self.scenario))
+        self.unwrap_or_report(path, parse_paragraphs(text, &self.scenario))
     }
 
     /// Reports links to pauses that the step's scenario does not have.
-    fn pauses(&mut self, text: &[Vec<Span>], path: Path<'_>) {
+    fn check_pause_links(&mut self, text: &[Vec<Span>], path: Path<'_>) {
         for (_, mark) in text.iter().flatten().flat_map(Span::marks) {
             let Mark::Pause(owner, n) = mark else { continue };
             let clients = self.scenario.clients.iter().map(|client| (&client.name, &client.pauses));
@@ -146,21 +153,27 @@ impl<'a> Resolver<'a> {
         }
     }
 
-    /// Checks the keys that shape the drawing. A name may come from `shown` or from any variant,
-    /// because an answer can show a variant.
-    fn drawing(
+    /// Checks the keys that shape the drawing. A name may come from `step_scenarios` or from any
+    /// variant, because an answer can show a variant.
+    fn check_drawing(
         &mut self,
         rows: &[(String, String)],
         window: Option<[Instant; 2]>,
         hide: Option<&[String]>,
-        shown: &[&Scenario],
+        step_scenarios: &[&Scenario],
         path: &Path<'_>,
     ) {
         let variants = self.variants.iter().map(|variant| &variant.scenario);
-        let all: Vec<_> =
-            shown.iter().copied().chain([self.base]).chain(variants).map(Names::new).collect();
-        let is_row =
-            |name: &str| name == "tokens" || all.iter().any(|names| names.process(name).is_some());
+        let name_tables: Vec<_> = step_scenarios
+            .iter()
+            .copied()
+            .chain([self.base])
+            .chain(variants)
+            .map(Names::new)
+            .collect();
+        let is_row = |name: &str| {
+            name == "tokens" || name_tables.iter().any(|names| names.process(name).is_some())
+        };
         for (name, _) in rows.iter().filter(|(name, _)| name != "value" && !is_row(name)) {
             let message = "must be the name of a process, \"service\", \"value\" or \"tokens\"";
             self.errors.add(path.key("rows").key(name), message);
@@ -170,7 +183,7 @@ impl<'a> Resolver<'a> {
         }
         let kinds = RequestKind::NAMED.map(RequestKind::keyword);
         for (i, name) in hide.into_iter().flatten().enumerate() {
-            let is_message = || all.iter().any(|names| names.message(name).is_ok());
+            let is_message = || name_tables.iter().any(|names| names.message(name).is_ok());
             if !(name == "badge" || kinds.contains(&name.as_str()) || is_row(name) || is_message())
             {
                 let (kinds, found) = (kinds.join(", "), quoted(name));
@@ -184,7 +197,7 @@ impl<'a> Resolver<'a> {
     }
 
     /// Looks up a variant. The empty name selects the base scenario.
-    fn variant(&mut self, name: &str, path: &Path<'_>) -> Option<&'a Variant> {
+    fn find_variant(&mut self, name: &str, path: &Path<'_>) -> Option<&'a Variant> {
         if name.is_empty() {
             return None;
         }
@@ -198,43 +211,57 @@ impl<'a> Resolver<'a> {
         variant
     }
 
-    fn answers(&mut self, answers: Vec<Answer<String>>, path: &Path<'_>) -> Vec<Answer> {
+    fn resolve_answers(&mut self, answers: Vec<Answer<String>>, path: &Path<'_>) -> Vec<Answer> {
         if !answers.is_empty() && !answers.iter().any(|answer| answer.right) {
             self.errors.add(path, "must have an answer marked \"right\"");
         }
-        let place = |answer: &Answer<String>| (answer.lane.is_some(), answer.at.is_some());
-        if answers.iter().map(place).any(|own| own == (true, true) || own != place(&answers[0])) {
+        let placement = |answer: &Answer<String>| (answer.lane.is_some(), answer.at.is_some());
+        if answers
+            .iter()
+            .map(placement)
+            .any(|keys| keys == (true, true) || keys != placement(&answers[0]))
+        {
             self.errors
                 .add(path, "must give every answer a \"lane\", every answer an \"at\", or neither");
         }
         answers
             .into_iter()
             .enumerate()
-            .map(|(i, answer)| self.answer(answer, &path.item(i)))
+            .map(|(i, answer)| self.resolve_answer(answer, &path.item(i)))
             .collect()
     }
 
-    fn answer(&mut self, answer: Answer<String>, path: &Path<'_>) -> Answer {
+    fn resolve_answer(&mut self, answer: Answer<String>, path: &Path<'_>) -> Answer {
         let Answer { answer, reply, right, variant, set, lane, at, claim } = answer;
         if answer.is_empty() {
             self.errors.add(path.key("answer"), "must not be empty");
         }
         if let Some(name) = &variant {
-            self.variant(name, path);
+            self.find_variant(name, path);
         }
-        self.changes(set.as_ref(), path.key("set"));
-        let answer = self.report(path.key("answer"), parse_spans(&answer, &self.scenario));
-        let reply = self.report(path.key("reply"), parse_spans(&reply, &self.scenario));
-        Answer { answer, reply, right, variant, set, lane, at, claim: self.claim(claim, path) }
+        self.check_changes(set.as_ref(), path.key("set"));
+        let answer =
+            self.unwrap_or_report(path.key("answer"), parse_spans(&answer, &self.scenario));
+        let reply = self.unwrap_or_report(path.key("reply"), parse_spans(&reply, &self.scenario));
+        Answer {
+            answer,
+            reply,
+            right,
+            variant,
+            set,
+            lane,
+            at,
+            claim: self.check_claim(claim, path),
+        }
     }
 
-    fn changes(&mut self, changes: Option<&Changes>, path: Path<'_>) {
+    fn check_changes(&mut self, changes: Option<&Changes>, path: Path<'_>) {
         if let Some(changes) = changes {
             changes.validate(&path, self.errors);
         }
     }
 
-    fn claim(&mut self, claim: Option<Claim>, parent: &Path<'_>) -> Option<Claim> {
+    fn check_claim(&mut self, claim: Option<Claim>, parent: &Path<'_>) -> Option<Claim> {
         if let Some(Claim { run: Some(Expectation { protected: Some(_), .. }), .. }) = claim {
             let message = "is not a property of one run; claim \"design\": \"protected\" instead";
             self.errors.add(parent.key("claim").key("run").key("protected"), message);
@@ -242,7 +269,7 @@ impl<'a> Resolver<'a> {
         claim
     }
 
-    fn task(&mut self, task: Task<String>, path: &Path<'_>) -> Task {
+    fn resolve_task(&mut self, task: Task<String>, path: &Path<'_>) -> Task {
         let mut task = Task {
             expect: task.expect,
             feedback: task.feedback,
@@ -250,14 +277,14 @@ impl<'a> Resolver<'a> {
             progress: task.progress,
             playhead: task.playhead,
             attack: task.attack,
-            ask: self.answers(task.ask, &path.key("ask")),
+            ask: self.resolve_answers(task.ask, &path.key("ask")),
             label: task.label,
             answer: task.answer,
             controls: task.controls,
             change: task.change,
             hint: task.hint,
             done: task.done,
-            claim: self.claim(task.claim, path),
+            claim: self.check_claim(task.claim, path),
             original: Arc::clone(&self.scenario),
         };
         validate::expectation(&task.expect, &path.key("expect"), &self.scenario, self.errors);
@@ -270,17 +297,17 @@ impl<'a> Resolver<'a> {
             let message = "may have only \"assumes\", because a task uses the workbench's search";
             self.errors.add(path.key("expect").key("protected"), message);
         }
-        self.limit(task.ask.len(), path.key("ask"));
-        self.limit(task.goals.len(), path.key("goals"));
+        self.check_length(task.ask.len(), path.key("ask"));
+        self.check_length(task.goals.len(), path.key("goals"));
         for (i, goal) in task.goals.iter().enumerate() {
-            self.goal(goal, &path.key("goals").item(i));
+            self.check_goal(goal, &path.key("goals").item(i));
         }
-        self.limit(task.attack.iter().flatten().count(), path.key("attack"));
+        self.check_length(task.attack.iter().flatten().count(), path.key("attack"));
         for (i, schedule) in task.attack.iter().flatten().enumerate() {
-            self.changes(Some(schedule), path.key("attack").item(i));
+            self.check_changes(Some(schedule), path.key("attack").item(i));
         }
-        self.changes(task.answer.as_ref(), path.key("answer"));
-        self.controls(&mut task, &path.key("controls"));
+        self.check_changes(task.answer.as_ref(), path.key("answer"));
+        self.resolve_controls(&mut task, &path.key("controls"));
         let needs_no_edit = task.has_attack() || task.playhead.is_some();
         if !task.ask.is_empty() {
             if task.has_goals() || needs_no_edit {
@@ -295,29 +322,29 @@ impl<'a> Resolver<'a> {
         task
     }
 
-    fn goal(&mut self, goal: &Goal, path: &Path<'_>) {
+    fn check_goal(&mut self, goal: &Goal, path: &Path<'_>) {
         validate::expectation(&goal.expect, &path.key("expect"), &self.scenario, self.errors);
         if goal.expect.protected.is_some() {
             self.errors
                 .add(path.key("expect").key("protected"), "belongs in the task's own \"expect\"");
         }
-        if goal.has.is_none() && goal.expect == Expectation::default() {
+        if goal.required_values.is_none() && goal.expect == Expectation::default() {
             self.errors.add(path, "must have \"expect\" or \"has\"");
         }
-        self.changes(goal.has.as_ref(), path.key("has"));
-        if let Some(range) = &goal.wherever {
+        self.check_changes(goal.required_values.as_ref(), path.key("has"));
+        if let Some(range) = &goal.sweep {
             validate_pointer(&range.path, &path.key("wherever").key("path"), self.errors);
-            self.errors.collect(range.values(&path.key("wherever")));
+            self.errors.ok_or_append(range.values(&path.key("wherever")));
         }
     }
 
     /// Checks a task's controls, and adds a control for each value in `change`.
-    fn controls(&mut self, task: &mut Task, list: &Path<'_>) {
-        self.limit(task.controls.len(), *list);
+    fn resolve_controls(&mut self, task: &mut Task, list: &Path<'_>) {
+        self.check_length(task.controls.len(), *list);
         for (i, control) in task.controls.iter().enumerate() {
             let path = list.item(i);
             control.validate(&path, self.errors);
-            self.limit(control.options.len(), path.key("options"));
+            self.check_length(control.options.len(), path.key("options"));
             let names = Names::new(&self.scenario);
             if let Some(lane) = control.lane.as_ref().filter(|lane| names.process(lane).is_none()) {
                 let known: Vec<_> = names.processes().collect();
@@ -327,7 +354,8 @@ impl<'a> Resolver<'a> {
         if task.change.is_empty() && task.controls.is_empty() {
             task.change = task.answer.iter().flat_map(Changes::paths).map(str::to_owned).collect();
         }
-        let unlimited = |path: &String| Control { path: Some(path.clone()), ..Control::default() };
-        task.controls.extend(task.change.iter().map(unlimited));
+        let unbounded_control =
+            |path: &String| Control { path: Some(path.clone()), ..Control::default() };
+        task.controls.extend(task.change.iter().map(unbounded_control));
     }
 }

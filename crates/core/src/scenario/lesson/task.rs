@@ -70,12 +70,14 @@ pub struct Goal {
     #[serde(default, skip_serializing_if = "crate::codec::is_default")]
     pub expect: Expectation,
     /// Whether to judge the run without pauses, faults and clock steps (default `false`).
-    #[serde(default)]
-    pub healthy: bool,
+    #[serde(rename = "healthy", default)]
+    pub without_faults: bool,
     /// A range of values, every one of which must give the outcome.
-    pub wherever: Option<ValueRange>,
+    #[serde(rename = "wherever")]
+    pub sweep: Option<ValueRange>,
     /// Values that the attempt must have.
-    pub has: Option<Changes>,
+    #[serde(rename = "has")]
+    pub required_values: Option<Changes>,
     /// The text shown while the goal is not met.
     pub feedback: Option<String>,
 }

@@ -14,7 +14,7 @@ use miniz_oxide::inflate::core::inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUT
 use miniz_oxide::inflate::core::{DecompressorOxide, decompress};
 use percent_encoding::percent_decode_str;
 
-use crate::scenario::json::FILE_LIMIT;
+use crate::scenario::json::MAX_FILE_BYTES;
 use crate::scenario::{Document, Errors, Scenario, print};
 
 /// The maximum link length, in characters. Longer URLs may be unsupported (RFC 9110, section 4.1).
@@ -38,7 +38,7 @@ pub enum LinkError {
     )]
     TooLarge(usize),
     /// The scenario exceeds the file size limit before compression. Holds its size in bytes.
-    #[error("the scenario is too large ({0} bytes of JSON; the limit is {FILE_LIMIT})")]
+    #[error("the scenario is too large ({0} bytes of JSON; the limit is {MAX_FILE_BYTES})")]
     JsonTooLarge(usize),
     /// The fragment is missing or empty.
     #[error("the URL contains no scenario: expected `#1.` followed by letters and digits")]
@@ -65,7 +65,7 @@ pub enum LinkError {
     #[error("the link is damaged and cannot be unpacked")]
     Damaged,
     /// The decompressed payload exceeds the file size limit.
-    #[error("the link unpacks to more than the limit of {FILE_LIMIT} bytes")]
+    #[error("the link unpacks to more than the limit of {MAX_FILE_BYTES} bytes")]
     DecompressionBomb,
     /// The payload is not a valid scenario file.
     #[error("the link contains an invalid scenario:\n{}", summarize_errors(.0))]
@@ -92,7 +92,7 @@ pub fn encode_lesson(document: &Document) -> Result<String, LinkError> {
 
 fn encode_json(value: &serde_json::Value) -> Result<String, LinkError> {
     let json = value.to_string();
-    if json.len() > FILE_LIMIT {
+    if json.len() > MAX_FILE_BYTES {
         return Err(LinkError::JsonTooLarge(json.len()));
     }
     let payload = URL_SAFE_NO_PAD.encode(compress_to_vec(json.as_bytes(), COMPRESSION_LEVEL));
@@ -166,9 +166,9 @@ fn strip_version(fragment: &str) -> Result<&str, LinkError> {
     if payload.is_empty() { Err(LinkError::Truncated) } else { Ok(payload) }
 }
 
-/// Decompresses at most [`FILE_LIMIT`] bytes. Without a limit, 6 kB could expand to 6 MB.
+/// Decompresses at most [`MAX_FILE_BYTES`] bytes. Without a limit, 6 kB could expand to 6 MB.
 fn inflate(bytes: &[u8]) -> Result<Vec<u8>, LinkError> {
-    let mut output = vec![0; FILE_LIMIT];
+    let mut output = vec![0; MAX_FILE_BYTES];
     let mut state = Box::<DecompressorOxide>::default();
     let flags = TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
     let (status, bytes_read, bytes_written) = decompress(&mut state, bytes, &mut output, 0, flags);
@@ -281,7 +281,7 @@ mod tests {
             scenario.clients.push(copy);
         }
         let json = print(&scenario).to_string();
-        assert!((1 << 16..FILE_LIMIT).contains(&json.len()), "{}", json.len());
+        assert!((1 << 16..MAX_FILE_BYTES).contains(&json.len()), "{}", json.len());
         let link = encode(&scenario).unwrap();
         assert!(link.len() < LONG_LINK_LEN, "{}", link.len());
         assert_eq!(decode(&link).unwrap().scenario, scenario);
@@ -304,9 +304,9 @@ mod tests {
 
     #[test]
     fn oversized_json_is_reported_even_if_it_compresses_well() {
-        let scenario = Scenario { summary: "a".repeat(FILE_LIMIT), ..default_scenario() };
+        let scenario = Scenario { summary: "a".repeat(MAX_FILE_BYTES), ..default_scenario() };
         let error = encode(&scenario).unwrap_err();
-        assert!(matches!(error, LinkError::JsonTooLarge(n) if n > FILE_LIMIT), "{error}");
+        assert!(matches!(error, LinkError::JsonTooLarge(n) if n > MAX_FILE_BYTES), "{error}");
     }
 
     #[test]
@@ -330,7 +330,7 @@ mod tests {
             (&format!("{good}AAAA"), LinkError::TrailingData),
             ("1.____", LinkError::Damaged),
             (&link_from_bytes(&[0xff, 0xfe]), LinkError::Damaged),
-            (&link_from_bytes(&vec![b' '; FILE_LIMIT + 1]), LinkError::DecompressionBomb),
+            (&link_from_bytes(&vec![b' '; MAX_FILE_BYTES + 1]), LinkError::DecompressionBomb),
             (&"1".repeat(8_001), LinkError::TooLong(8_001)),
         ] {
             assert_eq!(decode(link), Err(error), "{link:?}");

@@ -75,7 +75,7 @@ pub enum Action {
     TryAcquire {
         /// The reaction to a denial (default `exit`).
         #[serde(rename = "else", skip_serializing_if = "Option::is_none")]
-        or: Option<Else>,
+        on_failure: Option<Else>,
     },
     /// Computes for the given duration. Time spent paused does not count.
     Work(Duration),
@@ -131,10 +131,11 @@ pub enum Action {
 #[serde(deny_unknown_fields)]
 pub struct CheckStep {
     /// Whether to check the local deadline or ask the lock service.
-    pub how: CheckMethod,
+    #[serde(rename = "how")]
+    pub method: CheckMethod,
     /// The reaction to a lost lease (default `exit`).
     #[serde(rename = "else", skip_serializing_if = "Option::is_none")]
-    pub or: Option<Else>,
+    pub on_failure: Option<Else>,
 }
 
 /// A write. A string is short for `value`.
@@ -164,7 +165,7 @@ pub struct Write {
     /// The reaction to a rejection, or to a failed read that the write depends on (default
     /// `continue`).
     #[serde(rename = "else", skip_serializing_if = "Option::is_none")]
-    pub or: Option<WriteElse>,
+    pub on_failure: Option<WriteElse>,
 }
 
 /// A period during which a process does not run.

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use crate::codec::is_default;
 use crate::protocol::{ReadMode, SafetyRule};
 use crate::scenario::format::Integer;
-use crate::scenario::validate::{MAX_RATE_PPM, MAX_TERM, REPLICAS};
+use crate::scenario::validate::{GROUP_SIZES, MAX_RATE_PPM, MAX_TERM};
 use crate::scenario::{Node, ProcessName};
 use crate::time::{Duration, Instant};
 
@@ -18,7 +18,7 @@ type Term = Integer<0, { MAX_TERM as u64 }>;
 #[serde(deny_unknown_fields)]
 pub struct Group {
     /// The replicas.
-    #[schemars(length(min = *REPLICAS.start(), max = *REPLICAS.end()))]
+    #[schemars(length(min = *GROUP_SIZES.start(), max = *GROUP_SIZES.end()))]
     pub replicas: Vec<Node>,
     /// The initial value of the register.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -37,11 +37,11 @@ pub struct Group {
     #[serde(default, with = "Drift", skip_serializing_if = "Option::is_none")]
     pub drift_allowance_ppm: Option<u32>,
     /// The time a replica takes to serve a read (default `1ms`).
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub answers_in: Option<Duration>,
+    #[serde(rename = "answers_in", skip_serializing_if = "Option::is_none")]
+    pub read_time: Option<Duration>,
     /// Safety rules to turn off.
-    #[serde(default, skip_serializing_if = "is_default")]
-    pub without: Vec<SafetyRule>,
+    #[serde(rename = "without", default, skip_serializing_if = "is_default")]
+    pub disabled_rules: Vec<SafetyRule>,
     /// A resource that receives the writes, with the leader's term as the fencing token.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kind" = "resource"))]
@@ -76,8 +76,8 @@ pub struct FollowerStart {
     /// The follower.
     pub name: ProcessName,
     /// The time since it last heard from the leader (default: one heartbeat interval).
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub heard: Option<Duration>,
+    #[serde(rename = "heard", skip_serializing_if = "Option::is_none")]
+    pub since_heartbeat: Option<Duration>,
     /// Its first election timeout (default: random, from one to two times `election_timeout`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub first_timeout: Option<Duration>,

@@ -70,8 +70,8 @@ scenario! {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub source: Option<Source>,
     /// The date and time at which the run starts. With it, instants may be times of day.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub began: Option<StartTime>,
+    #[serde(rename = "began", skip_serializing_if = "Option::is_none")]
+    pub start_time: Option<StartTime>,
     /// The end of the run (default: after the last scheduled event and the last program).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub until: Option<Instant>,

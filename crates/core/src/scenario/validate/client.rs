@@ -9,15 +9,15 @@ use crate::scenario::validate::Validator;
 use crate::scenario::{Action, Client, Pause, PauseStart, Scenario, ServedBy, Step, Write, quoted};
 
 impl<'a> Validator<'a> {
-    pub(super) fn client(&mut self, path: &Path<'_>, client: &'a Client) {
-        self.non_empty(&path.key("identity"), client.identity.as_deref());
-        self.instant(&path.key("starts"), client.starts);
-        self.clock(&path.key("clock"), &client.clock);
-        self.node(&path.key("connects_to"), client.connects_to.as_deref());
+    pub(super) fn check_client(&mut self, path: &Path<'_>, client: &'a Client) {
+        self.check_non_empty(&path.key("identity"), client.identity.as_deref());
+        self.check_instant(&path.key("starts"), client.starts);
+        self.check_clock(&path.key("clock"), &client.clock);
+        self.check_node_name(&path.key("connects_to"), client.connects_to.as_deref());
         for setting in LeaseOverrides::SETTINGS {
-            self.setting(&path.key("lease"), setting, client.lease.get(setting.key));
+            self.check_setting(&path.key("lease"), setting, client.lease.get(setting.key));
         }
-        self.steps(&path.key("steps"), &client.steps);
+        self.check_steps(&path.key("steps"), &client.steps);
         let program = flatten(client);
         let too_deep = |op: &FlatOp<'_>| matches!(op.kind, FlatKind::RepeatStart { slot } if usize::from(slot) >= MAX_REPEAT_DEPTH);
         if program.iter().any(too_deep) {
@@ -26,13 +26,13 @@ impl<'a> Validator<'a> {
             self.errors.add(path.key("steps"), message);
         }
         for (i, pause) in client.pauses.iter().enumerate() {
-            self.pause(&path.key("pauses").item(i), pause, client, &program);
+            self.check_pause(&path.key("pauses").item(i), pause, client, &program);
         }
-        self.throttling(&path.key("pauses"), &client.pauses);
+        self.check_throttling(&path.key("pauses"), &client.pauses);
     }
 
     /// Reports settings that the real lock service or its client library would reject.
-    pub(super) fn system_constraints(
+    pub(super) fn check_system_constraints(
         &mut self,
         root: &Path<'_>,
         client: usize,
@@ -52,67 +52,69 @@ impl<'a> Validator<'a> {
         }
     }
 
-    fn steps(&mut self, path: &Path<'_>, steps: &[Step]) {
+    fn check_steps(&mut self, path: &Path<'_>, steps: &[Step]) {
         for (i, step) in steps.iter().enumerate() {
             let path = path.item(i);
-            self.non_empty(&path.key("label"), step.label.as_deref());
-            self.action(&path.key(step.action.keyword()), &step.action);
+            self.check_non_empty(&path.key("label"), step.label.as_deref());
+            self.check_action(&path.key(step.action.keyword()), &step.action);
         }
     }
 
-    fn action(&mut self, path: &Path<'_>, action: &Action) {
+    fn check_action(&mut self, path: &Path<'_>, action: &Action) {
         if action.needs_lock_service() {
             self.require_lock_service(path);
         }
         match action {
             Action::Acquire { retry_every, give_up_after } => {
-                self.positive(&path.key("retry_every"), *retry_every);
-                self.positive(&path.key("give_up_after"), *give_up_after);
+                self.check_positive(&path.key("retry_every"), *retry_every);
+                self.check_positive(&path.key("give_up_after"), *give_up_after);
             }
-            Action::Work(duration) | Action::Wait(duration) => self.duration(path, Some(*duration)),
-            Action::WaitUntil(at) => self.instant(path, Some(*at)),
+            Action::Work(duration) | Action::Wait(duration) => {
+                self.check_duration(path, Some(*duration))
+            }
+            Action::WaitUntil(at) => self.check_instant(path, Some(*at)),
             Action::Read { from, served_by } => {
                 if *served_by == Some(ServedBy::OwnCopy) && from.is_none() {
                     self.require_lock_service(&path.key("served_by"));
                 }
-                self.resource(path, "from", from.as_deref());
+                self.check_resource_name(path, "from", from.as_deref());
             }
-            Action::Write(write) => self.write(path, write),
+            Action::Write(write) => self.check_write(path, write),
             Action::FenceOut { client, from } => {
                 if self.names.client(client).is_none() {
                     let known: Vec<&str> = self.names.clients().collect();
                     self.report_unknown(&path.key("client"), client, "client", &known);
                 }
-                self.resource(path, "from", from.as_deref());
+                self.check_resource_name(path, "from", from.as_deref());
             }
             Action::Repeat { times, every, steps } => {
                 if *times == 0 {
                     self.errors.add(path.key("times"), "must be at least 1 (found 0)");
                 }
-                self.positive(&path.key("every"), *every);
+                self.check_positive(&path.key("every"), *every);
                 if steps.is_empty() {
                     let message = "must have at least one step (found none)";
                     self.errors.add(path.key("steps"), message);
                 }
-                self.steps(&path.key("steps"), steps);
+                self.check_steps(&path.key("steps"), steps);
             }
             Action::TryAcquire { .. } | Action::Check(_) | Action::Release | Action::Exit => {}
         }
     }
 
-    fn write(&mut self, path: &Path<'_>, write: &Write) {
+    fn check_write(&mut self, path: &Path<'_>, write: &Write) {
         // The short form has no `value` key.
         let is_short = *write == Write { value: write.value.clone(), ..Write::default() };
-        self.text(&if is_short { *path } else { path.key("value") }, &write.value);
+        self.check_text(&if is_short { *path } else { path.key("value") }, &write.value);
         if let Some(key) = &write.idempotency_key {
-            self.text(&path.key("idempotency_key"), key);
+            self.check_text(&path.key("idempotency_key"), key);
         }
-        self.resource(path, "to", write.to.as_deref());
-        self.addition(path, write);
+        self.check_resource_name(path, "to", write.to.as_deref());
+        self.check_addition(path, write);
     }
 
     /// Checks that the named resource exists, or that there is a default one.
-    pub(super) fn resource(&mut self, path: &Path<'_>, key: &str, name: Option<&str>) {
+    pub(super) fn check_resource_name(&mut self, path: &Path<'_>, key: &str, name: Option<&str>) {
         let known: Vec<&str> = self.names.resources().collect();
         match name {
             Some(name) if self.names.resource(name).is_none() => {
@@ -125,19 +127,25 @@ impl<'a> Validator<'a> {
         }
     }
 
-    pub(super) fn pause_durations(&mut self, path: &Path<'_>, pause: &Pause) {
-        self.positive(&path.key("for"), Some(pause.duration));
-        self.positive(&path.key("run"), pause.run);
-        self.positive(&path.key("stall"), pause.stall);
+    pub(super) fn check_pause_durations(&mut self, path: &Path<'_>, pause: &Pause) {
+        self.check_positive(&path.key("for"), Some(pause.duration));
+        self.check_positive(&path.key("run"), pause.run);
+        self.check_positive(&path.key("stall"), pause.stall);
     }
 
-    fn pause(&mut self, path: &Path<'_>, pause: &Pause, client: &Client, program: &[FlatOp<'_>]) {
-        self.pause_durations(path, pause);
+    fn check_pause(
+        &mut self,
+        path: &Path<'_>,
+        pause: &Pause,
+        client: &Client,
+        program: &[FlatOp<'_>],
+    ) {
+        self.check_pause_durations(path, pause);
         match &pause.start {
-            PauseStart::At(at) => self.instant(&path.key("at"), Some(*at)),
+            PauseStart::At(at) => self.check_instant(&path.key("at"), Some(*at)),
             PauseStart::After(step) if find_step(program, step).is_none() => {
                 let path = path.key("after");
-                let steps = step_names(program);
+                let steps = list_step_names(program);
                 let message = format!(
                     "must name a step of {} by its label or by kind and number: {steps} (found {})",
                     quoted(&client.name),
@@ -151,7 +159,7 @@ impl<'a> Validator<'a> {
 
     /// Limits the number of run/stall periods (slices) in a process's `cpu-throttle` pauses. When
     /// such pauses overlap, the kernel has to step through every slice.
-    pub(super) fn throttling(&mut self, path: &Path<'_>, pauses: &[Pause]) {
+    pub(super) fn check_throttling(&mut self, path: &Path<'_>, pauses: &[Pause]) {
         const MAX_SLICES: u64 = 1_000_000;
         let throttled =
             pauses.iter().filter_map(|pause| Some((pause.duration, throttle_slices(pause)?)));
@@ -187,7 +195,7 @@ pub fn settings_error(
 }
 
 /// Lists the first few step names for an error message.
-fn step_names(program: &[FlatOp<'_>]) -> String {
+fn list_step_names(program: &[FlatOp<'_>]) -> String {
     const MAX_NAMES: usize = 12;
     let mut names: Vec<String> = Vec::new();
     let mut kinds: Vec<&str> = Vec::new();

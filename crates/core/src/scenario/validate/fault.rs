@@ -7,34 +7,34 @@ use crate::scenario::{Cut, Fault, quoted};
 use crate::time::{Duration, Instant};
 
 impl Validator<'_> {
-    pub(super) fn fault(&mut self, path: &Path<'_>, fault: &Fault) {
+    pub(super) fn check_fault(&mut self, path: &Path<'_>, fault: &Fault) {
         match fault {
             Fault::Delay { message, by } => {
                 let path = path.key("delay");
-                self.message(&path, message);
-                self.duration(&path.key("by"), Some(*by));
+                self.check_message(&path, message);
+                self.check_duration(&path.key("by"), Some(*by));
             }
-            Fault::Drop { message } => self.message(&path.key("drop"), message),
+            Fault::Drop { message } => self.check_message(&path.key("drop"), message),
             Fault::Duplicate { message, after } => {
                 let path = path.key("duplicate");
-                self.message(&path, message);
-                self.duration(&path.key("after"), Some(*after));
+                self.check_message(&path, message);
+                self.check_duration(&path.key("after"), Some(*after));
             }
             Fault::Partition { cut, at, duration } => {
-                self.span(path, *at, *duration);
-                self.cut(&path.key("partition"), cut);
+                self.check_timing(path, *at, *duration);
+                self.check_cut(&path.key("partition"), cut);
             }
             Fault::Slow { between, one_way, at, duration } => {
-                self.span(path, *at, *duration);
+                self.check_timing(path, *at, *duration);
                 let path = path.key("slow");
-                self.pair(&path.key("between"), between);
-                self.duration(&path.key("one_way"), Some(*one_way));
+                self.check_endpoints(&path.key("between"), between);
+                self.check_duration(&path.key("one_way"), Some(*one_way));
             }
             Fault::Crash { process, restart_after, at } => {
-                self.span(path, *at, None);
+                self.check_timing(path, *at, None);
                 let path = path.key("crash");
-                self.process(&path.key("process"), process);
-                self.positive(&path.key("restart_after"), *restart_after);
+                self.check_process(&path.key("process"), process);
+                self.check_positive(&path.key("restart_after"), *restart_after);
                 if self.has_group && restart_after.is_some() && self.names.client(process).is_some()
                 {
                     // Replicas deduplicate writes by sequence number, which a restart would reset.
@@ -43,8 +43,8 @@ impl Validator<'_> {
                 }
             }
             Fault::ForgetFence { resource, at } => {
-                self.span(path, *at, None);
-                self.resource(&path.key("forget_fence"), "resource", Some(resource));
+                self.check_timing(path, *at, None);
+                self.check_resource_name(&path.key("forget_fence"), "resource", Some(resource));
             }
             Fault::Service { .. } if self.has_group => {
                 let message = "requires a lock service; in a Raft group, pause or crash a replica";
@@ -57,30 +57,30 @@ impl Validator<'_> {
                     let message = one_of(&known, &fault.as_str().into());
                     self.errors.add(path.key("service"), message);
                 }
-                self.span(path, *at, *duration);
-                self.node(&path.key("node"), node.as_deref());
+                self.check_timing(path, *at, *duration);
+                self.check_node_name(&path.key("node"), node.as_deref());
             }
         }
     }
 
-    fn span(&mut self, path: &Path<'_>, at: Instant, duration: Option<Duration>) {
-        self.instant(&path.key("at"), Some(at));
-        self.positive(&path.key("for"), duration);
+    fn check_timing(&mut self, path: &Path<'_>, at: Instant, duration: Option<Duration>) {
+        self.check_instant(&path.key("at"), Some(at));
+        self.check_positive(&path.key("for"), duration);
     }
 
-    fn message(&mut self, path: &Path<'_>, text: &str) {
+    fn check_message(&mut self, path: &Path<'_>, text: &str) {
         if let Err(error) = self.names.message(text) {
             let message = format!("{error} (found {})", quoted(text));
             self.errors.add(path.key("message"), message);
         }
     }
 
-    fn cut(&mut self, path: &Path<'_>, cut: &Cut) {
+    fn check_cut(&mut self, path: &Path<'_>, cut: &Cut) {
         match cut {
-            Cut::Between(pair) => self.pair(&path.key("between"), pair),
+            Cut::Between(pair) => self.check_endpoints(&path.key("between"), pair),
             Cut::OneWay { from, to } => {
-                self.process(&path.key("from"), from);
-                self.process(&path.key("to"), to);
+                self.check_process(&path.key("from"), from);
+                self.check_process(&path.key("to"), to);
                 if from == to && self.names.process(from).is_some() {
                     let found = quoted(from);
                     let message =
@@ -88,7 +88,7 @@ impl Validator<'_> {
                     self.errors.add(path, message);
                 }
             }
-            Cut::All(name) => self.process(path, name),
+            Cut::All(name) => self.check_process(path, name),
         }
     }
 }

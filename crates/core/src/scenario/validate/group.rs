@@ -7,27 +7,27 @@ use crate::scenario::validate::{MAX_RATE_PPM, Validator, too_large};
 use crate::scenario::{Group, Scenario, Service, quoted};
 
 /// The allowed group sizes. Fewer than three replicas cannot tolerate a failure.
-pub(crate) const REPLICAS: std::ops::RangeInclusive<usize> = 3..=7;
+pub(crate) const GROUP_SIZES: std::ops::RangeInclusive<usize> = 3..=7;
 /// The maximum initial term, low enough that elections cannot overflow it.
 pub(crate) const MAX_TERM: u32 = 1_000_000;
 
 impl Validator<'_> {
-    pub(super) fn group(&mut self, path: &Path<'_>, group: &Group, scenario: &Scenario) {
+    pub(super) fn check_group(&mut self, path: &Path<'_>, group: &Group, scenario: &Scenario) {
         if scenario.service != Service::default() {
             let message = "is not allowed with a Raft group, which replaces the lock service";
             self.errors.add(Path::Root.key("service"), message);
         }
         let n = group.replicas.len();
-        if !REPLICAS.contains(&n) {
-            let (min, max) = (REPLICAS.start(), REPLICAS.end());
+        if !GROUP_SIZES.contains(&n) {
+            let (min, max) = (GROUP_SIZES.start(), GROUP_SIZES.end());
             let message = format!("must have {min} to {max} replicas (found {n})");
             self.errors.add(path.key("replicas"), message);
         }
-        self.each_node(&path.key("replicas"), &group.replicas);
-        self.text(&path.key("value"), group.value.as_deref().unwrap_or_default());
-        self.positive(&path.key("election_timeout"), group.election_timeout);
-        self.positive(&path.key("heartbeat"), group.heartbeat);
-        self.positive(&path.key("answers_in"), group.answers_in);
+        self.check_nodes(&path.key("replicas"), &group.replicas);
+        self.check_text(&path.key("value"), group.value.as_deref().unwrap_or_default());
+        self.check_positive(&path.key("election_timeout"), group.election_timeout);
+        self.check_positive(&path.key("heartbeat"), group.heartbeat);
+        self.check_positive(&path.key("answers_in"), group.read_time);
         let timeout = group.election_timeout.unwrap_or(defaults::ELECTION_TIMEOUT);
         let heartbeat = group.heartbeat.unwrap_or(defaults::HEARTBEAT);
         if heartbeat >= timeout {
@@ -47,13 +47,13 @@ impl Validator<'_> {
                 self.report_unknown(&path.key("writes_to"), name, "resource", &known);
             }
         }
-        self.start(&path.key("start"), group);
-        self.transfers(&path.key("transfers"), group);
+        self.check_start(&path.key("start"), group);
+        self.check_transfers(&path.key("transfers"), group);
     }
 
-    fn start(&mut self, path: &Path<'_>, group: &Group) {
+    fn check_start(&mut self, path: &Path<'_>, group: &Group) {
         let start = &group.start;
-        self.node(&path.key("leader"), start.leader.as_deref());
+        self.check_node_name(&path.key("leader"), start.leader.as_deref());
         match start.term {
             Some(term) if term > MAX_TERM => {
                 let message = too_large(MAX_TERM.into(), term.into());
@@ -69,15 +69,15 @@ impl Validator<'_> {
         for (i, follower) in start.followers.iter().enumerate() {
             let path = list.item(i);
             let key = path.key("name");
-            self.node(&key, Some(&follower.name));
+            self.check_node_name(&key, Some(&follower.name));
             let name = quoted(&follower.name);
             if start.leader.as_ref() == Some(&follower.name) {
                 self.errors.add(key, format!("must not be the leader (found {name})"));
             } else if start.followers[..i].iter().any(|other| other.name == follower.name) {
                 self.errors.add(key, format!("duplicate follower {name}"));
             }
-            self.duration(&path.key("heard"), follower.heard);
-            self.duration(&path.key("first_timeout"), follower.first_timeout);
+            self.check_duration(&path.key("heard"), follower.since_heartbeat);
+            self.check_duration(&path.key("first_timeout"), follower.first_timeout);
             let timeout = group.election_timeout.unwrap_or(defaults::ELECTION_TIMEOUT);
             if let Some(first) = follower.first_timeout.filter(|first| *first < timeout) {
                 let message =
@@ -87,12 +87,12 @@ impl Validator<'_> {
         }
     }
 
-    fn transfers(&mut self, path: &Path<'_>, group: &Group) {
+    fn check_transfers(&mut self, path: &Path<'_>, group: &Group) {
         for (i, transfer) in group.transfers.iter().enumerate() {
             let path = path.item(i);
-            self.instant(&path.key("at"), Some(transfer.at));
-            self.node(&path.key("from"), Some(&transfer.from));
-            self.node(&path.key("to"), Some(&transfer.to));
+            self.check_instant(&path.key("at"), Some(transfer.at));
+            self.check_node_name(&path.key("from"), Some(&transfer.from));
+            self.check_node_name(&path.key("to"), Some(&transfer.to));
             let leader = quoted(&transfer.from);
             if transfer.from == transfer.to {
                 let others: Vec<&str> =

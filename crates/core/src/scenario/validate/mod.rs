@@ -20,7 +20,7 @@ use crate::time::{Duration, HORIZON, Instant};
 
 pub use client::settings_error;
 pub(super) use expect::expectation;
-pub(super) use group::{MAX_TERM, REPLICAS};
+pub(super) use group::{GROUP_SIZES, MAX_TERM};
 use service::name_error;
 
 /// The maximum number of clients.
@@ -53,11 +53,11 @@ pub(super) fn check(scenario: &Scenario) -> Errors {
         system: scenario.service.system,
         errors: Errors::default(),
     };
-    validator.limits(scenario);
+    validator.check_limits(scenario);
     // The other rules unroll repeats and compare items pairwise. Skip them if the scenario exceeds
     // a size limit, because they could take too long.
     if validator.errors.0.is_empty() {
-        validator.scenario(scenario);
+        validator.check_scenario(scenario);
     }
     validator.errors
 }
@@ -76,43 +76,43 @@ struct Validator<'a> {
 }
 
 impl<'a> Validator<'a> {
-    fn scenario(&mut self, scenario: &'a Scenario) {
+    fn check_scenario(&mut self, scenario: &'a Scenario) {
         let root = Path::Root;
-        self.text(&root.key("title"), &scenario.title);
-        self.text(&root.key("summary"), &scenario.summary);
+        self.check_text(&root.key("title"), &scenario.title);
+        self.check_text(&root.key("summary"), &scenario.summary);
         if let Some(source) = &scenario.source {
             let path = root.key("source");
-            self.text(&path.key("label"), &source.label);
-            self.url(&path.key("url"), source.url.as_deref());
+            self.check_text(&path.key("label"), &source.label);
+            self.check_url(&path.key("url"), source.url.as_deref());
         }
-        self.instant(&root.key("until"), scenario.until);
+        self.check_instant(&root.key("until"), scenario.until);
         if scenario.until == Some(Instant::ZERO) {
             self.errors.add(root.key("until"), "must be later than 0s (found \"0s\")");
         }
-        self.service(&root.key("service"), &scenario.service);
+        self.check_service(&root.key("service"), &scenario.service);
         if let Some(group) = &scenario.group {
-            self.group(&root.key("group"), group, scenario);
+            self.check_group(&root.key("group"), group, scenario);
         }
-        self.process_names(scenario);
+        self.check_process_names(scenario);
         for (i, resource) in scenario.resources.iter().enumerate() {
-            self.resource_settings(&root.key("resources").item(i), resource);
+            self.check_resource_settings(&root.key("resources").item(i), resource);
         }
         if scenario.clients.is_empty() {
             // Stop here, or every reference to a client would be reported too.
             self.errors.add("clients", "must have at least one client (found none)");
             return;
         }
-        self.links(scenario);
+        self.check_links(scenario);
         for (i, client) in scenario.clients.iter().enumerate() {
-            self.client(&root.key("clients").item(i), client);
-            self.system_constraints(&root, i, scenario);
+            self.check_client(&root.key("clients").item(i), client);
+            self.check_system_constraints(&root, i, scenario);
         }
         for (i, fault) in scenario.faults.iter().enumerate() {
-            self.fault(&root.key("faults").item(i), fault);
+            self.check_fault(&root.key("faults").item(i), fault);
         }
     }
 
-    fn limits(&mut self, scenario: &Scenario) {
+    fn check_limits(&mut self, scenario: &Scenario) {
         let steps = total_step_count(scenario);
         let node_count = scenario.nodes().len();
         let processes = 0..scenario.clients.len() + node_count;
@@ -131,12 +131,12 @@ impl<'a> Validator<'a> {
         limit("clients", pauses as u64, MAX_PAUSES as u64, "pauses in total");
         limit("faults", scenario.faults.len() as u64, MAX_FAULTS as u64, "faults");
         match scenario.group {
-            Some(_) => limit("group", node_count as u64, *REPLICAS.end() as u64, "replicas"),
+            Some(_) => limit("group", node_count as u64, *GROUP_SIZES.end() as u64, "replicas"),
             None => limit("service", node_count as u64, NODE_NAMES.len() as u64, "nodes"),
         }
     }
 
-    fn process_names(&mut self, scenario: &'a Scenario) {
+    fn check_process_names(&mut self, scenario: &'a Scenario) {
         let keys = [Path::Root.key("clients"), Path::Root.key("resources")];
         let service = Path::Root.key("service");
         let group = Path::Root.key("group");
@@ -154,7 +154,7 @@ impl<'a> Validator<'a> {
                 continue;
             }
             let key = path.key("name");
-            self.text(&key, name);
+            self.check_text(&key, name);
             if let Some(error) = name_error(name) {
                 self.errors.add(key, error);
             } else if let Some(first) = seen.get(name) {
@@ -165,15 +165,15 @@ impl<'a> Validator<'a> {
         }
     }
 
-    fn links(&mut self, scenario: &'a Scenario) {
+    fn check_links(&mut self, scenario: &'a Scenario) {
         let network = Path::Root.key("network");
-        self.duration(&network.key("one_way"), scenario.network.one_way);
+        self.check_duration(&network.key("one_way"), scenario.network.one_way);
         let list = network.key("links");
         let mut seen = BTreeSet::new();
         for (i, link) in scenario.network.links.iter().enumerate() {
             let path = list.item(i);
-            self.pair(&path.key("between"), &link.between);
-            self.duration(&path.key("one_way"), Some(link.one_way));
+            self.check_endpoints(&path.key("between"), &link.between);
+            self.check_duration(&path.key("one_way"), Some(link.one_way));
             let [a, b] = &link.between;
             if !seen.insert((a.min(b), a.max(b))) {
                 let message = format!("duplicate link between {} and {}", quoted(a), quoted(b));
@@ -191,9 +191,9 @@ impl<'a> Validator<'a> {
     }
 
     /// Checks that a link connects two different, known processes.
-    fn pair(&mut self, path: &Path<'_>, pair: &[ProcessName; 2]) {
+    fn check_endpoints(&mut self, path: &Path<'_>, pair: &[ProcessName; 2]) {
         for (i, name) in pair.iter().enumerate() {
-            self.process(&path.item(i), name);
+            self.check_process(&path.item(i), name);
         }
         if pair[0] == pair[1] && self.names.process(&pair[0]).is_some() {
             let found = quoted(&pair[0]);
@@ -202,7 +202,7 @@ impl<'a> Validator<'a> {
         }
     }
 
-    fn process(&mut self, path: &Path<'_>, name: &str) {
+    fn check_process(&mut self, path: &Path<'_>, name: &str) {
         if self.names.process(name).is_none() {
             self.report_unknown(path, name, "process", &self.names.processes().collect::<Vec<_>>());
         }
@@ -221,42 +221,42 @@ impl<'a> Validator<'a> {
         self.errors.add(path, message);
     }
 
-    fn clock(&mut self, path: &Path<'_>, clock: &Clock) {
+    fn check_clock(&mut self, path: &Path<'_>, clock: &Clock) {
         if let Some(rate) = clock.rate_ppm.filter(|rate| rate.saturating_abs() > MAX_RATE_PPM) {
             let message = format!("must be from -{MAX_RATE_PPM} to {MAX_RATE_PPM} (found {rate})");
             self.errors.add(path.key("rate_ppm"), message);
         }
         for (i, step) in clock.steps.iter().enumerate() {
-            self.instant(&path.key("steps").item(i).key("at"), Some(step.at));
+            self.check_instant(&path.key("steps").item(i).key("at"), Some(step.at));
         }
     }
 
-    fn token(&mut self, path: &Path<'_>, token: Option<u64>) {
+    fn check_token(&mut self, path: &Path<'_>, token: Option<u64>) {
         if let Some(token) = token.filter(|token| *token > MAX_TOKEN) {
             self.errors.add(path, too_large(MAX_TOKEN, token));
         }
     }
 
-    fn positive(&mut self, path: &Path<'_>, duration: Option<Duration>) {
-        self.duration(path, duration);
+    fn check_positive(&mut self, path: &Path<'_>, duration: Option<Duration>) {
+        self.check_duration(path, duration);
         if duration == Some(Duration::ZERO) {
             self.errors.add(path, "must be longer than 0s (found \"0s\")");
         }
     }
 
-    fn duration(&mut self, path: &Path<'_>, duration: Option<Duration>) {
+    fn check_duration(&mut self, path: &Path<'_>, duration: Option<Duration>) {
         if let Some(duration) = duration.filter(|duration| *duration > HORIZON) {
             self.errors.add(path, format!("must be at most 30 days (found \"{duration}\")"));
         }
     }
 
-    fn instant(&mut self, path: &Path<'_>, at: Option<Instant>) {
-        self.duration(path, at.map(|at| at.since(Instant::ZERO)));
+    fn check_instant(&mut self, path: &Path<'_>, at: Option<Instant>) {
+        self.check_duration(path, at.map(|at| at.since(Instant::ZERO)));
     }
 
-    fn url(&mut self, path: &Path<'_>, url: Option<&str>) {
+    fn check_url(&mut self, path: &Path<'_>, url: Option<&str>) {
         let Some(url) = url else { return };
-        self.text(path, url);
+        self.check_text(path, url);
         // The page renders this as a link, so schemes such as `javascript:` are unsafe.
         if !url.starts_with("https://") && !url.starts_with("http://") {
             let found = quoted(url);
@@ -264,12 +264,12 @@ impl<'a> Validator<'a> {
         }
     }
 
-    fn text(&mut self, path: &Path<'_>, text: &str) {
+    fn check_text(&mut self, path: &Path<'_>, text: &str) {
         self::text(path, text, &mut self.errors);
     }
 
-    fn non_empty(&mut self, path: &Path<'_>, text: Option<&str>) {
-        self.text(path, text.unwrap_or_default());
+    fn check_non_empty(&mut self, path: &Path<'_>, text: Option<&str>) {
+        self.check_text(path, text.unwrap_or_default());
         if text == Some("") {
             self.errors.add(path, "must not be empty (found \"\")");
         }

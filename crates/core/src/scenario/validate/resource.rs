@@ -7,15 +7,15 @@ use crate::scenario::{Keyword as _, Resource, Write, quoted};
 use super::{MAX_AMOUNT, Validator};
 
 impl Validator<'_> {
-    pub(super) fn resource_settings(&mut self, path: &Path<'_>, resource: &Resource) {
+    pub(super) fn check_resource_settings(&mut self, path: &Path<'_>, resource: &Resource) {
         if let Some(checks) = &resource.check {
-            self.checks(&path.key("check"), checks);
+            self.check_resource_checks(&path.key("check"), checks);
         }
-        self.token(&path.key("highest_token"), resource.highest_token);
-        self.positive(&path.key("retention"), resource.retention);
-        self.clock(&path.key("clock"), &resource.clock);
-        self.amount(&path.key("initial"), resource.initial);
-        self.non_empty(&path.key("unit"), resource.unit.as_deref());
+        self.check_token(&path.key("highest_token"), resource.highest_token);
+        self.check_positive(&path.key("retention"), resource.retention);
+        self.check_clock(&path.key("clock"), &resource.clock);
+        self.check_amount(&path.key("initial"), resource.initial);
+        self.check_non_empty(&path.key("unit"), resource.unit.as_deref());
         if let (Some(_), Some(kind @ (Kind::Log | Kind::Effects))) =
             (resource.initial, resource.kind)
         {
@@ -32,11 +32,11 @@ impl Validator<'_> {
     }
 
     /// Checks that a write with `add` goes to a register that holds a number.
-    pub(super) fn addition(&mut self, path: &Path<'_>, write: &Write) {
+    pub(super) fn check_addition(&mut self, path: &Path<'_>, write: &Write) {
         if write.add.is_none() {
             return;
         }
-        self.amount(&path.key("add"), write.add);
+        self.check_amount(&path.key("add"), write.add);
         let target = self.scenario.resource_written_by(write);
         if target.is_none_or(|index| self.scenario.resources[index].initial.is_none()) {
             let message = "requires a resource with \"initial\", the number to add to";
@@ -48,14 +48,14 @@ impl Validator<'_> {
         }
     }
 
-    fn amount(&mut self, path: &Path<'_>, amount: Option<i64>) {
+    fn check_amount(&mut self, path: &Path<'_>, amount: Option<i64>) {
         if let Some(amount) = amount.filter(|amount| amount.saturating_abs() > MAX_AMOUNT) {
             let message = format!("must be from -{MAX_AMOUNT} to {MAX_AMOUNT} (found {amount})");
             self.errors.add(path, message);
         }
     }
 
-    fn checks(&mut self, path: &Path<'_>, checks: &Checks) {
+    fn check_resource_checks(&mut self, path: &Path<'_>, checks: &Checks) {
         let checks = checks.as_slice();
         if checks.is_empty() {
             self.errors.add(path, "must have at least one check (found an empty list)");
@@ -70,7 +70,7 @@ impl Validator<'_> {
         }
         for (i, check) in checks.iter().enumerate() {
             let keyword = quoted(check.as_keyword());
-            let earlier = checks[..i].iter().find_map(|earlier| {
+            let conflict = checks[..i].iter().find_map(|earlier| {
                 let other = quoted(earlier.as_keyword());
                 if earlier == check {
                     Some(format!("duplicate check {keyword}"))
@@ -84,7 +84,7 @@ impl Validator<'_> {
                     None
                 }
             });
-            if let Some(message) = earlier {
+            if let Some(message) = conflict {
                 self.errors.add(path.item(i), message);
             }
         }

@@ -9,18 +9,18 @@ use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
 
 impl Validator<'_> {
-    pub(super) fn service(&mut self, path: &Path<'_>, service: &Service) {
-        self.positive(&path.key("ttl"), service.ttl.and_then(Ttl::duration));
-        self.token(&path.key("first_token"), service.first_token);
-        self.clock(&path.key("clock"), &service.clock);
+    pub(super) fn check_service(&mut self, path: &Path<'_>, service: &Service) {
+        self.check_positive(&path.key("ttl"), service.ttl.and_then(Ttl::duration));
+        self.check_token(&path.key("first_token"), service.first_token);
+        self.check_clock(&path.key("clock"), &service.clock);
         for (setting, _) in service.system.settings {
             let explicit = service.settings.iter().find(|(key, _)| *key == setting.key);
-            self.setting(path, setting, explicit.map(|(_, value)| *value));
+            self.check_setting(path, setting, explicit.map(|(_, value)| *value));
         }
-        self.nodes(&path.key("nodes"), service);
+        self.check_service_nodes(&path.key("nodes"), service);
     }
 
-    fn nodes(&mut self, path: &Path<'_>, service: &Service) {
+    fn check_service_nodes(&mut self, path: &Path<'_>, service: &Service) {
         let (count, max) = (service.nodes.len(), service.system.nodes.1.min(NODE_NAMES.len()));
         if count > max {
             let title = service.system.title;
@@ -28,20 +28,20 @@ impl Validator<'_> {
             let message = format!("must have at most {nodes} for the {title} (found {count})");
             self.errors.add(path, message);
         }
-        self.each_node(path, &service.nodes);
+        self.check_nodes(path, &service.nodes);
     }
 
-    pub(super) fn each_node(&mut self, path: &Path<'_>, nodes: &[Node]) {
+    pub(super) fn check_nodes(&mut self, path: &Path<'_>, nodes: &[Node]) {
         for (i, node) in nodes.iter().enumerate() {
             let path = path.item(i);
-            self.clock(&path.key("clock"), &node.clock);
-            self.throttling(&path.key("pauses"), &node.pauses);
+            self.check_clock(&path.key("clock"), &node.clock);
+            self.check_throttling(&path.key("pauses"), &node.pauses);
             for (n, pause) in node.pauses.iter().enumerate() {
                 let path = path.key("pauses");
                 let path = path.item(n);
-                self.pause_durations(&path, pause);
+                self.check_pause_durations(&path, pause);
                 match &pause.start {
-                    PauseStart::At(at) => self.instant(&path.key("at"), Some(*at)),
+                    PauseStart::At(at) => self.check_instant(&path.key("at"), Some(*at)),
                     PauseStart::After(_) => {
                         let message = "is not allowed because a node has no steps; use \"at\"";
                         self.errors.add(path.key("after"), message);
@@ -52,18 +52,23 @@ impl Validator<'_> {
     }
 
     /// Checks that the named node exists.
-    pub(super) fn node(&mut self, path: &Path<'_>, name: Option<&str>) {
+    pub(super) fn check_node_name(&mut self, path: &Path<'_>, name: Option<&str>) {
         let Some(name) = name.filter(|name| self.names.node(name).is_none()) else { return };
         let known: Vec<&str> = self.names.nodes().collect();
         self.report_unknown(path, name, "node", &known);
     }
 
     /// Checks a value against the setting's declared range. `path` points to the enclosing object.
-    pub(super) fn setting(&mut self, path: &Path<'_>, setting: &Setting, value: Option<Value>) {
+    pub(super) fn check_setting(
+        &mut self,
+        path: &Path<'_>,
+        setting: &Setting,
+        value: Option<Value>,
+    ) {
         let path = path.key(setting.key);
         match (setting.kind, value) {
             (Kind::Duration { allow_zero, .. }, Some(Value::Duration(duration))) => {
-                self.duration(&path, Some(duration));
+                self.check_duration(&path, Some(duration));
                 if duration == Duration::ZERO && !allow_zero {
                     self.errors.add(path, "must be longer than 0s (found \"0s\")");
                 }

@@ -35,7 +35,7 @@ pub enum ClientStatus {
 
 /// The state needed to derive one client's [`Activity`] from its records.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Progress {
+pub(super) struct ActivityTracker {
     step: Option<StepId>,
     pending: Option<MessageName>,
     waits_for_lock: bool,
@@ -45,7 +45,7 @@ pub(super) struct Progress {
     is_finished: bool,
 }
 
-impl Progress {
+impl ActivityTracker {
     pub(super) fn observe(&mut self, record: &Record) {
         match record.kind {
             RecordKind::Sent { label, .. } => {

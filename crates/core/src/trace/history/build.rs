@@ -5,7 +5,7 @@ use crate::kernel::LossCause;
 use crate::protocol::{Decision, GrantEnd, MessageName, Note, Outcome, RequestKind};
 use crate::resource::Kind;
 use crate::time::{Instant, TimeRange};
-use crate::trace::history::activity::Progress;
+use crate::trace::history::activity::ActivityTracker;
 use crate::trace::history::data::Addition;
 use crate::trace::history::types::Lapse;
 use crate::trace::history::{
@@ -18,20 +18,20 @@ use crate::trace::{MonitorConfig, Record, RecordKind, Role, RunInfo, Trace};
 impl History {
     /// Builds the history of a stored run.
     pub(crate) fn new(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
-        let (end, is_cut_short) = match trace.records.last() {
+        let (end, is_truncated) = match trace.records.last() {
             Some(Record { at, kind: RecordKind::Truncated, .. }) => (*at, true),
             _ => (config.until, false),
         };
         let resources =
             run_info.resources().zip(&run_info.kinds).map(|(process, kind)| ResourceHistory {
                 process,
-                keeps_all: *kind != Kind::Register,
+                keeps_all_values: *kind != Kind::Register,
                 numeric: run_info.numeric(process).cloned(),
                 fences: Vec::new(),
             });
         let history = Self {
             end,
-            is_truncated: is_cut_short,
+            is_truncated,
             clients: vec![ClientHistory::default(); run_info.client_count],
             resources: resources.collect(),
             messages: Vec::with_capacity(trace.records.len() / 3),
@@ -45,7 +45,7 @@ impl History {
             message_indices: vec![0; trace.records.len()],
             active_grants: Vec::new(),
             newest_token: None,
-            progress: vec![Progress::default(); run_info.client_count],
+            trackers: vec![ActivityTracker::default(); run_info.client_count],
         };
         for record in &trace.records {
             builder.observe(record);
@@ -63,7 +63,7 @@ struct Builder<'a> {
     /// The active grants.
     active_grants: Vec<GrantId>,
     newest_token: Option<FencingToken>,
-    progress: Vec<Progress>,
+    trackers: Vec<ActivityTracker>,
 }
 
 impl Builder<'_> {
@@ -156,9 +156,9 @@ impl Builder<'_> {
 
     fn track_activity(&mut self, record: &Record) {
         let (process, at) = (record.process, record.at);
-        if let Some(progress) = self.progress.get_mut(process.index()) {
-            progress.observe(record);
-            let activity = progress.activity();
+        if let Some(tracker) = self.trackers.get_mut(process.index()) {
+            tracker.observe(record);
+            let activity = tracker.activity();
             let activities = &mut self.history.clients[process.index()].activities;
             match activities.last_mut() {
                 Some((_, last)) if *last == activity => {}
@@ -301,7 +301,7 @@ impl Builder<'_> {
         let client = &mut self.history.clients[process.index()];
         match *note {
             Note::StepStarted { step, due } => {
-                client.steps.push(StepStart { step, at, due, record: record_id });
+                client.steps.push(StepStart { step, at, due_at: due, record: record_id });
                 return;
             }
             Note::WaitStarted => {

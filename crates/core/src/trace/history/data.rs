@@ -7,7 +7,7 @@ use crate::protocol::Outcome;
 use crate::time::Instant;
 use crate::trace::history::{History, Operation, last_at};
 
-/// The number in a register between two accepted writes.
+/// The value of a numeric register between two accepted writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Balance {
     /// The time of the write.
@@ -33,9 +33,9 @@ pub struct Tally<'a> {
 /// The computation behind a write with `add`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Addition {
-    /// The number of the write in its client's program.
+    /// The sequence number of the write in its client's program.
     pub(super) n: u16,
-    /// The version whose number the client added to.
+    /// The version of the register that the sum is based on.
     pub base: u32,
     /// The amount that the client added.
     pub amount: i64,
@@ -51,7 +51,7 @@ impl History {
         }
         let accepted = self.accepted_writes(resource).take_while(|write| write.decided_at <= at);
         let text = |write: &Operation| write.value.clone();
-        match history.keeps_all {
+        match history.keeps_all_values {
             true => accepted.map(text).collect(),
             false => accepted.last().map(text).into_iter().collect(),
         }

@@ -294,15 +294,8 @@ impl Builder<'_> {
                 if self.group.writes.iter().any(|write| (write.client, write.n) == (client, n)) {
                     return;
                 }
-                let (by, record) = (replica, record.number);
-                self.group.writes.push(CommittedWrite {
-                    index,
-                    client,
-                    n,
-                    at,
-                    replica: by,
-                    record,
-                });
+                let record = record.number;
+                self.group.writes.push(CommittedWrite { index, client, n, at, replica, record });
                 self.values.push((index, self.run_info.value(value).to_owned()));
                 if let Some(operation) = self.operation(client, n, true) {
                     operation.version = Some(index);

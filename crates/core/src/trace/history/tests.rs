@@ -15,13 +15,13 @@ fn history(builder: &TraceBuilder) -> History {
     History::new(&builder.run_info, &builder.config, &builder.trace)
 }
 
-fn flagship() -> History {
-    history(&TraceBuilder::flagship(rejected(write(A, 1), Reason::StaleToken)))
+fn paused_holder() -> History {
+    history(&TraceBuilder::paused_holder(rejected(write(A, 1), Reason::StaleToken)))
 }
 
 #[test]
 fn only_one_belief_is_correct_at_the_late_write() {
-    let history = flagship();
+    let history = paused_holder();
     let at = tenths(153);
     let holder = history.holder_at(at).expect("B holds");
     assert_eq!((holder.client, holder.token), (B, Some(FencingToken(34))));
@@ -37,7 +37,7 @@ fn only_one_belief_is_correct_at_the_late_write() {
 
 #[test]
 fn paused_client_keeps_its_belief_between_leases() {
-    let history = flagship();
+    let history = paused_holder();
     assert_eq!(history.holder_at(tenths(106)), None);
     let belief = history.belief_at(A, tenths(106)).expect("it cannot know");
     assert_eq!(history.wrong_since(belief, tenths(106)), Some(tenths(105)));
@@ -50,7 +50,7 @@ fn paused_client_keeps_its_belief_between_leases() {
 
 #[test]
 fn a_client_waits_until_it_is_granted_the_lease() {
-    let history = flagship();
+    let history = paused_holder();
     assert!(!history.is_waiting_at(B, tenths(16)) && history.is_waiting_at(B, tenths(17)));
     assert_eq!(history.activity_at(B, tenths(60)).status, ClientStatus::WaitingForLock);
     assert!(history.is_waiting_at(B, tenths(112)) && !history.is_waiting_at(B, tenths(113)));

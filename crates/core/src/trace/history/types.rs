@@ -134,8 +134,8 @@ pub struct SessionChange {
 pub(super) struct ResourceHistory {
     pub(super) process: ProcessId,
     /// Whether it keeps all values rather than only the last.
-    pub(super) keeps_all: bool,
-    /// The settings of its number, if it holds a number.
+    pub(super) keeps_all_values: bool,
+    /// The initial value and unit, if the resource is a numeric register.
     pub(super) numeric: Option<Numeric>,
     /// The fence after each change.
     pub(super) fences: Vec<Fence>,
@@ -219,7 +219,7 @@ pub struct StepStart {
     /// The actual start time.
     pub at: Instant,
     /// The scheduled start time, which is earlier than `at` if a pause delayed the step.
-    pub due: Instant,
+    pub due_at: Instant,
     /// The corresponding record.
     pub record: RecordId,
 }

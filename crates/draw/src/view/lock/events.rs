@@ -10,7 +10,7 @@ use crate::view::{Canvas, Priority, Room, Site, Tone, px};
 
 pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     let (history, client) = (canvas.history, track.process);
-    for step in history.clients[client.index()].steps.iter().filter(|step| step.due < step.at) {
+    for step in history.clients[client.index()].steps.iter().filter(|step| step.due_at < step.at) {
         let info = canvas.info.steps[client.index()].get(step.step.index());
         if info.is_some_and(|info| info.kind == "write") && canvas.frame.shows(step.at) {
             delayed_write(canvas, track, step.at);

@@ -28,7 +28,7 @@ fn default_end_comes_after_the_last_program_and_the_last_write() {
         ("1s", json!([{ "crash": { "process": "A", "restart_after": "1h" }, "at": "2.5s" }])),
     ] {
         let report = run(work, &json!({ "faults": faults }));
-        assert_eq!((report.history.writes.len(), report.cut_off), (3, None), "{faults}");
+        assert_eq!((report.history.writes.len(), report.cut_off_clause), (3, None), "{faults}");
     }
 }
 
@@ -51,7 +51,7 @@ fn write_in_flight_is_cut_off_even_beyond_the_horizon() {
 #[test]
 fn client_that_is_blocked_forever_is_not_cut_off() {
     let report = run("1s", &json!({ "faults": [{ "partition": "B", "at": "1s" }] }));
-    assert_eq!((report.history.end.to_string().as_str(), report.cut_off), ("23s", None));
+    assert_eq!((report.history.end.to_string().as_str(), report.cut_off_clause), ("23s", None));
 }
 
 #[test]
@@ -60,5 +60,5 @@ fn endless_program_is_cut_off_at_the_estimated_end() {
                          "steps": [{ "acquire": {} }, { "write": "x" }] });
     let report = run("1s", &json!({ "clients": [client] }));
     assert_eq!(report.history.end.to_string(), "20s");
-    assert!(report.cut_off.is_some());
+    assert!(report.cut_off_clause.is_some());
 }

@@ -60,8 +60,8 @@ impl Chain<'_> {
                 self.add_grant_end(Essential, grant, &suffix);
             }
             if belief.range.from == range.from {
-                let both = describe_overlap(&facts, finding);
-                let clause = format!("{name} learned of its grant; from then on, {both}");
+                let overlap = describe_overlap(&facts, finding);
+                let clause = format!("{name} learned of its grant; from then on, {overlap}");
                 self.add(Helpful, belief.start_record, clause);
             }
             if until == range.to {
@@ -204,7 +204,7 @@ impl Chain<'_> {
     /// Describes where an operation was when the lease ended. If it waited at a paused resource,
     /// also adds a link for that pause.
     fn explain_in_flight(&mut self, operation: &Operation, ended_at: Instant) -> String {
-        let (facts, noun) = (self.facts, self.facts.noun(operation));
+        let (facts, noun) = (self.facts, self.facts.operation_noun(operation));
         let delivery = facts.trace.get(operation.record).cause.map(|cause| facts.trace.get(cause));
         let stall = facts.pauses(operation.resource).find(|pause| {
             let range = pause.span.range;

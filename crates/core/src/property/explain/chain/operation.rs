@@ -105,11 +105,13 @@ impl Chain<'_> {
             .grant(operation.grant)
             .and_then(|grant| grant.period_before(operation.record).ended);
         let ended_at = ended.map_or(Instant::MAX, |(ended_at, _)| ended_at);
-        let misled = facts.notes_between(client, ended_at, sent_at).any(|entry| {
+        let passed_local_check = facts.notes_between(client, ended_at, sent_at).any(|entry| {
             entry.record < record && entry.note == Note::Checked { at_service: false, holds: true }
         });
         let verb = match (operation.late && sent_at >= ended_at, just_resumed, believed) {
-            (true, ..) if misled => "found its lease still valid by its own clock and sent",
+            (true, ..) if passed_local_check => {
+                "found its lease still valid by its own clock and sent"
+            }
             (true, true, true) => "resumed, still believing it held the lease, and sent",
             (true, true, false) => {
                 "resumed and no longer believed it held the lease, but still sent"
@@ -120,7 +122,7 @@ impl Chain<'_> {
             (false, ..) => "sent",
         };
         let owner = if sender == client { "its" } else { &format!("{}'s", facts.name(client)) };
-        let (noun, token) = (facts.noun(operation), facts.with_token(operation));
+        let (noun, token) = (facts.operation_noun(operation), facts.with_token(operation));
         self.add(Helpful, record, format!("{} {verb} {owner} {noun}{token}", facts.name(sender)));
     }
 

@@ -18,7 +18,7 @@ impl RaftFacts<'_> {
     ) -> Option<String> {
         let leader_for = |record| self.group.leaders().find(|leader| Some(leader.record) == record);
         let name = |leader: &RoleSpan| self.facts.name(leader.replica);
-        let ([old, new], span) = (finding.records.map(leader_for), formatter.span(finding));
+        let ([old, new], span) = (finding.records.map(leader_for), formatter.time_range(finding));
         Some(match finding.id {
             FindingId::TwoLeaders => {
                 let [old, new] =
@@ -53,7 +53,8 @@ impl RaftFacts<'_> {
                 };
                 let gap = read.sent_at.since(missed.completed_at?);
                 let gap = if gap < Duration::from_millis(1) { "just" } else { &duration(gap) };
-                let proof = if formatter.with_times { &self.proof(read) } else { "" };
+                let proof =
+                    if formatter.with_times { &self.describe_counterexample(read) } else { "" };
                 format!("{response}, but {observation} {gap} before the read was sent{proof}")
             }
         })
@@ -66,7 +67,7 @@ impl RaftFacts<'_> {
     }
 
     /// Lists the operations that cannot be linearized, if `read` is one of them.
-    fn proof(self, read: &RegisterOperation) -> String {
+    fn describe_counterexample(self, read: &RegisterOperation) -> String {
         let operations = self.facts.counterexample.get_or_init(|| counterexample(self.group));
         if !operations.contains(read) {
             return String::new();

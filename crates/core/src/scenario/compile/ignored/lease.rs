@@ -11,9 +11,9 @@ use crate::scenario::compile::Compiler;
 use crate::scenario::error::Path;
 use crate::time::Duration;
 
-const DOUBTS_FIRST: &str =
+const GIVES_UP_BEFORE_DEADLINE: &str =
     "the client already gives up at doubts_after; set on_doubt to \"ignore\"";
-const NO_LOCK: &str = "the client never requests a lock";
+const NEVER_ACQUIRES: &str = "the client never requests a lock";
 
 impl Compiler<'_> {
     /// Checks the identity and the lease settings of the client at `path`.
@@ -24,11 +24,11 @@ impl Compiler<'_> {
         settings: &Settings,
         features: Features,
     ) {
-        let usage = Usage { settings, lease: &settings.lease, features };
+        let usage = LeaseUsage { settings, lease: &settings.lease, features };
         if client.identity.is_some() && !usage.acquires() {
-            self.no_effect(path.key("identity"), NO_LOCK);
+            self.warn_no_effect(path.key("identity"), NEVER_ACQUIRES);
         } else if client.identity.is_some() && !usage.uses_identity() {
-            self.no_effect(path.key("identity"), "this lock does not compare identities");
+            self.warn_no_effect(path.key("identity"), "this lock does not compare identities");
         }
         let (path, service) = (path.key("lease"), &self.scenario.service);
         let defaults = LeaseOverrides::from(service.default_client(settings.lease.ttl));
@@ -37,7 +37,7 @@ impl Compiler<'_> {
             let path = path.key(key);
             if !usage.acquires() {
                 if !matches!(key, "request_timeout" | "retries") {
-                    self.no_effect(path, NO_LOCK);
+                    self.warn_no_effect(path, NEVER_ACQUIRES);
                 }
             } else if key == "ttl" {
                 self.check_ttl(path, settings.lease.ttl, features);
@@ -47,7 +47,7 @@ impl Compiler<'_> {
                 let title = service.system.title;
                 self.warn_at(path, &format!("\"{value}\" is not supported by the {title}"));
             } else if let Some(reason) = usage.why_unused(key) {
-                self.no_effect(path, reason);
+                self.warn_no_effect(path, reason);
             } else if let Some(caveat) = usage.caveat(key) {
                 self.warn_at(path, caveat);
             }
@@ -56,13 +56,13 @@ impl Compiler<'_> {
 }
 
 /// The way one client uses its lock service.
-struct Usage<'a> {
+struct LeaseUsage<'a> {
     settings: &'a Settings,
     lease: &'a LeaseSettings,
     features: Features,
 }
 
-impl Usage<'_> {
+impl LeaseUsage<'_> {
     fn has_step(&self, predicate: fn(&OpKind) -> bool) -> bool {
         self.settings.program.iter().any(|op| predicate(&op.kind))
     }
@@ -80,12 +80,13 @@ impl Usage<'_> {
     }
 
     /// Returns whether the client always treats silence as a loss before its deadline passes.
-    fn doubts_first(&self) -> bool {
+    fn gives_up_before_deadline(&self) -> bool {
         let deadline = &self.lease.deadline;
-        let by_ttl = (self.lease.ttl.duration().zip(deadline.grace_period))
+        let ttl_deadline = (self.lease.ttl.duration().zip(deadline.grace_period))
             .map(|(ttl, grace)| ttl.saturating_sub(deadline.safety_margin) + grace);
-        let is_first = |doubt| by_ttl.into_iter().chain(deadline.limit).all(|end| doubt < end);
-        deadline.on_doubt == OnDoubt::Loss && deadline.doubt_timeout.is_some_and(is_first)
+        let precedes_deadline =
+            |doubt| ttl_deadline.into_iter().chain(deadline.limit).all(|end| doubt < end);
+        deadline.on_doubt == OnDoubt::Loss && deadline.doubt_timeout.is_some_and(precedes_deadline)
     }
 
     fn checks_locally(&self) -> bool {
@@ -98,9 +99,9 @@ impl Usage<'_> {
 
     fn has_deadline(&self) -> bool {
         let deadline = &self.lease.deadline;
-        let times_renewals =
+        let counts_from_renewal =
             deadline.counted_from == CountedFrom::Renewal && self.lease.ttl.duration().is_some();
-        self.ttl_sets_deadline() || deadline.limit.is_some() || times_renewals
+        self.ttl_sets_deadline() || deadline.limit.is_some() || counts_from_renewal
     }
 
     fn is_supported(&self, key: &str) -> bool {
@@ -183,7 +184,7 @@ impl Usage<'_> {
     fn caveat(&self, key: &str) -> Option<&'static str> {
         let LeaseSettings { deadline, loss, retry, ttl, renew_every, .. } = self.lease;
         let from_renewal = deadline.counted_from == CountedFrom::Renewal;
-        let limit_is_first = (deadline.limit.zip(ttl.duration()))
+        let limit_precedes_ttl = (deadline.limit.zip(ttl.duration()))
             .is_some_and(|(limit, ttl)| limit + deadline.safety_margin <= ttl);
         let is_unchecked = loss.detection < LossDetection::Deadline && !self.checks_locally();
         let retries_too_late = loss.detection >= LossDetection::Deadline
@@ -200,13 +201,15 @@ impl Usage<'_> {
             "in_flight" if learns_between_steps => {
                 "the client detects a loss only when a step ends"
             }
-            "learns_of_loss" if loss.detection == LossDetection::Reply && self.doubts_first() => {
-                DOUBTS_FIRST
+            "learns_of_loss"
+                if loss.detection == LossDetection::Reply && self.gives_up_before_deadline() =>
+            {
+                GIVES_UP_BEFORE_DEADLINE
             }
             "renew_deadline" | "safety_margin" | "overtime" | "looks_every"
-                if self.doubts_first() =>
+                if self.gives_up_before_deadline() =>
             {
-                DOUBTS_FIRST
+                GIVES_UP_BEFORE_DEADLINE
             }
             "learns_of_loss"
                 if loss.detection == LossDetection::Deadline && !self.has_deadline() =>
@@ -222,7 +225,7 @@ impl Usage<'_> {
             "safety_margin" | "overtime" if from_renewal && !self.checks_locally() => {
                 "does not stop a client that counts from \"renewal\"; set renew_deadline instead"
             }
-            "safety_margin" | "overtime" if !from_renewal && limit_is_first => {
+            "safety_margin" | "overtime" if !from_renewal && limit_precedes_ttl => {
                 "does not move the deadline, because renew_deadline comes first"
             }
             "deadline_clock" if self.features.clients_judge_expiry => return None,

@@ -32,7 +32,7 @@ impl Compiler<'_> {
         for (index, (client, settings)) in scenario.clients.iter().zip(clients).enumerate() {
             let path = list.item(index);
             if client.connects_to.is_some() && self.service.system.has_independent_nodes {
-                self.no_effect(path.key("connects_to"), "the client connects to every node");
+                self.warn_no_effect(path.key("connects_to"), "the client connects to every node");
             }
             self.check_lease(&path, client, settings, features);
             self.check_steps(&path.key("steps"), &client.steps, features);
@@ -47,7 +47,7 @@ impl Compiler<'_> {
         self.warn(&path.to_string(), message);
     }
 
-    fn no_effect(&mut self, path: Path<'_>, reason: impl Display) {
+    fn warn_no_effect(&mut self, path: Path<'_>, reason: impl Display) {
         self.warn_at(path, &format!("has no effect: {reason}"));
     }
 
@@ -60,15 +60,18 @@ impl Compiler<'_> {
                 .iter()
                 .all(|client| client.lease.ttl.is_some_and(|own| own != ttl))
             {
-                self.no_effect(path.key("ttl"), "every client sets its own TTL");
+                self.warn_no_effect(path.key("ttl"), "every client sets its own TTL");
             } else {
                 self.check_ttl(path.key("ttl"), ttl, features);
             }
         }
         if service.first_token.is_some() && !features.has_tokens {
-            self.no_effect(path.key("first_token"), "this lock issues no tokens");
+            self.warn_no_effect(path.key("first_token"), "this lock issues no tokens");
         } else if service.first_token.is_some() && features.has_fixed_first_token {
-            self.no_effect(path.key("first_token"), "this kind of token has a fixed first value");
+            self.warn_no_effect(
+                path.key("first_token"),
+                "this kind of token has a fixed first value",
+            );
         }
         if let Some((key, used)) = features.limited
             && service.settings.iter().any(|set| set.0 == key && set.1 != Value::Duration(used))
@@ -100,7 +103,7 @@ impl Compiler<'_> {
         if group.drift_allowance_ppm.is_some() && reads != ReadMode::Lease {
             self.warn_at(path.key("drift_allowance_ppm"), &reason);
         }
-        for (index, rule) in group.without.iter().enumerate() {
+        for (index, rule) in group.disabled_rules.iter().enumerate() {
             let applies = match rule {
                 SafetyRule::VoteRefusal => true,
                 SafetyRule::QuietRestart => reads != ReadMode::LeaseWithoutClock,
@@ -118,7 +121,7 @@ impl Compiler<'_> {
         for (index, transfer) in group.transfers.iter().enumerate() {
             if transfer.at > self.kernel.until {
                 let reason = format!("the run ends at {}", self.kernel.until);
-                self.no_effect(path.key("transfers").item(index), reason);
+                self.warn_no_effect(path.key("transfers").item(index), reason);
             }
         }
         for (index, replica) in group.replicas.iter().enumerate() {
@@ -129,20 +132,26 @@ impl Compiler<'_> {
     fn check_resource(&mut self, path: &Path<'_>, resource: &Resource) {
         let checks = resource.check.clone().unwrap_or_default();
         if resource.fence_on == Some(FenceOn::ReadsAndWrites) && checks.fence().is_none() {
-            self.no_effect(path.key("fence_on"), "the resource has no \"token\" check");
+            self.warn_no_effect(path.key("fence_on"), "the resource has no \"token\" check");
         }
         if resource.retention.is_some() && !checks.contains(Check::IdempotencyKey) {
-            self.no_effect(path.key("retention"), "the resource has no \"idempotency-key\" check");
+            self.warn_no_effect(
+                path.key("retention"),
+                "the resource has no \"idempotency-key\" check",
+            );
         }
         let (clock, path) = (&resource.clock, path.key("clock"));
         if clock.rate_ppm.is_some() && resource.retention.is_none() {
-            self.no_effect(path.key("rate_ppm"), "a resource measures only its retention period");
+            self.warn_no_effect(
+                path.key("rate_ppm"),
+                "a resource measures only its retention period",
+            );
         }
         for (key, is_set) in
             [("offset", clock.offset.is_some()), ("steps", !clock.steps.is_empty())]
         {
             if is_set {
-                self.no_effect(path.key(key), "a resource never reads its wall clock");
+                self.warn_no_effect(path.key(key), "a resource never reads its wall clock");
             }
         }
     }
@@ -155,12 +164,12 @@ impl Compiler<'_> {
                 Action::Write(write) => self.check_write(&path, write, features),
                 Action::Repeat { times, every, steps } => {
                     if *times == 1 && every.is_some() {
-                        self.no_effect(path.key("every"), "there is only one round");
+                        self.warn_no_effect(path.key("every"), "there is only one round");
                     }
                     self.check_steps(&path.key("steps"), steps, features);
                 }
                 Action::Exit if index + 1 < steps.len() => {
-                    return self.no_effect(list.item(index + 1), "the program exits first");
+                    return self.warn_no_effect(list.item(index + 1), "the program exits first");
                 }
                 _ => {}
             }
@@ -176,7 +185,7 @@ impl Compiler<'_> {
             None => resources.first().filter(|_| group.is_none()),
         };
         if write.token == Some(TokenChoice::Absent) && (group.is_some() || !features.has_tokens) {
-            self.no_effect(path.key("token"), "the client never has a token");
+            self.warn_no_effect(path.key("token"), "the client never has a token");
         }
         let checks = resource.and_then(|resource| resource.check.as_ref());
         let checks_keys = checks.is_some_and(|checks| checks.contains(Check::IdempotencyKey));
@@ -188,8 +197,8 @@ impl Compiler<'_> {
             let path = path.key("idempotency_key");
             self.warn_at(path, "the target has no \"idempotency-key\" check");
         }
-        if write.or.is_some() && resource.is_none() {
-            self.no_effect(path.key("else"), "the group's register rejects no writes");
+        if write.on_failure.is_some() && resource.is_none() {
+            self.warn_no_effect(path.key("else"), "the group's register rejects no writes");
         }
     }
 
@@ -200,7 +209,7 @@ impl Compiler<'_> {
             let path = list.item(index);
             for (key, value) in [("run", pause.run), ("stall", pause.stall)] {
                 if value.is_some() && pause.cause != Some(PauseCause::CpuThrottle) {
-                    self.no_effect(path.key(key), "the cause is not \"cpu-throttle\"");
+                    self.warn_no_effect(path.key(key), "the cause is not \"cpu-throttle\"");
                 }
             }
             if pause.scope == Some(Thread::Renewer) && !handles_renewals {
@@ -208,7 +217,7 @@ impl Compiler<'_> {
                 self.warn_at(path, "the process has no renewal thread to pause");
             }
             if pause.start.at().is_some_and(|at| at > self.kernel.until) {
-                self.no_effect(path, format!("the run ends at {}", self.kernel.until));
+                self.warn_no_effect(path, format!("the run ends at {}", self.kernel.until));
             }
         }
     }
