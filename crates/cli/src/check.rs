@@ -37,6 +37,8 @@ const NO_EXPECTATIONS: &str = "no expectations; run `leaseline check --write FIL
 struct CheckResult {
     run_count: usize,
     checked_count: usize,
+    /// The number of lesson steps that were played.
+    step_count: usize,
     /// The runs that differ from their expectation, each with the differences.
     failures: Vec<(String, Vec<String>)>,
     warnings: Vec<String>,
@@ -78,9 +80,16 @@ fn summary_line(name: &str, width: usize, result: &CheckResult) -> String {
     } else {
         format!("{} runs", result.run_count)
     };
+    let lesson = match result.step_count {
+        0 => String::new(),
+        1 => "; 1 lesson step".to_owned(),
+        count => format!("; {count} lesson steps"),
+    };
     match result.run_count - result.checked_count {
-        0 => format!("ok    {name:<width$}  {runs}"),
-        unchecked => format!("ok    {name:<width$}  {runs}, {unchecked} without expectations"),
+        0 => format!("ok    {name:<width$}  {runs}{lesson}"),
+        unchecked => {
+            format!("ok    {name:<width$}  {runs}, {unchecked} without expectations{lesson}")
+        }
     }
 }
 
@@ -171,6 +180,7 @@ fn check_one(name: &str, strict: bool) -> Result<CheckResult> {
             result.failures.push((label.to_owned(), differences));
         }
     }
+    result.step_count = input.document.lesson.as_ref().map_or(0, |lesson| lesson.steps.len());
     let lesson_errors = verify_lesson(&input.document);
     if !lesson_errors.is_empty() {
         result.failures.push(("lesson".to_owned(), lesson_errors));

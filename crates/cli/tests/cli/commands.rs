@@ -574,3 +574,8 @@ fn began_switches_output_to_times_of_day() {
         &["until: must be an elapsed time", "`began`"],
     );
 }
+
+#[test]
+fn check_counts_the_steps_of_a_lesson() {
+    assert!(stdout(&leaseline(&["check", "course/two-holders"]), 0).contains("; 4 lesson steps"));
+}

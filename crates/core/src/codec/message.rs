@@ -27,12 +27,13 @@ pub(crate) fn unknown(name: &str, noun: &str, known: &[&str]) -> String {
 
 /// Suggests the format's keywords for a term that the page or other tools use.
 fn synonyms(name: &str, known: &[&str]) -> Option<String> {
-    const SYNONYMS: [(&str, &[&str]); 6] = [
+    const SYNONYMS: [(&str, &[&str]); 7] = [
         ("sleep", &["wait", "work"]),
         ("lock", &["acquire"]),
         ("unlock", &["release"]),
         ("loop", &["repeat"]),
         ("duration", &["for"]),
+        ("safe", &["protected", "lucky"]),
         ("unsafe", &["violated"]),
     ];
     let (_, keywords) = SYNONYMS.iter().find(|(other, _)| *other == name)?;

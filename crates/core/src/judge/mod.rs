@@ -7,6 +7,7 @@
 mod attack;
 mod feedback;
 mod progress;
+mod reach;
 #[cfg(test)]
 mod tests;
 mod verify;

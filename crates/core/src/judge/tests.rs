@@ -262,3 +262,50 @@ fn mistakes_are_reported_with_their_paths() {
         );
     }
 }
+
+#[test]
+fn a_task_that_students_cannot_play_is_reported() {
+    let pause = json!({ "path": PAUSE });
+    let fix = |controls: Value| json!({ "expect": { "stale_writes_accepted": 0 }, "answer": { PAUSE: "3s" }, "controls": controls });
+    let with = |control: Value| json!({ "task": fix(json!([pause, control])) });
+    let ask =
+        |key: &str, value: &str| json!({ "ask": [{ "answer": "Yes", "right": true, key: value }] });
+    let mut uncontrolled = fix(json!([pause]));
+    uncontrolled["answer"][CHECK] = "token".into();
+    for (mut step, expected) in [
+        (with(json!({ "path": "/service/tll" })), "controls[1].path: service.tll: unknown key"),
+        (with(json!({ "path": "/clients/7/starts" })), "controls[1].path: the scenario has no"),
+        (with(json!({ "path": "/service/ttl", "max": "long" })), "controls[1].max: makes"),
+        (with(json!({ "path": PAUSE, "step": "2s" })), "controls[1] does not offer"),
+        (json!({ "task": uncontrolled }), "which has no control"),
+        (json!({ "keep": ["/service/tll"] }), "keep[0]: service.tll: unknown key"),
+        (json!({ "window": ["40s", "50s"] }), "window: must start before the run ends"),
+        (json!({ "hide": ["A"], "task": fix(json!([pause])) }), "controls[0]: is on the lane"),
+        (json!({ "hide": ["A"], "task": ask("lane", "A") }), "ask[0]: is on the lane"),
+        (json!({ "view": "detailed", "task": ask("lane", "Proxy") }), "ask[0].lane: must name"),
+        (json!({ "task": ask("at", "40s") }), "ask[0].at: must be on"),
+        (
+            json!({ "window": ["0s", "5s"], "task": { "playhead": { "min": "6s" } } }),
+            "playhead: must be on",
+        ),
+    ] {
+        step["say"] = "".into();
+        let problems = problems(step).join("\n");
+        assert!(problems.contains(expected), "{expected}: {problems}");
+    }
+}
+
+#[test]
+fn a_claim_of_safe_is_not_corrected_to_unsafe() {
+    let problems = problems(json!({ "say": "", "claim": { "design": "safe" } }));
+    assert!(problems[0].contains(r#"calls this "protected" or "lucky""#), "{problems:?}");
+}
+
+#[test]
+fn steps_do_not_repeat_the_errors_of_the_base_scenario() {
+    let file = json!({
+        "leaseline": 1, "clients": [{ "name": "night batch" }],
+        "lesson": { "steps": [{ "say": "", "set": { "/until": "5s" } }] },
+    });
+    assert_eq!(Document::from_value(file).unwrap_err().0.len(), 1);
+}

@@ -5,6 +5,7 @@ use std::fmt::Display;
 use crate::explore::{self, Budget, Explorer, Options, Phase};
 use crate::guarantee::assumption_ids;
 use crate::judge::attack::harm;
+use crate::judge::reach::unreachable_parts;
 use crate::judge::{SearchResult, attack, judge};
 use crate::property::compare;
 use crate::scenario::{
@@ -74,10 +75,22 @@ impl Verifier<'_> {
         for (i, _) in step.recap.iter().enumerate().filter(|(_, recap)| !exists(recap)) {
             self.add(&format!("{path}.recap[{i}]"), "must name a step of a built-in lesson");
         }
+        for (i, pointer) in step.keep.iter().enumerate() {
+            self.check_pointer(pointer, &scenario, &format!("{path}.keep[{i}]"));
+        }
+        if let (Some([from, _]), Some(end)) = (step.window, scenario.until)
+            && from >= end
+        {
+            self.add(&format!("{path}.window"), format!("must start before the run ends at {end}"));
+        }
         let mut shown = vec![scenario.clone()];
         for (i, task) in step.tasks().enumerate() {
             let path =
                 if i == 0 { format!("{path}.task") } else { format!("{path}.then[{}]", i - 1) };
+            let run = self.valid(scenario.run(), &path)?;
+            for (key, reason) in unreachable_parts(step, task, &scenario, &run) {
+                self.add(&format!("{path}.{key}"), reason);
+            }
             let ending = self.task(task, &scenario, &path)?;
             self.claim(task.claim.as_ref(), &ending.shown, &path);
             shown.push(ending.shown);
@@ -126,7 +139,9 @@ impl Verifier<'_> {
     }
 
     fn task(&mut self, task: &Task, start: &Scenario, path: &str) -> Option<Ending> {
-        for (i, control) in task.controls.iter().enumerate() {
+        // The controls that stand for the values in `change` come last, and are not in the file.
+        let declared_count = task.controls.len().saturating_sub(task.change.len());
+        for (i, control) in task.controls.iter().enumerate().take(declared_count) {
             self.control(control, start, &format!("{path}.controls[{i}]"));
         }
         if !task.ask.is_empty() {
@@ -174,14 +189,23 @@ impl Verifier<'_> {
     ) -> Option<Scenario> {
         let path = format!("{path}.answer");
         let solution = self.valid(answer.apply(start), &path)?;
-        if let Some(i) = task.controls.iter().position(|control| !control.can_reach(&solution)) {
-            self.add(&path, format!("has a value that controls[{i}] does not offer"));
+        if let Some(i) =
+            task.controls.iter().position(|control| !control.can_reach(start, &solution))
+        {
+            self.add(&path, format!("has a value that controls[{i}] does not offer; check its options, limits and step"));
         }
-        // One handle may move several values, so only an answer that moves no control is a mistake.
-        let (before, after) = (print(start), print(&solution));
-        let mut pointers = task.controls.iter().flat_map(Control::paths);
-        if task.change.is_empty() && pointers.all(|at| before.pointer(at) == after.pointer(at)) {
-            self.add(&path, "changes no value that has a control");
+        if task.change.is_empty() {
+            let (before, after) = (print(start), print(&solution));
+            let is_changed = |pointer: &&str| before.pointer(pointer) != after.pointer(pointer);
+            let controlled: Vec<_> = task.controls.iter().flat_map(Control::paths).collect();
+            if !controlled.iter().any(is_changed) {
+                self.add(&path, "changes no value that has a control");
+            }
+            for pointer in answer.paths().into_iter().filter(is_changed) {
+                if !controlled.iter().any(|other| pointers_overlap(pointer, other)) {
+                    self.add(&path, format!("changes {pointer:?}, which has no control"));
+                }
+            }
         }
         Some(solution)
     }
@@ -193,6 +217,18 @@ impl Verifier<'_> {
         if control.is_switch() && control.selected_index(start).is_none() {
             self.add(path, "has no option that matches the start of the task");
         }
+        let Some(pointer) = control.path.as_ref().filter(|_| !control.is_switch()) else { return };
+        if self.check_pointer(pointer, start, &format!("{path}.path")) {
+            for (key, limit) in [("min", &control.min), ("max", &control.max)] {
+                let Some(limit) = limit.clone() else { continue };
+                self.valid(Changes::single(pointer, limit).apply(start), &format!("{path}.{key}"));
+            }
+        }
+    }
+
+    /// Returns whether a scenario can have a value at a JSON Pointer, and adds a problem if not.
+    fn check_pointer(&mut self, pointer: &str, scenario: &Scenario, path: &str) -> bool {
+        Changes::check_target(pointer, scenario).map_err(|errors| self.add(path, errors)).is_ok()
     }
 
     /// Checks a task's own attack schedules and the assumptions that the task allows.
@@ -270,6 +306,11 @@ impl Verifier<'_> {
     fn searched(&self, scenario: &Scenario) -> Option<usize> {
         self.searches.iter().position(|(searched, _)| searched == scenario)
     }
+}
+
+/// Returns whether two JSON Pointers name the same value, or a value and a part of that value.
+fn pointers_overlap(first: &str, second: &str) -> bool {
+    first.split('/').zip(second.split('/')).all(|(a, b)| a == b)
 }
 
 /// Returns whether the course has the lesson step that a takeaway links to.

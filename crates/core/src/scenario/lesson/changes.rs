@@ -93,6 +93,16 @@ impl Changes {
         self.apply(scenario).is_ok_and(|changed| changed == *scenario)
     }
 
+    /// Fails if a JSON Pointer has an unknown key or an index that a scenario has no place for.
+    pub(crate) fn check_target(pointer: &str, scenario: &Scenario) -> Result<(), Errors> {
+        // Defaults are not printed, so write an arbitrary value and ignore errors about its type.
+        let mut json = print(scenario);
+        set(&mut json, pointer, &Value::Bool(true))?;
+        let mut errors = Document::from_value(json).err().unwrap_or_default();
+        errors.0.retain(|error| error.message.starts_with("unknown key"));
+        errors.into_result(())
+    }
+
     /// Reports malformed pointers and operations.
     pub(super) fn validate(&self, path: &Path<'_>, errors: &mut Errors) {
         match self {

@@ -92,15 +92,19 @@ impl Control {
             .apply(scenario)
     }
 
-    /// Returns whether the control can be set to the value that a scenario has. A keyword, such as
-    /// `never`, is within every handle's limits.
-    pub(crate) fn can_reach(&self, scenario: &Scenario) -> bool {
+    /// Returns whether the control can get from its value in `start` to its value in `scenario`.
+    /// A keyword, such as `never`, is within every handle's limits.
+    pub(crate) fn can_reach(&self, start: &Scenario, scenario: &Scenario) -> bool {
         if self.is_switch() {
             return self.selected_index(scenario).is_some();
         }
-        let value = self.path.as_ref().and_then(|path| to_integer(print(scenario).pointer(path)?));
+        let value_in = |scenario| to_integer(print(scenario).pointer(self.path.as_ref()?)?);
+        let step = self.step.as_ref().and_then(to_integer).unwrap_or(1).max(1);
         let [min, max] = self.limits();
-        value.is_none_or(|value| (min..=max).contains(&value))
+        value_in(scenario).is_none_or(|value| {
+            let is_stop = value % step == 0 || value == min || value == max;
+            (min..=max).contains(&value) && (is_stop || value_in(start) == Some(value))
+        })
     }
 
     fn limits(&self) -> [i64; 2] {

@@ -87,7 +87,13 @@ impl<'a> Resolver<'a> {
             self.current_variant.map_or(self.base, |variant| &variant.scenario).clone().into();
         match step.set.as_ref().map(|set| set.apply(&self.scenario)) {
             Some(Ok(changed)) => self.scenario = changed.into(),
-            Some(Err(errors)) => self.errors.add(path.key("set"), errors.to_string()),
+            Some(Err(mut errors)) => {
+                // The errors of the base scenario have already been reported.
+                errors.0.retain(|error| !self.errors.0.contains(error));
+                if !errors.0.is_empty() {
+                    self.errors.add(path.key("set"), errors.to_string());
+                }
+            }
             None => {}
         }
         for pointer in &step.keep {
