@@ -77,8 +77,8 @@ fn a_lesson_is_edited_key_by_key() {
     );
     let document = link::decode(&app.document.version().link().unwrap()).unwrap();
     assert_eq!(document.lesson.as_ref(), Some(&lesson), "links include the lesson");
-    edit_lesson(&mut app, &step.key("say"), ValueEdit::Put("[B asks](B.pause#1).".into()));
-    let error = app.panels.field_error.as_ref().expect("B has no pause");
+    edit_lesson(&mut app, &step.key("say"), ValueEdit::Put("[Z asks](Z.acquire#1).".into()));
+    let error = app.panels.field_error.as_ref().expect("there is no client Z");
     assert!(error.message.starts_with("lesson.steps[0].say: "), "{}", error.message);
     app.apply(Command::Undo);
     assert_eq!(
