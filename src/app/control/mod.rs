@@ -9,6 +9,7 @@ mod tests;
 
 use crate::app::edit::EditError;
 use crate::app::{Command, Edit, Path, ShownScenario, ValueEdit};
+use leaseline::protocol::Note;
 use leaseline::protocol::{ClockKind, InFlight, LossDetection, OnLoss};
 use leaseline::resource::Check;
 use leaseline::scenario::{Changes, Control, Keyword, Scenario, parse_duration};
@@ -97,8 +98,12 @@ pub(crate) fn workbench_sliders(shown: &ShownScenario) -> Vec<Slider> {
         let (lease, history) = (settings.lease, &shown.run().report.history);
         let belief = history.clients.get(n).and_then(|client| client.beliefs.first());
         let held = belief.map(|belief| belief.range.duration());
-        let has_deadline =
-            lease.loss.detection >= LossDetection::Deadline && lease.deadline.limit.is_none();
+        // A client that never notices a loss has no deadline mark for the knob to sit on.
+        let mut notes = history.clients.get(n).into_iter().flat_map(|client| &client.notes);
+        let loses_lease = notes.any(|entry| matches!(entry.note, Note::LossDetected { .. }));
+        let has_deadline = loses_lease
+            && lease.loss.detection >= LossDetection::Deadline
+            && lease.deadline.limit.is_none();
         let keys = [
             ("ttl", client.lease.ttl.is_some()),
             ("renew_every", client.lease.renew_every.is_some() || lease.renew_every < held),

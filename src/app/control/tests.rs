@@ -188,3 +188,29 @@ fn a_switch_finds_room_on_each_lane_except_on_a_phone() {
         assert_eq!(phone.switch_area, None);
     }
 }
+
+#[test]
+fn a_knob_that_avoids_text_stays_inside_the_drawing() {
+    let entry = leaseline::scenario::gallery_entry("kubernetes-split-brain").unwrap();
+    let shown = show(Document::parse(entry.json).unwrap().scenario);
+    let sliders = &workbench_sliders(&shown);
+    let options = SceneOptions { sliders, emphasis: Emphasis::Quiet, ..SceneOptions::default() };
+    let layout = Layout::full(1000).with_view(ViewMode::Simple);
+    for knob in Scene::with_options(shown.run(), &layout, options).knobs {
+        assert!(knob.center.y >= px(9), "{}", knob.slider.pointer);
+    }
+}
+
+#[test]
+fn only_a_client_that_loses_its_lease_gets_a_deadline_knob() {
+    let has_knob = |pause: &str| {
+        let shown = bank(&[
+            ("/service/system", json!("etcd")),
+            ("/faults", json!([])),
+            ("/clients/0/pauses/0/for", json!(pause)),
+        ]);
+        let sliders = workbench_sliders(&shown);
+        sliders.iter().any(|slider| slider.pointer == "/clients/0/lease/safety_margin")
+    };
+    assert_eq!(["1s", "12s"].map(has_knob), [false, true]);
+}

@@ -63,7 +63,7 @@ pub(crate) fn export_card(
             </p>
             <p class="about-check" data-testid="about-check">{ explanation }{ " Commit the file with your code and have CI run " }
                 <code>{ format!("leaseline check {name}-check.json") }</code>
-                { ". It checks the design, not your code. Install the CLI from source: " }
+                { ". It checks the scenario, not your code. Install the CLI from source: " }
                 <code>{ format!("cargo install --locked --git {repository_url} leaseline-cli") }</code>
                 if REPOSITORY.is_empty() {
                     { ". Replace REPO_URL with the Leaseline repository’s URL, which this site’s owner can give you" }

@@ -125,7 +125,9 @@ impl<'a> Canvas<'a> {
         baseline: Px,
         notes: Vec<String>,
     ) -> Heading {
-        let names = vec![describe::heading(self.info, process), self.info.name(process).to_owned()];
+        let name = self.info.name(process);
+        let mut names = vec![describe::heading(self.info, process), name.to_owned()];
+        names.extend(distinctive_ending(name, &self.info.names).map(str::to_owned));
         let is_detailed = self.layout.density == Density::Full && self.layout.layers.remarks;
         let notes = if is_detailed && !self.is_simple() { notes } else { Vec::new() };
         Heading { lane, baseline, names, notes, ..Heading::default() }
@@ -350,4 +352,14 @@ impl<'a> Canvas<'a> {
         self.extend(Depth::Text, label.with_class(class).lines());
         Some(area)
     }
+}
+
+/// Returns a name without the leading words that it shares with another name, such as "oslo" for
+/// "worker-oslo". Returns `None` if the rest is a number, because truncation keeps trailing digits.
+fn distinctive_ending<'a>(name: &'a str, names: &[String]) -> Option<&'a str> {
+    let is_shared =
+        |start: &str| names.iter().any(|other| other != name && other.starts_with(start));
+    let mut splits = name.rmatch_indices(['-', '_']).map(|(index, _)| name.split_at(index + 1));
+    let (_, ending) = splits.find(|(start, _)| is_shared(start))?;
+    ending.contains(char::is_alphabetic).then_some(ending)
 }

@@ -98,18 +98,20 @@ fn knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
     })
 }
 
-/// Moves a knob across the time axis by the shortest distance that uncovers all text. The knob's
-/// size is in pixels.
+/// Moves a knob across the time axis by the shortest distance that uncovers all text and keeps the
+/// knob inside the drawing. The knob's size is in pixels.
 fn clear_of_text(canvas: &Canvas<'_>, center: Point, along: i32, across: i32) -> Point {
     let orientation = canvas.frame.orientation;
-    let reach = sized(orientation, center, along, 72);
+    let reach = sized(orientation, center, along, 80);
     // Measuring text is slow, so skip the lanes that are out of reach.
     let lanes = canvas.lanes().iter().filter(|lane| lane.area.overlaps(reach));
     let texts: Vec<_> = lanes.flat_map(Lane::labels).map(Label::area).collect();
     let is_clear = |at: &Point| {
-        !texts.iter().any(|text| text.overlaps(sized(orientation, *at, along, across)))
+        let knob = sized(orientation, *at, along, across);
+        let (_, (near_edge, _)) = orientation.spans(knob);
+        near_edge >= Px::ZERO && !texts.iter().any(|text| text.overlaps(knob))
     };
-    let offsets = (0..=24).step_by(4).flat_map(|distance| [px(-distance), px(distance)]);
+    let offsets = (0..=28).step_by(4).flat_map(|distance| [px(-distance), px(distance)]);
     offsets
         .map(|offset| orientation.shift(center, Px::ZERO, offset))
         .find(is_clear)

@@ -250,6 +250,15 @@ fn adjacent_writes_share_a_label() {
 }
 
 #[test]
+fn narrow_headings_drop_the_words_that_names_share() {
+    let mut run = paused_holder(true);
+    run.plan.run_info.names.splice(..2, texts!["warehouse-worker-oslo", "warehouse-worker-rio"]);
+    let lanes = Scene::new(&run, &Layout::full(390)).lanes;
+    let heading = |lane: usize| lanes[lane].labels().next().unwrap().text.clone();
+    assert_eq!([0, 1].map(heading), ["oslo", "rio"]);
+}
+
+#[test]
 fn truncated_names_stay_distinct() {
     let mut run = paused_holder(true);
     run.plan.run_info.service = Some("Some service");
