@@ -11,8 +11,8 @@ use crate::view::Scene;
 use leaseline::setting::keyword_enums;
 use leaseline::time::Instant;
 
-const TOKENS: &str = include_str!("../../../www/tokens.css");
-const DRAWING: &str = include_str!("../../../www/drawing.css");
+const THEME_CSS: &str = include_str!("../../../www/tokens.css");
+const DRAWING_CSS: &str = include_str!("../../../www/drawing.css");
 
 keyword_enums! {
     /// The color scheme of a picture.
@@ -99,7 +99,7 @@ const fn xml_char(c: char) -> char {
 
 /// Returns the style sheet of a picture.
 pub fn style(theme: Theme) -> String {
-    apply_theme(DRAWING, theme)
+    apply_theme(DRAWING_CSS, theme)
 }
 
 /// Replaces the CSS variables in `rules` with a theme's values.
@@ -121,11 +121,11 @@ pub fn apply_theme(rules: &str, theme: Theme) -> String {
 /// `block`. With `colors_only`, rules that use no variable are omitted.
 fn resolve_variables(rules: &str, block: &str, colors_only: bool) -> String {
     // Fall back to `:root` for values that the theme does not override.
-    let tokens: Vec<(&str, &str)> = [block, ":root {"]
+    let variables: Vec<(&str, &str)> = [block, ":root {"]
         .into_iter()
-        .filter_map(|block| TOKENS.split_once(block)?.1.split_once('}'))
-        .flat_map(|(tokens, _)| tokens.split(';'))
-        .filter_map(|token| token.trim().split_once(':'))
+        .filter_map(|block| THEME_CSS.split_once(block)?.1.split_once('}'))
+        .flat_map(|(variables, _)| variables.split(';'))
+        .filter_map(|variable| variable.trim().split_once(':'))
         .map(|(name, value)| (name, value.trim()))
         .collect();
     let mut css = String::new();
@@ -141,7 +141,7 @@ fn resolve_variables(rules: &str, block: &str, colors_only: bool) -> String {
         while let Some((before, after)) = rest.split_once("var(") {
             let (name, after) = after.split_once(')').unwrap_or((after, ""));
             css.push_str(before);
-            let value = tokens.iter().find(|(token, _)| *token == name);
+            let value = variables.iter().find(|(variable, _)| *variable == name);
             css.push_str(value.map_or("inherit", |(_, value)| value));
             rest = after;
         }
@@ -220,7 +220,7 @@ mod tests {
     #[test]
     fn auto_and_dark_themes_have_the_same_colors() {
         let block = |start: &str| {
-            let (_, rest) = TOKENS.split_once(start).unwrap();
+            let (_, rest) = THEME_CSS.split_once(start).unwrap();
             let (block, _) = rest.split_once('}').unwrap();
             block.split_whitespace().collect::<Vec<_>>().join(" ")
         };

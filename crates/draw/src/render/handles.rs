@@ -15,12 +15,12 @@ use crate::view::{Area, Frame, Handle, Px, Shape, center, px};
 const MIN_TARGET: Px = px(24);
 
 /// Renders a lane's handles other than pauses. They are invisible until hovered or focused.
-pub(super) fn others((handles, frame): &(Shared<Vec<Handle>>, Frame)) -> Html {
+pub(super) fn non_pause_handles((handles, frame): &(Shared<Vec<Handle>>, Frame)) -> Html {
     let others = handles.iter().filter(|handle| !handle.is_pause());
-    html! { <g>{ for others.map(|handle| other(handle, frame)) }</g> }
+    html! { <g>{ for others.map(|handle| non_pause_handle(handle, frame)) }</g> }
 }
 
-fn other(handle: &Handle, frame: &Frame) -> Html {
+fn non_pause_handle(handle: &Handle, frame: &Frame) -> Html {
     let mut group = item_group(handle.item, "handle", handle.test_id.clone());
     group.add_child(html! { <title>{ &handle.title }</title> });
     if let Some(record) = handle.record {
@@ -28,7 +28,7 @@ fn other(handle: &Handle, frame: &Frame) -> Html {
         group.add_attribute("tabindex", "-1");
     }
     if let Some(name) = &handle.name {
-        slider(&mut group, frame, name, [Instant::ZERO, handle.range.from, frame.until]);
+        make_time_slider(&mut group, frame, name, [Instant::ZERO, handle.range.from, frame.until]);
         group.add_child(fault_grips(handle, frame));
     } else {
         group.add_attribute("data-grip", "end");
@@ -95,7 +95,7 @@ pub(super) fn pause(props: &PauseProps) -> Html {
         let mut group = item_group(pause.item, "grip", format!("{}-body", pause.test_id));
         let (start, duration) =
             (pause.range.from, describe::duration(pause.duration.unwrap_or_default()));
-        slider(&mut group, frame, name, [Instant::ZERO, start, frame.until]);
+        make_time_slider(&mut group, frame, name, [Instant::ZERO, start, frame.until]);
         group.add_attribute(
             "aria-valuetext",
             format!("starts {}, lasts {duration}", frame.time(start)),
@@ -136,7 +136,7 @@ fn pause_edge(pause: &Handle, frame: &Frame, name: &str, part: Part) -> Html {
     let grooves = [at - Px(12), at + Px(12)].map(|at| orientation.line_across(at, centered(px(8))));
 
     let mut group = item_group(pause.item, "grip grip-edge", format!("{}-{edge}", pause.test_id));
-    slider(&mut group, frame, &format!("{name} {edge}"), values);
+    make_time_slider(&mut group, frame, &format!("{name} {edge}"), values);
     group.add_attribute("data-grip", edge);
     group.add_child(plain(&[
         Shape::rect(hit, "hit"),
@@ -188,36 +188,47 @@ pub(super) fn knob((knob, lane, frame): &(Knob, String, Frame)) -> Html {
     group.add_attribute("data-control", slider.pointer.clone());
     group.add_attribute("data-value", slider.file_value().unwrap_or_default());
     group.add_attribute("data-direction", knob.direction().to_string());
-    aria(&mut group, frame, &slider.name, knob.aria_values(), slider.text());
+    add_slider_attributes(&mut group, frame, &slider.name, knob.aria_values(), slider.text());
     group.add_child(plain(&knob.shapes));
     html! {
         <g>
             { Html::from(group) }
-            <g class="knob-tip" aria-hidden="true">{ plain(&knob.tip) }</g>
+            <g class="knob-tip" aria-hidden="true">{ plain(&knob.tooltip) }</g>
         </g>
     }
 }
 
 /// Adds the ARIA attributes of a slider whose value is an instant.
-pub(super) fn slider(group: &mut VTag, frame: &Frame, name: &str, [min, now, max]: [Instant; 3]) {
+pub(super) fn make_time_slider(
+    group: &mut VTag,
+    frame: &Frame,
+    name: &str,
+    [min, now, max]: [Instant; 3],
+) {
     let values = [min.min(now), now, max.max(now)].map(|at| at.micros() as i64);
-    aria(group, frame, name, values, frame.time(now));
+    add_slider_attributes(group, frame, name, values, frame.time(now));
 }
 
 /// Adds the ARIA attributes of a slider. The numbers are in millionths.
-fn aria(group: &mut VTag, frame: &Frame, name: &str, [min, now, max]: [i64; 3], text: String) {
+fn add_slider_attributes(
+    group: &mut VTag,
+    frame: &Frame,
+    name: &str,
+    [min, now, max]: [i64; 3],
+    text: String,
+) {
     group.add_attribute("role", "slider");
     group.add_attribute("tabindex", "0");
     group.add_attribute("aria-label", name.to_owned());
     group.add_attribute("aria-orientation", frame.orientation.aria());
-    group.add_attribute("aria-valuemin", decimal(min));
-    group.add_attribute("aria-valuemax", decimal(max));
-    group.add_attribute("aria-valuenow", decimal(now));
+    group.add_attribute("aria-valuemin", format_millionths(min));
+    group.add_attribute("aria-valuemax", format_millionths(max));
+    group.add_attribute("aria-valuenow", format_millionths(now));
     group.add_attribute("aria-valuetext", text);
 }
 
 /// Formats millionths as a decimal. Uses integers to keep float formatting code out of the binary.
-fn decimal(millionths: i64) -> String {
+fn format_millionths(millionths: i64) -> String {
     let (sign, size) = (if millionths < 0 { "-" } else { "" }, millionths.unsigned_abs());
     let text = format!("{sign}{}.{:06}", size / 1_000_000, size % 1_000_000);
     text.trim_end_matches('0').trim_end_matches('.').to_owned()

@@ -21,7 +21,7 @@ type Entry = (&'static str, &'static [Layer]);
 
 const BAND: &str = "M.5 3h25v8h-25z";
 const BAR: &str = "M.5 2h25v10h-25z";
-const POST: &str = "M24.5 1v12";
+const END_MARK: &str = "M24.5 1v12";
 const PAUSE: Entry = ("pause", &[Hatched(Hatch::Pause, "pause", BAR)]);
 const OVERLAP: &[Layer] = &[Path("wash", BAR), Path("wash-edge", "M.5 1v12M25.5 1v12")];
 const FENCE: &[Layer] = &[Hatched(Hatch::Fence, "", "M0 3h26v11H0z"), Path("step", "M0 3h26")];
@@ -63,10 +63,13 @@ const SIMPLE_LOCK: &[Entry] = &[
 ];
 
 const RAFT: &[Entry] = &[
-    ("the leader's lease, on its own clock", &[Path("h0-tint", BAND), Path("post h0-line", POST)]),
-    ("votes for nobody else, on its own clock", &[Path("promise", BAND), Path("post", POST)]),
+    (
+        "the leader's lease, on its own clock",
+        &[Path("h0-tint", BAND), Path("post h0-line", END_MARK)],
+    ),
+    ("votes for nobody else, on its own clock", &[Path("promise", BAND), Path("post", END_MARK)]),
     ("the lease is relied on for too long", &[Hatched(Hatch::Late, "bare", BAND)]),
-    ("nobody else can lead", &[Path("alone", BAR), Path("wall", POST)]),
+    ("nobody else can lead", &[Path("alone", BAR), Path("wall", END_MARK)]),
     ("two leaders would answer", OVERLAP),
     (
         "heartbeats; the lease counts from the thick one",

@@ -95,7 +95,7 @@ pub fn timeline(props: &TimelineProps) -> Html {
             .collect()
     };
     let chip = playhead.map(|at| frame.playhead_chip(at).0);
-    let limit = props.limit.and_then(|(item, duration)| scene.limit(item, duration));
+    let limit = props.limit.and_then(|(item, duration)| scene.harmful_extension(item, duration));
     // Text is drawn over the veil that dims the future, so that the text stays legible.
     html! {
         <svg class={frame.svg_class()} data-testid="timeline" width={size.x} height={size.y}
@@ -107,7 +107,7 @@ pub fn timeline(props: &TimelineProps) -> Html {
             <g>{ draw(&[Activity, BackLines, Bars, Lines, BarText, Pauses, Marks]) }</g>
             if let Some(at) = *playhead {
                 <clipPath id={format!("{id}-after")}>
-                    { rect(playhead::future(frame, at), Px::ZERO, "") }
+                    { rect(playhead::future_area(frame, at), Px::ZERO, "") }
                 </clipPath>
                 <g class="quiet" clip-path={format!("url(#{id}-after)")} aria-hidden="true">
                     { playhead::veil(scene, at) }
@@ -125,10 +125,10 @@ pub fn timeline(props: &TimelineProps) -> Html {
                     <g class="ghost-mark">{ plain(&original.signs) }</g>
                 </g>
             }
-            { for scene.figures().filter_map(|figure| difference(figure, &props.differing)) }
+            { for scene.figures().filter_map(|figure| difference_marker(figure, &props.differing)) }
             { all_handles(props) }
             if let Some(at) = playhead.filter(|_| props.hides_future) {
-                { rect(playhead::future(frame, at), Px::ZERO, "curtain") }
+                { rect(playhead::future_area(frame, at), Px::ZERO, "curtain") }
             }
             if let Some(at) = *playhead { { part((*frame, at, *editable), playhead::chip) } }
         </svg>
@@ -156,7 +156,11 @@ fn all_handles(props: &TimelineProps) -> Html {
     let editable = props.editable && !props.knobs_only;
     let before_drag = before_drag.as_ref().unwrap_or(scene);
     let others = before_drag.lanes.iter().filter(|_| editable).map(|lane| {
-        keyed(lane.process.0, (Rc::clone(&lane.handles).into(), before_drag.frame), handles::others)
+        keyed(
+            lane.process.0,
+            (Rc::clone(&lane.handles).into(), before_drag.frame),
+            handles::non_pause_handles,
+        )
     });
     let pauses = scene.lanes.iter().flat_map(Lane::pauses).map(|pause| {
         let (frame, selected) = (scene.frame, *selected == Some(pause.item));
@@ -178,7 +182,7 @@ fn all_handles(props: &TimelineProps) -> Html {
 }
 
 /// Draws a square around an operation if it is one of `differing`.
-fn difference(figure: &Figure, differing: &[RecordId]) -> Option<Html> {
+fn difference_marker(figure: &Figure, differing: &[RecordId]) -> Option<Html> {
     let Subject::Operation { at, .. } = figure.subject else { return None };
     let (_, id) = figure.test_id.as_ref()?.split_once('-')?;
     let Area { x, y, w, h } = Area::around(at, px(12));

@@ -8,7 +8,7 @@ use yew::virtual_dom::VTag;
 use yew::{Html, html};
 
 use super::glyphs::badge;
-use super::handles::slider;
+use super::handles::make_time_slider;
 use super::shape::{plain, rect, text};
 use crate::Shared;
 use crate::view::{Area, Frame, Label, Px, Scene, Shape, Subject, ViewMode, px};
@@ -18,21 +18,21 @@ pub(super) fn line(frame: &Frame, at: Instant) -> Html {
 }
 
 /// Returns the area after the playhead's line.
-pub(super) fn future(frame: &Frame, at: Instant) -> Area {
+pub(super) fn future_area(frame: &Frame, at: Instant) -> Area {
     let across = (frame.lanes.0, frame.lanes.1 + px(3));
     frame.orientation.area((frame.along(at) + Px(5), frame.edge_to_edge().1), across)
 }
 
-/// Renders the veil, which the caller clips to the [`future`].
+/// Renders the veil, which the caller clips to the [`future_area`].
 pub(super) fn veil(scene: &Scene, playhead: Instant) -> Html {
-    let area @ Area { x, y, w, h } = future(&scene.frame, playhead);
+    let area @ Area { x, y, w, h } = future_area(&scene.frame, playhead);
     let mut d = format!("M{x} {y}h{w}v{h}h{}Z", -w);
     // The sign of a completed operation can extend past the playhead. Cut a hole in the veil so
     // that the sign is not dimmed.
     let r = Px(95);
     for figure in scene.figures() {
-        if let Subject::Operation { at, decided, .. } = figure.subject
-            && decided <= playhead
+        if let Subject::Operation { at, decided_at, .. } = figure.subject
+            && decided_at <= playhead
             && area.overlaps(Area::around(at, r))
         {
             let (left, right, y) = (at.x - r, at.x + r, at.y);
@@ -76,7 +76,7 @@ pub(super) fn chip((frame, at, editable): &(Frame, Instant, bool)) -> Html {
         group.add_child(html! { <path class="chip" {d} /> });
     }
     if *editable {
-        slider(&mut group, frame, "Playhead", [Instant::ZERO, *at, frame.until]);
+        make_time_slider(&mut group, frame, "Playhead", [Instant::ZERO, *at, frame.until]);
         group.add_child(rect(area.grown(px(2)), Px::ZERO, "hit"));
         group.add_child(rect(area.grown(px(3)), px(5), "ring"));
     }

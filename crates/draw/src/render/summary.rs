@@ -8,7 +8,7 @@ use super::plain;
 use crate::view::{Point, Shape, Sign, Summary, px};
 
 /// Renders the state of the data at an instant, or at the end of the run for `None`. With
-/// `shows_cost`, a warning at the end of the line names the damage.
+/// `shows_cost`, the line ends with a warning that describes the damage.
 pub fn summary(run: &Run, at: Option<Instant>, shows_cost: bool) -> Html {
     let summaries = Summary::all(run, at);
     let cost = summaries.iter().find_map(|summary| summary.cost.as_ref()).filter(|_| shows_cost);
@@ -17,7 +17,7 @@ pub fn summary(run: &Run, at: Option<Instant>, shows_cost: bool) -> Html {
         <p class="data-summary" data-testid="data-summary">
             { for summaries.iter().map(|summary| html! {
                 <span class={classes!(summary.cost.is_some().then_some("is-wrong"))}>
-                    { format!("{} ", summary.lead) }<b>{ &summary.value }</b>{ format!(" {} ", summary.note) }
+                    { format!("{} ", summary.prefix) }<b>{ &summary.value }</b>{ format!(" {} ", summary.note) }
                 </span>
             }) }
             if let Some(cost) = cost {

@@ -51,12 +51,12 @@ pub(super) struct Canvas<'a> {
     /// Reads and writes, sorted by the record of their request.
     operations: Vec<&'a Operation>,
     /// Shaded areas, each with the CSS class that outlines text in the area's color.
-    shaded: Vec<(Area, &'static str)>,
-    requests: Vec<(Priority, Option<usize>, LabelRequest)>,
+    shaded_areas: Vec<(Area, &'static str)>,
+    label_requests: Vec<(Priority, Option<usize>, LabelRequest)>,
     rails: Vec<Rail>,
     background: Stack,
     lanes: Vec<Lane>,
-    current: Option<usize>,
+    current_lane: Option<usize>,
 }
 
 impl<'a> Canvas<'a> {
@@ -83,12 +83,12 @@ impl<'a> Canvas<'a> {
             folds,
             placer: Placer::new(frame.bounds()),
             operations,
-            shaded: Vec::new(),
-            requests: Vec::new(),
+            shaded_areas: Vec::new(),
+            label_requests: Vec::new(),
             rails: Vec::new(),
             background: Stack::default(),
             lanes: Vec::new(),
-            current: None,
+            current_lane: None,
         }
     }
 
@@ -144,8 +144,9 @@ impl<'a> Canvas<'a> {
     ) {
         if let Some((_, title)) = self.options.headings.iter().find(|(lane, _)| lane == name) {
             let title = describe::capitalized(title);
-            let spare = heading.lane.1 - heading.lane.0 - px(6) - Tone::Name.font().width(&title);
-            (heading.names, heading.indent) = (vec![title], heading.indent.min(spare));
+            let spare_width =
+                heading.lane.1 - heading.lane.0 - px(6) - Tone::Name.font().width(&title);
+            (heading.names, heading.indent) = (vec![title], heading.indent.min(spare_width));
             // A title such as "Program A" can be shortened to the name that it ends with.
             if self.is_simple() && heading.names[0].ends_with(name) && heading.appearance.is_some()
             {
@@ -156,7 +157,7 @@ impl<'a> Canvas<'a> {
         }
         let area = self.frame.orientation.area(self.frame.edge_to_edge(), heading.lane);
         let (stack, handles) = Default::default();
-        self.current = Some(self.lanes.len());
+        self.current_lane = Some(self.lanes.len());
         self.lanes.push(Lane { process, name: name.to_owned(), area, line, stack, handles });
         let mut shapes = vec![Shape::rect(area, "ground")];
         shapes.extend(self.strategy.heading(self.frame, &heading));
@@ -166,32 +167,33 @@ impl<'a> Canvas<'a> {
 
     /// Directs output to the lane of a process, or to the background.
     pub(super) fn select_lane(&mut self, process: Option<ProcessId>) {
-        self.current = self.lanes.iter().position(|lane| Some(lane.process) == process);
+        self.current_lane = self.lanes.iter().position(|lane| Some(lane.process) == process);
     }
 
     /// Returns the extent of the current lane across the time axis.
-    pub(super) fn lane(&self) -> Span {
+    pub(super) fn lane_span(&self) -> Span {
         let across = |index: usize| self.frame.orientation.spans(self.lanes[index].area).1;
-        self.current.map_or(self.frame.lanes, across)
+        self.current_lane.map_or(self.frame.lanes, across)
     }
 
     /// Draws a line between the current lane and the previous one, unless labels may span lanes.
-    pub(super) fn separator(&mut self) {
-        let (frame, edge) = (self.frame, self.lane().0);
-        if self.metrics.strict_lanes && !self.is_simple() && edge > frame.lanes.0 {
+    pub(super) fn draw_separator(&mut self) {
+        let (frame, edge) = (self.frame, self.lane_span().0);
+        if self.metrics.confines_labels && !self.is_simple() && edge > frame.lanes.0 {
             let line = frame.orientation.line_along(frame.edge_to_edge(), edge);
             self.add(Depth::Grid, Shape::lines([line], "sep"));
         }
     }
 
     /// Draws a faint line along the whole time axis.
-    pub(super) fn baseline(&mut self, across: Px) {
+    pub(super) fn draw_baseline(&mut self, across: Px) {
         let line = self.frame.line(self.frame.scale.range(), across);
         self.add(Depth::Grid, Shape::lines([line], "sep"));
     }
 
     pub(super) fn add(&mut self, depth: Depth, shape: impl Into<Shape>) {
-        let stack = self.current.map_or(&mut self.background, |index| &mut self.lanes[index].stack);
+        let stack =
+            self.current_lane.map_or(&mut self.background, |index| &mut self.lanes[index].stack);
         stack.push(depth, shape.into());
     }
 
@@ -199,13 +201,13 @@ impl<'a> Canvas<'a> {
         shapes.into_iter().for_each(|shape| self.add(depth, shape));
     }
 
-    pub(super) fn handle(&mut self, handle: Handle) {
-        if let Some(index) = self.current {
+    pub(super) fn add_handle(&mut self, handle: Handle) {
+        if let Some(index) = self.current_lane {
             Rc::make_mut(&mut self.lanes[index].handles).push(handle);
         }
     }
 
-    /// Returns the lanes that were begun so far.
+    /// Returns the lanes added so far.
     pub(super) fn lanes(&self) -> &[Lane] {
         &self.lanes
     }
@@ -218,12 +220,12 @@ impl<'a> Canvas<'a> {
     }
 
     /// Puts the knob of `target` at `across` instead of on its lane's line. The first call wins.
-    pub(super) fn rail(&mut self, target: Target, across: Px) {
+    pub(super) fn set_rail(&mut self, target: Target, across: Px) {
         self.rails.push(Rail { target, across, bar: None });
     }
 
     /// Puts the knob of a clock rate or the drift allowance at the end of a process's bar.
-    pub(super) fn rate_bar(
+    pub(super) fn set_rate_rail(
         &mut self,
         target: Target,
         process: ProcessId,
@@ -242,13 +244,13 @@ impl<'a> Canvas<'a> {
         self.frame.area(range, across).inspect(|area| self.placer.block(*area))
     }
 
-    pub(super) fn bar(&mut self, range: TimeRange, across: Span, class: impl Into<Class>) {
+    pub(super) fn draw_bar(&mut self, range: TimeRange, across: Span, class: impl Into<Class>) {
         let area = self.reserve(range, across);
         self.extend(Depth::Bars, area.map(|area| Shape::rect(area, class)));
     }
 
     /// Writes the first of `texts` that fits at the start of a bar.
-    pub(super) fn bar_text(
+    pub(super) fn draw_bar_text(
         &mut self,
         texts: &[String],
         range: TimeRange,
@@ -263,7 +265,13 @@ impl<'a> Canvas<'a> {
     }
 
     /// Draws the start of a client's step, with a handle.
-    pub(super) fn step(&mut self, client: ProcessId, step: &StepStart, range: TimeRange, line: Px) {
+    pub(super) fn draw_step(
+        &mut self,
+        client: ProcessId,
+        step: &StepStart,
+        range: TimeRange,
+        line: Px,
+    ) {
         let (frame, name, number) = (self.frame, self.info.name(client), step.step.0 + 1);
         let info = self.info.steps[client.index()].get(step.step.index());
         let Some(info) = info.filter(|_| frame.shows(step.at)) else { return };
@@ -276,7 +284,7 @@ impl<'a> Canvas<'a> {
         let at = frame.point(step.at, line);
         let item = TimelineItem::Step { process: client, step: step.step };
         let hint = format!("{title}. Drag it to extend the preceding work");
-        self.handle(Handle::point(
+        self.add_handle(Handle::point(
             item,
             format!("hold-{name}-{number}"),
             hint,
@@ -287,68 +295,79 @@ impl<'a> Canvas<'a> {
 
         let hover = frame.area(range, (line - px(12), line + px(12)));
         let hover = Shape::rect(hover.unwrap_or(Area::around(at, px(12))), "reach");
-        let sends = matches!(
+        let sends_request = matches!(
             info.kind,
             "acquire" | "try_acquire" | "check" | "read" | "write" | "release" | "fence_out"
         );
-        let dot =
-            if sends { Shape::circle(at, Px(25), "dot") } else { Shape::circle(at, px(2), "turn") };
+        let dot = if sends_request {
+            Shape::circle(at, Px(25), "dot")
+        } else {
+            Shape::circle(at, px(2), "turn")
+        };
         let shapes = if self.is_simple() { vec![hover] } else { vec![hover, dot] };
         let figure = Figure::new(shapes).test_id(format!("step-{name}-{number}"));
         self.add(Depth::Marks, figure.title(title).record(step.record));
     }
 
     /// Registers a shaded area, so that labels on it are outlined with `class`.
-    pub(super) fn shade(&mut self, area: Area, class: &'static str) {
-        self.shaded.push((area, class));
+    pub(super) fn mark_shaded(&mut self, area: Area, class: &'static str) {
+        self.shaded_areas.push((area, class));
     }
 
     /// Queues a label for [`Self::place_labels`].
-    pub(super) fn label(&mut self, priority: Priority, site: Site, tone: Tone, texts: Vec<String>) {
+    pub(super) fn queue_label(
+        &mut self,
+        priority: Priority,
+        site: Site,
+        tone: Tone,
+        texts: Vec<String>,
+    ) {
         let placements = self.strategy.placements(self.frame, site);
         if !texts.is_empty() && !placements.is_empty() {
-            let within = self.strategy.label_bounds(self.frame, self.lane());
+            let within = self.strategy.label_bounds(self.frame, self.lane_span());
             let max_crossings = if self.is_simple() {
                 usize::from(priority <= Priority::Fault)
             } else {
                 self.strategy.max_crossings(priority)
             };
             let request = LabelRequest { texts, tone, placements, within, max_crossings };
-            self.queue(priority, request);
+            self.queue_label_request(priority, request);
         }
     }
 
     /// Queues a label that has its own positions and bounds.
-    pub(super) fn queue(&mut self, priority: Priority, request: LabelRequest) {
-        if self.requests.len() < MAX_LABELS * 4 {
-            self.requests.push((priority, self.current, request));
+    pub(super) fn queue_label_request(&mut self, priority: Priority, request: LabelRequest) {
+        if self.label_requests.len() < MAX_LABELS * 4 {
+            self.label_requests.push((priority, self.current_lane, request));
         }
     }
 
     /// Places the queued labels whose priority is `lowest` or more important.
     pub(super) fn place_labels(&mut self, lowest: Priority) {
-        let (mut requests, current) = (std::mem::take(&mut self.requests), self.current);
-        requests.sort_by_key(|(priority, ..)| *priority);
-        requests.truncate(MAX_LABELS);
-        self.requests = requests.split_off(requests.partition_point(|request| request.0 <= lowest));
-        for (_, lane, request) in requests {
-            self.current = lane;
+        let (mut label_requests, current_lane) =
+            (std::mem::take(&mut self.label_requests), self.current_lane);
+        label_requests.sort_by_key(|(priority, ..)| *priority);
+        label_requests.truncate(MAX_LABELS);
+        self.label_requests =
+            label_requests.split_off(label_requests.partition_point(|request| request.0 <= lowest));
+        for (_, lane, request) in label_requests {
+            self.current_lane = lane;
             self.place(request);
         }
-        self.current = current;
+        self.current_lane = current_lane;
     }
 
     /// Places a label immediately and returns its area, or `None` if there is no room.
     pub(super) fn place(&mut self, request: LabelRequest) -> Option<Area> {
         let (label, placement) = self.placer.place(request)?;
         let area = label.area();
-        let straddles = self.shaded.iter().any(|(shaded, _)| shaded.overlaps(area));
-        let class = match self.shaded.iter().find(|(shaded, _)| shaded.covers(area)) {
+        let straddles = self.shaded_areas.iter().any(|(shaded, _)| shaded.overlaps(area));
+        let class = match self.shaded_areas.iter().find(|(shaded, _)| shaded.covers(area)) {
             Some((_, class)) => *class,
-            None if straddles && self.metrics.strict_lanes => "",
+            None if straddles && self.metrics.confines_labels => "",
             None => "halo",
         };
-        self.extend(Depth::Guides, placement.leader.map(|line| Shape::lines([line], "lead")));
+        self.extend(Depth::Guides, placement.connector.map(|line| Shape::lines([line], "lead")));
         self.extend(Depth::Text, label.with_class(class).lines());
         Some(area)
     }

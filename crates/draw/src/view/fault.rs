@@ -42,7 +42,7 @@ pub(super) fn find<'a>(
 
 /// Draws the faults of a process as thin bars at the edge of the current lane.
 pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId) {
-    let (frame, edge) = (canvas.frame, canvas.lane().0);
+    let (frame, edge) = (canvas.frame, canvas.lane_span().0);
     let across = (edge + px(3), edge + px(7));
     for fault in find(canvas, |span, _| span.process == process) {
         let (info, along) = (fault.info, frame.along(fault.info.at));
@@ -56,7 +56,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId) {
         let Some(area) = area else { continue };
         // A client's crash is already labeled on the client's line, so its bar needs no label.
         if info.crashed.is_none_or(|process| canvas.info.role(process) != Role::Client) {
-            canvas.label(
+            canvas.queue_label(
                 Priority::Fault,
                 Site::Fault(area),
                 Tone::Bad,
@@ -79,7 +79,7 @@ impl Fault<'_> {
     }
 
     pub(super) fn add_handle(&self, canvas: &mut Canvas<'_>, area: Area) {
-        canvas.handle(Handle {
+        canvas.add_handle(Handle {
             item: TimelineItem::Fault(self.info.index),
             area,
             range: self.range,

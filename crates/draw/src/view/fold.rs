@@ -54,7 +54,7 @@ pub struct Fold {
     /// The number of hidden requests.
     pub hidden_count: usize,
     /// The record of the first hidden request.
-    pub(super) first: RecordId,
+    pub(super) first_request: RecordId,
 }
 
 /// All folds of a run.
@@ -79,7 +79,7 @@ struct Classifier<'a> {
     /// The lowest latency seen on each link.
     min_latency: BTreeMap<(ProcessId, ProcessId), Duration>,
     /// Requests that the verdict's explanation refers to. These are never folded.
-    in_chain: Vec<RecordId>,
+    cited_requests: Vec<RecordId>,
     folding: Folding,
 }
 
@@ -94,7 +94,8 @@ impl<'a> Classifier<'a> {
         responses.sort_by_key(|(request, _)| *request);
         let request_id =
             |record| trace.originating_request(trace.get(record)).map(|request| request.number);
-        let in_chain = report.chain.iter().filter_map(|link| request_id(link.record)).collect();
+        let cited_requests =
+            report.chain.iter().filter_map(|link| request_id(link.record)).collect();
         let mut min_latency = BTreeMap::new();
         for message in &history.messages {
             if let Some(latency) = latency(message) {
@@ -102,7 +103,7 @@ impl<'a> Classifier<'a> {
                 *min = latency.min(*min);
             }
         }
-        Self { history, report, responses, min_latency, in_chain, folding }
+        Self { history, report, responses, min_latency, cited_requests, folding }
     }
 
     /// Returns whether a message arrived without extra delay.
@@ -110,8 +111,8 @@ impl<'a> Classifier<'a> {
         latency(message).as_ref() == self.min_latency.get(&(message.from, message.to))
     }
 
-    /// Returns whether a bracket that ends with `request` and covers `range` would span a pause or a
-    /// crash of the sender, or a write that failed at the recipient.
+    /// Returns whether a bracket that ends with `request` and covers `range` would span a pause or
+    /// a crash of the sender, or a write that failed at the recipient.
     fn is_interrupted(&self, request: &Message, range: TimeRange) -> bool {
         let pauses = self.history.pauses_of(request.from).map(|pause| pause.range);
         let outages = self.history.outages_of(request.from).map(|outage| outage.range);
@@ -126,7 +127,7 @@ impl<'a> Classifier<'a> {
 
     /// Returns a request's result, or `None` if the request must be drawn individually.
     fn classify(&self, request: &'a Message) -> Option<Exchange<'a>> {
-        if !request.duplicates.is_empty() || self.in_chain.contains(&request.record) {
+        if !request.duplicates.is_empty() || self.cited_requests.contains(&request.record) {
             return None;
         }
         let folds_all_kinds = self.folding != Folding::Denials;
@@ -139,7 +140,7 @@ impl<'a> Classifier<'a> {
         }
         let index = self.responses.partition_point(|(id, _)| *id < request.record);
         let (_, response) = self.responses.get(index).filter(|(id, _)| *id == request.record)?;
-        let received = response.arrival.filter(|arrival| arrival.loss.is_none())?.at;
+        let received_at = response.arrival.filter(|arrival| arrival.loss.is_none())?.at;
         let result = match (&response.payload, request.name.kind) {
             (Payload::Denied { .. }, RequestKind::Acquire) => FoldKind::Denied,
             (Payload::Denied { .. } | Payload::Vote { grant: None }, _) => return None,
@@ -152,8 +153,11 @@ impl<'a> Classifier<'a> {
             }
             _ => return None,
         };
-        (self.is_on_time(request) && self.is_on_time(response))
-            .then_some((request, result, received))
+        (self.is_on_time(request) && self.is_on_time(response)).then_some((
+            request,
+            result,
+            received_at,
+        ))
     }
 }
 
@@ -242,7 +246,7 @@ impl Folds {
                 bracket,
                 range: TimeRange::new(first.sent_at, *end),
                 hidden_count: hidden.len(),
-                first: first.record,
+                first_request: first.record,
             });
         }
     }
@@ -278,9 +282,9 @@ pub(super) fn draw(
         folds.filter_map(|fold| bracket(canvas.frame, fold, across(canvas, fold)?, terse)).collect()
     };
     let preferred = brackets(canvas.metrics.terse);
-    let collide = preferred.windows(2).any(|pair| pair[0].0.overlaps(pair[1].0));
+    let has_collision = preferred.windows(2).any(|pair| pair[0].0.overlaps(pair[1].0));
     let mut pills = Vec::new();
-    for (pill, mut figure) in if collide { brackets(true) } else { preferred } {
+    for (pill, mut figure) in if has_collision { brackets(true) } else { preferred } {
         // Requests to several nodes yield coinciding brackets, which need only one button.
         if pills.iter().any(|other| pill.overlaps(*other)) {
             figure.shapes.truncate(1);

@@ -7,9 +7,9 @@ const MAX_GAPS: usize = 4;
 /// The collapsed intervals of a run, in chronological order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Gaps {
-    list: [Option<TimeRange>; MAX_GAPS],
+    ranges: [Option<TimeRange>; MAX_GAPS],
     /// The duration that each gap occupies on the axis.
-    collapsed: Duration,
+    collapsed_duration: Duration,
 }
 
 impl Gaps {
@@ -38,12 +38,12 @@ impl Gaps {
             long.push(range);
         }
         // Leave a margin, so that neighboring events do not touch the axis break.
-        let (margin, collapsed) =
+        let (margin, collapsed_duration) =
             (Duration::from_micros(remaining / 16), Duration::from_micros(remaining / 10));
-        long.retain(|range| range.duration() > margin + margin + collapsed);
+        long.retain(|range| range.duration() > margin + margin + collapsed_duration);
         long.sort_by_key(|range| range.from);
-        let mut gaps = Self { collapsed, ..Self::default() };
-        for (slot, range) in gaps.list.iter_mut().zip(long) {
+        let mut gaps = Self { collapsed_duration, ..Self::default() };
+        for (slot, range) in gaps.ranges.iter_mut().zip(long) {
             *slot = Some(TimeRange::new(range.from + margin, range.to - margin));
         }
         gaps
@@ -51,17 +51,17 @@ impl Gaps {
 
     /// Iterates over the gaps in chronological order.
     pub(crate) fn iter(&self) -> impl Iterator<Item = TimeRange> + use<> {
-        self.list.into_iter().flatten()
+        self.ranges.into_iter().flatten()
     }
 
     /// Returns `true` if there are no gaps.
     pub fn is_empty(&self) -> bool {
-        self.list[0].is_none()
+        self.ranges[0].is_none()
     }
 
     /// Converts true time to time on the collapsed axis, both in microseconds.
     pub(super) fn compress(&self, micros: f64) -> f64 {
-        let collapsed = self.collapsed.micros() as f64;
+        let collapsed_duration = self.collapsed_duration.micros() as f64;
         let mut saved = 0.0;
         for gap in self.iter() {
             let (from, duration) = (gap.from.micros() as f64, gap.duration().micros() as f64);
@@ -69,14 +69,14 @@ impl Gaps {
                 break;
             }
             let inside = (micros - from).min(duration);
-            saved += inside - inside / duration * collapsed;
+            saved += inside - inside / duration * collapsed_duration;
         }
         micros - saved
     }
 
     /// Inverts [`Self::compress`].
     pub(super) fn expand(&self, micros: f64) -> f64 {
-        let collapsed = self.collapsed.micros() as f64;
+        let collapsed_duration = self.collapsed_duration.micros() as f64;
         let mut added = 0.0;
         for gap in self.iter() {
             let duration = gap.duration().micros() as f64;
@@ -84,8 +84,8 @@ impl Gaps {
             if micros <= from {
                 break;
             }
-            let inside = (micros - from).min(collapsed);
-            added += inside / collapsed * duration - inside;
+            let inside = (micros - from).min(collapsed_duration);
+            added += inside / collapsed_duration * duration - inside;
         }
         micros + added
     }
@@ -100,13 +100,13 @@ mod tests {
     }
 
     /// Returns the gaps of a run in which a laptop sleeps for half an hour.
-    fn suspended() -> Gaps {
+    fn suspend_gaps() -> Gaps {
         Gaps::from_events([0, 1, 4, 5, 14, 1804, 1805].map(at).to_vec(), at(1810))
     }
 
     #[test]
     fn only_long_intervals_are_collapsed() {
-        let gaps: Vec<_> = suspended().iter().collect();
+        let gaps: Vec<_> = suspend_gaps().iter().collect();
         assert_eq!(gaps.len(), 1);
         assert!(gaps[0].from > at(14) && gaps[0].to < at(1804));
     }
@@ -119,7 +119,7 @@ mod tests {
 
     #[test]
     fn compress_and_expand_round_trip() {
-        let gaps = suspended();
+        let gaps = suspend_gaps();
         for seconds in (0..1810).step_by(7) {
             let micros = (seconds * 1_000_000) as f64;
             let restored = gaps.expand(gaps.compress(micros));

@@ -10,7 +10,7 @@ use leaseline::protocol::MessageName;
 use leaseline::time::{Duration, Instant};
 
 /// The distance in pixels at which a press becomes a drag.
-pub(super) const THRESHOLD: f64 = 3.0;
+pub(super) const DRAG_THRESHOLD: f64 = 3.0;
 
 /// An item that can be selected and dragged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -125,8 +125,8 @@ pub enum GestureOutcome {
 
 /// Returns the snapping interval: 100 ms, or 10 ms for a run shorter than 5 s.
 pub const fn default_tick(until: Instant) -> Duration {
-    const SHORT: u64 = 5_000_000;
-    Duration::from_millis(if until.micros() < SHORT { 10 } else { 100 })
+    const SHORT_RUN_MICROS: u64 = 5_000_000;
+    Duration::from_millis(if until.micros() < SHORT_RUN_MICROS { 10 } else { 100 })
 }
 
 impl Change {
@@ -216,7 +216,7 @@ impl Gesture {
     pub fn move_to(&mut self, at: f64, precision: Precision, scale: &TimeScale) -> Option<Change> {
         let (grip, from, before) = match *self {
             Self::Idle => return None,
-            Self::Pressed { at: from, .. } if (at - from).abs() < THRESHOLD => return None,
+            Self::Pressed { at: from, .. } if (at - from).abs() < DRAG_THRESHOLD => return None,
             Self::Pressed { grip, at: from } => (grip, from, grip.unchanged()),
             Self::Dragging { grip, at: from, change } => (grip, from, change),
         };

@@ -77,7 +77,7 @@ pub(super) struct Placement {
     pub at: Point,
     pub anchor: Anchor,
     /// A line from the labeled point to the label.
-    pub leader: Option<(Point, Point)>,
+    pub connector: Option<(Point, Point)>,
 }
 
 /// The alternatives for one label, best first. Texts may contain line breaks.
@@ -159,11 +159,11 @@ impl LabelRequest {
 impl Placement {
     /// Returns the position `dx` pixels to the right of `at` and `dy` pixels below it.
     pub(super) fn near(at: Point, dx: i32, dy: i32, anchor: Anchor) -> Self {
-        Self { at: at.shifted(px(dx), px(dy)), anchor, leader: None }
+        Self { at: at.shifted(px(dx), px(dy)), anchor, connector: None }
     }
 
-    pub(super) const fn with_leader(self, from: Point, to: Point) -> Self {
-        Self { leader: Some((from, to)), ..self }
+    pub(super) const fn with_connector(self, from: Point, to: Point) -> Self {
+        Self { connector: Some((from, to)), ..self }
     }
 }
 
@@ -215,7 +215,7 @@ impl Placer {
     }
 
     /// Makes labels avoid this line where they can.
-    pub(super) fn line(&mut self, a: Point, b: Point) {
+    pub(super) fn avoid_line(&mut self, a: Point, b: Point) {
         for cell in self.cells(Area::between(a, b)) {
             let cell_area = Area {
                 x: self.bounds.x + Px(cell as i32 % self.columns * CELL.0),
@@ -249,10 +249,10 @@ impl Placer {
                     break;
                 }
                 let area = anchored(size, placement.at, placement.anchor);
-                let leader =
-                    placement.leader.map(|(from, to)| Area::between(from, to).grown(px(1)));
+                let connector =
+                    placement.connector.map(|(from, to)| Area::between(from, to).grown(px(1)));
                 let blocked = |area| !request.within.covers(area) || !self.is_free(area);
-                if blocked(area) || leader.is_some_and(|leader| !self.is_free(leader)) {
+                if blocked(area) || connector.is_some_and(|connector| !self.is_free(connector)) {
                     continue;
                 }
                 let crossings = self.crossings(area);
@@ -270,7 +270,7 @@ impl Placer {
             w: padded.w + SIDE_MARGIN + SIDE_MARGIN,
             ..padded
         });
-        if let Some((from, to)) = placement.leader {
+        if let Some((from, to)) = placement.connector {
             self.block(Area::between(from, to).grown(px(1)));
         }
         let full = (n > 0).then(|| request.texts[0].clone());
@@ -374,7 +374,7 @@ mod tests {
     #[test]
     fn labels_cross_lines_only_as_a_last_resort() {
         let mut placer = placer();
-        placer.line(at(30, 0), at(30, 200));
+        placer.avoid_line(at(30, 0), at(30, 200));
         let beside = placer.place(request(&["granted"], &[(10, 50), (40, 50)])).unwrap().0;
         assert_eq!(beside.at, at(40, 50));
         assert!(placer.place(request(&["granted"], &[(10, 90)])).is_some());

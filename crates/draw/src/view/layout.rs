@@ -68,7 +68,7 @@ pub enum Density {
 const MAX_VERTICAL_WIDTH: u32 = 640;
 /// The corresponding limit for embeds, which need less width.
 const MAX_VERTICAL_EMBED_WIDTH: u32 = 480;
-/// The width from which the Simple view is magnified, in pixels.
+/// The minimum width at which the Simple view is magnified, in pixels.
 const MIN_MAGNIFIED_WIDTH: u32 = 700;
 
 impl Layers {

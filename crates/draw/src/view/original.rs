@@ -33,11 +33,11 @@ impl OriginalOverlay {
                 overlay.pauses.extend(area.map(|area| Shape::rounded(area, px(2), "")));
             }
             for figure in old.figures() {
-                if let Subject::Operation { at, decided, sign, .. } = figure.subject
+                if let Subject::Operation { at, decided_at, sign, .. } = figure.subject
                     && figure.record.is_some_and(|record| differing.contains(&record))
                 {
                     let at =
-                        orientation.point(frame.along(decided), project(orientation.across(at)));
+                        orientation.point(frame.along(decided_at), project(orientation.across(at)));
                     overlay.signs.push(Shape::Sign { at, radius: Px(65), sign });
                 }
             }

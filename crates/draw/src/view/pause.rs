@@ -30,11 +30,11 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId, across: Span) {
         let inset = if is_nested { Px((to - from).0 / 6) } else { Px::ZERO };
         let number = if pauses.len() > 1 { format!(" {}", info.index + 1) } else { String::new() };
         let name = format!("{} pause{number}", canvas.info.name(process));
-        block(canvas, pause, info, (from + inset, to - inset), thread, name);
+        draw_block(canvas, pause, info, (from + inset, to - inset), thread, name);
     }
 }
 
-fn block(
+fn draw_block(
     canvas: &mut Canvas<'_>,
     pause: &PauseSpan,
     info: &PauseInfo,
@@ -71,9 +71,9 @@ fn block(
         if info.stops_clock {
             texts.splice(..0, texts!["{verb} for {time}, clock and all", "{verb}, clock and all"]);
         }
-        label_plainly(canvas, area, texts);
+        label_simple_block(canvas, area, texts);
     } else {
-        let inner_text = label_block(canvas, area, &texts, &delayed);
+        let inner_text = label_detailed_block(canvas, area, &texts, &delayed);
         let short = cause.strip_suffix(" pause").unwrap_or(cause);
         let outer_texts = match inner_text {
             _ if canvas.metrics.room == Room::Tight => Vec::new(),
@@ -81,7 +81,7 @@ fn block(
             Some(text) if text == time => texts!["{cause}", "{short}"],
             Some(_) => Vec::new(),
         };
-        canvas.label(Priority::State, Site::Pause(area), Tone::Strong, outer_texts);
+        canvas.queue_label(Priority::State, Site::Pause(area), Tone::Strong, outer_texts);
     }
 
     let subject = describe::capitalized(&describe::pause_subject(info, canvas.info.name(process)));
@@ -89,7 +89,7 @@ fn block(
     let mut title =
         format!("{subject} is {}, from {from} to {to}", describe::pause_effect(info, duration));
     title.extend(delayed.iter().map(|(_, texts)| format!("; {}", texts[0])));
-    canvas.handle(Handle {
+    canvas.add_handle(Handle {
         item: TimelineItem::Pause { process, index: info.index },
         area,
         range,
@@ -124,14 +124,14 @@ fn delayed_steps(
 }
 
 /// Writes one of `texts` on a block, or the shortest text next to a block that is too small.
-fn label_plainly(canvas: &mut Canvas<'_>, block: Area, mut texts: Vec<String>) {
+fn label_simple_block(canvas: &mut Canvas<'_>, block: Area, mut texts: Vec<String>) {
     let ((start, end), across) = canvas.frame.orientation.spans(block);
     let along = (start + px(9), end - px(9));
     let label = canvas.frame.fit(&texts, along, center(across), Anchor::Start, Tone::Pause);
     if let Some(label) = label.filter(|_| across.1 - across.0 >= px(13)) {
         canvas.add(Depth::Text, label.with_class("on-pause"));
     } else {
-        canvas.label(
+        canvas.queue_label(
             Priority::State,
             Site::Around(block),
             Tone::Faint,
@@ -142,7 +142,7 @@ fn label_plainly(canvas: &mut Canvas<'_>, block: Area, mut texts: Vec<String>) {
 
 /// Writes the pause symbol, one of `texts`, and the delayed steps on a block. Returns the text that
 /// fit, if any.
-fn label_block(
+fn label_detailed_block(
     canvas: &mut Canvas<'_>,
     block: Area,
     texts: &[String],
@@ -162,26 +162,30 @@ fn label_block(
     };
     let (start, end) = (start + px(28), end - px(12));
     let first_due = delayed.first().map_or(end, |(at, _)| frame.along(*at) - px(6));
-    let mut last =
+    let mut last_label =
         [first_due, end].into_iter().find_map(|end| fit(texts, (start, end), Tone::Pause))?;
-    let text = last.text.clone();
+    let text = last_label.text.clone();
     for (at, texts) in delayed {
-        let (due, ((_, label_end), _)) = (frame.along(*at), orientation.spans(last.area()));
+        let (due, ((_, label_end), _)) = (frame.along(*at), orientation.spans(last_label.area()));
         if let Some(next) = fit(texts, (due + px(6), end), Tone::Plain).filter(|_| label_end <= due)
         {
-            canvas.add(Depth::Text, std::mem::replace(&mut last, next));
+            canvas.add(Depth::Text, std::mem::replace(&mut last_label, next));
         }
     }
-    canvas.add(Depth::Text, last);
+    canvas.add(Depth::Text, last_label);
     Some(text)
 }
 
 impl Scene {
-    /// Draws the extension that would bring a pause to the `harmful` duration.
-    pub(crate) fn limit(&self, item: TimelineItem, harmful: Duration) -> Option<Shape> {
+    /// Draws the extension that would bring a pause to `harmful_duration`.
+    pub(crate) fn harmful_extension(
+        &self,
+        item: TimelineItem,
+        harmful_duration: Duration,
+    ) -> Option<Shape> {
         let TimelineItem::Pause { process, .. } = item else { return None };
         let (frame, lane, pause) = (&self.frame, self.lane(process)?, self.handle(item)?);
-        let end = pause.range.from + harmful;
+        let end = pause.range.from + harmful_duration;
         if end <= pause.range.to || !frame.shows(end) {
             return None;
         }
@@ -189,19 +193,19 @@ impl Scene {
         let area = frame.area(TimeRange::new(pause.range.to, end), across)?;
         let text = format!(
             "{} longer does harm",
-            describe::duration(harmful.saturating_sub(pause.duration?))
+            describe::duration(harmful_duration.saturating_sub(pause.duration?))
         );
         let background = self.background.iter().filter_map(Shape::as_label);
         let occupied: Vec<_> = lane.labels().chain(background).map(Label::area).collect();
         let placements = frame.orientation.strategy().placements(frame, Site::Limit(area));
         let callout = placements.into_iter().find_map(|placement| {
             let label = Label::new(&text, placement.at, placement.anchor, Tone::Outcome);
-            let (area, (from, to)) = (label.area(), placement.leader?);
-            let leader = Shape::polyline(vec![from, Point::new(from.x, to.y), to], "lead");
+            let (area, (from, to)) = (label.area(), placement.connector?);
+            let connector = Shape::polyline(vec![from, Point::new(from.x, to.y), to], "lead");
             let is_free = lane.area.grown(px(6)).covers(area)
                 && area.y >= Px::ZERO
                 && !occupied.iter().any(|other| other.overlaps(area));
-            is_free.then(|| [leader, label.into()])
+            is_free.then(|| [connector, label.into()])
         });
         let mut shapes = vec![Shape::rect(area, "more")];
         shapes.extend(callout.into_iter().flatten());

@@ -113,7 +113,7 @@ pub(super) trait CoordinatorLanes {
     fn end(&self) -> Px;
 
     /// Positions the lanes that follow the resources, and returns the end of all lanes.
-    fn continue_from(&mut self, resources_end: Px) -> Px {
+    fn arrange_after_resources(&mut self, resources_end: Px) -> Px {
         resources_end
     }
 
@@ -146,7 +146,7 @@ impl Scene {
         let track = |resource| ResourceTrack::new(run, complete, resource, layout);
         let mut resources: Vec<_> = info.resources().filter(is_used).map(track).collect();
         let mut metrics = metrics(run, complete, layout, &resources);
-        // The summary goes above rows. Columns have their headings there, so it goes below them.
+        // The summary goes at the top of a horizontal layout and at the bottom of a vertical one.
         let summaries = if options.shows_summary { Summary::all(run, None) } else { Vec::new() };
         let (header, footer) = layout.orientation.transform(summary::height(&summaries), Px::ZERO);
         metrics.origin += header;
@@ -176,7 +176,7 @@ impl Scene {
             track.arrange(lanes.1 + gap, &metrics, orientation);
             lanes.1 = track.lane.1;
         }
-        lanes.1 = coordinator.continue_from(lanes.1);
+        lanes.1 = coordinator.arrange_after_resources(lanes.1);
         let (size, axis) = orientation.strategy().size_and_axis(layout, &scale, lanes);
         let summary_top = if footer > Px::ZERO { size.y } else { Px::ZERO };
         let size = size.shifted(Px::ZERO, footer);
@@ -192,8 +192,8 @@ impl Scene {
             resource.draw(&mut canvas, |client| coordinator.follows_resources(client));
         }
         coordinator.draw(&mut canvas, &resources);
-        let knobs = control::knobs(&mut canvas);
-        let switch_area = control::switch_area(&mut canvas);
+        let knobs = control::place_knobs(&mut canvas);
+        let switch_area = control::reserve_switch_area(&mut canvas);
         let (background, lanes) = canvas.finish();
 
         let names: Vec<_> =

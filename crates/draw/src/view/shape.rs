@@ -116,7 +116,7 @@ pub enum Subject {
         /// The center of the sign.
         at: Point,
         /// The time of the resource's decision.
-        decided: Instant,
+        decided_at: Instant,
         /// The resource's decision.
         outcome: Outcome,
         /// The symbol for the result.

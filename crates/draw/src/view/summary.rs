@@ -10,13 +10,13 @@ use leaseline::time::Instant;
 use leaseline::trace::describe::{self, capitalized};
 use leaseline::trace::history::{GroupHistory, Operation};
 
-use super::resource::{Effect, is_counted, short_name, writes};
+use super::resource::{Effect, has_balance_or_effects, short_name, writes};
 use super::{Canvas, Depth, Figure, Font, Label, Point, Px, Shape, Tone, px};
 
 /// The maximum number of resources that are summarized.
 const MAX_RESOURCES: usize = 2;
 /// The maximum number of additions that are spelled out as a sum.
-const MAX_TERMS: usize = 4;
+const MAX_ADDENDS: usize = 4;
 /// The height of one summary in a picture, in pixels.
 const LINE_HEIGHT: i32 = 26;
 
@@ -24,7 +24,7 @@ const LINE_HEIGHT: i32 = 26;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Summary {
     /// The words before the value, such as "Final balance".
-    pub lead: String,
+    pub prefix: String,
     /// The value, such as "$150".
     pub value: String,
     /// The words after the value, such as "should be $170". May be empty.
@@ -42,11 +42,13 @@ impl Summary {
         if let Some((settings, group)) = info.group.as_ref().zip(history.group.as_ref())
             && !settings.writes_externally
         {
-            return Vec::from_iter(answer(run, group, now).or_else(|| leader(run, group, now)));
+            return Vec::from_iter(
+                summarize_read(run, group, now).or_else(|| summarize_leader(run, group, now)),
+            );
         }
-        let is_counted = |id| is_counted(info, id);
-        let has_counts = info.resources().any(is_counted);
-        let kind = |id| (info.kinds[info.resource_index(id)], is_counted(id));
+        let has_balance_or_effects = |id| has_balance_or_effects(info, id);
+        let has_counts = info.resources().any(has_balance_or_effects);
+        let kind = |id| (info.kinds[info.resource_index(id)], has_balance_or_effects(id));
         let summarize = |id| {
             let writes = writes(history, id).take_while(|op| op.decided_at <= now).collect();
             let resource = Resource { run, id, now, writes };
@@ -56,9 +58,9 @@ impl Summary {
                 None => resource.text(),
             };
             if info.resources().any(|other| other != id && kind(other) == kind(id)) {
-                summary.lead += &format!(" in {}", info.name(id));
+                summary.prefix += &format!(" in {}", info.name(id));
             }
-            (is_counted(id) || !has_counts || summary.cost.is_some()).then_some(summary)
+            (has_balance_or_effects(id) || !has_counts || summary.cost.is_some()).then_some(summary)
         };
         let mut summaries: Vec<_> = info.resources().filter_map(summarize).collect();
         if summaries.len() > MAX_RESOURCES {
@@ -87,18 +89,18 @@ impl Resource<'_> {
         };
         let note = match cost {
             Some(_) => Some(format!("should be {}", numeric.format(balance.expected))),
-            None => self.rejections().or_else(|| self.sum(numeric, balance.actual)),
+            None => self.describe_rejections().or_else(|| self.format_sum(numeric, balance.actual)),
         };
-        let (lead, value) = (self.lead("balance"), numeric.format(balance.actual));
-        Some(Summary { lead, value, note: note.unwrap_or_default(), cost })
+        let (prefix, value) = (self.prefix("balance"), numeric.format(balance.actual));
+        Some(Summary { prefix, value, note: note.unwrap_or_default(), cost })
     }
 
     /// Returns "= $100 + $50 + $20", if a few additions explain `total`.
-    fn sum(&self, numeric: &Numeric, total: i64) -> Option<String> {
+    fn format_sum(&self, numeric: &Numeric, total: i64) -> Option<String> {
         let amounts = self.with_outcome(Outcome::Accepted).map(|op| Some(op.addition?.amount));
         let amounts: Vec<_> = amounts.collect::<Option<_>>()?;
         let adds_up = numeric.initial + amounts.iter().sum::<i64>() == total;
-        (adds_up && (1..=MAX_TERMS).contains(&amounts.len())).then(|| {
+        (adds_up && (1..=MAX_ADDENDS).contains(&amounts.len())).then(|| {
             amounts.iter().fold(format!("= {}", numeric.format(numeric.initial)), |sum, amount| {
                 let sign = if *amount < 0 { '−' } else { '+' };
                 format!("{sum} {sign} {}", numeric.format(amount.abs()))
@@ -109,24 +111,24 @@ impl Resource<'_> {
     fn effects(&self) -> Summary {
         let verb = self.run.plan.run_info.effect_verb(self.id);
         let effects = Effect::all(self.run, self.id, self.now);
-        let wrong: Vec<_> = effects.iter().filter(|effect| effect.is_wrong()).collect();
-        let cost = wrong.first().map(|effect| match effect.count {
+        let wrong_effects: Vec<_> = effects.iter().filter(|effect| effect.is_wrong()).collect();
+        let cost = wrong_effects.first().map(|effect| match effect.count {
             0 => format!("never {verb}"),
             2 => format!("{verb} twice"),
             count => format!("{verb} {count} times"),
         });
         let cost = cost.or_else(|| self.harm());
-        let only = effects.first().filter(|_| effects.len() == 1);
-        if let Some(Effect { name, count, .. }) = wrong.first().copied().or(only) {
-            let lead = format!("{}: {verb}", capitalized(&shortened(short_name(name))));
-            let note = if wrong.is_empty() { "" } else { "should be once" }.to_owned();
-            return Summary { lead, value: format!("{count}×"), note, cost };
+        let sole_effect = effects.first().filter(|_| effects.len() == 1);
+        if let Some(Effect { name, count, .. }) = wrong_effects.first().copied().or(sole_effect) {
+            let prefix = format!("{}: {verb}", capitalized(&shortened(short_name(name))));
+            let note = if wrong_effects.is_empty() { "" } else { "should be once" }.to_owned();
+            return Summary { prefix, value: format!("{count}×"), note, cost };
         }
-        let (once, all) =
+        let (once_count, all) =
             (effects.iter().filter(|effect| effect.count == 1).count(), effects.len());
         Summary {
-            lead: format!("{} exactly once", capitalized(verb)),
-            value: format!("{once} of {all}"),
+            prefix: format!("{} exactly once", capitalized(verb)),
+            value: format!("{once_count} of {all}"),
             note: String::new(),
             cost,
         }
@@ -135,17 +137,18 @@ impl Resource<'_> {
     /// Summarizes a log, or a register that holds text.
     fn text(&self) -> Summary {
         let accepted = self.with_outcome(Outcome::Accepted);
-        let (lead, value) = if self.run.plan.run_info.keeps_one_value(self.id) {
-            (self.lead("value"), shortened(accepted.last().map_or("", |op| &op.value)))
+        let (prefix, value) = if self.run.plan.run_info.keeps_one_value(self.id) {
+            (self.prefix("value"), shortened(accepted.last().map_or("", |op| &op.value)))
         } else {
             ("Writes accepted".to_owned(), accepted.count().to_string())
         };
-        let note = self.rejections().or_else(|| self.writers()).unwrap_or_default();
-        Summary { lead, value, note, cost: self.harm() }
+        let note =
+            self.describe_rejections().or_else(|| self.describe_writers()).unwrap_or_default();
+        Summary { prefix, value, note, cost: self.harm() }
     }
 
     /// Returns "(4 from A and 1 from B)" for a log with a few writers.
-    fn writers(&self) -> Option<String> {
+    fn describe_writers(&self) -> Option<String> {
         let info = &self.run.plan.run_info;
         let share = |client| {
             let count =
@@ -158,18 +161,18 @@ impl Resource<'_> {
     }
 
     /// Names the rejected writes, except for those that succeeded in another attempt.
-    fn rejections(&self) -> Option<String> {
+    fn describe_rejections(&self) -> Option<String> {
         let (info, history) = (&self.run.plan.run_info, &self.run.report.history);
         let step = |op: &Operation| Some((op.client, history.message(op.sent_record?)?.name.n));
         let mut seen: BTreeSet<_> = self.with_outcome(Outcome::Accepted).map(step).collect();
         let mut rejected = self.with_outcome(Outcome::Rejected).filter(|op| seen.insert(step(op)));
         let first = rejected.next()?;
-        let what = match info.numeric(self.id).zip(first.addition) {
+        let subject = match info.numeric(self.id).zip(first.addition) {
             Some((numeric, addition)) => numeric.format(addition.amount),
             None => "write".to_owned(),
         };
         Some(match rejected.count() {
-            0 => format!("{}’s {what} was rejected", info.name(first.client)),
+            0 => format!("{}’s {subject} was rejected", info.name(first.client)),
             others => format!("{} writes were rejected", others + 1),
         })
     }
@@ -179,7 +182,7 @@ impl Resource<'_> {
         self.writes.iter().rev().find_map(|op| Some(self.run.report.harm(op.record)?.cost.clone()))
     }
 
-    fn lead(&self, noun: &str) -> String {
+    fn prefix(&self, noun: &str) -> String {
         if self.now < self.run.plan.until() { capitalized(noun) } else { format!("Final {noun}") }
     }
 
@@ -189,15 +192,16 @@ impl Resource<'_> {
 }
 
 /// Summarizes the first stale read of a group's register, or else the latest answer.
-fn answer(run: &Run, group: &GroupHistory, now: Instant) -> Option<Summary> {
+fn summarize_read(run: &Run, group: &GroupHistory, now: Instant) -> Option<Summary> {
     let (info, report) = (&run.plan.run_info, &run.report);
-    let answered = || group.reads().filter(|read| read.completed_at.is_some_and(|at| at <= now));
-    let stale = answered().find(|read| report.harm(read.sent_record).is_some());
-    let Some(read) = stale.or_else(|| answered().next_back()) else {
+    let completed_reads =
+        || group.reads().filter(|read| read.completed_at.is_some_and(|at| at <= now));
+    let stale = completed_reads().find(|read| report.harm(read.sent_record).is_some());
+    let Some(read) = stale.or_else(|| completed_reads().next_back()) else {
         let read = group.reads().find(|read| read.sent_at <= now)?;
-        let lead = format!("{} got", describe::heading(info, read.client));
+        let prefix = format!("{} got", describe::heading(info, read.client));
         return Some(Summary {
-            lead: capitalized(&lead),
+            prefix: capitalized(&prefix),
             value: "no answer".to_owned(),
             ..Summary::default()
         });
@@ -209,7 +213,7 @@ fn answer(run: &Run, group: &GroupHistory, now: Instant) -> Option<Summary> {
         None => format!("in {}", describe::duration(read.completed_at?.since(read.sent_at))),
     };
     Some(Summary {
-        lead: format!("{} answered", info.name(read.responder?)),
+        prefix: format!("{} answered", info.name(read.responder?)),
         value: shortened(&read.value),
         note,
         cost: report.harm(read.sent_record).map(|harm| harm.cost.clone()),
@@ -217,11 +221,11 @@ fn answer(run: &Run, group: &GroupHistory, now: Instant) -> Option<Summary> {
 }
 
 /// Names the leader with the highest term, for a group that nobody has read from.
-fn leader(run: &Run, group: &GroupHistory, now: Instant) -> Option<Summary> {
+fn summarize_leader(run: &Run, group: &GroupHistory, now: Instant) -> Option<Summary> {
     let span =
         group.leaders().filter(|span| span.range.from <= now).max_by_key(|span| span.term)?;
     let value = run.plan.run_info.name(span.replica).to_owned();
-    Some(Summary { lead: format!("Leader of term {}", span.term), value, ..Summary::default() })
+    Some(Summary { prefix: format!("Leader of term {}", span.term), value, ..Summary::default() })
 }
 
 fn shortened(value: &str) -> String {
@@ -238,7 +242,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, summaries: &[Summary], top: Px) {
     let frame = canvas.frame;
     for (summary, line) in summaries.iter().zip(1..) {
         let parts = [
-            (&*summary.lead, Tone::Plain, ""),
+            (&*summary.prefix, Tone::Plain, ""),
             (&summary.value, Tone::Value, if summary.cost.is_some() { "t-bad" } else { "" }),
             (&summary.note, Tone::Plain, ""),
             (summary.cost.as_deref().unwrap_or(""), Tone::BadStrong, ""),

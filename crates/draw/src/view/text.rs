@@ -90,7 +90,7 @@ impl Font {
     }
 }
 
-/// Formats a duration without a fraction of zero: "13 s" rather than "13.0 s".
+/// Formats a duration without a trailing ".0": "13 s" rather than "13.0 s".
 pub(super) fn short_duration(duration: Duration) -> String {
     describe::duration(duration).replace(".0\u{a0}", "\u{a0}")
 }

@@ -1,4 +1,4 @@
-//! Finds the event in a run that a slider's value determines.
+//! Finds the event that each knob is attached to, such as a lease's expiry for the TTL.
 
 use leaseline::id::{ProcessId, StepId};
 use leaseline::kernel::Thread;
@@ -10,7 +10,7 @@ use super::{ENDLESS, Motion, Slider, Target, micros};
 use crate::view::gesture::TimelineItem;
 use crate::view::{Area, Canvas, Px};
 
-/// The place where a lane drew the subject of a slider.
+/// The line along which a knob slides. A lane sets the rail when it draws the slider's target.
 #[derive(Clone, Copy)]
 pub(in crate::view) struct Rail {
     pub target: Target,
@@ -26,7 +26,7 @@ pub(super) struct Event {
     /// The time of the event, which may lie outside the visible range.
     pub at: Instant,
     pub motion: Motion,
-    /// The shape of the event, if a lane gave that shape a handle.
+    /// The area of the event's drag handle, if it has one.
     pub area: Option<Area>,
 }
 
@@ -52,7 +52,7 @@ pub(super) fn find(canvas: &Canvas<'_>, slider: &Slider) -> Option<Event> {
     };
     Some(match slider.target {
         Target::Start(item) => {
-            on_item(item, Event::after(owner(canvas, item)?, Instant::ZERO, value))
+            on_item(item, Event::after(affected_process(canvas, item)?, Instant::ZERO, value))
         }
         Target::Length(item) => {
             let (process, handle) = canvas.find_handle(item)?;
@@ -87,15 +87,15 @@ pub(super) fn find(canvas: &Canvas<'_>, slider: &Slider) -> Option<Event> {
         }
         Target::Retention(resource) => {
             let mut writes = history.writes.iter().filter(|write| write.resource == resource);
-            let first = writes.find(|write| write.outcome == Outcome::Accepted)?;
-            Event::after(resource, first.decided_at, value)
+            let first_write = writes.find(|write| write.outcome == Outcome::Accepted)?;
+            Event::after(resource, first_write.decided_at, value)
         }
-        Target::Fence(resource) => fence_step(canvas, resource, value == 1)?,
+        Target::Fence(resource) => fence_rise(canvas, resource, value == 1)?,
     })
 }
 
 /// Returns the process that a pause or fault affects.
-fn owner(canvas: &Canvas<'_>, item: TimelineItem) -> Option<ProcessId> {
+fn affected_process(canvas: &Canvas<'_>, item: TimelineItem) -> Option<ProcessId> {
     if let TimelineItem::Pause { process, .. } = item {
         return Some(process);
     }
@@ -114,7 +114,7 @@ fn step_start(canvas: &Canvas<'_>, client: ProcessId, step: StepId) -> Option<Ev
             pauses.push(TimeRange::new(from, pause.range.to));
         }
     }
-    Some(Event::new(client, at, Motion::Running(at, pauses)))
+    Some(Event::new(client, at, Motion::RunningTime(at, pauses)))
 }
 
 /// Returns the expiry of the client's first lease. For a lease that did not expire, returns the end
@@ -127,11 +127,11 @@ fn lease_end(canvas: &Canvas<'_>, client: ProcessId, ttl: i64) -> Option<Event> 
     {
         return Some(Event::new(service, at, Motion::Since(micros(at) - ttl)));
     }
-    Some(Event::after(service, closest_countdown(grant, canvas.frame.until), ttl))
+    Some(Event::after(service, longest_renewal_gap_start(grant, canvas.frame.until), ttl))
 }
 
-/// Returns the start of the longest time that a lease went without a renewal.
-pub(in crate::view) fn closest_countdown(grant: &Grant, until: Instant) -> Instant {
+/// Returns the start of the longest interval in which a lease was not renewed.
+pub(in crate::view) fn longest_renewal_gap_start(grant: &Grant, until: Instant) -> Instant {
     let mut times = vec![grant.at];
     times.extend(grant.renewals.iter().map(|(at, _)| *at));
     times.push(grant.ended.map_or(until, |(at, _)| at));
@@ -143,11 +143,11 @@ pub(in crate::view) fn closest_countdown(grant: &Grant, until: Instant) -> Insta
 /// deadline, returns the deadline that follows from the last renewal of its first lease.
 fn deadline(canvas: &Canvas<'_>, client: ProcessId) -> Option<Instant> {
     let history = canvas.history;
-    let noticed = history.clients.get(client.index())?.notes.iter().find(|note| {
+    let detection = history.clients.get(client.index())?.notes.iter().find(|note| {
         matches!(note.note, Note::LossDetected { signal: LossSignal::Deadline, .. })
             && history.pauses_of(client).all(|pause| pause.range.to != note.at)
     });
-    if let Some(note) = noticed {
+    if let Some(note) = detection {
         return Some(note.at);
     }
     let grant = history.grants.iter().find(|grant| grant.client == client)?;
@@ -162,8 +162,9 @@ fn deadline(canvas: &Canvas<'_>, client: ProcessId) -> Option<Instant> {
     })
 }
 
-/// Returns the last rise of the fence that could happen at either a read or the following write.
-fn fence_step(canvas: &Canvas<'_>, resource: ProcessId, on_reads: bool) -> Option<Event> {
+/// Returns the event that raises the fence to the highest written token: the holder's read if
+/// `on_reads` is true, or else its write.
+fn fence_rise(canvas: &Canvas<'_>, resource: ProcessId, on_reads: bool) -> Option<Event> {
     let history = canvas.history;
     let writes = history.writes.iter().filter(|write| write.resource == resource);
     let write =
@@ -171,7 +172,7 @@ fn fence_step(canvas: &Canvas<'_>, resource: ProcessId, on_reads: bool) -> Optio
     let read = history.reads.iter().find(|read| {
         (read.resource, read.grant) == (resource, write.grant) && read.decided_at < write.decided_at
     })?;
-    let (early, late) = (read.decided_at, write.decided_at);
-    let motion = Motion::Before(early + late.since(early).divided_by(2));
-    Some(Event::new(resource, if on_reads { early } else { late }, motion))
+    let (read_at, write_at) = (read.decided_at, write.decided_at);
+    let motion = Motion::Threshold(read_at + write_at.since(read_at).divided_by(2));
+    Some(Event::new(resource, if on_reads { read_at } else { write_at }, motion))
 }

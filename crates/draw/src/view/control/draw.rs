@@ -11,21 +11,22 @@ use crate::view::{
 };
 
 /// Creates the knobs of the scene's sliders and labels them.
-pub(in crate::view) fn knobs(canvas: &mut Canvas<'_>) -> Vec<Knob> {
+pub(in crate::view) fn place_knobs(canvas: &mut Canvas<'_>) -> Vec<Knob> {
     if canvas.options.emphasis == Emphasis::Quiet && canvas.options.switch.is_none() {
-        // Quiet knobs yield to labels, whereas labels yield to other knobs and to a switch.
+        // Place the labels first, so that small knobs can avoid them. Large knobs and switches
+        // claim their space before the labels do.
         canvas.place_labels(Priority::Remark);
     }
     let sliders = canvas.options.sliders.iter();
-    let knobs: Vec<_> = sliders.filter_map(|slider| knob(canvas, slider)).collect();
+    let knobs: Vec<_> = sliders.filter_map(|slider| place_knob(canvas, slider)).collect();
     for knob in knobs.iter().filter(|knob| knob.emphasis != Emphasis::Quiet) {
         canvas.select_lane(Some(knob.process));
-        label(canvas, knob);
+        label_knob(canvas, knob);
     }
     knobs
 }
 
-fn knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
+fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
     let (frame, orientation) = (canvas.frame, canvas.frame.orientation);
     let Event { process, at, motion, area } = anchor::find(canvas, slider)?;
     let emphasis = match canvas.options.emphasis {
@@ -41,7 +42,7 @@ fn knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
     let mut is_ring = false;
     match (slider.target, area) {
         (Target::Start(item), Some(area)) if has_duration(canvas, item) => {
-            // The caption of a block comes first, so the knob sits near the block's end.
+            // The caption is at the start of the block, so the knob sits near the block's end.
             let (span, _) = orientation.spans(area);
             along = (span.1 - px(14)).max(center(span));
             shapes.push(Shape::rect(area, "knob-target"));
@@ -59,16 +60,16 @@ fn knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
         _ => {}
     }
     let mut center = orientation.point(along, across);
-    let mut tip = Vec::new();
+    let mut tooltip = Vec::new();
     if emphasis == Emphasis::Quiet {
-        center = clear_of_text(canvas, center, 8, 18);
+        center = move_off_text(canvas, center, 8, 18);
         shapes.extend(small_shapes(orientation, center));
-        tip.extend(tooltip(frame, center, &slider.text()));
+        tooltip.extend(tooltip_shapes(frame, center, &slider.text()));
     } else {
         if is_ring {
             let symbol = center;
-            center = clear_of_text(canvas, symbol, 40, 22);
-            // A stem ties the ring to a symbol that the ring no longer surrounds.
+            center = move_off_text(canvas, symbol, 40, 22);
+            // If the ring has moved off its symbol, connect the two with a line.
             let distance = center.distance(symbol);
             if distance > 12.0 {
                 shapes.push(Shape::lines(
@@ -77,7 +78,7 @@ fn knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
                 ));
             }
         }
-        canvas.placer.block(sized(orientation, center, if is_ring { 42 } else { 16 }, 27));
+        canvas.placer.block(area_around(orientation, center, if is_ring { 42 } else { 16 }, 27));
         if emphasis == Emphasis::Inviting {
             shapes.push(Shape::circle(center, px(21), "knob-halo"));
         }
@@ -92,7 +93,7 @@ fn knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
         center,
         emphasis,
         shapes,
-        tip,
+        tooltip,
         motion,
         visible,
     })
@@ -100,14 +101,14 @@ fn knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
 
 /// Moves a knob across the time axis by the shortest distance that uncovers all text and keeps the
 /// knob inside the drawing. The knob's size is in pixels.
-fn clear_of_text(canvas: &Canvas<'_>, center: Point, along: i32, across: i32) -> Point {
+fn move_off_text(canvas: &Canvas<'_>, center: Point, along: i32, across: i32) -> Point {
     let orientation = canvas.frame.orientation;
-    let reach = sized(orientation, center, along, 80);
+    let reach = area_around(orientation, center, along, 80);
     // Measuring text is slow, so skip the lanes that are out of reach.
     let lanes = canvas.lanes().iter().filter(|lane| lane.area.overlaps(reach));
     let texts: Vec<_> = lanes.flat_map(Lane::labels).map(Label::area).collect();
     let is_clear = |at: &Point| {
-        let knob = sized(orientation, *at, along, across);
+        let knob = area_around(orientation, *at, along, across);
         let (_, (near_edge, _)) = orientation.spans(knob);
         near_edge >= Px::ZERO && !texts.iter().any(|text| text.overlaps(knob))
     };
@@ -123,7 +124,7 @@ fn has_duration(canvas: &Canvas<'_>, item: TimelineItem) -> bool {
 }
 
 /// Returns an area around `center`, given its size in pixels along and across the time axis.
-fn sized(orientation: Orientation, center: Point, along: i32, across: i32) -> Area {
+fn area_around(orientation: Orientation, center: Point, along: i32, across: i32) -> Area {
     let size = orientation.point(px(along), px(across));
     Area::centered(center, size.x, size.y)
 }
@@ -138,9 +139,9 @@ fn large_shapes(orientation: Orientation, center: Point, is_ring: bool) -> Vec<S
         let arrow = |side: i32| vec![near(16 * side, -4), near(21 * side, 0), near(16 * side, 4)];
         shapes.extend([-1, 1].map(|side| Shape::polyline(arrow(side), "knob-arrow")));
         shapes.push(Shape::circle(center, px(12), "knob-loop"));
-        shapes.push(Shape::rounded(sized(orientation, center, 48, 32), px(16), "ring"));
+        shapes.push(Shape::rounded(area_around(orientation, center, 48, 32), px(16), "ring"));
     } else {
-        let body = sized(orientation, center, 14, 27);
+        let body = area_around(orientation, center, 14, 27);
         shapes.push(Shape::rounded(body, px(6), "knob-body"));
         shapes.push(Shape::lines([-2, 2].map(|at| (near(at, -5), near(at, 5))), "knob-grooves"));
         shapes.push(Shape::rounded(body.grown(px(3)), px(10), "ring"));
@@ -149,15 +150,15 @@ fn large_shapes(orientation: Orientation, center: Point, is_ring: bool) -> Vec<S
 }
 
 fn small_shapes(orientation: Orientation, center: Point) -> [Shape; 3] {
-    let body = sized(orientation, center, 8, 18);
+    let body = area_around(orientation, center, 8, 18);
     [
-        Shape::rect(sized(orientation, center, 16, 24), "knob-target"),
+        Shape::rect(area_around(orientation, center, 16, 24), "knob-target"),
         Shape::rounded(body, px(4), "knob-body"),
         Shape::rounded(body.grown(px(2)), px(6), "ring"),
     ]
 }
 
-fn tooltip(frame: &Frame, knob: Point, text: &str) -> [Shape; 2] {
+fn tooltip_shapes(frame: &Frame, knob: Point, text: &str) -> [Shape; 2] {
     let half = Tone::Strong.font().width(text).half() + px(6);
     let x = knob.x.min(frame.size.x - half).max(half);
     let label = Label::centered(text, Point::new(x, (knob.y - px(24)).max(px(11))), Tone::Strong);
@@ -165,26 +166,27 @@ fn tooltip(frame: &Frame, knob: Point, text: &str) -> [Shape; 2] {
 }
 
 /// Writes the value, or the invitation to drag, next to a knob.
-fn label(canvas: &mut Canvas<'_>, knob: &Knob) {
+fn label_knob(canvas: &mut Canvas<'_>, knob: &Knob) {
     let (text, [min, now, max]) = (knob.slider.text(), knob.aria_values());
-    let (mut earlier, mut later) = (now > min, now < max);
+    let (mut can_move_back, mut can_move_forward) = (now > min, now < max);
     if knob.direction() < 0 {
-        (earlier, later) = (later, earlier);
+        (can_move_back, can_move_forward) = (can_move_forward, can_move_back);
     }
     let arrows = match canvas.frame.orientation {
         Orientation::Horizontal => ["← ", " →"],
         Orientation::Vertical => ["↑ ", " ↓"],
     };
-    let (back, on) = (if earlier { arrows[0] } else { "" }, if later { arrows[1] } else { "" });
+    let (back_arrow, forward_arrow) =
+        (if can_move_back { arrows[0] } else { "" }, if can_move_forward { arrows[1] } else { "" });
     let texts = match (knob.slider.target, knob.emphasis) {
-        (Target::Ttl(_), _) if knob.slider.value == ENDLESS => texts!["{back}Drag me"],
+        (Target::Ttl(_), _) if knob.slider.value == ENDLESS => texts!["{back_arrow}Drag me"],
         (Target::Start(_) | Target::Length(_) | Target::WorkBefore(..), Emphasis::Inviting) => {
-            texts!["{back}Drag me{on}", "Drag"]
+            texts!["{back_arrow}Drag me{forward_arrow}", "Drag"]
         }
         // The drawing already shows these values.
         (Target::ClockStep(..), _) if canvas.is_simple() && knob.slider.value != 0 => return,
         (Target::Start(_) | Target::Length(_) | Target::WorkBefore(..), _) => return,
-        _ => texts!["{back}{text}{on}", "{text}"],
+        _ => texts!["{back_arrow}{text}{forward_arrow}", "{text}"],
     };
     let near = |(dx, dy, anchor)| Placement::near(knob.center, dx, dy, anchor);
     let row = |dy| [(0, dy, Anchor::Middle), (-10, dy, Anchor::Start), (10, dy, Anchor::End)];
@@ -203,7 +205,7 @@ fn label(canvas: &mut Canvas<'_>, knob: &Knob) {
 }
 
 /// Reserves space for the scene's switch next to the heading of its lane, if the switch fits there.
-pub(in crate::view) fn switch_area(canvas: &mut Canvas<'_>) -> Option<Area> {
+pub(in crate::view) fn reserve_switch_area(canvas: &mut Canvas<'_>) -> Option<Area> {
     const HEIGHT: Px = px(24);
     let (frame, (name, w)) = (canvas.frame, canvas.options.switch?);
     let lane = canvas.lanes().iter().find(|lane| lane.name == name)?;
@@ -217,6 +219,7 @@ pub(in crate::view) fn switch_area(canvas: &mut Canvas<'_>) -> Option<Area> {
     let rows = if is_resource { [below, above] } else { [above, below] }.into_iter().flatten();
     let rows = rows.filter(|y| frame.lanes.0 <= *y && *y + HEIGHT <= frame.lanes.1);
     let areas = rows.map(|y| Area { x: frame.margin(), y, w, h: HEIGHT });
-    let clear: Vec<_> = areas.filter(|area| canvas.placer.crossings(*area) == 0).collect();
-    canvas.placer.place_area(clear.into_iter())
+    let uncrossed_areas: Vec<_> =
+        areas.filter(|area| canvas.placer.crossings(*area) == 0).collect();
+    canvas.placer.place_area(uncrossed_areas.into_iter())
 }

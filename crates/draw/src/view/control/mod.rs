@@ -12,12 +12,12 @@ use leaseline::protocol::MessageName;
 use leaseline::time::{Duration, Instant, Offset, TimeRange};
 use leaseline::trace::describe;
 
-use super::gesture::{Precision, THRESHOLD, TimelineItem};
+use super::gesture::{DRAG_THRESHOLD, Precision, TimelineItem};
 use super::text::short_duration;
 use super::{Point, Shape, TimeScale};
 
-pub(super) use anchor::{Rail, closest_countdown};
-pub(super) use draw::{knobs, switch_area};
+pub(super) use anchor::{Rail, longest_renewal_gap_start};
+pub(super) use draw::{place_knobs, reserve_switch_area};
 
 /// The value of a lease that never expires, or of keys that are kept forever.
 pub const ENDLESS: i64 = i64::MAX;
@@ -70,7 +70,7 @@ pub struct Slider {
     pub max: Option<i64>,
     /// The positive interval to which values snap.
     pub step: i64,
-    /// The pointer to a second duration, and the sum of both durations, which stays constant.
+    /// A second duration that shrinks as this one grows: its JSON Pointer, and the sum of the two.
     pub complement: Option<(String, i64)>,
 }
 
@@ -80,7 +80,7 @@ pub enum Emphasis {
     /// Small knobs, which show their values on hover and leave the layout unchanged.
     #[default]
     Quiet,
-    /// Large knobs with labels. These knobs stay in view whatever their values are.
+    /// Large knobs with labels. They stay in view regardless of their values.
     Strong,
     /// Like [`Self::Strong`], with an invitation to drag.
     Inviting,
@@ -100,7 +100,7 @@ pub struct Knob {
     pub(crate) emphasis: Emphasis,
     pub(crate) shapes: Vec<Shape>,
     /// The tooltip that shows the value of a quiet knob.
-    pub(crate) tip: Vec<Shape>,
+    pub(crate) tooltip: Vec<Shape>,
     motion: Motion,
     visible: TimeRange,
 }
@@ -113,11 +113,11 @@ enum Motion {
     /// The value is the time that remains until an instant.
     Until(Instant),
     /// The value changes by the distance from an instant, not counting the given disjoint pauses.
-    Running(Instant, Vec<TimeRange>),
+    RunningTime(Instant, Vec<TimeRange>),
     /// The value is a clock rate. A higher rate shortens the range in proportion.
     Rate(TimeRange),
     /// The value is 1 before an instant and 0 after that instant.
-    Before(Instant),
+    Threshold(Instant),
 }
 
 fn micros(at: Instant) -> i64 {
@@ -180,10 +180,10 @@ impl Slider {
     pub fn snapped(&self, value: i64, precision: Precision) -> Self {
         let step = self.step(precision);
         let value = value.saturating_add(step / 2).div_euclid(step) * step;
-        self.with(value.min(self.max.unwrap_or(ENDLESS)).max(self.min))
+        self.with_value(value.min(self.max.unwrap_or(ENDLESS)).max(self.min))
     }
 
-    fn with(&self, value: i64) -> Self {
+    fn with_value(&self, value: i64) -> Self {
         Self { value, ..self.clone() }
     }
 
@@ -201,8 +201,8 @@ impl Knob {
     /// Returns 1 if moving the knob to a later time raises the value, and -1 otherwise.
     pub const fn direction(&self) -> i64 {
         match self.motion {
-            Motion::Since(_) | Motion::Running(..) => 1,
-            Motion::Until(_) | Motion::Rate(_) | Motion::Before(_) => -1,
+            Motion::Since(_) | Motion::RunningTime(..) => 1,
+            Motion::Until(_) | Motion::Rate(_) | Motion::Threshold(_) => -1,
         }
     }
 
@@ -211,9 +211,9 @@ impl Knob {
         let Self { slider, visible, .. } = self;
         // The last hundredth of the axis counts as its end, so that a finger can reach the end.
         if slider.can_be_endless() && at >= visible.to - visible.duration().divided_by(100) {
-            return slider.with(ENDLESS);
+            return slider.with_value(ENDLESS);
         }
-        // A lesson chooses its own steps, and finer values could bypass the point of a task.
+        // A lesson sets its own step size, because finer values could defeat the purpose of a task.
         let precision =
             if self.emphasis == Emphasis::Quiet { precision } else { Precision::Normal };
         slider.snapped(self.value_at(at.clamp(visible.from, visible.to)), precision)
@@ -224,12 +224,12 @@ impl Knob {
         let (slider, max) = (&self.slider, self.max());
         let value = self.finite_value().saturating_add(steps.saturating_mul(slider.step));
         if value > max && slider.can_be_endless() {
-            return slider.with(ENDLESS);
+            return slider.with_value(ENDLESS);
         }
         // The limits themselves need not be multiples of the step.
         match value {
-            _ if value <= slider.min => slider.with(slider.min),
-            _ if value >= max => slider.with(max),
+            _ if value <= slider.min => slider.with_value(slider.min),
+            _ if value >= max => slider.with_value(max),
             _ => slider.snapped(value, Precision::Normal),
         }
     }
@@ -263,7 +263,7 @@ impl Knob {
         match &self.motion {
             Motion::Since(origin) => micros(at) - origin,
             Motion::Until(end) => micros(*end) - micros(at),
-            Motion::Running(from, pauses) => {
+            Motion::RunningTime(from, pauses) => {
                 let running = |until: Instant| {
                     let paused = pauses.iter().map(|pause| until.min(pause.to).since(pause.from));
                     micros(paused.fold(until, |rest, pause| rest - pause))
@@ -275,7 +275,7 @@ impl Knob {
                 let ratio = range.duration().micros() as f64 / length as f64;
                 ((MILLION + self.slider.value) as f64 * ratio) as i64 - MILLION
             }
-            Motion::Before(middle) => i64::from(at < *middle),
+            Motion::Threshold(middle) => i64::from(at < *middle),
         }
     }
 }
@@ -292,7 +292,7 @@ pub struct KnobDrag {
 }
 
 impl KnobDrag {
-    /// Starts with a press on `knob`.
+    /// Starts tracking a press on `knob`.
     pub const fn new(knob: Knob, pressed_at: f64) -> Self {
         Self { knob, pressed_at, value: None }
     }
@@ -302,10 +302,10 @@ impl KnobDrag {
         self.value.is_some()
     }
 
-    /// Handles a pointer move. Returns the slider unless its value is that of the previous move.
+    /// Handles a pointer move. Returns the updated slider, or `None` if its value is unchanged.
     pub fn move_to(&mut self, at: f64, precision: Precision, scale: &TimeScale) -> Option<Slider> {
         let distance = at - self.pressed_at;
-        if !self.has_moved() && distance.abs() < THRESHOLD {
+        if !self.has_moved() && distance.abs() < DRAG_THRESHOLD {
             return None;
         }
         let to = scale.instant_from_x(scale.x_from_instant(self.knob.at).get() + distance);

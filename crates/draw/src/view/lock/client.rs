@@ -20,7 +20,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ClientTrack, lease_bar: Span
     let heading = canvas.heading(client, lane, line, Vec::from_iter(note));
     let heading = Heading { appearance: Some(Appearance::for_client(client)), ..heading };
     canvas.begin_lane(client, info.name(client), line, heading, describe::heading(info, client));
-    canvas.separator();
+    canvas.draw_separator();
     fault::draw(canvas, client);
     pause::draw(canvas, client, track.pause);
     fold::draw(canvas, info.name(client), |_, fold| {
@@ -33,29 +33,30 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ClientTrack, lease_bar: Span
     });
 
     // Zero-length lines with round caps draw all the dots as one element.
-    let sent = history.messages.iter().filter(|message| {
+    let sent_messages = history.messages.iter().filter(|message| {
         message.from == client
             && frame.shows(message.sent_at)
             && !canvas.folds.hides(message.record)
     });
-    let dots: Vec<_> = sent.map(|message| frame.line_at(message.sent_at, (line, line))).collect();
+    let dots: Vec<_> =
+        sent_messages.map(|message| frame.line_at(message.sent_at, (line, line))).collect();
     canvas.add(Depth::Marks, Shape::lines(dots, "sends"));
-    activity(canvas, track);
+    draw_activity(canvas, track);
     for outage in history.outages_of(client).filter(|outage| frame.shows(outage.range.from)) {
         canvas.add(Depth::Marks, Shape::cross(frame.point(outage.range.from, line), px(5), "lost"));
     }
     let local_reads = history.reads.iter().filter(|read| read.sent_record.is_none());
     for read in local_reads.filter(|read| read.client == client && frame.shows(read.decided_at)) {
-        resource::operation(canvas, read, frame.point(read.decided_at, line));
+        resource::draw_operation(canvas, read, frame.point(read.decided_at, line));
     }
     if canvas.layout.layers.beliefs {
         for belief in &history.clients[client.index()].beliefs {
-            belief_band(canvas, track, belief, lease_bar);
+            draw_belief_band(canvas, track, belief, lease_bar);
         }
     }
-    canvas.rail(Target::Margin(client), center(track.belief));
-    canvas.rail(Target::Renewal(client), center(track.belief));
-    session(canvas, track);
+    canvas.set_rail(Target::Margin(client), center(track.belief));
+    canvas.set_rail(Target::Renewal(client), center(track.belief));
+    draw_session(canvas, track);
     if metrics.room > Room::Tight {
         events::label_all(canvas, track);
     }
@@ -64,14 +65,14 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ClientTrack, lease_bar: Span
 /// Returns the latency to the client's first peer. Uses the fastest message, because faults can
 /// only add delay.
 fn latency(history: &History, client: ProcessId) -> Option<Duration> {
-    let sent = history.messages.iter().filter(|message| message.from == client);
-    let peer = sent.clone().next()?.to;
-    let to_peer = sent.filter(|message| message.to == peer);
+    let sent_messages = history.messages.iter().filter(|message| message.from == client);
+    let peer = sent_messages.clone().next()?.to;
+    let to_peer = sent_messages.filter(|message| message.to == peer);
     to_peer.filter_map(|message| Some(message.arrives_at?.since(message.sent_at))).min()
 }
 
 /// Draws the client's steps and line. The line has gaps where the client is paused or down.
-fn activity(canvas: &mut Canvas<'_>, track: &ClientTrack) {
+fn draw_activity(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     let Canvas { frame, info, history, .. } = *canvas;
     let client = track.process;
     let steps = &history.clients[client.index()].steps;
@@ -80,7 +81,7 @@ fn activity(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     let mut work = Vec::new();
     for (index, step) in steps.iter().enumerate() {
         let range = TimeRange::new(step.at, steps.get(index + 1).map_or(end, |next| next.at));
-        canvas.step(client, step, range, track.line);
+        canvas.draw_step(client, step, range, track.line);
         if info.steps[client.index()].get(step.step.index()).is_some_and(|step| step.kind == "work")
         {
             work.push(range);
@@ -118,7 +119,12 @@ fn activity(canvas: &mut Canvas<'_>, track: &ClientTrack) {
 
 /// Draws an interval in which the client believes it holds the lease. The part that outlasts the
 /// lease is hatched.
-fn belief_band(canvas: &mut Canvas<'_>, track: &ClientTrack, belief: &Belief, lease_bar: Span) {
+fn draw_belief_band(
+    canvas: &mut Canvas<'_>,
+    track: &ClientTrack,
+    belief: &Belief,
+    lease_bar: Span,
+) {
     let (frame, name, appearance) =
         (canvas.frame, canvas.info.name(belief.client), Appearance::for_client(belief.client));
     for (range, is_correct) in canvas.history.belief_parts(belief) {
@@ -151,14 +157,14 @@ fn belief_band(canvas: &mut Canvas<'_>, track: &ClientTrack, belief: &Belief, le
         let figure = Figure::new(vec![band]).subject(Subject::Belief(area));
         canvas.add(Depth::Activity, figure.title(title).record(belief.start_record));
         if canvas.metrics.room > Room::Tight {
-            canvas.label(priority, Site::Belief(area), tone, texts);
+            canvas.queue_label(priority, Site::Belief(area), tone, texts);
         }
     }
 }
 
 /// Labels changes of the session state, and shades the periods when the session is in doubt but the
 /// client still holds the lease.
-fn session(canvas: &mut Canvas<'_>, track: &ClientTrack) {
+fn draw_session(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     let Canvas { frame, info, history, .. } = *canvas;
     let changes = history.session_changes(track.process);
     for (n, change) in changes.iter().enumerate() {
@@ -174,7 +180,7 @@ fn session(canvas: &mut Canvas<'_>, track: &ClientTrack) {
         if frame.shows(change.at) {
             let at = frame.point(change.at, track.line);
             let site = Site::Event { at, rows: 3, gap: 10, after: false };
-            canvas.label(Priority::Event, site, Tone::Plain, texts!["{state}"]);
+            canvas.queue_label(Priority::Event, site, Tone::Plain, texts!["{state}"]);
         }
         if change.state != SessionState::InDoubt || !canvas.layout.layers.beliefs {
             continue;

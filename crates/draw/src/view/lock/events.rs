@@ -13,7 +13,7 @@ pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     for step in history.clients[client.index()].steps.iter().filter(|step| step.due_at < step.at) {
         let info = canvas.info.steps[client.index()].get(step.step.index());
         if info.is_some_and(|info| info.kind == "write") && canvas.frame.shows(step.at) {
-            delayed_write(canvas, track, step.at);
+            label_delayed_write(canvas, track, step.at);
         }
     }
     for waiter in history.waiters.iter().filter(|waiter| waiter.in_queue && waiter.client == client)
@@ -27,14 +27,14 @@ pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
             label(canvas, track, Priority::Event, at, texts!["waits in line", "waits"]);
         }
     }
-    denials(canvas, track);
+    label_denials(canvas, track);
     for outage in history.outages_of(client) {
         label(canvas, track, Priority::Fault, outage.range.from, texts!["crashes"]);
         if outage.has_ended {
             label(canvas, track, Priority::Event, outage.range.to, texts!["restarts"]);
         }
     }
-    let mut previous = Vec::new();
+    let mut previous_texts = Vec::new();
     for entry in &history.clients[client.index()].notes {
         let priority = match entry.note {
             // A waiting client has no lease to renew; its renewals are only keep-alives.
@@ -48,9 +48,9 @@ pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
             _ => Priority::Event,
         };
         let texts = note_texts(canvas, &entry.note);
-        if !texts.is_empty() && texts != previous {
+        if !texts.is_empty() && texts != previous_texts {
             label(canvas, track, priority, entry.at, texts.clone());
-            previous = texts;
+            previous_texts = texts;
         }
     }
 }
@@ -78,7 +78,7 @@ fn label(
             waiter.in_queue && waiter.client == track.process && waiter.range.contains(at)
         });
     let at = frame.point(at, track.line);
-    canvas.label(priority, Site::Event { at, rows, gap, after }, tone, texts);
+    canvas.queue_label(priority, Site::Event { at, rows, gap, after }, tone, texts);
 }
 
 fn received_at(message: &Message) -> Option<Instant> {
@@ -87,7 +87,7 @@ fn received_at(message: &Message) -> Option<Instant> {
 
 /// Labels denied lock requests. A long series of denials gets at most one label, as long as the
 /// lock's holder stays the same.
-fn denials(canvas: &mut Canvas<'_>, track: &ClientTrack) {
+fn label_denials(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     let history = canvas.history;
     let holder = |at| history.holder_at(at).map(|grant| grant.client);
     let denials: Vec<_> = history
@@ -100,14 +100,20 @@ fn denials(canvas: &mut Canvas<'_>, track: &ClientTrack) {
         .filter_map(|response| Some((holder(response.sent_at), received_at(response)?)))
         .collect();
     for series in denials.chunk_by(|a, b| a.0 == b.0) {
-        let ((holder, first), is_long) = (series[0], series.len() > 4);
+        let ((holder, first_denied_at), is_long) = (series[0], series.len() > 4);
         if is_long && canvas.folds.has_denials(track.process) {
             continue;
         }
         let short =
             if is_long { format!("denied {} times", series.len()) } else { "denied".into() };
         let long = holder.map(|holder| format!("{short}: {} holds it", canvas.info.name(holder)));
-        label(canvas, track, Priority::Event, first, long.into_iter().chain([short]).collect());
+        label(
+            canvas,
+            track,
+            Priority::Event,
+            first_denied_at,
+            long.into_iter().chain([short]).collect(),
+        );
         for (_, at) in series.iter().skip(1).filter(|_| !is_long) {
             label(canvas, track, Priority::Repetition, *at, texts!["denied again", "denied"]);
         }
@@ -115,7 +121,7 @@ fn denials(canvas: &mut Canvas<'_>, track: &ClientTrack) {
 }
 
 /// Labels a write that a pause delayed until `at`.
-fn delayed_write(canvas: &mut Canvas<'_>, track: &ClientTrack, at: Instant) {
+fn label_delayed_write(canvas: &mut Canvas<'_>, track: &ClientTrack, at: Instant) {
     let frame = canvas.frame;
     let write = canvas.history.messages.iter().find(|message| {
         message.from == track.process
@@ -124,15 +130,21 @@ fn delayed_write(canvas: &mut Canvas<'_>, track: &ClientTrack, at: Instant) {
     });
     let token = write.filter(|write| canvas.shows_tokens(write.to));
     let token = token.and_then(|write| describe::token_of(&write.payload));
-    let with =
+    let token_suffix =
         token.map_or(String::new(), |token| format!(" with {} {token}", canvas.token_name()));
-    label(canvas, track, Priority::Fault, at, texts!["wakes and writes{with}", "wakes, writes"]);
+    label(
+        canvas,
+        track,
+        Priority::Fault,
+        at,
+        texts!["wakes and writes{token_suffix}", "wakes, writes"],
+    );
     if let Some(&Message { sent_at: sent, arrives_at: Some(arrives), .. }) = write
         && canvas.layout.layers.remarks
     {
         let text = format!("sent {}, arrives {}", frame.time(sent), frame.time(arrives));
         let site = Site::Detail(frame.point(at, track.line));
-        canvas.label(Priority::Repetition, site, Tone::Plain, vec![text]);
+        canvas.queue_label(Priority::Repetition, site, Tone::Plain, vec![text]);
     }
 }
 

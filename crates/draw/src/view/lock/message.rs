@@ -44,13 +44,15 @@ pub(super) fn draw<'a>(
         for (index, (end, delivery)) in
             ends.enumerate().filter(|(_, (end, _))| *end >= visible.from)
         {
-            let Some(arrow) = route(canvas, message, across, end, delivery) else { continue };
+            let Some(arrow) = delivery_arrow(canvas, message, across, end, delivery) else {
+                continue;
+            };
             let (_, halos, figures) = &mut batches[usize::from(arrow.involves_resource)];
             halos.push((arrow.from, arrow.to.toward(arrow.from, Shape::HEAD_LENGTH)));
             figures.push(figure(canvas, message, arrow, end, index > 0, classes(message, arrow)));
             arrows.extend((index == 0).then_some((message, arrow)));
             if canvas.metrics.room > Room::Tight {
-                canvas.placer.line(arrow.from, arrow.to);
+                canvas.placer.avoid_line(arrow.from, arrow.to);
             }
         }
     }
@@ -74,7 +76,7 @@ pub(super) fn deliveries(
 }
 
 /// Returns the visible part of one delivery of a message.
-fn route(
+fn delivery_arrow(
     canvas: &Canvas<'_>,
     message: &Message,
     across: Span,
@@ -150,7 +152,14 @@ pub(super) fn figure(
     if name.is_addressable() && delivery == Delivery::Arrived && !is_duplicate {
         let (item, time) = (TimelineItem::Message(name), message.arrives_at.unwrap_or(end));
         let hint = format!("{title}. Drag the arrowhead to delay it");
-        canvas.handle(Handle::point(item, format!("head-{id}"), hint, message.record, time, to));
+        canvas.add_handle(Handle::point(
+            item,
+            format!("head-{id}"),
+            hint,
+            message.record,
+            time,
+            to,
+        ));
     }
     let is_faded = canvas.options.fade_before.is_some_and(|at| message.sent_at < at)
         && !canvas.options.highlighted.contains(&arrow.name);
@@ -181,8 +190,13 @@ fn title(canvas: &Canvas<'_>, message: &Message, end: Instant, delivery: Deliver
 }
 
 /// Draws the token of a grant or write in a box on its arrow.
-pub(super) fn token_tag(canvas: &mut Canvas<'_>, message: &Message, arrow: Arrow, lease_bar: Span) {
-    let is_shown = canvas.metrics.extras
+pub(super) fn draw_token_tag(
+    canvas: &mut Canvas<'_>,
+    message: &Message,
+    arrow: Arrow,
+    lease_bar: Span,
+) {
+    let is_shown = canvas.metrics.shows_extras
         && canvas.metrics.room > Room::Tight
         && canvas.shows_tokens(message.to)
         && !matches!(message.payload, Payload::LatestToken { .. });

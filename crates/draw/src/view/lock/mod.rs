@@ -70,7 +70,7 @@ impl CoordinatorLanes for Tracks {
         }
         service::draw(canvas, self);
         for (message, arrow) in arrows {
-            message::token_tag(canvas, message, arrow, self.lease_bar);
+            message::draw_token_tag(canvas, message, arrow, self.lease_bar);
         }
         // Overlaps place their labels immediately, so outcome labels must claim space first.
         canvas.place_labels(Priority::Outcome);

@@ -24,7 +24,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &[ClientTrack]) {
         let edges = Shape::lines(ends.map(|at| frame.line_at(at, across)), "wash-edge");
         let figure = Figure::new(vec![Shape::rect(area, "wash"), edges]).title(title);
         canvas.add(Depth::Shading, figure.subject(Subject::Overlap(area)));
-        canvas.shade(area, "on-wash");
+        canvas.mark_shaded(area, "on-wash");
         label(canvas, area, if names.len() > 2 { "several" } else { "both" }, &time);
     }
 }
@@ -49,7 +49,7 @@ fn label(canvas: &mut Canvas<'_>, area: Area, subject: &str, time: &str) {
         for text in &texts {
             let request = LabelRequest::new(vec![text.clone()], Tone::Strong, inside.clone(), area);
             if let Some(label) = canvas.place(LabelRequest { max_crossings, ..request }) {
-                return dimension_arrows(canvas, area, label);
+                return draw_dimension_arrows(canvas, area, label);
             }
         }
     }
@@ -64,7 +64,7 @@ fn label(canvas: &mut Canvas<'_>, area: Area, subject: &str, time: &str) {
 }
 
 /// Draws arrows from a label to both ends of its overlap, unless something is in their way.
-fn dimension_arrows(canvas: &mut Canvas<'_>, overlap: Area, label: Area) {
+fn draw_dimension_arrows(canvas: &mut Canvas<'_>, overlap: Area, label: Area) {
     let orientation = canvas.frame.orientation;
     let ((outer, _), (inner, across)) = (orientation.spans(overlap), orientation.spans(label));
     let arrows = [(inner.0 - px(10), outer.0 + px(3)), (inner.1 + px(10), outer.1 - px(3))]

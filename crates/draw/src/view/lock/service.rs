@@ -26,27 +26,27 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     let names = vec![describe::service_heading(canvas.info), "Lock".to_owned()];
     let heading = Heading { names, short_note: granted.map(ttl), ..heading };
     canvas.begin_lane(service, "service", center(bar), heading, SUMMARY.to_owned());
-    canvas.separator();
+    canvas.draw_separator();
     fault::draw(canvas, service);
-    lock_delays(canvas, bar);
+    draw_lock_delays(canvas, bar);
     for grant in &history.grants {
-        grant.held.iter().for_each(|held| lease(canvas, grant, *held, bar));
+        grant.held.iter().for_each(|held| draw_lease(canvas, grant, *held, bar));
     }
-    history.denials.iter().for_each(|denied| denial(canvas, denied, bar.0));
-    queue(canvas, &tracks.queue);
+    history.denials.iter().for_each(|denied| draw_denial(canvas, denied, bar.0));
+    draw_queue(canvas, &tracks.queue);
     if layout.density == Density::Full && layout.layers.remarks && canvas.metrics.room > Room::Tight
     {
-        vacancies(canvas, bar);
+        label_vacancies(canvas, bar);
     }
 }
 
 /// Draws one uninterrupted interval of a grant.
-fn lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span) {
+fn draw_lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span) {
     let (frame, appearance) = (canvas.frame, Appearance::for_client(grant.client));
     let mut range = TimeRange::new(held.from, held.to.min(frame.until));
     let Some(area) = canvas.reserve(range, bar) else { return };
     let mut shapes = vec![Shape::rounded(area, px(2), appearance.solid())];
-    let mut ending = ending(frame, grant, held.to);
+    let mut ending = describe_end(frame, grant, held.to);
     let mut title = title(canvas, grant, held);
 
     if let Some(overtime) =
@@ -90,12 +90,12 @@ pub(super) fn title(canvas: &Canvas<'_>, grant: &Grant, held: TimeRange) -> Stri
     let token = grant.token.filter(|_| canvas.layout.layers.tokens);
     title.extend(token.map(|token| format!(", {} {token}", canvas.token_name())));
     title += &format!(": {name} holds the lease from {}", frame.time(held.from));
-    title.extend(ending(frame, grant, held.to).map(|ending| format!(", {ending}")));
+    title.extend(describe_end(frame, grant, held.to).map(|ending| format!(", {ending}")));
     title
 }
 
 /// Describes the end of a bar that lasts until `end`.
-fn ending(frame: &Frame, grant: &Grant, end: Instant) -> Option<String> {
+fn describe_end(frame: &Frame, grant: &Grant, end: Instant) -> Option<String> {
     let ended = grant.ended.filter(|(at, _)| *at <= frame.until && *at == end);
     let (at, cause) = ended.or(grant.expires_at.map(|at| (at, GrantEnd::Expiry)))?;
     Some(format!("{} {}", end_cause(cause), frame.time(at)))
@@ -172,7 +172,7 @@ fn write_centered(
     canvas.extend(Depth::Text, canvas.frame.fit(texts, along, center(bar), Anchor::Middle, tone));
 }
 
-fn denial(canvas: &mut Canvas<'_>, denied: &DeniedRequest, across: Px) {
+fn draw_denial(canvas: &mut Canvas<'_>, denied: &DeniedRequest, across: Px) {
     let Canvas { frame, info, run, .. } = *canvas;
     let request = run.trace.originating_request(run.trace.get(denied.record));
     if !frame.shows(denied.at) || request.is_some_and(|request| canvas.folds.hides(request.number))
@@ -191,7 +191,7 @@ fn denial(canvas: &mut Canvas<'_>, denied: &DeniedRequest, across: Px) {
 }
 
 /// Draws the intervals in which the lock is withheld because its holder did not release it.
-pub(super) fn lock_delays(canvas: &mut Canvas<'_>, bar: Span) {
+pub(super) fn draw_lock_delays(canvas: &mut Canvas<'_>, bar: Span) {
     let (frame, delays) = (canvas.frame, &canvas.history.lock_delays);
     for (index, delay) in delays.iter().enumerate() {
         // A restart can start the delay over.
@@ -209,7 +209,7 @@ pub(super) fn lock_delays(canvas: &mut Canvas<'_>, bar: Span) {
 }
 
 /// Draws the waiting clients, one per row. If there are too few rows, the last row is shared.
-fn queue(canvas: &mut Canvas<'_>, rows: &[Span]) {
+fn draw_queue(canvas: &mut Canvas<'_>, rows: &[Span]) {
     let Canvas { frame, info, history, .. } = *canvas;
     for entry in history.queue_slots(rows.len()) {
         let range = TimeRange::new(entry.range.from, entry.range.to.min(frame.until));
@@ -249,7 +249,7 @@ fn queue(canvas: &mut Canvas<'_>, rows: &[Span]) {
 }
 
 /// Labels the intervals between grants in which the lock is available.
-fn vacancies(canvas: &mut Canvas<'_>, bar: Span) {
+fn label_vacancies(canvas: &mut Canvas<'_>, bar: Span) {
     let Canvas { frame, history, .. } = *canvas;
     let held = history.grants.iter().flat_map(|grant| &grant.held);
     let mut unavailable: Vec<_> = held.chain(&history.lock_delays).collect();
@@ -260,7 +260,12 @@ fn vacancies(canvas: &mut Canvas<'_>, bar: Span) {
         if frame.shows(free_from) && along.1 - along.0 > px(1) {
             let time = describe::duration(next.from.since(free_from));
             let site = Site::Vacancy(frame.orientation.area(along, bar));
-            canvas.label(Priority::Remark, site, Tone::Plain, texts!["free for {time}", "free"]);
+            canvas.queue_label(
+                Priority::Remark,
+                site,
+                Tone::Plain,
+                texts!["free for {time}", "free"],
+            );
         }
         free_from = free_from.max(next.to);
     }

@@ -25,7 +25,7 @@ fn signs(scene: &Scene) -> Vec<(Point, Sign)> {
     scene.figures().filter_map(sign).collect()
 }
 
-fn count(lane: &Lane, text: &str) -> usize {
+fn count_labels(lane: &Lane, text: &str) -> usize {
     lane.labels().filter(|label| label.text == text).count()
 }
 
@@ -69,7 +69,7 @@ fn late_write_lands_below_the_raised_fence() {
     assert_eq!([low.x, high.x, a.x], [120, 120, 153].map(|at| scene.frame.along(tenths(at))));
     assert!(b == high && high.y < low.y && high.y < a.y);
     assert_eq!(points(&scene, "tip bad").len(), 3, "the rejection is red");
-    assert_eq!(count(&scene.lanes[1], "34"), 2, "the grant and the write carry the token");
+    assert_eq!(count_labels(&scene.lanes[1], "34"), 2, "the grant and the write carry the token");
 }
 
 #[test]
@@ -245,7 +245,7 @@ fn adjacent_writes_share_a_label() {
     run.plan.run_info.kinds[0] = leaseline::resource::Kind::Log;
     let scene = wide_scene(&run);
     for text in ["“charge customer 1” to “charge customer 3”", "same values"] {
-        assert_eq!(count(scene.lanes.last().unwrap(), text), 1, "{text}");
+        assert_eq!(count_labels(scene.lanes.last().unwrap(), text), 1, "{text}");
     }
 }
 

@@ -79,9 +79,9 @@ impl Strategy for Horizontal {
             fence_hatch: Hatch::Fence,
             values: [chart[0], 17, 19, 13],
             raft,
-            strict_lanes: true,
+            confines_labels: true,
             terse: false,
-            extras: full,
+            shows_extras: full,
         }
     }
 
@@ -135,7 +135,7 @@ impl Strategy for Horizontal {
             |area: Area, x, dx, dy, anchor| near(Point::new(x, area.bottom()), dx, dy, anchor);
         match site {
             Site::Event { at, rows, gap, after } => {
-                let mut placements = above(at, rows, gap);
+                let mut placements = placements_above(at, rows, gap);
                 placements.retain(|placement| !after || placement.anchor == Start);
                 placements
             }
@@ -176,17 +176,17 @@ impl Strategy for Horizontal {
             Site::Limit(area) => {
                 let at = Point::new(area.x.max(area.right() - px(12)), area.y);
                 let placement =
-                    |dy| near(at, 12, dy + 4, Start).with_leader(at, at.shifted(px(8), px(dy)));
+                    |dy| near(at, 12, dy + 4, Start).with_connector(at, at.shifted(px(8), px(dy)));
                 [-8, -14, -20, -26].map(placement).into()
             }
             Site::Fault(area) => {
                 vec![below(area, area.x, 0, 11, Start), below(area, area.right(), 0, 11, End)]
             }
             Site::Vacancy(area) => vec![below(area, area.middle().x, 0, 14, Middle)],
-            Site::Outcome(at) => beside(at, at, -3).collect(),
+            Site::Outcome(at) => placements_beside(at, at, -3).collect(),
             Site::Values(first, last) => {
                 let under = (first != last).then(|| near(first.lerp(last, 0.5), 0, 26, Middle));
-                under.into_iter().chain(beside(first, last, 14)).collect()
+                under.into_iter().chain(placements_beside(first, last, 14)).collect()
             }
             Site::FenceStart(at) => vec![near(at, 8, -8, Start), near(at, 8, 15, Start)],
             Site::FenceRise(at) => [4, -13, 20].map(|dy| near(at, -14, dy, End)).into(),
@@ -211,22 +211,24 @@ impl Strategy for Horizontal {
 
 /// Returns positions above a point. Higher rows are tried first with a line that connects the label
 /// to the point, and then without, in case the line is blocked.
-fn above(at: Point, rows: i32, gap: i32) -> Vec<Placement> {
+fn placements_above(at: Point, rows: i32, gap: i32) -> Vec<Placement> {
     let sides =
         |gap: i32, dy| [Placement::near(at, gap, dy, Start), Placement::near(at, -gap, dy, End)];
     let mut placements = [sides(gap, -9), sides(gap + 7, -9)].concat();
     placements.push(Placement::near(at, 0, -9, Middle));
     let higher = (1..rows).flat_map(|row| sides(gap, -9 - 16 * row));
     placements.extend(higher.clone().map(|placement| {
-        placement
-            .with_leader(Point::new(at.x, at.y - px(4)), Point::new(at.x, placement.at.y - px(8)))
+        placement.with_connector(
+            Point::new(at.x, at.y - px(4)),
+            Point::new(at.x, placement.at.y - px(8)),
+        )
     }));
     placements.extend(higher);
     placements
 }
 
 /// Returns positions to the right of `last` and to the left of `first`.
-fn beside(first: Point, last: Point, dy: i32) -> impl Iterator<Item = Placement> {
+fn placements_beside(first: Point, last: Point, dy: i32) -> impl Iterator<Item = Placement> {
     let sides =
         move |dy| [Placement::near(last, 14, dy, Start), Placement::near(first, -14, dy, End)];
     [dy, dy - 16, dy + 16, dy - 31].into_iter().flat_map(sides)

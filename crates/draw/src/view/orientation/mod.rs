@@ -280,11 +280,11 @@ pub(super) struct Metrics {
     pub values: [i32; 4],
     pub raft: RaftMetrics,
     /// Whether labels stay inside their lane and off the fence. Such lanes get separators.
-    pub strict_lanes: bool,
+    pub confines_labels: bool,
     /// Whether to show axis times, fold counts and Raft terms as numbers without units or words.
     pub terse: bool,
     /// Whether to draw tokens on messages and the comparison of read modes.
-    pub extras: bool,
+    pub shows_extras: bool,
 }
 
 /// The dimensions of a Raft group's lanes.

@@ -72,9 +72,9 @@ impl Strategy for Vertical {
                 lease_bar: 18,
                 gaps: [2, 2],
             },
-            strict_lanes: false,
+            confines_labels: false,
             terse: true,
-            extras: false,
+            shows_extras: false,
         }
     }
 

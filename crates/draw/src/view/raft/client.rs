@@ -24,7 +24,7 @@ struct Request {
 }
 
 /// Begins a client's lane, with its pauses and steps.
-pub(super) fn lane(canvas: &mut Canvas<'_>, client: ProcessId, Row { lane, line }: Row) {
+pub(super) fn begin_lane(canvas: &mut Canvas<'_>, client: ProcessId, Row { lane, line }: Row) {
     let Canvas { info, history, .. } = *canvas;
     let name = info.name(client);
     let heading = canvas.heading(client, lane, line + px(4), Vec::new());
@@ -33,13 +33,13 @@ pub(super) fn lane(canvas: &mut Canvas<'_>, client: ProcessId, Row { lane, line 
     for step in &history.clients[client.index()].steps {
         let info = info.steps[client.index()].get(step.step.index());
         if info.is_some_and(|info| matches!(info.kind, "read" | "write")) {
-            canvas.step(client, step, TimeRange::new(step.at, step.at), line);
+            canvas.draw_step(client, step, TimeRange::new(step.at, step.at), line);
         }
     }
 }
 
 /// Draws a client's requests, each with a line in the color of the replica that served it.
-pub(super) fn requests(
+pub(super) fn draw_requests(
     canvas: &mut Canvas<'_>,
     group: Group<'_>,
     tracks: &Tracks<'_>,
@@ -71,7 +71,7 @@ pub(super) fn requests(
             && let Some(at) = op.completed_at.filter(|at| frame.shows(*at))
         {
             let line = frame.line_at(at, (row.line, tracks.group.0));
-            canvas.placer.line(line.0, line.1);
+            canvas.placer.avoid_line(line.0, line.1);
             canvas.add(
                 Depth::BackLines,
                 Shape::lines([line], replica.appearance().stroke().with("m")),
@@ -89,7 +89,7 @@ pub(super) fn requests(
         {
             let line =
                 frame.line_at(write.decided_at, (leader.role_bar.1, track.level(history, write)));
-            canvas.placer.line(line.0, line.1);
+            canvas.placer.avoid_line(line.0, line.1);
             canvas
                 .add(Depth::Lines, Shape::lines([line], leader.appearance().stroke().with("m op")));
         }
@@ -99,13 +99,13 @@ pub(super) fn requests(
 
 /// Draws one row of the comparison of read modes: the result that this run's key read
 /// (`LeaderChange::key_read`) gets in the `other` run.
-pub(super) fn read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other: &Run, row: Row) {
+pub(super) fn draw_read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other: &Run, row: Row) {
     let Some(other) = Group::from_run(other) else { return };
     let (frame, is_current) = (canvas.frame, other.info.reads == group.info.reads);
     if is_current {
         let area = frame.orientation.area((px(6), frame.scale.end() + px(22)), row.lane);
         canvas.add(Depth::Backdrop, Shape::rect(area, "row-on"));
-        canvas.shade(area, "");
+        canvas.mark_shaded(area, "");
     }
     let tone = if is_current { Tone::Strong } else { Tone::Plain };
     let at = frame.orientation.point(px(20), row.line + px(4));
@@ -114,7 +114,7 @@ pub(super) fn read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other: &Run, 
     let across = (row.line - px(9), row.line + px(9));
     if let Some(area) = other.change.overlap.and_then(|overlap| frame.area(overlap, across)) {
         canvas.add(Depth::Backdrop, Shape::rect(area, "wash"));
-        canvas.shade(area, "on-wash");
+        canvas.mark_shaded(area, "on-wash");
     }
 
     let key = group.history.reads().find(|read| Some(read.sent_record) == group.change.key_read);
@@ -136,7 +136,11 @@ pub(super) fn read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other: &Run, 
 }
 
 /// Draws the newest value that any writer knows to be committed.
-pub(super) fn confirmed_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks<'_>) {
+pub(super) fn draw_confirmed_values(
+    canvas: &mut Canvas<'_>,
+    group: Group<'_>,
+    tracks: &Tracks<'_>,
+) {
     let (frame, Some(lane)) = (canvas.frame, tracks.strip) else { return };
     let (names, baseline) = (texts!["confirmed"], center(lane) + px(4));
     let heading = Heading { lane, baseline, names, ..Heading::default() };
@@ -151,8 +155,8 @@ pub(super) fn confirmed_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks
         let (value, at) = (quoted(value), frame.precise_time(range.from));
         let texts =
             if index == 0 { vec![value] } else { texts!["{value}, confirmed at {at}", "{value}"] };
-        canvas.bar(range, lane, appearance.tint());
-        canvas.bar_text(&texts, range, lane, Tone::Holder(appearance.hue), "t-em");
+        canvas.draw_bar(range, lane, appearance.tint());
+        canvas.draw_bar_text(&texts, range, lane, Tone::Holder(appearance.hue), "t-em");
     }
 }
 

@@ -12,27 +12,27 @@ use crate::view::{Anchor, Canvas, Class, Depth, Font, Hatch, Px, Shape, Tone, ce
 const MAX_TICKS: u64 = 100;
 
 /// Draws the lease, which starts when the last acknowledged round of heartbeats was sent.
-pub(super) fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
+pub(super) fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
     let (frame, change, bar, appearance) =
         (canvas.frame, group.change, leader.lease_bar, leader.appearance());
     let Some(range) = change.lease.map(|lease| lease.range) else { return };
     let name = canvas.info.name(leader.process);
     let earlier = TimeRange::new(change.old.range.from, range.from);
     if group.info.reads != ReadMode::Lease {
-        canvas.bar(earlier, bar, appearance.tint().with("unused"));
-        canvas.bar(range, bar, appearance.tint().with("unused"));
+        canvas.draw_bar(earlier, bar, appearance.tint().with("unused"));
+        canvas.draw_bar(range, bar, appearance.tint().with("unused"));
         let texts = texts!["{name}'s lease: reads do not use it", "not used"];
-        return canvas.bar_text(&texts, range, bar, Tone::Faint, "");
+        return canvas.draw_bar_text(&texts, range, bar, Tone::Faint, "");
     }
-    canvas.bar(earlier, bar, appearance.tint().with("past"));
-    canvas.bar(range, bar, appearance.tint());
-    ruler(canvas, group, leader, range, bar.1, appearance.stroke());
+    canvas.draw_bar(earlier, bar, appearance.tint().with("past"));
+    canvas.draw_bar(range, bar, appearance.tint());
+    draw_ruler(canvas, group, leader, range, bar.1, appearance.stroke());
 
     let is_released = group.history.lease_releases(leader.process).any(|at| at == range.to);
     let end = frame.precise_time(range.to);
     let mut ending = if is_released { texts!["given up {end}"] } else { texts!["ends {end}"] };
     let mut caption_range = range;
-    if let Some(misuse) = misuse(group, range) {
+    if let Some(misuse) = misuse_range(group, range) {
         let hatch = frame.area(misuse, bar).map(|area| Shape::hatched(area, Hatch::Late, "bare"));
         canvas.extend(Depth::Bars, hatch);
         let texts = if range.to > change.exclusive_until() {
@@ -44,7 +44,7 @@ pub(super) fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica)
             texts!["used {excess} after expiry", "{excess}"]
         };
         let rest = TimeRange::new(misuse.to.max(range.to), frame.scale.range().to);
-        canvas.bar_text(&texts, rest, bar, Tone::BadStrong, "halo");
+        canvas.draw_bar_text(&texts, rest, bar, Tone::BadStrong, "halo");
         let before = TimeRange::new(range.from, misuse.from);
         let after = TimeRange::new(misuse.to, range.to.min(frame.until));
         caption_range = if after.duration() > before.duration() { after } else { before };
@@ -55,7 +55,7 @@ pub(super) fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica)
         "{name}'s lease: {span} from the last answered round",
         "{name}'s lease",
     ];
-    caption(
+    draw_caption(
         canvas,
         caption_range,
         center(bar) - px(1),
@@ -65,12 +65,12 @@ pub(super) fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica)
     );
 
     if !is_released && has_full_duration(leader, range, group.info.lease) {
-        canvas.rate_bar(Target::Allowance, leader.process, range, bar);
+        canvas.set_rate_rail(Target::Allowance, leader.process, range, bar);
     }
 }
 
 /// Returns the time in which the leader relied on a lease that had expired or lost its majority.
-pub(super) fn misuse(group: Group<'_>, lease: TimeRange) -> Option<TimeRange> {
+pub(super) fn misuse_range(group: Group<'_>, lease: TimeRange) -> Option<TimeRange> {
     let mut end = group.change.relied_until.unwrap_or(lease.to);
     // Without a successor, the leader may get a new lease after its late response. Relying on the
     // new lease is not misuse, so end the range at the response.
@@ -82,15 +82,15 @@ pub(super) fn misuse(group: Group<'_>, lease: TimeRange) -> Option<TimeRange> {
 }
 
 /// Draws a follower's last promise to the leader not to vote for anyone else.
-pub(super) fn promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
+pub(super) fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     let (change, bar, timeout) = (group.change, follower.lease_bar, group.info.election_timeout);
     let Some(promise) = group.last_promise(follower.process) else { return };
     // The election of a successor ends the promise.
     let election = change.next.map_or(Instant::MAX, |next| next.range.from);
     let range = TimeRange::new(promise.range.from, promise.range.to.min(election));
-    canvas.bar(TimeRange::new(Instant::ZERO, range.from), bar, "promise past");
-    canvas.bar(range, bar, "promise");
-    ruler(canvas, group, follower, range, bar.0, Class::default());
+    canvas.draw_bar(TimeRange::new(Instant::ZERO, range.from), bar, "promise past");
+    canvas.draw_bar(range, bar, "promise");
+    draw_ruler(canvas, group, follower, range, bar.0, Class::default());
 
     let name = canvas.info.name(follower.process);
     let short = format!("{name} votes for nobody else");
@@ -108,10 +108,10 @@ pub(super) fn promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Repl
         ]
     };
     let ending = [format!("until {}", canvas.frame.precise_time(range.to))];
-    caption(canvas, range, bar.1 - px(8), &texts, &ending, Tone::Plain);
+    draw_caption(canvas, range, bar.1 - px(8), &texts, &ending, Tone::Plain);
 
     if range == promise.range && has_full_duration(follower, range, timeout) {
-        canvas.rate_bar(Target::ClockRate(follower.process), follower.process, range, bar);
+        canvas.set_rate_rail(Target::ClockRate(follower.process), follower.process, range, bar);
     }
 }
 
@@ -127,7 +127,7 @@ pub(super) fn has_full_duration(replica: &Replica, range: TimeRange, local: Dura
 
 /// Draws a tick along `edge` for each heartbeat interval on the replica's clock, and a post at the
 /// end of `range`.
-fn ruler(
+fn draw_ruler(
     canvas: &mut Canvas<'_>,
     group: Group<'_>,
     replica: &Replica,
@@ -152,7 +152,7 @@ fn ruler(
 }
 
 /// Writes `ending` at the end of a bar, and one of `texts` in the remaining space.
-fn caption(
+fn draw_caption(
     canvas: &mut Canvas<'_>,
     range: TimeRange,
     across: Px,

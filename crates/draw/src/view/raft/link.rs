@@ -11,7 +11,7 @@ pub(super) const MIN_SPACING: Px = px(5);
 
 /// Draws a replica's heartbeats as short lines next to their recipients. The round that starts the
 /// lease is thick, and lost heartbeats end halfway.
-pub(super) fn heartbeats(
+pub(super) fn draw_heartbeats(
     canvas: &mut Canvas<'_>,
     group: Group<'_>,
     sender: &Replica,
@@ -48,7 +48,7 @@ pub(super) fn heartbeats(
 }
 
 /// Draws the partitions between the leader and a follower as draggable lines.
-pub(super) fn partitions(canvas: &mut Canvas<'_>, leader: ProcessId, follower: &Replica) {
+pub(super) fn draw_partitions(canvas: &mut Canvas<'_>, leader: ProcessId, follower: &Replica) {
     let (frame, link) = (canvas.frame, follower.link);
     let across = (link.1 - px(8)).max(center(link));
     for fault in fault::find(canvas, |_, info| info.cuts.contains(&(leader, follower.process))) {

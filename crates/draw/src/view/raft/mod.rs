@@ -107,7 +107,7 @@ impl<'a> Tracks<'a> {
             replicas.push(Replica { process, index, rate_ppm, lane, role_bar, lease_bar, link });
         }
         let group = (start, end + foot);
-        let runs = read_modes.iter().filter(|_| metrics.extras).enumerate();
+        let runs = read_modes.iter().filter(|_| metrics.shows_extras).enumerate();
         let read_modes = runs.map(|(index, run)| (row(group.1 + px(4), index), run)).collect();
         Self { strip, clients, replicas, group, read_modes }
     }
@@ -125,31 +125,31 @@ impl CoordinatorLanes for Tracks<'_> {
     fn draw(&self, canvas: &mut Canvas<'_>, resources: &[ResourceTrack]) {
         let group = Group::from_run(canvas.run);
         for (client, row) in canvas.info.clients().zip(&self.clients) {
-            client::lane(canvas, client, *row);
+            client::begin_lane(canvas, client, *row);
             if let Some(group) = group {
-                client::requests(canvas, group, self, client, resources);
+                client::draw_requests(canvas, group, self, client, resources);
             }
         }
         for replica in &self.replicas {
-            let drifts =
+            let exceeds_allowance =
                 group.is_some_and(|group| replica.exceeds_allowance(group, &self.replicas));
-            replica::lane(canvas, replica, drifts);
+            replica::begin_lane(canvas, replica, exceeds_allowance);
             let Some(group) = group else { continue };
-            replica::roles(canvas, group, replica);
-            link::heartbeats(canvas, group, replica, &self.replicas);
+            replica::draw_roles(canvas, group, replica);
+            link::draw_heartbeats(canvas, group, replica, &self.replicas);
             if replica.process == group.change.old.replica {
-                lease::lease(canvas, group, replica);
+                lease::draw_lease(canvas, group, replica);
             } else {
-                link::partitions(canvas, group.change.old.replica, replica);
-                lease::promise(canvas, group, replica);
+                link::draw_partitions(canvas, group.change.old.replica, replica);
+                lease::draw_promise(canvas, group, replica);
             }
         }
         canvas.select_lane(None);
         backdrop::draw(canvas, group, self.group);
         let Some(group) = group else { return };
-        client::confirmed_values(canvas, group, self);
+        client::draw_confirmed_values(canvas, group, self);
         for (row, run) in &self.read_modes {
-            client::read_mode(canvas, group, run, *row);
+            client::draw_read_mode(canvas, group, run, *row);
         }
     }
 }
@@ -191,8 +191,8 @@ impl<'a> Group<'a> {
         self.promises(follower).rfind(|promise| promise.range.from <= until)
     }
 
-    /// Returns each value that a writer knew to be the newest, with the period for which that was
-    /// so and the leader that confirmed the value. The initial value comes first.
+    /// Returns each value that was confirmed to a writer, with the period in which it was the
+    /// newest such value and the leader that confirmed it. The initial value comes first.
     fn confirmed_values(self, until: Instant) -> Vec<(TimeRange, Option<ProcessId>, &'a str)> {
         let first = self.history.leaders().rfind(|span| span.range.from == Instant::ZERO);
         let mut values = vec![(Instant::ZERO, 0, first.map(|span| span.replica), &self.info.value)];

@@ -11,15 +11,16 @@ use crate::view::{
     Anchor, Area, Canvas, Depth, Handle, Heading, Px, Shape, Tone, center, fault, pause, px,
 };
 
-/// Begins a replica's lane. If `drifts` is true, the clock rate is highlighted as unsafe.
-pub(super) fn lane(canvas: &mut Canvas<'_>, replica: &Replica, drifts: bool) {
+/// Begins a replica's lane. If `exceeds_allowance` is true, the clock rate is highlighted as
+/// unsafe.
+pub(super) fn begin_lane(canvas: &mut Canvas<'_>, replica: &Replica, exceeds_allowance: bool) {
     let Replica { process, role_bar: bar, .. } = *replica;
     let name = canvas.info.name(process);
-    let error = describe::percent(replica.rate_ppm.unsigned_abs());
+    let drift = describe::percent(replica.rate_ppm.unsigned_abs());
     let (long, short) = match replica.rate_ppm {
-        ..0 => (format!("clock {error} % slow"), format!("−{error} %")),
+        ..0 => (format!("clock {drift} % slow"), format!("−{drift} %")),
         0 => ("clock exact".to_owned(), "exact".to_owned()),
-        1.. => (format!("clock {error} % fast"), format!("+{error} %")),
+        1.. => (format!("clock {drift} % fast"), format!("+{drift} %")),
     };
     let heading = Heading {
         lane: replica.lane,
@@ -29,15 +30,15 @@ pub(super) fn lane(canvas: &mut Canvas<'_>, replica: &Replica, drifts: bool) {
         appearance: Some(replica.appearance()),
         notes: vec![long],
         short_note: Some(short),
-        is_warning: drifts,
+        is_warning: exceeds_allowance,
         ..Heading::default()
     };
     canvas.begin_lane(process, name, center(bar), heading, name.to_owned());
-    interruptions(canvas, replica, px(canvas.metrics.raft.gaps[1] - 1));
+    draw_interruptions(canvas, replica, px(canvas.metrics.raft.gaps[1] - 1));
 }
 
 /// Draws a replica's crashes, and its pauses as blocks that exceed the role bar by `overhang`.
-pub(super) fn interruptions(canvas: &mut Canvas<'_>, replica: &Replica, overhang: Px) {
+pub(super) fn draw_interruptions(canvas: &mut Canvas<'_>, replica: &Replica, overhang: Px) {
     let Replica { process, role_bar: bar, .. } = *replica;
     let (frame, name) = (canvas.frame, canvas.info.name(process));
     pause::draw(canvas, process, (bar.0 - overhang, bar.1 + overhang));
@@ -49,18 +50,18 @@ pub(super) fn interruptions(canvas: &mut Canvas<'_>, replica: &Replica, overhang
     }
     for outage in canvas.history.outages_of(process) {
         let texts = texts!["{name} is down", "down"];
-        canvas.bar_text(&texts, outage.range, bar, Tone::Bad, "halo");
+        canvas.draw_bar_text(&texts, outage.range, bar, Tone::Bad, "halo");
     }
 }
 
 /// Draws the bar of a replica's roles, and its leader transfers.
-pub(super) fn roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
+pub(super) fn draw_roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
     let (bar, appearance) = (replica.role_bar, replica.appearance());
     let mut remaining = group.roles(replica.process);
     while let Some(span) = remaining.next() {
-        let (uncovered, term) = (uncovered(canvas, replica, span.range), span.term);
+        let (unpaused_range, term) = (unpaused_range(canvas, replica, span.range), span.term);
         match span.role {
-            ReplicaRole::Leader => leader(canvas, group, replica, span),
+            ReplicaRole::Leader => draw_leader_bar(canvas, group, replica, span),
             ReplicaRole::Candidate => {
                 let mut adjacent =
                     remaining.clone().take_while(|next| next.range.from == span.range.to);
@@ -74,21 +75,21 @@ pub(super) fn roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica
                         "no majority"
                     ]
                 };
-                canvas.bar(span.range, bar, appearance.tint());
-                canvas.bar_text(&texts, uncovered, bar, Tone::Holder(appearance.hue), "");
+                canvas.draw_bar(span.range, bar, appearance.tint());
+                canvas.draw_bar_text(&texts, unpaused_range, bar, Tone::Holder(appearance.hue), "");
             }
             ReplicaRole::Follower => {
                 let texts = texts!["Follower, term {term}", "term {term}"];
-                canvas.bar(span.range, bar, "follower");
-                canvas.bar_text(&texts, uncovered, bar, Tone::Faint, "");
+                canvas.draw_bar(span.range, bar, "follower");
+                canvas.draw_bar_text(&texts, unpaused_range, bar, Tone::Faint, "");
             }
         }
     }
-    transfers(canvas, group, replica);
+    draw_transfers(canvas, group, replica);
 }
 
 /// Marks a replica's leader transfers on its role bar.
-pub(super) fn transfers(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
+pub(super) fn draw_transfers(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
     let (bar, appearance) = (replica.role_bar, replica.appearance());
     let (frame, name) = (canvas.frame, canvas.info.name(replica.process));
     let transfers = group.history.transfers.iter().filter(|transfer| frame.shows(transfer.at));
@@ -102,9 +103,9 @@ pub(super) fn transfers(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Rep
             .map_or(at, |span| span.range.to);
         let texts = texts!["transfers to {target}", "to {target}"];
         let range = TimeRange::new(at, end);
-        canvas.bar_text(
+        canvas.draw_bar_text(
             &texts,
-            uncovered(canvas, replica, range),
+            unpaused_range(canvas, replica, range),
             bar,
             Tone::Name,
             appearance.on_solid(),
@@ -112,7 +113,7 @@ pub(super) fn transfers(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Rep
         // A scenario has at most one transfer per replica.
         if let Some(index) = group.info.transfers.iter().position(|from| *from == replica.process) {
             let name = format!("{name} transfers leadership to {target}");
-            canvas.handle(Handle {
+            canvas.add_handle(Handle {
                 item: TimelineItem::Transfer(index),
                 area: Area::between(line.0, line.1),
                 range: TimeRange::new(at, at),
@@ -127,7 +128,11 @@ pub(super) fn transfers(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Rep
 }
 
 /// Returns the first part of `range` that no pause covers.
-pub(super) fn uncovered(canvas: &Canvas<'_>, replica: &Replica, mut range: TimeRange) -> TimeRange {
+pub(super) fn unpaused_range(
+    canvas: &Canvas<'_>,
+    replica: &Replica,
+    mut range: TimeRange,
+) -> TimeRange {
     for pause in canvas.history.pauses_of(replica.process).map(|pause| pause.range) {
         if pause.from <= range.from {
             range.from = range.from.max(pause.to);
@@ -138,22 +143,22 @@ pub(super) fn uncovered(canvas: &Canvas<'_>, replica: &Replica, mut range: TimeR
     range
 }
 
-fn leader(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica, span: &RoleSpan) {
+fn draw_leader_bar(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica, span: &RoleSpan) {
     let (frame, bar, appearance, term) =
         (canvas.frame, replica.role_bar, replica.appearance(), span.term);
-    canvas.bar(span.range, bar, appearance.solid());
-    let (start, mut end) = frame.span(uncovered(canvas, replica, span.range));
+    canvas.draw_bar(span.range, bar, appearance.solid());
+    let (start, mut end) = frame.span(unpaused_range(canvas, replica, span.range));
     // The color fades once the leader stops relying on its lease.
     if let Some(until) = group.change.relied_until
         && group.change.old.record == span.record
     {
         let rest = TimeRange::new(until, span.range.to);
         let texts = texts!["still leader, must ask a majority first", "must ask first"];
-        canvas.bar(rest, bar, "paper");
-        canvas.bar(rest, bar, appearance.tint());
-        canvas.bar_text(
+        canvas.draw_bar(rest, bar, "paper");
+        canvas.draw_bar(rest, bar, appearance.tint());
+        canvas.draw_bar_text(
             &texts,
-            uncovered(canvas, replica, rest),
+            unpaused_range(canvas, replica, rest),
             bar,
             Tone::Holder(appearance.hue),
             "",

@@ -16,13 +16,13 @@ fn gallery(name: &str) -> Scene {
     wide_scene(&gallery_run(name))
 }
 
-pub(super) fn edited(name: &str, edit: impl FnOnce(&mut Value)) -> Run {
+pub(super) fn edited_run(name: &str, edit: impl FnOnce(&mut Value)) -> Run {
     let mut value = serde_json::from_str(gallery_entry(name).unwrap().json).unwrap();
     edit(&mut value);
     run_json(&value.to_string())
 }
 
-pub(super) fn groups() -> impl Iterator<Item = (String, Run)> {
+pub(super) fn raft_runs() -> impl Iterator<Item = (String, Run)> {
     gallery_runs().into_iter().filter(|(_, run)| run.plan.run_info.group.is_some())
 }
 
@@ -56,7 +56,7 @@ fn concurrent_read_is_neither_stale_nor_fresh() {
 fn crash_ends_the_lease_but_not_the_promises() {
     let crash = json!({ "at": "700ms", "crash": { "process": "A" } });
     let add_crash = |file: &mut Value| file["faults"].as_array_mut().unwrap().push(crash);
-    let scene = wide_scene(&edited("drift-within-allowance", add_crash));
+    let scene = wide_scene(&edited_run("drift-within-allowance", add_crash));
     assert!(has_text(&scene, "ends 0.70") && has_text(&scene, "nobody can lead before 1.15"));
 }
 
@@ -72,7 +72,7 @@ fn leader_transfer_has_a_label_and_a_handle() {
 #[test]
 fn clock_is_red_only_if_it_exceeds_the_allowance() {
     let red = |rates: [i32; 3]| {
-        let scene = wide_scene(&edited("fast-follower-clock", |file| {
+        let scene = wide_scene(&edited_run("fast-follower-clock", |file| {
             for (index, rate) in rates.into_iter().enumerate() {
                 file["group"]["replicas"][index]["clock"] = json!({ "rate_ppm": rate });
             }
@@ -104,7 +104,7 @@ fn text_avoids_grips_and_hatches_and_ends_with_the_axis() {
         });
         grips.map(|at| Area::around(at, px(5))).chain(rects(lane, "bare")).collect::<Vec<_>>()
     };
-    for (name, run) in groups() {
+    for (name, run) in raft_runs() {
         for width in [1300, 1026, 900] {
             let scene = Scene::new(&run, &Layout::full(width));
             let obstacles: Vec<_> = scene.lanes.iter().flat_map(obstacles).collect();
@@ -121,7 +121,7 @@ fn text_avoids_grips_and_hatches_and_ends_with_the_axis() {
 /// An embed is 420 px high, of which the title takes 34 and the verdict 47.
 #[test]
 fn three_replicas_fit_in_an_embed_and_on_a_phone() {
-    for (name, run) in groups().filter(|(_, run)| run.plan.run_info.node_count == 3) {
+    for (name, run) in raft_runs().filter(|(_, run)| run.plan.run_info.node_count == 3) {
         assert!(Scene::new(&run, &Layout::minimal(760)).frame.size.y <= px(339), "{name}");
         assert_eq!(Scene::new(&run, &Layout::full(390)).frame.size.x, px(390), "{name}");
     }
@@ -131,8 +131,9 @@ fn three_replicas_fit_in_an_embed_and_on_a_phone() {
 #[test]
 fn expired_lease_is_drawn_even_if_a_new_one_follows() {
     let clock = json!({ "rate_ppm": 300_000 });
-    let scene =
-        wide_scene(&edited("leader-paused", |file| file["group"]["replicas"][1]["clock"] = clock));
+    let scene = wide_scene(&edited_run("leader-paused", |file| {
+        file["group"]["replicas"][1]["clock"] = clock
+    }));
     assert!(has_text(&scene, "ends 1.11") && has_text(&scene, "used 0.54\u{a0}s after expiry"));
 }
 
@@ -145,7 +146,7 @@ fn unused_lease_is_labeled() {
 /// C still hears from A and denies B its vote.
 #[test]
 fn failed_election_is_labeled_and_only_one_promise_ends() {
-    let scene = wide_scene(&edited("fast-follower-clock", |file| {
+    let scene = wide_scene(&edited_run("fast-follower-clock", |file| {
         file["faults"].as_array_mut().unwrap().retain(|fault| !fault.to_string().contains("\"C\""));
     }));
     assert!(has_text(&scene, "gets no majority"));
@@ -157,7 +158,7 @@ fn failed_election_is_labeled_and_only_one_promise_ends() {
 #[test]
 fn explanation_and_headline_refer_to_the_same_read() {
     let pauses = json!([{ "at": "950ms", "for": "1.3s" }]);
-    let run = edited("leader-paused", |file| file["group"]["replicas"][0]["pauses"] = pauses);
+    let run = edited_run("leader-paused", |file| file["group"]["replicas"][0]["pauses"] = pauses);
     assert!(run.report.sentence.contains("answered"), "{}", run.report.sentence);
     assert!(!run.report.chain.iter().any(|link| link.sentence.contains("got no response")));
 }

@@ -72,10 +72,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, band: Span, cells: &[Cell]) {
 }
 
 /// Draws the entries of a log, each only as long as its text.
-pub(super) fn entries(canvas: &mut Canvas<'_>, band: Span, cells: &[Cell]) {
+pub(super) fn draw_entries(canvas: &mut Canvas<'_>, band: Span, cells: &[Cell]) {
     let frame = canvas.frame;
-    let shelf = frame.area(TimeRange::new(Instant::ZERO, frame.until), band);
-    canvas.extend(Depth::Shading, shelf.map(|area| Shape::rounded(area, px(3), "shelf")));
+    let background = frame.area(TimeRange::new(Instant::ZERO, frame.until), band);
+    canvas.extend(Depth::Shading, background.map(|area| Shape::rounded(area, px(3), "shelf")));
     for cell in cells.iter().filter(|cell| cell.writer.is_some() && frame.shows(cell.range.from)) {
         let (from, to) = frame.span(cell.range);
         let length = (to - from).clamp(px(3), Font::STRONG.width(&cell.value) + px(22));
@@ -91,15 +91,15 @@ impl Cell {
             None => ("cell".into(), "".into()),
         };
         let labels = match canvas.frame.orientation {
-            Orientation::Horizontal => self.row(area, tone),
-            Orientation::Vertical => self.column(area),
+            Orientation::Horizontal => self.horizontal_labels(area, tone),
+            Orientation::Vertical => self.vertical_labels(area),
         };
         // A small gap separates neighboring cells.
         let outline = if area.w.min(area.h) > px(4) { area.grown(Px(-7)) } else { area };
         let figure = Figure::new(vec![Shape::rounded(outline, px(3), fill)]);
         // Arrows to other resources pass behind the cell.
         canvas.add(Depth::BarText, figure.title(self.title.clone()));
-        if canvas.metrics.strict_lanes {
+        if canvas.metrics.confines_labels {
             canvas.placer.block(area);
         }
         for label in labels {
@@ -109,7 +109,7 @@ impl Cell {
     }
 
     /// Lays out the value with a note after it or, if the cell is too short, below it.
-    fn row(&self, area: Area, tone: Tone) -> Vec<Label> {
+    fn horizontal_labels(&self, area: Area, tone: Tone) -> Vec<Label> {
         let room = area.w - px(4);
         let fits = |tone: &Tone| tone.font().width(&self.value) <= room;
         let tone = [tone, Tone::Strong].into_iter().find(fits).unwrap_or(Tone::Plain);
@@ -117,15 +117,17 @@ impl Cell {
         let x = area.x + (area.w - width).half().min(px(10));
         let at = Point::new(x, area.middle().y + Px(tone.font().size.0 * 35 / 100));
         let mut value = Label::truncated(&self.value, at, tone, room);
-        // A fragment of a short value, such as "$1…0", would mislead. Wrap or turn the value.
+        // A fragment of a short value, such as "$1…0", would mislead. Wrap or rotate it instead.
         if value.full.is_some() && value.text.chars().count() < 7 {
             let at = area.middle().shifted(Px::ZERO, px(-3));
             let wrapped = Label::new(&self.value.replacen(' ', "\n", 1), at, Anchor::Middle, tone);
             let at = area.middle().shifted(Px(-35), Px::ZERO);
-            let turned =
+            let rotated =
                 Label { rotated: true, ..Label::new(&self.value, at, Anchor::Middle, tone) };
             return Vec::from_iter(
-                [wrapped, turned].into_iter().find(|label| area.grown(Px(-5)).covers(label.area())),
+                [wrapped, rotated]
+                    .into_iter()
+                    .find(|label| area.grown(Px(-5)).covers(label.area())),
             );
         }
         let after = at.shifted(width + px(if self.value.is_empty() { 0 } else { 6 }), Px::ZERO);
@@ -143,7 +145,7 @@ impl Cell {
     }
 
     /// Wraps the value and a note to fit a narrow column.
-    fn column(&self, area: Area) -> Vec<Label> {
+    fn vertical_labels(&self, area: Area) -> Vec<Label> {
         let (at, width) = (Point::new(area.x + px(4), area.y + px(14)), area.w - px(6));
         let texts = self.notes.iter().map(|note| format!("{} {note}", self.value));
         let texts = texts.chain([self.value.clone()]);

@@ -24,7 +24,7 @@ pub(in crate::view) struct Effect {
     pub name: String,
     /// The number of times that the action has happened.
     pub count: u32,
-    /// Whether the resource took a request for the action for a duplicate.
+    /// Whether the resource skipped one of the action's requests as a duplicate.
     is_skipped: bool,
 }
 
@@ -104,9 +104,9 @@ impl Rows {
         let (frame, verb) = (canvas.frame, canvas.info.effect_verb(resource));
         let is_horizontal = frame.orientation == Orientation::Horizontal;
         if is_horizontal {
-            let shelf = frame.orientation.area(frame.edge_to_edge(), band);
-            canvas.add(Depth::Backdrop, Shape::rect(shelf, "shelf"));
-            canvas.shade(shelf, "on-shelf");
+            let background = frame.orientation.area(frame.edge_to_edge(), band);
+            canvas.add(Depth::Backdrop, Shape::rect(background, "shelf"));
+            canvas.mark_shaded(background, "on-shelf");
             let at = Point::new(frame.size.x - frame.margin().half(), band.0 - px(6));
             let title = Label::truncated(&capitalized(verb), at, Tone::Strong, px(70));
             let title = Label { anchor: End, ..title };
@@ -117,7 +117,7 @@ impl Rows {
             let (line, name, effects) = (self.line(band, row), self.name(row), self.effects(row));
             canvas
                 .add(Depth::Shading, Shape::lines([frame.line(frame.scale.range(), line)], "row"));
-            // A shared row shows its most alarming tally.
+            // A shared row shows its worst tally.
             let tallies = effects.iter().map(|effect| (effect.is_wrong(), effect.count));
             let (is_wrong, count) = tallies.max().unwrap_or_default();
             let (text, class) = (format!("{count}×"), if is_wrong { "t-bad" } else { "" });
@@ -137,20 +137,20 @@ impl Rows {
             let figure = Figure::new(shapes).title(format!("{scope}{name}: {verb} {text}"));
             let id = format!("tally-{}-{}", canvas.info.name(resource), row + 1);
             canvas.add(Depth::Folds, figure.test_id(id));
-            row_name(canvas, &name, line);
+            label_row(canvas, &name, line);
         }
         if canvas.info.checks_keys(resource) {
-            self.key_memory(canvas, resource, band);
+            self.draw_key_retention(canvas, resource, band);
         }
     }
 
     /// Draws a tail from each applied write until the resource forgets the write's key.
-    fn key_memory(&self, canvas: &mut Canvas<'_>, resource: ProcessId, band: Span) {
+    fn draw_key_retention(&self, canvas: &mut Canvas<'_>, resource: ProcessId, band: Span) {
         let Canvas { run, frame, info, history, .. } = *canvas;
         let retention = run.plan.resources[info.resource_index(resource)].retention;
         // The resource measures the retention period on its own clock.
         let rate = 1.0 + f64::from(run.plan.kernel.processes[resource.index()].rate_ppm) / 1e6;
-        let kept =
+        let true_retention =
             retention.map(|time| Duration::from_micros((time.micros() as f64 / rate) as u64));
         let period = retention
             .map_or("forever".to_owned(), |time| format!("for {}", describe::duration(time)));
@@ -158,13 +158,15 @@ impl Rows {
         for (index, (write, key)) in accepted.filter_map(|op| Some((op, op.key?))).enumerate() {
             let line = self.across(band, write);
             if index == 0 {
-                canvas.rail(Target::Retention(resource), line);
+                canvas.set_rail(Target::Retention(resource), line);
             }
-            let end = kept.map_or(frame.until, |kept| (write.decided_at + kept).min(frame.until));
+            let end = true_retention.map_or(frame.until, |true_retention| {
+                (write.decided_at + true_retention).min(frame.until)
+            });
             let range = TimeRange::new(write.decided_at, end);
             let Some(area) = frame.area(range, (line - px(2), line + px(2))) else { continue };
             let title = format!("The key “{}” is remembered {period}", info.key(key));
-            // The tail of a repeat is pale, so that the end of the first tail stays visible.
+            // A repeated effect gets a pale tail, so that the end of the first tail stays visible.
             let class = if run.report.harm(write.record).is_some() {
                 "key-tail unused"
             } else {
@@ -180,7 +182,10 @@ impl Rows {
                 let (texts, within) =
                     (texts!["key remembered", "key kept"], Area { h: px(20), ..area });
                 let request = LabelRequest::new(texts, Tone::Fence, spots, within);
-                canvas.queue(Priority::Remark, LabelRequest { max_crossings: 0, ..request });
+                canvas.queue_label_request(
+                    Priority::Remark,
+                    LabelRequest { max_crossings: 0, ..request },
+                );
             }
         }
     }
@@ -192,7 +197,7 @@ pub(in crate::view) fn short_name(name: &str) -> &str {
 }
 
 /// Names a row in the gutter or, in a vertical layout, beside a free stretch of its line.
-fn row_name(canvas: &mut Canvas<'_>, name: &str, line: Px) {
+fn label_row(canvas: &mut Canvas<'_>, name: &str, line: Px) {
     let (frame, short) = (canvas.frame, short_name(name));
     if frame.orientation == Orientation::Horizontal {
         let (at, width) = (

@@ -14,12 +14,12 @@ use crate::view::{
     Tone, center, px,
 };
 
-/// The time at which the chart's line moves to a token.
+/// A step in the chart's line: its time and the new token.
 type Step = (Instant, FencingToken);
 
 impl ResourceTrack {
     /// Draws the highest token seen or, without a fence, the highest token accepted.
-    pub(super) fn chart(&self, canvas: &mut Canvas<'_>) {
+    pub(super) fn draw_chart(&self, canvas: &mut Canvas<'_>) {
         let is_fenced = self.is_fenced;
         let Canvas { frame, history, metrics, .. } = *canvas;
         let (levels, visible) = (&self.levels, frame.scale.range());
@@ -36,7 +36,7 @@ impl ResourceTrack {
                 }
             }
         }
-        canvas.rail(Target::Fence(self.process), center((levels.top(), self.floor)));
+        canvas.set_rail(Target::Fence(self.process), center((levels.top(), self.floor)));
         let mut line = Vec::new();
         for (index, &(from, token)) in steps.iter().enumerate() {
             let to = steps.get(index + 1).map_or(visible.to, |next| next.0);
@@ -44,13 +44,15 @@ impl ResourceTrack {
             line.extend([from, to].map(|at| frame.orientation.point(frame.along(at), level)));
             if is_fenced {
                 // The fence stays at least this high until the resource forgets it.
-                let drop = steps[index..].iter().find(|(_, later)| *later < token);
-                let along =
-                    (frame.along(from), drop.map_or(frame.scale.end(), |(at, _)| frame.along(*at)));
-                canvas.shade(frame.orientation.area(along, (level, self.floor)), "on-fence");
+                let decrease = steps[index..].iter().find(|(_, later)| *later < token);
+                let along = (
+                    frame.along(from),
+                    decrease.map_or(frame.scale.end(), |(at, _)| frame.along(*at)),
+                );
+                canvas.mark_shaded(frame.orientation.area(along, (level, self.floor)), "on-fence");
             }
         }
-        for pair in line.windows(2).filter(|_| metrics.strict_lanes) {
+        for pair in line.windows(2).filter(|_| metrics.confines_labels) {
             canvas.placer.block(Area::between(pair[0], pair[1]).grown(px(if self.is_simple {
                 1
             } else {
@@ -79,15 +81,15 @@ impl ResourceTrack {
     fn explain_fence(&self, canvas: &mut Canvas<'_>, steps: &[Step], start: Point) {
         let (frame, levels) = (canvas.frame, &self.levels);
         let noun = canvas.token_name();
-        canvas.label(
+        canvas.queue_label(
             Priority::State,
             Site::FenceStart(start),
             Tone::Fence,
             texts!["highest {noun} seen"],
         );
         // Label the last restart that lowered the fence, or else the last rise.
-        let drop = steps.windows(2).rfind(|pair| pair[1].1 < pair[0].1);
-        if let [.., (_, before), (at, token)] = *drop.unwrap_or(steps)
+        let decrease = steps.windows(2).rfind(|pair| pair[1].1 < pair[0].1);
+        if let [.., (_, before), (at, token)] = *decrease.unwrap_or(steps)
             && frame.shows(at)
         {
             let texts = if token < before {
@@ -100,7 +102,7 @@ impl ResourceTrack {
                 ]
             };
             let site = Site::FenceRise(frame.point(at, levels.across(token)));
-            canvas.label(Priority::Outcome, site, Tone::FenceStrong, texts);
+            canvas.queue_label(Priority::Outcome, site, Tone::FenceStrong, texts);
         }
     }
 
@@ -124,7 +126,10 @@ impl ResourceTrack {
             };
             let row = |dy| [14, 5, 40, 80].map(|dx| Placement::near(start, dx, dy, Anchor::Start));
             let placements = [17, 12, -5].map(row).concat();
-            canvas.queue(Priority::Outcome, LabelRequest::new(texts, tone, placements, within));
+            canvas.queue_label_request(
+                Priority::Outcome,
+                LabelRequest::new(texts, tone, placements, within),
+            );
         }
     }
 }

@@ -7,7 +7,7 @@ use super::highest_accepted;
 use crate::view::{Canvas, Density, Font, Point, Priority, Room, Sign, Site, Tone, px};
 
 /// Labels an operation unless it simply succeeded.
-pub(super) fn outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
+pub(super) fn draw_outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
     let report = &canvas.run.report;
     if let Some(harm) = report.harm(op.record).filter(|_| op.is_write) {
         let token = op.token.filter(|_| op.stale && canvas.shows_tokens(op.resource));
@@ -15,7 +15,7 @@ pub(super) fn outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
         let long = order.map(|(old, new)| format!("{old} after {new}: {}", harm.cost));
         let short = if op.stale { "stale" } else { "harm" };
         let texts = long.into_iter().chain([harm.cost.clone(), short.to_owned()]).collect();
-        return canvas.label(Priority::Outcome, Site::Outcome(at), Tone::Outcome, texts);
+        return canvas.queue_label(Priority::Outcome, Site::Outcome(at), Tone::Outcome, texts);
     }
     // Staleness cannot be explained without tokens.
     if op.stale && !canvas.layout.layers.tokens {
@@ -40,12 +40,12 @@ pub(super) fn outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
         }
         _ => return,
     };
-    canvas.label(Priority::Outcome, Site::Outcome(at), tone, texts);
+    canvas.queue_label(Priority::Outcome, Site::Outcome(at), tone, texts);
 }
 
 /// Labels the written values. Adjacent writes share a label, because separate labels could not be
 /// matched to their signs.
-pub(super) fn values(canvas: &mut Canvas<'_>, mut ops: Vec<(Point, &Operation)>) {
+pub(super) fn draw_values(canvas: &mut Canvas<'_>, mut ops: Vec<(Point, &Operation)>) {
     if canvas.layout.density == Density::Min || canvas.metrics.room == Room::Tight {
         return;
     }
@@ -73,6 +73,6 @@ pub(super) fn values(canvas: &mut Canvas<'_>, mut ops: Vec<(Point, &Operation)>)
         };
         texts.dedup();
         labeled.push(values);
-        canvas.label(Priority::Remark, Site::Values(from, to), Tone::Plain, texts);
+        canvas.queue_label(Priority::Remark, Site::Values(from, to), Tone::Plain, texts);
     }
 }

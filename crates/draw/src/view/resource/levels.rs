@@ -20,7 +20,7 @@ pub(in crate::view) struct Levels {
     /// The minimum distance between ticks.
     spacing: Px,
     /// Whether the levels are grant numbers, because the lock service issues no tokens.
-    pub ordinals: bool,
+    pub uses_ordinals: bool,
     /// The text before each number on the axis.
     pub prefix: &'static str,
 }
@@ -44,10 +44,15 @@ impl Levels {
         Self::new(tokens.into_iter().map(|token| token.0).collect(), false)
     }
 
-    fn new(mut tokens: Vec<u64>, ordinals: bool) -> Self {
+    fn new(mut tokens: Vec<u64>, uses_ordinals: bool) -> Self {
         tokens.sort_unstable();
         tokens.dedup();
-        Self { tokens, ordinals, prefix: if ordinals { "grant " } else { "" }, ..Self::default() }
+        Self {
+            tokens,
+            uses_ordinals,
+            prefix: if uses_ordinals { "grant " } else { "" },
+            ..Self::default()
+        }
     }
 
     pub(super) fn len(&self) -> usize {
@@ -62,7 +67,7 @@ impl Levels {
     /// levels are ordinals, returns the grant's number instead.
     pub(super) fn token_of(&self, history: &History, op: &Operation) -> FencingToken {
         match op.grant.and_then(|grant| history.grants.get(grant.index())) {
-            Some(grant) if self.ordinals => FencingToken(grant.id.0.get().into()),
+            Some(grant) if self.uses_ordinals => FencingToken(grant.id.0.get().into()),
             grant => op.token.or_else(|| grant?.token).unwrap_or_default(),
         }
     }

@@ -4,7 +4,7 @@ use leaseline::property::FindingId;
 use leaseline::protocol::{Outcome, Reason};
 use leaseline::trace::history::Operation;
 
-use super::{Data, ResourceTrack};
+use super::{DataDisplay, ResourceTrack};
 use crate::view::Anchor::{End, Middle, Start};
 use crate::view::{
     Appearance, Area, Canvas, Depth, Figure, LabelRequest, Placement, Point, Priority, Px, Shape,
@@ -15,17 +15,18 @@ use crate::view::{
 pub(super) const RADIUS: Px = Px(65);
 
 impl ResourceTrack {
-    /// Marks an operation in the Simple view. `is_below` tells on which side its client is.
-    pub(super) fn simple_mark(&self, canvas: &mut Canvas<'_>, op: &Operation, is_below: bool) {
+    /// Marks an operation in the Simple view. `is_below` is true if the client's lane is below the
+    /// resource's.
+    pub(super) fn draw_simple_mark(&self, canvas: &mut Canvas<'_>, op: &Operation, is_below: bool) {
         let Canvas { run, frame, info, .. } = *canvas;
         let (sign, verb) = (Sign::from_operation(&run.report, op), info.effect_verb(self.process));
-        let mut at = frame.point(op.decided_at, self.landing(op, is_below));
+        let mut at = frame.point(op.decided_at, self.mark_position(op, is_below));
         let is_on_row = self.is_on_row(op);
         let (tone, texts) = match (sign, run.report.harm(op.record)) {
             (Sign::Harmful, Some(harm)) if harm.finding == FindingId::DuplicateEffect => {
                 (Tone::BadStrong, texts!["{verb} again", "again"])
             }
-            (Sign::Harmful, Some(_)) if op.late && matches!(self.data, Data::Entries) => {
+            (Sign::Harmful, Some(_)) if op.late && matches!(self.data, DataDisplay::Entries) => {
                 (Tone::BadStrong, texts!["late"])
             }
             (Sign::Harmful, Some(harm)) => {
@@ -33,16 +34,16 @@ impl ResourceTrack {
                 (Tone::BadStrong, [harm.cost.clone()].into_iter().chain(short).collect())
             }
             (Sign::Harmful, None) => (Tone::BadStrong, texts!["stale"]),
-            (Sign::Rejected, _) if matches!(self.data, Data::Dots) => {
+            (Sign::Rejected, _) if matches!(self.data, DataDisplay::Dots) => {
                 let client = info.name(op.client);
                 (Tone::FenceStrong, texts!["{client} is rejected", "rejected"])
             }
-            (Sign::Rejected, _) => (Tone::FenceStrong, rejection(canvas, op)),
+            (Sign::Rejected, _) => (Tone::FenceStrong, rejection_texts(canvas, op)),
             (Sign::Deduplicated, _) => (Tone::Fence, texts!["skipped"]),
-            _ if is_on_row && matches!(self.data, Data::Dots) => (Tone::Plain, Vec::new()),
+            _ if is_on_row && matches!(self.data, DataDisplay::Dots) => (Tone::Plain, Vec::new()),
             _ if is_on_row => (Tone::Plain, texts!["{verb}"]),
-            // The cell that a harmless write starts is its only visible mark.
-            _ => return figure(canvas, op, at, sign, Shape::circle(at, RADIUS, "reach")),
+            // A harmless write already appears as a new cell, so it needs only a hover target.
+            _ => return add_mark(canvas, op, at, sign, Shape::circle(at, RADIUS, "reach")),
         };
         let outward = if is_below { 1 } else { -1 };
         if sign == Sign::Harmful && !is_on_row {
@@ -54,7 +55,7 @@ impl ResourceTrack {
             _ => Shape::Sign { at, radius: RADIUS, sign },
         };
         canvas.placer.block(Area::around(at, RADIUS + px(1)));
-        figure(canvas, op, at, sign, shape);
+        add_mark(canvas, op, at, sign, shape);
         let rows =
             if is_on_row { vec![-5, 14] } else { [0, 9, 22].map(|dy| 3 + dy * outward).into() };
         let sides = |dy| [Placement::near(at, 11, dy, Start), Placement::near(at, -11, dy, End)];
@@ -73,7 +74,7 @@ impl ResourceTrack {
         let within =
             frame.orientation.area((frame.scale.start(), frame.size.x - px(2)), frame.lanes);
         let request = LabelRequest { texts, tone, placements, within, max_crossings: 0 };
-        canvas.queue(
+        canvas.queue_label_request(
             if sign == Sign::Accepted { Priority::Repetition } else { Priority::Outcome },
             request,
         );
@@ -81,16 +82,16 @@ impl ResourceTrack {
 
     /// Returns whether an operation is marked on a line rather than at the edge of a cell.
     pub(super) const fn is_on_row(&self, op: &Operation) -> bool {
-        op.is_write && matches!(self.data, Data::Effects(_) | Data::Dots)
+        op.is_write && matches!(self.data, DataDisplay::Effects(_) | DataDisplay::Dots)
     }
 
     /// Returns the position at which an operation's arrow ends in the Simple view. An operation
     /// that is not applied stops short of the data.
-    pub(super) fn landing(&self, op: &Operation, is_below: bool) -> Px {
+    pub(super) fn mark_position(&self, op: &Operation, is_below: bool) -> Px {
         let gap = if op.outcome == Outcome::Accepted { Px::ZERO } else { RADIUS + px(1) };
         match &self.data {
-            Data::Effects(rows) if op.is_write => rows.across(self.band, op),
-            Data::Dots => center(self.band),
+            DataDisplay::Effects(rows) if op.is_write => rows.across(self.band, op),
+            DataDisplay::Dots => center(self.band),
             _ if is_below => self.band.1 + gap,
             _ if self.has_chart && op.reason == Some(Reason::StaleToken) => {
                 self.levels.across(op.highest_before) - gap
@@ -101,7 +102,7 @@ impl ResourceTrack {
 }
 
 /// Returns the alternative labels of a rejected operation.
-fn rejection(canvas: &Canvas<'_>, op: &Operation) -> Vec<String> {
+fn rejection_texts(canvas: &Canvas<'_>, op: &Operation) -> Vec<String> {
     let (token, fence) = (op.token.filter(|_| canvas.shows_tokens(op.resource)), op.highest_before);
     match (op.reason, token) {
         (Some(Reason::StaleToken), Some(token)) => {
@@ -119,22 +120,22 @@ pub(super) const fn dot(op: &Operation, at: Point, radius: Px) -> Shape {
 }
 
 /// Draws the sign of a read or write.
-pub(in crate::view) fn operation(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
+pub(in crate::view) fn draw_operation(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
     let (radius, sign) = match Sign::from_operation(&canvas.run.report, op) {
         sign if op.is_write => (px(8), sign),
         Sign::Accepted => (px(6), Sign::Read),
         sign => (px(6), sign),
     };
     canvas.placer.block(Area::around(at, radius + px(1)));
-    figure(canvas, op, at, sign, Shape::Sign { at, radius, sign });
+    add_mark(canvas, op, at, sign, Shape::Sign { at, radius, sign });
 }
 
 /// Adds an operation's mark with its tooltip.
-fn figure(canvas: &mut Canvas<'_>, op: &Operation, at: Point, sign: Sign, mark: Shape) {
-    let Operation { decided_at: decided, outcome, stale, late, .. } = *op;
+fn add_mark(canvas: &mut Canvas<'_>, op: &Operation, at: Point, sign: Sign, mark: Shape) {
+    let Operation { decided_at, outcome, stale, late, .. } = *op;
     let kind = if op.is_write { "write" } else { "read" };
     let client = canvas.info.name(op.client);
-    let mut title = format!("{}: {client}'s {kind}", canvas.frame.time(decided));
+    let mut title = format!("{}: {client}'s {kind}", canvas.frame.time(decided_at));
     let token = op.token.filter(|_| canvas.shows_tokens(op.resource));
     title.extend(token.map(|token| format!(" with {} {token}", canvas.token_name())));
     title += &format!(": {}", outcome.keyword());
@@ -149,7 +150,7 @@ fn figure(canvas: &mut Canvas<'_>, op: &Operation, at: Point, sign: Sign, mark: 
     title.extend(op.is_write.then(|| format!(": “{}”", op.value)));
 
     let figure = Figure::new(vec![mark])
-        .subject(Subject::Operation { at, decided, outcome, sign, stale, late })
+        .subject(Subject::Operation { at, decided_at, outcome, sign, stale, late })
         .test_id(format!("{kind}-{client}-{}", operation_id(canvas, op)));
     canvas.add(Depth::Marks, figure.title(title).record(op.record));
 }

@@ -26,7 +26,7 @@ use effects::Rows;
 use levels::Levels;
 
 pub(super) use effects::{Effect, short_name};
-pub(super) use marks::operation;
+pub(super) use marks::draw_operation;
 
 /// The height of a row of data in the Detailed view, in pixels.
 const ROW_HEIGHT: i32 = 24;
@@ -38,7 +38,7 @@ pub(super) struct ResourceTrack {
     pub levels: Levels,
     /// The position, below the lowest token, at which the shading under the fence ends.
     floor: Px,
-    data: Data,
+    data: DataDisplay,
     band: Span,
     has_chart: bool,
     is_fenced: bool,
@@ -46,14 +46,14 @@ pub(super) struct ResourceTrack {
 }
 
 /// The way a lane shows its data.
-enum Data {
+enum DataDisplay {
     /// Labels next to the signs of the writes. The lane has no band.
     Labels,
     /// A register's value over time.
     Values,
     /// A log's entries.
     Entries,
-    /// One line with a dot for each write, for text that only supports a balance or tallies.
+    /// One line with a dot for each write. Used when another resource has a balance or tallies.
     Dots,
     Effects(Rows),
 }
@@ -64,22 +64,22 @@ impl ResourceTrack {
     pub(super) fn new(run: &Run, complete: &Run, process: ProcessId, layout: &Layout) -> Self {
         let (info, is_simple) = (&run.plan.run_info, layout.is_simple());
         let levels = Levels::from_run(complete, process, layout);
-        let is_fenced = levels.len() > 0 && info.compares_tokens(process) && !levels.ordinals;
+        let is_fenced = levels.len() > 0 && info.compares_tokens(process) && !levels.uses_ordinals;
         let has_cells = is_simple
             || levels.len() == 0
             || info.numeric(process).is_some()
             || info.has_check(process, Check::Version);
-        let is_secondary =
-            !is_counted(info, process) && info.resources().any(|other| is_counted(info, other));
+        let is_secondary = !has_balance_or_effects(info, process)
+            && info.resources().any(|other| has_balance_or_effects(info, other));
         let data = match Rows::new(run, process, layout.orientation) {
-            Some(rows) => Data::Effects(rows),
-            None if is_simple && is_secondary => Data::Dots,
-            None if has_cells && info.keeps_one_value(process) => Data::Values,
-            None if is_simple => Data::Entries,
-            None => Data::Labels,
+            Some(rows) => DataDisplay::Effects(rows),
+            None if is_simple && is_secondary => DataDisplay::Dots,
+            None if has_cells && info.keeps_one_value(process) => DataDisplay::Values,
+            None if is_simple => DataDisplay::Entries,
+            None => DataDisplay::Labels,
         };
         let has_chart =
-            is_fenced || levels.len() > 0 && !is_simple && !matches!(data, Data::Effects(_));
+            is_fenced || levels.len() > 0 && !is_simple && !matches!(data, DataDisplay::Effects(_));
         let levels = if has_chart { levels } else { Levels::default() };
         let (lane, floor, band) = Default::default();
         Self { process, lane, levels, floor, data, band, has_chart, is_fenced, is_simple }
@@ -88,15 +88,16 @@ impl ResourceTrack {
     /// Returns the width that the lane needs before a horizontal time axis.
     pub(super) fn heading_width(&self, run: &Run) -> Px {
         let name = Font::NAME.width(&describe::heading(&run.plan.run_info, self.process));
-        let rows = if let Data::Effects(rows) = &self.data { rows.width() } else { Px::ZERO };
+        let rows =
+            if let DataDisplay::Effects(rows) = &self.data { rows.width() } else { Px::ZERO };
         (name + self.axis_width() + px(28)).max(rows + px(30))
     }
 
     /// Returns the width that the tallies need after a horizontal time axis.
     pub(super) fn trailing_width(&self, layout: &Layout) -> Px {
         match self.data {
-            Data::Effects(_) if px(layout.width as i32) < NARROW_WIDTH => px(48),
-            Data::Effects(_) => px(66),
+            DataDisplay::Effects(_) if px(layout.width as i32) < NARROW_WIDTH => px(48),
+            DataDisplay::Effects(_) => px(66),
             _ => Px::ZERO,
         }
     }
@@ -107,18 +108,18 @@ impl ResourceTrack {
 
     /// Positions the lane across the time axis.
     pub(super) fn arrange(&mut self, start: Px, metrics: &Metrics, orientation: Orientation) {
-        let rows = if let Data::Effects(rows) = &self.data { rows.len as i32 } else { 0 };
+        let rows = if let DataDisplay::Effects(rows) = &self.data { rows.len as i32 } else { 0 };
         if self.is_simple {
             self.floor = start + px(if self.has_chart { 34 } else { 0 });
             self.levels.arrange(self.floor - px(2), start + px(2), Px::ZERO);
             let (before, size) = match self.data {
-                Data::Effects(_) => (20, (rows * 32).min(144)),
-                Data::Dots => (0, 26),
+                DataDisplay::Effects(_) => (20, (rows * 32).min(144)),
+                DataDisplay::Dots => (0, 26),
                 _ => (0, 38),
             };
             self.band = (self.floor + px(before), self.floor + px(before + size));
             self.lane = (start, self.band.1);
-        } else if self.has_chart || matches!(self.data, Data::Labels) {
+        } else if self.has_chart || matches!(self.data, DataDisplay::Labels) {
             self.arrange_chart(start, metrics, orientation, rows);
         } else {
             let [before, gap, size, after] = metrics.values.map(px);
@@ -143,7 +144,7 @@ impl ResourceTrack {
         let end = start + px(before + extent + after);
         // Columns have a fixed width, so a vertical band takes its space from the chart.
         self.band = match (&self.data, orientation) {
-            (Data::Labels, _) => (end, end),
+            (DataDisplay::Labels, _) => (end, end),
             (_, Orientation::Vertical) => (end - px(40), end),
             (_, Orientation::Horizontal) => (end, end + px(rows.max(1) * ROW_HEIGHT)),
         };
@@ -162,7 +163,7 @@ impl ResourceTrack {
         self.floor = floor;
     }
 
-    /// Draws the lane. `is_below` tells whether a client's lane comes after the resources.
+    /// Draws the lane. `is_below` returns whether a client's lane comes after the resources.
     pub(super) fn draw(&self, canvas: &mut Canvas<'_>, is_below: impl Fn(ProcessId) -> bool) {
         let Canvas { frame, history, .. } = *canvas;
         let resource = self.process;
@@ -172,19 +173,23 @@ impl ResourceTrack {
             history.reads.iter().filter(|op| op.resource == resource && op.sent_record.is_some());
         let ops = writes(history, resource).chain(reads).filter(|op| frame.shows(op.decided_at));
         if self.is_simple {
-            ops.for_each(|op| self.simple_mark(canvas, op, is_below(op.client)));
+            ops.for_each(|op| self.draw_simple_mark(canvas, op, is_below(op.client)));
         } else {
-            self.signs(canvas, ops);
+            self.draw_signs(canvas, ops);
         }
         match &self.data {
-            Data::Labels => {}
-            Data::Dots => canvas.baseline(center(self.band)),
-            Data::Values => cells::draw(canvas, self.band, &cells::versions(canvas, resource)),
-            Data::Entries => cells::entries(canvas, self.band, &cells::versions(canvas, resource)),
-            Data::Effects(rows) => rows.draw(canvas, resource, self.band),
+            DataDisplay::Labels => {}
+            DataDisplay::Dots => canvas.draw_baseline(center(self.band)),
+            DataDisplay::Values => {
+                cells::draw(canvas, self.band, &cells::versions(canvas, resource))
+            }
+            DataDisplay::Entries => {
+                cells::draw_entries(canvas, self.band, &cells::versions(canvas, resource))
+            }
+            DataDisplay::Effects(rows) => rows.draw(canvas, resource, self.band),
         }
         if self.has_chart {
-            self.chart(canvas);
+            self.draw_chart(canvas);
         }
     }
 
@@ -196,29 +201,31 @@ impl ResourceTrack {
         let first = writes(history, resource).next().filter(|_| !self.is_fenced);
         let middle = center(self.lane);
         let (line, baseline) = match &self.data {
-            Data::Effects(rows) if self.is_simple => (rows.line(self.band, 0), self.band.0 - px(6)),
-            Data::Effects(rows) => (rows.line(self.band, 0), self.lane.0 + px(17)),
+            DataDisplay::Effects(rows) if self.is_simple => {
+                (rows.line(self.band, 0), self.band.0 - px(6))
+            }
+            DataDisplay::Effects(rows) => (rows.line(self.band, 0), self.lane.0 + px(17)),
             _ if self.is_simple => (center(self.band), center(self.band) + px(4)),
             _ => (first.map_or(middle, |write| self.level(history, write)), middle - px(6)),
         };
         let mut heading = canvas.heading(resource, self.lane, baseline, vec![checks]);
         // A heading above rows has no bar next to it, so it may fill the whole gutter.
-        let is_above_rows = self.is_simple && matches!(self.data, Data::Effects(_));
+        let is_above_rows = self.is_simple && matches!(self.data, DataDisplay::Effects(_));
         heading.reserved_width = if is_above_rows { px(-10) } else { self.axis_width() };
-        heading.notes_end = matches!(self.data, Data::Effects(_)).then_some(self.band.0);
+        heading.notes_end = matches!(self.data, DataDisplay::Effects(_)).then_some(self.band.0);
         canvas.begin_lane(resource, info.name(resource), line, heading, summary);
-        canvas.separator();
+        canvas.draw_separator();
     }
 
     /// Draws the signs, brackets and labels of the Detailed view.
-    fn signs<'a>(&self, canvas: &mut Canvas<'_>, ops: impl Iterator<Item = &'a Operation>) {
+    fn draw_signs<'a>(&self, canvas: &mut Canvas<'_>, ops: impl Iterator<Item = &'a Operation>) {
         let Canvas { frame, info, history, .. } = *canvas;
         fold::draw(canvas, info.name(self.process), |canvas, fold| {
             let is_here =
                 fold.bracket.to == self.process && fold.bracket.result == FoldKind::Written;
-            canvas.operation(fold.first).filter(|_| is_here).map(|op| match self.data {
+            canvas.operation(fold.first_request).filter(|_| is_here).map(|op| match self.data {
                 // The folded writes may belong to different rows.
-                Data::Effects(_) if !self.has_chart => center((self.lane.0, self.band.0)),
+                DataDisplay::Effects(_) if !self.has_chart => center((self.lane.0, self.band.0)),
                 _ => self.level(history, op),
             })
         });
@@ -227,11 +234,11 @@ impl ResourceTrack {
             let is_folded = op.sent_record.is_some_and(|sent| canvas.folds.hides(sent));
             if !is_folded {
                 let at = frame.point(op.decided_at, self.level(history, op));
-                operation(canvas, op, at);
-                labels::outcome(canvas, op, at);
+                draw_operation(canvas, op, at);
+                labels::draw_outcome(canvas, op, at);
                 signs.push((at, op));
             }
-            if let Data::Effects(rows) = &self.data
+            if let DataDisplay::Effects(rows) = &self.data
                 && (is_folded || self.has_chart)
                 && op.is_write
                 && op.outcome == Outcome::Accepted
@@ -240,8 +247,8 @@ impl ResourceTrack {
                 canvas.add(Depth::Marks, marks::dot(op, at, px(5)));
             }
         }
-        if matches!(self.data, Data::Labels) {
-            labels::values(canvas, signs);
+        if matches!(self.data, DataDisplay::Labels) {
+            labels::draw_values(canvas, signs);
         }
         let texts = match info.checks(self.process)[0] {
             _ if !canvas.layout.layers.remarks => return,
@@ -249,33 +256,38 @@ impl ResourceTrack {
             Check::External => texts!["no fence is possible: every write is applied", "no fence"],
             _ => return,
         };
-        canvas.label(Priority::State, Site::Lane((self.lane.0, self.band.0)), Tone::Faint, texts);
+        canvas.queue_label(
+            Priority::State,
+            Site::Lane((self.lane.0, self.band.0)),
+            Tone::Faint,
+            texts,
+        );
     }
 
     /// Returns the position of an operation's sign across the time axis in the Detailed view.
     pub(super) fn level(&self, history: &History, op: &Operation) -> Px {
         match &self.data {
-            Data::Effects(rows) if !self.has_chart => rows.across(self.band, op),
+            DataDisplay::Effects(rows) if !self.has_chart => rows.across(self.band, op),
             _ => self.levels.across(self.levels.token_of(history, op)),
         }
     }
 
     /// Returns the position at which an arrow from a client's line at `from` meets the lane. `op`
     /// is `None` if the request never arrives.
-    pub(super) fn port(&self, history: &History, op: Option<&Operation>, from: Px) -> Px {
+    pub(super) fn arrow_endpoint(&self, history: &History, op: Option<&Operation>, from: Px) -> Px {
         let Some(op) = op else { return from.clamp(self.lane.0, self.lane.1) };
         if !self.is_simple {
             return self.level(history, op);
         }
         let has_mark = self.is_on_row(op) || op.outcome != Outcome::Accepted;
         let rim = if has_mark { marks::RADIUS + px(1) } else { Px::ZERO };
-        let landing = self.landing(op, from > self.lane.1);
+        let landing = self.mark_position(op, from > self.lane.1);
         from.clamp(landing - rim, landing + rim)
     }
 }
 
 /// Returns whether a resource has a balance or tallies, which matter more than other data.
-pub(super) fn is_counted(info: &RunInfo, resource: ProcessId) -> bool {
+pub(super) fn has_balance_or_effects(info: &RunInfo, resource: ProcessId) -> bool {
     info.numeric(resource).is_some() || info.has_effects(resource)
 }
 

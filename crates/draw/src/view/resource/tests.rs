@@ -10,7 +10,7 @@ const LAYOUTS: [Layout; 4] =
     [SIMPLE, Layout::full(390).with_view(ViewMode::Simple), Layout::full(1034), Layout::full(390)];
 
 /// Returns a run in which A deposits $50 after a pause, and B deposits $20 at 13 s.
-fn bank(check: &str, pause: &str, on_loss: &str) -> Run {
+fn bank_run(check: &str, pause: &str, on_loss: &str) -> Run {
     run_json(&format!(
         r#"{{ "leaseline": 1, "until": "26s",
         "resources": [{{ "name": "account", "initial": 100, "unit": "$", "check": "{check}" }}],
@@ -23,7 +23,7 @@ fn bank(check: &str, pause: &str, on_loss: &str) -> Run {
 }
 
 /// Returns a run in which A and, 20 s later, B charge one invoice for each letter of `keys`.
-fn billing(keys: &str, retention: &str) -> Run {
+fn billing_run(keys: &str, retention: &str) -> Run {
     let charge = |(n, key)| {
         format!(
             r#"{{ "work": "1s" }}, {{ "write": {{ "value": "invoice {n}", "idempotency_key": "{key}" }} }}"#
@@ -39,19 +39,19 @@ fn billing(keys: &str, retention: &str) -> Run {
 }
 
 fn summary(run: &Run, at: Option<u64>) -> String {
-    let Summary { lead, value, note, cost } = Summary::all(run, at.map(tenths)).remove(0);
-    format!("{lead}|{value}|{note}|{}", cost.unwrap_or_default())
+    let Summary { prefix, value, note, cost } = Summary::all(run, at.map(tenths)).remove(0);
+    format!("{prefix}|{value}|{note}|{}", cost.unwrap_or_default())
 }
 
 #[test]
 fn summary_explains_the_balance() {
-    let (lost, restart) = (bank("none", "16s", ""), r#""on_loss": "restart""#);
+    let (lost, restart) = (bank_run("none", "16s", ""), r#""on_loss": "restart""#);
     for (run, at, expected) in [
-        (&bank("none", "1s", ""), None, "Final balance|$170|= $100 + $50 + $20|"),
+        (&bank_run("none", "1s", ""), None, "Final balance|$170|= $100 + $50 + $20|"),
         (&lost, None, "Final balance|$150|should be $170|$20 lost"),
         (&lost, Some(150), "Balance|$120|= $100 + $20|"),
-        (&bank("token", "16s", ""), None, "Final balance|$120|A’s $50 was rejected|"),
-        (&bank("token", "16s", restart), None, "Final balance|$170|= $100 + $20 + $50|"),
+        (&bank_run("token", "16s", ""), None, "Final balance|$120|A’s $50 was rejected|"),
+        (&bank_run("token", "16s", restart), None, "Final balance|$170|= $100 + $20 + $50|"),
     ] {
         assert_eq!(summary(run, at), expected);
     }
@@ -66,13 +66,13 @@ fn summary_corrects_a_stale_read() {
 #[test]
 fn every_view_shows_the_balance_and_what_it_should_be() {
     for layout in LAYOUTS {
-        let scene = Scene::new(&bank("none", "16s", ""), &layout);
+        let scene = Scene::new(&bank_run("none", "16s", ""), &layout);
         let lane = scene.lanes.last().unwrap();
         for amount in ["$100", "$120", "$150", "$170"] {
             assert!(lane.labels().any(|label| label.text.contains(amount)), "{amount}: {layout:?}");
         }
         assert_eq!(rects(lane, "cell-wrong").len(), 1);
-        assert!(has_text(&Scene::new(&bank("version", "16s", ""), &layout), "v1"));
+        assert!(has_text(&Scene::new(&bank_run("version", "16s", ""), &layout), "v1"));
     }
 }
 
@@ -83,7 +83,7 @@ fn every_view_tallies_each_effect() {
         ("aba", "1h", "1×1×0×", "Invoice 3: charged|0×|should be once|never charged"),
         ("abc", "5s", "2×2×2×", "Invoice 1: charged|2×|should be once|charged twice"),
     ] {
-        let run = billing(keys, retention);
+        let run = billing_run(keys, retention);
         assert_eq!(summary(&run, None), expected);
         for layout in LAYOUTS {
             let scene = Scene::new(&run, &layout);
@@ -95,7 +95,7 @@ fn every_view_tallies_each_effect() {
 
 #[test]
 fn excess_effects_share_a_row_that_shows_the_wrong_tally() {
-    let run = billing("abcdefgha", "1h");
+    let run = billing_run("abcdefgha", "1h");
     for layout in LAYOUTS {
         let scene = Scene::new(&run, &layout);
         assert!(has_text(&scene, " more") && has_text(&scene, "0×"));
@@ -105,7 +105,7 @@ fn excess_effects_share_a_row_that_shows_the_wrong_tally() {
 
 #[test]
 fn key_tail_ends_with_the_retention_period() {
-    let run = billing("a", "5s");
+    let run = billing_run("a", "5s");
     let scene = Scene::new(&run, &SIMPLE);
     let end = run.report.history.writes[0].decided_at + run.plan.resources[0].retention.unwrap();
     assert_eq!(rects(scene.lanes.last().unwrap(), "key-tail")[0].right(), scene.frame.along(end));
@@ -113,7 +113,7 @@ fn key_tail_ends_with_the_retention_period() {
 
 #[test]
 fn stale_write_stops_at_the_fence() {
-    let scene = Scene::new(&bank("token", "16s", ""), &SIMPLE);
+    let scene = Scene::new(&bank_run("token", "16s", ""), &SIMPLE);
     let top = points(&scene, "step").last().unwrap().y;
     assert!(scene.figures().any(|figure| {
         matches!(figure.subject, Subject::Operation { at, sign: Sign::Rejected, .. } if at.y < top)
@@ -125,7 +125,7 @@ fn stale_write_stops_at_the_fence() {
 fn picture_has_the_summary_outside_its_lanes() {
     let options = SceneOptions { shows_summary: true, ..SceneOptions::default() };
     for layout in LAYOUTS {
-        let scene = Scene::with_options(&bank("none", "16s", ""), &layout, options);
+        let scene = Scene::with_options(&bank_run("none", "16s", ""), &layout, options);
         let area = scene.labels().find(|label| label.text == "Final balance").unwrap().area();
         assert!(scene.frame.bounds().covers(area) && !scene.frame.plot().overlaps(area));
     }

@@ -1,4 +1,4 @@
-//! Reads and writes. Each gets one arrow, which points the way that the data moves.
+//! Reads and writes. Each gets one arrow, which points in the direction of the data flow.
 
 use std::collections::BTreeMap;
 
@@ -17,14 +17,14 @@ use crate::view::{
     Px, Room, Shape, Sign, Site, Span, Subject, Tone, px,
 };
 
-/// A message that takes less than this along the time axis is drawn without a slant.
+/// An arrow that spans less than this distance along the time axis is drawn without a slant.
 const MIN_SLANT: Px = px(7);
 
 /// The traffic between one client and one resource.
 struct Link<'a> {
     program: &'a ProgramTrack,
     resource: &'a ResourceTrack,
-    /// The resource's number by version; empty if the resource holds no number.
+    /// The resource's balance, indexed by version. Empty if the resource is not numeric.
     balances: Vec<Balance>,
 }
 
@@ -43,7 +43,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
     let between = |from, to| {
         history.messages.iter().filter(move |message| (message.from, message.to) == (from, to))
     };
-    // In reverse order, the first response to a duplicated request replaces the later responses.
+    // Collect in reverse, so that the map keeps the first response to a duplicated request.
     let responses: BTreeMap<_, _> = between(resource.process, program.client)
         .rev()
         .filter_map(|response| Some((response.in_reply_to?, response)))
@@ -62,36 +62,36 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
             !(matches!(request.payload, Payload::Write(_))
                 && response.arrives_at.is_some_and(is_down))
         });
-        let Some(arrow) = link.exchange(canvas, request, response) else { continue };
+        let Some(arrow) = link.draw_exchange(canvas, request, response) else { continue };
         if canvas.metrics.room == Room::Tight {
             continue;
         }
         let style = Style::new(canvas, request, canvas.operation(request.record));
         let is_harmful = style.tone == Tone::BadStrong;
         let texts = link.texts(canvas, request, response, is_harmful, is_retry);
-        let credential = credential(canvas, request);
+        let tag_text = tag_text(canvas, request);
         // In a series of identical requests, only the first is labeled.
-        let caption = Some((texts.clone(), credential.clone(), style.tone));
+        let caption = Some((texts.clone(), tag_text.clone(), style.tone));
         if caption != last_caption || texts.is_empty() {
             let priority = if is_harmful { Priority::Outcome } else { Priority::State };
-            let site = Site::Beside(link.tag(canvas, credential, arrow));
-            canvas.label(priority, site, style.tone, texts);
+            let site = Site::Beside(link.draw_tag(canvas, tag_text, arrow));
+            canvas.queue_label(priority, site, style.tone, texts);
             last_caption = caption;
         }
     }
-    link.unsent_writes(canvas);
+    link.draw_unsent_writes(canvas);
 }
 
 impl Style {
     fn new(canvas: &Canvas<'_>, request: &Message, op: Option<&Operation>) -> Self {
-        let own = Appearance::for_client(request.from);
+        let appearance = Appearance::for_client(request.from);
         let is_write = matches!(request.payload, Payload::Write(_));
         let (stroke, head, tone) = match op.map(|op| Sign::from_operation(&canvas.run.report, op)) {
             Some(Sign::Harmful) => ("m op bad".into(), "tip bad".into(), Tone::BadStrong),
             Some(Sign::Rejected) => ("m op barred".into(), "tip barred".into(), Tone::Fence),
             _ => {
-                let stroke = own.stroke().with(if is_write { "m op" } else { "m thin" });
-                (stroke, own.arrowhead(), Tone::Holder(own.hue))
+                let stroke = appearance.stroke().with(if is_write { "m op" } else { "m thin" });
+                (stroke, appearance.arrowhead(), Tone::Holder(appearance.hue))
             }
         };
         Self { stroke, head, tone }
@@ -100,7 +100,7 @@ impl Style {
 
 impl Link<'_> {
     /// Draws a request, its response, or both. Returns the arrow to label, if any is visible.
-    fn exchange(
+    fn draw_exchange(
         &self,
         canvas: &mut Canvas<'_>,
         request: &Message,
@@ -108,36 +108,45 @@ impl Link<'_> {
     ) -> Option<Arrow> {
         let Canvas { frame, history, .. } = *canvas;
         let (line, op) = (self.program.line, canvas.operation(request.record));
-        let (port, style) =
-            (self.resource.port(history, op, line), Style::new(canvas, request, op));
+        let (endpoint, style) =
+            (self.resource.arrow_endpoint(history, op, line), Style::new(canvas, request, op));
         let returns_data = op.is_some_and(|op| !op.is_write && op.outcome == Outcome::Accepted);
-        let is_prompt =
+        let is_fast =
             op.is_some_and(|op| frame.along(op.decided_at) - frame.along(op.sent_at) < MIN_SLANT);
-        let back = (port, if port > line { line + px(2) } else { line - px(2) });
-        if let Some(response) = response.filter(|_| returns_data && is_prompt) {
+        let return_span = (endpoint, if endpoint > line { line + px(2) } else { line - px(2) });
+        if let Some(response) = response.filter(|_| returns_data && is_fast) {
             // The response stands for the whole read, so the arrow takes the name of the request.
-            return delivery(canvas, response, request.name, 0, back, style);
+            return draw_delivery(canvas, response, request.name, 0, return_span, style);
         }
-        let sent = delivery(canvas, request, request.name, 0, (line, port), style);
+        let request_arrow =
+            draw_delivery(canvas, request, request.name, 0, (line, endpoint), style);
         for (index, copy) in request.duplicates.iter().enumerate() {
             let op = history
                 .writes
                 .iter()
                 .rfind(|op| op.sent_record == Some(request.record) && op.decided_at == copy.at);
-            let (port, style) =
-                (self.resource.port(history, op, line), Style::new(canvas, request, op));
-            delivery(canvas, request, request.name, index + 1, (line, port), style);
+            let (endpoint, style) =
+                (self.resource.arrow_endpoint(history, op, line), Style::new(canvas, request, op));
+            draw_delivery(canvas, request, request.name, index + 1, (line, endpoint), style);
         }
-        let Some(response) = response else { return sent };
+        let Some(response) = response else { return request_arrow };
         if returns_data {
-            return delivery(canvas, response, response.name, 0, back, style).or(sent);
+            return draw_delivery(canvas, response, response.name, 0, return_span, style)
+                .or(request_arrow);
         }
         // Without the lost response, a retry would have no visible reason.
         if response.arrival.is_some_and(|arrival| arrival.loss.is_some()) {
             let stroke = Appearance::for_client(request.from).stroke().with("m thin reply");
-            delivery(canvas, response, response.name, 0, back, Style { stroke, ..style });
+            draw_delivery(
+                canvas,
+                response,
+                response.name,
+                0,
+                return_span,
+                Style { stroke, ..style },
+            );
         }
-        sent
+        request_arrow
     }
 
     /// Returns the point of a line that is `offset` pixels beyond the row of labels in the lane.
@@ -155,17 +164,19 @@ impl Link<'_> {
     }
 
     /// Puts the key, version or token of a request on its arrow. Returns the area to label.
-    fn tag(&self, canvas: &mut Canvas<'_>, text: Option<String>, arrow: Arrow) -> Area {
+    fn draw_tag(&self, canvas: &mut Canvas<'_>, text: Option<String>, arrow: Arrow) -> Area {
         let point = |offset| self.label_point(arrow.from, arrow.to, offset);
-        let bare = Area::between(point(-6), point(6)).grown(px(1));
+        let untagged_area = Area::between(point(-6), point(6)).grown(px(1));
         let Some(text) = text.filter(|_| arrow.delivery != Delivery::Lost) else {
-            return bare;
+            return untagged_area;
         };
         let text = Font::SMALL_BOLD.truncate(&text, px(90));
         let width = Font::SMALL_BOLD.width(&text) + px(8);
         let choices =
             [-4, 2, -10, -16, 8, 14].map(|offset| Area::centered(point(offset), width, px(16)));
-        let Some(area) = canvas.placer.place_area(choices.into_iter()) else { return bare };
+        let Some(area) = canvas.placer.place_area(choices.into_iter()) else {
+            return untagged_area;
+        };
         let appearance = Appearance::for_client(self.program.client);
         let label = Label::centered(&text, area.middle(), Tone::Holder(appearance.hue));
         let figure =
@@ -184,7 +195,7 @@ impl Link<'_> {
         is_retry: bool,
     ) -> Vec<String> {
         let (info, numeric) = (canvas.info, canvas.info.numeric(request.to));
-        let number =
+        let balance_of =
             |version: u32| self.balances.get(version as usize).map(|balance| balance.actual);
         let verb = if is_retry { "retries" } else { "writes" };
         match (request.payload, response.map(|response| response.payload)) {
@@ -195,7 +206,7 @@ impl Link<'_> {
                 texts!["reply lost"]
             }
             (_, Some(Payload::ReadResponse { rejection: None, version })) => {
-                let value = numeric.zip(number(version)).map(|(numeric, n)| numeric.format(n));
+                let value = numeric.zip(balance_of(version)).map(|(numeric, n)| numeric.format(n));
                 value.map_or_else(|| texts!["reads"], |value| texts!["reads {value}", "{value}"])
             }
             (Payload::Read { .. }, _) => texts!["reads"],
@@ -204,7 +215,7 @@ impl Link<'_> {
             (Payload::Write(write), _) => {
                 let sum = write
                     .computed_from
-                    .and_then(number)
+                    .and_then(balance_of)
                     .zip(info.addition(request.from, request.name.n));
                 let Some((numeric, (base, amount))) = numeric.zip(sum) else {
                     let value =
@@ -225,21 +236,23 @@ impl Link<'_> {
     }
 
     /// Draws the outline of each write that the client was working toward when it crashed.
-    fn unsent_writes(&self, canvas: &mut Canvas<'_>) {
+    fn draw_unsent_writes(&self, canvas: &mut Canvas<'_>) {
         let Canvas { frame, history, .. } = *canvas;
         let ProgramTrack { client, line, .. } = *self.program;
         for outage in history.outages_of(client) {
-            let due = self.next_write(canvas, outage.range.from);
-            let Some(due) = due.filter(|due| outage.range.contains(*due) && frame.shows(*due))
+            let due_at = self.next_write_time(canvas, outage.range.from);
+            let Some(due_at) =
+                due_at.filter(|due_at| outage.range.contains(*due_at) && frame.shows(*due_at))
             else {
                 continue;
             };
-            let (from, to) = frame.line_at(due, (line, self.resource.port(history, None, line)));
+            let (from, to) =
+                frame.line_at(due_at, (line, self.resource.arrow_endpoint(history, None, line)));
             let shapes = Shape::arrow(from, to, "m ghost unsent".into(), "tip unsent".into());
             canvas.extend(Depth::Lines, shapes);
-            canvas.placer.line(from, to);
+            canvas.placer.avoid_line(from, to);
             let site = Site::Beside(Area::around(self.label_point(from, to, 0), Px::ZERO));
-            canvas.label(
+            canvas.queue_label(
                 Priority::Event,
                 site,
                 Tone::Faint,
@@ -248,8 +261,9 @@ impl Link<'_> {
         }
     }
 
-    /// Returns the end of the work in progress at `at`, if a write to the resource follows the work.
-    fn next_write(&self, canvas: &Canvas<'_>, at: Instant) -> Option<Instant> {
+    /// Returns the end of the work in progress at `at`, if a write to the resource follows the
+    /// work.
+    fn next_write_time(&self, canvas: &Canvas<'_>, at: Instant) -> Option<Instant> {
         let (history, client) = (canvas.history, self.program.client);
         let step = history.clients[client.index()].steps.iter().rfind(|step| step.at < at)?;
         let program = &canvas.run.plan.clients[client.index()].program;
@@ -263,8 +277,9 @@ impl Link<'_> {
     }
 }
 
-/// Returns what a request shows to the resource: its key, its expected version, or its token.
-fn credential(canvas: &Canvas<'_>, request: &Message) -> Option<String> {
+/// Returns the text of a request's tag: its token, expected version and idempotency key, if
+/// relevant.
+fn tag_text(canvas: &Canvas<'_>, request: &Message) -> Option<String> {
     let (info, resource) = (canvas.info, request.to);
     let (by_key, by_version) =
         (info.checks_keys(resource), info.has_check(resource, Check::Version));
@@ -281,7 +296,7 @@ fn credential(canvas: &Canvas<'_>, request: &Message) -> Option<String> {
 }
 
 /// Draws the arrow called `name` for the `index`th delivery of a message.
-fn delivery(
+fn draw_delivery(
     canvas: &mut Canvas<'_>,
     message: &Message,
     name: MessageName,
@@ -297,7 +312,7 @@ fn delivery(
         // The slant keeps a lost response off the arrow of its request.
         to.x = to.x.max(from.x + if name.reply { px(10) } else { Px::ZERO });
     } else if to.x - from.x < MIN_SLANT {
-        // The end at the resource keeps its time, because that end must line up with the data.
+        // Move only the client's end of the arrow. The other end must line up with the data.
         let x = if message.name.reply { from.x } else { to.x };
         (from.x, to.x) = (x, x);
     }
@@ -306,6 +321,6 @@ fn delivery(
     let figure =
         message::figure(canvas, message, arrow, end, index > 0, (style.stroke, style.head));
     canvas.add(Depth::Lines, figure);
-    canvas.placer.line(arrow.from, arrow.to);
+    canvas.placer.avoid_line(arrow.from, arrow.to);
     Some(arrow)
 }

@@ -5,7 +5,7 @@ use leaseline::time::TimeRange;
 use leaseline::trace::describe;
 use leaseline::trace::history::Grant;
 
-use crate::view::control::{Target, closest_countdown};
+use crate::view::control::{Target, longest_renewal_gap_start};
 use crate::view::lock::service;
 use crate::view::text::short_duration;
 use crate::view::{
@@ -22,28 +22,34 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, lane: Span, bar: Span) {
     let names = vec![describe::service_heading(info), "Lock".to_owned()];
     let heading = Heading { names, ..canvas.heading(process, lane, line + px(4), Vec::new()) };
     canvas.begin_lane(process, "service", line, heading, service::SUMMARY.to_owned());
-    canvas.baseline(line);
-    service::lock_delays(canvas, bar);
-    let mut is_explained = false;
+    canvas.draw_baseline(line);
+    service::draw_lock_delays(canvas, bar);
+    let mut has_renewal_label = false;
     for (index, grant) in history.grants.iter().enumerate() {
-        canvas.rail(Target::Renewal(grant.client), bar.0 - px(3));
+        canvas.set_rail(Target::Renewal(grant.client), bar.0 - px(3));
         for held in &grant.held {
-            lease(canvas, grant, *held, bar, history.grants.get(index + 1));
+            draw_lease(canvas, grant, *held, bar, history.grants.get(index + 1));
         }
-        if let Some(first) = notches(canvas, grant, bar).filter(|_| !is_explained) {
+        if let Some(first) = draw_notches(canvas, grant, bar).filter(|_| !has_renewal_label) {
             let tone = Tone::Holder(Appearance::for_client(grant.client).hue);
-            canvas.label(Priority::Event, Site::Around(first), tone, texts!["renews"]);
-            is_explained = true;
+            canvas.queue_label(Priority::Event, Site::Around(first), tone, texts!["renews"]);
+            has_renewal_label = true;
         }
     }
     if let Some(first) = history.grants.first() {
-        limit(canvas, first, bar);
+        draw_ttl_bracket(canvas, first, bar);
     }
-    lost_renewals(canvas, bar.0);
+    draw_lost_renewals(canvas, bar.0);
 }
 
 /// Draws one uninterrupted interval of a grant.
-fn lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span, next: Option<&Grant>) {
+fn draw_lease(
+    canvas: &mut Canvas<'_>,
+    grant: &Grant,
+    held: TimeRange,
+    bar: Span,
+    next: Option<&Grant>,
+) {
     let (frame, appearance) = (canvas.frame, Appearance::for_client(grant.client));
     let range = TimeRange::new(held.from, held.to.min(frame.until));
     let Some(area) = canvas.reserve(range, bar) else { return };
@@ -78,7 +84,7 @@ fn lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span, nex
 }
 
 /// Cuts a notch into a bar at each renewal. Returns the position of the first visible notch.
-fn notches(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) -> Option<Area> {
+fn draw_notches(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) -> Option<Area> {
     let (frame, name) = (canvas.frame, canvas.info.name(grant.client));
     let mut renewals: Vec<_> = grant.renewals.iter().filter(|(at, _)| frame.shows(*at)).collect();
     renewals.dedup_by(|next, kept| frame.along(next.0) - frame.along(kept.0) < MARK_SPACING);
@@ -93,14 +99,14 @@ fn notches(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) -> Option<Area> {
 }
 
 /// Draws a bracket over the countdown in which a released lease came closest to expiring.
-fn limit(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
+fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     let (frame, appearance) = (canvas.frame, Appearance::for_client(grant.client));
     let (Some((_, GrantEnd::Release)), Some(expiry)) = (grant.ended, grant.expires_at) else {
         return;
     };
-    let start = closest_countdown(grant, frame.until);
+    let start = longest_renewal_gap_start(grant, frame.until);
     let expiry = start + expiry.since(grant.renewals.last().map_or(grant.at, |(at, _)| *at));
-    canvas.rail(Target::Ttl(grant.client), bar.0 - px(6));
+    canvas.set_rail(Target::Ttl(grant.client), bar.0 - px(6));
     let area = frame.area(TimeRange::new(start, expiry), (bar.0 - px(8), bar.0 - px(4)));
     let Some(area) = area.filter(|_| frame.shows(expiry)) else { return };
     let (left, right, top, bottom) = (area.x, area.right(), area.y, area.bottom());
@@ -113,11 +119,11 @@ fn limit(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     let ttl = ttl.replace("\u{a0}s", "-second");
     let site = Site::Beside(Area::around(Point::new(right, top - px(1)), Px::ZERO));
     let texts = texts!["{name}'s {ttl} limit", "{ttl} limit"];
-    canvas.label(Priority::State, site, Tone::Holder(appearance.hue), texts);
+    canvas.queue_label(Priority::State, site, Tone::Holder(appearance.hue), texts);
 }
 
-/// Draws a cross for each renewal of a holder that never reached the lock service.
-fn lost_renewals(canvas: &mut Canvas<'_>, across: Px) {
+/// Draws a cross for each of the holder's renewals that was lost on its way to the lock service.
+fn draw_lost_renewals(canvas: &mut Canvas<'_>, across: Px) {
     let Canvas { frame, info, history, options, .. } = *canvas;
     let mut lost: Vec<_> = history
         .messages
@@ -142,7 +148,12 @@ fn lost_renewals(canvas: &mut Canvas<'_>, across: Px) {
         canvas.placer.block(Area::around(at, px(4)));
         if n == 0 {
             let above = Area::around(at, Px::ZERO);
-            canvas.label(Priority::Fault, Site::Around(above), Tone::Bad, texts!["renewal lost"]);
+            canvas.queue_label(
+                Priority::Fault,
+                Site::Around(above),
+                Tone::Bad,
+                texts!["renewal lost"],
+            );
         }
     }
 }

@@ -22,7 +22,7 @@ use crate::view::{
 };
 
 /// The thickness of a lane that belongs to no process.
-const EXTRA_LANE: Px = px(28);
+const EXTRA_LANE_HEIGHT: Px = px(28);
 
 /// The positions of the lanes across the time axis.
 pub(in crate::view) struct Tracks {
@@ -31,8 +31,8 @@ pub(in crate::view) struct Tracks {
     lock: Option<(Span, Span)>,
     programs: Vec<ProgramTrack>,
     /// The clients that get their lanes once the resources are in place.
-    remaining: Vec<ProcessId>,
-    extra: Vec<(String, Span)>,
+    lower_clients: Vec<ProcessId>,
+    extra_lanes: Vec<(String, Span)>,
     resources_start: Px,
 }
 
@@ -42,9 +42,9 @@ struct Sizes {
     /// The thickness of the lock's bar and of pauses.
     bar: i32,
     /// The space before and after the line of a client that precedes the resources.
-    upper: [i32; 2],
+    upper_padding: [i32; 2],
     /// The space before and after the line of a client that follows the resources.
-    lower: [i32; 2],
+    lower_padding: [i32; 2],
 }
 
 struct ProgramTrack {
@@ -64,29 +64,29 @@ impl Tracks {
         let resources: Vec<_> = info.resources().filter(is_shown).collect();
         let has_tall_data = resources.len() > 1 || resources.iter().any(|id| info.has_effects(*id));
         let sizes = match metrics.room {
-            Room::Ample if metrics.extras && !has_tall_data => {
-                Sizes { bar: 28, upper: [54, 64], lower: [64, 32] }
+            Room::Ample if metrics.shows_extras && !has_tall_data => {
+                Sizes { bar: 28, upper_padding: [54, 64], lower_padding: [64, 32] }
             }
-            Room::Ample => Sizes { bar: 24, upper: [38, 50], lower: [50, 24] },
-            Room::Limited => Sizes { bar: 20, upper: [24, 38], lower: [38, 24] },
-            Room::Tight => Sizes { bar: 16, upper: [12, 12], lower: [12, 12] },
+            Room::Ample => Sizes { bar: 24, upper_padding: [38, 50], lower_padding: [50, 24] },
+            Room::Limited => Sizes { bar: 20, upper_padding: [24, 38], lower_padding: [38, 24] },
+            Room::Tight => Sizes { bar: 16, upper_padding: [12, 12], lower_padding: [12, 12] },
         };
         let bar = (metrics.origin + px(26), metrics.origin + px(26 + sizes.bar));
         let lock = is_shown(&info.service()).then_some(((metrics.origin, bar.1), bar));
         let mut end = lock.map_or(metrics.origin, |(lane, _)| lane.1);
 
         let mut clients: Vec<_> = info.clients().filter(is_shown).collect();
-        let remaining = clients.split_off(clients.len().div_ceil(2));
+        let lower_clients = clients.split_off(clients.len().div_ceil(2));
         let programs = clients
             .into_iter()
-            .map(|client| ProgramTrack::append(client, &mut end, sizes.upper, sizes.bar))
+            .map(|client| ProgramTrack::append(client, &mut end, sizes.upper_padding, sizes.bar))
             .collect();
-        let mut extra = Vec::new();
+        let mut extra_lanes = Vec::new();
         for name in options.extra_lanes {
-            extra.push((name.clone(), (end - px(12), end - px(12) + EXTRA_LANE)));
-            end += EXTRA_LANE;
+            extra_lanes.push((name.clone(), (end - px(12), end - px(12) + EXTRA_LANE_HEIGHT)));
+            end += EXTRA_LANE_HEIGHT;
         }
-        Self { sizes, lock, programs, remaining, extra, resources_start: end }
+        Self { sizes, lock, programs, lower_clients, extra_lanes, resources_start: end }
     }
 }
 
@@ -104,10 +104,10 @@ impl CoordinatorLanes for Tracks {
         self.resources_start
     }
 
-    fn continue_from(&mut self, mut end: Px) -> Px {
-        let Sizes { lower, bar, .. } = self.sizes;
-        for client in self.remaining.drain(..) {
-            self.programs.push(ProgramTrack::append(client, &mut end, lower, bar));
+    fn arrange_after_resources(&mut self, mut end: Px) -> Px {
+        let Sizes { lower_padding, bar, .. } = self.sizes;
+        for client in self.lower_clients.drain(..) {
+            self.programs.push(ProgramTrack::append(client, &mut end, lower_padding, bar));
         }
         end
     }
@@ -119,31 +119,33 @@ impl CoordinatorLanes for Tracks {
     }
 
     fn extra_lanes(&self) -> &[(String, Span)] {
-        &self.extra
+        &self.extra_lanes
     }
 
     fn draw(&self, canvas: &mut Canvas<'_>, resources: &[ResourceTrack]) {
         if let Some((lane, bar)) = self.lock {
             leases::draw(canvas, lane, bar);
-            faults::of_service(canvas, bar);
+            faults::draw_for_service(canvas, bar);
         }
         for track in &self.programs {
             program::draw(canvas, track);
-            faults::of_client(canvas, track, track.line < self.resources_start);
+            faults::draw_for_client(canvas, track, track.line < self.resources_start);
             if let Some((_, bar)) = self.lock {
-                program::unnoticed_losses(canvas, track, bar.1);
+                program::draw_unnoticed_losses(canvas, track, bar.1);
             }
             for resource in resources {
                 arrows::draw(canvas, track, resource);
             }
         }
         canvas.select_lane(None);
-        self.extra.iter().for_each(|(name, lane)| extra_lane(canvas, name, center(*lane)));
+        self.extra_lanes
+            .iter()
+            .for_each(|(name, lane)| draw_extra_lane(canvas, name, center(*lane)));
     }
 }
 
 /// Draws a line with a heading of at most two lines.
-fn extra_lane(canvas: &mut Canvas<'_>, name: &str, line: Px) {
+fn draw_extra_lane(canvas: &mut Canvas<'_>, name: &str, line: Px) {
     let x = canvas.frame.margin();
     let width = canvas.frame.scale.start() - x - px(4);
     let rows = match name.split_once(' ').filter(|_| Tone::Plain.font().width(name) > width) {
@@ -154,5 +156,5 @@ fn extra_lane(canvas: &mut Canvas<'_>, name: &str, line: Px) {
         let label = Label::truncated(text, Point::new(x, line + px(dy)), Tone::Plain, width);
         canvas.add(Depth::Text, label);
     }
-    canvas.baseline(line);
+    canvas.draw_baseline(line);
 }

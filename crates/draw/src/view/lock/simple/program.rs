@@ -13,13 +13,13 @@ use crate::view::{
 };
 
 /// The length of the shortest interval that gets a label.
-const MIN_LABELED: Px = px(24);
+const MIN_LABELED_WIDTH: Px = px(24);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Phase {
     Waiting,
     Working,
-    /// Sleeping, or blocked on a response that is long in coming.
+    /// Sleeping, or blocked on a slow response.
     Idle,
 }
 
@@ -29,40 +29,42 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
     let heading = canvas.heading(client, lane, line + px(4), Vec::new());
     let heading = Heading { appearance: Some(Appearance::for_client(client)), ..heading };
     canvas.begin_lane(client, info.name(client), line, heading, describe::heading(info, client));
-    canvas.baseline(line);
+    canvas.draw_baseline(line);
     pause::draw(canvas, client, track.pause);
-    let phases = steps(canvas, track);
-    activity(canvas, track, &phases);
-    events(canvas, track);
+    let phases = draw_steps(canvas, track);
+    draw_activity(canvas, track, &phases);
+    draw_events(canvas, track);
     let local_reads = history.reads.iter().filter(|read| read.sent_record.is_none());
     for read in local_reads.filter(|read| read.client == client && frame.shows(read.decided_at)) {
-        resource::operation(canvas, read, frame.point(read.decided_at, line));
+        resource::draw_operation(canvas, read, frame.point(read.decided_at, line));
     }
 }
 
 /// Draws the client's steps, and returns the phases that the steps form.
-fn steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<(Phase, TimeRange)> {
+fn draw_steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<(Phase, TimeRange)> {
     let Canvas { frame, info, history, .. } = *canvas;
-    let (client, own) = (track.client, &history.clients[track.client.index()]);
+    let (client, client_history) = (track.client, &history.clients[track.client.index()]);
     let (mut phases, mut last_answer) = (Vec::<(Phase, TimeRange)>::new(), None);
-    let long = Px(frame.plot().w.0 / 5);
-    for (index, step) in own.steps.iter().enumerate() {
-        let next = own.steps.get(index + 1);
-        let end = next.map(|next| next.at).or(own.program_end).unwrap_or(frame.until);
+    let slow_response_width = Px(frame.plot().w.0 / 5);
+    for (index, step) in client_history.steps.iter().enumerate() {
+        let next = client_history.steps.get(index + 1);
+        let end = next.map(|next| next.at).or(client_history.program_end).unwrap_or(frame.until);
         let crashes = history.outages_of(client).map(|outage| outage.range.from);
         let range =
             TimeRange::new(step.at, crashes.filter(|at| *at > step.at).fold(end, Instant::min));
-        canvas.step(client, step, range, track.line);
+        canvas.draw_step(client, step, range, track.line);
         let phase = match info.steps[client.index()].get(step.step.index()).map(|step| step.kind) {
             Some("acquire" | "try_acquire") => Phase::Waiting,
             Some("wait" | "wait_until") => Phase::Idle,
-            Some("read" | "write") if frame.along(range.to) - frame.along(range.from) > long => {
+            Some("read" | "write")
+                if frame.along(range.to) - frame.along(range.from) > slow_response_width =>
+            {
                 Phase::Idle
             }
             Some("release") => continue,
             Some("check") if frame.shows(step.at) => {
                 let answer = check_result(canvas, step, next);
-                check(canvas, track, step, answer, answer != last_answer);
+                draw_check(canvas, track, step, answer, answer != last_answer);
                 last_answer = answer;
                 Phase::Working
             }
@@ -76,8 +78,8 @@ fn steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<(Phase, TimeRange
     phases
 }
 
-/// Draws the line. The first long wait and the work after it are labeled, which explains the rest.
-fn activity(canvas: &mut Canvas<'_>, track: &ProgramTrack, phases: &[(Phase, TimeRange)]) {
+/// Draws the client's line. Only the first long wait and the work after it are labeled.
+fn draw_activity(canvas: &mut Canvas<'_>, track: &ProgramTrack, phases: &[(Phase, TimeRange)]) {
     let (frame, stroke) = (canvas.frame, Appearance::for_client(track.client).stroke());
     let mut captions = vec![
         (Phase::Working, texts!["working"]),
@@ -98,10 +100,15 @@ fn activity(canvas: &mut Canvas<'_>, track: &ProgramTrack, phases: &[(Phase, Tim
             Shape::lines([frame.line(range, track.line)], stroke.with(class)),
         );
         if let Some((_, mut texts)) =
-            captions.pop_if(|(next, _)| *next == phase && area.w >= MIN_LABELED)
+            captions.pop_if(|(next, _)| *next == phase && area.w >= MIN_LABELED_WIDTH)
         {
-            texts.retain(|text| Tone::Faint.font().width(text) <= area.w + MIN_LABELED);
-            canvas.label(Priority::Remark, Site::Vacancy(area.grown(px(3))), Tone::Faint, texts);
+            texts.retain(|text| Tone::Faint.font().width(text) <= area.w + MIN_LABELED_WIDTH);
+            canvas.queue_label(
+                Priority::Remark,
+                Site::Vacancy(area.grown(px(3))),
+                Tone::Faint,
+                texts,
+            );
         }
     }
 }
@@ -120,7 +127,7 @@ fn check_result(canvas: &Canvas<'_>, step: &StepStart, next: Option<&StepStart>)
 }
 
 /// Draws a check as a diamond.
-fn check(
+fn draw_check(
     canvas: &mut Canvas<'_>,
     track: &ProgramTrack,
     step: &StepStart,
@@ -142,15 +149,15 @@ fn check(
         let clearance = if is_paused { track.pause.1 - track.line } else { px(5) };
         let site = Site::Around(Area::around(at, clearance));
         let texts = texts!["still mine? {answer}", "{answer}"];
-        canvas.label(Priority::State, site, Tone::Holder(appearance.hue), texts);
+        canvas.queue_label(Priority::State, site, Tone::Holder(appearance.hue), texts);
     }
 }
 
 /// Marks the moments at which the client gives up or starts over.
-fn events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
+fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
     let Canvas { frame, history, .. } = *canvas;
     let appearance = Appearance::for_client(track.client);
-    canvas.rail(Target::Margin(track.client), track.line - px(18));
+    canvas.set_rail(Target::Margin(track.client), track.line - px(18));
     let notes = &history.clients[track.client.index()].notes;
     for entry in notes.iter().filter(|entry| frame.shows(entry.at)) {
         let at = frame.point(entry.at, track.line);
@@ -183,11 +190,11 @@ fn events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
             Note::ProgramRestarted => (Site::Around(area), texts!["starts over"]),
             _ => continue,
         };
-        canvas.label(Priority::Event, site, Tone::Holder(appearance.hue), texts);
+        canvas.queue_label(Priority::Event, site, Tone::Holder(appearance.hue), texts);
     }
 }
 
-/// Returns whether a client has done its work and is handing the lock back.
+/// Returns whether a client has done its work and is releasing the lock.
 fn is_releasing(canvas: &Canvas<'_>, track: &ProgramTrack, at: Instant) -> bool {
     let client = track.client.index();
     let step = canvas.history.clients[client].steps.iter().rfind(|step| step.at <= at);
@@ -196,12 +203,14 @@ fn is_releasing(canvas: &Canvas<'_>, track: &ProgramTrack, at: Instant) -> bool 
 }
 
 /// Connects the end of each lease to its holder's line, if the holder carries on without noticing.
-pub(super) fn unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrack, lock_edge: Px) {
+pub(super) fn draw_unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrack, lock_edge: Px) {
     let Canvas { frame, info, history, .. } = *canvas;
-    let (own, appearance) =
+    let (client_history, appearance) =
         (&history.clients[track.client.index()], Appearance::for_client(track.client));
-    for (range, is_correct) in own.beliefs.iter().flat_map(|belief| history.belief_parts(belief)) {
-        let end = range.to.min(own.program_end.unwrap_or(frame.until));
+    for (range, is_correct) in
+        client_history.beliefs.iter().flat_map(|belief| history.belief_parts(belief))
+    {
+        let end = range.to.min(client_history.program_end.unwrap_or(frame.until));
         if is_correct
             || !frame.shows(range.from)
             || frame.along(end) - frame.along(range.from) < px(10)
@@ -213,10 +222,10 @@ pub(super) fn unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrack, lo
             Depth::BackLines,
             Shape::lines([(from, to)], appearance.stroke().with("m thin ghost")),
         );
-        canvas.placer.line(from, to);
+        canvas.placer.avoid_line(from, to);
         let (top, bottom) = frame.line_at(range.from, (track.lane.0, track.pause.0));
         let (site, name) = (Site::Beside(Area::between(top, bottom)), info.name(track.client));
-        canvas.label(
+        canvas.queue_label(
             Priority::Event,
             site,
             Tone::Holder(appearance.hue),

@@ -7,7 +7,7 @@ use crate::view::tests::{has_text, points, run_json, tenths};
 use crate::view::{Arrow, Delivery, Layout, Scene, SceneOptions, Subject, ViewMode, px};
 
 /// Runs two deposits. `settings` are further keys of client A, and `step` precedes A's write.
-fn bank(settings: &str, step: &str, faults: &str) -> Run {
+fn bank_run(settings: &str, step: &str, faults: &str) -> Run {
     run_json(&format!(
         r#"{{"leaseline":1,"until":"20s","service":{{"ttl":"10s"}},"network":{{"one_way":"100ms"}},
         "resources":[{{"name":"balance","check":"none","initial":100,"unit":"$"}}],
@@ -29,7 +29,7 @@ fn arrows(scene: &Scene) -> Vec<Arrow> {
 }
 
 #[track_caller]
-fn assert_says(run: &Run, texts: &[&str]) {
+fn assert_has_labels(run: &Run, texts: &[&str]) {
     let scene = Scene::new(run, &LAYOUT);
     for text in texts {
         assert!(has_text(&scene, text), "{text}");
@@ -40,7 +40,7 @@ fn assert_says(run: &Run, texts: &[&str]) {
 fn the_data_lies_between_the_clients_at_every_width() {
     for width in [868, 390] {
         let layout = Layout::full(width).with_view(ViewMode::Simple);
-        let mut scene = Scene::new(&bank(PAUSED, "", ""), &layout);
+        let mut scene = Scene::new(&bank_run(PAUSED, "", ""), &layout);
         assert_eq!(scene.frame.pixel_size().x, px(width as i32));
         let points_down: Vec<_> =
             arrows(&scene).iter().map(|arrow| arrow.to.y > arrow.from.y).collect();
@@ -52,19 +52,22 @@ fn the_data_lies_between_the_clients_at_every_width() {
 }
 
 #[test]
-fn labels_tell_the_story() {
-    assert_says(&bank("", "", ""), &["reads $150", "writes $170", "10-second limit"]);
-    assert_says(&bank(PAUSED, "", ""), &["expires", "A has no idea", "writes $100 + $50"]);
+fn key_events_are_labeled() {
+    assert_has_labels(&bank_run("", "", ""), &["reads $150", "writes $170", "10-second limit"]);
+    assert_has_labels(
+        &bank_run(PAUSED, "", ""),
+        &["expires", "A has no idea", "writes $100 + $50"],
+    );
     let check = r#"{"check":"service"},"#;
-    assert_says(&bank("", check, ""), &["still mine? yes"]);
-    assert_says(&bank(PAUSED, check, ""), &["still mine? no", "quits"]);
+    assert_has_labels(&bank_run("", check, ""), &["still mine? yes"]);
+    assert_has_labels(&bank_run(PAUSED, check, ""), &["still mine? no", "quits"]);
     let crash = r#"{"at":"3s","crash":{"process":"A"}}"#;
-    assert_says(&bank("", "", crash), &["crashes", "would have written"]);
+    assert_has_labels(&bank_run("", "", crash), &["crashes", "would have written"]);
 }
 
 #[test]
 fn a_delayed_write_slants() {
-    let run = bank("", "", r#"{"delay":{"message":"A.write#1","by":"2s"}}"#);
+    let run = bank_run("", "", r#"{"delay":{"message":"A.write#1","by":"2s"}}"#);
     let scene = Scene::new(&run, &LAYOUT);
     let [read, write, ..] = arrows(&scene)[..] else { panic!("arrows are missing") };
     assert_eq!(read.from.x, read.to.x);
@@ -74,7 +77,7 @@ fn a_delayed_write_slants() {
 #[test]
 fn lost_messages_stay_visible() {
     for message in ["A.read#1", "A.read#1.reply", "A.write#1", "A.write#1.reply"] {
-        let run = bank("", "", &format!(r#"{{"drop":{{"message":"{message}"}}}}"#));
+        let run = bank_run("", "", &format!(r#"{{"drop":{{"message":"{message}"}}}}"#));
         let arrows = arrows(&Scene::new(&run, &LAYOUT));
         assert!(arrows.iter().any(|arrow| arrow.delivery == Delivery::Lost), "{message}");
     }
@@ -83,15 +86,15 @@ fn lost_messages_stay_visible() {
 #[test]
 fn renewals_are_notches() {
     let renews = r#""lease":{"renew_every":"3s"},"#;
-    let scene = Scene::new(&bank(renews, "", ""), &LAYOUT);
+    let scene = Scene::new(&bank_run(renews, "", ""), &LAYOUT);
     assert_eq!((points(&scene, "notch").len(), arrows(&scene).len()), (3, 4));
     let outage = r#"{"at":"2s","for":"5s","partition":{"between":["A","service"]}}"#;
-    assert_says(&bank(renews, "", outage), &["network outage", "renewal lost"]);
+    assert_has_labels(&bank_run(renews, "", outage), &["network outage", "renewal lost"]);
 }
 
 #[test]
 fn lanes_and_messages_can_be_hidden() {
-    let run = bank("", "", "");
+    let run = bank_run("", "", "");
     let all = arrows(&Scene::new(&run, &LAYOUT));
     let options = SceneOptions {
         hidden_lanes: &[ProcessId(1)],

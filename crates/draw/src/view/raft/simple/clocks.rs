@@ -6,9 +6,9 @@ use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline::trace::describe::{duration, list, percent};
 use leaseline::trace::history::LeaseSpan;
 
-use super::{Tracks, arrow, bar, fits, label_beside};
+use super::{Tracks, arrow, draw_bar, fits_on_bar, label_beside};
 use crate::view::control::Target;
-use crate::view::raft::lease::{has_full_duration, misuse, true_duration};
+use crate::view::raft::lease::{has_full_duration, misuse_range, true_duration};
 use crate::view::raft::{Group, Replica};
 use crate::view::{Anchor, Canvas, Depth, Point, Priority, Shape, Tone, center, px};
 
@@ -21,10 +21,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
         return;
     }
     if replica.rate_ppm != 0 {
-        let (frame, error) = (canvas.frame, percent(replica.rate_ppm.unsigned_abs()));
+        let (frame, drift) = (canvas.frame, percent(replica.rate_ppm.unsigned_abs()));
         let pace = if replica.rate_ppm > 0 { "fast" } else { "slow" };
         let (texts, gutter) = (
-            texts!["clock {error}% {pace}", "{error}% {pace}"],
+            texts!["clock {drift}% {pace}", "{drift}% {pace}"],
             (frame.margin(), frame.scale.start() - px(4)),
         );
         canvas.extend(
@@ -33,10 +33,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
         );
     }
     if replica.process != group.change.old.replica {
-        return promise(canvas, group, replica);
+        return draw_promise(canvas, group, replica);
     }
     let texts = match group.info.reads {
-        ReadMode::Lease => return lease(canvas, group, replica),
+        ReadMode::Lease => return draw_lease(canvas, group, replica),
         ReadMode::ReadIndex | ReadMode::Log => {
             texts!["no lease: asks a majority before each answer", "asks a majority first"]
         }
@@ -45,44 +45,46 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
         }
         ReadMode::Local => texts!["no lease: answers from its own copy", "answers alone"],
     };
-    bar(canvas, group.change.old.range, replica.lease_bar, "doubt");
-    caption(canvas, replica, group.change.old.range, &texts);
+    draw_bar(canvas, group.change.old.range, replica.lease_bar, "doubt");
+    draw_caption(canvas, replica, group.change.old.range, &texts);
 }
 
-fn lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
+fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
     let Some(lease @ LeaseSpan { range, .. }) = group.change.lease else { return };
     let (across, name) = (leader.lease_bar, canvas.info.name(leader.process));
-    let own = group.history.leases.iter().filter(|other| {
+    let all_spans = group.history.leases.iter().filter(|other| {
         other.leader == leader.process && group.change.old.range.contains(other.range.from)
     });
     let texts = texts!["{name}'s lease, renewed by each heartbeat", "{name}'s lease"];
-    renewals(canvas, leader, own.map(|lease| lease.range), range, &texts);
-    bar(canvas, range, across, leader.appearance().tint());
-    let backers = canvas
+    draw_renewals(canvas, leader, all_spans.map(|lease| lease.range), range, &texts);
+    draw_bar(canvas, range, across, leader.appearance().tint());
+    let quorum = canvas
         .info
         .nodes()
         .filter(|node| *node == leader.process || acknowledged_at(group, lease, *node).is_some());
-    let backers = list(&backers.map(|node| canvas.info.name(node)).collect::<Vec<_>>());
+    let quorum = list(&quorum.map(|node| canvas.info.name(node)).collect::<Vec<_>>());
     let texts = texts![
-        "{name}'s lease, backed by a majority: {backers}",
-        "{name}'s lease, backed by {backers}",
+        "{name}'s lease, backed by a majority: {quorum}",
+        "{name}'s lease, backed by {quorum}",
         "{name}'s lease"
     ];
-    caption(canvas, leader, range, &texts);
+    draw_caption(canvas, leader, range, &texts);
 
-    if let Some(overrun) = misuse(group, range).map(|misuse| TimeRange::new(range.to, misuse.to)) {
-        bar(canvas, overrun, across, "cell-wrong");
+    if let Some(overrun) =
+        misuse_range(group, range).map(|misuse| TimeRange::new(range.to, misuse.to))
+    {
+        draw_bar(canvas, overrun, across, "cell-wrong");
         let texts = texts!["{name} still trusts it", "trusted"];
         let (from, to) = canvas.frame.span(overrun);
-        if fits(canvas, &texts[0], overrun, Tone::BadStrong) {
-            canvas.bar_text(&texts, overrun, across, Tone::BadStrong, "");
+        if fits_on_bar(canvas, &texts[0], overrun, Tone::BadStrong) {
+            canvas.draw_bar_text(&texts, overrun, across, Tone::BadStrong, "");
         } else if from < to {
             let at = Point::new(to, center(across));
             label_beside(canvas, Priority::Outcome, &[at], Tone::BadStrong, texts);
         }
     }
     if has_full_duration(leader, range, group.info.lease) {
-        canvas.rate_bar(Target::Allowance, leader.process, range, across);
+        canvas.set_rate_rail(Target::Allowance, leader.process, range, across);
     }
 }
 
@@ -92,51 +94,51 @@ fn acknowledged_at(group: Group<'_>, lease: LeaseSpan, follower: ProcessId) -> O
     times.find(|at| lease.range.from < *at && *at <= lease.acked_at)
 }
 
-fn promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
+fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     let Some(range) = group.last_promise(follower.process).map(|promise| promise.range) else {
         return;
     };
     let (frame, across, timeout) = (canvas.frame, follower.lease_bar, group.info.election_timeout);
     let (name, appearance) = (canvas.info.name(follower.process), follower.appearance());
-    let own = group.promises(follower.process).map(|promise| promise.range);
+    let all_spans = group.promises(follower.process).map(|promise| promise.range);
     let texts = texts!["{name}'s promise, renewed by each heartbeat", "{name}'s promise"];
-    renewals(canvas, follower, own, range, &texts);
+    draw_renewals(canvas, follower, all_spans, range, &texts);
 
-    let (local, actual) = if timeout == Duration::from_seconds(1) {
+    let (local_text, true_time_texts) = if timeout == Duration::from_seconds(1) {
         ("one second".to_owned(), texts!["a true second", "true 1\u{a0}s"])
     } else {
         let time = duration(timeout);
         (time.clone(), texts!["a true {time}"])
     };
-    let is_whole = has_full_duration(follower, range, timeout);
+    let is_full_length = has_full_duration(follower, range, timeout);
     let true_end = range.from + timeout;
-    if is_whole && range.to < true_end {
-        bar(canvas, TimeRange::new(range.from, true_end), across, "doubt");
+    if is_full_length && range.to < true_end {
+        draw_bar(canvas, TimeRange::new(range.from, true_end), across, "doubt");
         let at = Point::new(frame.along(true_end), center(across));
-        label_beside(canvas, Priority::State, &[at], Tone::Faint, actual);
+        label_beside(canvas, Priority::State, &[at], Tone::Faint, true_time_texts);
     }
-    bar(canvas, range, across, appearance.tint());
-    if !is_whole {
-        return caption(canvas, follower, range, &texts[1..]);
+    draw_bar(canvas, range, across, appearance.tint());
+    if !is_full_length {
+        return draw_caption(canvas, follower, range, &texts[1..]);
     }
     let texts = texts![
-        "{name}'s promise: “{local}” by its own clock",
-        "{name}'s promise: “{local}”",
+        "{name}'s promise: “{local_text}” by its own clock",
+        "{name}'s promise: “{local_text}”",
         "{name}'s promise"
     ];
-    caption(canvas, follower, range, &texts);
-    let part = true_duration(follower, timeout).micros() / RULER_PARTS;
-    let times = (1..RULER_PARTS).map(|n| range.from + Duration::from_micros(part * n));
+    draw_caption(canvas, follower, range, &texts);
+    let tick_interval = true_duration(follower, timeout).micros() / RULER_PARTS;
+    let times = (1..RULER_PARTS).map(|n| range.from + Duration::from_micros(tick_interval * n));
     let ticks = times
         .filter(|at| frame.shows(*at))
         .map(|at| frame.line_at(at, (across.1 - px(4), across.1)));
     canvas.add(Depth::Lines, Shape::lines(ticks.collect::<Vec<_>>(), appearance.stroke()));
-    canvas.rate_bar(Target::ClockRate(follower.process), follower.process, range, across);
+    canvas.set_rate_rail(Target::ClockRate(follower.process), follower.process, range, across);
 }
 
 /// Draws the leases or promises before `last` as pale bars. A pale bar gets one of `texts` if the
 /// bar is wider than the visible part of `last`.
-fn renewals(
+fn draw_renewals(
     canvas: &mut Canvas<'_>,
     replica: &Replica,
     ranges: impl Iterator<Item = TimeRange>,
@@ -154,22 +156,22 @@ fn renewals(
     let frame = canvas.frame;
     let width = |range: TimeRange| frame.along(range.to) - frame.along(range.from);
     for range in merged {
-        bar(canvas, range, replica.lease_bar, replica.appearance().tint().with("unused"));
+        draw_bar(canvas, range, replica.lease_bar, replica.appearance().tint().with("unused"));
         if width(range) > width(last) {
-            caption(canvas, replica, range, texts);
+            draw_caption(canvas, replica, range, texts);
         }
     }
 }
 
-/// Writes on a lease or promise, leaving room for a knob at its end.
-fn caption(canvas: &mut Canvas<'_>, replica: &Replica, range: TimeRange, texts: &[String]) {
+/// Writes a caption on the bar of a lease or promise, leaving room for a knob at its end.
+fn draw_caption(canvas: &mut Canvas<'_>, replica: &Replica, range: TimeRange, texts: &[String]) {
     let ((from, to), tone) = (canvas.frame.span(range), Tone::Holder(replica.appearance().hue));
     let (along, across) = ((from + px(9), to - px(10)), center(replica.lease_bar) - px(1));
     canvas.extend(Depth::BarText, canvas.frame.fit(texts, along, across, Anchor::Start, tone));
 }
 
 /// Draws the heartbeat that started the last lease, unless the leader keeps renewing its lease.
-pub(super) fn last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
+pub(super) fn draw_last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
     let frame = canvas.frame;
     let is_final =
         |lease: &LeaseSpan| group.change.until.is_some() || lease.range.to < canvas.history.end;
@@ -196,8 +198,8 @@ pub(super) fn last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: 
     );
 }
 
-/// Shades the time in which both the old and the new leader would answer reads alone.
-pub(super) fn overlap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
+/// Shades the time in which both the old and the new leader would answer reads without a quorum.
+pub(super) fn draw_overlap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
     let Some((range, next)) = group.change.overlap.zip(group.change.next) else { return };
     let Some((old, new)) =
         tracks.replica(group.change.old.replica).zip(tracks.replica(next.replica))
@@ -207,7 +209,7 @@ pub(super) fn overlap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks
     let Some(area) = canvas.frame.area(range, (old.role_bar.1, new.role_bar.0)) else { return };
     canvas.select_lane(None);
     canvas.add(Depth::Backdrop, Shape::rect(area, "wash"));
-    canvas.shade(area, "on-wash");
+    canvas.mark_shaded(area, "on-wash");
     let row = |dy| [area.right(), area.x].map(|x| Point::new(x, old.lease_bar.1 + px(dy)));
     let texts = texts!["both answer", "both"];
     label_beside(canvas, Priority::Event, &[row(31), row(12)].concat(), Tone::Plain, texts);

@@ -11,7 +11,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     let (info, Some(leader)) = (canvas.info, tracks.replicas.first()) else { return };
     let name = info.name(leader.process);
     for replica in &tracks.replicas {
-        crashes(canvas, replica);
+        draw_crashes(canvas, replica);
     }
     // A resource draws its own faults.
     let faults = fault::find(canvas, |span, fault| {
@@ -23,17 +23,17 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
         let is_cut_off = |replica: &&Replica| cuts.contains(&(leader.process, replica.process));
         let cut_off: Vec<_> = tracks.replicas.iter().filter(is_cut_off).collect();
         for follower in &cut_off {
-            mark(canvas, &fault, follower, texts!["cut off from {name}", "cut off"]);
+            draw_fault(canvas, &fault, follower, texts!["cut off from {name}", "cut off"]);
         }
         if cut_off.is_empty() {
             let replica = tracks.replica(fault.process).unwrap_or(leader);
-            mark(canvas, &fault, replica, vec![fault.info.description.clone()]);
+            draw_fault(canvas, &fault, replica, vec![fault.info.description.clone()]);
         }
     }
 }
 
 /// Marks the start of each gap in a role bar, because a quick restart leaves no visible gap.
-fn crashes(canvas: &mut Canvas<'_>, replica: &Replica) {
+fn draw_crashes(canvas: &mut Canvas<'_>, replica: &Replica) {
     let frame = canvas.frame;
     canvas.select_lane(Some(replica.process));
     for outage in
@@ -51,7 +51,7 @@ fn crashes(canvas: &mut Canvas<'_>, replica: &Replica) {
     }
 }
 
-fn mark(canvas: &mut Canvas<'_>, fault: &Fault<'_>, replica: &Replica, texts: Vec<String>) {
+fn draw_fault(canvas: &mut Canvas<'_>, fault: &Fault<'_>, replica: &Replica, texts: Vec<String>) {
     let (frame, across) = (canvas.frame, replica.role_bar.0 - px(5));
     let start = Point::new(frame.along(fault.range.from), across);
     let area = if fault.info.is_instantaneous {

@@ -26,15 +26,16 @@ use crate::view::{
     SceneOptions, Shape, Span, Tone, center, px,
 };
 
-const CLIENT_ROW: Px = px(24);
-const ROLE_BAR: Px = px(26);
-const CLOCK_BAR: Px = px(22);
-const VALUE_BAR: Px = px(28);
+const CLIENT_ROW_HEIGHT: Px = px(24);
+const ROLE_BAR_HEIGHT: Px = px(26);
+const LEASE_BAR_HEIGHT: Px = px(22);
+const VALUE_BAR_HEIGHT: Px = px(28);
 
 /// The positions of the visible lanes across the time axis.
 pub(in crate::view) struct Tracks {
     clients: Vec<(ProcessId, Row)>,
-    /// The replicas in drawing order. A replica without a lease or promise has an empty `lease_bar`.
+    /// The replicas in drawing order. A replica without a lease or promise has an empty
+    /// `lease_bar`.
     replicas: Vec<Replica>,
     /// The row of the group's register.
     value: Option<Span>,
@@ -53,14 +54,14 @@ impl Tracks {
         let is_visible = |process: &ProcessId| !options.hidden_lanes.contains(process);
         let (mut clients, mut end) = (Vec::new(), metrics.origin + px(8));
         for client in info.clients().filter(is_visible) {
-            let lane = (end, end + CLIENT_ROW);
+            let lane = (end, end + CLIENT_ROW_HEIGHT);
             clients.push((client, Row { lane, line: center(lane) }));
             end = lane.1;
         }
         let has_value = !clients.is_empty() && !settings.writes_externally;
         let mut steps = clients.iter().flat_map(|(client, _)| &info.steps[client.index()]);
         let explains_reads = has_value && steps.any(|step| step.kind == "read");
-        let has_clock_bar = |process| {
+        let has_lease_bar = |process| {
             group.filter(|_| explains_reads).is_some_and(|group| {
                 process == group.change.old.replica
                     || group.promises(process).any(|promise| promise.range.from > Instant::ZERO)
@@ -78,9 +79,9 @@ impl Tracks {
                 _ => 34,
             };
             let link = (end, end + px(gap));
-            let role_bar = (link.1, link.1 + ROLE_BAR);
-            let lease_bar = if has_clock_bar(process) {
-                (role_bar.1 + px(4), role_bar.1 + px(4) + CLOCK_BAR)
+            let role_bar = (link.1, link.1 + ROLE_BAR_HEIGHT);
+            let lease_bar = if has_lease_bar(process) {
+                (role_bar.1 + px(4), role_bar.1 + px(4) + LEASE_BAR_HEIGHT)
             } else {
                 (role_bar.1, role_bar.1)
             };
@@ -88,7 +89,7 @@ impl Tracks {
             let (lane, rate_ppm) = ((link.0, end), settings.rates_ppm[index]);
             replicas.push(Replica { process, index, rate_ppm, lane, role_bar, lease_bar, link });
         }
-        let value = has_value.then(|| (end + px(12), end + px(12) + VALUE_BAR));
+        let value = has_value.then(|| (end + px(12), end + px(12) + VALUE_BAR_HEIGHT));
         let end = value.map_or(end + px(36), |value| value.1 + px(2));
         Self { clients, replicas, value, explains_reads, end }
     }
@@ -105,8 +106,8 @@ impl CoordinatorLanes for Tracks {
 
     fn draw(&self, canvas: &mut Canvas<'_>, resources: &[ResourceTrack]) {
         for &(client, row) in &self.clients {
-            client::lane(canvas, client, row);
-            canvas.baseline(row.line);
+            client::begin_lane(canvas, client, row);
+            canvas.draw_baseline(row.line);
         }
         let group = Group::from_run(canvas.run);
         for replica in &self.replicas {
@@ -116,23 +117,23 @@ impl CoordinatorLanes for Tracks {
                 ..canvas.heading(replica.process, replica.lane, line + px(4), Vec::new())
             };
             canvas.begin_lane(replica.process, name, line, heading, name.to_owned());
-            replica::interruptions(canvas, replica, Px::ZERO);
+            replica::draw_interruptions(canvas, replica, Px::ZERO);
             let Some(group) = group else {
-                canvas.baseline(line);
+                canvas.draw_baseline(line);
                 continue;
             };
             roles::draw(canvas, group, replica);
             if self.explains_reads {
                 clocks::draw(canvas, group, replica);
             } else {
-                roles::heartbeats(canvas, group, replica);
+                roles::draw_heartbeats(canvas, group, replica);
             }
         }
         if let Some(group) = group {
             requests::draw(canvas, group, self, resources);
             if self.explains_reads {
-                clocks::last_heartbeat(canvas, group, self);
-                clocks::overlap(canvas, group, self);
+                clocks::draw_last_heartbeat(canvas, group, self);
+                clocks::draw_overlap(canvas, group, self);
             } else {
                 terms::draw(canvas, group, self);
             }
@@ -151,25 +152,25 @@ impl CoordinatorLanes for Tracks {
 }
 
 /// Draws a bar with rounded corners.
-fn bar(canvas: &mut Canvas<'_>, range: TimeRange, across: Span, class: impl Into<Class>) {
+fn draw_bar(canvas: &mut Canvas<'_>, range: TimeRange, across: Span, class: impl Into<Class>) {
     let area = canvas.reserve(range, across);
     canvas.extend(Depth::Bars, area.map(|area| Shape::rounded(area, px(3), class)));
 }
 
-/// Returns whether [`Canvas::bar_text`] has room for `text` on the bar of `range`.
-fn fits(canvas: &Canvas<'_>, text: &str, range: TimeRange, tone: Tone) -> bool {
+/// Returns whether [`Canvas::draw_bar_text`] has room for `text` on the bar of `range`.
+fn fits_on_bar(canvas: &Canvas<'_>, text: &str, range: TimeRange, tone: Tone) -> bool {
     let (from, to) = canvas.frame.span(range);
     tone.font().width(text) + px(13) <= to - from
 }
 
 /// Returns the edge of a bar that faces `other`.
-fn facing(bar: Span, other: Px) -> Px {
+fn facing_edge(bar: Span, other: Px) -> Px {
     if other < bar.0 { bar.0 } else { bar.1 }
 }
 
 /// Returns the shapes of an arrow in a replica's color, and keeps labels off the arrow.
 fn arrow(canvas: &mut Canvas<'_>, from: Point, to: Point, sender: &Replica) -> [Shape; 2] {
-    canvas.placer.line(from, to);
+    canvas.placer.avoid_line(from, to);
     Shape::arrow(from, to, sender.appearance().stroke().with("m"), sender.appearance().arrowhead())
 }
 
@@ -188,5 +189,8 @@ fn label_beside(
         points.iter().flat_map(|at| [sides(*at, 7), sides(*at, 16)].concat()).collect();
     let within = canvas.strategy.label_bounds(canvas.frame, canvas.frame.lanes);
     let max_crossings = usize::from(priority <= Priority::Fault);
-    canvas.queue(priority, LabelRequest { texts, tone, placements, within, max_crossings });
+    canvas.queue_label_request(
+        priority,
+        LabelRequest { texts, tone, placements, within, max_crossings },
+    );
 }

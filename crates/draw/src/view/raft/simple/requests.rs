@@ -5,7 +5,7 @@ use leaseline::time::TimeRange;
 use leaseline::trace::describe::{capitalized, duration, quoted};
 use leaseline::trace::history::{Operation, RegisterOperation};
 
-use super::{Tracks, arrow, bar, label_beside};
+use super::{Tracks, arrow, draw_bar, label_beside};
 use crate::view::raft::{Group, Replica, Row};
 use crate::view::resource::ResourceTrack;
 use crate::view::{
@@ -22,21 +22,21 @@ pub(super) fn draw(
     for &(client, row) in &tracks.clients {
         canvas.select_lane(Some(client));
         for op in group.history.operations.iter().filter(|op| op.client == client) {
-            request(canvas, group, tracks, row, op);
+            draw_request(canvas, group, tracks, row, op);
         }
     }
     for track in resources {
         for write in canvas.history.writes.iter().filter(|write| write.resource == track.process) {
-            forwarded_write(canvas, tracks, track, write);
+            draw_forwarded_write(canvas, tracks, track, write);
         }
     }
     if let Some(across) = tracks.value {
-        values(canvas, group, tracks, across);
+        draw_values(canvas, group, tracks, across);
     }
 }
 
 /// Formats a value for a label. Words need quotation marks, but amounts do not.
-fn display(value: &str) -> String {
+fn format_value(value: &str) -> String {
     if value.is_empty() || value.contains(char::is_alphabetic) {
         quoted(value)
     } else {
@@ -45,7 +45,7 @@ fn display(value: &str) -> String {
 }
 
 /// Draws one arrow for a request: the answer to a read, or else the request itself.
-fn request(
+fn draw_request(
     canvas: &mut Canvas<'_>,
     group: Group<'_>,
     tracks: &Tracks,
@@ -68,16 +68,16 @@ fn request(
     }
     let (texts, is_harmful) = describe(canvas, group, op, replica);
     let (client, server) = frame.line_at(at, (row.line, replica.role_bar.0));
-    let near = client.toward(server, if is_harmful { 10.0 } else { 3.0 });
+    let client_end = client.toward(server, if is_harmful { 10.0 } else { 3.0 });
     let is_answer = !op.is_write && op.completed_at.is_some();
-    let (from, to) = if is_answer { (server, near) } else { (near, server) };
+    let (from, to) = if is_answer { (server, client_end) } else { (client_end, server) };
     let mut shapes = arrow(canvas, from, to, replica);
     if is_harmful {
         shapes = Shape::arrow(from, to, "m op bad".into(), "tip bad".into());
         canvas.placer.block(Area::around(client, px(9)));
         canvas.add(Depth::Marks, Shape::Sign { at: client, radius: px(8), sign: Sign::Harmful });
     }
-    let figure = Figure::new(shapes.into()).subject(subject(message.name, from, to));
+    let figure = Figure::new(shapes.into()).subject(message_subject(message.name, from, to));
     canvas.add(Depth::BackLines, figure.title(texts[0].clone()).record(op.sent_record));
 
     let (priority, tone) = match op.completed_at {
@@ -98,7 +98,7 @@ fn describe(
     op: &RegisterOperation,
     replica: &Replica,
 ) -> (Vec<String>, bool) {
-    let (value, name) = (display(&op.value), canvas.info.name(replica.process));
+    let (value, name) = (format_value(&op.value), canvas.info.name(replica.process));
     let Some(time) = op.completed_at.map(|at| duration(at.since(op.sent_at))) else {
         let lacks_majority = group.change.reads_without_quorum.contains(&op.sent_record);
         let mut texts = texts![
@@ -124,7 +124,7 @@ fn describe(
     (texts, false)
 }
 
-const fn subject(name: MessageName, from: Point, to: Point) -> Subject {
+const fn message_subject(name: MessageName, from: Point, to: Point) -> Subject {
     Subject::Message(Arrow {
         name,
         from,
@@ -135,7 +135,7 @@ const fn subject(name: MessageName, from: Point, to: Point) -> Subject {
 }
 
 /// Draws a write that a leader forwarded to a resource, and the client's request for that write.
-fn forwarded_write(
+fn draw_forwarded_write(
     canvas: &mut Canvas<'_>,
     tracks: &Tracks,
     track: &ResourceTrack,
@@ -146,20 +146,24 @@ fn forwarded_write(
     let Some(leader) = tracks.replica(message.from) else { return };
     let tone = Tone::Holder(leader.appearance().hue);
     let key = (write.client, leader.process, message.name.kind, message.name.n);
-    let original = history.messages.iter().rfind(|other| {
+    let client_request = history.messages.iter().rfind(|other| {
         (other.from, other.to, other.name.kind, other.name.n) == key
             && other.record < message.record
     });
-    if original.is_some_and(|original| canvas.options.hidden_messages.contains(&original.name)) {
+    if client_request
+        .is_some_and(|client_request| canvas.options.hidden_messages.contains(&client_request.name))
+    {
         return;
     }
-    if let Some(original) = original.filter(|original| frame.shows(original.sent_at))
+    if let Some(client_request) =
+        client_request.filter(|client_request| frame.shows(client_request.sent_at))
         && let Some((_, row)) = tracks.clients.iter().find(|(client, _)| *client == write.client)
     {
         canvas.select_lane(Some(write.client));
-        let (from, to) = frame.line_at(original.sent_at, (row.line, leader.role_bar.0));
+        let (from, to) = frame.line_at(client_request.sent_at, (row.line, leader.role_bar.0));
         let figure = Figure::new(arrow(canvas, from, to, leader).into());
-        canvas.add(Depth::BackLines, figure.subject(subject(original.name, from, to)));
+        canvas
+            .add(Depth::BackLines, figure.subject(message_subject(client_request.name, from, to)));
         label_beside(
             canvas,
             Priority::Event,
@@ -171,7 +175,7 @@ fn forwarded_write(
     if frame.shows(write.decided_at) {
         canvas.select_lane(Some(leader.process));
         let from = Point::new(frame.along(message.sent_at), leader.role_bar.1);
-        let to = frame.point(write.decided_at, track.port(history, Some(write), from.y));
+        let to = frame.point(write.decided_at, track.arrow_endpoint(history, Some(write), from.y));
         let figure = Figure::new(arrow(canvas, from, to, leader).into());
         canvas.add(Depth::BackLines, figure.record(message.record));
         let term = write.token.unwrap_or_default();
@@ -187,7 +191,7 @@ fn forwarded_write(
 }
 
 /// Draws the newest value that any writer knows to be committed.
-fn values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, across: Span) {
+fn draw_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, across: Span) {
     let frame = canvas.frame;
     let title = canvas.options.headings.iter().find(|(row, _)| row == "value");
     let names = vec![capitalized(title.map_or("value", |(_, title)| title))];
@@ -198,16 +202,16 @@ fn values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, across: Sp
     for (index, (range, leader, value)) in
         group.confirmed_values(frame.until).into_iter().enumerate()
     {
-        let value = display(value);
+        let value = format_value(value);
         if let Some(leader) = leader.filter(|_| index > 0).and_then(|leader| tracks.replica(leader))
         {
             let (name, appearance) = (canvas.info.name(leader.process), leader.appearance());
-            bar(canvas, range, across, appearance.tint());
+            draw_bar(canvas, range, across, appearance.tint());
             let texts = texts!["{value}, written by {name}", "{value}"];
-            canvas.bar_text(&texts, range, across, Tone::Name, appearance.ink());
+            canvas.draw_bar_text(&texts, range, across, Tone::Name, appearance.ink());
         } else {
-            bar(canvas, range, across, "cell");
-            canvas.bar_text(&[value], range, across, Tone::Name, "");
+            draw_bar(canvas, range, across, "cell");
+            canvas.draw_bar_text(&[value], range, across, Tone::Name, "");
         }
     }
 }

@@ -4,7 +4,7 @@ use leaseline::protocol::{Payload, RaftMessage, ReplicaRole};
 use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::history::RoleSpan;
 
-use super::{bar, fits, label_beside, terms};
+use super::{draw_bar, fits_on_bar, label_beside, terms};
 use crate::view::raft::link::MIN_SPACING;
 use crate::view::raft::{Group, Replica, replica};
 use crate::view::{Canvas, Class, Depth, Point, Priority, Shape, Tone, px};
@@ -36,23 +36,24 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
                 ("follower".into(), Tone::Faint, Class::default(), texts)
             }
         };
-        bar(canvas, span.range, replica.role_bar, fill);
+        draw_bar(canvas, span.range, replica.role_bar, fill);
         // A leader transfer has its own label, which takes the rest of the bar.
         let transfers = group.history.transfers.iter();
         let end = transfers
             .filter(|transfer| transfer.leader == span.replica && span.range.contains(transfer.at))
             .fold(span.range.to, |end, transfer| end.min(transfer.at));
         let start = span.range.from.max(canvas.frame.scale.range().from);
-        let range = replica::uncovered(canvas, replica, TimeRange::new(start, end));
-        // The first bar introduces the word "leader", so its text moves out instead of shrinking.
-        if span.record == group.change.old.record && !fits(canvas, &texts[0], range, tone) {
+        let range = replica::unpaused_range(canvas, replica, TimeRange::new(start, end));
+        // The first bar introduces the word "leader", so a label that does not fit goes above the
+        // bar instead of being abbreviated.
+        if span.record == group.change.old.record && !fits_on_bar(canvas, &texts[0], range, tone) {
             let at = Point::new(canvas.frame.along(start) - px(7), replica.role_bar.0 - px(13));
             label_beside(canvas, Priority::Fault, &[at], Tone::Holder(appearance.hue), texts);
         } else {
-            canvas.bar_text(&texts, range, replica.role_bar, tone, ink);
+            canvas.draw_bar_text(&texts, range, replica.role_bar, tone, ink);
         }
     }
-    replica::transfers(canvas, group, replica);
+    replica::draw_transfers(canvas, group, replica);
 }
 
 /// Returns a replica's roles in the visible range. A role that is too brief to see, such as a
@@ -75,7 +76,7 @@ fn visible_roles(canvas: &Canvas<'_>, group: Group<'_>, replica: &Replica) -> Ve
 }
 
 /// Draws a notch below the role bar for each round of heartbeats.
-pub(super) fn heartbeats(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
+pub(super) fn draw_heartbeats(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
     let (frame, edge) = (canvas.frame, replica.role_bar.1);
     if frame.along(frame.scale.range().from + group.info.heartbeat) - frame.scale.start()
         < MIN_SPACING

@@ -5,14 +5,14 @@ use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::describe::duration;
 use leaseline::trace::history::{History, Message, RoleSpan};
 
-use super::{Tracks, arrow, facing, label_beside};
+use super::{Tracks, arrow, facing_edge, label_beside};
 use crate::view::raft::{Group, Replica};
 use crate::view::{
     Anchor, Area, Canvas, Depth, Figure, Hatch, Point, Priority, Px, Shape, Sign, Tone, center, px,
 };
 
 /// The heights of a fence during the old leader's term and after that term.
-const FENCE: [Px; 2] = [px(4), px(18)];
+const FENCE_HEIGHTS: [Px; 2] = [px(4), px(18)];
 
 /// Iterates over the votes that were granted in a term.
 pub(super) fn votes(history: &History, term: u32) -> impl Iterator<Item = &Message> {
@@ -22,32 +22,34 @@ pub(super) fn votes(history: &History, term: u32) -> impl Iterator<Item = &Messa
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
     // If the leaders write to a resource, the resource's fence is the one that matters.
-    let shows_orders = !group.info.writes_externally;
-    let has_fences = shows_orders && canvas.layout.layers.tokens;
+    let shows_appends = !group.info.writes_externally;
+    let has_fences = shows_appends && canvas.layout.layers.tokens;
     let followers =
         tracks.replicas.iter().filter(|replica| replica.process != group.change.old.replica);
     for (position, follower) in (0..).zip(followers) {
         canvas.select_lane(Some(follower.process));
-        let newer = group.roles(follower.process).find(|span| span.term > group.change.old.term);
+        let new_term_role =
+            group.roles(follower.process).find(|span| span.term > group.change.old.term);
         if has_fences {
-            fence(canvas, group, follower, newer);
+            draw_fence(canvas, group, follower, new_term_role);
         } else if position == 0 {
-            silence(canvas, group, follower);
+            draw_silence(canvas, group, follower);
         }
-        if let Some((leader, newer)) = tracks.replica(group.change.old.replica).zip(newer)
-            && shows_orders
+        if let Some((leader, new_term_role)) =
+            tracks.replica(group.change.old.replica).zip(new_term_role)
+            && shows_appends
         {
-            stale_order(canvas, group, [leader, follower], newer, position);
+            draw_stale_append(canvas, group, [leader, follower], new_term_role, position);
         }
     }
-    election(canvas, group, tracks);
+    draw_election(canvas, group, tracks);
 }
 
-/// Measures the longest time for which a follower heard nothing from the old leader.
-fn silence(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
+/// Draws a bracket over the longest interval in which a follower heard nothing from the old leader.
+fn draw_silence(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     let end = group.change.next.map_or(canvas.history.end, |next| next.range.from);
-    let heard = group.promises(follower.process).map(|promise| promise.range.from);
-    let times: Vec<_> = heard.filter(|at| *at < end).chain([end]).collect();
+    let heartbeat_times = group.promises(follower.process).map(|promise| promise.range.from);
+    let times: Vec<_> = heartbeat_times.filter(|at| *at < end).chain([end]).collect();
     let gaps = times.windows(2).map(|pair| TimeRange::new(pair[0], pair[1]));
     let Some(range) = gaps.max_by_key(|gap| gap.duration()) else { return };
     let (frame, across) = (canvas.frame, follower.role_bar.0 - px(12));
@@ -65,21 +67,27 @@ fn silence(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     label_beside(canvas, Priority::State, &[at], Tone::Plain, texts!["{time} of silence"]);
 }
 
-/// Draws the fence on top of a follower's role bar. The fence rises when the `newer` role starts.
-fn fence(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica, newer: Option<&RoleSpan>) {
+/// Draws the fence on top of a follower's role bar. The fence rises when `new_term_role` starts.
+fn draw_fence(
+    canvas: &mut Canvas<'_>,
+    group: Group<'_>,
+    follower: &Replica,
+    new_term_role: Option<&RoleSpan>,
+) {
     let (frame, base) = (canvas.frame, follower.role_bar.0);
-    let rise = newer.map_or(frame.until, |span| span.range.from);
-    let ranges = [TimeRange::new(Instant::ZERO, rise), TimeRange::new(rise, frame.until)];
+    let raised_at = new_term_role.map_or(frame.until, |span| span.range.from);
+    let ranges = [TimeRange::new(Instant::ZERO, raised_at), TimeRange::new(raised_at, frame.until)];
     let mut outline = Vec::new();
-    for (range, height) in ranges.into_iter().zip(FENCE) {
+    for (range, height) in ranges.into_iter().zip(FENCE_HEIGHTS) {
         let Some(area) = canvas.reserve(range, (base - height, base)) else { continue };
         canvas.add(Depth::Bars, Shape::hatched(area, Hatch::Fence, ""));
         outline.extend([area.x, area.right()].map(|x| Point::new(x, area.y)));
     }
     canvas.add(Depth::Lines, Shape::polyline(outline, "step"));
-    let Some(term) = newer.map(|span| span.term) else { return };
-    let order = first_stale_order(canvas.history, group, follower, rise);
-    let (from, to) = frame.span(TimeRange::new(rise, order.map_or(frame.until, |(_, at)| at)));
+    let Some(term) = new_term_role.map(|span| span.term) else { return };
+    let stale_append = first_stale_append(canvas.history, group, follower, raised_at);
+    let (from, to) =
+        frame.span(TimeRange::new(raised_at, stale_append.map_or(frame.until, |(_, at)| at)));
     let texts = texts!["fence: term {term}", "term {term}", "{term}"];
     let label = frame.fit(
         &texts,
@@ -91,49 +99,53 @@ fn fence(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica, newer: O
     canvas.extend(Depth::BarText, label.map(|label| label.with_class("on-fence")));
 }
 
-/// Returns the first message of the old leader's term that reached a follower after `rise`, and
-/// the time of its arrival.
-fn first_stale_order<'a>(
+/// Returns the first message of the old leader's term that reached a follower after `raised_at`,
+/// and the time of its arrival.
+fn first_stale_append<'a>(
     history: &'a History,
     group: Group<'_>,
     follower: &Replica,
-    rise: Instant,
+    raised_at: Instant,
 ) -> Option<(&'a Message, Instant)> {
     history.messages.iter().filter(|message| message.to == follower.process).find_map(|message| {
         let Payload::Raft(RaftMessage::AppendEntries { term, .. }) = message.payload else {
             return None;
         };
         let arrival = message.arrival.filter(|arrival| arrival.loss.is_none())?;
-        (term == group.change.old.term && arrival.at > rise).then_some((message, arrival.at))
+        (term == group.change.old.term && arrival.at > raised_at).then_some((message, arrival.at))
     })
 }
 
-/// Draws the old leader's first message to a follower that had moved on to the `newer` role.
-fn stale_order(
+/// Draws the old leader's first message to a follower that had moved on to a newer term.
+fn draw_stale_append(
     canvas: &mut Canvas<'_>,
     group: Group<'_>,
     [leader, follower]: [&Replica; 2],
-    newer: &RoleSpan,
+    new_term_role: &RoleSpan,
     position: i32,
 ) {
     let (frame, has_fence) = (canvas.frame, canvas.layout.layers.tokens);
-    let order = first_stale_order(canvas.history, group, follower, newer.range.from);
-    let Some((message, arrived_at)) = order.filter(|(_, at)| frame.shows(*at)) else { return };
+    let stale_append =
+        first_stale_append(canvas.history, group, follower, new_term_role.range.from);
+    let Some((message, arrived_at)) = stale_append.filter(|(_, at)| frame.shows(*at)) else {
+        return;
+    };
     let from = Point::new(frame.along(message.sent_at), leader.role_bar.1);
-    // Simultaneous arrows fan out, so that no arrow seems to pass through a nearer stop sign.
+    // Simultaneous arrows fan out, so that no arrow seems to pass through another follower's
+    // rejection sign.
     let x = (frame.along(arrived_at) + px(30 * position)).min(frame.scale.end());
-    let (old, new) = (group.change.old.term, newer.term);
+    let (old_term, new_term) = (group.change.old.term, new_term_role.term);
     let mut to = Point::new(x, follower.role_bar.0);
     if has_fence {
-        let (at, radius) = (to.shifted(Px::ZERO, -FENCE[1]), px(7));
+        let (at, radius) = (to.shifted(Px::ZERO, -FENCE_HEIGHTS[1]), px(7));
         let name = canvas.info.name(follower.process);
         let sign = Figure::new(vec![Shape::Sign { at, radius, sign: Sign::Rejected }]);
         canvas.add(
             Depth::Marks,
-            sign.title(format!("{name} has seen term {new} and rejects term {old}")),
+            sign.title(format!("{name} has seen term {new_term} and rejects term {old_term}")),
         );
         canvas.placer.block(Area::around(at, radius));
-        let texts = texts!["{old} < {new}: rejected", "rejected"];
+        let texts = texts!["{old_term} < {new_term}: rejected", "rejected"];
         label_beside(
             canvas,
             Priority::Outcome,
@@ -152,13 +164,13 @@ fn stale_order(
             Priority::Event,
             &[at],
             tone,
-            texts!["orders, term {old}", "term {old}"],
+            texts!["orders, term {old_term}", "term {old_term}"],
         );
     }
 }
 
 /// Draws the votes that gave the new leader its majority.
-fn election(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
+fn draw_election(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
     let Some(next) = group.change.next.filter(|next| canvas.frame.shows(next.range.from)) else {
         return;
     };
@@ -174,8 +186,8 @@ fn election(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
     let (x, mut sites) = (canvas.frame.along(next.range.from), Vec::new());
     canvas.select_lane(Some(next.replica));
     for voter in voters.iter().filter_map(|voter| tracks.replica(*voter)) {
-        let from = Point::new(x, facing(voter.role_bar, center(winner.role_bar)));
-        let to = Point::new(x, facing(winner.role_bar, from.y));
+        let from = Point::new(x, facing_edge(voter.role_bar, center(winner.role_bar)));
+        let to = Point::new(x, facing_edge(winner.role_bar, from.y));
         let shapes = arrow(canvas, from, to, voter);
         canvas.extend(Depth::BackLines, shapes);
         sites.push(to.toward(from, 20.0));

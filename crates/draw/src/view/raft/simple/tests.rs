@@ -3,7 +3,7 @@
 use leaseline::Run;
 use serde_json::json;
 
-use crate::view::raft::tests::{edited, groups, signs};
+use crate::view::raft::tests::{edited_run, raft_runs, signs};
 use crate::view::tests::{gallery_run, has_text, label_defects};
 use crate::view::{Layout, Scene, SceneOptions, Sign, ViewMode};
 
@@ -34,10 +34,10 @@ fn unanswered_read_is_blamed_on_the_majority_only_if_the_leader_asked_for_one() 
     let blames_majority =
         |run: &Run| has_text(&Scene::new(run, &layout(868)), "can't reach a majority");
     assert!(blames_majority(
-        &edited("fast-follower-clock", |file| file["group"]["reads"] = json!("read-index"))
+        &edited_run("fast-follower-clock", |file| file["group"]["reads"] = json!("read-index"))
     ));
     let isolation = json!([{ "at": "300ms", "partition": "A" }]);
-    assert!(!blames_majority(&edited("read-index-waits", |file| file["faults"] = isolation)));
+    assert!(!blames_majority(&edited_run("read-index-waits", |file| file["faults"] = isolation)));
 }
 
 #[test]
@@ -58,7 +58,7 @@ fn rows_stay_in_place_when_the_read_mode_or_a_clock_changes() {
     let lines = |run: &Run| -> Vec<_> {
         Scene::new(run, &layout(868)).lanes.iter().map(|lane| lane.line).collect()
     };
-    let changed = edited("fast-follower-clock", |file| {
+    let changed = edited_run("fast-follower-clock", |file| {
         file["group"]["reads"] = json!("read-index");
         file["group"]["replicas"][1]["clock"] = json!({ "rate_ppm": 0 });
     });
@@ -67,7 +67,7 @@ fn rows_stay_in_place_when_the_read_mode_or_a_clock_changes() {
 
 #[test]
 fn labels_are_neither_clipped_nor_overlapping() {
-    let defects = groups().flat_map(|(name, run)| {
+    let defects = raft_runs().flat_map(|(name, run)| {
         [868, 390, 320].map(|width| label_defects(&name, &run, &layout(width))).concat()
     });
     assert_eq!(defects.collect::<Vec<_>>(), [""; 0]);
