@@ -103,7 +103,7 @@ fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
 /// knob inside the drawing. The knob's size is in pixels.
 fn move_off_text(canvas: &Canvas<'_>, center: Point, along: i32, across: i32) -> Point {
     let orientation = canvas.frame.orientation;
-    let reach = area_around(orientation, center, along, 80);
+    let reach = area_around(orientation, center, along, 72);
     // Measuring text is slow, so skip the lanes that are out of reach.
     let lanes = canvas.lanes().iter().filter(|lane| lane.area.overlaps(reach));
     let texts: Vec<_> = lanes.flat_map(Lane::labels).map(Label::area).collect();
@@ -112,7 +112,7 @@ fn move_off_text(canvas: &Canvas<'_>, center: Point, along: i32, across: i32) ->
         let (_, (near_edge, _)) = orientation.spans(knob);
         near_edge >= Px::ZERO && !texts.iter().any(|text| text.overlaps(knob))
     };
-    let offsets = (0..=28).step_by(4).flat_map(|distance| [px(-distance), px(distance)]);
+    let offsets = (0..=24).step_by(4).flat_map(|distance| [px(-distance), px(distance)]);
     offsets
         .map(|offset| orientation.shift(center, Px::ZERO, offset))
         .find(is_clear)

@@ -32,7 +32,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, lane: Span, bar: Span) {
         }
         if let Some(first) = draw_notches(canvas, grant, bar).filter(|_| !has_renewal_label) {
             let tone = Tone::Holder(Appearance::for_client(grant.client).hue);
-            canvas.queue_label(Priority::Event, Site::Around(first), tone, texts!["renews"]);
+            // The spot above the first notch is left free for the knob of the renewal interval.
+            let knob = Area::around(Point::new(first.middle().x, bar.0 - px(9)), px(2));
+            canvas.queue_label(Priority::Event, Site::Beside(knob), tone, texts!["renews"]);
             has_renewal_label = true;
         }
     }
