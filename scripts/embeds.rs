@@ -17,7 +17,7 @@ fn main() {
             variant: Some("fencing off".to_owned()),
         },
         title: "Paused holder, late write".to_owned(),
-        settings: Settings { ui: Ui::Min, ..Settings::default() },
+        settings: Settings { ui: Ui::Minimal, ..Settings::default() },
         height: HEIGHT,
     };
     let snippets: Map<String, Value> = Tool::ALL

@@ -9,7 +9,7 @@ use leaseline::scenario::write_outcome;
 impl Version {
     /// Serializes the scenario with its current outcome in `expect`. With `is_protected`, the check
     /// also requires the design to stay protected without any new assumption.
-    pub(crate) fn as_check(&self, is_protected: bool) -> Option<String> {
+    pub(crate) fn to_regression_check(&self, is_protected: bool) -> Option<String> {
         let mut value = self.to_json();
         if is_protected {
             let assumptions = self.scenario.guarantee().ok()?.assumptions;
@@ -50,7 +50,7 @@ mod tests {
     fn protected_design_is_expected_to_stay_protected() {
         let version = page("paused-holder").document.version().clone();
         let expect = |is_protected| {
-            let text = version.as_check(is_protected).expect("serializable");
+            let text = version.to_regression_check(is_protected).expect("serializable");
             Document::parse(&text).expect("valid scenario").expect.expect("has `expect`")
         };
         let protection = expect(true).protected.expect("expects protection");

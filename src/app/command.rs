@@ -53,7 +53,7 @@ pub(crate) enum Command {
     /// Moves the playhead to the next or previous event.
     StepEvent(Direction),
     /// Like `StepEvent`, but also stops at repeated requests that are drawn as one bracket.
-    StepThrough(Direction),
+    StepUnfolded(Direction),
     /// Starts or stops playback.
     Play(bool),
     /// Advances playback by the elapsed wall-clock time.

@@ -45,7 +45,7 @@ pub(crate) fn format_seconds(duration: Duration) -> String {
 }
 
 /// Formats the default value of a setting: `default 60 s`.
-pub(crate) fn default(value: Value) -> String {
+pub(crate) fn default_value(value: Value) -> String {
     match value {
         Value::Duration(duration) => format!("default {} s", format_seconds(duration)),
         value => format!("default {value}"),

@@ -444,7 +444,7 @@ mod tests {
             })
         };
         assert_eq!(count_steps(&mut app, Command::StepEvent), Some(folded.steps.len() - 1));
-        assert_eq!(count_steps(&mut app, Command::StepThrough), Some(all.steps.len() - 1));
+        assert_eq!(count_steps(&mut app, Command::StepUnfolded), Some(all.steps.len() - 1));
         app.apply(Command::Fold(Folding::Nothing));
         assert_eq!(count_steps(&mut app, Command::StepEvent), Some(all.steps.len() - 1));
     }

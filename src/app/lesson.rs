@@ -1,7 +1,7 @@
 //! The state of an open lesson: its current step, answers and tasks.
 
 use crate::app::lesson_animation::Animation;
-use crate::app::lesson_progress::{Status, StepProgress};
+use crate::app::lesson_progress::{StepProgress, TaskStatus};
 use crate::app::run::ShownScenario;
 use crate::app::version::{Source, Version};
 use leaseline::scenario::{
@@ -26,7 +26,8 @@ pub(crate) enum LessonCommand {
     Next,
     /// Goes to the previous step.
     Back,
-    /// Shows the next action of the solution, or goes on if there is none. Clickers send this.
+    /// Shows the next action of the solution, or goes to the next step if there is none.
+    /// A presentation clicker sends this command.
     Advance,
     /// Highlights the shape that a word refers to, or clears the highlight.
     Highlight(Option<Mark>),
@@ -43,16 +44,16 @@ pub(crate) enum TaskCommand {
     Answer(usize),
     /// Selects an option of one of the task's switches, both by index.
     Switch { control: usize, option: usize },
-    /// Attacks the attempt.
+    /// Looks for faults that make the student's attempt cause harm.
     Attack,
     /// Delivers the finished search that an attack is waiting for. `None` means the search failed.
-    Searched(Option<Rc<DesignState>>),
+    SearchFinished(Option<Rc<DesignState>>),
     /// Performs the next action of the solution.
     ShowMe,
     /// Shows the hint.
     Hint,
     /// Returns from a counterexample to the student's own run.
-    CloseExample,
+    ShowAttempt,
     /// Shows the animation at a fraction of its length. A fraction of 1 ends the animation.
     Animate(f64),
 }
@@ -65,7 +66,7 @@ pub(crate) struct OpenLesson {
     /// The progress at the current step.
     pub(crate) progress: StepProgress,
     /// A counterexample or an animation frame that is displayed in place of the attempt.
-    pub(crate) example: Option<Shared<ShownScenario>>,
+    pub(crate) demo: Option<Shared<ShownScenario>>,
     /// The animation that is playing.
     pub(crate) animation: Option<Shared<Animation>>,
     /// The shape that the hovered word refers to.
@@ -78,7 +79,7 @@ pub(crate) struct OpenLesson {
     /// The index of the step at which the lesson was opened.
     first_index: usize,
     /// The progress at each step when the user last left that step.
-    saved: Vec<Option<StepProgress>>,
+    saved_progress: Vec<Option<StepProgress>>,
     truncated: Option<Shared<ShownScenario>>,
 }
 
@@ -91,9 +92,9 @@ impl OpenLesson {
         let index = index.min(steps.len() - 1);
         Some(Self {
             progress: initial_progress(&steps[index], None),
-            saved: vec![None; steps.len()],
+            saved_progress: vec![None; steps.len()],
             source,
-            example: None,
+            demo: None,
             animation: None,
             highlighted: None,
             is_suspended: false,
@@ -106,16 +107,18 @@ impl OpenLesson {
     }
 
     /// Goes to a step. The step resumes where the user left it, unless its start state has changed
-    /// because of a new solution to the step before.
+    /// because of a new solution to the previous step.
     pub(super) fn go_to(&mut self, index: usize) {
-        self.saved[self.index] = Some(self.progress.clone());
-        self.index = index.min(self.saved.len() - 1);
-        let previous = self.saved[..self.index].last().and_then(Option::as_ref);
+        self.saved_progress[self.index] = Some(self.progress.clone());
+        self.index = index.min(self.saved_progress.len() - 1);
+        let previous = self.saved_progress[..self.index].last().and_then(Option::as_ref);
         let solution = previous.and_then(|progress| progress.solution.as_deref());
         let initial = initial_progress(self.step(), solution);
-        let saved = self.saved[self.index].take().filter(|saved| saved.start == initial.start);
-        self.progress = saved.unwrap_or(initial);
-        (self.example, self.animation, self.highlighted) = (None, None, None);
+        let saved_progress = self.saved_progress[self.index]
+            .take()
+            .filter(|progress| progress.start == initial.start);
+        self.progress = saved_progress.unwrap_or(initial);
+        (self.demo, self.animation, self.highlighted) = (None, None, None);
     }
 
     /// Returns all steps.
@@ -176,7 +179,7 @@ impl OpenLesson {
 
     /// Returns the current task.
     pub(crate) fn task(&self) -> Option<&Task> {
-        self.step().tasks().nth(self.progress.stage)
+        self.step().tasks().nth(self.progress.task_index)
     }
 
     /// Returns the current task's controls.
@@ -190,62 +193,64 @@ impl OpenLesson {
     }
 
     /// Returns the answers to the current question, in file order.
-    pub(crate) fn ask(&self) -> &[Answer] {
+    pub(crate) fn answers(&self) -> &[Answer] {
         self.task().map_or(&self.step().ask, |task| &task.ask)
     }
 
     /// Returns the way that the current question is answered, if there is a question.
     pub(crate) fn answer_style(&self) -> Option<AnswerStyle> {
         let style = || self.task().map_or(AnswerStyle::Buttons, Task::answer_style);
-        (!self.ask().is_empty()).then(style)
+        (!self.answers().is_empty()).then(style)
     }
 
     /// Returns the answers with their indices, in display order. A task's answers are sorted by
     /// their instants, or else shuffled by their text, so that a whole class sees the same order.
     pub(crate) fn ordered_answers(&self) -> Vec<(usize, &Answer)> {
-        let mut answers: Vec<_> = self.ask().iter().enumerate().collect();
+        let mut answers: Vec<_> = self.answers().iter().enumerate().collect();
         if self.task().is_some() {
-            answers.sort_by_key(|(_, answer)| (answer.at, hash(&plain_text(&answer.answer))));
+            answers
+                .sort_by_key(|(_, answer)| (answer.at, stable_hash(&plain_text(&answer.answer))));
         }
         answers
     }
 
     /// Returns the latest answer to the current question.
     pub(crate) fn chosen_answer(&self) -> Option<&Answer> {
-        self.ask().get(*self.progress.answers.last()?)
+        self.answers().get(*self.progress.chosen_answers.last()?)
     }
 
     /// Returns `true` if the latest attempt solves the step.
     pub(crate) fn is_solved(&self) -> bool {
-        self.progress.status == Status::Solved && self.animation.is_none()
+        self.progress.status == TaskStatus::Solved && self.animation.is_none()
     }
 
     /// Returns `true` if the step has a task or question that the student has never solved.
-    pub(crate) fn is_pending(&self) -> bool {
-        (self.task().is_some() || !self.ask().is_empty()) && self.progress.solution.is_none()
+    pub(crate) fn needs_solution(&self) -> bool {
+        (self.task().is_some() || !self.answers().is_empty()) && self.progress.solution.is_none()
     }
 
     /// Returns `true` if an attack is waiting for the search.
     pub(crate) fn is_searching(&self) -> bool {
-        self.progress.status == Status::Searching
+        self.progress.status == TaskStatus::Searching
     }
 
     /// Returns `true` if the run on display comes from an attack rather than from the student.
-    pub(crate) fn is_replay(&self, displayed: &Scenario) -> bool {
+    pub(crate) fn is_attack_run(&self, displayed: &Scenario) -> bool {
         matches!(self.animation.as_deref(), Some(Animation::Attack(_)))
-            || self.progress.replay.as_deref() == Some(displayed)
+            || self.progress.attack_run.as_deref() == Some(displayed)
     }
 
-    /// Returns `true` if help is on offer. A task that asks for a protected design and has a hint
+    /// Returns `true` if help is available. A task that asks for a protected design and has a hint
     /// is a challenge, which offers no help until an attack has succeeded.
     pub(crate) fn offers_help(&self) -> bool {
         let is_challenge = |task: &Task| task.wants_protection() && task.hint.is_some();
-        self.is_pending() && (self.progress.was_defeated || !self.task().is_some_and(is_challenge))
+        self.needs_solution()
+            && (self.progress.was_defeated || !self.task().is_some_and(is_challenge))
     }
 
     /// Returns `true` if the file has a solution that [`TaskCommand::ShowMe`] can perform.
     pub(crate) fn has_solution(&self) -> bool {
-        self.ask().iter().any(|answer| answer.right)
+        self.answers().iter().any(|answer| answer.right)
             || self.task().is_some_and(|task| task.answer.is_some() || task.playhead.is_some())
     }
 
@@ -271,7 +276,8 @@ impl OpenLesson {
         }
     }
 
-    /// Hides the part of the run after the step's end time, unless a task or an answer needs it.
+    /// Hides the part of the run after the step's end time, unless the step has a task or an answer
+    /// has changed the scenario.
     pub(super) fn truncate(&mut self, shown: &ShownScenario) {
         let hides_rest = self.task().is_none() && self.progress.attempt == self.progress.start;
         let until = self.step().until.filter(|until| hides_rest && *until < shown.plan().until());
@@ -295,7 +301,7 @@ pub(crate) fn plain_text(spans: &[Span]) -> String {
 }
 
 /// Returns the 32-bit FNV-1a hash, which is the same on every platform and in every release.
-fn hash(text: &str) -> u32 {
+fn stable_hash(text: &str) -> u32 {
     text.bytes().fold(0x811c_9dc5, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193))
 }
 

@@ -1,6 +1,6 @@
 //! The animations of a lesson. Their frames are displayed but never become the student's attempt.
 
-use crate::app::control::between;
+use crate::app::control::interpolate_controls;
 use crate::app::run::ShownScenario;
 use leaseline::judge::Attack;
 use leaseline::scenario::{Control, Document, Scenario, parse_duration, print};
@@ -13,8 +13,8 @@ use std::rc::Rc;
 #[derive(Debug)]
 pub(crate) enum Animation {
     /// Moves the controls and the playhead to a solution, which is then judged.
-    Gesture { to: Shared<ShownScenario>, playhead: Instant },
-    /// Grows the faults of an attack, whose outcome then applies.
+    Solution { to: Shared<ShownScenario>, playhead: Instant },
+    /// Gradually introduces an attack's faults. The attack's outcome is applied at the end.
     Attack(Box<Attack>),
     /// Shows each of the runs that a solution has survived.
     Sweep(Vec<Scenario>),
@@ -22,9 +22,9 @@ pub(crate) enum Animation {
 
 impl Animation {
     /// Returns the duration in milliseconds.
-    pub(crate) const fn millis(&self) -> f64 {
+    pub(crate) const fn duration_ms(&self) -> f64 {
         match self {
-            Self::Gesture { .. } => 1200.0,
+            Self::Solution { .. } => 1200.0,
             Self::Attack(_) => 1600.0,
             Self::Sweep(_) => 2400.0,
         }
@@ -38,9 +38,9 @@ impl Animation {
         fraction: f64,
     ) -> Option<ShownScenario> {
         let scenario = match self {
-            Self::Gesture { to, .. } => {
+            Self::Solution { to, .. } => {
                 let mut scenario = Scenario::clone(&from.scenario);
-                between(controls, from, to, fraction).apply(&mut scenario).ok()?;
+                interpolate_controls(controls, from, to, fraction).apply(&mut scenario).ok()?;
                 scenario
             }
             Self::Attack(attack) => {

@@ -8,41 +8,44 @@ use leaseline::scenario::{Document, Lesson, LessonStep};
 use serde_json::Value;
 
 impl Source {
-    /// Returns a link target that starts the lesson at step index `first`. If `answers` is false,
-    /// even a gallery lesson is encoded in the link, because the gallery's copy has the answers.
+    /// Returns a link target that starts the lesson at step index `first_step`.
+    ///
+    /// Without `include_answers`, even a gallery lesson is encoded in the link, because the
+    /// gallery's copy has the answers.
     pub(crate) fn lesson_target(
         &self,
-        first: usize,
-        answers: bool,
+        first_step: usize,
+        include_answers: bool,
     ) -> Result<LinkTarget, LinkError> {
-        if let (Some(name), true) = (self.lesson_name(), answers) {
-            return Ok(LinkTarget::Lesson((name.to_owned(), first + 1)));
+        if let (Some(name), true) = (self.lesson_name(), include_answers) {
+            return Ok(LinkTarget::Lesson((name.to_owned(), first_step + 1)));
         }
         let mut value = self.document.value.clone();
         if let Some(lesson) = &self.document.lesson
             && let Some(steps) = value.pointer_mut("/lesson/steps").and_then(Value::as_array_mut)
         {
-            if !answers {
+            if !include_answers {
                 lesson
                     .steps
                     .iter()
                     .zip(&mut *steps)
                     .for_each(|(step, json)| strip_answers(step, json));
             }
-            drop_steps_before(lesson, steps, first);
+            drop_steps_before(lesson, steps, first_step);
         }
         link::encode_lesson(&Document::from_value(value)?).map(LinkTarget::Link)
     }
 }
 
-fn drop_steps_before(lesson: &Lesson, steps: &mut Vec<Value>, first: usize) {
+fn drop_steps_before(lesson: &Lesson, steps: &mut Vec<Value>, first_step: usize) {
     // Steps inherit the previous step's variant, so make it explicit on the new first step.
-    if let (Some(variant), Some(Value::Object(step))) =
-        (lesson.steps.get(first).and_then(|step| step.variant.clone()), steps.get_mut(first))
-    {
+    if let (Some(variant), Some(Value::Object(step))) = (
+        lesson.steps.get(first_step).and_then(|step| step.variant.clone()),
+        steps.get_mut(first_step),
+    ) {
         step.insert("variant".to_owned(), variant.into());
     }
-    steps.drain(..first.min(steps.len() - 1));
+    steps.drain(..first_step.min(steps.len() - 1));
 }
 
 /// Removes the answers of a step's tasks, and the claims about their outcomes. An answer supplies

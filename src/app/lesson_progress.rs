@@ -6,13 +6,13 @@ use std::rc::Rc;
 
 /// The state of the current task or question.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Status {
+pub(crate) enum TaskStatus {
     /// The student has not tried anything yet.
-    Open,
+    Unattempted,
     /// The latest attempt failed for this reason.
-    NotYet(Paragraph),
+    Failed(Paragraph),
     /// The attempt meets the goals and can be attacked.
-    Ready,
+    ReadyToAttack,
     /// An attack is waiting for the search.
     Searching,
     /// The step's last task is solved.
@@ -23,13 +23,13 @@ pub(crate) enum Status {
 #[derive(Clone, Debug)]
 pub(crate) struct StepProgress {
     /// The index of the current task among the step's tasks.
-    pub stage: usize,
+    pub task_index: usize,
     /// The state of the current task.
-    pub status: Status,
+    pub status: TaskStatus,
     /// The success text of the previous task.
-    pub previous_result: Paragraph,
+    pub previous_success: Paragraph,
     /// The indices of the answers chosen for the current question, oldest first.
-    pub answers: Vec<usize>,
+    pub chosen_answers: Vec<usize>,
     /// Whether the hint is shown.
     pub shows_hint: bool,
     /// Whether an attack has defeated an attempt at the current task.
@@ -37,11 +37,11 @@ pub(crate) struct StepProgress {
     /// Whether an attack has shown that `attempt` is protected.
     pub is_protected: bool,
     /// The counterexample of the latest attack, if it differs from the attempt that was attacked.
-    pub(super) replay: Option<Rc<Scenario>>,
+    pub(super) attack_run: Option<Rc<Scenario>>,
     /// The scenario that the step started with.
     pub(super) start: Rc<Scenario>,
     /// The scenario that the current task started with.
-    pub(super) stage_start: Rc<Scenario>,
+    pub(super) task_start: Rc<Scenario>,
     /// The scenario that `status` refers to.
     pub attempt: Rc<Scenario>,
     /// The playhead position that `status` refers to.
@@ -50,24 +50,24 @@ pub(crate) struct StepProgress {
     pub(super) solution: Option<Rc<Scenario>>,
 }
 
-impl Status {
-    pub(super) fn not_yet(reason: impl Into<String>) -> Self {
-        Self::NotYet(vec![Span::Text(reason.into())])
+impl TaskStatus {
+    pub(super) fn failed(reason: impl Into<String>) -> Self {
+        Self::Failed(vec![Span::Text(reason.into())])
     }
 }
 
 impl StepProgress {
     pub(super) fn new(start: Rc<Scenario>, playhead: Instant) -> Self {
         Self {
-            stage: 0,
-            status: Status::Open,
-            previous_result: Vec::new(),
-            answers: Vec::new(),
+            task_index: 0,
+            status: TaskStatus::Unattempted,
+            previous_success: Vec::new(),
+            chosen_answers: Vec::new(),
             shows_hint: false,
             was_defeated: false,
             is_protected: false,
-            replay: None,
-            stage_start: start.clone(),
+            attack_run: None,
+            task_start: start.clone(),
             attempt: start.clone(),
             start,
             playhead,
@@ -77,16 +77,16 @@ impl StepProgress {
 
     /// Returns `true` if the student has not changed anything in the current task.
     pub(crate) fn is_untouched(&self) -> bool {
-        self.status == Status::Open && self.attempt == self.stage_start
+        self.status == TaskStatus::Unattempted && self.attempt == self.task_start
     }
 
     /// Starts the next task from the current attempt.
-    pub(super) fn next_stage(&mut self, previous_result: Paragraph) {
+    pub(super) fn next_task(&mut self, previous_success: Paragraph) {
         *self = Self {
-            stage: self.stage + 1,
-            previous_result,
+            task_index: self.task_index + 1,
+            previous_success,
             is_protected: self.is_protected,
-            replay: self.replay.take(),
+            attack_run: self.attack_run.take(),
             start: self.start.clone(),
             ..Self::new(self.attempt.clone(), self.playhead)
         };

@@ -65,7 +65,7 @@ pub(crate) use group::{
 };
 pub(crate) use lesson::{LESSONS, LessonCommand, OpenLesson, TaskCommand, marks_in, plain_text};
 pub(crate) use lesson_field::{FieldValue, TaskField};
-pub(crate) use lesson_progress::Status;
+pub(crate) use lesson_progress::TaskStatus;
 pub(crate) use panels::{Card, Compare, Detail, Embed, FieldError, Filter, PanelState};
 pub(crate) use playback::{Playback, Speed};
 pub(crate) use route::{Route, Theme};
@@ -77,7 +77,7 @@ pub(crate) use selection::{
 pub(crate) use source::{Problem, SourceText};
 pub(crate) use state::App;
 pub(crate) use status::announcement;
-pub(crate) use systems::Replay;
+pub(crate) use systems::SystemRun;
 pub(crate) use version::{Version, entry_title};
 
 /// Creates an app that shows a gallery scenario.

@@ -203,8 +203,8 @@ impl Default for PanelState {
             compare: Compare::Nothing,
             presenting: false,
             embed: Embed {
-                tool: Tool::Frame,
-                settings: Settings { ui: Ui::Min, ..Settings::default() },
+                tool: Tool::Iframe,
+                settings: Settings { ui: Ui::Minimal, ..Settings::default() },
                 lesson: true,
                 step: None,
                 answers: true,

@@ -28,7 +28,7 @@ keyword_enums! {
         #[default]
         Full = "full",
         /// The timeline, verdict, fencing switch and play button, for embedding.
-        Min = "min",
+        Minimal = "min",
         /// The timeline alone.
         Bare = "none",
     }
@@ -175,7 +175,7 @@ mod tests {
                 at: Some(Instant::from_micros(15_400_000)),
                 settings: Settings {
                     theme: Theme::Dark,
-                    ui: Ui::Min,
+                    ui: Ui::Minimal,
                     edit: false,
                     view: ViewMode::Simple,
                 },
@@ -203,7 +203,7 @@ mod tests {
     fn every_ui_except_full_is_embedded() {
         let is_embedded = |ui| Settings { ui, ..Default::default() }.is_embedded();
         assert_eq!(
-            (is_embedded(Ui::Full), is_embedded(Ui::Min), is_embedded(Ui::Bare)),
+            (is_embedded(Ui::Full), is_embedded(Ui::Minimal), is_embedded(Ui::Bare)),
             (false, true, true)
         );
     }

@@ -12,7 +12,7 @@ keyword_enums! {
     /// A publishing tool. Its keyword is the menu label.
     pub enum Tool {
         /// HTML without scripts, as on learning platforms.
-        Frame = "Plain HTML: iframe",
+        Iframe = "Plain HTML: iframe",
         /// HTML with scripts.
         Element = "Plain HTML: custom element",
         /// mdBook.
@@ -125,7 +125,7 @@ impl Snippet {
     /// Renders the snippet for a tool.
     pub fn render(&self, tool: Tool) -> String {
         match tool {
-            Tool::Frame | Tool::MkDocs => self.frame("style=\"border: 0\""),
+            Tool::Iframe | Tool::MkDocs => self.frame("style=\"border: 0\""),
             Tool::Element | Tool::MdBook => self.element(),
             Tool::Docusaurus => {
                 self.frame("style={{ border: 0 }}").replacen("></iframe>", " />", 1)
@@ -246,7 +246,7 @@ mod tests {
                 variant: Some("fencing off".to_owned()),
             },
             title: "Paused holder, late write".to_owned(),
-            settings: Settings { ui: Ui::Min, ..Settings::default() },
+            settings: Settings { ui: Ui::Minimal, ..Settings::default() },
             height: HEIGHT,
         }
     }
@@ -284,7 +284,7 @@ mod tests {
     fn each_tool_has_its_own_syntax() {
         let texts: Vec<String> = Tool::ALL.iter().map(|tool| snippet().render(*tool)).collect();
         for (tool, part) in [
-            (Tool::Frame, "style=\"border: 0\"></iframe>"),
+            (Tool::Iframe, "style=\"border: 0\"></iframe>"),
             (Tool::Element, "<lease-timeline scenario=\"paused-holder\" variant=\"fencing off\""),
             (Tool::Docusaurus, "style={{ border: 0 }} />"),
             (

@@ -11,7 +11,7 @@ fn docs_match_the_generated_snippets() {
         base_url: "https://a.example/v1/".to_owned(),
         target: LinkTarget::Gallery { name: "paused-holder".to_owned(), variant: None },
         title: "Paused holder, late write".to_owned(),
-        settings: Settings { ui: Ui::Min, ..Settings::default() },
+        settings: Settings { ui: Ui::Minimal, ..Settings::default() },
         height: HEIGHT,
     };
     // The Quarto snippet is indented because it contains code fences.

@@ -243,7 +243,7 @@ fn page_load_prefers_url_then_draft_then_first_lesson() {
             (None, Some("any-ttl"))
         );
     }
-    let frame = Settings { ui: Ui::Min, ..Settings::default() };
+    let frame = Settings { ui: Ui::Minimal, ..Settings::default() };
     let frame = App::from_page_load(&Route { settings: frame, ..Route::default() }, None, None);
     assert_eq!((step(&frame), frame.scenario()), (None, page().scenario()));
 }

@@ -13,7 +13,7 @@ use std::rc::Rc;
 
 /// A scenario rerun with a given lock service.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Replay {
+pub(crate) struct SystemRun {
     /// The lock service.
     pub system: System,
     /// The scenario, adapted to the lock service.
@@ -22,7 +22,7 @@ pub(crate) struct Replay {
     pub run: Result<Shared<Run>, String>,
 }
 
-impl Replay {
+impl SystemRun {
     /// Runs `scenario` with `system` as its lock service.
     pub(crate) fn new(scenario: &Scenario, system: System) -> Self {
         let mut scenario = scenario.clone();
@@ -170,10 +170,9 @@ mod tests {
 
     fn find_system(predicate: impl Fn(&Run) -> bool) -> System {
         let scenario = page("paused-holder").scenario().clone();
-        let first_match = System::ALL
-            .iter()
-            .skip(1)
-            .find(|system| Replay::new(&scenario, **system).run.is_ok_and(|run| predicate(&run)));
+        let first_match = System::ALL.iter().skip(1).find(|system| {
+            SystemRun::new(&scenario, **system).run.is_ok_and(|run| predicate(&run))
+        });
         *first_match.expect("a matching lock service")
     }
 
@@ -276,7 +275,7 @@ mod tests {
     fn reports_explain_late_writes_and_leases_that_outlive_their_ttl() {
         let scenario = page("paused-holder").scenario().clone();
         let reports =
-            System::ALL.iter().filter_map(|system| Replay::new(&scenario, *system).run.ok());
+            System::ALL.iter().filter_map(|system| SystemRun::new(&scenario, *system).run.ok());
         let reports: Vec<_> = reports.map(|run| run.report.clone()).collect();
         let accepted = |sentence: &str| sentence.contains("after A's lease ended; no later holder");
         assert!(reports.iter().any(|report| accepted(&report.sentence)));
@@ -289,7 +288,8 @@ mod tests {
     #[test]
     fn thumbnail_labels_are_not_overlapping_or_truncated() {
         let scenario = page("paused-holder").scenario().clone();
-        for run in System::ALL.iter().filter_map(|system| Replay::new(&scenario, *system).run.ok())
+        for run in
+            System::ALL.iter().filter_map(|system| SystemRun::new(&scenario, *system).run.ok())
         {
             let scene = Scene::new(&run, &Layout::minimal(520));
             for lane in &scene.lanes {
@@ -310,8 +310,8 @@ mod tests {
                 continue;
             }
             for system in System::ALL {
-                let replay = Replay::new(&scenario, *system);
-                let run = replay.run.map(|_| ());
+                let system_run = SystemRun::new(&scenario, *system);
+                let run = system_run.run.map(|_| ());
                 assert_eq!(run, Ok(()), "{} with {}", entry.name, system.name);
             }
         }

@@ -32,11 +32,11 @@ struct Entry {
 
 thread_local! {
     /// The log key and the state of an update that has not reached its history entry yet.
-    static PENDING: RefCell<Option<(String, Shared<App>)>> = const { RefCell::new(None) };
+    static PENDING_UPDATE: RefCell<Option<(String, Shared<App>)>> = const { RefCell::new(None) };
     /// The timer that holds back the next history update for `THROTTLE_MS`.
     static THROTTLE: RefCell<Option<Timeout>> = const { RefCell::new(None) };
     /// The most recently saved state.
-    static SAVED: RefCell<Option<Shared<App>>> = const { RefCell::new(None) };
+    static LAST_SAVED: RefCell<Option<Shared<App>>> = const { RefCell::new(None) };
     static IS_CLOSED: Cell<bool> = const { Cell::new(false) };
 }
 
@@ -45,7 +45,7 @@ pub(crate) fn open() -> Shared<App> {
     let latest = read(local_storage(), LATEST_DRAFT_KEY);
     let app =
         Shared::new(App::from_page_load(&url::parse(), entry_draft().as_ref(), latest.as_ref()));
-    SAVED.set(Some(app.clone()));
+    LAST_SAVED.set(Some(app.clone()));
     // Merely opening a page does not overwrite the latest draft or rewrite an accurate URL.
     if !app.settings.is_embedded() {
         let is_stale = app.document.is_edited() || read(session_storage(), &entry_key()).is_some();
@@ -67,7 +67,7 @@ pub(crate) fn save(app: &Shared<App>, navigation: Navigation) {
     if IS_CLOSED.get() {
         return;
     }
-    SAVED.set(Some(app.clone()));
+    LAST_SAVED.set(Some(app.clone()));
     if app.settings.is_embedded() {
         return;
     }
@@ -83,7 +83,7 @@ pub(crate) fn save(app: &Shared<App>, navigation: Navigation) {
     }
     let key = entry_key();
     let is_logged = write(session_storage(), &key, &draft);
-    PENDING.set(Some((key, app.clone())));
+    PENDING_UPDATE.set(Some((key, app.clone())));
     if !is_logged || entry().is_none() || THROTTLE.with_borrow(Option::is_none) {
         flush();
     }
@@ -95,9 +95,9 @@ pub(crate) fn save(app: &Shared<App>, navigation: Navigation) {
 /// again on every reload.
 pub(super) fn close() -> Option<Shared<App>> {
     IS_CLOSED.set(true);
-    let app = SAVED.take()?;
+    let app = LAST_SAVED.take()?;
     if app.document.is_previewing() && !app.settings.is_embedded() {
-        PENDING.set(None);
+        PENDING_UPDATE.set(None);
         let draft = Draft::committed(&app);
         write(local_storage(), LATEST_DRAFT_KEY, &draft);
         write(session_storage(), &entry_key(), &draft);
@@ -107,17 +107,19 @@ pub(super) fn close() -> Option<Shared<App>> {
 
 /// Returns `true` if the URL and the history entry are up to date.
 pub(crate) fn is_flushed() -> bool {
-    PENDING.with_borrow(Option::is_none)
+    PENDING_UPDATE.with_borrow(Option::is_none)
 }
 
 /// Writes the pending update to its history entry.
 fn flush() {
     THROTTLE.set(None);
     // If the user has left the entry, its draft stays in the log until they return.
-    let Some((key, app)) = PENDING.take().filter(|(key, _)| *key == entry_key()) else { return };
+    let Some((key, app)) = PENDING_UPDATE.take().filter(|(key, _)| *key == entry_key()) else {
+        return;
+    };
     // Retry when rate-limited, but not in a sandbox that never accepts an update.
     if !write_entry(&app, Navigation::Replace, true) && entry().is_some() {
-        PENDING.set(Some((key, app)));
+        PENDING_UPDATE.set(Some((key, app)));
     }
     THROTTLE.set(Some(Timeout::new(THROTTLE_MS, flush)));
 }

@@ -24,7 +24,7 @@ use slider::slider;
 pub(crate) struct Switch {
     /// The name of the setting.
     pub label: String,
-    /// The lane that the switch belongs to. `None` puts the switch atop the drawing.
+    /// The lane that the switch belongs to. `None` puts the switch above the drawing.
     pub lane: Option<String>,
     /// The label of each option, and the command that selects the option.
     pub options: Vec<(String, Command)>,
@@ -66,7 +66,7 @@ fn surround_a_step(first: &Slider, second: &Slider) -> bool {
 fn declared_slider(control: &Control, shown: &ShownScenario) -> Option<Slider> {
     let slider = slider(control.path.as_ref().filter(|_| !control.is_switch())?, shown)?;
     let [min, max, step] =
-        [&control.min, &control.max, &control.step].map(|limit| number(limit.as_ref()?));
+        [&control.min, &control.max, &control.step].map(|limit| parse_limit(limit.as_ref()?));
     let step = step.filter(|step| *step > 0).unwrap_or(slider.step);
     Some(Slider {
         name: control.label.clone().unwrap_or(slider.name),
@@ -79,7 +79,7 @@ fn declared_slider(control: &Control, shown: &ShownScenario) -> Option<Slider> {
 }
 
 /// Converts a rate, or a duration that may be negative, to a slider's unit.
-fn number(value: &Value) -> Option<i64> {
+fn parse_limit(value: &Value) -> Option<i64> {
     let Some(text) = value.as_str() else {
         return i32::try_from(value.as_i64()?).ok().map(i64::from);
     };
@@ -97,7 +97,7 @@ pub(crate) fn workbench_sliders(shown: &ShownScenario) -> Vec<Slider> {
     for (n, (client, settings)) in scenario.clients.iter().zip(&plan.clients).enumerate() {
         let (lease, history) = (settings.lease, &shown.run().report.history);
         let belief = history.clients.get(n).and_then(|client| client.beliefs.first());
-        let held = belief.map(|belief| belief.range.duration());
+        let hold_time = belief.map(|belief| belief.range.duration());
         // A client that never notices a loss has no deadline mark for the knob to sit on.
         let mut notes = history.clients.get(n).into_iter().flat_map(|client| &client.notes);
         let loses_lease = notes.any(|entry| matches!(entry.note, Note::LossDetected { .. }));
@@ -106,7 +106,7 @@ pub(crate) fn workbench_sliders(shown: &ShownScenario) -> Vec<Slider> {
             && lease.deadline.limit.is_none();
         let keys = [
             ("ttl", client.lease.ttl.is_some()),
-            ("renew_every", client.lease.renew_every.is_some() || lease.renew_every < held),
+            ("renew_every", client.lease.renew_every.is_some() || lease.renew_every < hold_time),
             ("safety_margin", has_deadline || client.lease.safety_margin.is_some()),
         ];
         let keys = keys.iter().filter(|(_, is_used)| *is_used);
@@ -125,7 +125,7 @@ pub(crate) fn workbench_sliders(shown: &ShownScenario) -> Vec<Slider> {
 
 /// Returns the edit that moves the controls' handles a `fraction` of the way, from 0 to 1, between
 /// their values in two scenarios.
-pub(crate) fn between(
+pub(crate) fn interpolate_controls(
     controls: &[Control],
     from: &ShownScenario,
     to: &ShownScenario,

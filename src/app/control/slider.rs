@@ -18,19 +18,24 @@ pub(super) fn slider(pointer: &str, shown: &ShownScenario) -> Option<Slider> {
             let mut holders = shown.run().report.history.grants.iter().map(|grant| grant.client);
             let inherits = |id: &ProcessId| shown.scenario.clients[id.index()].lease.ttl.is_none();
             let target = Target::Ttl(holders.find(inherits)?);
-            Some(resolver.positive("Lease end".to_owned(), target, shown.ttl().duration()))
+            Some(resolver.duration_slider("Lease end".to_owned(), target, shown.ttl().duration()))
         }
         ["clients", n, rest @ ..] => resolver.client(info.clients().nth(n.parse().ok()?)?, rest),
         ["group", "drift_allowance_ppm"] => {
             let ppm = info.group.as_ref()?.drift_allowance_ppm.into();
             let name = "Lease end".to_owned();
-            Some(resolver.rate(name, Target::Allowance, RateSetting::Allowance, ppm))
+            Some(resolver.rate_slider(name, Target::Allowance, RateSetting::Allowance, ppm))
         }
         ["group", "replicas", n, "clock", "rate_ppm"] => {
             let index: usize = n.parse().ok()?;
             let (ppm, id) = (*info.group.as_ref()?.rates_ppm.get(index)?, info.nodes().nth(index)?);
             let name = format!("Clock rate of {}", info.name(id));
-            Some(resolver.rate(name, Target::ClockRate(id), RateSetting::Clock(index), ppm.into()))
+            Some(resolver.rate_slider(
+                name,
+                Target::ClockRate(id),
+                RateSetting::Clock(index),
+                ppm.into(),
+            ))
         }
         ["group", "replicas", n, "pauses", index, key] => {
             resolver.pause(info.nodes().nth(n.parse().ok()?)?, index.parse().ok()?, key)
@@ -48,22 +53,22 @@ struct Resolver<'a> {
 
 impl Resolver<'_> {
     /// Creates a slider for an instant, or for a duration that may be zero.
-    fn time(&self, name: String, target: Target, micros: u64) -> Slider {
+    fn time_slider(&self, name: String, target: Target, micros: u64) -> Slider {
         let (pointer, value) = (self.pointer.to_owned(), micros as i64);
         let step = default_tick(self.shown.plan().until()).micros() as i64;
         Slider { pointer, name, target, value, min: 0, max: None, step, complement: None }
     }
 
-    /// Creates a slider for a duration that cannot be zero. A `value` of `None` is endless.
-    fn positive(&self, name: String, target: Target, value: Option<Duration>) -> Slider {
-        let slider = self.time(name, target, value.map_or(ENDLESS as u64, Duration::micros));
+    /// Creates a slider for a duration that cannot be zero. `None` means forever.
+    fn duration_slider(&self, name: String, target: Target, value: Option<Duration>) -> Slider {
+        let slider = self.time_slider(name, target, value.map_or(ENDLESS as u64, Duration::micros));
         Slider { min: slider.step.min(slider.value), ..slider }
     }
 
-    fn rate(&self, name: String, target: Target, setting: RateSetting, ppm: i64) -> Slider {
+    fn rate_slider(&self, name: String, target: Target, setting: RateSetting, ppm: i64) -> Slider {
         let ((min, max), step) = (setting.bounds(), i64::from(PPM_PER_PERCENT));
         let (min, max) = (i64::from(min) * step, Some(i64::from(max) * step));
-        Slider { value: ppm, min, max, step, ..self.time(name, target, 0) }
+        Slider { value: ppm, min, max, step, ..self.time_slider(name, target, 0) }
     }
 
     fn client(&self, id: ProcessId, keys: &[&str]) -> Option<Slider> {
@@ -73,20 +78,23 @@ impl Resolver<'_> {
         Some(match keys {
             ["pauses", index, key] => self.pause(id, index.parse().ok()?, key)?,
             ["lease", "ttl"] => {
-                self.positive(name("Lease end"), Target::Ttl(id), lease.ttl.duration())
+                self.duration_slider(name("Lease end"), Target::Ttl(id), lease.ttl.duration())
             }
-            ["lease", "renew_every"] => {
-                self.positive(name("Renewals"), Target::Renewal(id), Some(lease.renew_every?))
-            }
+            ["lease", "renew_every"] => self.duration_slider(
+                name("Renewals"),
+                Target::Renewal(id),
+                Some(lease.renew_every?),
+            ),
             ["lease", "safety_margin"] => {
                 let margin = lease.deadline.safety_margin.micros();
-                let slider = self.time(name("Deadline"), Target::Margin(id), margin);
+                let slider = self.time_slider(name("Deadline"), Target::Margin(id), margin);
                 let max = (lease.ttl.duration()?.micros() as i64 - slider.step).max(0);
                 Slider { max: Some(max), ..slider }
             }
             ["clock", "steps", index, "by"] => {
                 let step = client.clock.steps.get(index.parse::<usize>().ok()?)?;
-                let slider = self.time(name("Clock step"), Target::ClockStep(id, step.at), 0);
+                let slider =
+                    self.time_slider(name("Clock step"), Target::ClockStep(id, step.at), 0);
                 let value = step.by.micros();
                 Slider { value, min: value.min(-(step.at.micros() as i64)), ..slider }
             }
@@ -98,7 +106,7 @@ impl Resolver<'_> {
                     step_path(client, *step).is_some_and(|path| path[0] > index)
                 })?;
                 let name = name(&capitalized(&info.kind.replace('_', " ")));
-                self.time(name, Target::WorkBefore(id, next), work.micros())
+                self.time_slider(name, Target::WorkBefore(id, next), work.micros())
             }
             _ => return None,
         })
@@ -109,8 +117,12 @@ impl Resolver<'_> {
         let item = TimelineItem::Pause { process, index };
         let name = format!("{} pause", self.shown.plan().run_info.name(process));
         match key {
-            "at" => Some(self.time(name, Target::Start(item), pause.start.at()?.micros())),
-            "for" => Some(self.positive(name + " end", Target::Length(item), Some(pause.duration))),
+            "at" => Some(self.time_slider(name, Target::Start(item), pause.start.at()?.micros())),
+            "for" => Some(self.duration_slider(
+                name + " end",
+                Target::Length(item),
+                Some(pause.duration),
+            )),
             _ => None,
         }
     }
@@ -121,7 +133,7 @@ impl Resolver<'_> {
             let mut names = self.shown.run().report.history.messages.iter().map(|sent| sent.name);
             let name = names
                 .find(|name| is_same_message(&name.format(info.name(name.client)), message))?;
-            return Some(self.time(
+            return Some(self.time_slider(
                 format!("Arrival of {message}"),
                 Target::Delay(name),
                 by.micros(),
@@ -131,9 +143,9 @@ impl Resolver<'_> {
         let name =
             capitalized(&info.faults.iter().rfind(|fault| fault.index == index)?.description);
         match keys {
-            ["at"] => Some(self.time(name, Target::Start(item), at.micros())),
+            ["at"] => Some(self.time_slider(name, Target::Start(item), at.micros())),
             ["for"] | ["crash", "restart_after"] => {
-                Some(self.positive(name + ", end", Target::Length(item), Some(duration?)))
+                Some(self.duration_slider(name + ", end", Target::Length(item), Some(duration?)))
             }
             _ => None,
         }
@@ -145,11 +157,14 @@ impl Resolver<'_> {
         let name = |noun| format!("{noun} of {}", plan.run_info.name(id));
         match key {
             "retention" => {
-                Some(self.positive(name("Keys"), Target::Retention(id), settings.retention))
+                Some(self.duration_slider(name("Keys"), Target::Retention(id), settings.retention))
             }
             "fence_on" if plan.run_info.compares_tokens(id) => {
-                let slider =
-                    self.time(name("Fence"), Target::Fence(id), settings.fence_on_reads.into());
+                let slider = self.time_slider(
+                    name("Fence"),
+                    Target::Fence(id),
+                    settings.fence_on_reads.into(),
+                );
                 Some(Slider { max: Some(1), step: 1, ..slider })
             }
             _ => None,

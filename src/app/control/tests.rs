@@ -143,7 +143,8 @@ fn a_shorter_bar_means_a_higher_rate() {
 fn an_animation_passes_through_the_values_in_between() {
     let pointer = "/service/ttl";
     let [from, to] = ["never", "4s"].map(|ttl| bank(&[(pointer, json!(ttl))]));
-    let at = |fraction| edited(&from, &between(&[control(pointer)], &from, &to, fraction));
+    let at =
+        |fraction| edited(&from, &interpolate_controls(&[control(pointer)], &from, &to, fraction));
     assert_eq!([0.5, 1.0].map(|fraction| value(&at(fraction), pointer)), ["14s", "4s"]);
 }
 

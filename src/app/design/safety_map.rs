@@ -23,7 +23,7 @@ keyword_enums! {
         /// The TTL and the pause's duration.
         Ttl = "TTL × length",
         /// A write's send time and delay.
-        Sent = "sent × delay",
+        SendTime = "sent × delay",
     }
 }
 
@@ -65,12 +65,12 @@ impl MapPosition {
         if pause.is_some() {
             choices.extend([MapAxes::Start, MapAxes::Ttl]);
         }
-        choices.extend(writer.is_some().then_some(MapAxes::Sent));
+        choices.extend(writer.is_some().then_some(MapAxes::SendTime));
         let preferred_axes = app.panels.layout.map_axes.filter(|axes| choices.contains(axes));
         let axes = preferred_axes.or(choices.first().copied())?;
         match axes {
             MapAxes::Start | MapAxes::Ttl => pause_position(app, pause?, axes, choices),
-            MapAxes::Sent => write_position(app, client_writes(app, writer?)?, choices),
+            MapAxes::SendTime => write_position(app, client_writes(app, writer?)?, choices),
         }
     }
 
@@ -287,7 +287,7 @@ fn write_position(app: &App, source: ClientWrites, choices: Vec<MapAxes>) -> Opt
     );
     let (names, send_times): (Vec<_>, Vec<_>) = writes.into_iter().unzip();
     Some(MapPosition {
-        axes: MapAxes::Sent,
+        axes: MapAxes::SendTime,
         choices,
         fraction: ((column as f64 + 0.5) / names.len() as f64, fraction(write_delay, max.1)),
         request: MapRequest {
@@ -316,7 +316,7 @@ mod tests {
     fn maps_write_delays_if_there_is_no_pause() {
         let mut app = page("stop-before-expiry");
         let position = MapPosition::new(&app).expect("A writes");
-        assert_eq!((position.axes, position.request.size.0), (MapAxes::Sent, 11));
+        assert_eq!((position.axes, position.request.size.0), (MapAxes::SendTime, 11));
         assert_eq!(position.fraction.1, 0.0, "{}", position.label);
         app.apply(Command::Edit(position.moved_to((0.99, 0.5))));
         assert_eq!(

@@ -64,7 +64,7 @@ impl App {
             Command::StepEvent(direction) => {
                 viewport.step(document.shown().run(), direction, false)
             }
-            Command::StepThrough(direction) => {
+            Command::StepUnfolded(direction) => {
                 viewport.step(document.shown().run(), direction, true)
             }
             Command::Play(playing) => viewport.play(playing),
@@ -128,8 +128,8 @@ impl App {
     }
 
     fn preview(&mut self, edit: Edit, is_drag: bool) {
-        if let Some(mut player) = self.player() {
-            player.finish_animation();
+        if let Some(mut runner) = self.task_runner() {
+            runner.finish_animation();
         }
         if !self.document.is_continued_by(&edit) {
             self.commit();
@@ -164,8 +164,8 @@ impl App {
     }
 
     fn judge_changes(&mut self) {
-        if let Some(mut player) = self.player() {
-            player.judge_changes();
+        if let Some(mut runner) = self.task_runner() {
+            runner.judge_changes();
         }
     }
 
@@ -203,7 +203,7 @@ impl App {
 
     /// Takes one step through the undo history.
     fn traverse(&mut self, step: fn(&mut OpenDocument) -> bool) {
-        self.settle();
+        self.finish_interaction();
         if step(&mut self.document) {
             self.panels.notice = None;
             self.sync_viewport();

@@ -2,7 +2,7 @@
 
 use crate::app::document::OpenDocument;
 use crate::app::lesson::{LESSONS, LessonCommand, OpenLesson, TaskCommand};
-use crate::app::lesson_progress::Status;
+use crate::app::lesson_progress::TaskStatus;
 use crate::app::run::ShownScenario;
 use crate::app::state::App;
 use crate::app::version::Version;
@@ -22,10 +22,10 @@ impl App {
         self.lesson.as_ref().filter(|lesson| lesson.is_suspended).filter(is_same)
     }
 
-    /// Returns the scenario to draw, which in a lesson can be a counterexample to the user's own.
-    pub(crate) fn displayed(&self) -> &Shared<ShownScenario> {
-        let example = self.lesson().and_then(|lesson| lesson.example.as_ref());
-        example.filter(|_| !self.document.is_previewing()).unwrap_or(self.shown())
+    /// Returns the scenario to draw, which is a lesson's demo if there is one.
+    pub(crate) fn drawn_scenario(&self) -> &Shared<ShownScenario> {
+        let demo = self.lesson().and_then(|lesson| lesson.demo.as_ref());
+        demo.filter(|_| !self.document.is_previewing()).unwrap_or(self.shown())
     }
 
     /// Shows the workbench instead of the lesson.
@@ -50,14 +50,15 @@ impl App {
             return;
         };
         let index = lesson.index();
-        let can_play = lesson.has_solution() || lesson.progress.status == Status::Ready;
+        let can_demonstrate =
+            lesson.has_solution() || lesson.progress.status == TaskStatus::ReadyToAttack;
         match command {
             LessonCommand::Highlight(mark) => lesson.highlighted = mark,
             LessonCommand::Advance if lesson.is_searching() => {}
             LessonCommand::Advance if lesson.animation.is_some() => {
                 self.apply_task_command(TaskCommand::Animate(1.0));
             }
-            LessonCommand::Advance if lesson.is_pending() && can_play => {
+            LessonCommand::Advance if lesson.needs_solution() && can_demonstrate => {
                 self.apply_task_command(TaskCommand::ShowMe);
             }
             LessonCommand::Next | LessonCommand::Advance if index + 1 == lesson.steps().len() => {
@@ -79,21 +80,21 @@ impl App {
 
     pub(super) fn apply_task_command(&mut self, command: TaskCommand) {
         self.commit();
-        if let Some(mut player) = self.player() {
-            player.apply(command);
+        if let Some(mut runner) = self.task_runner() {
+            runner.apply(command);
             self.viewport.fit(self.document.shown());
         }
     }
 
     /// Ends the gesture or animation in progress, so that its outcome is not lost.
-    pub(super) fn settle(&mut self) {
+    pub(super) fn finish_interaction(&mut self) {
         self.apply_task_command(TaskCommand::Animate(1.0));
     }
 
     /// Leaves the lesson and keeps the run on display.
     fn open_in_workbench(&mut self) {
-        self.settle();
-        let scenario = self.displayed().scenario.clone();
+        self.finish_interaction();
+        let scenario = self.drawn_scenario().scenario.clone();
         let Version { source, variant, .. } = self.document.version().clone();
         // The workbench knows nothing about steps, so a step's own changes count as edits there.
         let document = Version::new(source, variant).and_then(|original| {
@@ -108,7 +109,7 @@ impl App {
     }
 
     fn go_to_step(&mut self, index: usize) {
-        self.settle();
+        self.finish_interaction();
         if let Some(lesson) = &mut self.lesson {
             (lesson.is_suspended, lesson.is_resumed) = (false, false);
             lesson.go_to(index);
@@ -155,10 +156,10 @@ impl App {
         lesson.animate_from = previous_end.filter(|previous_end| *previous_end < end);
         self.viewport.selection = None;
         self.viewport.seek(lesson.progress.playhead);
-        if lesson.progress.status == Status::Open
-            && let Some(mut player) = self.player()
+        if lesson.progress.status == TaskStatus::Unattempted
+            && let Some(mut runner) = self.task_runner()
         {
-            player.begin_task();
+            runner.begin_task();
         }
     }
 }

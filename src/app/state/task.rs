@@ -1,10 +1,10 @@
-//! Playing a lesson's tasks: attempts, answers, attacks and demonstrations.
+//! Runs a lesson's tasks: attempts, answers, attacks and demonstrations.
 
 use crate::app::document::OpenDocument;
 use crate::app::edit::Edit;
 use crate::app::lesson::{OpenLesson, TaskCommand};
 use crate::app::lesson_animation::{Animation, interpolate};
-use crate::app::lesson_progress::Status;
+use crate::app::lesson_progress::TaskStatus;
 use crate::app::run::ShownScenario;
 use crate::app::state::App;
 use crate::app::version::Version;
@@ -17,21 +17,25 @@ use leaseline_worker::DesignState;
 use std::rc::Rc;
 
 /// The parts of the app that a task changes.
-pub(super) struct Player<'a> {
+pub(super) struct TaskRunner<'a> {
     lesson: &'a mut OpenLesson,
     document: &'a mut OpenDocument,
     playhead: &'a mut Instant,
 }
 
 impl App {
-    /// Returns the player of the active lesson.
-    pub(super) fn player(&mut self) -> Option<Player<'_>> {
+    /// Returns the task runner for the active lesson.
+    pub(super) fn task_runner(&mut self) -> Option<TaskRunner<'_>> {
         let lesson = self.lesson.as_mut().filter(|lesson| !lesson.is_suspended)?;
-        Some(Player { lesson, document: &mut self.document, playhead: &mut self.viewport.playhead })
+        Some(TaskRunner {
+            lesson,
+            document: &mut self.document,
+            playhead: &mut self.viewport.playhead,
+        })
     }
 }
 
-impl Player<'_> {
+impl TaskRunner<'_> {
     /// Executes a command. Returns `None` if the command does not apply to the current task.
     pub(super) fn apply(&mut self, command: TaskCommand) -> Option<()> {
         if !matches!(command, TaskCommand::Animate(..1.0)) {
@@ -44,14 +48,16 @@ impl Player<'_> {
                 self.edit(control.select(option, &self.attempt()).ok()?)?;
             }
             TaskCommand::Attack => self.attack(None)?,
-            TaskCommand::Searched(_) if !self.lesson.is_searching() => {}
-            TaskCommand::Searched(Some(state)) => self.attack(Some(&search_result(&state)))?,
-            TaskCommand::Searched(None) => {
-                self.set_status(Status::not_yet("The search could not run. Attack again."));
+            TaskCommand::SearchFinished(_) if !self.lesson.is_searching() => {}
+            TaskCommand::SearchFinished(Some(state)) => {
+                self.attack(Some(&search_result(&state)))?
             }
-            TaskCommand::ShowMe => self.show_me()?,
+            TaskCommand::SearchFinished(None) => {
+                self.set_status(TaskStatus::failed("The search could not run. Attack again."));
+            }
+            TaskCommand::ShowMe => self.demonstrate()?,
             TaskCommand::Hint => self.lesson.progress.shows_hint = true,
-            TaskCommand::CloseExample => self.lesson.example = None,
+            TaskCommand::ShowAttempt => self.lesson.demo = None,
             TaskCommand::Animate(fraction) => self.show_frame(fraction)?,
         }
         Some(())
@@ -62,7 +68,7 @@ impl Player<'_> {
         let is_ready =
             |task: &Task| task.has_attack() && task.controls.is_empty() && self.judge(task).is_ok();
         if self.lesson.task().is_some_and(is_ready) {
-            self.set_status(Status::Ready);
+            self.set_status(TaskStatus::ReadyToAttack);
         }
     }
 
@@ -81,30 +87,31 @@ impl Player<'_> {
         let progress = &mut self.lesson.progress;
         (progress.attempt, progress.playhead) = (attempt.clone(), *self.playhead);
         progress.is_protected = false;
-        self.lesson.example = None;
+        self.lesson.demo = None;
         let task = self.lesson.task()?.clone();
         if !task.ask.is_empty() {
             // The reply to a wrong answer describes a run that is no longer on display.
             if !self.lesson.is_solved() {
-                self.set_status(Status::Open);
+                self.set_status(TaskStatus::Unattempted);
             }
             return Some(());
         }
         match self.judge(&task) {
-            Ok(()) if task.has_attack() => self.set_status(Status::Ready),
+            Ok(()) if task.has_attack() => self.set_status(TaskStatus::ReadyToAttack),
             Ok(()) => {
                 let sweep = task.goals.iter().find_map(|goal| goal.sweep.as_ref());
                 if let Some(sweep) = sweep.filter(|_| !self.lesson.is_solved()) {
                     self.animate(Animation::Sweep(sweep.scenarios(&attempt).unwrap_or_default()));
                 }
-                self.pass(attempt);
+                self.complete_task(attempt);
             }
             Err(unmet) => {
-                self.set_status(Status::not_yet(unmet.feedback));
-                // An example must not take away the handle that the student is using.
-                let example =
-                    unmet.example.filter(|example| agree_on(&task.controls, example, &attempt));
-                self.show_example(*example?);
+                self.set_status(TaskStatus::failed(unmet.feedback));
+                // Skip a counterexample that would move a handle that the student controls.
+                let example = unmet
+                    .example
+                    .filter(|example| controls_match(&task.controls, example, &attempt));
+                self.show_demo(*example?);
             }
         }
         Some(())
@@ -115,14 +122,14 @@ impl Player<'_> {
     }
 
     fn answer(&mut self, index: usize) -> Option<()> {
-        let (lesson, answer) = (&self.lesson, self.lesson.ask().get(index)?.clone());
-        self.load(answer.scenario(&lesson.source.document, &lesson.progress.stage_start).ok()?)?;
-        self.lesson.progress.answers.push(index);
+        let (lesson, answer) = (&self.lesson, self.lesson.answers().get(index)?.clone());
+        self.load(answer.scenario(&lesson.source.document, &lesson.progress.task_start).ok()?)?;
+        self.lesson.progress.chosen_answers.push(index);
         self.lesson.truncate(self.document.shown());
         if answer.right {
-            self.pass(self.attempt());
+            self.complete_task(self.attempt());
         } else {
-            self.set_status(Status::NotYet(answer.reply));
+            self.set_status(TaskStatus::Failed(answer.reply));
         }
         Some(())
     }
@@ -135,42 +142,42 @@ impl Player<'_> {
         }
         match judge::attack(task, &self.attempt(), search) {
             None => {
-                self.lesson.example = None;
-                self.set_status(Status::Searching);
+                self.lesson.demo = None;
+                self.set_status(TaskStatus::Searching);
             }
             Some(attack) if attack.replay.as_ref().is_some_and(|run| *run != *self.attempt()) => {
-                self.set_status(Status::Ready);
+                self.set_status(TaskStatus::ReadyToAttack);
                 self.animate(Animation::Attack(Box::new(attack)));
             }
-            Some(attack) => self.conclude(&attack)?,
+            Some(attack) => self.apply_attack(&attack)?,
         }
         Some(())
     }
 
     /// Applies the outcome of an attack.
-    fn conclude(&mut self, attack: &Attack) -> Option<()> {
+    fn apply_attack(&mut self, attack: &Attack) -> Option<()> {
         let attempt = self.attempt();
         self.load(attack.next.clone())?;
         if let Some(replay) = attack.replay.as_ref().filter(|replay| **replay != *attempt) {
-            self.lesson.progress.replay = Some(Rc::new(replay.clone()));
-            self.show_example(replay.clone());
+            self.lesson.progress.attack_run = Some(Rc::new(replay.clone()));
+            self.show_demo(replay.clone());
         }
         if attack.passed {
             self.lesson.progress.is_protected = self.lesson.task()?.wants_protection();
-            self.pass(attempt);
+            self.complete_task(attempt);
         } else {
             self.lesson.progress.was_defeated = true;
-            self.set_status(Status::not_yet(&attack.feedback));
+            self.set_status(TaskStatus::failed(&attack.feedback));
         }
         Some(())
     }
 
     /// Performs the next action of the solution: an answer, a gesture or the attack.
-    fn show_me(&mut self) -> Option<()> {
-        if let Some(right) = self.lesson.ask().iter().position(|answer| answer.right) {
+    fn demonstrate(&mut self) -> Option<()> {
+        if let Some(right) = self.lesson.answers().iter().position(|answer| answer.right) {
             return self.answer(right);
         }
-        let (task, start) = (self.lesson.task()?, &self.lesson.progress.stage_start);
+        let (task, start) = (self.lesson.task()?, &self.lesson.progress.task_start);
         let solution = match &task.answer {
             Some(answer) => Rc::new(answer.apply(start).ok()?),
             None => self.attempt(),
@@ -182,54 +189,54 @@ impl Player<'_> {
         }
         let to = Shared::new(ShownScenario::new(solution).ok()?);
         let only_switches = target.is_none() && task.controls.iter().all(Control::is_switch);
-        self.animate(Animation::Gesture { to, playhead });
+        self.animate(Animation::Solution { to, playhead });
         if only_switches {
             self.finish_animation();
         }
         Some(())
     }
 
-    /// Goes on to the step's next task, or marks the step as solved.
-    fn pass(&mut self, solution: Rc<Scenario>) {
+    /// Advances to the step's next task, or marks the step as solved.
+    fn complete_task(&mut self, solution: Rc<Scenario>) {
         let lesson = &mut *self.lesson;
-        if lesson.progress.stage + 1 >= lesson.step().tasks().count() {
+        if lesson.progress.task_index + 1 >= lesson.step().tasks().count() {
             lesson.progress.solution = Some(solution);
-            return self.set_status(Status::Solved);
+            return self.set_status(TaskStatus::Solved);
         }
-        let done = lesson.task().and_then(|task| task.done.clone());
+        let success_text = lesson.task().and_then(|task| task.done.clone());
         let reply = lesson.chosen_answer().map(|answer| answer.reply.clone());
-        let result = done.map(|done| vec![Span::Text(done)]).or(reply);
-        lesson.progress.next_stage(result.unwrap_or_default());
+        let result = success_text.map(|text| vec![Span::Text(text)]).or(reply);
+        lesson.progress.next_task(result.unwrap_or_default());
         self.document.clear_history();
         self.begin_task();
     }
 
     fn animate(&mut self, animation: Animation) {
-        self.lesson.example = None;
+        self.lesson.demo = None;
         self.lesson.animation = Some(Shared::new(animation));
     }
 
     fn show_frame(&mut self, fraction: f64) -> Option<()> {
         let animation = self.lesson.animation.clone()?;
-        if let Animation::Gesture { playhead, .. } = *animation {
+        if let Animation::Solution { playhead, .. } = *animation {
             let from = self.lesson.progress.playhead.micros();
             *self.playhead = Instant::from_micros(interpolate(from, playhead.micros(), fraction));
         }
         let frame = animation.frame(self.document.shown(), self.lesson.controls(), fraction)?;
-        self.lesson.example = Some(Shared::new(frame));
+        self.lesson.demo = Some(Shared::new(frame));
         Some(())
     }
 
     /// Skips to the end of the animation, if one is playing.
     pub(super) fn finish_animation(&mut self) -> Option<()> {
         let animation = self.lesson.animation.take()?;
-        self.lesson.example = None;
+        self.lesson.demo = None;
         match &*animation {
-            Animation::Gesture { to, playhead } => {
+            Animation::Solution { to, playhead } => {
                 *self.playhead = *playhead;
                 self.edit(Scenario::clone(&to.scenario))
             }
-            Animation::Attack(attack) => self.conclude(attack),
+            Animation::Attack(attack) => self.apply_attack(attack),
             Animation::Sweep(_) => Some(()),
         }
     }
@@ -252,17 +259,17 @@ impl Player<'_> {
         if progress.attempt != scenario {
             (progress.attempt, progress.is_protected) = (scenario, false);
         }
-        self.lesson.example = None;
+        self.lesson.demo = None;
         Some(())
     }
 
-    fn show_example(&mut self, example: Scenario) {
+    fn show_demo(&mut self, example: Scenario) {
         if example != *self.attempt() {
-            self.lesson.example = ShownScenario::new(Rc::new(example)).ok().map(Shared::new);
+            self.lesson.demo = ShownScenario::new(Rc::new(example)).ok().map(Shared::new);
         }
     }
 
-    fn set_status(&mut self, status: Status) {
+    fn set_status(&mut self, status: TaskStatus) {
         self.lesson.progress.status = status;
     }
 
@@ -272,7 +279,7 @@ impl Player<'_> {
 }
 
 /// Returns `true` if every control has the same value in both scenarios.
-fn agree_on(controls: &[Control], first: &Scenario, second: &Scenario) -> bool {
+fn controls_match(controls: &[Control], first: &Scenario, second: &Scenario) -> bool {
     let (first, second) = (print(first), print(second));
     let mut paths = controls.iter().filter_map(|control| control.path.as_deref());
     paths.all(|path| first.pointer(path) == second.pointer(path))

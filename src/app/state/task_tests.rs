@@ -1,6 +1,6 @@
 use crate::app::{
-    App, Command, Draft, Edit, LessonCommand, OpenLesson, PauseEdit, PauseRef, Route, Status,
-    TaskCommand,
+    App, Command, Draft, Edit, LessonCommand, OpenLesson, PauseEdit, PauseRef, Route, TaskCommand,
+    TaskStatus,
 };
 use leaseline::time::{Duration, Instant};
 use leaseline::{Answer, Scenario};
@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 const PAUSE: &str = "/clients/0/pauses/0/for";
 
-/// Opens a lesson in which A's 3 s pause does harm once it lasts 13 s.
+/// Opens a lesson in which A pauses for 3 s. Extending the pause to 13 s causes harm.
 fn open(steps: Value) -> App {
     let program = json!([{ "acquire": {} }, { "work": "2s" }, { "write": {} }, { "release": {} }]);
     let mut file = json!({
@@ -25,15 +25,15 @@ fn open(steps: Value) -> App {
     leaseline::Document::from_value(file.clone()).expect("the lesson is valid");
     let mut app = App::new(&Route::default());
     app.apply(Command::Load(file.to_string()));
-    go(&mut app, LessonCommand::Open(None, 0));
+    navigate(&mut app, LessonCommand::Open(None, 0));
     app
 }
 
-fn break_it() -> Value {
+fn harm_step() -> Value {
     json!({ "say": "Break it.", "task": { "expect": { "verdict": "violated" }, "answer": { PAUSE: "13s" } } })
 }
 
-fn protect_it() -> Value {
+fn protection_task() -> Value {
     let options = json!([{ "label": "off", "value": "none" }, { "label": "on", "value": "token" }]);
     json!({
         "controls": [{ "label": "Fence", "path": "/resources/0/check", "options": options }],
@@ -46,18 +46,21 @@ fn lesson(app: &App) -> &OpenLesson {
     app.lesson().expect("a lesson is open")
 }
 
-fn go(app: &mut App, command: LessonCommand) {
+fn navigate(app: &mut App, command: LessonCommand) {
     app.apply(Command::Lesson(command));
 }
 
 /// Sends a command and lets its animation end.
-fn play(app: &mut App, command: TaskCommand) {
+fn perform(app: &mut App, command: TaskCommand) {
     app.apply(Command::Task(command));
     app.apply(Command::Task(TaskCommand::Animate(1.0)));
 }
 
-fn searched(answer: Answer) -> TaskCommand {
-    TaskCommand::Searched(Some(Rc::new(DesignState { answer: Some(answer), ..Default::default() })))
+fn search_finished(answer: Answer) -> TaskCommand {
+    TaskCommand::SearchFinished(Some(Rc::new(DesignState {
+        answer: Some(answer),
+        ..Default::default()
+    })))
 }
 
 const fn pause_for(seconds: u64) -> Edit {
@@ -66,46 +69,46 @@ const fn pause_for(seconds: u64) -> Edit {
 }
 
 /// Returns the seconds that A is paused in the attempt and in the run on display.
-fn pauses(app: &App) -> (u64, u64) {
+fn pause_seconds(app: &App) -> (u64, u64) {
     let seconds = |scenario: &Scenario| scenario.pauses(0)[0].duration.micros() / 1_000_000;
-    (seconds(app.scenario()), seconds(&app.displayed().scenario))
+    (seconds(app.scenario()), seconds(&app.drawn_scenario().scenario))
 }
 
 #[test]
-fn an_attempt_is_judged_when_the_pointer_is_up() {
-    let mut app = open(json!([break_it()]));
+fn an_attempt_is_judged_on_release() {
+    let mut app = open(json!([harm_step()]));
     app.apply(Command::Edit(Edit::Fencing(true)));
     assert!(!app.document.is_edited(), "only the controls can change");
     app.apply(Command::Drag(pause_for(13)));
-    assert_eq!(lesson(&app).progress.status, Status::Open);
+    assert_eq!(lesson(&app).progress.status, TaskStatus::Unattempted);
     app.apply(Command::Commit);
     assert!(lesson(&app).is_solved());
     app.apply(Command::Undo);
-    assert!(!lesson(&app).is_solved() && !lesson(&app).is_pending(), "Next stays available");
+    assert!(!lesson(&app).is_solved() && !lesson(&app).needs_solution(), "Next stays available");
 }
 
 #[test]
 fn progress_survives_leaving_and_reloading_but_not_restarting() {
-    let mut app = open(json!([break_it(), { "say": "Done." }]));
+    let mut app = open(json!([harm_step(), { "say": "Done." }]));
     app.apply(Command::Edit(pause_for(14)));
-    go(&mut app, LessonCommand::Next);
-    assert_eq!(pauses(&app), (3, 3));
-    go(&mut app, LessonCommand::Back);
+    navigate(&mut app, LessonCommand::Next);
+    assert_eq!(pause_seconds(&app), (3, 3));
+    navigate(&mut app, LessonCommand::Back);
     assert!(lesson(&app).is_solved());
     let reloaded = App::from_page_load(&Route::default(), None, Some(&Draft::new(&app)));
     assert!(lesson(&reloaded).is_solved());
-    go(&mut app, LessonCommand::Restart);
-    assert!(lesson(&app).is_pending() && !app.document.is_edited());
+    navigate(&mut app, LessonCommand::Restart);
+    assert!(lesson(&app).needs_solution() && !app.document.is_edited());
 }
 
 #[test]
 fn show_me_moves_the_handle_before_the_task_is_solved() {
-    let mut app = open(json!([break_it()]));
+    let mut app = open(json!([harm_step()]));
     app.apply(Command::Task(TaskCommand::ShowMe));
     app.apply(Command::Task(TaskCommand::Animate(0.5)));
-    assert_eq!((pauses(&app), lesson(&app).is_solved()), ((3, 8), false));
+    assert_eq!((pause_seconds(&app), lesson(&app).is_solved()), ((3, 8), false));
     app.apply(Command::Task(TaskCommand::Animate(1.0)));
-    assert_eq!((pauses(&app), lesson(&app).is_solved()), ((13, 13), true));
+    assert_eq!((pause_seconds(&app), lesson(&app).is_solved()), ((13, 13), true));
 }
 
 #[test]
@@ -119,14 +122,14 @@ fn the_playhead_is_judged_on_release() {
 
 #[test]
 fn a_step_starts_from_the_latest_solution_of_the_step_before() {
-    let mut app = open(json!([break_it(), { "say": "Look.", "keep": [PAUSE] }]));
+    let mut app = open(json!([harm_step(), { "say": "Look.", "keep": [PAUSE] }]));
     for seconds in [14, 15] {
-        go(&mut app, LessonCommand::GoTo(0));
+        navigate(&mut app, LessonCommand::GoTo(0));
         app.apply(Command::Edit(pause_for(seconds)));
-        go(&mut app, LessonCommand::Next);
-        assert_eq!(pauses(&app), (seconds, seconds));
+        navigate(&mut app, LessonCommand::Next);
+        assert_eq!(pause_seconds(&app), (seconds, seconds));
     }
-    go(&mut app, LessonCommand::Leave);
+    navigate(&mut app, LessonCommand::Leave);
     assert!(app.document.is_edited(), "a link from the workbench must include the pause");
 }
 
@@ -137,11 +140,11 @@ fn a_wrong_answer_runs_its_counterexample() {
         { "answer": "Fence", "right": true }
     ]);
     let mut app = open(json!([{ "say": "What helps?", "task": { "ask": ask } }]));
-    play(&mut app, TaskCommand::Answer(0));
-    assert_eq!(lesson(&app).progress.status, Status::not_yet("Too long."));
-    assert_eq!(pauses(&app), (13, 13));
-    play(&mut app, TaskCommand::Answer(1));
-    assert_eq!((pauses(&app), lesson(&app).is_solved()), ((3, 3), true));
+    perform(&mut app, TaskCommand::Answer(0));
+    assert_eq!(lesson(&app).progress.status, TaskStatus::failed("Too long."));
+    assert_eq!(pause_seconds(&app), (13, 13));
+    perform(&mut app, TaskCommand::Answer(1));
+    assert_eq!((pause_seconds(&app), lesson(&app).is_solved()), ((3, 3), true));
 }
 
 #[test]
@@ -150,49 +153,54 @@ fn a_prediction_hides_later_events() {
     let mut app =
         open(json!([{ "say": "Does A write?", "until": "2s", "ask": ask }, { "say": "Yes." }]));
     assert!(lesson(&app).truncated().unwrap().run().report.history.writes.is_empty());
-    play(&mut app, TaskCommand::Answer(0));
+    perform(&mut app, TaskCommand::Answer(0));
     assert!(lesson(&app).is_solved());
-    go(&mut app, LessonCommand::Next);
+    navigate(&mut app, LessonCommand::Next);
     assert_eq!(lesson(&app).animate_from(), Some(Instant::from_micros(2_000_000)));
 }
 
 #[test]
 fn only_a_finished_search_of_the_attempt_proves_protection() {
-    let mut app = open(json!([{ "say": "Protect it.", "task": protect_it() }]));
+    let mut app = open(json!([{ "say": "Protect it.", "task": protection_task() }]));
     assert!(!lesson(&app).offers_help());
-    play(&mut app, TaskCommand::Attack);
-    assert_eq!((pauses(&app), lesson(&app).offers_help()), ((3, 13), true));
+    perform(&mut app, TaskCommand::Attack);
+    assert_eq!((pause_seconds(&app), lesson(&app).offers_help()), ((3, 13), true));
     assert!(
-        lesson(&app).is_replay(&app.displayed().scenario)
-            && !lesson(&app).is_replay(app.scenario())
+        lesson(&app).is_attack_run(&app.drawn_scenario().scenario)
+            && !lesson(&app).is_attack_run(app.scenario())
     );
-    play(&mut app, TaskCommand::Switch { control: 0, option: 1 });
-    play(&mut app, searched(Answer::Protected));
-    assert_eq!(lesson(&app).progress.status, Status::Ready, "nothing has asked for that search");
+    perform(&mut app, TaskCommand::Switch { control: 0, option: 1 });
+    perform(&mut app, search_finished(Answer::Protected));
+    assert_eq!(
+        lesson(&app).progress.status,
+        TaskStatus::ReadyToAttack,
+        "nothing has asked for that search"
+    );
     for (result, is_solved) in [
-        (TaskCommand::Searched(None), false),
-        (searched(Answer::NotKnown), false),
-        (searched(Answer::Protected), true),
+        (TaskCommand::SearchFinished(None), false),
+        (search_finished(Answer::NotKnown), false),
+        (search_finished(Answer::Protected), true),
     ] {
-        play(&mut app, TaskCommand::Attack);
+        perform(&mut app, TaskCommand::Attack);
         assert!(lesson(&app).is_searching());
-        play(&mut app, result);
+        perform(&mut app, result);
         assert_eq!(lesson(&app).is_solved(), is_solved);
     }
-    play(&mut app, TaskCommand::Switch { control: 0, option: 0 });
+    perform(&mut app, TaskCommand::Switch { control: 0, option: 0 });
     assert!(!lesson(&app).progress.is_protected);
 }
 
 #[test]
-fn a_clicker_plays_every_stage_before_it_goes_on() {
+fn a_clicker_demonstrates_every_task_before_advancing() {
     let attack = json!({ "attack": [{ PAUSE: "13s" }] });
-    let step = json!({ "say": "Attack, then protect.", "task": attack, "then": [protect_it()] });
+    let step =
+        json!({ "say": "Attack, then protect.", "task": attack, "then": [protection_task()] });
     let mut app = open(json!([step, { "say": "Done." }]));
     for _ in ["attack", "skip the replay", "switch", "attack"] {
-        go(&mut app, LessonCommand::Advance);
+        navigate(&mut app, LessonCommand::Advance);
     }
-    assert_eq!((lesson(&app).progress.stage, pauses(&app)), (1, (13, 13)));
-    play(&mut app, searched(Answer::Protected));
-    go(&mut app, LessonCommand::Advance);
+    assert_eq!((lesson(&app).progress.task_index, pause_seconds(&app)), (1, (13, 13)));
+    perform(&mut app, search_finished(Answer::Protected));
+    navigate(&mut app, LessonCommand::Advance);
     assert_eq!(lesson(&app).index(), 1);
 }

@@ -66,8 +66,8 @@ fn answer(
     };
     let is_outdated = state.answer.is_some() && app.document.is_previewing();
     html! {
-        <section class={classes!("design-answer", answer.map_or("searching", keyword), is_outdated.then_some("before"))}
-            data-testid="answer" data-answer={answer.map_or("", keyword)}>
+        <section class={classes!("design-answer", answer.map_or("searching", Answer::keyword), is_outdated.then_some("before"))}
+            data-testid="answer" data-answer={answer.map_or("", Answer::keyword)}>
             { answer_icon(answer, 24) }
             <h2>{ answer.map_or("Trying other schedules…", Answer::title) }</h2>
             if let Some(onclick) = retry {
@@ -224,16 +224,12 @@ fn remedy(proposal: &Proposal, is_protected: bool, dispatch: &Callback<Command>)
     };
     let edit = Edit::Replace(proposal.scenario.clone(), description);
     html! {
-        <li data-testid={format!("remedy-{}", proposal.id)} data-answer={keyword(proposal.answer)}>
+        <li data-testid={format!("remedy-{}", proposal.id)} data-answer={proposal.answer.keyword()}>
             { answer_icon(Some(if is_protected { Answer::Protected } else { proposal.answer }), 16) }
             <div><b>{ describe::typeset(&proposal.title) }</b><span>{ describe::typeset(&proposal.sentence) }</span></div>
             <button type="button" class="button" onclick={click(dispatch, Command::Edit(edit))}>{ label }</button>
         </li>
     }
-}
-
-fn keyword(answer: Answer) -> &'static str {
-    answer.keyword()
 }
 
 /// Renders the icon for an answer. Icons differ in shape as well as color.

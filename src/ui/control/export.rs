@@ -33,7 +33,7 @@ pub(crate) fn export_card(
 ) -> Html {
     let run = app.shown().run();
     let name = file.0.strip_suffix(".json").unwrap_or(&file.0).to_owned();
-    let check = app.document.version().as_check(answer == Some(Answer::Protected));
+    let check = app.document.version().to_regression_check(answer == Some(Answer::Protected));
     let explanation = match answer {
         Some(Answer::Protected) => {
             "The design must stay protected, without any new assumption, or the check fails."

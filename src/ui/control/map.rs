@@ -45,7 +45,7 @@ pub(crate) fn safety_map(
     });
     let title = match position.axes {
         MapAxes::Start | MapAxes::Ttl => "Which pauses are dangerous?",
-        MapAxes::Sent => "Which late writes are dangerous?",
+        MapAxes::SendTime => "Which late writes are dangerous?",
     };
     html! {
         <section class="map" aria-labelledby="map-title" data-testid="map">
@@ -173,7 +173,7 @@ const DRAG_THRESHOLD: f64 = 4.0;
 
 thread_local! {
     /// The position of the pointer press, until the drag starts.
-    static PRESSED: std::cell::Cell<Option<(f64, f64)>> = const { std::cell::Cell::new(None) };
+    static PRESS_POSITION: std::cell::Cell<Option<(f64, f64)>> = const { std::cell::Cell::new(None) };
 }
 
 /// Returns the pointer handler that drags the crosshair.
@@ -191,19 +191,19 @@ fn drag_handler(position: Rc<MapPosition>, dispatch: &Callback<Command>) -> Call
             let _ = plot.set_pointer_capture(event.pointer_id());
             // Focus the plot so that the arrow keys work afterward.
             let _ = plot.dyn_ref::<HtmlElement>().map(HtmlElement::focus);
-            PRESSED.set(Some(at));
+            PRESS_POSITION.set(Some(at));
             return;
         }
-        // A pointer that was pressed elsewhere, for example to select text, is only passing by.
+        // Ignore a pointer that was pressed elsewhere, for example to select text.
         if !plot.has_pointer_capture(event.pointer_id()) {
             return;
         }
         let within_threshold =
             |from: (f64, f64)| (at.0 - from.0).hypot(at.1 - from.1) < DRAG_THRESHOLD;
-        if PRESSED.get().is_some_and(within_threshold) {
+        if PRESS_POSITION.get().is_some_and(within_threshold) {
             return;
         }
-        PRESSED.set(None);
+        PRESS_POSITION.set(None);
         let area = plot.get_bounding_client_rect();
         let zoom = (MARGIN + PLOT_SIZE.0 + 4.0) / area.width().max(1.0);
         let x = ((at.0 - area.left()) * zoom - MARGIN) / PLOT_SIZE.0;

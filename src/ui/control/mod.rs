@@ -39,4 +39,4 @@ pub(crate) use share::{embed_card, share_card};
 pub(crate) use switch::{fencing_switch, option_switch, view_switch};
 pub(crate) use systems::{system_card, system_comparison};
 pub(crate) use text::{TEXT_FIELD_ID, text_card};
-pub(crate) use truncation::truncation_notice;
+pub(crate) use truncation::cut_off_notice;

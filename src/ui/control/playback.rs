@@ -23,7 +23,7 @@ pub(crate) struct CurrentEventProps {
 pub(crate) fn playback_controls(playing: bool, dispatch: &Callback<Command>) -> Html {
     let step = |direction| {
         dispatch.reform(move |event: MouseEvent| match event.shift_key() {
-            true => Command::StepThrough(direction),
+            true => Command::StepUnfolded(direction),
             false => Command::StepEvent(direction),
         })
     };
@@ -41,15 +41,15 @@ pub(crate) fn current_event(props: &CurrentEventProps) -> Html {
     let (events, at) = (props.run.events(), props.playhead);
     let highlighted = props.highlighted.and_then(|record| events.row_of(record));
     // Describe the highlighted event if there is one, and the most recent event otherwise.
-    let passed_count = events.steps_until(highlighted.map_or(at, |row| row.at));
-    let last = passed_count.checked_sub(1).map(|index| events.steps[index].at);
+    let reached_count = events.steps_until(highlighted.map_or(at, |row| row.at));
+    let last = reached_count.checked_sub(1).map(|index| events.steps[index].at);
     html! {
         <p class="now">
             <b class="time">{ props.run.plan.run_info.time.instant(last.unwrap_or(at)) }</b>
             <span class="what" data-testid="current-event">
                 { highlighted.map_or_else(|| events.describe_step(at), |row| describe::capitalized(&row.text)) }
             </span>
-            <span class="count">{ format!("event {passed_count} of {}", events.steps.len()) }</span>
+            <span class="count">{ format!("event {reached_count} of {}", events.steps.len()) }</span>
         </p>
     }
 }

@@ -77,7 +77,7 @@ pub(crate) fn embed_card(app: &App, base_url: &str, dispatch: &Callback<Command>
         Ok(target) => {
             let title = app.scenario().title.clone();
             // In a lesson, the task determines what readers can edit.
-            let lesson_settings = Settings { ui: Ui::Min, edit: true, ..settings };
+            let lesson_settings = Settings { ui: Ui::Minimal, edit: true, ..settings };
             let settings = if shows_lesson {
                 lesson_settings
             } else {
@@ -157,7 +157,7 @@ fn fields(
     let shows_lesson = lesson.is_some() && panels.embed.lesson;
     let set_ui = embed_setter(panels, dispatch, |embed, value: String| {
         embed.lesson = value == LESSON;
-        embed.settings.ui = if value == "none" { Ui::Bare } else { Ui::Min };
+        embed.settings.ui = if value == "none" { Ui::Bare } else { Ui::Minimal };
     });
     let set_step =
         embed_setter(panels, dispatch, |embed, step: String| embed.step = step.parse().ok());

@@ -35,7 +35,7 @@ pub(crate) fn view_switch(current: ViewMode, dispatch: &Callback<Command>) -> Ht
     }
 }
 
-/// Renders a switch as a row of buttons, of which the selected one is pressed.
+/// Renders a switch as a row of buttons, with the selected option pressed.
 pub(crate) fn option_switch(switch: &Switch, dispatch: &Callback<Command>) -> Html {
     let buttons = switch.options.iter().enumerate().map(|(index, (label, command))| {
         let pressed = if switch.selected == Some(index) { "true" } else { "false" };

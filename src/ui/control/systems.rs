@@ -1,6 +1,6 @@
 //! The lock service's info card, and the comparison of all lock services.
 
-use crate::app::{App, Card, Command, Edit, Replay, describe};
+use crate::app::{App, Card, Command, Edit, SystemRun, describe};
 use crate::ui::control::dialog;
 use crate::ui::panel::{Icon, click, icon, verdict_glyph};
 use leaseline::lease::System;
@@ -37,20 +37,20 @@ pub(crate) fn system_card(app: &App, dispatch: &Callback<Command>) -> Html {
 /// Renders the scenario's run under each lock service simulated so far.
 pub(crate) fn system_comparison(
     app: &App,
-    replays: &[Replay],
+    system_runs: &[SystemRun],
     dispatch: &Callback<Command>,
 ) -> Html {
     let close = app.panels.layout.update(|panels| panels.card = None);
     let current = app.scenario().service.system;
-    let remaining = System::ALL.len() - replays.len();
-    let cards = replays.iter().map(|replay| {
-        let props = ReplayProps {
-            replay: replay.clone(),
-            is_current: replay.system == current,
+    let remaining = System::ALL.len() - system_runs.len();
+    let cards = system_runs.iter().map(|system_run| {
+        let props = SystemRunProps {
+            system_run: system_run.clone(),
+            is_current: system_run.system == current,
             dispatch: dispatch.clone(),
             close: close.clone(),
         };
-        keyed(replay.system.keyword, props, replay_card)
+        keyed(system_run.system.keyword, props, system_run_card)
     });
     let content = html! {
         <>
@@ -63,16 +63,16 @@ pub(crate) fn system_comparison(
 }
 
 #[derive(PartialEq)]
-struct ReplayProps {
-    replay: Replay,
+struct SystemRunProps {
+    system_run: SystemRun,
     is_current: bool,
     dispatch: Callback<Command>,
     close: Command,
 }
 
-fn replay_card(props: &ReplayProps) -> Html {
-    let ReplayProps { replay, is_current, dispatch, close } = props;
-    let Replay { system, scenario, run } = replay;
+fn system_run_card(props: &SystemRunProps) -> Html {
+    let SystemRunProps { system_run, is_current, dispatch, close } = props;
+    let SystemRun { system, scenario, run } = system_run;
     let choose = (!is_current).then(|| {
         let (dispatch, close) = (dispatch.clone(), close.clone());
         let edit = Edit::Replace(scenario.clone(), format!("The lock service is {}", system.name));

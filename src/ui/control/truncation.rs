@@ -5,9 +5,9 @@ use leaseline::time::Instant;
 use yew::prelude::*;
 
 /// Renders a notice about unfinished writes, with a button that extends the run.
-pub(crate) fn truncation_notice(shown: &ShownScenario, dispatch: &Callback<Command>) -> Html {
-    let Some(truncation) = shown.cut_off() else { return Html::default() };
-    let (dispatch, edit) = (dispatch.clone(), truncation.edit.clone());
+pub(crate) fn cut_off_notice(shown: &ShownScenario, dispatch: &Callback<Command>) -> Html {
+    let Some(cut_off) = shown.cut_off() else { return Html::default() };
+    let (dispatch, edit) = (dispatch.clone(), cut_off.edit.clone());
     let onclick = Callback::from(move |_: MouseEvent| {
         dispatch.emit(Command::Edit(edit.clone()));
         // Move the playhead to the new end, because events after the playhead are faded.
@@ -15,7 +15,7 @@ pub(crate) fn truncation_notice(shown: &ShownScenario, dispatch: &Callback<Comma
     });
     html! {
         <p class="cut-off" data-testid="cut-off">
-            <span>{ &truncation.sentence }</span>
+            <span>{ &cut_off.sentence }</span>
             <button type="button" class="button" data-testid="run-on" {onclick}>{ "Run to the end" }</button>
         </p>
     }

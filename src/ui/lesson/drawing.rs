@@ -23,9 +23,9 @@ pub(crate) struct LessonDrawing {
     /// The switches that sit on lanes.
     pub switches: Vec<Switch>,
     /// Whether the handles invite the student to drag them.
-    pub drag_hints: bool,
+    pub shows_drag_hints: bool,
     /// The complete run. Lanes are sized for it, so that the layout is stable between steps.
-    pub(super) complete: Shared<ShownScenario>,
+    pub(super) untruncated: Shared<ShownScenario>,
     /// The shapes that the text refers to.
     pub(super) marks: Vec<Mark>,
     /// The shape that the hovered word refers to.
@@ -53,30 +53,31 @@ impl LessonDrawing {
     /// The width of a lesson page's drawing on a laptop, in pixels.
     pub(crate) const WIDTH: u32 = 868;
 
-    /// Creates the options for drawing `complete` in the current step.
+    /// Creates the options for drawing `untruncated` in the current step.
     pub(crate) fn new(
         lesson: &OpenLesson,
-        complete: &Shared<ShownScenario>,
+        untruncated: &Shared<ShownScenario>,
         is_previewing: bool,
     ) -> Self {
-        let (step, run, run_info) = (lesson.step(), complete.run(), &complete.plan().run_info);
-        let answers = lesson.ask().iter().map(|answer| &answer.answer);
+        let (step, run, run_info) =
+            (lesson.step(), untruncated.run(), &untruncated.plan().run_info);
+        let answers = lesson.answers().iter().map(|answer| &answer.answer);
         let marks = marks_in(step.say.iter().chain(answers).flatten());
-        let [from, to] = step.window.unwrap_or([Instant::ZERO, complete.plan().until()]);
+        let [from, to] = step.window.unwrap_or([Instant::ZERO, untruncated.plan().until()]);
         let names = run_info.names.iter().map(String::as_str).chain(["service"]);
         let hidden_names = names.filter(|name| step.hides(name));
         let messages = run.report.history.messages.iter().map(|message| message.name);
-        let lanes = lesson.ask().iter().filter_map(|answer| answer.lane.clone());
+        let lanes = lesson.answers().iter().filter_map(|answer| answer.lane.clone());
         let handles = lesson.controls().iter().filter(|control| !control.is_switch());
         Self {
             now: lesson.visible_until(),
             has_playhead: lesson.has_playhead(),
             controls: handles.cloned().collect(),
             switches: switches(lesson).filter(|switch| switch.lane.is_some()).collect(),
-            drag_hints: lesson.progress.is_untouched()
+            shows_drag_hints: lesson.progress.is_untouched()
                 && !is_previewing
                 && lesson.animation.is_none(),
-            complete: complete.clone(),
+            untruncated: untruncated.clone(),
             highlighted: lesson.highlighted.clone(),
             targets: AnswerTarget::all(lesson),
             animate_from: lesson.animate_from(),
@@ -106,7 +107,7 @@ impl LessonDrawing {
         let message = |mark: &Mark| if let Mark::Message(name) = mark { Some(*name) } else { None };
         let token_name = self.headings.iter().find(|(row, _)| row == "tokens");
         let options = SceneOptions {
-            complete_run: Some(self.complete.run()),
+            complete_run: Some(self.untruncated.run()),
             headings: &self.headings,
             token_name: token_name.map(|(_, name)| name.as_str()),
             fade_before: self.fade_before,

@@ -3,7 +3,7 @@
 use crate::app::describe::typeset;
 use crate::app::{App, Command, OpenLesson, Switch, TaskCommand, plain_text};
 use crate::ui::control::{answer_icon, option_switch};
-use crate::ui::lesson::targets::Piece;
+use crate::ui::lesson::targets::Shield;
 use leaseline::scenario::AnswerStyle;
 use leaseline::{Answer, Verdict};
 use leaseline_draw::render::summary;
@@ -20,31 +20,31 @@ pub(crate) fn lesson_figure(
     if !step.recap.is_empty() {
         return Html::default();
     }
-    let run = lesson.truncated().unwrap_or(app.displayed()).run();
+    let run = lesson.truncated().unwrap_or(app.drawn_scenario()).run();
     let at = lesson.has_playhead().then_some(app.viewport.playhead).or(lesson.visible_until());
     // Only an attack can show that a design is protected. Until then, a harmless run has no badge.
-    let is_attempt = app.displayed().scenario == lesson.progress.attempt;
+    let is_attempt = app.drawn_scenario().scenario == lesson.progress.attempt;
     let is_protected = lesson.progress.is_protected && is_attempt;
     let badge = match run.report.verdict {
         _ if step.hides("badge") => None,
         Verdict::Violated => Some(Answer::Unsafe),
         _ => is_protected.then_some(Answer::Protected),
     };
-    let is_replay = lesson.is_replay(&app.displayed().scenario);
-    let atop = switches(lesson).filter(|switch| switch.lane.is_none());
+    let is_attack_run = lesson.is_attack_run(&app.drawn_scenario().scenario);
+    let top_switches = switches(lesson).filter(|switch| switch.lane.is_none());
     html! {
         <section class={classes!("lesson-drawing", lesson.has_playhead().then_some("has-playhead"))} aria-label="Timeline">
             <div class="drawing-top">
-                <div class="switches">{ for atop.map(|switch| option_switch(&switch, dispatch)) }</div>
+                <div class="switches">{ for top_switches.map(|switch| option_switch(&switch, dispatch)) }</div>
                 if lesson.answer_style() == Some(AnswerStyle::Lanes) {
-                    <Piece label={answer_label(lesson)} dispatch={dispatch.clone()} />
+                    <Shield label={answer_label(lesson)} dispatch={dispatch.clone()} />
                 }
                 <div class="drawing-outcome">
                     { summary(run, at, badge.is_none()) }
                     if let Some(answer) = badge {
                         <span class={classes!("lesson-badge", (answer == Answer::Unsafe).then_some("is-unsafe"))} data-testid="badge">
                             { answer_icon(badge, 22) }
-                            <span>if is_replay { <small>{ "Attack’s run: " }</small> }{ answer.title() }</span>
+                            <span>if is_attack_run { <small>{ "Attack’s run: " }</small> }{ answer.title() }</span>
                         </span>
                     }
                 </div>
@@ -73,7 +73,7 @@ pub(super) fn switches(lesson: &OpenLesson) -> impl Iterator<Item = Switch> {
 }
 
 fn answer_switch(lesson: &OpenLesson) -> Switch {
-    let (answers, chosen) = (lesson.ordered_answers(), lesson.progress.answers.last());
+    let (answers, chosen) = (lesson.ordered_answers(), lesson.progress.chosen_answers.last());
     let options = answers.iter().map(|(index, answer)| {
         (typeset(&plain_text(&answer.answer)), Command::Task(TaskCommand::Answer(*index)))
     });

@@ -1,6 +1,6 @@
 //! Keeps the focus and the scroll position on the part of a lesson that has just changed.
 
-use crate::app::{App, Status};
+use crate::app::{App, TaskStatus};
 use crate::ui::lesson::text::TEXT_ID;
 use crate::web;
 use wasm_bindgen::JsCast as _;
@@ -13,23 +13,23 @@ use yew::prelude::*;
 pub fn use_lesson_focus(app: &App) {
     let state = app.lesson().filter(|lesson| lesson.animation.is_none()).map(|lesson| {
         let progress = &lesson.progress;
-        let feedback = (progress.stage, progress.shows_hint, lesson.example.is_some());
+        let feedback = (progress.task_index, progress.shows_hint, lesson.demo.is_some());
         (progress.status.clone(), feedback)
     });
     let step = app.lesson().map(|lesson| (lesson.gallery_index(), lesson.index()));
-    let (previous, scrolls) = (use_mut_ref(|| None), !app.settings.is_embedded());
+    let (previous, can_scroll) = (use_mut_ref(|| None), !app.settings.is_embedded());
     use_effect_with((step, state), move |(step, state)| {
         let Some(previous) = previous.replace(Some(*step)).filter(|_| step.is_some()) else {
             return;
         };
         if previous != *step {
             focus_text();
-            if let Some(window) = web_sys::window().filter(|_| scrolls) {
+            if let Some(window) = web_sys::window().filter(|_| can_scroll) {
                 window.scroll_to_with_x_and_y(0.0, 0.0);
             }
-        } else if let Some((status, (stage, ..))) = state {
+        } else if let Some((status, (task_index, ..))) = state {
             recover_focus();
-            if scrolls && (*status != Status::Open || *stage > 0) {
+            if can_scroll && (*status != TaskStatus::Unattempted || *task_index > 0) {
                 reveal_feedback();
             }
         }

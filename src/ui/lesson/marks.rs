@@ -38,12 +38,12 @@ fn shapes(scene: &Scene, mark: &Mark, run_info: &RunInfo) -> Option<Html> {
 /// Returns the strip around the main line of a named lane, including the lane's heading.
 pub(super) fn lane_band(scene: &Scene, name: &str, run_info: &RunInfo) -> Option<Area> {
     let (frame, orientation) = (&scene.frame, scene.frame.orientation);
-    let (line, reach) = match scene.extra_lanes.iter().find(|(heading, _)| heading == name) {
+    let (line, half_width) = match scene.extra_lanes.iter().find(|(heading, _)| heading == name) {
         Some((_, area)) => (orientation.across(area.middle()), px(12)),
         None => (scene.lane(find_process(run_info, name)?)?.line, px(22)),
     };
     let along = (px(5), orientation.along(frame.size) - px(5));
-    Some(orientation.area(along, (line - reach, line + reach)))
+    Some(orientation.area(along, (line - half_width, line + half_width)))
 }
 
 fn outline(Area { x, y, w, h }: Area) -> Html {

@@ -32,7 +32,7 @@ impl LessonDrawing {
     /// just after `now`, because the real arrival time would give away the answer.
     fn question_mark(&self, scene: &Scene) -> Option<Html> {
         let (now, name) = (self.now?, self.question_message?);
-        let history = &self.complete.run().report.history;
+        let history = &self.untruncated.run().report.history;
         let message = history.messages.iter().find(|message| message.name == name)?;
         let orientation = scene.frame.orientation;
         let now = scene.frame.along(now);
@@ -50,7 +50,7 @@ impl LessonDrawing {
         let [start, corner, end] = [(now, from), (along, from), (along, to)]
             .map(|(along, across)| orientation.point(along, across));
         let tip = end.lerp(corner, 18.0 / end.distance(corner).max(18.0));
-        let sender = describe::process(&self.complete.plan().run_info, message.from);
+        let sender = describe::process(&self.untruncated.plan().run_info, message.from);
         let text = format!("{sender}’s {}", describe::request(name.kind));
         let at = corner.shifted(px(8), px(-4));
         let d = format!("M{} {}L{} {}L{} {}", start.x, start.y, corner.x, corner.y, tip.x, tip.y);
@@ -81,8 +81,8 @@ impl LessonDrawing {
         let grant = run.report.history.holder_at(now)?;
         let expires = grant.expires_at.filter(|expires| *expires > now)?;
         let (appearance, bar) = scene.figures().find_map(|figure| match figure.subject {
-            Subject::Grant { number, appearance: look, area, .. } if number == grant.id => {
-                Some((look, area))
+            Subject::Grant { number, appearance, area, .. } if number == grant.id => {
+                Some((appearance, area))
             }
             _ => None,
         })?;
@@ -92,7 +92,7 @@ impl LessonDrawing {
         let texts = [format!("until {}", frame.time(expires))];
         let (along, across) = ((from + px(4), to - px(8)), orientation.across(bar.middle()));
         let label = frame.fit(&texts, along, across, Anchor::End, Tone::Holder(appearance.hue));
-        let label = label.filter(|_| expires <= self.complete.plan().until()).map(Shape::Text);
+        let label = label.filter(|_| expires <= self.untruncated.plan().until()).map(Shape::Text);
         Some(html! {
             <>
                 <rect class={format!("time-left h{}-tint", appearance.hue)} {x} {y} width={w} height={h} rx="2" />

@@ -10,7 +10,7 @@ use leaseline_draw::view::{Layout, SceneOptions};
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// Renders the page of a first visit. The style sheet selects the wide or the narrow timeline.
+/// Renders a new visitor's first page. The style sheet selects the wide or the narrow timeline.
 pub fn first_step() -> Html {
     let (app, dispatch) = (App::from_page_load(&Route::default(), None, None), Callback::noop());
     let Some(lesson) = app.lesson() else { return Html::default() };

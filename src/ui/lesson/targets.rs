@@ -1,8 +1,8 @@
-//! Answers that are places in the drawing: instants to pick, and lanes to drop a piece on.
+//! Answers that are places in the drawing: instants to pick, and lanes to drop a shield on.
 
 use crate::app::{Command, OpenLesson, TaskCommand, plain_text};
 use crate::ui::lesson::marks::lane_band;
-use crate::ui::lesson::question::verdict_class;
+use crate::ui::lesson::question::correctness_class;
 use crate::ui::panel::click;
 use crate::web;
 use leaseline::scenario::Answer;
@@ -11,8 +11,8 @@ use leaseline_draw::view::{Area, Scene, px};
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-/// The outline of the piece, a shield centered on the origin.
-const SHIELD: &str = "M0-9 7.5-6.5V0C7.5 5 3.5 8 0 9.5-3.5 8-7.5 5-7.5 0V-6.5Z";
+/// The outline of the shield, centered on the origin.
+const SHIELD_PATH: &str = "M0-9 7.5-6.5V0C7.5 5 3.5 8 0 9.5-3.5 8-7.5 5-7.5 0V-6.5Z";
 
 /// An answer with a lane or an instant.
 #[derive(Clone, PartialEq)]
@@ -25,8 +25,8 @@ pub(super) struct AnswerTarget {
 impl AnswerTarget {
     /// Returns the targets of the current question.
     pub(super) fn all(lesson: &OpenLesson) -> Vec<Self> {
-        let chosen = lesson.progress.answers.last();
-        let answers = lesson.ask().iter().enumerate();
+        let chosen = lesson.progress.chosen_answers.last();
+        let answers = lesson.answers().iter().enumerate();
         answers
             .filter(|(_, answer)| answer.lane.is_some() || answer.at.is_some())
             .map(|(index, answer)| Self {
@@ -37,7 +37,7 @@ impl AnswerTarget {
             .collect()
     }
 
-    /// Renders the target. Instants are for the pointer only, because they also have buttons.
+    /// Renders the target. An instant is not focusable, because it also has an answer button.
     pub(super) fn view(
         &self,
         scene: &Scene,
@@ -45,14 +45,14 @@ impl AnswerTarget {
         dispatch: &Callback<Command>,
     ) -> Option<Html> {
         let (frame, command) = (&scene.frame, Command::Task(TaskCommand::Answer(self.index)));
-        let verdict = self.is_chosen.then_some(verdict_class(self.answer.right));
+        let correctness = self.is_chosen.then_some(correctness_class(self.answer.right));
         let (onclick, name) = (click(dispatch, command.clone()), plain_text(&self.answer.answer));
         // Keep the press from reaching the timeline, which would capture the pointer and the click.
         let onpointerdown = |event: PointerEvent| event.stop_propagation();
         if let Some(at) = self.answer.at {
             let (from, to) = frame.line_at(at, frame.lanes);
             return Some(html! {
-                <g class={classes!("pin", verdict)} aria-hidden="true">
+                <g class={classes!("pin", correctness)} aria-hidden="true">
                     <line x1={from.x} y1={from.y} x2={to.x} y2={to.y} />
                     <circle cx={to.x} cy={to.y} r="5" data-testid={format!("instant-{}", self.index + 1)}
                         {onclick} {onpointerdown}><title>{ name }</title></circle>
@@ -70,70 +70,70 @@ impl AnswerTarget {
             }
         };
         Some(html! {
-            <g class={classes!("drop-lane", verdict)} role="button" tabindex="0" aria-label={name}
+            <g class={classes!("drop-lane", correctness)} role="button" tabindex="0" aria-label={name}
                 aria-pressed={self.is_chosen.to_string()} data-answer={self.index.to_string()}
                 data-testid={format!("answer-{}", self.index + 1)} {onclick} {onpointerdown} {onkeydown}>
                 <rect {x} {y} width={w} height={h} rx="6" />
-                <path d={SHIELD} transform={format!("translate({} {})", slot.x, slot.y)} />
+                <path d={SHIELD_PATH} transform={format!("translate({} {})", slot.x, slot.y)} />
             </g>
         })
     }
 }
 
-/// Properties of [`Piece`].
+/// Properties of [`Shield`].
 #[derive(PartialEq, Properties)]
-pub(super) struct PieceProps {
+pub(super) struct ShieldProps {
     pub(super) label: String,
     pub(super) dispatch: Callback<Command>,
 }
 
-/// The piece that the student drags onto a lane. Keyboard users press the lane instead.
+/// The shield that the student drags onto a lane. Keyboard users press the lane instead.
 #[component]
-pub(super) fn Piece(props: &PieceProps) -> Html {
+pub(super) fn Shield(props: &ShieldProps) -> Html {
     let node = use_node_ref();
-    let drag = use_mut_ref(PieceDrag::default);
-    let on = |handler: fn(&mut PieceDrag, &HtmlElement, &PointerEvent) -> Option<usize>| {
+    let drag = use_mut_ref(ShieldDrag::default);
+    let on = |handler: fn(&mut ShieldDrag, &HtmlElement, &PointerEvent) -> Option<usize>| {
         let (node, drag, dispatch) = (node.clone(), drag.clone(), props.dispatch.clone());
         Callback::from(move |event: PointerEvent| {
             let answer =
-                node.cast().and_then(|piece| handler(&mut drag.borrow_mut(), &piece, &event));
+                node.cast().and_then(|shield| handler(&mut drag.borrow_mut(), &shield, &event));
             if let Some(index) = answer {
                 dispatch.emit(Command::Task(TaskCommand::Answer(index)));
             }
         })
     };
     html! {
-        <span ref={node.clone()} class="piece" data-testid="guard" onpointerdown={on(PieceDrag::start)}
-            onpointermove={on(PieceDrag::follow)} onpointerup={on(PieceDrag::release)}
-            onpointercancel={on(|drag, piece, event| drag.release(piece, event).and(None))}>
-            <svg viewBox="-10 -10 20 20" width="20" height="20" aria-hidden="true"><path d={SHIELD} /></svg>
+        <span ref={node.clone()} class="piece" data-testid="guard" onpointerdown={on(ShieldDrag::start)}
+            onpointermove={on(ShieldDrag::follow_pointer)} onpointerup={on(ShieldDrag::release)}
+            onpointercancel={on(|drag, shield, event| drag.release(shield, event).and(None))}>
+            <svg viewBox="-10 -10 20 20" width="20" height="20" aria-hidden="true"><path d={SHIELD_PATH} /></svg>
             { &props.label }
         </span>
     }
 }
 
-/// A drag of the piece. Each handler returns the index of the answer to choose, if any.
+/// A drag of the shield. Each handler returns the index of the answer to choose, if any.
 #[derive(Default)]
-struct PieceDrag {
+struct ShieldDrag {
     /// The pointer's position when it was pressed, in screen pixels.
     origin: Option<(i32, i32)>,
     /// The lane under the pointer.
     lane: Option<Element>,
 }
 
-impl PieceDrag {
-    fn start(&mut self, piece: &HtmlElement, event: &PointerEvent) -> Option<usize> {
+impl ShieldDrag {
+    fn start(&mut self, shield: &HtmlElement, event: &PointerEvent) -> Option<usize> {
         if event.button() == 0 {
-            piece.set_pointer_capture(event.pointer_id()).ok()?;
-            piece.set_attribute("data-held", "").ok()?;
+            shield.set_pointer_capture(event.pointer_id()).ok()?;
+            shield.set_attribute("data-held", "").ok()?;
             self.origin = Some((event.client_x(), event.client_y()));
         }
         None
     }
 
-    fn follow(&mut self, piece: &HtmlElement, event: &PointerEvent) -> Option<usize> {
+    fn follow_pointer(&mut self, shield: &HtmlElement, event: &PointerEvent) -> Option<usize> {
         let ((left, top), x, y) = (self.origin?, event.client_x(), event.client_y());
-        piece.style().set_property("translate", &format!("{}px {}px", x - left, y - top)).ok()?;
+        shield.style().set_property("translate", &format!("{}px {}px", x - left, y - top)).ok()?;
         self.leave_lane();
         let below = web::document()?.element_from_point(x as f32, y as f32)?;
         self.lane = below.closest("[data-answer]").ok()?;
@@ -141,10 +141,10 @@ impl PieceDrag {
         None
     }
 
-    fn release(&mut self, piece: &HtmlElement, _: &PointerEvent) -> Option<usize> {
+    fn release(&mut self, shield: &HtmlElement, _: &PointerEvent) -> Option<usize> {
         self.origin = None;
-        piece.style().remove_property("translate").ok()?;
-        piece.remove_attribute("data-held").ok()?;
+        shield.style().remove_property("translate").ok()?;
+        shield.remove_attribute("data-held").ok()?;
         self.leave_lane()?.get_attribute("data-answer")?.parse().ok()
     }
 

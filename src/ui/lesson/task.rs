@@ -3,12 +3,12 @@
 use crate::app::control::has_handle;
 use crate::app::describe::typeset;
 use crate::app::{
-    App, Command, Edit, FieldValue, LESSONS, LessonCommand, OpenLesson, Status, TaskCommand,
-    TaskField, ValueEdit, plain_text,
+    App, Command, Edit, FieldValue, LESSONS, LessonCommand, OpenLesson, TaskCommand, TaskField,
+    TaskStatus, ValueEdit, plain_text,
 };
 use crate::ui::control::{Choice, TimeField, menu, time_field};
 use crate::ui::lesson::question::{answers, earlier_answers};
-use crate::ui::lesson::text::Markup;
+use crate::ui::lesson::text::MarkupRenderer;
 use crate::ui::panel::click;
 use leaseline::scenario::{Paragraph, Span, Task};
 use leaseline::time::Duration;
@@ -18,19 +18,19 @@ use yew::prelude::*;
 struct Feedback {
     class: &'static str,
     /// The bold words before the text.
-    lead: &'static str,
+    prefix: &'static str,
     text: Vec<Paragraph>,
 }
 
 impl Feedback {
     fn new(lesson: &OpenLesson) -> Option<Self> {
         let (progress, done) = (&lesson.progress, &lesson.step().done);
-        let say = |text: &str| vec![vec![Span::Text(text.to_owned())]];
-        let (class, lead, mut text) = match &progress.status {
+        let plain = |text: &str| vec![vec![Span::Text(text.to_owned())]];
+        let (class, prefix, mut text) = match &progress.status {
             _ if lesson.animation.is_some() => return None,
-            Status::NotYet(reason) => ("is-wrong", "Not yet. ", vec![reason.clone()]),
-            Status::Searching => ("is-busy", "", say("Trying pauses, delays, and crashes…")),
-            Status::Solved => match lesson.chosen_answer() {
+            TaskStatus::Failed(reason) => ("is-wrong", "Not yet. ", vec![reason.clone()]),
+            TaskStatus::Searching => ("is-busy", "", plain("Trying pauses, delays, and crashes…")),
+            TaskStatus::Solved => match lesson.chosen_answer() {
                 Some(answer) => (
                     "is-right",
                     "Right. ",
@@ -38,24 +38,30 @@ impl Feedback {
                 ),
                 None => ("is-right", if done.is_empty() { "Solved." } else { "" }, done.clone()),
             },
-            Status::Ready if !lesson.controls().is_empty() => ("", "", say("Now attack it.")),
-            Status::Open | Status::Ready if progress.stage == 0 => return None,
-            _ if progress.previous_result.is_empty() => ("", "", say("Good. Now the next part.")),
-            _ => ("", "", vec![progress.previous_result.clone()]),
+            TaskStatus::ReadyToAttack if !lesson.controls().is_empty() => {
+                ("", "", plain("Now attack it."))
+            }
+            TaskStatus::Unattempted | TaskStatus::ReadyToAttack if progress.task_index == 0 => {
+                return None;
+            }
+            _ if progress.previous_success.is_empty() => {
+                ("", "", plain("Good. Now the next part."))
+            }
+            _ => ("", "", vec![progress.previous_success.clone()]),
         };
         text.retain(|paragraph| !paragraph.is_empty());
-        Some(Self { class, lead, text })
+        Some(Self { class, prefix, text })
     }
 
     fn view(&self, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
-        let mut markup = Markup::after(&lesson.step().say, dispatch);
+        let mut markup = MarkupRenderer::following(&lesson.step().say, dispatch);
         let mut text = self.text.iter().map(|paragraph| markup.spans(paragraph));
-        let first = text.next();
+        let first_paragraph = text.next();
         let reply =
             lesson.chosen_answer().map(|answer| if answer.right { "truth" } else { "reply" });
         html! {
             <div class={classes!("result", self.class)} data-testid="result">
-                <p data-testid={reply}><b>{ self.lead }</b>{ first }</p>
+                <p data-testid={reply}><b>{ self.prefix }</b>{ first_paragraph }</p>
                 { for text.map(|paragraph| html! { <p>{ paragraph }</p> }) }
             </div>
         }
@@ -64,10 +70,10 @@ impl Feedback {
 
 /// Returns the feedback and the hint for screen readers.
 pub(crate) fn task_announcement(lesson: &OpenLesson) -> String {
-    let feedback = Feedback::new(lesson).map(|Feedback { lead, text, .. }| {
-        let lead = if lead.is_empty() && lesson.is_solved() { "Solved. " } else { lead };
+    let feedback = Feedback::new(lesson).map(|Feedback { prefix, text, .. }| {
+        let prefix = if prefix.is_empty() && lesson.is_solved() { "Solved. " } else { prefix };
         let text: Vec<_> = text.iter().map(|paragraph| plain_text(paragraph)).collect();
-        format!("{lead}{}", text.join(" "))
+        format!("{prefix}{}", text.join(" "))
     });
     let hint = visible_hint(lesson).map(|hint| format!("Hint: {hint}"));
     feedback.into_iter().chain(hint).collect::<Vec<_>>().join(" ")
@@ -81,16 +87,16 @@ fn visible_hint(lesson: &OpenLesson) -> Option<&str> {
 pub(super) fn task_panel(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
     let state = match lesson.progress.status {
         _ if lesson.animation.is_some() => "busy",
-        Status::Searching => "busy",
-        Status::Open => "open",
-        Status::NotYet(_) => "not-yet",
-        Status::Ready => "ready",
-        Status::Solved => "solved",
+        TaskStatus::Searching => "busy",
+        TaskStatus::Unattempted => "open",
+        TaskStatus::Failed(_) => "not-yet",
+        TaskStatus::ReadyToAttack => "ready",
+        TaskStatus::Solved => "solved",
     };
     let controls = lesson.controls().iter();
-    let typed =
+    let field_controls =
         controls.filter(|control| !control.is_switch() && !has_handle(control, app.shown()));
-    let fields = typed.filter_map(|control| {
+    let fields = field_controls.filter_map(|control| {
         let default = TaskField::new(control.path.as_ref()?, app.scenario());
         let label = control.label.clone().unwrap_or(default.label);
         Some(field(TaskField { label, ..default }, dispatch))
@@ -98,7 +104,7 @@ pub(super) fn task_panel(app: &App, lesson: &OpenLesson, dispatch: &Callback<Com
     html! {
         <div class={classes!("task", app.document.is_dragging().then_some("is-dragging"))}
             data-testid={lesson.task().map(|_| "task")} data-solved={lesson.is_solved().to_string()}
-            data-stage={(lesson.progress.stage + 1).to_string()} data-state={state} tabindex="-1">
+            data-stage={(lesson.progress.task_index + 1).to_string()} data-state={state} tabindex="-1">
             { earlier_answers(lesson) }
             { answers(lesson, dispatch) }
             { for fields }
@@ -112,7 +118,8 @@ pub(super) fn task_panel(app: &App, lesson: &OpenLesson, dispatch: &Callback<Com
 }
 
 fn buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
-    let (task, progress, is_pending) = (lesson.task(), &lesson.progress, lesson.is_pending());
+    let (task, progress, needs_solution) =
+        (lesson.task(), &lesson.progress, lesson.needs_solution());
     let (is_last, is_embedded) =
         (lesson.index() + 1 == lesson.steps().len(), app.settings.is_embedded());
     let mut buttons = Vec::new();
@@ -124,13 +131,13 @@ fn buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
         });
     };
     if task.is_some_and(Task::has_attack) && !lesson.is_solved() {
-        let is_ready = matches!(progress.status, Status::Ready | Status::Searching);
+        let is_ready = matches!(progress.status, TaskStatus::ReadyToAttack | TaskStatus::Searching);
         let class = if is_ready { "attack is-ready" } else { "attack" };
         add("attack", class, "Attack", Command::Task(TaskCommand::Attack));
     }
     // An embedded lesson does not link to the next one.
     let has_next = !(is_last && is_embedded);
-    if has_next && !is_pending {
+    if has_next && !needs_solution {
         let label = match lesson.gallery_index() {
             _ if !is_last => "Next",
             Some(number) if number + 1 < LESSONS.len() => "Next lesson",
@@ -151,11 +158,11 @@ fn buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
     if has_back {
         add("lesson-back", quiet, "Back", Command::Lesson(LessonCommand::Back));
     }
-    if has_next && is_pending {
+    if has_next && needs_solution {
         add("lesson-next", quiet, "Skip", Command::Lesson(LessonCommand::Next));
     }
-    if lesson.example.is_some() && lesson.animation.is_none() {
-        add("my-run", quiet, "Show my run", Command::Task(TaskCommand::CloseExample));
+    if lesson.demo.is_some() && lesson.animation.is_none() {
+        add("my-run", quiet, "Show my run", Command::Task(TaskCommand::ShowAttempt));
     }
     html! { <div class="lesson-buttons">{ for buttons }</div> }
 }
@@ -169,8 +176,6 @@ fn field(field: TaskField, dispatch: &Callback<Command>) -> Html {
                 label: label.into(),
                 testid: "task-field",
                 value,
-                placeholder: String::new(),
-                min: Duration::ZERO,
                 step: Duration::from_millis(500),
                 ..TimeField::default()
             };

@@ -1,4 +1,4 @@
-//! A step's text, whose words can light up shapes in the drawing.
+//! A step's text, whose words can highlight shapes in the drawing.
 
 use crate::app::describe::typeset;
 use crate::app::{Command, LessonCommand, OpenLesson, marks_in};
@@ -10,14 +10,14 @@ use yew::prelude::*;
 pub(super) const TEXT_ID: &str = "lesson-text";
 
 /// A renderer of lesson markup that numbers the marks for their test ids.
-pub(super) struct Markup<'a> {
+pub(super) struct MarkupRenderer<'a> {
     mark_count: usize,
     dispatch: &'a Callback<Command>,
 }
 
-impl<'a> Markup<'a> {
+impl<'a> MarkupRenderer<'a> {
     /// Creates a renderer for the text that follows `earlier`.
-    pub(super) fn after(earlier: &[Paragraph], dispatch: &'a Callback<Command>) -> Self {
+    pub(super) fn following(earlier: &[Paragraph], dispatch: &'a Callback<Command>) -> Self {
         Self { mark_count: marks_in(earlier.iter().flatten()).len(), dispatch }
     }
 
@@ -38,8 +38,8 @@ impl<'a> Markup<'a> {
                 let (dispatch, mark) = (self.dispatch, Some(mark));
                 html! {
                     <span class="points" tabindex="0" data-testid={format!("mark-{}", self.mark_count)}
-                        onmouseenter={light(dispatch, mark)} onmouseleave={light(dispatch, None)}
-                        onfocus={light(dispatch, mark)} onblur={light(dispatch, None)}>
+                        onmouseenter={highlight_handler(dispatch, mark)} onmouseleave={highlight_handler(dispatch, None)}
+                        onfocus={highlight_handler(dispatch, mark)} onblur={highlight_handler(dispatch, None)}>
                         { typeset(phrase) }
                     </span>
                 }
@@ -49,7 +49,10 @@ impl<'a> Markup<'a> {
 }
 
 /// Returns an event handler that highlights a shape or clears the highlight.
-pub(super) fn light<E: 'static>(dispatch: &Callback<Command>, mark: Option<&Mark>) -> Callback<E> {
+pub(super) fn highlight_handler<E: 'static>(
+    dispatch: &Callback<Command>,
+    mark: Option<&Mark>,
+) -> Callback<E> {
     let command = Command::Lesson(LessonCommand::Highlight(mark.cloned()));
     dispatch.reform(move |_| command.clone())
 }
@@ -57,7 +60,7 @@ pub(super) fn light<E: 'static>(dispatch: &Callback<Command>, mark: Option<&Mark
 /// Renders a step's text. An instruction that ends a paragraph becomes a paragraph of its own.
 /// A recap comes before the last instruction.
 pub(super) fn step_text(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
-    let (step, mut markup) = (lesson.step(), Markup::after(&[], dispatch));
+    let (step, mut markup) = (lesson.step(), MarkupRenderer::following(&[], dispatch));
     let paragraphs = step.say.iter().enumerate().map(|(n, paragraph)| {
         let is_last = n + 1 == step.say.len();
         let (story, instruction): (&[Span], &[Span]) = match paragraph.split_last() {

@@ -27,8 +27,8 @@ pub(super) struct Drag {
     is_scrubbing: bool,
     screen_map: Option<ScreenMap>,
     /// The latest pointer position, until it is applied.
-    latest: Option<(f64, Precision)>,
-    /// The animation frame that will apply `latest`.
+    pending_position: Option<(f64, Precision)>,
+    /// The animation frame that will apply `pending_position`.
     frame: Option<(AnimationFrame, Pending)>,
     /// The timer that commits a sequence of key presses.
     debounce: Option<(Timeout, Pending)>,
@@ -88,7 +88,7 @@ impl Drag {
     pub(super) fn start_scrub(&mut self, screen_map: ScreenMap, at: f64) {
         self.screen_map = Some(screen_map);
         self.is_scrubbing = true;
-        self.latest = Some((at, Precision::Normal));
+        self.pending_position = Some((at, Precision::Normal));
     }
 
     /// Handles a pointer move. The first move in a frame is applied immediately, because browsers
@@ -105,7 +105,7 @@ impl Drag {
         else {
             return;
         };
-        drag.latest = Some((screen_map.along(x, y), precision));
+        drag.pending_position = Some((screen_map.along(x, y), precision));
         if drag.frame.is_some() {
             return;
         }
@@ -134,7 +134,7 @@ impl Drag {
 
     /// Consumes the latest position and returns the resulting command, if any.
     fn flush(&mut self) -> Option<Command> {
-        let (at, precision) = self.latest.take()?;
+        let (at, precision) = self.pending_position.take()?;
         let scale = self.screen_map?.scale;
         if self.is_scrubbing {
             let tick = tick_for_range(scale.range().duration());
@@ -188,17 +188,18 @@ impl Drag {
     /// progress. A `pointer` of `None` matches any pointer.
     pub(super) fn cancel(&mut self, pointer: Option<i32>, dispatch: &Callback<Command>) -> bool {
         let was_debouncing = self.debounce.take().is_some();
-        let held = self.screen_map.is_some_and(|held| pointer.is_none_or(|id| id == held.pointer));
-        let was_dragging = held
+        let is_pointer_down =
+            self.screen_map.is_some_and(|map| pointer.is_none_or(|id| id == map.pointer));
+        let was_dragging = is_pointer_down
             && (self.has_moved_knob()
                 || matches!(self.gesture.cancel(), GestureOutcome::Cancel(_)));
         if was_dragging || was_debouncing {
             dispatch.emit(Command::Cancel);
         }
-        if held {
+        if is_pointer_down {
             self.reset();
         }
-        held || was_debouncing
+        is_pointer_down || was_debouncing
     }
 
     /// Ends the drag without notifying the app, which has already discarded the preview.
@@ -214,7 +215,8 @@ impl Drag {
 
     fn reset(&mut self) {
         self.knob = None;
-        (self.screen_map, self.latest, self.frame, self.is_scrubbing) = (None, None, None, false);
+        (self.screen_map, self.pending_position, self.frame, self.is_scrubbing) =
+            (None, None, None, false);
     }
 
     /// Previews a keyboard adjustment and commits it once the key presses stop.

@@ -94,7 +94,7 @@ pub(super) type PanelSnapshots = [Shared<App>; 3];
 /// Throttles panel updates during a drag, because they cost half of the frame budget. The panels
 /// take turns refreshing, and all of them catch up when the pointer stops.
 #[hook]
-pub(super) fn use_throttled(app: &Shared<App>) -> PanelSnapshots {
+pub(super) fn use_panel_snapshots(app: &Shared<App>) -> PanelSnapshots {
     let (state, rerender) = (use_mut_ref(|| Throttle::new(app)), use_force_update());
     let mut throttle = state.borrow_mut();
     // During a drag, a render without a new run means that the idle timer fired. The `else` branch
@@ -116,7 +116,7 @@ pub(super) fn use_throttled(app: &Shared<App>) -> PanelSnapshots {
     throttle.snapshots.clone()
 }
 
-/// The state of [`use_throttled`].
+/// The state of [`use_panel_snapshots`].
 struct Throttle {
     snapshots: PanelSnapshots,
     newest: Shared<ShownScenario>,
@@ -208,7 +208,7 @@ pub(super) fn use_card_focus(panels: &PanelState, is_editing_text: bool) {
 
 /// Returns whether a media query matches, and rerenders when that changes.
 #[hook]
-pub(super) fn use_media(query: &'static str) -> bool {
+pub(super) fn use_media_query(query: &'static str) -> bool {
     let matches = use_state_eq(|| super::matches_media(query));
     let setter = matches.setter();
     use_window_event("resize", move |_: &Event| setter.set(super::matches_media(query)));

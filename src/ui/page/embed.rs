@@ -53,7 +53,7 @@ enum Outgoing {
 
 /// Handles messages from the parent and reports the outcome and the height to it.
 #[hook]
-pub(super) fn use_parent(app: &App, dispatch: &Callback<Command>) {
+pub(super) fn use_parent_messages(app: &App, dispatch: &Callback<Command>) {
     let report = &app.shown().run().report;
     let exercise = app.lesson().filter(|lesson| lesson.task().is_some());
     let change = Outgoing::Change {

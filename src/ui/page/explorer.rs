@@ -48,7 +48,7 @@ pub(super) fn use_explorer(app: &App) -> ExplorerResults {
     let connection = use_mut_ref(Connection::default);
     let design = use_state(|| None::<DesignUpdate>);
     let map = use_state(|| None::<Shared<SafetyMap>>);
-    let failed = use_state(|| None::<Rc<Scenario>>);
+    let failed_scenario = use_state(|| None::<Rc<Scenario>>);
     let scenario = app.document.version().scenario.clone();
     let is_visible =
         app.lesson().is_none() && !app.settings.is_embedded() && !app.panels.layout.presenting;
@@ -60,31 +60,38 @@ pub(super) fn use_explorer(app: &App) -> ExplorerResults {
     let is_paused = app.document.is_previewing() || app.viewport.playback.playing;
     // Send requests now instead of in an effect, so that the worker searches during this render.
     connection.borrow_mut().sync(query.as_ref(), is_paused);
-    let setters = Setters { design: design.setter(), map: map.setter(), failed: failed.setter() };
-    use_effect_with((query, is_paused, failed.clone()), move |(query, is_paused, failed)| {
-        let Some((scenario, _)) = query else { return };
-        if let Some(deferred) = connection.borrow_mut().deferred.take_if(|_| !*is_paused) {
-            setters.design.set(Some(deferred));
-        }
-        if connection.borrow().post.is_none() && failed.as_ref() != Some(scenario) {
-            let failed = setters.failed.clone();
-            let post = connect(connection.clone(), setters);
-            if post.is_none() {
-                // The loader script is missing.
-                failed.set(Some(scenario.clone()));
+    let setters = Setters {
+        design: design.setter(),
+        map: map.setter(),
+        failed_scenario: failed_scenario.setter(),
+    };
+    use_effect_with(
+        (query, is_paused, failed_scenario.clone()),
+        move |(query, is_paused, failed_scenario)| {
+            let Some((scenario, _)) = query else { return };
+            if let Some(deferred) = connection.borrow_mut().deferred.take_if(|_| !*is_paused) {
+                setters.design.set(Some(deferred));
             }
-            let mut connection = connection.borrow_mut();
-            connection.post = post;
-            connection.sync(query.as_ref(), *is_paused);
-        }
-    });
+            if connection.borrow().post.is_none() && failed_scenario.as_ref() != Some(scenario) {
+                let failed_scenario = setters.failed_scenario.clone();
+                let post = connect(connection.clone(), setters);
+                if post.is_none() {
+                    // The loader script is missing.
+                    failed_scenario.set(Some(scenario.clone()));
+                }
+                let mut connection = connection.borrow_mut();
+                connection.post = post;
+                connection.sync(query.as_ref(), *is_paused);
+            }
+        },
+    );
     let update = design.as_ref().filter(|(current, _)| *current == scenario);
-    let setter = failed.setter();
+    let setter = failed_scenario.setter();
     let retry = Callback::from(move |()| setter.set(None));
     ExplorerResults {
         design: update.map(|(_, state)| state.clone()),
         map: (*map).clone(),
-        retry: (failed.as_ref() == Some(&scenario)).then_some(retry),
+        retry: (failed_scenario.as_ref() == Some(&scenario)).then_some(retry),
     }
 }
 
@@ -92,7 +99,7 @@ struct Setters {
     design: UseStateSetter<Option<DesignUpdate>>,
     map: UseStateSetter<Option<Shared<SafetyMap>>>,
     /// The scenario that was being explored when the worker failed.
-    failed: UseStateSetter<Option<Rc<Scenario>>>,
+    failed_scenario: UseStateSetter<Option<Rc<Scenario>>>,
 }
 
 /// Starts the worker through `www/explorer.js` and returns the function that sends it messages.
@@ -101,7 +108,7 @@ fn connect(connection: Rc<RefCell<Connection>>, setters: Setters) -> Option<Func
         let mut connection = connection.borrow_mut();
         let Some(text) = text else {
             let current = std::mem::take(&mut *connection).design;
-            setters.failed.set(current.map(|(_, scenario)| scenario));
+            setters.failed_scenario.set(current.map(|(_, scenario)| scenario));
             return;
         };
         match decode(&text) {

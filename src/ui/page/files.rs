@@ -14,7 +14,7 @@ const MAX_FILE_BYTES: f64 = 4_000_000.0;
 
 /// Opens content that is dropped on the page or pasted outside a field, if `enabled`.
 #[hook]
-pub(super) fn use_drops(enabled: bool, dispatch: &Callback<Command>) {
+pub(super) fn use_drop_and_paste(enabled: bool, dispatch: &Callback<Command>) {
     let dispatch = dispatch.clone();
     use_effect_with(enabled, move |enabled| {
         let listeners = web_sys::window().filter(|_| *enabled).map(|window| {

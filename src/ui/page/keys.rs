@@ -38,10 +38,10 @@ pub(super) fn item_key(event: &Key, grip: Grip, until: Instant) -> Option<ItemKe
 /// Maps a key to the new value of the focused knob. The arrows along the time axis move the knob in
 /// their direction, even if that lowers the value. The other arrows raise and lower the value.
 pub(super) fn knob_key(event: &Key, knob: &Knob, orientation: Orientation) -> Option<Slider> {
-    let size = if event.shift { 10 } else { 1 };
+    let step_count = if event.shift { 10 } else { 1 };
     let (right, up) = match orientation {
-        Orientation::Horizontal => (size * knob.direction(), size),
-        Orientation::Vertical => (size, -size * knob.direction()),
+        Orientation::Horizontal => (step_count * knob.direction(), step_count),
+        Orientation::Vertical => (step_count, -step_count * knob.direction()),
     };
     Some(knob.stepped(match event.name.as_str() {
         "ArrowLeft" => -right,
@@ -118,7 +118,7 @@ impl Key {
     /// Returns the command that steps the playhead. With Shift, the playhead also stops at each of
     /// the repeated requests that the timeline folds into a bracket.
     const fn step(&self, direction: Direction) -> Command {
-        if self.shift { Command::StepThrough(direction) } else { Command::StepEvent(direction) }
+        if self.shift { Command::StepUnfolded(direction) } else { Command::StepEvent(direction) }
     }
 }
 
@@ -168,10 +168,10 @@ mod tests {
         let elsewhere = |name, shift| timeline_key(&key(name, shift), false);
         let forward = Direction::Forward;
         assert_eq!(elsewhere("l", false), Some(Command::StepEvent(forward)));
-        assert_eq!(elsewhere("L", true), Some(Command::StepThrough(forward)));
+        assert_eq!(elsewhere("L", true), Some(Command::StepUnfolded(forward)));
         assert_eq!(on_playhead(".", false), Some(Command::StepEvent(forward)));
-        assert_eq!(on_playhead(">", true), Some(Command::StepThrough(forward)));
-        assert_eq!(on_playhead("<", true), Some(Command::StepThrough(Direction::Back)));
+        assert_eq!(on_playhead(">", true), Some(Command::StepUnfolded(forward)));
+        assert_eq!(on_playhead("<", true), Some(Command::StepUnfolded(Direction::Back)));
     }
 
     #[test]

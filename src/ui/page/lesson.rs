@@ -15,9 +15,9 @@ use yew::prelude::*;
 /// Renders the open lesson, either as a full page or embedded.
 pub(super) fn lesson(app: &App, lesson: &OpenLesson, context: &PageContext) -> Html {
     let (settings, dispatch) = (app.settings, &context.dispatch);
-    let shown = lesson.truncated().unwrap_or(app.displayed());
+    let shown = lesson.truncated().unwrap_or(app.drawn_scenario());
     let previewing = app.document.is_previewing();
-    let drawing = Rc::new(LessonDrawing::new(lesson, app.displayed(), previewing));
+    let drawing = Rc::new(LessonDrawing::new(lesson, app.drawn_scenario(), previewing));
     let timeline = html! {
         <Stage shown={shown.clone()} playhead={app.viewport.playhead} selection={None} outlined={None}
             compared={Rc::default() as Rc<Option<_>>} highlighted={None} window={None}
@@ -29,7 +29,7 @@ pub(super) fn lesson(app: &App, lesson: &OpenLesson, context: &PageContext) -> H
         Ui::Full => html! {
             <>{ lesson_page(app, lesson, figure, dispatch) }{ dialogs(app, context) }</>
         },
-        Ui::Min => lesson_frame(app, lesson, figure, full_page_url(app, context), dispatch),
+        Ui::Minimal => lesson_frame(app, lesson, figure, full_page_url(app, context), dispatch),
         Ui::Bare => html! { <main class="app frame bare lesson">{ figure }</main> },
     }
 }
@@ -46,7 +46,7 @@ pub(super) fn use_animation(app: &App, dispatch: &Callback<Command>) {
             let frame = request_animation_frame(move |now| {
                 let start = started_at.get().unwrap_or(now);
                 started_at.set(Some(start));
-                let elapsed = ((now - start) / animation.millis()).min(1.0);
+                let elapsed = ((now - start) / animation.duration_ms()).min(1.0);
                 let eased = elapsed * elapsed * (3.0 - 2.0 * elapsed);
                 let fraction = if prefers_reduced_motion() { 1.0 } else { eased };
                 dispatch.emit(Command::Task(TaskCommand::Animate(fraction)));
@@ -70,7 +70,7 @@ pub(super) fn use_attack_search(
     let has_ended = finished.is_some() || retry.is_some();
     use_effect_with((is_searching, has_ended), move |_| {
         if is_searching && has_ended {
-            dispatch.emit(Command::Task(TaskCommand::Searched(finished)));
+            dispatch.emit(Command::Task(TaskCommand::SearchFinished(finished)));
             // Forget a failure, so that the next attack starts a new worker.
             if let Some(retry) = retry {
                 retry.emit(());

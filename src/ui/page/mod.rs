@@ -21,18 +21,18 @@ mod touch;
 use crate::ui::lesson::{use_clicker, use_lesson_focus};
 use crate::web;
 use effects::{
-    use_announcement, use_card_focus, use_committed_run, use_download, use_media, use_popstate,
-    use_theme, use_throttled, use_undo_keys,
+    use_announcement, use_card_focus, use_committed_run, use_download, use_media_query,
+    use_panel_snapshots, use_popstate, use_theme, use_undo_keys,
 };
-use embed::use_parent;
+use embed::use_parent_messages;
 use explorer::use_explorer;
-use files::use_drops;
+use files::use_drop_and_paste;
 use lesson::{use_animation, use_attack_search};
 use playback::use_playback;
-use regions::use_regions;
-use shell::{PageContext, frame, presentation, workbench};
+use regions::use_region_keys;
+use shell::{PageContext, embedded_page, presentation, workbench};
 use store::use_store;
-use systems::use_replays;
+use systems::use_system_runs;
 use yew::prelude::*;
 
 /// The media query for the phone layout, which has a vertical timeline.
@@ -46,23 +46,23 @@ pub fn Page() -> Html {
     use_theme(app.settings.theme);
     use_effect_with((), |()| web::mark_ready());
     use_undo_keys(&dispatch);
-    use_regions();
+    use_region_keys();
     use_popstate(&dispatch);
-    use_parent(app, &dispatch);
-    use_drops(app.settings.edit && !app.settings.is_embedded(), &dispatch);
+    use_parent_messages(app, &dispatch);
+    use_drop_and_paste(app.settings.edit && !app.settings.is_embedded(), &dispatch);
     use_card_focus(&app.panels.layout, app.panels.text.is_some());
     use_playback(app.viewport.playback, app.viewport.playhead, app.viewport.end, &dispatch);
     let comparison = (app.document.version().clone(), app.panels.layout.compare.clone());
     let context = PageContext {
         compared: use_memo(comparison, |(_, compare)| app.document.compared_run(compare)),
         announcement: use_announcement(app),
-        committed: use_committed_run(app),
-        throttled: use_throttled(app),
+        committed_run: use_committed_run(app),
+        panel_snapshots: use_panel_snapshots(app),
         file: use_download(app),
         base_url: (*use_memo((), |()| AttrValue::from(web::url::base_url()))).clone(),
-        phone: use_media(PHONE),
+        phone: use_media_query(PHONE),
         explorer: use_explorer(app),
-        replays: use_replays(app),
+        system_runs: use_system_runs(app),
         dispatch,
     };
     use_lesson_focus(app);
@@ -74,7 +74,7 @@ pub fn Page() -> Html {
     use_effect(move || drop(render_guard));
     let body = match (app.settings.is_embedded(), app.panels.layout.presenting) {
         _ if let Some(open_lesson) = app.lesson() => lesson::lesson(app, open_lesson, &context),
-        (true, _) => frame(app, &context),
+        (true, _) => embedded_page(app, &context),
         (_, true) => presentation(app, &context),
         _ => workbench(app, &context),
     };

@@ -2,8 +2,8 @@
 
 use crate::app::{App, Command, Detail, Run, Selection, pause_limit};
 use crate::ui::control::{
-    CurrentEventProps, current_event, event_filter, fencing_switch, inspector, text_card,
-    truncation_notice, view_switch,
+    CurrentEventProps, current_event, cut_off_notice, event_filter, fencing_switch, inspector,
+    text_card, view_switch,
 };
 use crate::ui::lesson::lesson_link;
 use crate::ui::page::shell::PageContext;
@@ -18,7 +18,7 @@ use leaseline_draw::part::part;
 use leaseline_draw::render;
 use yew::prelude::*;
 
-pub(super) fn switch(app: &App, context: &PageContext) -> Html {
+pub(super) fn fencing_control(app: &App, context: &PageContext) -> Html {
     if app.scenario().resources.is_empty() {
         return Html::default();
     }
@@ -82,7 +82,7 @@ pub(super) fn stage(app: &App, context: &PageContext) -> Html {
     let limit = limit.and_then(|(at, duration)| Some((Selection::Pause(at).item()?, duration)));
     // Outline the comparison run if there is one, or else the run from before the current gesture.
     let outlined =
-        compared.or_else(|| app.document.is_previewing().then(|| context.committed.clone()));
+        compared.or_else(|| app.document.is_previewing().then(|| context.committed_run.clone()));
     html! {
         <Stage shown={shown.clone()} playhead={app.viewport.playhead} selection={app.selection()}
             outlined={outlined} limit={limit}
@@ -97,7 +97,7 @@ pub(super) fn stage(app: &App, context: &PageContext) -> Html {
 #[derive(Clone, PartialEq)]
 pub(super) struct LowerPanelsProps {
     pub(super) app: Shared<App>,
-    pub(super) committed: Shared<Run>,
+    pub(super) committed_run: Shared<Run>,
     pub(super) phone: bool,
     pub(super) dispatch: Callback<Command>,
 }
@@ -108,11 +108,11 @@ pub(super) fn lower_panels(lower_panels: &LowerPanelsProps) -> Html {
 }
 
 /// Renders the event at the playhead.
-pub(super) fn event_line(app: &App, committed: &Shared<Run>) -> Html {
+pub(super) fn event_line(app: &App, committed_run: &Shared<Run>) -> Html {
     // Listing a long run's events is slow, so use the committed run until the gesture ends.
     let run = app.shown().run();
     let is_long = run.trace.records.len() > 500;
-    let run = if is_long { committed.clone() } else { run.clone() };
+    let run = if is_long { committed_run.clone() } else { run.clone() };
     part(
         CurrentEventProps {
             run,
@@ -142,7 +142,7 @@ pub(super) fn verdict_row(app: &App, context: &PageContext) -> Html {
     html! {
         <div class="verdict-row">
             { part(app.shown().run().clone(), if app.settings.is_embedded() || app.panels.layout.presenting { verdict } else { outcome }) }
-            if !app.document.is_previewing() { { truncation_notice(app.shown(), &context.dispatch) } }
+            if !app.document.is_previewing() { { cut_off_notice(app.shown(), &context.dispatch) } }
         </div>
     }
 }
@@ -171,9 +171,10 @@ fn subtitle(app: &App) -> Option<String> {
 
 fn why_panel(LowerPanelsProps { app, dispatch, .. }: &LowerPanelsProps) -> Html {
     let (shown, at, dispatch) = (app.shown().clone(), app.viewport.playhead, dispatch.clone());
-    let passed_count = shown.run().report.chain.iter().filter(|link| link.at <= at).count();
+    let reached_count = shown.run().report.chain.iter().filter(|link| link.at <= at).count();
     let playing = app.viewport.playback.playing;
-    let props = CausalChainProps { shown, current: passed_count.checked_sub(1), playing, dispatch };
+    let props =
+        CausalChainProps { shown, current: reached_count.checked_sub(1), playing, dispatch };
     html! {
         <section class="why" aria-labelledby="why-title">
             <h2 id="why-title">{ "Why" }</h2>
@@ -200,11 +201,11 @@ fn state(LowerPanelsProps { app, dispatch, .. }: &LowerPanelsProps) -> Html {
     part(props, state_card)
 }
 
-fn events(LowerPanelsProps { app, committed, dispatch, .. }: &LowerPanelsProps) -> Html {
+fn events(LowerPanelsProps { app, committed_run, dispatch, .. }: &LowerPanelsProps) -> Html {
     let props = EventTableProps {
-        run: committed.clone(),
+        run: committed_run.clone(),
         unfolded: app.viewport.is_unfolded(),
-        passed_count: committed
+        reached_count: committed_run
             .visible_events(app.viewport.is_unfolded())
             .steps_until(app.viewport.playhead),
         playing: app.viewport.playback.playing,
@@ -219,7 +220,7 @@ fn events(LowerPanelsProps { app, committed, dispatch, .. }: &LowerPanelsProps) 
 
 /// Renders the detail tabs and the event at the playhead.
 fn details(props: &LowerPanelsProps) -> Html {
-    let LowerPanelsProps { app, committed, phone, dispatch } = props;
+    let LowerPanelsProps { app, committed_run, phone, dispatch } = props;
     // A group has no lock service, so it has no Code or State tab.
     let is_group = app.scenario().group.is_some();
     let is_available =
@@ -251,7 +252,7 @@ fn details(props: &LowerPanelsProps) -> Html {
         <section class="details" aria-label="Details">
             <div class="tabs" role="tablist" aria-label="Details">{ for tabs }</div>
             // Phones show the event next to the playback buttons.
-            if !phone { { event_line(app, committed) } }
+            if !phone { { event_line(app, committed_run) } }
             { for panels }
         </section>
     }

@@ -23,7 +23,7 @@ const FOCUSABLE: &str = "a[href],button:not([disabled]),select,input,summary,[ta
 
 /// Handles F6 and Shift+F6 anywhere on the page.
 #[hook]
-pub(super) fn use_regions() {
+pub(super) fn use_region_keys() {
     use_window_event("keydown", |event: &KeyboardEvent| {
         if event.key() == "F6" && focus_next(event.shift_key()).is_some() {
             event.prevent_default();

@@ -1,6 +1,6 @@
 //! Page layouts: desktop, phone, embedded and presentation.
 
-use crate::app::{App, Card, Command, ComparedRun, Replay, Run, Ui};
+use crate::app::{App, Card, Command, ComparedRun, Run, SystemRun, Ui};
 use crate::ui::control::{
     checklist, design_panel, dialog, embed_card, export_card, group_fields, header, help,
     play_button, playback_controls, read_modes, safety_map, scenario_menus, share_card,
@@ -10,8 +10,8 @@ use crate::ui::page::effects::PanelSnapshots;
 use crate::ui::page::explorer::ExplorerResults;
 use crate::ui::page::files::open_selected_file;
 use crate::ui::page::panels::{
-    LowerPanelsProps, data_row, event_line, inspector_panel, lower_panels, notices, run_header,
-    setup_card, stage, switch, text_editor, verdict_row, warnings,
+    LowerPanelsProps, data_row, event_line, fencing_control, inspector_panel, lower_panels,
+    notices, run_header, setup_card, stage, text_editor, verdict_row, warnings,
 };
 use crate::ui::panel::{click, logo};
 use crate::web;
@@ -26,9 +26,9 @@ pub(super) struct PageContext {
     /// The screen reader announcement for the latest change.
     pub(super) announcement: String,
     /// The latest run that is not a preview.
-    pub(super) committed: Shared<Run>,
+    pub(super) committed_run: Shared<Run>,
     /// The state shown by the panels, which may lag behind during a drag.
-    pub(super) throttled: PanelSnapshots,
+    pub(super) panel_snapshots: PanelSnapshots,
     /// The scenario's file name and download URL.
     pub(super) file: (AttrValue, AttrValue),
     /// The run selected for comparison.
@@ -37,7 +37,7 @@ pub(super) struct PageContext {
     /// The results of exploring other schedules.
     pub(super) explorer: ExplorerResults,
     /// The runs completed so far for the lock service comparison.
-    pub(super) replays: Vec<Replay>,
+    pub(super) system_runs: Vec<SystemRun>,
     /// Whether to use the phone layout.
     pub(super) phone: bool,
     pub(super) dispatch: Callback<Command>,
@@ -49,12 +49,16 @@ pub(super) fn workbench(app: &App, context: &PageContext) -> Html {
     let retry = context.explorer.retry.as_ref().map(|retry| retry.reform(|_: MouseEvent| ()));
     let is_group = app.scenario().group.is_some();
     // These snapshots rarely change during a drag.
-    let [inspector_app, lower_app, sidebar_app] = &context.throttled;
+    let [inspector_app, lower_app, sidebar_app] = &context.panel_snapshots;
     let (field_props, dispatch) =
         ((inspector_app.clone(), context.dispatch.clone()), &context.dispatch);
-    let (committed, phone) = (context.committed.clone(), context.phone);
-    let lower_props =
-        LowerPanelsProps { app: lower_app.clone(), committed, phone, dispatch: dispatch.clone() };
+    let (committed_run, phone) = (context.committed_run.clone(), context.phone);
+    let lower_props = LowerPanelsProps {
+        app: lower_app.clone(),
+        committed_run,
+        phone,
+        dispatch: dispatch.clone(),
+    };
     html! {
         <div class={classes!("app", "workbench", context.phone.then_some("phone"))}>
             { part(field_props.clone(), top_bar) }
@@ -99,16 +103,17 @@ fn phone_bar(app: &App, context: &PageContext) -> Html {
         // There are no reads when leaders write to an external resource.
         Some(group) => group.writes_to.is_none().then_some(("Reads", "[data-testid=ways]")),
     };
-    let first = [("Timeline", ".timeline-box"), ("Answer", ".design-question"), ("Why", ".why")];
-    let sections = first.into_iter().chain(map).chain([("Setup", ".setup")]);
-    let [_, lower_app, _] = &context.throttled;
+    let fixed_sections =
+        [("Timeline", ".timeline-box"), ("Answer", ".design-question"), ("Why", ".why")];
+    let sections = fixed_sections.into_iter().chain(map).chain([("Setup", ".setup")]);
+    let [_, lower_app, _] = &context.panel_snapshots;
     let links = sections.map(|(name, selector)| {
         let onclick = Callback::from(move |_: MouseEvent| scroll_to(selector));
         html! { <button key={name} type="button" {onclick}>{ name }</button> }
     });
     html! {
         <footer>
-            <div class="playing">{ playback_controls(app.viewport.playback.playing, &context.dispatch) }{ event_line(lower_app, &context.committed) }</div>
+            <div class="playing">{ playback_controls(app.viewport.playback.playing, &context.dispatch) }{ event_line(lower_app, &context.committed_run) }</div>
             <nav class="parts" aria-label="Page sections">{ for links }</nav>
         </footer>
     }
@@ -123,7 +128,7 @@ fn scroll_to(selector: &str) {
 }
 
 /// Renders the embedded layout: timeline, verdict, fencing switch and play button.
-pub(super) fn frame(app: &App, context: &PageContext) -> Html {
+pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
     if app.settings.ui == Ui::Bare {
         return html! { <main class="app frame bare">{ stage(app, context) }</main> };
     }
@@ -133,7 +138,7 @@ pub(super) fn frame(app: &App, context: &PageContext) -> Html {
                 <h1>{ &app.scenario().title }</h1>
                 <span class="grow" />
                 { view_switch(app.settings.view, &context.dispatch) }
-                { switch(app, context) }
+                { fencing_control(app, context) }
             </header>
             { notices(app, context) }
             { stage(app, context) }
@@ -157,7 +162,7 @@ pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
             <header>
                 <h1>{ &app.scenario().title }</h1>
                 <span class="grow" />
-                { switch(app, context) }
+                { fencing_control(app, context) }
                 <button type="button" class="button" data-testid="leave"
                     onclick={click(&context.dispatch, leave)}>{ "Exit" }</button>
             </header>
@@ -197,7 +202,7 @@ pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
             let marks = legend(&app.shown().plan().run_info, app.settings.view, "ll");
             dialog("Legend", "legend", dispatch, close, marks)
         }
-        Some(Card::Systems) => system_comparison(app, &context.replays, dispatch),
+        Some(Card::Systems) => system_comparison(app, &context.system_runs, dispatch),
         None => Html::default(),
     };
     html! { <>if panels.help { { help(panels, dispatch) } }{ card }</> }

@@ -15,7 +15,7 @@ pub(crate) struct EventTableProps {
     /// Whether repeated denials get one row each.
     pub unfolded: bool,
     /// The number of events at or before the playhead.
-    pub passed_count: usize,
+    pub reached_count: usize,
     /// Whether playback is running, which hides later events.
     pub playing: bool,
     pub panels: PanelState,
@@ -25,7 +25,7 @@ pub(crate) struct EventTableProps {
 /// Renders the event table below its filter `controls`.
 pub(crate) fn event_table(props: &EventTableProps, controls: Html) -> Html {
     let (run, events) = (&props.run, props.run.visible_events(props.unfolded));
-    let current = props.passed_count.checked_sub(1).map(|index| events.steps[index].rows.clone());
+    let current = props.reached_count.checked_sub(1).map(|index| events.steps[index].rows.clone());
     let row_count = match (&current, props.playing) {
         (_, false) => events.rows.len(),
         (rows, true) => rows.as_ref().map_or(0, |rows| rows.end),

@@ -23,7 +23,7 @@ pub(super) fn client(shown: &ShownScenario, dispatch: &Callback<Command>, client
                  min: Duration| {
         let text = path.get(&value).and_then(|value| value.as_str());
         let default = default.map(|text| match parse_duration(&text) {
-            Ok(duration) => describe::default(Value::Duration(duration)),
+            Ok(duration) => describe::default_value(Value::Duration(duration)),
             Err(_) => format!("default {text}"),
         });
         let placeholder = default.unwrap_or_default();

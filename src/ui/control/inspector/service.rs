@@ -51,7 +51,7 @@ pub(super) fn change_notice(app: &App) -> Html {
 
 fn ttl_field(shown: &ShownScenario, dispatch: &Callback<Command>) -> Html {
     let service = &shown.scenario.service;
-    let default = describe::default(service.system.ttl.to_value());
+    let default = describe::default_value(service.system.ttl.to_value());
     let (value, ttl) = (service.ttl.and_then(Ttl::duration), shown.ttl().duration());
     let preview = dispatch.reform(|ttl| Command::Preview(Edit::Ttl(Ttl::After(ttl))));
     let max_ttl = ttl.unwrap_or_default().max(SLIDER_MAX);
@@ -95,7 +95,7 @@ fn renewal_field(shown: &ShownScenario, dispatch: &Callback<Command>) -> Html {
     let all_equal = intervals.all(|other| other == first);
     let field = TimeField {
         placeholder: if all_equal {
-            describe::default(default_interval)
+            describe::default_value(default_interval)
         } else {
             "various".to_owned()
         },
@@ -126,7 +126,7 @@ fn setting_field(
         service.settings.iter().find(|(key, _)| *key == setting.key).map(|(_, value)| *value);
     let path = Path::default().key("service").key(setting.key);
     let label = describe::capitalized(&setting.key.replace('_', " "));
-    let default_label = describe::default(default);
+    let default_label = describe::default_value(default);
     match setting.kind {
         Kind::Keyword(keywords) => {
             let current = configured.unwrap_or(default).to_string();

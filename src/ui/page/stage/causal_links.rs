@@ -1,6 +1,6 @@
 //! Highlighting the causes and effects of a mark, and moving between marks.
 //!
-//! Here, a mark is an SVG element that represents a trace record, not a lesson's numbered mark.
+//! Here, a mark is an SVG element that represents a trace record, not a lesson's `Mark`.
 
 use crate::app::{CausalLinks, Run};
 use leaseline::id::RecordId;

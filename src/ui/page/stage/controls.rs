@@ -21,7 +21,7 @@ impl Controls {
             Some(lesson) => {
                 let switches = lesson.switches.clone();
                 let emphasis =
-                    if lesson.drag_hints { Emphasis::Inviting } else { Emphasis::Strong };
+                    if lesson.shows_drag_hints { Emphasis::Inviting } else { Emphasis::Strong };
                 Self {
                     sliders: control::sliders(&lesson.controls, &props.shown),
                     emphasis,
@@ -36,8 +36,8 @@ impl Controls {
     }
 
     /// Returns the lane and the width of a task's only switch. Several switches are easier to
-    /// compare side by side, so they all go atop the drawing.
-    pub(super) fn lane_switch(&self) -> Option<(&str, Px)> {
+    /// compare side by side, so they all go above the drawing.
+    pub(super) fn lane_switch_slot(&self) -> Option<(&str, Px)> {
         let [Switch { lane: Some(lane), label, options, .. }] = self.switches.as_slice() else {
             return None;
         };
@@ -46,8 +46,8 @@ impl Controls {
         Some((lane, px(width as i32)))
     }
 
-    /// Renders the switches that have no place on a lane.
-    pub(super) fn atop(&self, scene: &Scene, dispatch: &Callback<Command>) -> Html {
+    /// Renders the switches that do not fit on a lane.
+    pub(super) fn top_switches(&self, scene: &Scene, dispatch: &Callback<Command>) -> Html {
         html! {
             if !self.switches.is_empty() && scene.switch_area.is_none() {
                 <div class="switches">
@@ -58,7 +58,7 @@ impl Controls {
     }
 
     /// Renders the switch that sits on a lane, in an overlay that scales with the drawing.
-    pub(super) fn on_lane(&self, scene: &Scene, dispatch: &Callback<Command>) -> Option<Html> {
+    pub(super) fn lane_overlay(&self, scene: &Scene, dispatch: &Callback<Command>) -> Option<Html> {
         let (Area { x, y, w, h }, size) = (scene.switch_area?, scene.frame.size);
         let switch = option_switch(self.switches.first()?, dispatch);
         Some(html! {

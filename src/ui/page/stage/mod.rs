@@ -14,7 +14,7 @@ mod scene;
 use crate::app::{Command, ComparedRun, Run, Selection, ShownScenario};
 use crate::ui::lesson::LessonDrawing;
 use crate::ui::page::drag::Drag;
-use crate::ui::page::effects::use_media;
+use crate::ui::page::effects::use_media_query;
 use crate::ui::page::size::{SHORT_WINDOW, use_width};
 use crate::ui::page::touch::use_touch_drag;
 use causal_links::use_causal_links;
@@ -90,7 +90,7 @@ impl StageProps {
 pub(super) fn Stage(props: &StageProps) -> Html {
     let node = use_node_ref();
     let width = use_width(&node);
-    let is_short = use_media(SHORT_WINDOW) && !props.embedded && props.lesson.is_none();
+    let is_short = use_media_query(SHORT_WINDOW) && !props.embedded && props.lesson.is_none();
     // A wider lesson page, such as a presentation, magnifies the drawing along with its labels.
     let is_lesson_page = props.lesson.is_some() && !props.embedded;
     let width = if is_lesson_page { width.min(LessonDrawing::WIDTH) } else { width };
@@ -160,11 +160,11 @@ pub(super) fn Stage(props: &StageProps) -> Html {
             {onfocusin} onfocusout={stage.callback(StageState::focus_out)}>
             { part(timeline_props, timeline) }
             { for props.lesson.iter().map(|lesson| lesson.overlay(&scene, props.shown.run(), &props.dispatch)) }
-            { for controls.on_lane(&scene, &props.dispatch) }
+            { for controls.lane_overlay(&scene, &props.dispatch) }
             { for props.compared.iter().zip(comparison.iter()).map(|(compared, comparison)| {
                 comparison_view(compared, comparison, props)
             }) }
         </div>
     };
-    html! { <>{ controls.atop(&scene, &props.dispatch) }{ drawing }</> }
+    html! { <>{ controls.top_switches(&scene, &props.dispatch) }{ drawing }</> }
 }

@@ -23,7 +23,7 @@ pub(super) fn use_scene(
         let options = SceneOptions {
             sliders: &controls.sliders,
             emphasis: controls.emphasis,
-            switch: controls.lane_switch(),
+            switch: controls.lane_switch_slot(),
             ..SceneOptions::default()
         };
         let scene = match lesson {
