@@ -106,9 +106,9 @@ impl Duration {
         Self(self.0 / divisor)
     }
 
-    /// Multiplies by `times`, saturating on overflow.
-    pub const fn times(self, times: u64) -> Self {
-        Self(self.0.saturating_mul(times))
+    /// Multiplies by `factor`, saturating on overflow.
+    pub const fn times(self, factor: u64) -> Self {
+        Self(self.0.saturating_mul(factor))
     }
 }
 

@@ -72,13 +72,13 @@ impl Acquisition {
         }
     }
 
-    pub(super) fn succeed(&mut self) {
+    pub(super) fn record_success(&mut self) {
         self.was_denied = false;
     }
 
     /// Records a failed attempt. If the service has independent nodes, as in Redlock, tells them
     /// to undo the attempt, because some may have accepted it.
-    pub(super) fn fail(&mut self, cx: &mut Context<'_>, request: &Request) {
+    pub(super) fn record_failure(&mut self, cx: &mut Context<'_>, request: &Request) {
         self.was_denied = true;
         if cx.settings.fanout > 1 {
             let name = MessageName { kind: RequestKind::Event, ..request.name };
@@ -100,8 +100,8 @@ impl Acquisition {
         interval: Option<Duration>,
     ) {
         let interval = self.retry_after.take().or(interval).unwrap_or(cx.lease().retry.interval);
-        let due = since.monotonic + interval.max(MIN_INTERVAL) + jitter(cx, program);
-        cx.sleep_until(When::Monotonic(due.max(cx.now.monotonic)));
+        let due_at = since.monotonic + interval.max(MIN_INTERVAL) + jitter(cx, program);
+        cx.sleep_until(When::Monotonic(due_at.max(cx.now.monotonic)));
     }
 
     pub(super) fn enqueue(&mut self) {
@@ -113,7 +113,7 @@ impl Acquisition {
     }
 
     /// Handles a hint that the lock is free, and returns whether to retry immediately.
-    pub(super) fn notify(&mut self, is_backing_off: bool) -> bool {
+    pub(super) fn handle_lock_available(&mut self, is_backing_off: bool) -> bool {
         let should_retry =
             self.is_waiting && (is_backing_off || self.queue_entry == Some(QueueEntry::Waiting));
         if should_retry && self.is_queued() {
@@ -125,7 +125,7 @@ impl Acquisition {
     /// Leaves the queue without waiting for a response.
     pub(super) fn withdraw(&self, cx: &mut Context<'_>, program: &mut Program) {
         if self.is_queued() {
-            let name = program.next_name(cx, RequestKind::Acquire);
+            let name = program.next_message_name(cx, RequestKind::Acquire);
             let payload = Payload::Withdraw { identity: cx.identity };
             cx.send(cx.wiring.service, Thread::Worker, name, payload);
         }

@@ -59,7 +59,7 @@ impl<'a> Context<'a> {
     }
 
     /// Returns whether the client subscribes to loss events.
-    pub(super) fn watches(&self) -> bool {
+    pub(super) fn watches_lock(&self) -> bool {
         self.lease().loss.detection == LossDetection::Event
     }
 

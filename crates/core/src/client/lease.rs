@@ -18,11 +18,11 @@ use crate::time::LocalTime;
 /// The latest grant. It is kept after the client stops believing that it holds the lock, because
 /// later requests still carry the grant's id and token.
 #[derive(Clone, Copy, Debug)]
-struct HeldGrant {
+struct GrantState {
     grant: GrantId,
     token: Option<FencingToken>,
     /// The grant and token that the program uses for its reads and writes.
-    captured: (GrantId, Option<FencingToken>),
+    credentials: (GrantId, Option<FencingToken>),
     /// The end of the lease on the client's deadline clock, or `None` if there is no deadline.
     deadline: Option<LocalTime>,
     is_believed: bool,
@@ -42,7 +42,7 @@ struct ObservedRecord {
 /// Everything the client knows about the lease.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Lease {
-    held: Option<HeldGrant>,
+    latest: Option<GrantState>,
     observed: Option<ObservedRecord>,
     /// The TTL that the service chose, if it differs from the requested one.
     negotiated_ttl: Option<Ttl>,
@@ -54,22 +54,22 @@ pub(super) struct Lease {
 
 impl Lease {
     pub(super) fn grant(&self) -> Option<GrantId> {
-        self.held.map(|held| held.grant)
+        self.latest.map(|latest| latest.grant)
     }
 
     /// Returns the grant and token that the program's reads and writes carry.
-    pub(super) fn captured(&self) -> (Option<GrantId>, Option<FencingToken>) {
-        let (grant, token) = self.held.map(|held| held.captured).unzip();
+    pub(super) fn credentials(&self) -> (Option<GrantId>, Option<FencingToken>) {
+        let (grant, token) = self.latest.map(|latest| latest.credentials).unzip();
         (grant, token.flatten())
     }
 
     pub(super) fn loss(&self) -> Option<LossSignal> {
-        self.held?.loss
+        self.latest?.loss
     }
 
     /// Returns whether there is a grant whose deadline has not passed.
     pub(super) fn is_unexpired(&self, cx: &Context<'_>) -> bool {
-        self.held.is_some_and(|held| cx.is_before(held.deadline))
+        self.latest.is_some_and(|latest| cx.is_before(latest.deadline))
     }
 
     pub(super) fn set_ttl(&mut self, ttl: Ttl) {
@@ -89,10 +89,10 @@ impl Lease {
             cx.cancel_timer(slot::STOP);
         }
         let deadline = deadline(cx, self.negotiated_ttl, sent_at);
-        self.held = Some(HeldGrant {
+        self.latest = Some(GrantState {
             grant,
             token,
-            captured: (grant, token),
+            credentials: (grant, token),
             deadline,
             is_believed: true,
             is_released: false,
@@ -111,20 +111,20 @@ impl Lease {
         grant: GrantId,
         token: Option<FencingToken>,
     ) {
-        let earlier = self.held.filter(|_| self.uses_record());
+        let previous = self.latest.filter(|_| self.uses_record());
         self.adopt(cx, sent_at, grant, token);
-        if let (Some(held), Some(earlier)) = (&mut self.held, earlier) {
-            held.captured = earlier.captured;
+        if let (Some(latest), Some(previous)) = (&mut self.latest, previous) {
+            latest.credentials = previous.credentials;
         }
     }
 
     /// Extends the deadline after a renewal that was requested at `sent_at`.
     pub(super) fn extend(&mut self, cx: &mut Context<'_>, sent_at: Readings) {
-        let Some(held) = &mut self.held else { return };
+        let Some(latest) = &mut self.latest else { return };
         let deadline = deadline(cx, self.negotiated_ttl, sent_at);
-        held.deadline = deadline;
-        cx.note(Note::RenewalConfirmed { grant: held.grant });
-        if held.is_believed {
+        latest.deadline = deadline;
+        cx.note(Note::RenewalConfirmed { grant: latest.grant });
+        if latest.is_believed {
             self.reset_timers(cx, deadline);
         }
     }
@@ -153,7 +153,7 @@ impl Lease {
 
     /// Records that the lease is in doubt. Returns `false` if the client has no active lease.
     pub(super) fn note_doubt(&self, cx: &mut Context<'_>) -> bool {
-        let Some(HeldGrant { grant, is_believed: true, loss: None, .. }) = self.held else {
+        let Some(GrantState { grant, is_believed: true, loss: None, .. }) = self.latest else {
             return false;
         };
         cx.note(Note::InDoubt { grant });
@@ -162,24 +162,25 @@ impl Lease {
 
     /// Records a loss. Returns `false` if there is no grant or it was already released or lost.
     pub(super) fn mark_lost(&mut self, cx: &mut Context<'_>, signal: LossSignal) -> bool {
-        let Some(held @ HeldGrant { is_released: false, loss: None, .. }) = &mut self.held else {
+        let Some(latest @ GrantState { is_released: false, loss: None, .. }) = &mut self.latest
+        else {
             return false;
         };
-        held.loss = Some(signal);
-        cx.note(Note::LossDetected { grant: held.grant, signal });
+        latest.loss = Some(signal);
+        cx.note(Note::LossDetected { grant: latest.grant, signal });
         true
     }
 
     pub(super) fn mark_released(&mut self) {
-        if let Some(held) = &mut self.held {
-            held.is_released = true;
+        if let Some(latest) = &mut self.latest {
+            latest.is_released = true;
         }
     }
 
     pub(super) fn end_belief(&mut self, cx: &mut Context<'_>, reason: BeliefEnd) {
-        if let Some(held) = self.held.as_mut().filter(|held| held.is_believed) {
-            held.is_believed = false;
-            cx.note(Note::BeliefEnded { grant: held.grant, reason });
+        if let Some(latest) = self.latest.as_mut().filter(|latest| latest.is_believed) {
+            latest.is_believed = false;
+            cx.note(Note::BeliefEnded { grant: latest.grant, reason });
             cx.cancel_timer(slot::DEADLINE);
         }
     }
@@ -188,37 +189,37 @@ impl Lease {
     /// lease was restored.
     pub(super) fn recover(&mut self, cx: &mut Context<'_>) -> bool {
         let is_persisted = cx.lease().loss.after_restart == AfterRestart::Believe;
-        self.held = self.held.filter(|held| {
-            let is_unexpired = held.deadline.is_some() && cx.is_before(held.deadline);
-            is_persisted && is_unexpired && !held.is_released && held.loss.is_none()
+        self.latest = self.latest.filter(|latest| {
+            let is_unexpired = latest.deadline.is_some() && cx.is_before(latest.deadline);
+            is_persisted && is_unexpired && !latest.is_released && latest.loss.is_none()
         });
         (self.observed, self.negotiated_ttl) = (None, None);
-        if let Some(held) = &mut self.held {
-            held.is_believed = true;
-            cx.note(Note::BeliefStarted { grant: held.grant, token: held.token });
-            set_deadline_timer(cx, held.deadline);
+        if let Some(latest) = &mut self.latest {
+            latest.is_believed = true;
+            cx.note(Note::BeliefStarted { grant: latest.grant, token: latest.token });
+            set_deadline_timer(cx, latest.deadline);
         }
-        self.is_restored = self.held.is_some();
+        self.is_restored = self.latest.is_some();
         self.is_restored
     }
 
     /// Returns whether a restored lease makes an acquire step unnecessary. Only the first call
     /// after a restart can return `true`.
     pub(super) fn take_restored(&mut self) -> bool {
-        mem::take(&mut self.is_restored) && self.held.is_some_and(|held| held.is_believed)
+        mem::take(&mut self.is_restored) && self.latest.is_some_and(|latest| latest.is_believed)
     }
 
     /// Returns the request that renews the lease, or `None` if it cannot be renewed.
     pub(super) fn renewal_payload(&self, cx: &Context<'_>) -> Option<Payload> {
         let grant = self.grant()?;
         if !self.uses_record() {
-            let (identity, wall, watch) = (cx.identity, cx.now.wall, cx.watches());
+            let (identity, wall, watch) = (cx.identity, cx.now.wall, cx.watches_lock());
             let (ttl, renew_as) = (cx.lease().ttl, cx.lease().renewal.mode);
             Some(Payload::Renew { identity, grant, renew_as, ttl, watch, wall })
         } else if self.is_unexpired(cx) {
-            Some(self.write_record(cx, Some(grant)))
+            Some(self.record_write_payload(cx, Some(grant)))
         } else {
-            reread_record(cx)
+            record_read_payload(cx)
         }
     }
 
@@ -258,7 +259,11 @@ impl Lease {
     }
 
     /// Returns a compare-and-swap against the last observed version.
-    pub(super) fn write_record(&self, cx: &Context<'_>, renews: Option<GrantId>) -> Payload {
+    pub(super) fn record_write_payload(
+        &self,
+        cx: &Context<'_>,
+        renews: Option<GrantId>,
+    ) -> Payload {
         let (identity, ttl) = (cx.identity, cx.lease().ttl);
         let replaces = self.observed.and_then(|observed| observed.version);
         Payload::WriteRecord(RecordWrite { identity, replaces, renews, ttl })
@@ -266,7 +271,7 @@ impl Lease {
 }
 
 /// Returns a request to read the lock record, if the client renews with [`RenewAs::Owner`].
-pub(super) fn reread_record(cx: &Context<'_>) -> Option<Payload> {
+pub(super) fn record_read_payload(cx: &Context<'_>) -> Option<Payload> {
     let (identity, ttl, wall) = (cx.identity, cx.lease().ttl, cx.now.wall);
     let read = Payload::Acquire { identity, ttl, watch: false, waits: false, wall };
     (cx.lease().renewal.mode == RenewAs::Owner).then_some(read)

@@ -70,7 +70,7 @@ impl Client {
         let cx = &mut Context { settings, wiring, now, identity, out };
         let was_alive = self.program.is_alive();
         match wake {
-            Wake::Step { due } => self.step(cx, due),
+            Wake::Step { scheduled_at } => self.step(cx, scheduled_at),
             Wake::Message { label, payload, .. } => {
                 self.handle_message(cx, MessageName::from_label(label), payload)
             }
@@ -97,7 +97,7 @@ impl Client {
     }
 
     /// Returns the operations that the client may still run, unless a fault restarts it.
-    pub(crate) fn remaining<'a>(&self, settings: &'a Settings) -> &'a [Op] {
+    pub(crate) fn remaining_ops<'a>(&self, settings: &'a Settings) -> &'a [Op] {
         match settings.lease.loss.action {
             _ if self.is_finished(settings) => &[],
             OnLoss::Restart => &settings.program,

@@ -30,11 +30,11 @@ pub(super) enum Phase {
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Versions {
     /// The result of the last read.
-    pub(super) read: u32,
+    pub(super) last_read: u32,
     /// The result of the last read or accepted write.
     pub(super) latest: u32,
     /// Whether the last read has no result: it was rejected, timed out or is still in progress.
-    pub(super) lacks_read: bool,
+    pub(super) lacks_read_result: bool,
 }
 
 /// The state of the worker thread, which runs one step and one request at a time.
@@ -48,7 +48,7 @@ pub(super) struct Program {
     restarts_after_step: bool,
     request: Option<Request>,
     /// The index in [`Settings::pinned_pauses`] of the next pause to start.
-    next_pin: u16,
+    next_pinned_pause: u16,
     /// The number of attempts so far, by step.
     attempts: Vec<u16>,
     versions: Vec<Versions>,
@@ -64,7 +64,7 @@ clone_in_place!(Program {
     is_busy,
     restarts_after_step,
     request,
-    next_pin,
+    next_pinned_pause,
     attempts,
     versions,
     fetched_token,
@@ -117,11 +117,12 @@ impl Program {
             return false;
         }
         let mut is_paused = false;
-        while let Some(&(after, pause)) = cx.settings.pinned_pauses.get(usize::from(self.next_pin))
+        while let Some(&(after, pause)) =
+            cx.settings.pinned_pauses.get(usize::from(self.next_pinned_pause))
             && Some(after) == self.last_completed
         {
             cx.out.push(Effect::StartPause { pause });
-            self.next_pin += 1;
+            self.next_pinned_pause += 1;
             is_paused = true;
         }
         if is_paused {
@@ -134,12 +135,12 @@ impl Program {
     pub(super) fn start_step<'a>(
         &mut self,
         cx: &mut Context<'a>,
-        due: Instant,
+        scheduled_at: Instant,
     ) -> Option<&'a OpKind> {
         let op = self.op(cx);
         match op {
             Some(OpKind::RepeatStart { .. } | OpKind::AwaitIteration { .. }) => {}
-            Some(_) => cx.note(Note::StepStarted { step: StepId(self.pc), due }),
+            Some(_) => cx.note(Note::StepStarted { step: StepId(self.pc), scheduled_at }),
             None => {
                 self.phase = Phase::Idle;
                 cx.note(Note::ProgramEnded);
@@ -240,11 +241,11 @@ impl Program {
 
     /// Waits until `offset` after the start of the repeat at `depth`.
     pub(super) fn await_iteration(&mut self, cx: &mut Context<'_>, depth: u8, offset: Duration) {
-        let due = self.repeat_starts[usize::from(depth)] + offset;
-        if due <= cx.now.monotonic {
+        let due_at = self.repeat_starts[usize::from(depth)] + offset;
+        if due_at <= cx.now.monotonic {
             self.complete_step(cx);
         } else {
-            cx.sleep_until(When::Monotonic(due));
+            cx.sleep_until(When::Monotonic(due_at));
         }
     }
 
@@ -252,9 +253,9 @@ impl Program {
         self.versions[resource.index()]
     }
 
-    /// Discards the result of the previous read of `resource`.
+    /// Marks `resource` as having no read result until the new read succeeds.
     pub(super) fn start_read(&mut self, resource: ResourceId) {
-        self.versions[resource.index()].lacks_read = true;
+        self.versions[resource.index()].lacks_read_result = true;
     }
 
     /// Stores the version returned by the current read or write.
@@ -263,7 +264,7 @@ impl Program {
             Some(OpKind::Write(write)) => self.versions[write.store.index()].latest = version,
             Some(OpKind::Read { from, .. }) => {
                 self.versions[from.index()] =
-                    Versions { read: version, latest: version, lacks_read: false };
+                    Versions { last_read: version, latest: version, lacks_read_result: false };
             }
             _ => {}
         }
@@ -287,7 +288,7 @@ impl Program {
     }
 
     /// Names the next attempt of the current step. Fetching a token does not count as an attempt.
-    pub(super) fn next_name(&mut self, cx: &Context<'_>, kind: RequestKind) -> MessageName {
+    pub(super) fn next_message_name(&mut self, cx: &Context<'_>, kind: RequestKind) -> MessageName {
         let pc = usize::from(self.pc);
         if kind != RequestKind::Token {
             self.attempts[pc] = self.attempts[pc].saturating_add(1);

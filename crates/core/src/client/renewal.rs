@@ -15,7 +15,7 @@ pub(super) struct Renewal {
     request: Option<Request>,
     last_response: LocalTime,
     /// The time of the next renewal, if the worker sends it.
-    worker_due: Option<LocalTime>,
+    worker_due_at: Option<LocalTime>,
     sent_count: u16,
 }
 
@@ -38,7 +38,7 @@ impl Renewal {
 
     /// Stops renewing unconditionally. Timers that are still set will have no effect.
     pub(super) fn clear(&mut self) {
-        (self.is_active, self.request, self.worker_due) = (false, None, None);
+        (self.is_active, self.request, self.worker_due_at) = (false, None, None);
     }
 
     /// Schedules a renewal one interval from now.
@@ -48,28 +48,32 @@ impl Renewal {
         }
     }
 
-    fn schedule(&mut self, cx: &mut Context<'_>, program: &Program, due: LocalTime) {
+    fn schedule(&mut self, cx: &mut Context<'_>, program: &Program, due_at: LocalTime) {
         if !self.is_active {
             return;
         }
-        if thread(cx) == Thread::Worker {
-            self.worker_due = Some(due);
+        if renewal_thread(cx) == Thread::Worker {
+            self.worker_due_at = Some(due_at);
             if program.phase() == Phase::Running {
                 return;
             }
         }
-        cx.set_timer(slot::RENEW, thread(cx), When::Monotonic(due));
+        cx.set_timer(slot::RENEW, renewal_thread(cx), When::Monotonic(due_at));
     }
 
     /// Returns whether the worker should renew before its next step.
     pub(super) fn is_due(&self, cx: &Context<'_>) -> bool {
-        self.worker_due.is_some_and(|due| due <= cx.now.monotonic)
+        self.worker_due_at.is_some_and(|due_at| due_at <= cx.now.monotonic)
     }
 
     /// Sets a timer for the worker's next renewal, since there are no steps left to trigger it.
     pub(super) fn handle_idle(&self, cx: &mut Context<'_>) {
-        if let Some(due) = self.worker_due {
-            cx.set_timer(slot::RENEW, Thread::Worker, When::Monotonic(due.max(cx.now.monotonic)));
+        if let Some(due_at) = self.worker_due_at {
+            cx.set_timer(
+                slot::RENEW,
+                Thread::Worker,
+                When::Monotonic(due_at.max(cx.now.monotonic)),
+            );
         }
     }
 
@@ -84,7 +88,7 @@ impl Renewal {
             return;
         }
         let Some(payload) = payload else { return self.clear() };
-        self.worker_due = None;
+        self.worker_due_at = None;
         lease.start_renewal(cx);
         self.sent_count = self.sent_count.saturating_add(1);
         let name = MessageName::new(cx.wiring.me, RequestKind::Renew, self.sent_count);
@@ -100,10 +104,10 @@ impl Renewal {
 
     fn send(&mut self, cx: &mut Context<'_>, request: Request, payload: Payload) {
         self.request = Some(request);
-        cx.send(cx.wiring.service, thread(cx), request.name, payload);
+        cx.send(cx.wiring.service, renewal_thread(cx), request.name, payload);
         let retry = &cx.lease().retry;
         let timeout = retry.renewal_timeout.unwrap_or(retry.timeout);
-        cx.set_timeout(slot::RENEW_TIMEOUT, thread(cx), timeout);
+        cx.set_timeout(slot::RENEW_TIMEOUT, renewal_thread(cx), timeout);
     }
 
     /// Returns the outstanding renewal, if `response` counts as its response.
@@ -137,7 +141,7 @@ impl Renewal {
     ) {
         let Some(mut request) = self.request.take() else { return };
         let (retry, now) = (&cx.lease().retry, cx.now.monotonic);
-        if request.retry(cx)
+        if request.take_retry(cx)
             && let Some(payload) = payload
         {
             self.resend(cx, request, payload);
@@ -150,7 +154,7 @@ impl Renewal {
     }
 }
 
-fn thread(cx: &Context<'_>) -> Thread {
+fn renewal_thread(cx: &Context<'_>) -> Thread {
     match cx.lease().renewal.sender {
         RenewedBy::Thread => Thread::Renewer,
         RenewedBy::Worker => Thread::Worker,

@@ -34,15 +34,15 @@ impl Request {
     }
 
     /// Records a timeout. If a retry remains, uses it up and returns `true`.
-    pub(super) fn retry(&mut self, cx: &mut Context<'_>) -> bool {
-        let last = self.retries_left == 0;
-        cx.note(Note::TimedOut { request: self.name, last });
-        if !last {
+    pub(super) fn take_retry(&mut self, cx: &mut Context<'_>) -> bool {
+        let is_final = self.retries_left == 0;
+        cx.note(Note::TimedOut { request: self.name, is_final });
+        if !is_final {
             self.retries_left -= 1;
             self.sent_at = cx.now;
             self.votes = Votes::default();
         }
-        !last
+        !is_final
     }
 
     /// Counts a vote and returns the combined response once the outcome is certain.

@@ -1,7 +1,7 @@
 //! Handling responses, timeouts and notifications.
 
 use crate::client::context::{Context, slot};
-use crate::client::lease::reread_record;
+use crate::client::lease::record_read_payload;
 use crate::client::request::Request;
 use crate::client::{Client, OpKind, WriteElse};
 use crate::protocol::{
@@ -15,7 +15,7 @@ impl Client {
         name: MessageName,
         payload: Payload,
     ) {
-        let is_watched = |grant| cx.watches() && self.lease.grant() == Some(grant);
+        let is_watched = |grant| cx.watches_lock() && self.lease.grant() == Some(grant);
         match payload {
             Payload::LeaseLost { grant } if is_watched(grant) => {
                 self.handle_loss(cx, LossSignal::Event)
@@ -73,13 +73,13 @@ impl Client {
         cx.cancel_timer(slot::REQUEST_TIMEOUT);
         match response {
             Payload::Record(record) if self.lease.observe(cx, &request, record) => {
-                let name = self.program.next_name(cx, RequestKind::Acquire);
-                let payload = self.lease.write_record(cx, None);
+                let name = self.program.next_message_name(cx, RequestKind::Acquire);
+                let payload = self.lease.record_write_payload(cx, None);
                 self.program.send(cx, cx.wiring.service, Request::new(cx, name), payload);
             }
             Payload::Granted { grant, token } | Payload::StillHeld { grant, token } => {
                 self.acquisition.stop_waiting(cx);
-                self.acquisition.succeed();
+                self.acquisition.record_success();
                 self.lease.observe_write(cx, &request);
                 self.lease.adopt(cx, self.acquisition.requested_at(cx, &request), grant, token);
                 self.renewal.start(cx, &self.program);
@@ -94,7 +94,7 @@ impl Client {
             }
             Payload::LatestToken { token } => {
                 self.program.store_token(token);
-                self.request(cx, RequestKind::Write);
+                self.send_request(cx, RequestKind::Write);
             }
             Payload::Released { .. } => {
                 self.lease.mark_released();
@@ -130,7 +130,7 @@ impl Client {
     /// Retries the current step's request, or continues without a response.
     pub(super) fn handle_timeout(&mut self, cx: &mut Context<'_>) {
         let Some(mut request) = self.program.request().copied() else { return };
-        if request.retry(cx) {
+        if request.take_retry(cx) {
             return self.resend(cx, request, None);
         }
         match request.name.kind {
@@ -140,7 +140,7 @@ impl Client {
                 self.program.forget_request();
                 self.finish_step(cx, false);
             }
-            RequestKind::Token => self.request(cx, RequestKind::Write),
+            RequestKind::Token => self.send_request(cx, RequestKind::Write),
             RequestKind::Release => {
                 self.renewal.stop_at(cx, RenewsUntil::Exit);
                 self.program.complete_step(cx);
@@ -171,7 +171,7 @@ impl Client {
     }
 
     fn handle_denial(&mut self, cx: &mut Context<'_>, request: Request) {
-        self.acquisition.fail(cx, &request);
+        self.acquisition.record_failure(cx, &request);
         match self.program.op(cx) {
             Some(OpKind::TryAcquire { on_failure }) => {
                 self.fail_step(cx, *on_failure, ExitCause::NotGranted)
@@ -187,14 +187,14 @@ impl Client {
     }
 
     fn handle_lock_available(&mut self, cx: &mut Context<'_>) {
-        if self.acquisition.notify(self.program.request().is_none()) {
+        if self.acquisition.handle_lock_available(self.program.request().is_none()) {
             self.retry_acquire_now(cx);
         }
     }
 
     fn retry_acquire_now(&mut self, cx: &mut Context<'_>) {
         cx.cancel_timer(slot::STEP);
-        self.request(cx, RequestKind::Acquire);
+        self.send_request(cx, RequestKind::Acquire);
     }
 
     /// Handles the response to a keep-alive for the client's queue entry.
@@ -227,7 +227,7 @@ impl Client {
             }
             // The renewal reacquired the lock.
             Payload::Granted { grant, token } => {
-                self.acquisition.succeed();
+                self.acquisition.record_success();
                 self.lease.observe_write(cx, &request);
                 self.lease.adopt_from_renewal(cx, request.sent_at, grant, token);
             }
@@ -237,13 +237,14 @@ impl Client {
             Payload::Record(record) => {
                 if self.lease.observe(cx, &request, record) {
                     let is_own = record.identity == Some(cx.identity) || record.version.is_none();
-                    let write = self.lease.write_record(cx, self.lease.grant().filter(|_| is_own));
+                    let write =
+                        self.lease.record_write_payload(cx, self.lease.grant().filter(|_| is_own));
                     return self.renewal.resend(cx, request, write);
                 }
             }
             // The compare-and-swap failed.
             _ => {
-                if let Some(read) = reread_record(cx) {
+                if let Some(read) = record_read_payload(cx) {
                     return self.renewal.resend(cx, request, read);
                 }
                 self.renewal.clear();

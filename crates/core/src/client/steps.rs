@@ -11,15 +11,15 @@ use crate::protocol::{
 use crate::time::Instant;
 
 impl Client {
-    /// Starts the next step, which was scheduled for `due`.
-    pub(super) fn step(&mut self, cx: &mut Context<'_>, due: Instant) {
+    /// Starts the next step. Without pauses, the step would have started at `scheduled_at`.
+    pub(super) fn step(&mut self, cx: &mut Context<'_>, scheduled_at: Instant) {
         if !self.program.prepare_step(cx) {
             return;
         }
         if self.renewal.is_due(cx) {
             self.renew(cx);
         }
-        match self.program.start_step(cx, due) {
+        match self.program.start_step(cx, scheduled_at) {
             Some(op) => self.execute(cx, op),
             None => self.renewal.handle_idle(cx),
         }
@@ -28,22 +28,22 @@ impl Client {
     fn execute(&mut self, cx: &mut Context<'_>, op: &OpKind) {
         match *op {
             OpKind::Acquire { .. } | OpKind::TryAcquire { .. } if self.lease.take_restored() => {
-                self.acquisition.succeed();
+                self.acquisition.record_success();
                 self.program.complete_step(cx);
             }
             OpKind::Acquire { give_up_after, .. } => {
                 self.acquisition.start_waiting(cx, give_up_after);
-                self.request(cx, RequestKind::Acquire);
+                self.send_request(cx, RequestKind::Acquire);
             }
             OpKind::TryAcquire { .. } => {
                 self.acquisition.start(cx);
-                self.request(cx, RequestKind::Acquire);
+                self.send_request(cx, RequestKind::Acquire);
             }
-            OpKind::Work(duration) => cx.sleep_until(When::Running(duration)),
+            OpKind::Work(duration) => cx.sleep_until(When::CpuTime(duration)),
             OpKind::Wait(duration) => cx.sleep_until(When::Monotonic(cx.now.monotonic + duration)),
-            OpKind::WaitUntil(at) => cx.sleep_until(When::True(at)),
+            OpKind::WaitUntil(at) => cx.sleep_until(When::TrueTime(at)),
             OpKind::CheckService { .. } if self.lease.grant().is_some() => {
-                self.request(cx, RequestKind::Check);
+                self.send_request(cx, RequestKind::Check);
             }
             OpKind::CheckLocal { on_failure } | OpKind::CheckService { on_failure } => {
                 let holds = self.lease.is_unexpired(cx);
@@ -61,26 +61,27 @@ impl Client {
             }
             OpKind::Read { from, cached: false } => {
                 self.program.start_read(from);
-                self.request(cx, RequestKind::Read);
+                self.send_request(cx, RequestKind::Read);
             }
             OpKind::Write(ref write)
-                if write.depends_on_read && self.program.versions(write.store).lacks_read =>
+                if write.depends_on_read
+                    && self.program.versions(write.store).lacks_read_result =>
             {
                 self.skip_write(cx, write);
             }
             OpKind::Write(ref write) if write.token == TokenChoice::Reread => {
-                self.request(cx, RequestKind::Token);
+                self.send_request(cx, RequestKind::Token);
             }
-            OpKind::Write(_) => self.request(cx, RequestKind::Write),
+            OpKind::Write(_) => self.send_request(cx, RequestKind::Write),
             OpKind::FenceOut { client, from } => {
-                let name = self.program.next_name(cx, RequestKind::FenceOut);
+                let name = self.program.next_message_name(cx, RequestKind::FenceOut);
                 self.fence_out(cx, Request::new(cx, name), client, from);
             }
             OpKind::Release if self.lease.grant().is_none() => self.program.complete_step(cx),
             OpKind::Release => {
                 self.renewal.stop_at(cx, RenewsUntil::Release);
                 self.lease.end_belief(cx, BeliefEnd::Released);
-                self.request(cx, RequestKind::Release);
+                self.send_request(cx, RequestKind::Release);
             }
             OpKind::Exit => self.exit(cx, ExitCause::Step),
             OpKind::RepeatStart { slot } => self.program.start_repeat(cx, slot),
@@ -104,7 +105,7 @@ impl Client {
     /// Continues the current step after a sleep.
     pub(super) fn resume_step(&mut self, cx: &mut Context<'_>) {
         match self.program.op(cx) {
-            Some(OpKind::Acquire { .. }) => self.request(cx, RequestKind::Acquire),
+            Some(OpKind::Acquire { .. }) => self.send_request(cx, RequestKind::Acquire),
             Some(_) => self.program.complete_step(cx),
             None => {}
         }
@@ -118,8 +119,8 @@ impl Client {
     }
 
     /// Sends a new request for the current step.
-    pub(super) fn request(&mut self, cx: &mut Context<'_>, kind: RequestKind) {
-        let name = self.program.next_name(cx, kind);
+    pub(super) fn send_request(&mut self, cx: &mut Context<'_>, kind: RequestKind) {
+        let name = self.program.next_message_name(cx, kind);
         if let Some((to, payload)) = self.build_request(cx, kind) {
             self.program.send(cx, to, Request::new(cx, name), payload);
         }
@@ -133,11 +134,11 @@ impl Client {
         redirect: Option<ProcessId>,
     ) {
         let kind = request.name.kind;
-        request.name = self.program.next_name(cx, kind);
+        request.name = self.program.next_message_name(cx, kind);
         if let Some(&OpKind::FenceOut { client, from }) = self.program.op(cx) {
-            // Calling `next_name` a second time numbers fence-out retries 3, 5, and so on.
+            // Calling `next_message_name` a second time numbers fence-out retries 3, 5, and so on.
             // Removing the call would change trace fingerprints.
-            request.name = self.program.next_name(cx, kind);
+            request.name = self.program.next_message_name(cx, kind);
             self.fence_out(cx, request, client, from);
         } else if let Some((to, payload)) = self.build_request(cx, kind) {
             self.program.send(cx, redirect.unwrap_or(to), request, payload);
@@ -147,7 +148,7 @@ impl Client {
     /// Returns the destination and payload of the current step's request.
     fn build_request(&self, cx: &Context<'_>, kind: RequestKind) -> Option<(ProcessId, Payload)> {
         let identity = cx.identity;
-        let (grant, token) = self.lease.captured();
+        let (grant, token) = self.lease.credentials();
         let payload = match (kind, self.program.op(cx)?) {
             (RequestKind::Read, OpKind::Read { from, .. }) => {
                 return Some((cx.wiring.resource(*from), Payload::Read { grant, token }));
@@ -155,7 +156,7 @@ impl Client {
             (RequestKind::Write, OpKind::Write(write)) => {
                 let versions = self.program.versions(write.store);
                 // Successive additions build on each other, like updates to a local variable.
-                let base = if write.add.is_some() { versions.latest } else { versions.read };
+                let base = if write.add.is_some() { versions.latest } else { versions.last_read };
                 let request = WriteRequest {
                     grant,
                     token: self.program.token(write.token, token),
@@ -170,7 +171,7 @@ impl Client {
             (RequestKind::Acquire, op) => Payload::Acquire {
                 identity,
                 ttl: cx.lease().ttl,
-                watch: cx.watches(),
+                watch: cx.watches_lock(),
                 waits: matches!(op, OpKind::Acquire { .. }),
                 wall: cx.now.wall,
             },
@@ -191,9 +192,9 @@ impl Client {
         cx: &mut Context<'_>,
         mut request: Request,
         client: ProcessId,
-        only: Option<ResourceId>,
+        target: Option<ResourceId>,
     ) {
-        let resources = only.map_or(0..cx.wiring.resource_count, |only| only.0..only.0 + 1);
+        let resources = target.map_or(0..cx.wiring.resource_count, |target| target.0..target.0 + 1);
         if resources.is_empty() {
             self.program.complete_step(cx);
         }

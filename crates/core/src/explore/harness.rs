@@ -8,7 +8,7 @@ use crate::explore::strategy::Strategy;
 use crate::id::ProcessId;
 use crate::kernel::{FaultKind, FaultSetup, Label, MessageFault, PauseSetup, Thread};
 use crate::property::Report;
-use crate::raft::ReplicaStart;
+use crate::raft::ReplicaSettings;
 use crate::scenario::{Coordinator, Errors, Plan, Quiescence, Scenario, compile, service_fault};
 use crate::time::{Duration, HORIZON, Instant};
 use crate::trace::PauseInfo;
@@ -41,7 +41,7 @@ struct Snapshot {
     fault_count: usize,
     service_fault_count: usize,
     rates_ppm: Vec<i32>,
-    replicas: Vec<ReplicaStart>,
+    replicas: Vec<ReplicaSettings>,
 }
 
 impl Harness {

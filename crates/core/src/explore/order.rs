@@ -191,7 +191,7 @@ impl Lane {
 }
 
 impl Observer<Payload, Note> for EventOrder {
-    fn timer(&mut self, process: ProcessId, slot: u8, due: Option<Instant>) {
+    fn timer_changed(&mut self, process: ProcessId, slot: u8, due: Option<Instant>) {
         let timer = &mut self.timers[process.index() * SLOTS + usize::from(slot)];
         if let Some(canceled) = std::mem::replace(timer, due).filter(|due| *due >= self.now) {
             self.canceled.push((self.now, canceled));

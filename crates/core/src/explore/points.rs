@@ -140,7 +140,7 @@ impl Observer<Payload, Note> for InjectionPoints {
             RecordKind::Note { .. } => None,
             _ => return,
         };
-        let named = name.filter(|name| RequestKind::NAMED.contains(&name.kind));
+        let named = name.filter(|name| RequestKind::ADDRESSABLE.contains(&name.kind));
         if let (RecordKind::Sent { .. }, Some(name)) = (&record.kind, named) {
             self.messages.push((name, at, at));
         }

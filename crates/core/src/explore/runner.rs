@@ -207,8 +207,8 @@ impl Observers {
 }
 
 impl Observer<Payload, Note> for Observers {
-    fn timer(&mut self, process: ProcessId, slot: u8, due: Option<Instant>) {
-        self.order.timer(process, slot, due);
+    fn timer_changed(&mut self, process: ProcessId, slot: u8, due: Option<Instant>) {
+        self.order.timer_changed(process, slot, due);
     }
 
     fn observe(&mut self, record: &Record) {

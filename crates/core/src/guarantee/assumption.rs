@@ -61,7 +61,7 @@ pub fn assumption_ids() -> Vec<&'static str> {
 /// Returns the token-resetting faults of `system` that a design may assume away.
 pub(super) fn counter_resets(system: System) -> impl Iterator<Item = Breach> {
     let faults =
-        system.faults().filter(|fault| matches!(fault.token_reset, TokenReset::Assumed(_)));
+        system.faults().filter(|fault| matches!(fault.token_reset, TokenReset::Exceptional(_)));
     faults.map(|fault| Breach::ServiceFault(fault.keyword))
 }
 
@@ -71,7 +71,7 @@ impl Assumption {
         let sentence = match breach {
             Breach::ServiceFault(keyword) => {
                 match scenario.service.system.fault(keyword).map(|fault| fault.token_reset) {
-                    Some(TokenReset::Assumed(clause)) => clause.to_owned(),
+                    Some(TokenReset::Exceptional(clause)) => clause.to_owned(),
                     _ => "the token counter is never reset".to_owned(),
                 }
             }

@@ -10,7 +10,7 @@ use crate::guarantee::assumption::counter_resets;
 use crate::guarantee::program::{LockState, Site};
 use crate::guarantee::{Breach, Gap, Guard, Pattern, group};
 use crate::id::{KeyId, ValueId};
-use crate::lease::{self, Compares, Owner, Tokens};
+use crate::lease::{self, ComparedValue, Owner, Tokens};
 use crate::protocol::RenewAs;
 use crate::resource::{self, Check, Kind};
 use crate::scenario::{Plan, Scenario};
@@ -184,16 +184,16 @@ impl<'a> Analysis<'a> {
         });
         require(!revives, Gap::GrantRevived)?;
         let mut unless = match service.promises().lock_key {
-            Compares::Grant => Vec::new(),
-            Compares::Token => self.tokens_increase(service, site)?,
-            Compares::Identity => {
+            ComparedValue::Grant => Vec::new(),
+            ComparedValue::Token => self.tokens_increase(service, site)?,
+            ComparedValue::Identity => {
                 // Some stores accept a write without an owner ID whenever the lock is free.
                 require(site.lock == LockState::Granted, Gap::NoLock)?;
                 require(write.token == TokenChoice::Own, Gap::NoToken)?;
                 require(!self.reuses_identity(site), Gap::ComparesIdentity)?;
                 vec![Breach::IdentityReused]
             }
-            Compares::Membership => return Err(Gap::ComparesMembership),
+            ComparedValue::Membership => return Err(Gap::ComparesMembership),
         };
         if write.depends_on_read {
             reads_under_same_grant(site)?;
@@ -236,7 +236,7 @@ impl<'a> Analysis<'a> {
         let uses_one_node = self.plan.clients.iter().all(|client| client.node == node);
         match service.promises().tokens {
             Tokens::Absent => Err(Gap::NoToken),
-            Tokens::Repeat => Err(Gap::TokensRepeat),
+            Tokens::Repeating => Err(Gap::TokensRepeat),
             Tokens::ResetBy(fault) => Err(Gap::TokensReset(fault)),
             _ if !uses_one_node => Err(Gap::TokensRepeat),
             Tokens::PerOwner if self.reuses_identity(site) => Err(Gap::TokensRepeat),

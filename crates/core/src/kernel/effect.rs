@@ -78,7 +78,7 @@ pub(crate) enum Wake<P> {
     /// The program may take its next step.
     Step {
         /// The time at which the step would have started without pauses.
-        due: Instant,
+        scheduled_at: Instant,
     },
     /// The wall clock was stepped. Delivered even while the process is paused or down.
     ClockStepped,

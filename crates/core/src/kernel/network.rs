@@ -8,6 +8,7 @@ use crate::time::Duration;
 /// A message that is in flight or waiting for a paused process.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Message<P> {
+    /// The `Sent` record, which identifies the message.
     pub(crate) sent: RecordId,
     pub(crate) from: ProcessId,
     pub(crate) to: ProcessId,
@@ -15,7 +16,7 @@ pub(crate) struct Message<P> {
     pub(crate) label: Label,
     pub(crate) payload: P,
     /// The record of its arrival, once it has arrived.
-    pub(crate) delivered: Option<RecordId>,
+    pub(crate) delivery_record: Option<RecordId>,
 }
 
 /// The combined effect of latency and faults on one message.
@@ -45,13 +46,13 @@ impl Network {
         self.slowdowns.clear();
     }
 
-    fn link(&self, from: ProcessId, to: ProcessId) -> usize {
+    fn link_index(&self, from: ProcessId, to: ProcessId) -> usize {
         from.index() * self.process_count + to.index()
     }
 
     /// Returns whether the link is partitioned in this direction.
     pub(crate) fn is_partitioned(&self, from: ProcessId, to: ProcessId) -> bool {
-        self.partitions.get(self.link(from, to)).is_some_and(|&partitions| partitions > 0)
+        self.partitions.get(self.link_index(from, to)).is_some_and(|&partitions| partitions > 0)
     }
 
     /// Applies a link fault.
@@ -60,7 +61,7 @@ impl Network {
             FaultKind::Partition(links) => {
                 self.partitions.resize(self.process_count * self.process_count, 0);
                 for &(from, to) in links {
-                    let link = self.link(from, to);
+                    let link = self.link_index(from, to);
                     self.partitions[link] += 1;
                 }
             }
@@ -76,7 +77,7 @@ impl Network {
         match kind {
             FaultKind::Partition(links) => {
                 for &(from, to) in links {
-                    let link = self.link(from, to);
+                    let link = self.link_index(from, to);
                     self.partitions[link] -= 1;
                 }
             }
@@ -96,8 +97,8 @@ impl Network {
     ) -> Delivery {
         let slowdown =
             self.slowdowns.iter().rev().find(|slowdown| (slowdown.0, slowdown.1) == (from, to));
-        let delay =
-            slowdown.map_or_else(|| setup.one_way[self.link(from, to)], |slowdown| slowdown.2);
+        let delay = slowdown
+            .map_or_else(|| setup.one_way[self.link_index(from, to)], |slowdown| slowdown.2);
         let mut delivery = Delivery { is_dropped: false, delay, is_duplicated: false };
         if setup.message_faults.is_empty() {
             return delivery;

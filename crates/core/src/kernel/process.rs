@@ -18,9 +18,9 @@ pub(crate) enum When {
     /// The wall clock reaches this time.
     Wall(LocalTime),
     /// True time reaches this instant. Only for times that a scenario specifies.
-    True(Instant),
+    TrueTime(Instant),
     /// The worker thread has run for this long, not counting pauses (a "CPU timer").
-    Running(Duration),
+    CpuTime(Duration),
 }
 
 /// Simultaneous readings of a process's two clocks.
@@ -42,14 +42,14 @@ pub(crate) struct Timer {
     /// cheaper than queuing a new event on every reset.
     pub(crate) queued_for: Option<Instant>,
     /// The expected firing time, or `None` while the timer is waiting for its thread to resume.
-    pub(crate) due: Option<Instant>,
+    pub(crate) due_at: Option<Instant>,
     /// Makes timers that are due at the same instant fire in the order in which they were set.
     pub(crate) ordinal: u64,
     pub(crate) is_set: bool,
     pub(crate) when: When,
     pub(crate) thread: Thread,
     pub(crate) cause: Option<RecordId>,
-    /// For [`When::Running`], the time at which the remaining duration was last updated.
+    /// For [`When::CpuTime`], the time at which the remaining duration was last updated.
     pub(crate) charged_at: Instant,
 }
 
@@ -57,10 +57,10 @@ impl Timer {
     pub(crate) const UNSET: Self = Self {
         generation: 0,
         queued_for: None,
-        due: None,
+        due_at: None,
         ordinal: 0,
         is_set: false,
-        when: When::True(Instant::ZERO),
+        when: When::TrueTime(Instant::ZERO),
         thread: Thread::Any,
         cause: None,
         charged_at: Instant::ZERO,
@@ -77,8 +77,8 @@ pub(crate) struct Process {
     /// See [`ProcessSetup::hosted_by`].
     pub(crate) host: Option<ProcessId>,
     /// The end of each thread's pause.
-    worker_until: Instant,
-    renewer_until: Instant,
+    worker_paused_until: Instant,
+    renewer_paused_until: Instant,
     throttles: Throttles,
     /// The record that ended the last pause.
     pub(crate) resumed_by: Option<RecordId>,
@@ -98,8 +98,8 @@ impl Process {
         incarnation: 0,
         is_down: false,
         host: None,
-        worker_until: Instant::ZERO,
-        renewer_until: Instant::ZERO,
+        worker_paused_until: Instant::ZERO,
+        renewer_paused_until: Instant::ZERO,
         throttles: Throttles::NONE,
         resumed_by: None,
         rate_ppm: 0,
@@ -123,8 +123,8 @@ impl Process {
             incarnation,
             is_down,
             host,
-            worker_until,
-            renewer_until,
+            worker_paused_until,
+            renewer_paused_until,
             throttles,
             resumed_by,
             rate_ppm,
@@ -137,7 +137,7 @@ impl Process {
         *incarnation = 0;
         *is_down = false;
         *host = setup.hosted_by;
-        (*worker_until, *renewer_until) = (Instant::ZERO, Instant::ZERO);
+        (*worker_paused_until, *renewer_paused_until) = (Instant::ZERO, Instant::ZERO);
         throttles.clear();
         *resumed_by = None;
         *rate_ppm = i64::from(setup.rate_ppm);
@@ -151,7 +151,7 @@ impl Process {
 
     #[inline]
     pub(crate) fn readings(&self, now: Instant) -> Readings {
-        if self.is_exact() {
+        if self.follows_true_time() {
             let micros = now.micros() as i64;
             return Readings {
                 monotonic: LocalTime::from_micros(micros),
@@ -168,7 +168,7 @@ impl Process {
 
     /// Returns whether the monotonic clock equals true time, which is the common case.
     #[inline]
-    fn is_exact(&self) -> bool {
+    fn follows_true_time(&self) -> bool {
         self.rate_ppm == 0 && self.last_suspension.1 == Instant::ZERO
     }
 
@@ -202,7 +202,7 @@ impl Process {
     #[inline]
     pub(crate) fn reached_at(&self, now: Instant, when: When) -> Instant {
         match when {
-            When::Monotonic(local) if self.is_exact() => {
+            When::Monotonic(local) if self.follows_true_time() => {
                 Instant::from_micros(local.micros().max(0) as u64).max(now)
             }
             _ => self.reached_at_slow(now, when),
@@ -212,7 +212,7 @@ impl Process {
     #[inline(never)]
     fn reached_at_slow(&self, now: Instant, when: When) -> Instant {
         match when {
-            When::True(at) => at.max(now),
+            When::TrueTime(at) => at.max(now),
             When::Monotonic(local) => {
                 let suspended_micros = self.suspended_before
                     + self.last_suspension.1.since(self.last_suspension.0).micros();
@@ -225,13 +225,13 @@ impl Process {
             When::Wall(local) => {
                 Instant::from_micros(self.true_micros(local.micros() - self.wall_offset)).max(now)
             }
-            When::Running(remaining) => self.throttles.finishes_at(now, remaining),
+            When::CpuTime(remaining) => self.throttles.finishes_at(now, remaining),
         }
     }
 
     /// Returns the worker's CPU time in an interval during which no pause starts or ends.
     pub(crate) fn cpu_time(&self, from: Instant, to: Instant) -> Duration {
-        if to <= self.worker_until {
+        if to <= self.worker_paused_until {
             return Duration::ZERO;
         }
         self.throttles.cpu_time(from, to)
@@ -240,7 +240,9 @@ impl Process {
     /// Returns whether no thread is paused or throttled.
     #[inline]
     pub(crate) fn is_running(&self, now: Instant) -> bool {
-        now >= self.worker_until && now >= self.renewer_until && self.throttles.is_empty()
+        now >= self.worker_paused_until
+            && now >= self.renewer_paused_until
+            && self.throttles.is_empty()
     }
 
     /// Returns the time at which `thread` resumes, or `None` if it is running.
@@ -252,8 +254,8 @@ impl Process {
         let resumes_at = |thread, until: Instant| {
             if now < until { Some(until) } else { self.throttles.stalled_until(thread, now) }
         };
-        let worker = || resumes_at(Thread::Worker, self.worker_until);
-        let renewer = || resumes_at(Thread::Renewer, self.renewer_until);
+        let worker = || resumes_at(Thread::Worker, self.worker_paused_until);
+        let renewer = || resumes_at(Thread::Renewer, self.renewer_paused_until);
         match thread {
             Thread::Worker => worker(),
             Thread::Renewer => renewer(),
@@ -263,7 +265,7 @@ impl Process {
 
     /// Returns whether the worker is paused. Throttling does not count.
     pub(crate) fn is_worker_paused(&self, now: Instant) -> bool {
-        now < self.worker_until
+        now < self.worker_paused_until
     }
 
     /// Starts a pause at `now`.
@@ -287,10 +289,10 @@ impl Process {
     /// Pauses the threads in `scope` until at least `until`.
     pub(crate) fn pause_until(&mut self, until: Instant, scope: Thread) {
         if scope != Thread::Renewer {
-            self.worker_until = self.worker_until.max(until);
+            self.worker_paused_until = self.worker_paused_until.max(until);
         }
         if scope != Thread::Worker {
-            self.renewer_until = self.renewer_until.max(until);
+            self.renewer_paused_until = self.renewer_paused_until.max(until);
         }
     }
 

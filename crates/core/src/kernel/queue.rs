@@ -59,10 +59,16 @@ const ORDINAL_BITS: u32 = 38;
 const NEVER: Instant = Instant::from_micros((1 << INSTANT_BITS) - 1);
 
 impl Key {
-    fn new(at: Instant, class: Class, due: u64, original_class: u64, ordinal: u64) -> Self {
+    fn new(
+        at: Instant,
+        class: Class,
+        original_time: u64,
+        original_class: u64,
+        ordinal: u64,
+    ) -> Self {
         let mut key = at.min(NEVER).micros() as u128;
         key = key << CLASS_BITS | class as u128;
-        key = key << INSTANT_BITS | due as u128;
+        key = key << INSTANT_BITS | original_time as u128;
         key = key << CLASS_BITS | original_class as u128;
         Self(key << ORDINAL_BITS | ordinal as u128)
     }
@@ -81,7 +87,7 @@ impl Key {
     }
 
     /// Returns the time of the event before any deferral.
-    pub(crate) fn due(self) -> Instant {
+    pub(crate) fn original_time(self) -> Instant {
         if !self.is_deferred() {
             return self.at();
         }
@@ -111,7 +117,7 @@ struct Entry {
 }
 
 /// The capacity of the sorted list. Few runs queue more events than this.
-const NEAR_CAPACITY: usize = 16;
+const LIST_CAPACITY: usize = 16;
 
 /// A priority queue optimized for few entries.
 ///
@@ -120,63 +126,63 @@ const NEAR_CAPACITY: usize = 16;
 #[derive(Debug, Default)]
 pub(crate) struct Queue {
     /// Sorted latest first. Every entry is earlier than everything in the heap.
-    near: Vec<Entry>,
+    earliest: Vec<Entry>,
     heap: BinaryHeap<Reverse<Entry>>,
     next_ordinal: u64,
 }
 
-clone_in_place!(Queue { near, heap, next_ordinal });
+clone_in_place!(Queue { earliest, heap, next_ordinal });
 
 impl Queue {
     pub(crate) fn clear(&mut self) {
-        self.near.clear();
+        self.earliest.clear();
         self.heap.clear();
         self.next_ordinal = 0;
     }
 
     #[inline]
     fn insert(&mut self, entry: Entry) {
-        if self.heap.is_empty() && self.near.len() < NEAR_CAPACITY {
-            self.insert_near(entry);
+        if self.heap.is_empty() && self.earliest.len() < LIST_CAPACITY {
+            self.insert_sorted(entry);
         } else {
-            self.insert_far(entry);
+            self.insert_with_overflow(entry);
         }
     }
 
     /// Inserts into the sorted list, which must have room.
-    fn insert_near(&mut self, entry: Entry) {
-        let mut index = self.near.len();
-        self.near.push(entry);
-        while index > 0 && self.near[index - 1].key < entry.key {
-            self.near[index] = self.near[index - 1];
+    fn insert_sorted(&mut self, entry: Entry) {
+        let mut index = self.earliest.len();
+        self.earliest.push(entry);
+        while index > 0 && self.earliest[index - 1].key < entry.key {
+            self.earliest[index] = self.earliest[index - 1];
             index -= 1;
         }
-        self.near[index] = entry;
+        self.earliest[index] = entry;
     }
 
-    fn insert_far(&mut self, entry: Entry) {
+    fn insert_with_overflow(&mut self, entry: Entry) {
         if self.heap.peek().is_some_and(|first| first.0.key < entry.key) {
             self.heap.push(Reverse(entry));
             return;
         }
-        if self.near.len() == NEAR_CAPACITY {
-            let is_latest = self.near[0].key < entry.key;
-            let latest = if is_latest { entry } else { self.near.remove(0) };
+        if self.earliest.len() == LIST_CAPACITY {
+            let is_latest = self.earliest[0].key < entry.key;
+            let latest = if is_latest { entry } else { self.earliest.remove(0) };
             self.heap.push(Reverse(latest));
             if is_latest {
                 return;
             }
         }
-        self.insert_near(entry);
+        self.insert_sorted(entry);
     }
 
     pub(crate) fn push(&mut self, at: Instant, class: Class, event: Event) {
-        let ordinal = self.reserve();
+        let ordinal = self.reserve_ordinal();
         self.push_reserved(at, class, ordinal, event);
     }
 
     /// Reserves a position in the creation order for an event that may be queued later.
-    pub(crate) fn reserve(&mut self) -> u64 {
+    pub(crate) fn reserve_ordinal(&mut self) -> u64 {
         let ordinal = self.next_ordinal;
         self.next_ordinal += 1;
         ordinal
@@ -192,7 +198,7 @@ impl Queue {
         let key = Key::new(
             resumes_at,
             Class::Deferred,
-            key.due().micros(),
+            key.original_time().micros(),
             key.original_class(),
             key.ordinal(),
         );
@@ -204,9 +210,14 @@ impl Queue {
     pub(crate) fn push_step(&mut self, now: Instant, current: Option<Key>, event: Event) {
         match current {
             Some(key) if key.is_deferred() => {
-                let due = key.due().micros();
-                let key =
-                    Key::new(now, Class::Deferred, due, Class::Step as u64, self.next_ordinal);
+                let original_time = key.original_time().micros();
+                let key = Key::new(
+                    now,
+                    Class::Deferred,
+                    original_time,
+                    Class::Step as u64,
+                    self.next_ordinal,
+                );
                 self.next_ordinal += 1;
                 self.insert(Entry { key, event });
             }
@@ -217,11 +228,11 @@ impl Queue {
     /// Takes the next event that is due at or before `until`.
     #[inline(always)]
     pub(crate) fn pop(&mut self, until: Instant) -> Option<(Key, Event)> {
-        let first = self.near.last().or_else(|| self.heap.peek().map(|first| &first.0))?;
+        let first = self.earliest.last().or_else(|| self.heap.peek().map(|first| &first.0))?;
         if first.key.at() > until || first.key.at() == NEVER {
             return None;
         }
-        let entry = match self.near.pop() {
+        let entry = match self.earliest.pop() {
             Some(entry) => entry,
             None => self.heap.pop()?.0,
         };
@@ -267,7 +278,7 @@ mod tests {
             assert_eq!(event, step(expected));
             assert_eq!(key.at(), resumes_at);
             if expected < 3 {
-                assert_eq!(key.due(), Instant::from_micros(10 * u64::from(expected)));
+                assert_eq!(key.original_time(), Instant::from_micros(10 * u64::from(expected)));
             }
         }
     }
@@ -275,7 +286,7 @@ mod tests {
     #[test]
     fn order_holds_when_entries_overflow_to_the_heap() {
         let mut queue = Queue::default();
-        let n = 5 * NEAR_CAPACITY as u64;
+        let n = 5 * LIST_CAPACITY as u64;
         let mut expected = Vec::new();
         let mut actual = Vec::new();
         for i in 0..n {

@@ -127,5 +127,5 @@ pub trait Observer<P, N> {
     /// Called when a timer is set or canceled. The alarm uses the slot after the last timer.
     ///
     /// The due time is `None` if the timer was canceled or depends on a paused thread.
-    fn timer(&mut self, _process: ProcessId, _slot: u8, _due: Option<Instant>) {}
+    fn timer_changed(&mut self, _process: ProcessId, _slot: u8, _due_at: Option<Instant>) {}
 }

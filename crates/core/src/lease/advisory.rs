@@ -3,11 +3,11 @@
 
 use crate::id::{FencingToken, GrantId, IdentityId, ProcessId};
 use crate::kernel::{Effect, Wake};
-use crate::lease::promises::{Compares, Promises, Tokens};
+use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::ADMIN_RELEASE;
 use crate::lease::{
     CodeLine, CodeValue, Description, Effects, Features, Machine, Node, Owner, Requester, Settings,
-    Terms, notify_client,
+    Vocabulary, notify_client,
 };
 use crate::protocol::{
     DenialReason, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, RequestKind, Ttl,
@@ -30,8 +30,9 @@ pub(super) const DESCRIPTION: Description = Description {
     has_independent_nodes: false,
     supports_lock_key: true,
     promises: |settings| {
-        let tokens = if settings.is("sequence", "yes") { Tokens::Counter } else { Tokens::Absent };
-        Promises::new(tokens, Compares::Grant)
+        let tokens =
+            if settings.is_set_to("sequence", "yes") { Tokens::Counter } else { Tokens::Absent };
+        Promises::new(tokens, ComparedValue::Grant)
     },
     owner: Owner::Session,
     releases_on_disconnect: true,
@@ -56,10 +57,10 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     renew_code: &[],
     machine: || Box::new(AdvisoryLock::default()),
-    terms: Terms {
+    vocabulary: Vocabulary {
         ttl: None,
-        own_store: "Keep the data in PostgreSQL, and write on the connection that holds the lock",
-        ..Terms::with_token("a PostgreSQL sequence", &[("sequence", "yes")])
+        own_store_advice: "Keep the data in PostgreSQL, and write on the connection that holds the lock",
+        ..Vocabulary::with_token("a PostgreSQL sequence", &[("sequence", "yes")])
     },
 };
 
@@ -92,7 +93,7 @@ struct Waiter {
 impl Machine for AdvisoryLock {
     fn features(&self, settings: &Settings) -> Features {
         Features {
-            has_tokens: settings.is("sequence", "yes"),
+            has_tokens: settings.is_set_to("sequence", "yes"),
             has_events: true,
             ..Features::default()
         }
@@ -113,13 +114,13 @@ impl Machine for AdvisoryLock {
             Wake::Fault { fault }
                 if node.settings.fault_keyword(fault) == ADMIN_RELEASE.keyword =>
             {
-                self.close_holder(GrantEnd::AdminRelease, out);
-                self.serve_next(node, out);
+                self.disconnect_holder(GrantEnd::AdminRelease, out);
+                self.grant_next_waiter(node, out);
             }
             // The only other fault that reaches the state machine is a restart. Like a crash, it
             // closes every connection.
             Wake::Fault { .. } | Wake::Crashed => {
-                self.close_holder(GrantEnd::Disconnected, out);
+                self.disconnect_holder(GrantEnd::Disconnected, out);
                 for waiter in self.queue.drain(..) {
                     waiter.requester.deny(RequestKind::Acquire, DenialReason::Disconnected, out);
                 }
@@ -176,8 +177,8 @@ impl AdvisoryLock {
                     return;
                 }
                 requester.respond(Payload::Released { grant }, out);
-                self.end(GrantEnd::Release, out);
-                self.serve_next(node, out);
+                self.end_grant(GrantEnd::Release, out);
+                self.grant_next_waiter(node, out);
             }
             // The lock never expires, so a renewal only confirms that the connection still has it.
             Payload::Renew { grant, .. } => match own {
@@ -198,8 +199,8 @@ impl AdvisoryLock {
             Payload::Disconnected => {
                 dequeue(&mut self.queue, client, out);
                 if own.is_some() {
-                    self.end(GrantEnd::Disconnected, out);
-                    self.serve_next(node, out);
+                    self.end_grant(GrantEnd::Disconnected, out);
+                    self.grant_next_waiter(node, out);
                 }
             }
             _ => {}
@@ -212,7 +213,7 @@ impl AdvisoryLock {
         Waiter { requester, identity, watch }: Waiter,
         out: &mut Effects,
     ) {
-        let token = Some(self.next_token).filter(|_| node.settings.is("sequence", "yes"));
+        let token = Some(self.next_token).filter(|_| node.settings.is_set_to("sequence", "yes"));
         self.latest_token = token;
         self.next_token = FencingToken(self.next_token.0.saturating_add(1));
         let (grant, client) = (node.next_grant(), requester.client);
@@ -221,22 +222,23 @@ impl AdvisoryLock {
         requester.respond(Payload::Granted { grant, token }, out);
     }
 
-    fn serve_next(&mut self, node: &Node<'_>, out: &mut Effects) {
+    fn grant_next_waiter(&mut self, node: &Node<'_>, out: &mut Effects) {
         if self.holder.is_none() && !self.queue.is_empty() {
             let next = self.queue.remove(0);
             self.grant(node, next, out);
         }
     }
 
-    fn end(&mut self, by: GrantEnd, out: &mut Effects) -> Option<Holder> {
+    fn end_grant(&mut self, by: GrantEnd, out: &mut Effects) -> Option<Holder> {
         let holder = self.holder.take()?;
         out.push(Effect::Note(Note::GrantEnded { grant: holder.grant, by }));
         Some(holder)
     }
 
     /// Closes the holder's connection, and notifies the holder if it is watching the lock.
-    fn close_holder(&mut self, by: GrantEnd, out: &mut Effects) {
-        if let Some(Holder { client, grant, .. }) = self.end(by, out).filter(|holder| holder.watch)
+    fn disconnect_holder(&mut self, by: GrantEnd, out: &mut Effects) {
+        if let Some(Holder { client, grant, .. }) =
+            self.end_grant(by, out).filter(|holder| holder.watch)
         {
             notify_client(client, grant.0.get() as u16, Payload::LeaseLost { grant }, out);
         }

@@ -1,11 +1,11 @@
 //! A lease on an Azure Storage blob (the Lease Blob operation). The blob checks the lease id on
 //! every write.
 
-use crate::lease::promises::{Compares, Promises, TokenReset, Tokens};
+use crate::lease::promises::{ComparedValue, Promises, TokenReset, Tokens};
 use crate::lease::record::{AtExpiry, Hooks, Record, Rules};
 use crate::lease::{
     CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect, Node, Owner, ServiceFault,
-    Terms,
+    Vocabulary,
 };
 use crate::protocol::{ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
 use crate::setting::{Kind, Setting, Value};
@@ -42,7 +42,7 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
-    promises: |_| Promises::new(Tokens::Absent, Compares::Identity),
+    promises: |_| Promises::new(Tokens::Absent, ComparedValue::Identity),
     owner: Owner::Process,
     releases_on_disconnect: false,
     errors: ErrorNames {
@@ -85,15 +85,15 @@ pub(super) const DESCRIPTION: Description = Description {
             has_tokens: false,
             at_expiry: AtExpiry::Revivable,
             hooks: &Blob,
-            ..Rules::PLAIN
+            ..Rules::DEFAULT
         })
     },
-    terms: Terms {
+    vocabulary: Vocabulary {
         ttl: Some("lease duration"),
         version: "ETag",
-        own_store: "Keep the data in the leased blob, and send the lease id with each write",
+        own_store_advice: "Keep the data in the leased blob, and send the lease id with each write",
         token: None,
-        ..Terms::PLAIN
+        ..Vocabulary::DEFAULT
     },
 };
 

@@ -19,7 +19,7 @@ pub(super) struct Ballot {
     /// Set once a majority has accepted.
     grant: Option<GrantId>,
     /// Whether a majority still has the key.
-    holds: bool,
+    has_quorum: bool,
     /// The latest renewal and the number of nodes that applied it.
     renewal: (Label, u32),
 }
@@ -29,7 +29,7 @@ impl Node<'_> {
         u32::from(self.settings.node_count) / 2 + 1
     }
 
-    fn bit(&self) -> u32 {
+    fn node_mask(&self) -> u32 {
         1 << (self.me.0 - self.settings.first_node.0)
     }
 
@@ -45,16 +45,16 @@ impl Node<'_> {
         let index = ballots.iter().position(|ballot| ballot.attempt == attempt);
         let index = index.unwrap_or_else(|| {
             let renewal = (attempt, 0);
-            let (yes_count, held_by, grant, holds) = (0, 0, None, false);
-            ballots.push(Ballot { attempt, yes_count, held_by, grant, holds, renewal });
+            let (yes_count, held_by, grant, has_quorum) = (0, 0, None, false);
+            ballots.push(Ballot { attempt, yes_count, held_by, grant, has_quorum, renewal });
             ballots.len() - 1
         });
         let ballot = &mut ballots[index];
         ballot.yes_count += 1;
-        ballot.held_by |= self.bit();
+        ballot.held_by |= self.node_mask();
         if ballot.grant.is_none() && ballot.yes_count >= self.majority() {
             let grant = self.next_grant();
-            (ballot.grant, ballot.holds) = (Some(grant), true);
+            (ballot.grant, ballot.has_quorum) = (Some(grant), true);
             note_until(Note::Granted { grant, client, token: None }, until, out);
             // The key may already have expired on a node that voted earlier.
             self.check_quorum(ballot, GrantEnd::Expiry, out);
@@ -89,7 +89,7 @@ impl Node<'_> {
         let Some(ballot) = ballots.iter_mut().find(|ballot| ballot.attempt == attempt) else {
             return;
         };
-        ballot.held_by &= !self.bit();
+        ballot.held_by &= !self.node_mask();
         self.check_quorum(ballot, by, out);
     }
 
@@ -98,10 +98,10 @@ impl Node<'_> {
     }
 
     fn check_quorum(&self, ballot: &mut Ballot, by: GrantEnd, out: &mut Effects) {
-        if let Some(grant) = ballot.grant.filter(|_| ballot.holds)
+        if let Some(grant) = ballot.grant.filter(|_| ballot.has_quorum)
             && ballot.held_by.count_ones() < self.majority()
         {
-            ballot.holds = false;
+            ballot.has_quorum = false;
             out.push(Effect::Note(Note::GrantEnded { grant, by }));
         }
     }

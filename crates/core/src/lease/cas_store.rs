@@ -17,7 +17,7 @@ use crate::time::Duration;
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Rules {
     /// TTLs are rounded down to a multiple of this.
-    pub(super) unit: Duration,
+    pub(super) ttl_unit: Duration,
     /// Returns the token of a new grant.
     pub(super) token: fn(&Settings, Counts) -> Option<FencingToken>,
 }
@@ -59,7 +59,7 @@ pub(super) struct CasStore {
     rules: Rules,
     row: Option<Row>,
     /// The record as it was before a deletion. Its holder may recreate it.
-    deleted: Option<Row>,
+    deleted_row: Option<Row>,
     writes: u64,
     credentials: Credentials,
 }
@@ -68,17 +68,17 @@ impl Machine for CasStore {
     fn features(&self, settings: &Settings) -> Features {
         Features {
             has_ttl: true,
-            clients_judge_expiry: true,
+            has_client_side_expiry: true,
             has_tokens: (self.rules.token)(settings, Counts::default()).is_some(),
-            has_identities: true,
-            renewals: &[RenewAs::Grant, RenewAs::Owner],
-            releases: &ReleaseChecks::ALL,
+            recognizes_holder: true,
+            renewal_modes: &[RenewAs::Grant, RenewAs::Owner],
+            release_checks: &ReleaseChecks::ALL,
             ..Features::default()
         }
     }
 
     fn reset(&mut self, _: &Node<'_>, _: &mut Effects) {
-        (self.row, self.deleted, self.writes) = (None, None, 0);
+        (self.row, self.deleted_row, self.writes) = (None, None, 0);
         self.credentials.clear();
     }
 
@@ -104,7 +104,7 @@ impl CasStore {
         Box::new(Self {
             rules,
             row: None,
-            deleted: None,
+            deleted_row: None,
             writes: 0,
             credentials: Credentials::default(),
         })
@@ -136,7 +136,7 @@ impl CasStore {
                     checks.allow(holder.identity == identity, holder.grant == grant)
                 };
                 if self.holder().is_some_and(is_match) {
-                    self.free(requester.label, GrantEnd::Release, out);
+                    self.free_lock(requester.label, GrantEnd::Release, out);
                 } else if checks != ReleaseChecks::Nothing {
                     requester.deny(RequestKind::Release, DenialReason::NotHolder, out);
                     return;
@@ -172,7 +172,7 @@ impl CasStore {
             return;
         }
         // A holder that finds its record deleted recreates it.
-        let previous = self.row.or(self.deleted).filter(|row| row.is_held_by(write.identity));
+        let previous = self.row.or(self.deleted_row).filter(|row| row.is_held_by(write.identity));
         match (write.renews, previous) {
             (Some(grant), Some(previous)) => {
                 self.renew(node, requester, write, grant, previous, out)
@@ -194,7 +194,7 @@ impl CasStore {
             Note::Renewed { grant }
         } else {
             // The record was deleted, or overwritten by another process with the same identity.
-            self.end(GrantEnd::Takeover, out);
+            self.end_grant(GrantEnd::Takeover, out);
             Note::GrantRevived { grant }
         };
         let client = requester.client;
@@ -212,7 +212,7 @@ impl CasStore {
         out: &mut Effects,
     ) {
         let is_own = self.row.is_some_and(|row| row.is_held_by(write.identity));
-        self.end(if is_own { GrantEnd::Reacquired } else { GrantEnd::Takeover }, out);
+        self.end_grant(if is_own { GrantEnd::Reacquired } else { GrantEnd::Takeover }, out);
         let takeovers = self.row.map_or(0, |row| row.takeovers + u64::from(!is_own));
         let counts = Counts { takeovers, writes: self.writes };
         let token = (self.rules.token)(node.settings, counts);
@@ -225,11 +225,12 @@ impl CasStore {
     }
 
     fn store(&mut self, node: &Node<'_>, row: Row, note: Note, out: &mut Effects) {
-        let unit = self.rules.unit.micros();
-        let truncate = |duration: Duration| Duration::from_micros(duration.micros() / unit * unit);
+        let ttl_unit = self.rules.ttl_unit.micros();
+        let truncate =
+            |duration: Duration| Duration::from_micros(duration.micros() / ttl_unit * ttl_unit);
         let ttl = row.ttl.duration().map(truncate);
         self.row = Some(Row { ttl: ttl.map_or(Ttl::Never, Ttl::After), ..row });
-        self.deleted = None;
+        self.deleted_row = None;
         self.writes += 1;
         // Nothing expires on the server, so the note's expiry time is the earliest time at which
         // another client could take over.
@@ -237,15 +238,15 @@ impl CasStore {
     }
 
     /// Clears the holder, so that the next client need not wait.
-    fn free(&mut self, version: Label, by: GrantEnd, out: &mut Effects) {
-        self.end(by, out);
+    fn free_lock(&mut self, version: Label, by: GrantEnd, out: &mut Effects) {
+        self.end_grant(by, out);
         self.writes += 1;
         if let Some(row) = &mut self.row {
             (row.version, row.holder) = (version, None);
         }
     }
 
-    fn end(&self, by: GrantEnd, out: &mut Effects) {
+    fn end_grant(&self, by: GrantEnd, out: &mut Effects) {
         if let Some(holder) = self.holder() {
             out.push(Effect::Note(Note::GrantEnded { grant: holder.grant, by }));
         }
@@ -255,10 +256,10 @@ impl CasStore {
         if fault == ADMIN_RELEASE.keyword {
             // A version is normally the label of the request that wrote it. This write has no
             // request, so use the write count, which cannot collide with a message label.
-            self.free(Label(self.writes), GrantEnd::AdminRelease, out);
+            self.free_lock(Label(self.writes), GrantEnd::AdminRelease, out);
         } else if fault == DELETE_RECORD.keyword {
-            self.end(GrantEnd::RecordDeleted, out);
-            self.deleted = self.row.take();
+            self.end_grant(GrantEnd::RecordDeleted, out);
+            self.deleted_row = self.row.take();
         }
     }
 }

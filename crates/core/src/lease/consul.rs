@@ -2,11 +2,12 @@
 //!
 //! Sources: `session_ttl.go` and `kvs_endpoint.go` in `agent/consul`.
 
-use crate::lease::promises::{Compares, Promises, Tokens};
+use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD};
 use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource};
 use crate::lease::{
-    CodeLine, CodeValue, ConfigError, Description, Effects, Node, Owner, Requester, Settings, Terms,
+    CodeLine, CodeValue, ConfigError, Description, Effects, Node, Owner, Requester, Settings,
+    Vocabulary,
 };
 use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, Payload, Ttl};
 use crate::setting::{Kind, Setting, Value};
@@ -34,14 +35,14 @@ pub(super) const DESCRIPTION: Description = Description {
     has_independent_nodes: false,
     supports_lock_key: true,
     promises: |settings| {
-        let tokens = if settings.is("index", "modify") {
+        let tokens = if settings.is_set_to("index", "modify") {
             Tokens::Durable
-        } else if settings.is("behavior", "delete") {
-            Tokens::Repeat
+        } else if settings.is_set_to("behavior", "delete") {
+            Tokens::Repeating
         } else {
             Tokens::Counter
         };
-        Promises::new(tokens, Compares::Grant)
+        Promises::new(tokens, ComparedValue::Grant)
     },
     owner: Owner::Session,
     errors: ErrorNames {
@@ -108,10 +109,10 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("}", None),
     ],
     machine: || Sessions::machine(rules),
-    terms: Terms {
+    vocabulary: Vocabulary {
         ttl: Some("session TTL"),
-        own_store: "Keep the data in Consul, and use check-session in the same transaction",
-        ..Terms::with_token("the lock key's ModifyIndex", &[("index", "modify")])
+        own_store_advice: "Keep the data in Consul, and use check-session in the same transaction",
+        ..Vocabulary::with_token("the lock key's ModifyIndex", &[("index", "modify")])
     },
 };
 
@@ -129,13 +130,13 @@ fn rules(settings: &Settings) -> Rules {
         lock_delay: settings.duration("lock_delay").unwrap_or_default().min(MAX_LOCK_DELAY),
         renews_after_ttl: true,
         is_fair: false,
-        token_source: if settings.is("index", "modify") {
+        token_source: if settings.is_set_to("index", "modify") {
             TokenSource::Revision
         } else {
             TokenSource::Counter
         },
         hooks: &Consul,
-        ..Rules::PLAIN
+        ..Rules::DEFAULT
     }
 }
 
@@ -149,10 +150,10 @@ impl Hooks for Consul {
     }
 
     fn on_invalidate(&self, server: &mut Sessions, node: &Node<'_>, out: &mut Effects) {
-        if node.settings.is("behavior", "delete") {
+        if node.settings.is_set_to("behavior", "delete") {
             server.reset_counter();
         }
-        server.delay_lock(node.now.monotonic, out);
+        server.start_lock_delay(node.now.monotonic, out);
     }
 
     fn on_new_leader(&self, server: &mut Sessions, node: &Node<'_>, out: &mut Effects) {
@@ -162,8 +163,8 @@ impl Hooks for Consul {
             server.notify(requester, Payload::WatchFailed { grant }, out);
         }
         // A restarted server replays past session invalidations, which restarts the lock delay.
-        if server.replays_log && server.delayed_until.is_some() {
-            server.delay_lock(node.now.monotonic, out);
+        if server.replays_log && server.lock_delay_end.is_some() {
+            server.start_lock_delay(node.now.monotonic, out);
         }
     }
 }

@@ -3,9 +3,9 @@
 //! Each statement compares the expiry with the database's wall clock, like `clock_timestamp()` in
 //! PostgreSQL.
 
-use crate::lease::promises::{Compares, Promises, Tokens};
+use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD, FAILOVER, Hooks, Record, Rules};
-use crate::lease::{CodeLine, CodeValue, Description, Owner, Terms};
+use crate::lease::{CodeLine, CodeValue, Description, Owner, Vocabulary};
 use crate::protocol::{ClockKind, ErrorNames, LeaseSettings, Ttl};
 use crate::setting::{Kind, Setting, Value};
 use crate::time::{Duration, LocalTime};
@@ -25,7 +25,7 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
-    promises: |_| Promises::new(Tokens::Counter, Compares::Token),
+    promises: |_| Promises::new(Tokens::Counter, ComparedValue::Token),
     owner: Owner::Name,
     releases_on_disconnect: false,
     errors: ErrorNames::NONE,
@@ -61,14 +61,14 @@ pub(super) const DESCRIPTION: Description = Description {
     machine: || {
         Record::machine(|settings| Rules {
             clock: ClockKind::Wall,
-            hooks: if settings.is("stamped_by", "client") { &ClientTimestamps } else { &() },
+            hooks: if settings.is_set_to("stamped_by", "client") { &ClientTimestamps } else { &() },
             has_replica: true,
-            ..Rules::PLAIN
+            ..Rules::DEFAULT
         })
     },
-    terms: Terms {
-        own_store: "Keep the data in the same database, and check the lease row in each write",
-        ..Terms::with_token("the lease row's version", &[])
+    vocabulary: Vocabulary {
+        own_store_advice: "Keep the data in the same database, and check the lease row in each write",
+        ..Vocabulary::with_token("the lease row's version", &[])
     },
 };
 

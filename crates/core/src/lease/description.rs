@@ -5,7 +5,7 @@ use std::fmt;
 use std::ops::Deref;
 
 use crate::lease::promises::{Promises, TokenReset};
-use crate::lease::{Machine, Settings, Terms};
+use crate::lease::{Machine, Settings, Vocabulary};
 use crate::protocol::{ErrorNames, LeaseSettings, Ttl};
 use crate::setting::{Keyword, Setting, Value};
 
@@ -53,8 +53,8 @@ pub struct Description {
     pub renew_code: &'static [CodeLine],
     /// Creates the state machine of one node.
     pub(crate) machine: fn() -> Box<dyn Machine>,
-    /// The vocabulary of remedies.
-    pub(crate) terms: Terms,
+    /// The wording that remedies use for this system.
+    pub(crate) vocabulary: Vocabulary,
 }
 
 /// The owner of a lock, which determines whether a client still holds it after a restart.
@@ -118,8 +118,8 @@ impl ServiceFault {
         !matches!(self.token_reset, TokenReset::Never)
     }
 
-    /// Returns this token-resetting fault for a system that suffers it in normal operation.
-    pub(super) const fn ordinary(self) -> Self {
+    /// Marks this token-resetting fault as one that occurs in normal operation.
+    pub(super) const fn into_ordinary(self) -> Self {
         Self { token_reset: TokenReset::Ordinary, ..self }
     }
 }

@@ -1,9 +1,9 @@
 //! A DynamoDB item managed by the AWS lock client for Java, version 1.4.
 
 use crate::lease::cas_store::{CasStore, Rules};
-use crate::lease::promises::{Compares, Promises, Tokens};
+use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::DELETE_RECORD;
-use crate::lease::{CodeLine, CodeValue, ConfigError, Description, Owner, Terms};
+use crate::lease::{CodeLine, CodeValue, ConfigError, Description, Owner, Vocabulary};
 use crate::protocol::{
     CountedFrom, ErrorNames, LeaseSettings, LossDetection, ReleaseChecks, RenewAs, RenewsUntil, Ttl,
 };
@@ -26,7 +26,7 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
-    promises: |_| Promises::new(Tokens::Absent, Compares::Identity),
+    promises: |_| Promises::new(Tokens::Absent, ComparedValue::Identity),
     owner: Owner::Process,
     releases_on_disconnect: false,
     errors: ErrorNames {
@@ -51,12 +51,12 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("updateItem(version = random())", Some(CodeValue::Expires)),
         CodeLine("    // only if owner = me and version = mine", Some(CodeValue::RenewalDenied)),
     ],
-    machine: || CasStore::machine(Rules { unit: Duration::from_millis(1), token: |_, _| None }),
-    terms: Terms {
+    machine: || CasStore::machine(Rules { ttl_unit: Duration::from_millis(1), token: |_, _| None }),
+    vocabulary: Vocabulary {
         ttl: Some("lease duration"),
-        own_store: "Keep the data in DynamoDB, and check the lock item in the same transaction",
+        own_store_advice: "Keep the data in DynamoDB, and check the lock item in the same transaction",
         token: None,
-        ..Terms::PLAIN
+        ..Vocabulary::DEFAULT
     },
 };
 

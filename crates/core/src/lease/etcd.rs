@@ -3,10 +3,10 @@
 //! Source: `server/lease/lessor.go`.
 
 use crate::kernel::Readings;
-use crate::lease::promises::{Compares, Promises, Tokens};
+use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, EVICT};
 use crate::lease::sessions::{Hooks, LEADER_CHANGE, OLD_LEADER, Rules, Sessions, TokenSource};
-use crate::lease::{CodeLine, CodeValue, Description, Effects, Owner, Settings, Terms};
+use crate::lease::{CodeLine, CodeValue, Description, Effects, Owner, Settings, Vocabulary};
 use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, SessionNames, Ttl};
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
@@ -30,7 +30,7 @@ pub(super) const DESCRIPTION: Description = Description {
     releases_on_disconnect: false,
     has_independent_nodes: false,
     supports_lock_key: true,
-    promises: |_| Promises::new(Tokens::Durable, Compares::Grant),
+    promises: |_| Promises::new(Tokens::Durable, ComparedValue::Grant),
     owner: Owner::Session,
     errors: ErrorNames {
         held: "ErrLocked",
@@ -66,9 +66,9 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("}", None),
     ],
     machine: || Sessions::machine(rules),
-    terms: Terms {
-        own_store: "Keep the data in etcd, and check the lock key in the same transaction",
-        ..Terms::with_token("the lock key's create revision", &[])
+    vocabulary: Vocabulary {
+        own_store_advice: "Keep the data in etcd, and check the lock key in the same transaction",
+        ..Vocabulary::with_token("the lock key's create revision", &[])
     },
 };
 
@@ -80,8 +80,8 @@ fn rules(settings: &Settings) -> Rules {
         scan_interval: Duration::from_millis(500),
         failover_grace: Duration::from_seconds(1),
         token_source: TokenSource::Revision,
-        hooks: if settings.is("release", "3.4") { &WallClockExpiry } else { &() },
-        ..Rules::PLAIN
+        hooks: if settings.is_set_to("release", "3.4") { &WallClockExpiry } else { &() },
+        ..Rules::DEFAULT
     }
 }
 

@@ -1,10 +1,10 @@
 //! The textbook lock service: a holder, an expiry and a counter. It does not model a real product.
 
-use crate::lease::promises::{Compares, Promises, Tokens};
+use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::{
     ADMIN_RELEASE, DELETE_RECORD, EVICT, RESTART_WITHOUT_STATE, Record, Rules,
 };
-use crate::lease::{CodeLine, CodeValue, Description, Owner, Terms};
+use crate::lease::{CodeLine, CodeValue, Description, Owner, Vocabulary};
 use crate::protocol::{ErrorNames, LeaseSettings, Ttl};
 use crate::time::Duration;
 
@@ -22,7 +22,7 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
-    promises: |_| Promises::new(Tokens::Counter, Compares::Grant),
+    promises: |_| Promises::new(Tokens::Counter, ComparedValue::Grant),
     owner: Owner::Name,
     releases_on_disconnect: false,
     errors: ErrorNames::NONE,
@@ -48,6 +48,6 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("    expires = now + ttl; return Renewed", Some(CodeValue::Expires)),
         CodeLine("}", None),
     ],
-    machine: || Record::machine(|_| Rules::PLAIN),
-    terms: Terms::PLAIN,
+    machine: || Record::machine(|_| Rules::DEFAULT),
+    vocabulary: Vocabulary::DEFAULT,
 };

@@ -4,19 +4,19 @@
 
 use crate::id::{FencingToken, GrantId};
 use crate::kernel::{Effect, Wake};
-use crate::lease::promises::{Compares, Promises, TokenReset, Tokens};
+use crate::lease::promises::{ComparedValue, Promises, TokenReset, Tokens};
 use crate::lease::{
     CodeLine, CodeValue, Description, Effects, FaultEffect, Features, Machine, Node, Owner,
-    Requester, ServiceFault, Settings, Terms,
+    Requester, ServiceFault, Settings, Vocabulary,
 };
 use crate::protocol::{
     DenialReason, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, ReleaseChecks, RequestKind,
     Ttl,
 };
 
-/// The last epoch of a producer id: `i16::MAX - 1`.
-const LAST_EPOCH: u64 = 32_766;
-/// A scenario that starts within this many epochs of the last one cannot assume that the epoch
+/// The highest epoch of a producer id: `i16::MAX - 1`.
+const MAX_EPOCH: u64 = 32_766;
+/// A scenario that starts within this many epochs of the maximum cannot assume that the epoch
 /// never wraps around.
 const WRAP_MARGIN: u64 = 1000;
 
@@ -27,7 +27,7 @@ const EXPIRE_ID: ServiceFault = ServiceFault {
     description: "the coordinator forgets the `transactional.id`, as it does after 7 idle days, so \
         the next producer gets epoch 0",
     effect: FaultEffect::Notify,
-    token_reset: TokenReset::Assumed(
+    token_reset: TokenReset::Exceptional(
         "the epoch never restarts at 0, as it does after 7 idle days or 32,767 epochs",
     ),
 };
@@ -47,12 +47,12 @@ pub(super) const DESCRIPTION: Description = Description {
     has_independent_nodes: false,
     supports_lock_key: true,
     promises: |settings| {
-        let tokens = if settings.first_token.0 > LAST_EPOCH - WRAP_MARGIN {
-            Tokens::Repeat
+        let tokens = if settings.first_token.0 > MAX_EPOCH - WRAP_MARGIN {
+            Tokens::Repeating
         } else {
             Tokens::Counter
         };
-        Promises::new(tokens, Compares::Grant)
+        Promises::new(tokens, ComparedValue::Grant)
     },
     owner: Owner::Name,
     releases_on_disconnect: false,
@@ -79,18 +79,18 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     renew_code: &[],
     machine: || Box::new(Coordinator::default()),
-    terms: Terms {
+    vocabulary: Vocabulary {
         ttl: None,
-        own_store: "Write to Kafka in a transaction, so that Kafka fences the old producer",
+        own_store_advice: "Write to Kafka in a transaction, so that Kafka fences the old producer",
         token: None,
-        ..Terms::PLAIN
+        ..Vocabulary::DEFAULT
     },
 };
 
 #[derive(Clone, Debug, Default)]
 struct Coordinator {
     /// The grant with the newest epoch, and whether its producer is still open.
-    newest: Option<(GrantId, bool)>,
+    newest_grant: Option<(GrantId, bool)>,
     epoch: Option<FencingToken>,
     next_epoch: FencingToken,
 }
@@ -108,7 +108,7 @@ impl Machine for Coordinator {
         if let Wake::Fault { fault } = wake
             && node.settings.fault_keyword(fault) == EXPIRE_ID.keyword
         {
-            self.end(GrantEnd::RecordDeleted, out);
+            self.end_grant(GrantEnd::RecordDeleted, out);
             *self = Self::default();
         }
         let Wake::Message { from, thread, label, payload } = wake else { return };
@@ -125,7 +125,7 @@ impl Machine for Coordinator {
             Payload::Release { grant, .. } => {
                 // Closing a fenced producer is not an error.
                 if self.holds(node, grant) {
-                    self.end(GrantEnd::Release, out);
+                    self.end_grant(GrantEnd::Release, out);
                 }
                 requester.respond(Payload::Released { grant }, out);
             }
@@ -142,24 +142,24 @@ impl Machine for Coordinator {
     }
 
     fn holds(&self, _: &Node<'_>, grant: GrantId) -> bool {
-        self.newest == Some((grant, true))
+        self.newest_grant == Some((grant, true))
     }
 }
 
 impl Coordinator {
     fn init_producer_id(&mut self, node: &Node<'_>, requester: Requester, out: &mut Effects) {
-        self.end(GrantEnd::Takeover, out);
+        self.end_grant(GrantEnd::Takeover, out);
         let (grant, client, token) = (node.next_grant(), requester.client, Some(self.next_epoch));
-        self.newest = Some((grant, true));
+        self.newest_grant = Some((grant, true));
         self.epoch = token;
-        let is_last = self.next_epoch.0 >= LAST_EPOCH;
+        let is_last = self.next_epoch.0 >= MAX_EPOCH;
         self.next_epoch = FencingToken(if is_last { 0 } else { self.next_epoch.0 + 1 });
         out.push(Effect::Note(Note::Granted { grant, client, token }));
         requester.respond(Payload::Granted { grant, token }, out);
     }
 
-    fn end(&mut self, by: GrantEnd, out: &mut Effects) {
-        if let Some((grant, is_open @ true)) = &mut self.newest {
+    fn end_grant(&mut self, by: GrantEnd, out: &mut Effects) {
+        if let Some((grant, is_open @ true)) = &mut self.newest_grant {
             *is_open = false;
             out.push(Effect::Note(Note::GrantEnded { grant: *grant, by }));
         }

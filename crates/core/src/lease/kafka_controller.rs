@@ -1,11 +1,11 @@
 //! Kafka's controller election in ZooKeeper mode: the owner of the ephemeral `/controller` node
 //! leads.
 
-use crate::lease::promises::{Compares, Promises, Tokens};
+use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::ADMIN_RELEASE;
 use crate::lease::sessions::{LEADER_CHANGE, Rules, Sessions};
 use crate::lease::zookeeper;
-use crate::lease::{CodeLine, CodeValue, Description, Owner, Terms};
+use crate::lease::{CodeLine, CodeValue, Description, Owner, Vocabulary};
 use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, Ttl};
 use crate::time::Duration;
 
@@ -26,7 +26,7 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
-    promises: |_| Promises::new(Tokens::Durable, Compares::Grant),
+    promises: |_| Promises::new(Tokens::Durable, ComparedValue::Grant),
     owner: Owner::Session,
     releases_on_disconnect: false,
     errors: ErrorNames {
@@ -54,10 +54,10 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     renew_code: &[],
     machine: || Sessions::machine(|_| RULES),
-    terms: Terms {
+    vocabulary: Vocabulary {
         ttl: Some("session timeout"),
-        own_store: "Keep the data in ZooKeeper, and check the epoch in the same multi",
-        ..Terms::with_token("the controller epoch", &[])
+        own_store_advice: "Keep the data in ZooKeeper, and check the epoch in the same multi",
+        ..Vocabulary::with_token("the controller epoch", &[])
     },
 };
 

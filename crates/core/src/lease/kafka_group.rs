@@ -1,11 +1,11 @@
 //! A Kafka consumer group with one partition. The assigned consumer holds the lock, and the group's
 //! generation is the token.
 
-use crate::lease::promises::{Compares, Promises, TokenReset, Tokens};
+use crate::lease::promises::{ComparedValue, Promises, TokenReset, Tokens};
 use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Sessions};
 use crate::lease::{
     CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect, Node, Owner, ServiceFault,
-    Terms,
+    Vocabulary,
 };
 use crate::protocol::{ErrorNames, LeaseSettings, OnLoss, Ttl};
 use crate::setting::{Kind, Setting, Value};
@@ -45,8 +45,8 @@ pub(super) const DESCRIPTION: Description = Description {
     has_independent_nodes: false,
     supports_lock_key: true,
     promises: |settings| {
-        let is_captured = settings.is("group_metadata", "captured");
-        let lock_key = if is_captured { Compares::Grant } else { Compares::Membership };
+        let is_captured = settings.is_set_to("group_metadata", "captured");
+        let lock_key = if is_captured { ComparedValue::Grant } else { ComparedValue::Membership };
         Promises::new(Tokens::ResetBy(DELETE_GROUP.keyword), lock_key)
     },
     owner: Owner::Session,
@@ -91,11 +91,11 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("}", None),
     ],
     machine: || Sessions::machine(|_| RULES),
-    terms: Terms {
+    vocabulary: Vocabulary {
         ttl: Some("session.timeout.ms"),
-        own_store: "Write in a Kafka transaction, with groupMetadata() captured at poll",
+        own_store_advice: "Write in a Kafka transaction, with groupMetadata() captured at poll",
         own_store_settings: &[("group_metadata", "captured")],
-        ..Terms::with_token("the group's generation", &[])
+        ..Vocabulary::with_token("the group's generation", &[])
     },
 };
 
@@ -103,7 +103,7 @@ const RULES: Rules = Rules {
     min_ttl: Duration::from_seconds(6),
     max_ttl: Duration::from_seconds(1800),
     hooks: &Cleanup,
-    ..Rules::PLAIN
+    ..Rules::DEFAULT
 };
 
 /// The deletion of an empty group. Committed offsets would postpone it, but are not modeled.

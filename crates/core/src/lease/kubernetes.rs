@@ -2,9 +2,11 @@
 
 use crate::id::FencingToken;
 use crate::lease::cas_store::{CasStore, Rules};
-use crate::lease::promises::{Compares, Promises, TokenReset, Tokens};
+use crate::lease::promises::{ComparedValue, Promises, TokenReset, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD};
-use crate::lease::{CodeLine, CodeValue, ConfigError, Description, Owner, ServiceFault, Terms};
+use crate::lease::{
+    CodeLine, CodeValue, ConfigError, Description, Owner, ServiceFault, Vocabulary,
+};
 use crate::protocol::{
     CountedFrom, ErrorNames, InFlight, LeaseSettings, LossDetection, ReleaseChecks, RenewAs,
     RenewsUntil, Ttl,
@@ -30,12 +32,12 @@ pub(super) const DESCRIPTION: Description = Description {
     has_independent_nodes: false,
     supports_lock_key: false,
     promises: |settings| {
-        let tokens = if settings.is("token_field", "resource-version") {
+        let tokens = if settings.is_set_to("token_field", "resource-version") {
             Tokens::Durable
         } else {
             Tokens::PerOwner
         };
-        Promises::new(tokens, Compares::Grant)
+        Promises::new(tokens, ComparedValue::Grant)
     },
     owner: Owner::Process,
     releases_on_disconnect: false,
@@ -55,7 +57,7 @@ pub(super) const DESCRIPTION: Description = Description {
     faults: &[
         ADMIN_RELEASE,
         ServiceFault {
-            token_reset: TokenReset::Assumed("nobody deletes the Lease object"),
+            token_reset: TokenReset::Exceptional("nobody deletes the Lease object"),
             ..DELETE_RECORD
         },
     ],
@@ -73,11 +75,11 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     machine: || {
         CasStore::machine(Rules {
-            unit: Duration::from_seconds(1),
+            ttl_unit: Duration::from_seconds(1),
             token: |settings, counts| {
                 let FencingToken(first) = settings.first_token;
                 // Resource versions start at 1.
-                let by_version = settings.is("token_field", "resource-version");
+                let by_version = settings.is_set_to("token_field", "resource-version");
                 let (first, count) = if by_version {
                     (first.max(1), counts.writes)
                 } else {
@@ -87,10 +89,10 @@ pub(super) const DESCRIPTION: Description = Description {
             },
         })
     },
-    terms: Terms {
+    vocabulary: Vocabulary {
         ttl: Some("LeaseDuration"),
         version: "resourceVersion",
-        ..Terms::with_token(
+        ..Vocabulary::with_token(
             "the Lease's resourceVersion at acquisition",
             &[("token_field", "resource-version")],
         )

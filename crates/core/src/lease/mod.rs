@@ -16,9 +16,9 @@ mod node;
 mod promises;
 mod record;
 mod sessions;
-mod terms;
 #[cfg(test)]
 mod tests;
+mod vocabulary;
 
 use std::cell::{Cell, RefCell};
 
@@ -26,9 +26,9 @@ pub(crate) use description::ConfigError;
 pub use description::{CodeLine, CodeValue, Description, FaultEffect, Owner, ServiceFault, System};
 pub(crate) use features::Features;
 pub use node::Settings;
-pub use promises::{Compares, Promises, TokenReset, Tokens};
+pub use promises::{ComparedValue, Promises, TokenReset, Tokens};
 pub use raft_term::systems_using;
-pub(crate) use terms::Terms;
+pub(crate) use vocabulary::Vocabulary;
 
 use crate::copy::clone_in_place;
 use crate::id::{GrantId, ProcessId};
@@ -94,7 +94,7 @@ clone_in_place!(Service { system, nodes, grant_count, ballots });
 
 impl Service {
     /// Resets the state that all nodes share.
-    fn prepare(&mut self, settings: &Settings) {
+    fn reset_shared_state(&mut self, settings: &Settings) {
         if self.system != settings.system {
             self.nodes.clear();
             self.system = settings.system;
@@ -114,7 +114,7 @@ impl Service {
         out: &mut Effects,
     ) {
         if me == settings.first_node {
-            self.prepare(settings);
+            self.reset_shared_state(settings);
         }
         let node =
             Node { settings, me, now, grant_count: &self.grant_count, ballots: &self.ballots };

@@ -88,7 +88,7 @@ impl Settings {
     }
 
     /// Returns whether the setting `key` is set to `keyword`.
-    pub(super) fn is(&self, key: &str, keyword: &'static str) -> bool {
+    pub(super) fn is_set_to(&self, key: &str, keyword: &'static str) -> bool {
         self.value(key) == Some(Value::Keyword(keyword))
     }
 

@@ -4,9 +4,10 @@
 
 use crate::id::{FencingToken, GrantId, ProcessId};
 use crate::kernel::{Effect, Thread, Wake, When};
-use crate::lease::promises::{Compares, Promises, Tokens};
+use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::{
-    Description, Effects, Features, Machine, Node, Owner, Requester, Settings, Terms, notify_client,
+    Description, Effects, Features, Machine, Node, Owner, Requester, Settings, Vocabulary,
+    notify_client,
 };
 use crate::protocol::{
     DenialReason, ErrorNames, GrantEnd, LeaseSettings, MessageName, Note, Payload, RequestKind, Ttl,
@@ -24,7 +25,7 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
-    promises: |_| Promises::new(Tokens::Repeat, Compares::Grant),
+    promises: |_| Promises::new(Tokens::Repeating, ComparedValue::Grant),
     owner: Owner::Name,
     releases_on_disconnect: false,
     errors: ErrorNames::NONE,
@@ -53,14 +54,14 @@ pub(super) const DESCRIPTION: Description = Description {
     acquire_code: &[],
     renew_code: &[],
     machine: || Box::new(Pair::default()),
-    terms: Terms::PLAIN,
+    vocabulary: Vocabulary::DEFAULT,
 };
 
 #[derive(Clone, Debug, Default)]
 struct Pair {
     holder: Option<(ProcessId, GrantId)>,
     queue: Vec<Requester>,
-    denied: Vec<ProcessId>,
+    denied_clients: Vec<ProcessId>,
     heard_from_peer: bool,
     tick_count: u16,
 }
@@ -85,7 +86,9 @@ impl Machine for Pair {
                     Payload::Acquire { .. } if self.holder.is_none() => {
                         self.grant(node, requester, out)
                     }
-                    Payload::Acquire { waits: true, .. } if node.settings.is("queue", "yes") => {
+                    Payload::Acquire { waits: true, .. }
+                        if node.settings.is_set_to("queue", "yes") =>
+                    {
                         self.queue.push(requester);
                         out.push(Effect::Note(Note::Queued {
                             client: from,
@@ -95,12 +98,12 @@ impl Machine for Pair {
                         requester.respond(Payload::Queued, out);
                     }
                     Payload::Acquire { .. } => {
-                        self.denied.push(from);
+                        self.denied_clients.push(from);
                         requester.deny(RequestKind::Acquire, DenialReason::Held, out);
                     }
                     Payload::Release { grant, .. } => {
                         requester.respond(Payload::Released { grant }, out);
-                        self.free(node, GrantEnd::Release, out);
+                        self.free_lock(node, GrantEnd::Release, out);
                     }
                     _ => {}
                 }
@@ -127,7 +130,7 @@ impl Pair {
             && let Some((client, grant)) = self.holder
         {
             notify_client(client, self.tick_count, Payload::LeaseLost { grant }, out);
-            self.free(node, GrantEnd::StateLost, out);
+            self.free_lock(node, GrantEnd::StateLost, out);
         }
         set_timer(node, out);
     }
@@ -141,7 +144,7 @@ impl Pair {
     }
 
     /// Ends the lease, grants it to the next waiter, and notifies the clients that were denied.
-    fn free(&mut self, node: &Node<'_>, by: GrantEnd, out: &mut Effects) {
+    fn free_lock(&mut self, node: &Node<'_>, by: GrantEnd, out: &mut Effects) {
         let Some((_, grant)) = self.holder.take() else {
             return;
         };
@@ -150,7 +153,7 @@ impl Pair {
             let next = self.queue.remove(0);
             self.grant(node, next, out);
         }
-        for client in self.denied.drain(..) {
+        for client in self.denied_clients.drain(..) {
             notify_client(client, self.tick_count, Payload::LockAvailable, out);
         }
     }

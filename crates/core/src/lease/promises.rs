@@ -1,4 +1,4 @@
-//! The promises that a lock service makes about its tokens and about its own check.
+//! The promises that a lock service makes about its tokens and its `lock-key` check.
 
 use crate::id::{FencingToken, GrantId, IdentityId};
 use crate::lease::record::RESTART_WITHOUT_STATE;
@@ -7,42 +7,42 @@ use crate::lease::{ServiceFault, Settings};
 /// The properties of a configured lock service on which the guarantee analysis relies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Promises {
-    /// The order of the fencing tokens.
+    /// The ordering guarantee of the fencing tokens.
     pub tokens: Tokens,
     /// The value that the `lock-key` check compares, if the system supports that check.
-    pub lock_key: Compares,
+    pub lock_key: ComparedValue,
     /// Whether an ordinary fault can lose confirmed writes to the service's own store. The
     /// simulator does not model that loss.
     pub loses_writes: bool,
 }
 
 impl Promises {
-    pub(super) const fn new(tokens: Tokens, lock_key: Compares) -> Self {
+    pub(super) const fn new(tokens: Tokens, lock_key: ComparedValue) -> Self {
         Self { tokens, lock_key, loses_writes: false }
     }
 }
 
-/// The order of a lock service's tokens, from the weakest promise to the strongest.
+/// The ordering guarantee of a lock service's tokens, from weakest to strongest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tokens {
     /// The service issues no tokens.
     Absent,
-    /// Two holders can get the same token without any fault of the service.
-    Repeat,
+    /// Two holders can get the same token even if no service fault occurs.
+    Repeating,
     /// The [ordinary](TokenReset::Ordinary) fault with this keyword resets the counter.
     ResetBy(&'static str),
     /// Like [`Tokens::Counter`], but consecutive grants to one owner ID share a token.
     PerOwner,
-    /// Each grant has a higher token than the last, unless an [assumed](TokenReset::Assumed) fault
-    /// resets the node's counter.
+    /// Each grant has a higher token than the last, unless an
+    /// [exceptional](TokenReset::Exceptional) fault resets the node's counter.
     Counter,
     /// Each grant has a higher token than the last, under all of the system's faults.
     Durable,
 }
 
-/// The value that a write to the lock service's own store compares with the lock.
+/// The value that the `lock-key` check compares to decide whether a writer holds the lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Compares {
+pub enum ComparedValue {
     /// A value that belongs to one grant only, such as a revision or a random number.
     Grant,
     /// The token, which identifies a grant only until the counter is reset.
@@ -58,11 +58,12 @@ pub enum Compares {
 pub enum TokenReset {
     /// The fault leaves the counter alone.
     Never,
-    /// The fault can reset the counter, and a default installation suffers it in normal operation.
+    /// The fault can reset the counter, and it occurs in normal operation of a default
+    /// installation.
     Ordinary,
     /// The fault can reset the counter, but a design may assume that it does not happen. The text
     /// completes the sentence "Assumes that ...".
-    Assumed(&'static str),
+    Exceptional(&'static str),
 }
 
 impl Settings {
@@ -71,11 +72,11 @@ impl Settings {
         (self.system.promises)(self)
     }
 
-    /// Returns whether a service with these settings suffers `fault` in normal operation.
+    /// Returns whether `fault` can occur in normal operation with these settings.
     pub fn is_ordinary(&self, fault: &ServiceFault) -> bool {
         let is_prevented =
-            fault.keyword == RESTART_WITHOUT_STATE.keyword && self.is("appendonly", "yes");
-        !is_prevented && !matches!(fault.token_reset, TokenReset::Assumed(_))
+            fault.keyword == RESTART_WITHOUT_STATE.keyword && self.is_set_to("appendonly", "yes");
+        !is_prevented && !matches!(fault.token_reset, TokenReset::Exceptional(_))
     }
 }
 
@@ -95,15 +96,15 @@ impl Credentials {
         self.0.push((identity, token));
     }
 
-    /// Returns whether the `lock-key` check takes a write made under `grant` for a write by the
-    /// holder of `current`.
+    /// Returns whether the `lock-key` check accepts a write made under `grant` while `current`
+    /// holds the lock.
     pub(super) fn matches(&self, settings: &Settings, grant: GrantId, current: GrantId) -> bool {
         let (identity, token) = self.0[grant.index()];
         let (current_identity, current_token) = self.0[current.index()];
         match settings.promises().lock_key {
-            Compares::Grant => grant == current,
-            Compares::Token => token == current_token,
-            Compares::Identity | Compares::Membership => identity == current_identity,
+            ComparedValue::Grant => grant == current,
+            ComparedValue::Token => token == current_token,
+            ComparedValue::Identity | ComparedValue::Membership => identity == current_identity,
         }
     }
 }

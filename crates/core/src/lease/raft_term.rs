@@ -1,9 +1,9 @@
 //! Raft leadership as a lock, with the term as the token. One node represents the whole group;
 //! [`crate::raft`] models the individual replicas.
 
-use crate::lease::promises::{Compares, Promises, Tokens};
+use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, AtExpiry, Record, Rules};
-use crate::lease::{CodeLine, CodeValue, Description, Owner, Terms};
+use crate::lease::{CodeLine, CodeValue, Description, Owner, Vocabulary};
 use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, ReadMode, Ttl};
 use crate::time::Duration;
 
@@ -23,7 +23,7 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
-    promises: |_| Promises::new(Tokens::Durable, Compares::Grant),
+    promises: |_| Promises::new(Tokens::Durable, ComparedValue::Grant),
     owner: Owner::Name,
     releases_on_disconnect: false,
     errors: ErrorNames { lost: "ErrLeadershipLost", write: "ErrNotLeader", ..ErrorNames::NONE },
@@ -54,11 +54,11 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("    heard_from_leader = now; return Yes", Some(CodeValue::Expires)),
         CodeLine("}", None),
     ],
-    machine: || Record::machine(|_| Rules { at_expiry: AtExpiry::Preemptible, ..Rules::PLAIN }),
-    terms: Terms {
+    machine: || Record::machine(|_| Rules { at_expiry: AtExpiry::Preemptible, ..Rules::DEFAULT }),
+    vocabulary: Vocabulary {
         ttl: Some("election timeout"),
-        own_store: "Write through the Raft log",
-        ..Terms::with_token("the term", &[])
+        own_store_advice: "Write through the Raft log",
+        ..Vocabulary::with_token("the term", &[])
     },
 };
 

@@ -24,7 +24,7 @@ pub(super) const RESTART_WITHOUT_STATE: ServiceFault = ServiceFault {
     description: "the service restarts and loses the holder and the token counter; `for` sets the \
         downtime",
     effect: FaultEffect::Restart,
-    token_reset: TokenReset::Assumed("the lock service never loses its token counter"),
+    token_reset: TokenReset::Exceptional("the lock service never loses its token counter"),
 };
 pub(super) const EVICT: ServiceFault = ServiceFault {
     keyword: "evict",
@@ -48,7 +48,7 @@ pub(super) const DELETE_RECORD: ServiceFault = ServiceFault {
     title: "deletion of the lease record",
     description: "the lease record is deleted, which resets the token counter",
     effect: FaultEffect::Notify,
-    token_reset: TokenReset::Assumed("nobody deletes the lease record"),
+    token_reset: TokenReset::Exceptional("nobody deletes the lease record"),
 };
 
 pub(super) const FAILOVER: ServiceFault = ServiceFault {
@@ -58,7 +58,7 @@ pub(super) const FAILOVER: ServiceFault = ServiceFault {
     description: "the primary fails, and a replica that missed the last write takes over \
         immediately",
     effect: FaultEffect::Notify,
-    token_reset: TokenReset::Assumed("no failover promotes a replica that lags behind"),
+    token_reset: TokenReset::Exceptional("no failover promotes a replica that lags behind"),
 };
 
 /// The parameters of one system.
@@ -79,7 +79,7 @@ pub(super) struct Rules {
 
 impl Rules {
     /// A durable record with a token counter, checked against the monotonic clock.
-    pub(super) const PLAIN: Self = Self {
+    pub(super) const DEFAULT: Self = Self {
         clock: ClockKind::Monotonic,
         identifies_grant: false,
         has_tokens: true,
@@ -204,10 +204,10 @@ impl Machine for Record {
         Features {
             has_ttl: true,
             has_tokens: rules.has_tokens,
-            has_identities: rules.hooks.on_reentry(1).is_some(),
+            recognizes_holder: rules.hooks.on_reentry(1).is_some(),
             has_events: true,
-            renewals: &RenewAs::ALL,
-            releases: &ReleaseChecks::ALL,
+            renewal_modes: &RenewAs::ALL,
+            release_checks: &ReleaseChecks::ALL,
             ..Features::default()
         }
     }
@@ -265,7 +265,7 @@ impl Record {
     pub(super) fn machine(make_rules: fn(&Settings) -> Rules) -> Box<dyn Machine> {
         Box::new(Self {
             make_rules,
-            rules: Rules::PLAIN,
+            rules: Rules::DEFAULT,
             lease: None,
             next_token: FencingToken::default(),
             latest_token: None,
@@ -364,14 +364,14 @@ impl Record {
             let is_own = lease.identity == identity && !lease.is_broken;
             if is_own && let Some(count) = self.rules.hooks.on_reentry(lease.hold_count) {
                 hold_count = count;
-                self.end(GrantEnd::Reacquired, out);
+                self.end_grant(GrantEnd::Reacquired, out);
             } else if self.is_unexpired(node.now, lease) {
                 let (client, reason) = (requester.client, DenialReason::Held);
                 out.push(Effect::Note(Note::Denied { client, request: kind, reason }));
                 requester.respond(self.rules.hooks.on_contention(self, node.now, client), out);
                 return;
             } else {
-                self.end(GrantEnd::Takeover, out);
+                self.end_grant(GrantEnd::Takeover, out);
             }
         } else {
             self.note_expiry(node.now, out);
@@ -421,7 +421,7 @@ impl Record {
             Note::Renewed { grant }
         } else {
             if let Some(lease) = current {
-                self.end(GrantEnd::Takeover, out);
+                self.end_grant(GrantEnd::Takeover, out);
                 notify_loss(&lease, out);
             } else {
                 self.note_expiry(now, out);
@@ -458,7 +458,7 @@ impl Record {
         out: &mut Effects,
     ) -> bool {
         if let Some(lease) = self.live_lease(now).copied().filter(&is_match) {
-            self.end(GrantEnd::Release, out);
+            self.end_grant(GrantEnd::Release, out);
             // Delete the record. Otherwise the next `acquire` would tell this holder that it has
             // lost the lease.
             self.lease = None;
@@ -491,7 +491,7 @@ impl Record {
     pub(super) fn note_expiry(&mut self, now: Readings, out: &mut Effects) {
         if self.live_lease(now).is_none() {
             let is_broken = self.lease.is_some_and(|lease| lease.is_broken);
-            self.end(if is_broken { GrantEnd::AdminRelease } else { GrantEnd::Expiry }, out);
+            self.end_grant(if is_broken { GrantEnd::AdminRelease } else { GrantEnd::Expiry }, out);
         }
     }
 
@@ -505,7 +505,7 @@ impl Record {
         }
         let is_unexpired = lease.expires.is_none_or(|expires| now.wall < expires);
         match (lease.has_ended, is_unexpired) {
-            (false, false) => self.end(GrantEnd::Expiry, out),
+            (false, false) => self.end_grant(GrantEnd::Expiry, out),
             (false, true) => self.set_alarm(lease.expires, out),
             (true, true) => {
                 lease.has_ended = false;
@@ -517,7 +517,7 @@ impl Record {
     }
 
     /// Ends the lease but keeps its record.
-    fn end(&mut self, by: GrantEnd, out: &mut Effects) {
+    fn end_grant(&mut self, by: GrantEnd, out: &mut Effects) {
         if let Some(lease) = self.lease.as_mut().filter(|lease| !lease.has_ended) {
             lease.has_ended = true;
             out.push(Effect::Note(Note::GrantEnded { grant: lease.grant, by }));
@@ -544,7 +544,7 @@ impl Record {
     /// Deletes the record and, depending on the cause, resets the token counter.
     fn delete(&mut self, settings: &Settings, by: GrantEnd, out: &mut Effects) {
         let before = self.lease.filter(|lease| !lease.has_ended);
-        self.end(by, out);
+        self.end_grant(by, out);
         self.lease = None;
         if matches!(by, GrantEnd::StateLost | GrantEnd::RecordDeleted) {
             self.next_token = settings.first_token;
@@ -565,7 +565,7 @@ impl Record {
         let Snapshot { lease, next_token, latest_token } = self.replica;
         let is_same = |lease: &Lease| current.is_some_and(|current| current.grant == lease.grant);
         if !lease.as_ref().is_some_and(is_same) {
-            self.end(GrantEnd::StateLost, out);
+            self.end_grant(GrantEnd::StateLost, out);
         }
         (self.next_token, self.latest_token) = (next_token, latest_token);
         // If the replica has an earlier lease, the trace already shows its end. Mark that lease as
@@ -580,7 +580,7 @@ impl Record {
                 self.lease = Some(lease);
                 self.note_until(Note::GrantRevived { grant: lease.grant }, lease.expires, out);
             }
-            None => self.end(GrantEnd::Expiry, out),
+            None => self.end_grant(GrantEnd::Expiry, out),
         }
     }
 

@@ -2,12 +2,12 @@
 //!
 //! The random value identifies the grant. Scripts compare it before they extend or delete the key.
 
-use crate::lease::promises::{Compares, Promises, Tokens};
+use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::{
     ADMIN_RELEASE, AtExpiry, DELETE_RECORD, EVICT, FAILOVER, Hooks, RESTART_WITHOUT_STATE, Record,
     Rules,
 };
-use crate::lease::{CodeLine, CodeValue, Description, Owner, Settings, Terms};
+use crate::lease::{CodeLine, CodeValue, Description, Owner, Settings, Vocabulary};
 use crate::protocol::{ClockKind, ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
@@ -27,7 +27,7 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
-    promises: |settings| promises(settings, Compares::Grant),
+    promises: |settings| promises(settings, ComparedValue::Grant),
     owner: Owner::Process,
     releases_on_disconnect: false,
     errors: ErrorNames { held: "nil", lost: "0", ..ErrorNames::NONE },
@@ -39,11 +39,11 @@ pub(super) const DESCRIPTION: Description = Description {
     validate: |_| None,
     settings: &[TOKEN, APPENDONLY],
     faults: &[
-        RESTART_WITHOUT_STATE.ordinary(),
+        RESTART_WITHOUT_STATE.into_ordinary(),
         EVICT,
         ADMIN_RELEASE,
         DELETE_RECORD,
-        FAILOVER.ordinary(),
+        FAILOVER.into_ordinary(),
     ],
     nodes: (1, 1),
     acquire_code: &[
@@ -63,9 +63,9 @@ pub(super) const DESCRIPTION: Description = Description {
             ..rules(settings)
         })
     },
-    terms: Terms {
-        own_store: "Keep the data in Redis, and write with a script that checks the lock",
-        ..Terms::with_token(
+    vocabulary: Vocabulary {
+        own_store_advice: "Keep the data in Redis, and write with a script that checks the lock",
+        ..Vocabulary::with_token(
             "an INCR counter with appendonly on",
             &[("token", "counter"), ("appendonly", "yes")],
         )
@@ -90,9 +90,9 @@ pub(super) const APPENDONLY: (Setting, Value) = (
     Value::Keyword("no"),
 );
 
-/// Returns the promises of a Redis server. Replication is asynchronous, so the counter can go back
+/// Returns the promises of a Redis server. Replication is asynchronous, so the counter can decrease
 /// even with `appendonly`.
-pub(super) fn promises(settings: &Settings, lock_key: Compares) -> Promises {
+pub(super) fn promises(settings: &Settings, lock_key: ComparedValue) -> Promises {
     let rules = rules(settings);
     let fault = if rules.is_in_memory { RESTART_WITHOUT_STATE } else { FAILOVER };
     let tokens = if rules.has_tokens { Tokens::ResetBy(fault.keyword) } else { Tokens::Absent };
@@ -103,11 +103,11 @@ pub(super) fn promises(settings: &Settings, lock_key: Compares) -> Promises {
 pub(super) fn rules(settings: &Settings) -> Rules {
     Rules {
         clock: ClockKind::Wall,
-        has_tokens: settings.is("token", "counter"),
+        has_tokens: settings.is_set_to("token", "counter"),
         at_expiry: AtExpiry::Deleted,
-        is_in_memory: settings.is("appendonly", "no"),
+        is_in_memory: settings.is_set_to("appendonly", "no"),
         has_replica: true,
-        ..Rules::PLAIN
+        ..Rules::DEFAULT
     }
 }
 

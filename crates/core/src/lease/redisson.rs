@@ -2,12 +2,12 @@
 
 use crate::id::ProcessId;
 use crate::kernel::Readings;
-use crate::lease::promises::Compares;
+use crate::lease::promises::ComparedValue;
 use crate::lease::record::{
     ADMIN_RELEASE, DELETE_RECORD, EVICT, FAILOVER, Hooks, RESTART_WITHOUT_STATE, Record, Rules,
 };
 use crate::lease::redis::{APPENDONLY, TOKEN, promises, rules};
-use crate::lease::{CodeLine, CodeValue, Description, Owner, Terms};
+use crate::lease::{CodeLine, CodeValue, Description, Owner, Vocabulary};
 use crate::protocol::{
     DenialReason, ErrorNames, LeaseSettings, LossDetection, Payload, RenewAs, Ttl,
 };
@@ -32,7 +32,7 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
-    promises: |settings| promises(settings, Compares::Identity),
+    promises: |settings| promises(settings, ComparedValue::Identity),
     owner: Owner::Process,
     releases_on_disconnect: false,
     errors: ErrorNames { held: "false", lost: "IllegalMonitorStateException", ..ErrorNames::NONE },
@@ -46,11 +46,11 @@ pub(super) const DESCRIPTION: Description = Description {
     validate: |_| None,
     settings: &[TOKEN, APPENDONLY],
     faults: &[
-        RESTART_WITHOUT_STATE.ordinary(),
+        RESTART_WITHOUT_STATE.into_ordinary(),
         EVICT,
         ADMIN_RELEASE,
         DELETE_RECORD,
-        FAILOVER.ordinary(),
+        FAILOVER.into_ordinary(),
     ],
     nodes: (1, 1),
     acquire_code: &[
@@ -66,10 +66,10 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("return 0", Some(CodeValue::RenewalDenied)),
     ],
     machine: || Record::machine(|settings| Rules { hooks: &Redisson, ..rules(settings) }),
-    terms: Terms {
+    vocabulary: Vocabulary {
         ttl: Some("lock timeout"),
-        own_store: "Keep the data in Redis, and write with a script that checks the lock",
-        ..Terms::with_token(
+        own_store_advice: "Keep the data in Redis, and write with a script that checks the lock",
+        ..Vocabulary::with_token(
             "RFencedLock's counter with appendonly on",
             &[("token", "counter"), ("appendonly", "yes")],
         )

@@ -5,12 +5,12 @@
 
 use crate::id::GrantId;
 use crate::kernel::{Effect, Label, Wake, When};
-use crate::lease::promises::{Compares, Promises, Tokens};
+use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::{EVICT, RESTART_WITHOUT_STATE};
 use crate::lease::redis::APPENDONLY;
 use crate::lease::{
     CodeLine, CodeValue, Description, Effects, Features, Machine, Node, Owner, Requester, Settings,
-    Terms,
+    Vocabulary,
 };
 use crate::protocol::{
     CountedFrom, DenialReason, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, ReleaseChecks,
@@ -34,7 +34,7 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: true,
     supports_lock_key: false,
-    promises: |_| Promises::new(Tokens::Absent, Compares::Grant),
+    promises: |_| Promises::new(Tokens::Absent, ComparedValue::Grant),
     owner: Owner::Process,
     releases_on_disconnect: false,
     errors: ErrorNames { held: "ExecutionError", lost: "ExecutionError", ..ErrorNames::NONE },
@@ -53,7 +53,7 @@ pub(super) const DESCRIPTION: Description = Description {
     },
     validate: |_| None,
     settings: &[APPENDONLY],
-    faults: &[RESTART_WITHOUT_STATE.ordinary(), EVICT],
+    faults: &[RESTART_WITHOUT_STATE.into_ordinary(), EVICT],
     nodes: (5, 9),
     acquire_code: &[
         CodeLine("start = now()", None),
@@ -67,7 +67,7 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("    PEXPIRE lock <ttl>", Some(CodeValue::Expires)),
     ],
     machine: || Box::new(Server::default()),
-    terms: Terms { token: None, ..Terms::PLAIN },
+    vocabulary: Vocabulary { token: None, ..Vocabulary::DEFAULT },
 };
 
 /// One of the servers.
@@ -90,7 +90,7 @@ impl Machine for Server {
     fn features(&self, _: &Settings) -> Features {
         Features {
             has_ttl: true,
-            releases: &[ReleaseChecks::Nothing, ReleaseChecks::Grant],
+            release_checks: &[ReleaseChecks::Nothing, ReleaseChecks::Grant],
             ..Features::default()
         }
     }
@@ -116,7 +116,7 @@ impl Machine for Server {
                 _ => self.saved_at = Some(node.now.monotonic),
             },
             Wake::Crashed
-                if node.settings.is("appendonly", "no")
+                if node.settings.is_set_to("appendonly", "no")
                     && self.saved_at != Some(node.now.monotonic) =>
             {
                 self.delete_key(node, GrantEnd::StateLost, out);

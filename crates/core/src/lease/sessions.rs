@@ -7,7 +7,7 @@ use std::fmt;
 
 use crate::id::{FencingToken, GrantId, IdentityId};
 use crate::kernel::{Effect, Readings, Thread, Wake, When};
-use crate::lease::promises::{Compares, TokenReset};
+use crate::lease::promises::{ComparedValue, TokenReset};
 use crate::lease::{
     Effects, FaultEffect, Features, Machine, Node, Requester, ServiceFault, Settings, note_until,
     notify_client,
@@ -51,21 +51,21 @@ pub(super) struct Rules {
     pub(super) failover_grace: Duration,
     /// The time between the decision to expire a session and its effect.
     pub(super) commit_time: Duration,
-    /// The duration of a delay started by [`Sessions::delay_lock`].
+    /// The duration of a delay started by [`Sessions::start_lock_delay`].
     pub(super) lock_delay: Duration,
     /// Whether a session can be renewed between the end of its TTL and its actual expiry.
     pub(super) renews_after_ttl: bool,
     /// Whether waiters get the lock in order. Otherwise all are notified and race for it.
     pub(super) is_fair: bool,
     pub(super) token_source: TokenSource,
-    /// Whether the tokens do not depend on [`Settings::first_token`].
+    /// Whether the system ignores [`Settings::first_token`].
     pub(super) has_fixed_first_token: bool,
     pub(super) hooks: &'static dyn Hooks,
 }
 
 impl Rules {
     /// A fair lock whose sessions expire exactly one TTL after their last renewal.
-    pub(super) const PLAIN: Self = Self {
+    pub(super) const DEFAULT: Self = Self {
         min_ttl: Duration::ZERO,
         max_ttl: Duration::from_micros(u64::MAX),
         ttl_unit: Duration::from_millis(1),
@@ -184,7 +184,7 @@ pub(super) struct Sessions {
     /// The open sessions, oldest first.
     pub(super) sessions: Vec<Session>,
     /// The end of the latest lock delay.
-    pub(super) delayed_until: Option<LocalTime>,
+    pub(super) lock_delay_end: Option<LocalTime>,
     /// The revision of the next write to the store, which hosted resources also advance.
     pub(super) revision: u64,
     /// The lock's counter is `counter_base + entry_count`.
@@ -196,9 +196,9 @@ pub(super) struct Sessions {
     /// Whether the next leader is a restarted server, which replays its log.
     pub(super) replays_log: bool,
     /// The grant whose renewals still go to a deposed leader.
-    at_old_leader: Option<GrantId>,
+    grant_at_old_leader: Option<GrantId>,
     /// The owner of each grant, in order, and whether that owner has rejoined since the grant
-    /// ended. The list is kept only for [`Compares::Membership`].
+    /// ended. The list is kept only for [`ComparedValue::Membership`].
     members: Vec<(IdentityId, bool)>,
 }
 
@@ -214,9 +214,9 @@ impl Machine for Sessions {
             has_ttl: true,
             has_tokens: true,
             has_fixed_first_token: rules.has_fixed_first_token,
-            has_identities: true,
+            recognizes_holder: true,
             has_events: true,
-            limited: Some(("lock_delay", rules.lock_delay)),
+            capped_setting: Some(("lock_delay", rules.lock_delay)),
             ..Features::default()
         }
     }
@@ -284,9 +284,9 @@ impl Sessions {
     fn new(make_rules: fn(&Settings) -> Rules) -> Self {
         Self {
             make_rules,
-            rules: Rules::PLAIN,
+            rules: Rules::DEFAULT,
             sessions: Vec::new(),
-            delayed_until: None,
+            lock_delay_end: None,
             revision: 0,
             counter_base: 0,
             entry_count: 0,
@@ -294,7 +294,7 @@ impl Sessions {
             last_released: LocalTime::default(),
             event_count: 0,
             replays_log: true,
-            at_old_leader: None,
+            grant_at_old_leader: None,
             members: Vec::new(),
         }
     }
@@ -376,7 +376,7 @@ impl Sessions {
             }
             // The deposed leader serves only renewals. Other requests need a quorum, so they go
             // to the new leader.
-            Payload::Renew { grant, .. } if self.at_old_leader == Some(grant) => {
+            Payload::Renew { grant, .. } if self.grant_at_old_leader == Some(grant) => {
                 requester.respond(Payload::Renewed { grant }, out);
             }
             Payload::Renew { grant, .. } => {
@@ -457,7 +457,7 @@ impl Sessions {
         let is_held = holder.is_some();
         let is_ending =
             holder.and_then(|index| self.sessions[index].expires).is_some_and(|at| at <= now);
-        let is_delayed = self.delayed_until.is_some_and(|until| now < until);
+        let is_delayed = self.lock_delay_end.is_some_and(|until| now < until);
         let Session { requester, status, grant, token, .. } = self.sessions[index];
         match (status, grant) {
             // The session already holds the lock.
@@ -527,7 +527,7 @@ impl Sessions {
         session.note(Note::Granted { grant, client, token }, out);
         session.requester.respond(Payload::Granted { grant, token }, out);
         self.latest_token = token;
-        if node.settings.promises().lock_key == Compares::Membership {
+        if node.settings.promises().lock_key == ComparedValue::Membership {
             self.members.push((session.identity, false));
         }
     }
@@ -593,7 +593,7 @@ impl Sessions {
             requester.deny(RequestKind::Renew, DenialReason::Expired, out);
         }
         match session.status {
-            Status::Holding => self.free(node, session, by, out),
+            Status::Holding => self.free_lock(node, session, by, out),
             Status::Waiting | Status::Notified => {
                 self.next_revision();
                 out.push(Effect::Note(Note::Dequeued { client: session.requester.client }));
@@ -603,7 +603,7 @@ impl Sessions {
     }
 
     /// Ends the grant of `session` and passes the lock on.
-    fn free(&mut self, node: &Node<'_>, session: Session, by: GrantEnd, out: &mut Effects) {
+    fn free_lock(&mut self, node: &Node<'_>, session: Session, by: GrantEnd, out: &mut Effects) {
         let Some(grant) = session.grant else { return };
         let now = node.now.monotonic;
         out.push(Effect::Note(Note::GrantEnded { grant, by }));
@@ -611,7 +611,7 @@ impl Sessions {
         self.last_released = now;
         let is_deleted = by == GrantEnd::RecordDeleted;
         let is_invalidated = matches!(by, GrantEnd::Expiry | GrantEnd::AdminRelease);
-        let is_watching = session.watch && self.at_old_leader != Some(grant);
+        let is_watching = session.watch && self.grant_at_old_leader != Some(grant);
         if is_watching && (is_deleted || is_invalidated) {
             self.notify(session.requester, Payload::LeaseLost { grant }, out);
         }
@@ -664,10 +664,10 @@ impl Sessions {
     }
 
     /// Denies all lock requests for the next [`Rules::lock_delay`].
-    pub(super) fn delay_lock(&mut self, now: LocalTime, out: &mut Effects) {
+    pub(super) fn start_lock_delay(&mut self, now: LocalTime, out: &mut Effects) {
         if self.rules.lock_delay > Duration::ZERO {
             let until = now + self.rules.lock_delay;
-            self.delayed_until = Some(until);
+            self.lock_delay_end = Some(until);
             out.push(Effect::NoteUntil(Note::LockDelayed, When::Monotonic(until)));
         }
     }
@@ -688,8 +688,8 @@ impl Sessions {
         match (fault, self.holder()) {
             ("restart" | "leader-change" | "old-leader", holder) => {
                 self.replays_log = fault == "restart";
-                let at_old_leader = holder.filter(|_| fault == OLD_LEADER.keyword);
-                self.at_old_leader = at_old_leader.and_then(|index| self.sessions[index].grant);
+                let holder = holder.filter(|_| fault == OLD_LEADER.keyword);
+                self.grant_at_old_leader = holder.and_then(|index| self.sessions[index].grant);
                 // If the fault includes downtime, the crash cancels this timer, and
                 // `Wake::Restarted` calls `become_leader` instead.
                 out.push(timer(slot::NEW_LEADER, node.now.monotonic + Duration::from_micros(1)));
@@ -712,7 +712,7 @@ impl Sessions {
     /// Deletes the holder's entry but leaves its session open.
     fn delete_entry(&mut self, node: &Node<'_>, index: usize, by: GrantEnd, out: &mut Effects) {
         self.sessions[index].status = Status::Idle;
-        self.free(node, self.sessions[index], by, out);
+        self.free_lock(node, self.sessions[index], by, out);
     }
 }
 
@@ -727,8 +727,8 @@ impl Session {
 
     /// Schedules the expiry for the first scan after the wall clock is expected to read `wall`.
     pub(super) fn expire_at(&mut self, rules: &Rules, now: Readings, wall: LocalTime) {
-        let due = (now.monotonic + wall.since(now.wall)).next_multiple(rules.scan_interval);
-        self.expires = self.ttl.duration().map(|_| due);
+        let due_at = (now.monotonic + wall.since(now.wall)).next_multiple(rules.scan_interval);
+        self.expires = self.ttl.duration().map(|_| due_at);
         self.wall_expiry = wall;
     }
 

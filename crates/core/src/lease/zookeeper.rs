@@ -2,12 +2,12 @@
 //!
 //! Sources: `ZooKeeperServer.java` and `ClientCnxn.java`.
 
-use crate::lease::promises::{Compares, Promises, TokenReset, Tokens};
+use crate::lease::promises::{ComparedValue, Promises, TokenReset, Tokens};
 use crate::lease::record::EVICT;
 use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource};
 use crate::lease::{
     CodeLine, CodeValue, Description, Effects, FaultEffect, Node, Owner, Requester, ServiceFault,
-    Settings, Terms,
+    Settings, Vocabulary,
 };
 use crate::protocol::{
     ErrorNames, LeaseSettings, LossDetection, MessageName, OnDoubt, SessionNames, Ttl,
@@ -45,9 +45,9 @@ pub(super) const DESCRIPTION: Description = Description {
         let tokens = match rules(settings).token_source {
             TokenSource::Revision => Tokens::Durable,
             TokenSource::Counter => Tokens::ResetBy("delete-parent"),
-            TokenSource::Constant => Tokens::Repeat,
+            TokenSource::Constant => Tokens::Repeating,
         };
-        Promises::new(tokens, Compares::Grant)
+        Promises::new(tokens, ComparedValue::Grant)
     },
     owner: Owner::Session,
     errors: ErrorNames {
@@ -108,10 +108,10 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("}", None),
     ],
     machine: || Sessions::machine(rules),
-    terms: Terms {
+    vocabulary: Vocabulary {
         ttl: Some("session timeout"),
-        own_store: "Keep the data in ZooKeeper, and check the lock node in the same multi",
-        ..Terms::with_token("the lock node's czxid", &[("token_from", "czxid")])
+        own_store_advice: "Keep the data in ZooKeeper, and check the lock node in the same multi",
+        ..Vocabulary::with_token("the lock node's czxid", &[("token_from", "czxid")])
     },
 };
 
@@ -122,7 +122,7 @@ pub(super) const fn server_rules(tick: Duration) -> Rules {
         max_ttl: tick.times(20),
         scan_interval: tick,
         renews_after_ttl: true,
-        ..Rules::PLAIN
+        ..Rules::DEFAULT
     }
 }
 

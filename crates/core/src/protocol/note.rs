@@ -15,7 +15,7 @@ pub enum Note {
         /// The index of the step.
         step: StepId,
         /// The scheduled time. It is earlier than the record's time if a pause delayed the step.
-        due: Instant,
+        scheduled_at: Instant,
     },
     /// A client completed its last step. Its process stays alive.
     ProgramEnded,
@@ -73,7 +73,7 @@ pub enum Note {
         /// The attempt that timed out.
         request: MessageName,
         /// Whether the retries are exhausted.
-        last: bool,
+        is_final: bool,
     },
     /// A client's program ended early.
     Exited {

@@ -388,7 +388,7 @@ pub struct MessageName {
 
 impl RequestKind {
     /// The kinds that a fault in a scenario file can refer to.
-    pub(crate) const NAMED: [Self; 6] =
+    pub(crate) const ADDRESSABLE: [Self; 6] =
         [Self::Acquire, Self::Renew, Self::Release, Self::Check, Self::Read, Self::Write];
 
     /// Returns the name used in scenario files.

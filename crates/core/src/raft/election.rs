@@ -2,8 +2,8 @@
 
 use crate::id::ProcessId;
 use crate::protocol::{Command, LogPosition, RaftMessage, RaftNote, ReplicaRole, SafetyRule};
-use crate::raft::replica::{Context, LeaderState, earlier, slot};
-use crate::raft::{Replica, ReplicaStart};
+use crate::raft::replica::{Context, LeaderState, slot, time_before};
+use crate::raft::{Replica, ReplicaSettings};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Campaign {
@@ -31,7 +31,7 @@ impl Replica {
             self.voted_for = Some(cx.me);
         }
         self.volatile.is_pre_vote = pre_vote;
-        self.volatile.votes = bit(cx, cx.me);
+        self.volatile.votes = replica_mask(cx, cx.me);
         self.set_role(cx, ReplicaRole::Candidate);
         let term = self.term + u32::from(pre_vote);
         let message =
@@ -69,7 +69,7 @@ impl Replica {
             // A promise not to vote can still be active here only during a leadership transfer,
             // which cancels the promise.
             self.volatile.promised_until = cx.now;
-            self.volatile.election_start = cx.now;
+            self.volatile.election_timer_start = cx.now;
             self.set_election_timer(cx);
         }
         let term = if granted { term } else { self.term };
@@ -102,7 +102,7 @@ impl Replica {
         if !is_candidate || pre_vote != self.volatile.is_pre_vote || term != campaign_term {
             return;
         }
-        self.volatile.votes |= bit(cx, from);
+        self.volatile.votes |= replica_mask(cx, from);
         if cx.settings.is_quorum(self.volatile.votes.count_ones() as usize) {
             if pre_vote { self.campaign(cx, Campaign::Election) } else { self.become_leader(cx) }
         }
@@ -118,13 +118,13 @@ impl Replica {
         };
         self.start_leading(cx);
         self.propose(Command::Noop);
-        self.serve_waiting(cx);
-        self.heartbeat(cx);
+        self.serve_queued_requests(cx);
+        self.send_heartbeat(cx);
     }
 
     /// Serves the requests that arrived while no leader could take them.
-    fn serve_waiting(&mut self, cx: &mut Context<'_>) {
-        for request in std::mem::take(&mut self.volatile.waiting) {
+    fn serve_queued_requests(&mut self, cx: &mut Context<'_>) {
+        for request in std::mem::take(&mut self.volatile.queued_requests) {
             self.serve(cx, request);
         }
     }
@@ -138,21 +138,21 @@ impl Replica {
             noop_index: 1,
             ..LeaderState::default()
         };
-        let is_recent = |start: &&ReplicaStart| start.since_heartbeat <= settings.heartbeat;
+        let is_recent = |replica: &&ReplicaSettings| replica.since_heartbeat <= settings.heartbeat;
         if settings.is_quorum(settings.replicas.iter().filter(is_recent).count()) {
             leader_state.lease_until =
-                Some(earlier(cx.lease_clock, settings.heartbeat) + settings.lease_duration());
+                Some(time_before(cx.lease_clock, settings.heartbeat) + settings.lease_duration());
         }
         self.volatile.leader_state = leader_state;
         self.start_leading(cx);
         // Every follower counts as having responded just before the run.
         self.volatile.leader_state.recent_active = u8::MAX;
-        self.heartbeat(cx);
+        self.send_heartbeat(cx);
     }
 
     fn start_leading(&mut self, cx: &mut Context<'_>) {
         self.volatile.leader = Some(cx.me);
-        self.volatile.leader_state.recent_active = bit(cx, cx.me);
+        self.volatile.leader_state.recent_active = replica_mask(cx, cx.me);
         self.set_role(cx, ReplicaRole::Leader);
         cx.cancel_timer(slot::ELECTION);
         cx.set_timer(slot::CHECK_QUORUM, cx.now + cx.settings.election_timeout);
@@ -165,12 +165,12 @@ impl Replica {
             self.become_follower(cx, self.term, None);
             return;
         }
-        leader_state.recent_active = bit(cx, cx.me);
+        leader_state.recent_active = replica_mask(cx, cx.me);
         cx.set_timer(slot::CHECK_QUORUM, cx.now + cx.settings.election_timeout);
         // Abort a transfer that has timed out.
         if std::mem::take(&mut leader_state.is_transferring) {
             leader_state.transferee = None;
-            self.serve_waiting(cx);
+            self.serve_queued_requests(cx);
         }
     }
 
@@ -194,14 +194,14 @@ impl Replica {
             let LeaderState { proposals, pending_reads, .. } =
                 std::mem::take(&mut self.volatile.leader_state);
             self.volatile
-                .waiting
+                .queued_requests
                 .extend(proposals.into_iter().chain(pending_reads).map(|(_, request)| request));
             self.restart_election_timeout(cx);
         }
     }
 
     fn restart_election_timeout(&mut self, cx: &mut Context<'_>) {
-        self.volatile.election_start = cx.now;
+        self.volatile.election_timer_start = cx.now;
         self.volatile.randomized_election_timeout = self.next_election_timeout(cx);
         self.set_election_timer(cx);
     }
@@ -214,8 +214,8 @@ impl Replica {
     /// Starts the scheduled leadership transfer. The leader must give up its lease first, because
     /// the transferee does not wait for the lease to expire (thesis §6.4.1).
     pub(super) fn transfer_leader(&mut self, cx: &mut Context<'_>) {
-        let start = &cx.settings.replicas[cx.settings.index_of(cx.me)];
-        let Some((_, to)) = start.transfer else { return };
+        let replica = &cx.settings.replicas[cx.settings.index_of(cx.me)];
+        let Some((_, to)) = replica.transfer else { return };
         if self.volatile.role != ReplicaRole::Leader {
             return;
         }
@@ -241,6 +241,6 @@ impl Replica {
 }
 
 /// Returns the mask of `replica` in a bit set of replicas.
-pub(super) fn bit(cx: &Context<'_>, replica: ProcessId) -> u8 {
+pub(super) fn replica_mask(cx: &Context<'_>, replica: ProcessId) -> u8 {
     1 << cx.settings.index_of(replica)
 }

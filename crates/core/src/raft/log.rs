@@ -5,7 +5,7 @@ use crate::protocol::{
     Command, LogEntry, LogPosition, Outcome, Payload, RaftMessage, RaftNote, ReplicaRole,
 };
 use crate::raft::Replica;
-use crate::raft::election::bit;
+use crate::raft::election::replica_mask;
 use crate::raft::replica::{Context, slot};
 use crate::raft::serve::Request;
 
@@ -20,7 +20,7 @@ impl Replica {
     }
 
     /// Sends a heartbeat and schedules the next one.
-    pub(super) fn heartbeat(&mut self, cx: &mut Context<'_>) {
+    pub(super) fn send_heartbeat(&mut self, cx: &mut Context<'_>) {
         if self.volatile.role == ReplicaRole::Leader {
             cx.set_timer(slot::HEARTBEAT, cx.now + cx.settings.heartbeat);
             self.broadcast_append(cx);
@@ -67,8 +67,8 @@ impl Replica {
         leader_commit: u32,
     ) {
         if term < self.term {
-            // The sender may have been elected again since. It must not mistake a round of its old
-            // term for an acknowledgment in its new term.
+            // The sender may have been reelected in the meantime. It must not mistake a round of
+            // its old term for an acknowledgment in its new term.
             let message = RaftMessage::AppendEntriesResponse {
                 term: self.term,
                 round: 0,
@@ -85,10 +85,10 @@ impl Replica {
         {
             self.become_follower(cx, term, Some(from));
         }
-        self.volatile.election_start = cx.now;
-        self.promise(cx, from);
+        self.volatile.election_timer_start = cx.now;
+        self.promise_not_to_vote(cx, from);
         self.set_election_timer(cx);
-        self.redirect_waiting(cx);
+        self.redirect_queued_requests(cx);
 
         let last_index = self.log.len() as u32;
         let success = prev_log.index <= last_index && self.position(prev_log.index) == prev_log;
@@ -134,7 +134,7 @@ impl Replica {
         }
         let peer = cx.settings.index_of(from);
         let leader_state = &mut self.volatile.leader_state;
-        leader_state.recent_active |= bit(cx, from);
+        leader_state.recent_active |= replica_mask(cx, from);
         leader_state.acked_round[peer] = leader_state.acked_round[peer].max(round);
         if success {
             leader_state.match_index[peer] = leader_state.match_index[peer].max(match_index);
@@ -194,11 +194,11 @@ impl Replica {
     /// Responds to the requests that were waiting for the entry just applied.
     fn respond_to_proposals(&mut self, cx: &mut Context<'_>, version: u32) {
         let index = self.volatile.commit_index;
-        let is_applied = |(proposed_at, _): &(u32, Request)| *proposed_at == index;
+        let is_applied = |(entry_index, _): &(u32, Request)| *entry_index == index;
         while let Some(index) = self.volatile.leader_state.proposals.iter().position(is_applied) {
             let (_, request) = self.volatile.leader_state.proposals.remove(index);
             if request.is_read() {
-                self.serve_read(cx, request, true);
+                self.serve_or_forward(cx, request, true);
             } else {
                 let (outcome, reason) = (Outcome::Accepted, None);
                 request.respond(Payload::WriteResponse { outcome, reason, version }, cx);

@@ -14,7 +14,7 @@ mod serve;
 mod settings;
 
 pub use replica::Replica;
-pub use settings::{ReplicaStart, Settings};
+pub use settings::{ReplicaSettings, Settings};
 
 use crate::id::ProcessId;
 use crate::kernel::{Readings, Wake};

@@ -85,7 +85,7 @@ pub struct Replica {
     pub(super) term: u32,
     pub(super) voted_for: Option<ProcessId>,
     pub(super) log: Vec<LogEntry>,
-    pub(super) volatile: Volatile,
+    pub(super) volatile: VolatileState,
     /// Counters for random timeouts and message names, which must not repeat after a crash.
     pub(super) draw_count: u32,
     pub(super) message_count: u16,
@@ -93,11 +93,11 @@ pub struct Replica {
 
 /// State that is lost in a crash.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Volatile {
+pub(super) struct VolatileState {
     pub(super) role: ReplicaRole,
     pub(super) leader: Option<ProcessId>,
     /// The start of the current election timeout, usually the last message from the leader.
-    pub(super) election_start: LocalTime,
+    pub(super) election_timer_start: LocalTime,
     /// Vote requests are ignored until this time. The replica keeps this promise even if it learns
     /// of a higher term, because the old leader's lease may still be valid.
     pub(super) promised_until: LocalTime,
@@ -113,7 +113,7 @@ pub(super) struct Volatile {
     pub(super) votes: u8,
     pub(super) leader_state: LeaderState,
     /// Requests waiting for a leader.
-    pub(super) waiting: Vec<Request>,
+    pub(super) queued_requests: Vec<Request>,
     /// The reads, and writes to the external resource, that are being processed.
     pub(super) batch: Vec<Request>,
     /// Whether the lease was valid when the batch started. Used only if
@@ -183,18 +183,18 @@ impl Replica {
     /// Resets the replica. If the settings name a leader, the run starts in the middle of its term.
     pub(super) fn reset(&mut self, cx: &mut Context<'_>) {
         let settings = cx.settings;
-        let start = &settings.replicas[settings.index_of(cx.me)];
+        let replica = &settings.replicas[settings.index_of(cx.me)];
         (self.term, self.voted_for) = (settings.term, settings.leader);
         self.log.clear();
         (self.draw_count, self.message_count) = (0, 0);
-        self.volatile = Volatile { election_start: cx.now, ..Volatile::default() };
+        self.volatile = VolatileState { election_timer_start: cx.now, ..VolatileState::default() };
         if let Some(leader) = settings.leader {
             // The leader's no-op was committed before the run.
             let entry = LogEntry { term: self.term, command: Command::Noop };
             self.log.push(entry);
             self.volatile.commit_index = 1;
             self.volatile.leader = Some(leader);
-            self.volatile.election_start = earlier(cx.now, start.since_heartbeat);
+            self.volatile.election_timer_start = time_before(cx.now, replica.since_heartbeat);
         }
         Self::schedule_transfer(cx);
         if settings.leader == Some(cx.me) {
@@ -205,15 +205,15 @@ impl Replica {
         let note = RaftNote::RoleChanged { role: ReplicaRole::Follower, term: self.term };
         cx.note(note);
         if let Some(leader) = settings.leader {
-            self.promise(cx, leader);
+            self.promise_not_to_vote(cx, leader);
         }
         self.set_election_timer(cx);
     }
 
     /// Promises not to vote for one election timeout after hearing from `leader` (thesis §4.2.3).
-    pub(super) fn promise(&mut self, cx: &mut Context<'_>, leader: ProcessId) {
+    pub(super) fn promise_not_to_vote(&mut self, cx: &mut Context<'_>, leader: ProcessId) {
         if cx.settings.enforces(SafetyRule::VoteRefusal) {
-            let until = self.volatile.election_start + cx.settings.election_timeout;
+            let until = self.volatile.election_timer_start + cx.settings.election_timeout;
             self.volatile.promised_until = self.volatile.promised_until.max(until);
             cx.note_until(RaftNote::Promised { leader }, until);
         }
@@ -230,15 +230,15 @@ impl Replica {
                 }
             }
             Wake::Message { from, thread, label, payload } => {
-                self.handle_client(cx, from, thread, label, payload);
+                self.handle_client_message(cx, from, thread, label, payload);
             }
             Wake::Timer { slot: slot::ELECTION } => self.handle_election_timeout(cx),
-            Wake::Timer { slot: slot::HEARTBEAT } => self.heartbeat(cx),
+            Wake::Timer { slot: slot::HEARTBEAT } => self.send_heartbeat(cx),
             Wake::Timer { slot: slot::CHECK_QUORUM } => self.check_quorum(cx),
             Wake::Timer { slot: slot::BATCH } => self.finish_batch(cx),
             Wake::Timer { .. } => self.transfer_leader(cx),
             Wake::Restarted => self.restart(cx),
-            Wake::Crashed => self.volatile = Volatile::default(),
+            Wake::Crashed => self.volatile = VolatileState::default(),
             Wake::Alarm | Wake::Step { .. } | Wake::ClockStepped | Wake::Fault { .. } => {}
         }
     }
@@ -268,7 +268,7 @@ impl Replica {
 
     fn schedule_transfer(cx: &mut Context<'_>) {
         if let Some((at, _)) = cx.settings.replicas[cx.settings.index_of(cx.me)].transfer {
-            let (slot, thread, when) = (slot::TRANSFER, Thread::Any, When::True(at));
+            let (slot, thread, when) = (slot::TRANSFER, Thread::Any, When::TrueTime(at));
             cx.out.push(Effect::SetTimer { slot, thread, when });
         }
     }
@@ -278,11 +278,11 @@ impl Replica {
     fn restart(&mut self, cx: &mut Context<'_>) {
         let withholds_votes = cx.settings.enforces(SafetyRule::QuietRestart);
         let until = cx.now + cx.settings.election_timeout;
-        self.volatile = Volatile {
-            election_start: cx.now,
+        self.volatile = VolatileState {
+            election_timer_start: cx.now,
             promised_until: if withholds_votes { until } else { cx.now },
             randomized_election_timeout: self.next_election_timeout(cx),
-            ..Volatile::default()
+            ..VolatileState::default()
         };
         cx.note(RaftNote::RoleChanged { role: ReplicaRole::Follower, term: self.term });
         self.set_election_timer(cx);
@@ -307,20 +307,21 @@ impl Replica {
     }
 
     pub(super) fn next_election_timeout(&mut self, cx: &Context<'_>) -> Duration {
-        let first = cx.settings.replicas[cx.settings.index_of(cx.me)].first_timeout;
+        let first_timeout = cx.settings.replicas[cx.settings.index_of(cx.me)].first_timeout;
         self.draw_count += 1;
-        let first = first.filter(|_| self.draw_count == 1);
-        first.unwrap_or_else(|| cx.settings.randomized_election_timeout(cx.me, self.draw_count))
+        let first_timeout = first_timeout.filter(|_| self.draw_count == 1);
+        first_timeout
+            .unwrap_or_else(|| cx.settings.randomized_election_timeout(cx.me, self.draw_count))
     }
 
     pub(super) fn set_election_timer(&mut self, cx: &mut Context<'_>) {
         cx.set_timer(
             slot::ELECTION,
-            self.volatile.election_start + self.volatile.randomized_election_timeout,
+            self.volatile.election_timer_start + self.volatile.randomized_election_timeout,
         );
     }
 }
 
-pub(super) const fn earlier(now: LocalTime, by: Duration) -> LocalTime {
+pub(super) const fn time_before(now: LocalTime, by: Duration) -> LocalTime {
     LocalTime::from_micros(now.micros() - by.micros() as i64)
 }

@@ -30,7 +30,7 @@ impl Request {
 }
 
 impl Replica {
-    pub(super) fn handle_client(
+    pub(super) fn handle_client_message(
         &mut self,
         cx: &mut Context<'_>,
         from: ProcessId,
@@ -56,10 +56,10 @@ impl Replica {
     pub(super) fn serve(&mut self, cx: &mut Context<'_>, request: Request) {
         let is_local_read = request.is_read() && cx.settings.reads == ReadMode::Local;
         if self.volatile.role != ReplicaRole::Leader && !is_local_read {
-            self.volatile.waiting.push(request);
+            self.volatile.queued_requests.push(request);
             // Redirect only to a leader that was heard from recently.
-            if cx.now.since(self.volatile.election_start) < cx.settings.heartbeat.times(2) {
-                self.redirect_waiting(cx);
+            if cx.now.since(self.volatile.election_timer_start) < cx.settings.heartbeat.times(2) {
+                self.redirect_queued_requests(cx);
             }
             return;
         }
@@ -68,7 +68,7 @@ impl Replica {
             None => cx.settings.reads == ReadMode::Log,
         };
         if needs_entry && self.volatile.leader_state.is_transferring {
-            self.volatile.waiting.push(request);
+            self.volatile.queued_requests.push(request);
             return;
         }
         match request.write {
@@ -87,19 +87,19 @@ impl Replica {
     }
 
     /// Redirects queued requests to the leader, if it is known.
-    pub(super) fn redirect_waiting(&mut self, cx: &mut Context<'_>) {
+    pub(super) fn redirect_queued_requests(&mut self, cx: &mut Context<'_>) {
         let Some(node) = self.volatile.leader.filter(|leader| *leader != cx.me) else { return };
-        for request in std::mem::take(&mut self.volatile.waiting) {
+        for request in std::mem::take(&mut self.volatile.queued_requests) {
             request.respond(Payload::Redirect { node }, cx);
         }
     }
 
-    /// Adds a read or a write to the external resource to the batch. Starts a batch if necessary.
+    /// Adds a read or an external write to the current batch, starting a batch if necessary.
     fn add_to_batch(&mut self, cx: &mut Context<'_>, request: Request) {
         if self.volatile.batch.is_empty() {
             let checks_once = !cx.settings.enforces(SafetyRule::CheckForEachRead);
             self.volatile.batch_has_lease = checks_once && self.can_read_locally(cx);
-            let when = When::Running(cx.settings.read_time);
+            let when = When::CpuTime(cx.settings.read_time);
             cx.out.push(Effect::SetTimer { slot: slot::BATCH, thread: Thread::Any, when });
         }
         self.volatile.batch.push(request);
@@ -133,9 +133,9 @@ impl Replica {
                 is_local = self.can_read_locally(cx);
             }
             if is_local {
-                self.serve_read(cx, request, false);
+                self.serve_or_forward(cx, request, false);
             } else if self.volatile.role != ReplicaRole::Leader {
-                self.volatile.waiting.push(request);
+                self.volatile.queued_requests.push(request);
             } else if cx.settings.reads == ReadMode::Log && request.is_read() {
                 let index = self.propose(Command::Read);
                 self.volatile.leader_state.proposals.push((index, request));
@@ -193,12 +193,12 @@ impl Replica {
             .position(|(round, _)| *round <= confirmed)
         {
             let (_, request) = self.volatile.leader_state.pending_reads.remove(index);
-            self.serve_read(cx, request, true);
+            self.serve_or_forward(cx, request, true);
         }
     }
 
     /// Serves a read from local state, or forwards a write to the external resource.
-    pub(super) fn serve_read(
+    pub(super) fn serve_or_forward(
         &mut self,
         cx: &mut Context<'_>,
         request: Request,

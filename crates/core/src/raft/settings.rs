@@ -8,8 +8,8 @@ use crate::time::{Duration, Instant};
 /// The settings of a Raft group, with names resolved to ids.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Settings {
-    /// The first replica. The others have consecutive ids.
-    pub first: ProcessId,
+    /// The id of the first replica. The others have consecutive ids.
+    pub first_replica: ProcessId,
     /// The minimum election timeout, which is also how long a follower promises not to vote.
     pub election_timeout: Duration,
     /// The interval between heartbeats.
@@ -31,12 +31,12 @@ pub struct Settings {
     /// The seed for randomized election timeouts.
     pub seed: u64,
     /// The per-replica settings, in order.
-    pub replicas: Vec<ReplicaStart>,
+    pub replicas: Vec<ReplicaSettings>,
 }
 
-/// The initial state of one replica.
+/// The settings of one replica.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ReplicaStart {
+pub struct ReplicaSettings {
     /// The time since the last message from the leader.
     pub(crate) since_heartbeat: Duration,
     /// Overrides the first randomized election timeout.
@@ -48,11 +48,11 @@ pub struct ReplicaStart {
 impl Settings {
     /// Returns the zero-based index of a replica within the group.
     pub(super) fn index_of(&self, replica: ProcessId) -> usize {
-        replica.index() - self.first.index()
+        replica.index() - self.first_replica.index()
     }
 
     pub(super) fn peers(&self, me: ProcessId) -> impl Iterator<Item = ProcessId> + use<> {
-        let (first, count) = (self.first.0, self.replicas.len() as u8);
+        let (first, count) = (self.first_replica.0, self.replicas.len() as u8);
         (first..first + count).map(ProcessId).filter(move |peer| *peer != me)
     }
 

@@ -26,7 +26,7 @@ enum Failure {
 /// A resource that checks and applies operations in arrival order. Can be reused across runs.
 #[derive(Debug, Default, PartialEq, Eq, Hash)]
 pub struct Resource {
-    highest: FencingToken,
+    highest_token: FencingToken,
     /// The first token accepted, for [`Check::TokenEqual`].
     first_token: Option<FencingToken>,
     /// The last client to present the highest token.
@@ -37,12 +37,12 @@ pub struct Resource {
     fenced_out: u64,
 }
 
-clone_in_place!(Resource { highest, first_token, raised_by, version, results, fenced_out });
+clone_in_place!(Resource { highest_token, first_token, raised_by, version, results, fenced_out });
 
 impl Resource {
     /// Resets the resource for a new run.
     pub(crate) fn reset(&mut self, settings: &Settings) {
-        self.highest = settings.highest_token;
+        self.highest_token = settings.highest_token;
         self.first_token = None;
         self.raised_by = None;
         self.version = 0;
@@ -61,7 +61,7 @@ impl Resource {
         payload: Payload,
         holds_lock: bool,
     ) -> Option<Payload> {
-        // The checks use only the client in a request's name.
+        // The checks read only the client from the message name, so any kind and number will do.
         let label = MessageName::new(from, RequestKind::Write, 1).label();
         let wake = Wake::Message { from, thread: Thread::Worker, label, payload };
         let mut out = Effects::default();
@@ -110,7 +110,7 @@ impl Resource {
         out: &mut Effects,
     ) -> Payload {
         let client = request.client;
-        let highest_before = self.highest_seen();
+        let highest_before = self.reference_token();
         let failure = self.run_checks(settings, now, client, &write, holds);
         let (outcome, rejection, version) = match failure {
             Some(Failure::Rejected(reason)) => (Outcome::Rejected, Some(reason), self.version),
@@ -134,7 +134,7 @@ impl Resource {
             outcome,
             reason: rejection,
             highest_before,
-            highest_after: self.highest_seen(),
+            highest_after: self.reference_token(),
         })));
         Payload::WriteResponse { outcome, reason: rejection, version }
     }
@@ -148,7 +148,7 @@ impl Resource {
         out: &mut Effects,
     ) -> Payload {
         let client = request.client;
-        let highest_before = self.highest_seen();
+        let highest_before = self.reference_token();
         let fence = settings.checks.fence().filter(|_| settings.fence_on_reads);
         let rejection = match (fence, token) {
             _ if self.is_fenced_out(client) => Some(Reason::FencedOut),
@@ -173,7 +173,7 @@ impl Resource {
             outcome,
             reason: rejection,
             highest_before,
-            highest_after: self.highest_seen(),
+            highest_after: self.reference_token(),
         })));
         Payload::ReadResponse { rejection, version: self.version }
     }
@@ -225,11 +225,11 @@ impl Resource {
     }
 
     fn check_fence(&self, check: Check, client: ProcessId, token: FencingToken) -> Option<Reason> {
-        if token < self.highest {
+        if token < self.highest_token {
             return Some(Reason::StaleToken);
         }
         let is_other_writer =
-            token == self.highest && self.raised_by.is_some_and(|writer| writer != client);
+            token == self.highest_token && self.raised_by.is_some_and(|writer| writer != client);
         (check == Check::TokenOneWriter && is_other_writer).then_some(Reason::NotTheHolder)
     }
 
@@ -257,14 +257,14 @@ impl Resource {
 
     /// Forgets all tokens and fenced-out clients. The data and the idempotency keys are durable.
     pub fn forget_fence(&mut self) {
-        self.highest = FencingToken::default();
+        self.highest_token = FencingToken::default();
         self.first_token = None;
         self.raised_by = None;
         self.fenced_out = 0;
     }
 
     fn raise_fence(&mut self, client: ProcessId, token: FencingToken) {
-        self.highest = token;
+        self.highest_token = token;
         self.raised_by = Some(client);
     }
 
@@ -285,8 +285,9 @@ impl Resource {
         self.fenced_out >> client.index() & 1 == 1
     }
 
-    fn highest_seen(&self) -> FencingToken {
-        self.first_token.unwrap_or(self.highest)
+    /// Returns the token that incoming tokens are compared with.
+    fn reference_token(&self) -> FencingToken {
+        self.first_token.unwrap_or(self.highest_token)
     }
 }
 

@@ -33,7 +33,7 @@ pub struct Numeric {
 }
 
 impl Numeric {
-    /// Parses a written value as a 32-bit integer, with or without the unit.
+    /// Parses a written value, with or without the unit. The number must fit in 32 bits.
     pub(crate) fn parse(&self, value: &str) -> Option<i64> {
         value.replacen(&self.unit, "", 1).trim().parse::<i32>().ok().map(i64::from)
     }

@@ -99,7 +99,7 @@ impl PendingWork {
                 matches!(fault.kind, FaultKind::Crash(process, Some(_)) if process == id)
                     && fault_end(fault) > now
             });
-            let ops = if will_restart { &settings.program } else { client.remaining(settings) };
+            let ops = if will_restart { &settings.program } else { client.remaining_ops(settings) };
             let is_writing = writers.contains(&id);
             pending.is_advancing |= will_restart || is_writing || client.is_advancing();
             if is_writing || ops.iter().any(is_relevant) {

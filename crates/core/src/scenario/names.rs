@@ -130,9 +130,9 @@ impl<'a> Names<'a> {
                 quoted_list(&clients, "or")
             ));
         };
-        let Some(kind) = RequestKind::NAMED.into_iter().find(|known| known.keyword() == kind)
+        let Some(kind) = RequestKind::ADDRESSABLE.into_iter().find(|known| known.keyword() == kind)
         else {
-            let kinds = RequestKind::NAMED.map(RequestKind::keyword);
+            let kinds = RequestKind::ADDRESSABLE.map(RequestKind::keyword);
             return Err(format!("must name one of these kinds: {}", kinds.join(", ")));
         };
         Ok(MessageName { client, kind, n, attempt, reply })

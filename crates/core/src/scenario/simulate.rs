@@ -72,7 +72,7 @@ impl Simulator {
         observer: &mut O,
     ) -> u32 {
         while !self.is_stopped
-            && let Some((process, wake)) = self.kernel.next(&plan.kernel, until, observer)
+            && let Some((process, wake)) = self.kernel.next_event(&plan.kernel, until, observer)
         {
             self.wake(plan, process, wake);
             self.kernel.apply(&plan.kernel, process, &mut self.effects, observer);

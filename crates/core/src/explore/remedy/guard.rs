@@ -7,17 +7,21 @@ use crate::explore::remedy::site::{
     Site, all_steps, any_step, as_write, checks, flatten, holders, is_acquire, is_blind,
     remove_checks, uses_lock,
 };
-use crate::lease::Terms;
+use crate::lease::Vocabulary;
 use crate::resource::{Check, Kind};
 use crate::scenario::{Action, FenceOn, Resource, ServedBy, Service, Step};
 use crate::setting::Value;
 use crate::trace::describe::leading_name;
 
 /// Describes what a check makes a resource do, or returns `None` if it offers no protection.
-pub(super) fn check_title(resource: &Resource, check: Check, terms: Terms) -> Option<String> {
+pub(super) fn check_title(
+    resource: &Resource,
+    check: Check,
+    vocabulary: Vocabulary,
+) -> Option<String> {
     let phrase = match check {
         Check::Token | Check::TokenOneWriter => "checks the token",
-        Check::Version => &format!("compares the {} that the writer read", terms.version),
+        Check::Version => &format!("compares the {} that the writer read", vocabulary.version),
         Check::IdempotencyKey => "detects duplicates by idempotency key",
         Check::LockKey => "accepts writes only from the lock holder",
         Check::None | Check::External | Check::TokenEqual => return None,
@@ -27,13 +31,13 @@ pub(super) fn check_title(resource: &Resource, check: Check, terms: Terms) -> Op
 
 /// Adds a check to the resource and returns a title, or `None` if it already has that check.
 pub(super) fn add_check(site: &mut Site<'_>, check: Check) -> Option<String> {
-    let terms = site.terms();
+    let vocabulary = site.vocabulary();
     // A token check that blocks clients would go on blocking them next to the new check.
     let replaces_token = site.is_blocked && site.checks_tokens() && check != Check::IdempotencyKey;
     let resource = site.resource().filter(|resource| !checks(resource).contains(&check))?;
     let mut title = match check {
-        Check::LockKey => terms.own_store.to_owned(),
-        _ => check_title(resource, check, terms)?,
+        Check::LockKey => vocabulary.own_store_advice.to_owned(),
+        _ => check_title(resource, check, vocabulary)?,
     };
     if replaces_token {
         remove_checks(resource, Check::compares_tokens);
@@ -45,7 +49,7 @@ pub(super) fn add_check(site: &mut Site<'_>, check: Check) -> Option<String> {
 }
 
 pub(super) fn check_token(site: &mut Site<'_>) -> Option<String> {
-    let token = site.terms().token?;
+    let token = site.vocabulary().token?;
     if !site.is_own_storage() || !uses_lock(site.scenario) || site.checks_tokens() {
         return None;
     }
@@ -55,7 +59,7 @@ pub(super) fn check_token(site: &mut Site<'_>) -> Option<String> {
 }
 
 pub(super) fn use_best_token(site: &mut Site<'_>) -> Option<String> {
-    let token = site.terms().token.filter(|_| site.checks_tokens())?;
+    let token = site.vocabulary().token.filter(|_| site.checks_tokens())?;
     let name = token.name?;
     configure(&mut site.scenario.service, token.settings)
         .then(|| format!("Use {name} as the token"))
@@ -117,9 +121,10 @@ pub(super) fn keep_in_lock_store(site: &mut Site<'_>) -> Option<String> {
     if !has_store || !site.is_own_storage() || !uses_lock(site.scenario) {
         return None;
     }
-    let terms = site.terms();
-    let is_reconfigured = configure(&mut site.scenario.service, terms.own_store_settings);
-    add_check(site, Check::LockKey).or_else(|| is_reconfigured.then(|| terms.own_store.to_owned()))
+    let vocabulary = site.vocabulary();
+    let is_reconfigured = configure(&mut site.scenario.service, vocabulary.own_store_settings);
+    add_check(site, Check::LockKey)
+        .or_else(|| is_reconfigured.then(|| vocabulary.own_store_advice.to_owned()))
 }
 
 pub(super) fn use_idempotency_keys(site: &mut Site<'_>) -> Option<String> {

@@ -31,7 +31,7 @@ pub(super) fn add_ttl(site: &mut Site<'_>) -> Option<String> {
 }
 
 pub(super) fn longer_ttl(site: &mut Site<'_>) -> Option<String> {
-    let (name, old) = (site.terms().ttl?, site.ttl?);
+    let (name, old) = (site.vocabulary().ttl?, site.ttl?);
     let longer: Vec<_> = allowed_ttls(&site.scenario.service).filter(|ttl| *ttl > old).collect();
     let ttl = *longer.iter().find(|ttl| **ttl >= old.times(4)).or(longer.last())?;
     site.scenario.set_ttl(Ttl::After(ttl));

@@ -31,7 +31,7 @@ fn without_check(original: &Scenario, check: Check) -> Option<Proposal> {
     let (mut scenario, mut titles) = (original.clone(), Vec::new());
     for (index, resource) in scenario.resources.iter_mut().enumerate() {
         if checks(resource).contains(&check) {
-            titles.push(check_title(resource, check, original.service.system.terms)?);
+            titles.push(check_title(resource, check, original.service.system.vocabulary)?);
             remove_checks(resource, |other| other == check);
             if original.resource_kind(index) == Kind::Effects && checks(resource) == [Check::None] {
                 resource.check = Some(Check::External.into());

@@ -1,6 +1,6 @@
 //! The scenario under repair, and helpers for editing its programs.
 
-use crate::lease::Terms;
+use crate::lease::Vocabulary;
 use crate::resource::{Check, Checks, Kind};
 use crate::scenario::{Action, Client, ProcessName, Resource, Scenario, Step, Write};
 use crate::time::Duration;
@@ -34,8 +34,8 @@ impl Site<'_> {
         Target::new(self.scenario, self.resource)
     }
 
-    pub(super) fn terms(&self) -> Terms {
-        self.scenario.service.system.terms
+    pub(super) fn vocabulary(&self) -> Vocabulary {
+        self.scenario.service.system.vocabulary
     }
 
     pub(super) fn kind(&self) -> Option<Kind> {

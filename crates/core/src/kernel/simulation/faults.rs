@@ -48,9 +48,9 @@ impl<P: Copy> Kernel<P> {
         // Reschedule wall clock timers, except those that a pause has already deferred.
         for slot in 0..self.processes[process.index()].timers.len() {
             let timer = self.processes[process.index()].timers[slot];
-            if timer.is_set && timer.due.is_some() && matches!(timer.when, When::Wall(_)) {
+            if timer.is_set && timer.due_at.is_some() && matches!(timer.when, When::Wall(_)) {
                 let state = &mut self.processes[process.index()];
-                state.timers[slot].due = Some(state.reached_at(self.now, timer.when));
+                state.timers[slot].due_at = Some(state.reached_at(self.now, timer.when));
                 self.queue_timer(process, slot as u8);
             }
         }

@@ -35,7 +35,7 @@ impl<P: Copy> Kernel<P> {
             self.record_with_cause(to, Some(sent), kind, observer);
             return;
         }
-        let message = Message { sent, from, to, thread, label, payload, delivered: None };
+        let message = Message { sent, from, to, thread, label, payload, delivery_record: None };
         self.schedule_delivery(delivery.delay, message);
         if delivery.is_duplicated {
             for extra_delay in duplicate_delays(setup, label) {
@@ -45,7 +45,7 @@ impl<P: Copy> Kernel<P> {
     }
 
     pub(super) fn schedule_delivery(&mut self, delay: Duration, message: Message<P>) {
-        let index = if let Some(index) = self.free_messages.pop() {
+        let index = if let Some(index) = self.free_slots.pop() {
             self.messages[index as usize] = message;
             index
         } else {
@@ -72,27 +72,27 @@ impl<P: Copy> Kernel<P> {
         if let Some(reason) = loss {
             let kind = RecordKind::Lost { message: sent, from, label, reason };
             self.record_with_cause(to, Some(sent), kind, observer);
-            self.free_messages.push(index);
+            self.free_slots.push(index);
             return None;
         }
         let kind = RecordKind::Delivered { message: sent, from, label };
         let number = self.record_with_cause(to, Some(sent), kind, observer);
-        self.messages[index as usize].delivered = Some(number);
+        self.messages[index as usize].delivery_record = Some(number);
         self.dispatch(key, index)
     }
 
     /// Passes a delivered message to its process, or defers it while the process is paused.
     #[inline(always)]
     pub(super) fn dispatch(&mut self, key: Key, index: u32) -> Option<(ProcessId, Wake<P>)> {
-        let Message { from, to, thread, label, payload, delivered, .. } =
+        let Message { from, to, thread, label, payload, delivery_record, .. } =
             self.messages[index as usize];
         let incarnation = self.processes[to.index()].incarnation;
         let event = Event::Handle { message: index, incarnation };
         if self.defer_if_paused(key, to, thread, event) {
             return None;
         }
-        self.free_messages.push(index);
-        self.cause = delivered;
+        self.free_slots.push(index);
+        self.cause = delivery_record;
         Some((to, Wake::Message { from, thread, label, payload }))
     }
 

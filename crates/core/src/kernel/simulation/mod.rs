@@ -29,16 +29,17 @@ pub(crate) struct Kernel<P> {
     processes: Vec<Process>,
     network: Network,
     messages: Vec<Message<P>>,
-    free_messages: Vec<u32>,
+    /// The indexes in `messages` that can be reused.
+    free_slots: Vec<u32>,
     /// The cause of the next record.
     cause: Option<RecordId>,
     /// The event being handled.
-    current: Option<Key>,
+    current_event: Option<Key>,
 }
 
 clone_in_place!(Kernel<P> {
-    now, record_count, is_truncated, queue, processes, network, messages, free_messages, cause,
-    current,
+    now, record_count, is_truncated, queue, processes, network, messages, free_slots, cause,
+    current_event,
 });
 
 impl<P> Default for Kernel<P> {
@@ -51,9 +52,9 @@ impl<P> Default for Kernel<P> {
             processes: Vec::new(),
             network: Network::default(),
             messages: Vec::new(),
-            free_messages: Vec::new(),
+            free_slots: Vec::new(),
             cause: None,
-            current: None,
+            current_event: None,
         }
     }
 }
@@ -73,9 +74,9 @@ impl<P: Copy> Kernel<P> {
         self.processes.extend(added.map(Process::new));
         self.network.reset(setup.processes.len());
         self.messages.clear();
-        self.free_messages.clear();
+        self.free_slots.clear();
         self.cause = None;
-        self.current = None;
+        self.current_event = None;
         for (index, process) in setup.processes.iter().enumerate() {
             for (step, &(at, _)) in process.clock_steps.iter().enumerate() {
                 let event = Event::ClockStep { process: ProcessId(index as u8), step: step as u16 };
@@ -113,7 +114,7 @@ impl<P: Copy> Kernel<P> {
     /// Returns whether no message is in flight and no process is paused.
     pub(crate) fn is_idle(&self) -> bool {
         let is_running = |process: &Process| process.is_running(self.now);
-        self.messages.len() == self.free_messages.len() && self.processes.iter().all(is_running)
+        self.messages.len() == self.free_slots.len() && self.processes.iter().all(is_running)
     }
 
     /// Returns whether the run has reached the record limit.
@@ -124,7 +125,7 @@ impl<P: Copy> Kernel<P> {
     /// Returns the messages that have been sent, but neither handled nor lost.
     pub(crate) fn in_flight(&self) -> impl Iterator<Item = &Message<P>> {
         let mut is_free = vec![false; self.messages.len()];
-        for index in &self.free_messages {
+        for index in &self.free_slots {
             is_free[*index as usize] = true;
         }
         self.messages.iter().zip(is_free).filter(|(_, is_free)| !is_free).map(|entry| entry.0)
@@ -136,7 +137,7 @@ impl<P: Copy> Kernel<P> {
     }
 
     /// Advances to the next event for a process, or returns `None` if there is none by `until`.
-    pub(crate) fn next<N: Copy, O: Observer<P, N>>(
+    pub(crate) fn next_event<N: Copy, O: Observer<P, N>>(
         &mut self,
         setup: &Setup,
         until: Instant,
@@ -148,7 +149,7 @@ impl<P: Copy> Kernel<P> {
             }
             let (key, event) = self.queue.pop(until)?;
             self.now = key.at();
-            self.current = Some(key);
+            self.current_event = Some(key);
             self.cause = None;
             if let Some(wake) = self.handle(setup, key, event, observer) {
                 return Some(wake);
@@ -168,7 +169,7 @@ impl<P: Copy> Kernel<P> {
             Event::Handle { message, incarnation } => {
                 let waiting = self.messages[message as usize];
                 if self.processes[waiting.to.index()].incarnation != incarnation {
-                    self.free_messages.push(message);
+                    self.free_slots.push(message);
                     return None;
                 }
                 self.dispatch(key, message)
@@ -184,7 +185,7 @@ impl<P: Copy> Kernel<P> {
                     return None;
                 }
                 self.cause = self.cause_of_deferred(key, process).or(cause);
-                Some((process, Wake::Step { due: key.due() }))
+                Some((process, Wake::Step { scheduled_at: key.original_time() }))
             }
             Event::Alarm { process, generation } => {
                 let state = &mut self.processes[process.index()];
@@ -262,32 +263,32 @@ impl<P: Copy> Kernel<P> {
                 Effect::SetTimer { slot, thread, when } => {
                     self.set_timer(process, slot, thread, when);
                     let timer = &self.processes[process.index()].timers[slot as usize];
-                    observer.timer(process, slot, timer.due);
+                    observer.timer_changed(process, slot, timer.due_at);
                 }
                 Effect::CancelTimer { slot } => {
                     let timer = &mut self.processes[process.index()].timers[slot as usize];
                     timer.is_set = false;
-                    observer.timer(process, slot, None);
+                    observer.timer_changed(process, slot, None);
                 }
                 Effect::SetAlarm { when } => {
-                    let due = self.set_alarm(process, when);
-                    observer.timer(process, TIMER_SLOTS as u8, Some(due));
+                    let due_at = self.set_alarm(process, when);
+                    observer.timer_changed(process, TIMER_SLOTS as u8, Some(due_at));
                 }
                 Effect::CancelAlarm => {
                     let alarm = &mut self.processes[process.index()].alarm;
                     alarm.generation += 1;
                     alarm.is_set = false;
-                    observer.timer(process, TIMER_SLOTS as u8, None);
+                    observer.timer_changed(process, TIMER_SLOTS as u8, None);
                 }
                 Effect::Step => {
                     let incarnation = self.processes[process.index()].incarnation;
                     let event = Event::Step { process, incarnation, cause: self.cause };
-                    self.queue.push_step(self.now, self.current, event);
+                    self.queue.push_step(self.now, self.current_event, event);
                 }
                 Effect::StartPause { pause } => {
                     self.start_pause(setup, pause, observer);
                     // Keep the next step from inheriting a deferred event's original time.
-                    self.current = None;
+                    self.current_event = None;
                 }
             }
         }

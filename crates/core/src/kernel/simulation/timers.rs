@@ -30,16 +30,16 @@ impl<P: Copy> Kernel<P> {
         let timer = *timer;
         let event = Event::Timer { process, slot, generation };
         if self.defer_if_paused(key, process, timer.thread, event) {
-            self.processes[process.index()].timers[slot as usize].due = None;
+            self.processes[process.index()].timers[slot as usize].due_at = None;
             return None;
         }
         // The event is early if the clock has since been suspended or set back. CPU timers are
         // never early, because every pause reschedules them.
-        if !matches!(timer.when, When::Running(_)) {
+        if !matches!(timer.when, When::CpuTime(_)) {
             let state = &mut self.processes[process.index()];
             let reached_at = state.reached_at(self.now, timer.when);
             if reached_at > self.now {
-                state.timers[slot as usize].due = Some(reached_at);
+                state.timers[slot as usize].due_at = Some(reached_at);
                 self.queue_timer(process, slot);
                 return None;
             }
@@ -83,8 +83,8 @@ impl<P: Copy> Kernel<P> {
         let state = &self.processes[process.index()];
         let host = state.host.map(|host| &self.processes[host.index()]);
         let own_pause_end = state.paused_until(thread, self.now);
-        let host = host.and_then(|host| host.paused_until(thread, self.now));
-        let Some(until) = own_pause_end.max(host) else { return false };
+        let host_pause_end = host.and_then(|host| host.paused_until(thread, self.now));
+        let Some(until) = own_pause_end.max(host_pause_end) else { return false };
         self.queue.defer(key, until, event);
         true
     }
@@ -93,15 +93,15 @@ impl<P: Copy> Kernel<P> {
         let (now, cause) = (self.now, self.cause);
         let state = &mut self.processes[process.index()];
         // The CPU timer of a paused worker is queued when the worker resumes.
-        let is_blocked = matches!(when, When::Running(_)) && state.is_worker_paused(now);
-        let due = if is_blocked { None } else { Some(state.reached_at(now, when)) };
-        let ordinal = self.queue.reserve();
+        let is_blocked = matches!(when, When::CpuTime(_)) && state.is_worker_paused(now);
+        let due_at = if is_blocked { None } else { Some(state.reached_at(now, when)) };
+        let ordinal = self.queue.reserve_ordinal();
         let timer = &mut state.timers[slot as usize];
         let (generation, queued_for) = (timer.generation, timer.queued_for);
         *timer = Timer {
             generation,
             queued_for,
-            due,
+            due_at,
             ordinal,
             is_set: true,
             when,
@@ -115,14 +115,14 @@ impl<P: Copy> Kernel<P> {
     /// Queues an event for a timer, unless the timer has an event queued at or before its due time.
     pub(super) fn queue_timer(&mut self, process: ProcessId, slot: u8) {
         let timer = &mut self.processes[process.index()].timers[slot as usize];
-        let Some(due) = timer.due else { return };
-        if timer.queued_for.is_some_and(|queued| queued <= due) {
+        let Some(due_at) = timer.due_at else { return };
+        if timer.queued_for.is_some_and(|queued| queued <= due_at) {
             return;
         }
         timer.generation += 1;
-        timer.queued_for = Some(due);
+        timer.queued_for = Some(due_at);
         let event = Event::Timer { process, slot, generation: timer.generation };
-        self.queue.push_reserved(due, Class::Timer, timer.ordinal, event);
+        self.queue.push_reserved(due_at, Class::Timer, timer.ordinal, event);
     }
 
     /// Sets the alarm and returns the time at which it will fire.
@@ -143,9 +143,9 @@ impl<P: Copy> Kernel<P> {
         let state = &mut self.processes[process.index()];
         for slot in 0..state.timers.len() {
             let timer = state.timers[slot];
-            if let (true, When::Running(remaining)) = (timer.is_set, timer.when) {
+            if let (true, When::CpuTime(remaining)) = (timer.is_set, timer.when) {
                 let cpu_time = state.cpu_time(timer.charged_at, now);
-                state.timers[slot].when = When::Running(remaining.saturating_sub(cpu_time));
+                state.timers[slot].when = When::CpuTime(remaining.saturating_sub(cpu_time));
                 state.timers[slot].charged_at = now;
             }
         }
@@ -155,7 +155,7 @@ impl<P: Copy> Kernel<P> {
     pub(super) fn reschedule_cpu_timers(&mut self, process: ProcessId) {
         for slot in 0..self.processes[process.index()].timers.len() {
             let timer = self.processes[process.index()].timers[slot];
-            if timer.is_set && matches!(timer.when, When::Running(_)) {
+            if timer.is_set && matches!(timer.when, When::CpuTime(_)) {
                 let cause = self.cause;
                 self.cause = timer.cause;
                 self.set_timer(process, slot as u8, timer.thread, timer.when);

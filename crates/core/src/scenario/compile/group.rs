@@ -3,7 +3,7 @@
 use crate::client::{self, Op, OpKind, TokenChoice};
 use crate::id::ProcessId;
 use crate::protocol::SafetyRule;
-use crate::raft::{ReplicaStart, Settings};
+use crate::raft::{ReplicaSettings, Settings};
 use crate::resource::{self, Check};
 use crate::scenario::Group;
 use crate::scenario::compile::{Compiler, defaults};
@@ -42,7 +42,7 @@ impl Compiler<'_> {
         });
         let heartbeat = group.heartbeat.unwrap_or(defaults::HEARTBEAT);
         let settings = Settings {
-            first: self.run_info.service(),
+            first_replica: self.run_info.service(),
             election_timeout: group.election_timeout.unwrap_or(defaults::ELECTION_TIMEOUT),
             heartbeat,
             drift_allowance_ppm: group.drift_allowance_ppm.unwrap_or(defaults::DRIFT_ALLOWANCE_PPM),
@@ -56,7 +56,7 @@ impl Compiler<'_> {
             replicas: group
                 .replicas
                 .iter()
-                .map(|replica| self.replica_start(group, &replica.name))
+                .map(|replica| self.replica_settings(group, &replica.name))
                 .collect(),
         };
         let clocks = self.run_info.nodes().map(|node| self.kernel.processes[node.index()].rate_ppm);
@@ -80,11 +80,11 @@ impl Compiler<'_> {
         settings
     }
 
-    fn replica_start(&self, group: &Group, name: &str) -> ReplicaStart {
+    fn replica_settings(&self, group: &Group, name: &str) -> ReplicaSettings {
         let start = group.start.followers.iter().find(|follower| follower.name == name);
         let transfer = group.transfers.iter().find(|transfer| transfer.from == name);
         let node_id = |name: &str| self.names.node(name).unwrap_or(ProcessId(0));
-        ReplicaStart {
+        ReplicaSettings {
             since_heartbeat: start
                 .and_then(|start| start.since_heartbeat)
                 .unwrap_or(group.heartbeat.unwrap_or(defaults::HEARTBEAT)),

@@ -187,7 +187,7 @@ impl<'a> Resolver<'a> {
         if window.is_some_and(|[from, to]| from >= to) {
             self.errors.add(path.key("window"), "must start before it ends");
         }
-        let kinds = RequestKind::NAMED.map(RequestKind::keyword);
+        let kinds = RequestKind::ADDRESSABLE.map(RequestKind::keyword);
         for (i, name) in hide.into_iter().flatten().enumerate() {
             let is_message = || name_tables.iter().any(|names| names.message(name).is_ok());
             if !(name == "badge" || kinds.contains(&name.as_str()) || is_row(name) || is_message())

@@ -242,7 +242,9 @@ impl EventFormatter<'_> {
     ) -> String {
         let name = |client| self.run_info.name(client);
         match note {
-            Note::StepStarted { step, due } => self.step_started(record, subject, *step, *due),
+            Note::StepStarted { step, scheduled_at } => {
+                self.step_started(record, subject, *step, *scheduled_at)
+            }
             Note::ProgramEnded => format!("{subject} has finished its program"),
             Note::WaitStarted => format!("{subject} waits for the lock"),
             Note::WaitEnded => format!("{subject} stops waiting"),
@@ -280,8 +282,8 @@ impl EventFormatter<'_> {
             {
                 format!("{subject} times out and asks again to stay in the queue")
             }
-            Note::TimedOut { request: timed_out, last } => {
-                let again = if *last { "" } else { " and retries" };
+            Note::TimedOut { request: timed_out, is_final } => {
+                let again = if *is_final { "" } else { " and retries" };
                 format!(
                     "{subject} stops waiting for the response to its {}{again}",
                     request(timed_out.kind)

@@ -300,8 +300,8 @@ impl Builder<'_> {
         let range = TimeRange::new(at, self.history.end);
         let client = &mut self.history.clients[process.index()];
         match *note {
-            Note::StepStarted { step, due } => {
-                client.steps.push(StepStart { step, at, due_at: due, record: record_id });
+            Note::StepStarted { step, scheduled_at } => {
+                client.steps.push(StepStart { step, at, due_at: scheduled_at, record: record_id });
                 return;
             }
             Note::WaitStarted => {

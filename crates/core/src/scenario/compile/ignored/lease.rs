@@ -73,7 +73,7 @@ impl LeaseUsage<'_> {
 
     fn uses_identity(&self) -> bool {
         let LeaseSettings { renewal, ownership, .. } = self.lease;
-        self.features.has_identities
+        self.features.recognizes_holder
             || (renewal.mode == RenewAs::Owner && self.is_supported("renew_as"))
             || (ownership.release_checks == ReleaseChecks::Owner
                 && self.is_supported("release_checks"))
@@ -107,9 +107,9 @@ impl LeaseUsage<'_> {
     fn is_supported(&self, key: &str) -> bool {
         let Self { lease, features, .. } = self;
         match key {
-            "judges_by" => features.clients_judge_expiry,
-            "renew_as" => features.renewals.contains(&lease.renewal.mode),
-            "release_checks" => features.releases.contains(&lease.ownership.release_checks),
+            "judges_by" => features.has_client_side_expiry,
+            "renew_as" => features.renewal_modes.contains(&lease.renewal.mode),
+            "release_checks" => features.release_checks.contains(&lease.ownership.release_checks),
             "learns_of_loss" => features.has_events || lease.loss.detection != LossDetection::Event,
             _ => true,
         }
@@ -126,7 +126,7 @@ impl LeaseUsage<'_> {
             || (deadline.doubt_timeout.is_some() && deadline.on_doubt == OnDoubt::Loss);
         Some(match key {
             // These settings also control the takeover of a lock record.
-            "renew_as" | "deadline_clock" if self.features.clients_judge_expiry => return None,
+            "renew_as" | "deadline_clock" if self.features.has_client_side_expiry => return None,
             // This setting also decides whether a late response to a renewal counts.
             "counted_from" if renews && retry.renewal_timeout.is_some() => return None,
             "renew_as" | "renew_retry" | "renews_for" | "renewed_by" | "renews_until"
@@ -162,7 +162,7 @@ impl LeaseUsage<'_> {
             || self.checks_locally()
             || loss.after_restart == AfterRestart::Believe
             || self.settings.fanout > 1
-            || (self.features.clients_judge_expiry && renew_every.is_some());
+            || (self.features.has_client_side_expiry && renew_every.is_some());
         Some(match key {
             "safety_margin" | "overtime" if ttl.duration().is_none() => "the lease has no TTL",
             "safety_margin" if !self.ttl_sets_deadline() => {
@@ -228,7 +228,7 @@ impl LeaseUsage<'_> {
             "safety_margin" | "overtime" if !from_renewal && limit_precedes_ttl => {
                 "does not move the deadline, because renew_deadline comes first"
             }
-            "deadline_clock" if self.features.clients_judge_expiry => return None,
+            "deadline_clock" if self.features.has_client_side_expiry => return None,
             "renew_deadline" | "safety_margin" | "overtime" | "counted_from" | "deadline_clock"
                 if is_unchecked =>
             {

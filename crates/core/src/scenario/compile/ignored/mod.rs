@@ -73,7 +73,7 @@ impl Compiler<'_> {
                 "this kind of token has a fixed first value",
             );
         }
-        if let Some((key, used)) = features.limited
+        if let Some((key, used)) = features.capped_setting
             && service.settings.iter().any(|set| set.0 == key && set.1 != Value::Duration(used))
         {
             self.warn_at(path.key(key), &format!("the server changes it to {used}"));

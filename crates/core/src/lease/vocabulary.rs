@@ -1,14 +1,14 @@
-//! The design changes that each lock service allows, in the words of its own documentation.
+//! The wording of remedies, which follows each lock service's own documentation.
 
-/// The vocabulary of one lock service's remedies.
+/// The names, phrases and settings that remedies use for one lock service.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Terms {
+pub(crate) struct Vocabulary {
     /// The name of the TTL, or `None` if locks cannot be made to expire.
     pub(crate) ttl: Option<&'static str>,
     /// The best fencing token, or `None` if an application cannot obtain a token.
     pub(crate) token: Option<BestToken>,
-    /// The instruction to guard data with the system's own check (`lock-key`), if it has one.
-    pub(crate) own_store: &'static str,
+    /// The advice to protect data with the system's own check (`lock-key`), if it has one.
+    pub(crate) own_store_advice: &'static str,
     /// The keys and keywords of the service settings that make the system's own check reliable.
     pub(crate) own_store_settings: &'static [(&'static str, &'static str)],
     /// The name of the value that compare-and-set compares.
@@ -24,21 +24,21 @@ pub(crate) struct BestToken {
     pub(crate) settings: &'static [(&'static str, &'static str)],
 }
 
-impl Terms {
-    /// The textbook terms.
-    pub(crate) const PLAIN: Self = Self {
+impl Vocabulary {
+    /// The textbook vocabulary.
+    pub(crate) const DEFAULT: Self = Self {
         ttl: Some("TTL"),
         token: Some(BestToken { name: None, settings: &[] }),
-        own_store: "Keep the data in the lock service's own store",
+        own_store_advice: "Keep the data in the lock service's own store",
         own_store_settings: &[],
         version: "version",
     };
 
-    /// Returns the textbook terms with a system-specific token.
+    /// Returns the textbook vocabulary with a system-specific token.
     pub(super) const fn with_token(
         name: &'static str,
         settings: &'static [(&'static str, &'static str)],
     ) -> Self {
-        Self { token: Some(BestToken { name: Some(name), settings }), ..Self::PLAIN }
+        Self { token: Some(BestToken { name: Some(name), settings }), ..Self::DEFAULT }
     }
 }
