@@ -7,8 +7,10 @@ import { center } from "./leaseline.mjs";
 /** Calls `nudge` with 1 (right) or -1 (left) until a slider reaches or passes `target`. The second
     argument of `nudge` estimates how many more of the previous nudge it takes to get there. */
 async function approach(slider, target, nudge) {
-  const read = () => slider.evaluate(async (element) => {
-    await window.leaseline.idle();
+  const read = () => slider.evaluateAll(async ([element]) => {
+    // Waiting until the page is idle would also wait for each key press to be committed.
+    await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
+    if (!element?.isConnected) return [];
     return [element.ariaValueNow, element.ariaValueMax, element.dataset.direction ?? 1].map(Number);
   });
   let [value, max, direction] = await read();
@@ -18,6 +20,8 @@ async function approach(slider, target, nudge) {
     assert.ok(n < 60, `${slider} is stuck at ${value} on its way to ${goal}`);
     await nudge(sign * direction, Math.abs(goal - value) / stride);
     const [next] = await read();
+    // A key press can finish a stage, which removes the stage's slider.
+    if (next === undefined) return;
     [stride, value] = [Math.abs(next - value) || Infinity, next];
   }
 }
@@ -27,8 +31,10 @@ const gestures = (hold) => ({
   async slide(page, slider, target) {
     const at = await center(slider);
     const pointer = await hold(page, at);
-    await approach(slider, target, (side) => {
-      at.x += (side * page.viewportSize().width) / 40;
+    let steps = 1;
+    await approach(slider, target, (side, remaining) => {
+      steps = remaining * steps >= 5 ? 4 : 1;
+      at.x += (side * steps * page.viewportSize().width) / 40;
       return pointer.move(at);
     });
     await pointer.release();
@@ -57,12 +63,17 @@ export const mouse = {
   },
 };
 
-/** Presses Tab until the element has focus. Fails if it is unreachable. */
+/** Presses Tab or Shift+Tab until the element has focus. Fails if it is unreachable. */
 async function tabTo(page, locator) {
   const element = await locator.elementHandle();
-  const hasFocus = () => element.evaluate((element) => element === document.activeElement);
-  for (let n = 0; n < 60 && !(await hasFocus()); n++) await page.keyboard.press("Tab");
-  assert.ok(await hasFocus(), `the Tab key does not reach ${locator}`);
+  const nextKey = () => element.evaluate((element) => {
+    const position = document.activeElement.compareDocumentPosition(element);
+    return position && (position & Node.DOCUMENT_POSITION_PRECEDING ? "Shift+Tab" : "Tab");
+  });
+  for (let n = 0, key; (key = await nextKey()); n++) {
+    assert.ok(n < 60, `the Tab key does not reach ${locator}`);
+    await page.keyboard.press(key);
+  }
 }
 
 export const keyboard = {
@@ -78,6 +89,7 @@ export const keyboard = {
       steps = remaining * steps >= 10 ? 10 : 1;
       return page.keyboard.press(`${steps > 1 ? "Shift+" : ""}${side > 0 ? "ArrowRight" : "ArrowLeft"}`);
     });
+    await idle(page);
   },
   drop: (page, _piece, target) => keyboard.press(page, target),
 };
