@@ -103,12 +103,13 @@ fn write_outcomes(names: &[String]) -> Result<()> {
 
 /// Finds the answer for a design that is expected to be protected.
 fn explore(input: &Input<'_>, scenario: &Scenario, expected: &Protection) -> Result<Conclusion> {
-    let known = assumption_ids();
-    if let Some(id) = expected.assumes.iter().flatten().find(|id| !known.contains(&id.as_str())) {
-        let known = known.join(", ");
-        return Err(
-            input.error(format!("expect.protected.assumes: must list only {known} (found {id:?})"))
-        );
+    let known_ids = assumption_ids();
+    if let Some(id) = expected.assumes.iter().flatten().find(|id| !known_ids.contains(&id.as_str()))
+    {
+        let known_ids = known_ids.join(", ");
+        return Err(input.error(format!(
+            "expect.protected.assumes: must list only {known_ids} (found {id:?})"
+        )));
     }
     let defaults = Options::default();
     let moves = expected.moves.unwrap_or(defaults.moves);
@@ -124,12 +125,12 @@ fn expect_protected(conclusion: &Conclusion, expected: &Protection) -> Result<St
         let answer = conclusion.answer.keyword();
         return Err(vec![format!("protected: expected protected, found {answer}. {sentence}")]);
     }
-    let (mut lines, mut refused) = (vec![format!("Protected. {sentence}")], Vec::new());
+    let (mut lines, mut unlisted) = (vec![format!("Protected. {sentence}")], Vec::new());
     for assumed in &conclusion.assumes {
         let (id, clause) = (assumed.id, describe::plain(&assumed.sentence));
         lines.push(format!("Assumes that {clause} ({id})."));
         if expected.assumes.as_ref().is_some_and(|ids| ids.iter().all(|allowed| allowed != id)) {
-            refused.push(format!(
+            unlisted.push(format!(
                 "protected.assumes: {id:?} is not listed, but the design assumes that {clause}"
             ));
         }
@@ -138,7 +139,7 @@ fn expect_protected(conclusion: &Conclusion, expected: &Protection) -> Result<St
         "Cross-checked against {} schedules.",
         format_count(conclusion.coverage.schedules)
     ));
-    if refused.is_empty() { Ok(lines.join("\n        ")) } else { Err(refused) }
+    if unlisted.is_empty() { Ok(lines.join("\n        ")) } else { Err(unlisted) }
 }
 
 fn check_one(name: &str, strict: bool) -> Result<CheckResult> {
@@ -148,10 +149,12 @@ fn check_one(name: &str, strict: bool) -> Result<CheckResult> {
         let label = variant.map_or("base", |variant| &variant.name);
         let run = input.run(scenario)?;
         result.run_count += 1;
-        let cut_off = run.report.cut_off_clause.as_deref().map(describe::plain);
-        result.warnings.extend(run.warnings.iter().chain(&cut_off).map(|warning| match variant {
-            Some(_) => format!("{label}: {warning}"),
-            None => warning.clone(),
+        let cut_off_warning = run.report.cut_off_clause.as_deref().map(describe::plain);
+        result.warnings.extend(run.warnings.iter().chain(&cut_off_warning).map(|warning| {
+            match variant {
+                Some(_) => format!("{label}: {warning}"),
+                None => warning.clone(),
+            }
         }));
         let expect = variant.map_or(&input.document.expect, |variant| &variant.expect);
         let expect = expect.as_ref().filter(|expect| **expect != Expectation::default());

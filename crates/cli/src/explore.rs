@@ -100,8 +100,8 @@ pub(crate) fn explore(arguments: &Arguments) -> Result<Output> {
     let conclusion = finish_phase(&mut explorer, Phase::Search);
     let needs_remedies = conclusion.answer != Answer::Protected;
     if arguments.json {
-        let last = if needs_remedies { Phase::Remedies } else { Phase::Assumptions };
-        let json = to_json(scenario, &finish_phase(&mut explorer, last));
+        let last_phase = if needs_remedies { Phase::Remedies } else { Phase::Assumptions };
+        let json = to_json(scenario, &finish_phase(&mut explorer, last_phase));
         return Ok(Output { stderr: output.stderr, ..Output::json(&json) });
     }
     output.stdout = describe::plain(&answer_text(&conclusion));
@@ -118,15 +118,15 @@ pub(crate) fn explore(arguments: &Arguments) -> Result<Output> {
     Ok(Output::text(describe::plain(&remedies_text(&conclusion))))
 }
 
-/// Advances the explorer to the end of the `last` phase, using all cores and reporting progress.
-pub(crate) fn finish_phase(explorer: &mut Explorer, last: Phase) -> Conclusion {
+/// Advances the explorer to the end of `last_phase`, using all cores and reporting progress.
+pub(crate) fn finish_phase(explorer: &mut Explorer, last_phase: Phase) -> Conclusion {
     for (phase, label) in [
         (Phase::Search, "Trying other schedules"),
         (Phase::Assumptions, "Testing the assumptions"),
         (Phase::Remedies, "Trying remedies"),
     ] {
         let progress = Progress::new(label);
-        while explorer.phase() == phase && phase <= last {
+        while explorer.phase() == phase && phase <= last_phase {
             explorer.step_with(|tasks| {
                 // Tasks vary widely in cost, so rayon must not batch them.
                 tasks.par_iter_mut().with_max_len(1).for_each(|task| {

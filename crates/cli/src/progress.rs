@@ -28,8 +28,8 @@ impl Progress {
         let count = self.count.fetch_add(delta, Ordering::Relaxed) + delta;
         if self.is_terminal {
             self.write(&format!("{CLEAR}{}", self.line(count)));
-        } else if let Some(due) = milestone(count - delta, count) {
-            eprintln!("{}", self.line(due));
+        } else if let Some(milestone) = milestone(count - delta, count) {
+            eprintln!("{}", self.line(milestone));
         }
     }
 

@@ -31,8 +31,8 @@ pub(crate) struct Arguments {
     width: u32,
     /// Dim everything after this time: a duration such as 15.3s, a time of day such as 03:00:07 if
     /// the scenario sets `began`, or `verdict` for the deciding moment.
-    #[arg(long, value_name = "TIME", value_parser = parse_moment)]
-    at: Option<Moment>,
+    #[arg(long, value_name = "TIME", value_parser = parse_playhead)]
+    at: Option<Playhead>,
     /// Write to this file instead of standard output.
     #[arg(short, long, value_name = "FILE")]
     output: Option<PathBuf>,
@@ -40,13 +40,13 @@ pub(crate) struct Arguments {
 
 /// The position of the playhead.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Moment {
+pub(crate) enum Playhead {
     Verdict,
     At(Instant),
     TimeOfDay(Duration),
 }
 
-impl Moment {
+impl Playhead {
     /// Converts the position to an instant within the run.
     fn resolve(self, scenario: &Scenario, run: &Run) -> Result<Instant> {
         let at = match self {
@@ -74,14 +74,14 @@ fn parse_width(text: &str) -> Result<u32, String> {
     }
 }
 
-fn parse_moment(text: &str) -> Result<Moment, String> {
+fn parse_playhead(text: &str) -> Result<Playhead, String> {
     if text == "verdict" {
-        return Ok(Moment::Verdict);
+        return Ok(Playhead::Verdict);
     }
     if let Some(time) = scenario::parse_time_of_day(text) {
-        return Ok(Moment::TimeOfDay(time));
+        return Ok(Playhead::TimeOfDay(time));
     }
-    scenario::parse_duration(text).map(|offset| Moment::At(Instant::ZERO + offset))
+    scenario::parse_duration(text).map(|offset| Playhead::At(Instant::ZERO + offset))
 }
 
 pub(crate) fn svg(arguments: &Arguments) -> Result<Output> {
@@ -96,10 +96,10 @@ pub(crate) fn svg(arguments: &Arguments) -> Result<Output> {
 
 /// Draws a scenario with the playhead at the moment that decides its verdict.
 pub(crate) fn preview(input: &Input<'_>) -> Result<String> {
-    Ok(draw(input, &Layout::full(DEFAULT_WIDTH), Theme::Auto, Some(Moment::Verdict))?.stdout)
+    Ok(draw(input, &Layout::full(DEFAULT_WIDTH), Theme::Auto, Some(Playhead::Verdict))?.stdout)
 }
 
-fn draw(input: &Input<'_>, layout: &Layout, theme: Theme, at: Option<Moment>) -> Result<Output> {
+fn draw(input: &Input<'_>, layout: &Layout, theme: Theme, at: Option<Playhead>) -> Result<Output> {
     let scenario = &input.document.scenario;
     let run = input.run(scenario)?;
     let variants = scenario.with_each_read_mode();

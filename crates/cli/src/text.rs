@@ -18,36 +18,52 @@ pub(crate) fn report_text(run: &Run, header: &ReportHeader<'_>) -> String {
     let _ = writeln!(text, "{}: {}", report.verdict.title(), report.sentence);
     let causes = report.causes.iter().map(|cause| format!("{cause} ({})", cause.path));
     let untested = "The scenario is too large to test every fault and setting.";
-    section(&mut text, "Causes", causes.chain(report.has_untested_causes.then(|| untested.into())));
-    section(&mut text, "What happened", report.chain.iter().map(|link| link.sentence.clone()));
+    write_section(
+        &mut text,
+        "Causes",
+        causes.chain(report.has_untested_causes.then(|| untested.into())),
+    );
+    write_section(
+        &mut text,
+        "What happened",
+        report.chain.iter().map(|link| link.sentence.clone()),
+    );
     if let Some(group) = &report.history.group {
-        section(&mut text, "Leaders", group.leaders().map(|leader| leader_line(run, leader)));
+        write_section(&mut text, "Leaders", group.leaders().map(|leader| leader_line(run, leader)));
         let operations = group.operations.iter().map(|operation| register_line(run, operation));
-        section(&mut text, "Register", operations);
+        write_section(&mut text, "Register", operations);
     }
-    section(&mut text, "Grants", report.history.grants.iter().map(|grant| grant_line(run, grant)));
-    section(
+    write_section(
+        &mut text,
+        "Grants",
+        report.history.grants.iter().map(|grant| grant_line(run, grant)),
+    );
+    write_section(
         &mut text,
         "Writes",
         report.history.writes.iter().map(|write| operation_line(run, write)),
     );
-    section(&mut text, "Reads", report.history.reads.iter().map(|read| operation_line(run, read)));
+    write_section(
+        &mut text,
+        "Reads",
+        report.history.reads.iter().map(|read| operation_line(run, read)),
+    );
     let data = run.plan.run_info.resources().map(|resource| {
         let values = report.history.data_at(resource, Instant::MAX);
         let values: Vec<String> = values.iter().map(|value| describe::quoted(value)).collect();
         let values = if values.is_empty() { "nothing".to_owned() } else { values.join(", ") };
         format!("{}: {values}", run.plan.run_info.name(resource))
     });
-    section(&mut text, "Final data", data);
+    write_section(&mut text, "Final data", data);
     let findings = report
         .findings
         .iter()
         .map(|finding| format!("{}: {}", finding.id.keyword(), finding.sentence));
-    section(&mut text, "Findings", findings);
+    write_section(&mut text, "Findings", findings);
     text
 }
 
-fn section(text: &mut String, title: &str, lines: impl Iterator<Item = String>) {
+fn write_section(text: &mut String, title: &str, lines: impl Iterator<Item = String>) {
     let mut lines = lines.peekable();
     if lines.peek().is_some() {
         let _ = writeln!(text, "\n{title}");

@@ -32,7 +32,7 @@ struct Job {
     id: RequestId,
     explorer: Explorer,
     /// The phase in which the latest update was sent.
-    reported: Option<Phase>,
+    reported_phase: Option<Phase>,
 }
 
 impl Worker {
@@ -43,7 +43,7 @@ impl Worker {
             WorkerRequest::Map(id, map) => self.map = Some((id, map)),
             WorkerRequest::Design(id, scenario) => {
                 let explorer = Explorer::new(&scenario, self.options).ok();
-                self.job = explorer.map(|explorer| Job { id, explorer, reported: None });
+                self.job = explorer.map(|explorer| Job { id, explorer, reported_phase: None });
             }
         }
     }
@@ -76,7 +76,8 @@ impl Job {
     fn step(&mut self) -> Option<DesignState> {
         self.explorer.step(STEP_RECORDS);
         let phase = self.explorer.phase();
-        (self.reported.replace(phase) != Some(phase)).then(|| DesignState::from(&self.explorer))
+        (self.reported_phase.replace(phase) != Some(phase))
+            .then(|| DesignState::from(&self.explorer))
     }
 }
 

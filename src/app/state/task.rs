@@ -117,7 +117,7 @@ impl TaskRunner<'_> {
         Some(())
     }
 
-    fn judge(&self, task: &Task) -> Result<(), judge::Unmet> {
+    fn judge(&self, task: &Task) -> Result<(), judge::UnmetGoal> {
         judge::judge(task, &self.attempt(), Some(*self.playhead))
     }
 

@@ -112,25 +112,25 @@ pub(super) fn map(grid: &Grid, theme: Theme) -> String {
         "</title><style>{}</style>{PATTERNS}<rect class=\"ground\" width=\"100%\" height=\"100%\"/>",
         apply_theme(STYLE, theme)
     );
-    text(&mut svg, "class=\"title\"", LEFT, 20.0, &grid.title);
-    cells(&mut svg, grid, &x, &y);
+    draw_text(&mut svg, "class=\"title\"", LEFT, 20.0, &grid.title);
+    draw_cells(&mut svg, grid, &x, &y);
     let _ = write!(
         svg,
         "<rect class=\"frame\" x=\"{LEFT}\" y=\"{TOP}\" width=\"{}\" height=\"{height}\"/>",
         PLOT[0]
     );
-    crosshairs(&mut svg, &x, &y);
+    draw_crosshairs(&mut svg, &x, &y);
     for (n, label) in x.labels(LABEL_GAP[0]) {
         let middle = LEFT + (n as f64 + 0.5) * x.cell_size();
-        text(&mut svg, "text-anchor=\"middle\"", middle, bottom + 16.0, &label);
+        draw_text(&mut svg, "text-anchor=\"middle\"", middle, bottom + 16.0, &label);
     }
-    text(&mut svg, "text-anchor=\"end\"", LEFT + PLOT[0], bottom + 32.0, x.name);
+    draw_text(&mut svg, "text-anchor=\"end\"", LEFT + PLOT[0], bottom + 32.0, x.name);
     if has_rows {
         for (n, label) in y.labels(LABEL_GAP[1]) {
             let middle = bottom - (n as f64 + 0.5) * y.cell_size() + 4.0;
-            text(&mut svg, "text-anchor=\"end\"", LEFT - 8.0, middle, &label);
+            draw_text(&mut svg, "text-anchor=\"end\"", LEFT - 8.0, middle, &label);
         }
-        text(&mut svg, "", LEFT, TOP - 10.0, y.name);
+        draw_text(&mut svg, "", LEFT, TOP - 10.0, y.name);
     }
     for (line, (cell, description)) in grid.legend().enumerate() {
         let top = bottom + 40.0 + 20.0 * line as f64;
@@ -140,14 +140,14 @@ pub(super) fn map(grid: &Grid, theme: Theme) -> String {
                 "<rect {attribute} x=\"{LEFT}\" y=\"{top}\" width=\"14\" height=\"14\"/>"
             );
         }
-        text(&mut svg, "", LEFT + 22.0, top + 11.0, &description);
+        draw_text(&mut svg, "", LEFT + 22.0, top + 11.0, &description);
     }
     svg.push_str("</svg>\n");
     svg
 }
 
 /// Draws the cells, merging equal neighbors within a row.
-fn cells(svg: &mut String, grid: &Grid, x: &Scale<'_>, y: &Scale<'_>) {
+fn draw_cells(svg: &mut String, grid: &Grid, x: &Scale<'_>, y: &Scale<'_>) {
     for row in 0..grid.rows.len() {
         let top = TOP + y.length - (row + 1) as f64 * y.cell_size();
         let mut from = 0;
@@ -170,7 +170,7 @@ fn cells(svg: &mut String, grid: &Grid, x: &Scale<'_>, y: &Scale<'_>) {
 }
 
 /// Draws crosshairs at the scenario's own values.
-fn crosshairs(svg: &mut String, x: &Scale<'_>, y: &Scale<'_>) {
+fn draw_crosshairs(svg: &mut String, x: &Scale<'_>, y: &Scale<'_>) {
     let (x_offset, y_offset) = (x.original_position(), y.original_position());
     let bottom = TOP + y.length;
     if let Some(x_offset) = x_offset {
@@ -194,7 +194,7 @@ fn crosshairs(svg: &mut String, x: &Scale<'_>, y: &Scale<'_>) {
     }
 }
 
-fn text(svg: &mut String, attributes: &str, x: f64, y: f64, text: &str) {
+fn draw_text(svg: &mut String, attributes: &str, x: f64, y: f64, text: &str) {
     let _ = write!(svg, "<text {attributes} x=\"{x:.1}\" y=\"{y:.1}\">");
     escape(text, svg);
     svg.push_str("</text>");

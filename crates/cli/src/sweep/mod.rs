@@ -148,10 +148,11 @@ pub(crate) fn sweep(arguments: &Arguments) -> Result<Output> {
     }
     let outcomes = run_all(&input, &sweep, &columns, &rows)?;
     let mut warnings = input.run(&input.document.scenario)?.warnings;
-    let cut_short = outcomes.iter().filter(|outcome| outcome.is_cut_short).count();
-    if cut_short > 0 {
-        warnings
-            .push(format!("{cut_short} of the runs reached the record limit and may hide harm"));
+    let truncated_count = outcomes.iter().filter(|outcome| outcome.is_cut_short).count();
+    if truncated_count > 0 {
+        warnings.push(format!(
+            "{truncated_count} of the runs reached the record limit and may hide harm"
+        ));
     }
     let grid = Grid {
         title: input.title(),

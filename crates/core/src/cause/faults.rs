@@ -9,35 +9,35 @@ use crate::time::{Duration, Instant, Offset};
 use crate::trace::describe::{self, duration};
 use crate::trace::history::Message;
 
-/// The start of the predicate of every partition.
+/// The words with which every partition is described, as in "A was cut off from B".
 pub(super) const CUT_OFF: &str = "was cut off";
 
 /// Returns the faults that took effect. The items of each list in the scenario keep their order.
-pub(super) fn all(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
+pub(super) fn suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
     let mut suspects = Vec::new();
     let service = describe::service(&run.plan.run_info);
-    suspects.extend(clock(&scenario.service.clock, "service", service, |scenario| {
+    suspects.extend(clock_suspects(&scenario.service.clock, "service", service, |scenario| {
         &mut scenario.service.clock
     }));
     for (index, client) in scenario.clients.iter().enumerate() {
         let path = format!("clients[{index}]");
-        suspects.extend(pauses(run, index, &path));
-        suspects.extend(clock(&client.clock, &path, &client.name, move |scenario| {
+        suspects.extend(pause_suspects(run, index, &path));
+        suspects.extend(clock_suspects(&client.clock, &path, &client.name, move |scenario| {
             &mut scenario.clients[index].clock
         }));
     }
     for (index, node) in scenario.nodes().iter().enumerate() {
         let list = if scenario.group.is_some() { "group.replicas" } else { "service.nodes" };
         let path = format!("{list}[{index}]");
-        suspects.extend(pauses(run, scenario.clients.len() + index, &path));
-        suspects.extend(clock(&node.clock, &path, &node.name, move |scenario| {
+        suspects.extend(pause_suspects(run, scenario.clients.len() + index, &path));
+        suspects.extend(clock_suspects(&node.clock, &path, &node.name, move |scenario| {
             let replicas = scenario.group.as_mut().map(|group| &mut group.replicas);
             &mut replicas.unwrap_or(&mut scenario.service.nodes)[index].clock
         }));
     }
     for (index, resource) in scenario.resources.iter().enumerate() {
         let path = format!("resources[{index}]");
-        suspects.extend(clock(&resource.clock, &path, &resource.name, move |scenario| {
+        suspects.extend(clock_suspects(&resource.clock, &path, &resource.name, move |scenario| {
             &mut scenario.resources[index].clock
         }));
     }
@@ -61,7 +61,7 @@ pub(super) fn all(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
     suspects
 }
 
-fn pauses(run: &Run, process: usize, path: &str) -> Vec<Suspect> {
+fn pause_suspects(run: &Run, process: usize, path: &str) -> Vec<Suspect> {
     let (run_info, id) = (&run.plan.run_info, ProcessId(process as u8));
     let spans = run.report.history.pauses_of(id);
     let mut pauses: Vec<_> = spans
@@ -85,12 +85,13 @@ fn pauses(run: &Run, process: usize, path: &str) -> Vec<Suspect> {
     suspects.collect()
 }
 
-/// Returns the errors of one clock. `find` locates that clock in a copy of the scenario.
-fn clock(
+/// Returns a suspect for a clock's drift, its offset and each of its steps. `clock_mut` locates
+/// the clock in a copy of the scenario.
+fn clock_suspects(
     clock: &Clock,
     path: &str,
     owner: &str,
-    find: impl Fn(&mut Scenario) -> &mut Clock + Copy + 'static,
+    clock_mut: impl Fn(&mut Scenario) -> &mut Clock + Copy + 'static,
 ) -> Vec<Suspect> {
     let cause = |key: &str, predicate: String| {
         let (path, subject) = (format!("{path}.clock.{key}"), format!("{owner}'s clock"));
@@ -101,7 +102,7 @@ fn clock(
         let direction = if rate > 0 { "fast" } else { "slow" };
         let predicate = format!("ran {}% {direction}", describe::percent(rate.unsigned_abs()));
         suspects.push(Suspect::new(cause("rate_ppm", predicate), Instant::ZERO, move |scenario| {
-            find(scenario).rate_ppm = Some(0);
+            clock_mut(scenario).rate_ppm = Some(0);
         }));
     }
     if let Some(offset) = clock.offset.map(Offset::micros).filter(|offset| *offset != 0) {
@@ -109,19 +110,19 @@ fn clock(
         let size = duration(Duration::from_micros(offset.unsigned_abs()));
         let cause = cause("offset", format!("was {size} {direction}"));
         suspects.push(Suspect::new(cause, Instant::ZERO, move |scenario| {
-            find(scenario).offset = Some(Offset::default());
+            clock_mut(scenario).offset = Some(Offset::default());
         }));
     }
     for (index, step) in clock.steps.iter().enumerate() {
-        let cause = cause(&format!("steps[{index}]"), was_set(step.by));
+        let cause = cause(&format!("steps[{index}]"), clock_step_predicate(step.by));
         suspects.push(Suspect::new(cause, step.at, move |scenario| {
-            find(scenario).steps.remove(index);
+            clock_mut(scenario).steps.remove(index);
         }));
     }
     suspects
 }
 
-fn was_set(by: Offset) -> String {
+fn clock_step_predicate(by: Offset) -> String {
     format!("was set {}", describe::clock_step(by))
 }
 
@@ -138,28 +139,30 @@ fn describe_fault(
     fault: &Fault,
 ) -> Option<(Instant, String, String)> {
     let name = |name: &str| process_name(run, name);
-    let lasting = |span: &Option<Duration>| {
+    let duration_suffix = |span: &Option<Duration>| {
         span.map_or(String::new(), |span| format!(" for {}", duration(span)))
     };
-    let of_message = |text: &str, predicate: String| {
+    let message_fault = |text: &str, predicate: String| {
         let name = Names::new(scenario).message(text).ok()?;
         let message = run.report.history.messages.iter().find(|message| message.name == name)?;
         Some((message.sent_at, describe_message(run, message), predicate))
     };
     Some(match fault {
         Fault::Delay { message, by } => {
-            of_message(message, format!("was delayed by {}", duration(*by)))?
+            message_fault(message, format!("was delayed by {}", duration(*by)))?
         }
-        Fault::Drop { message } => of_message(message, "was lost".to_owned())?,
-        Fault::Duplicate { message, .. } => of_message(message, "was delivered twice".to_owned())?,
+        Fault::Drop { message } => message_fault(message, "was lost".to_owned())?,
+        Fault::Duplicate { message, .. } => {
+            message_fault(message, "was delivered twice".to_owned())?
+        }
         Fault::Partition { cut: Cut::All(process), at, duration } => {
-            (*at, name(process), format!("{CUT_OFF} by a partition{}", lasting(duration)))
+            (*at, name(process), format!("{CUT_OFF} by a partition{}", duration_suffix(duration)))
         }
         Fault::Partition {
             cut: Cut::Between([from, to]) | Cut::OneWay { from, to },
             at,
             duration,
-        } => (*at, name(from), format!("{CUT_OFF} from {}{}", name(to), lasting(duration))),
+        } => (*at, name(from), format!("{CUT_OFF} from {}{}", name(to), duration_suffix(duration))),
         Fault::Slow { between: [a, b], one_way, at, .. } => {
             let subject = format!("messages between {} and {}", name(a), name(b));
             (*at, subject, format!("took {}", duration(*one_way)))
@@ -168,7 +171,7 @@ fn describe_fault(
             (*at, name(process), "crashed".to_owned())
         }
         Fault::Crash { process, restart_after, at } => {
-            (*at, name(process), format!("was down{}", lasting(restart_after)))
+            (*at, name(process), format!("was down{}", duration_suffix(restart_after)))
         }
         Fault::ForgetFence { resource, at } => {
             (*at, name(resource), "forgot its fence in a restart".to_owned())
@@ -177,9 +180,11 @@ fn describe_fault(
             let fault = scenario.service.system.fault(fault)?;
             let node = name(node.as_deref().unwrap_or(SERVICE));
             match fault.effect {
-                FaultEffect::StepClock => (*at, format!("{node}'s clock"), was_set((*by)?)),
+                FaultEffect::StepClock => {
+                    (*at, format!("{node}'s clock"), clock_step_predicate((*by)?))
+                }
                 FaultEffect::Stall => {
-                    (*at, node, format!("{}{}", fault.predicate, lasting(duration)))
+                    (*at, node, format!("{}{}", fault.predicate, duration_suffix(duration)))
                 }
                 FaultEffect::Restart | FaultEffect::Notify => {
                     (*at, node, fault.predicate.to_owned())

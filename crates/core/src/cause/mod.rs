@@ -23,7 +23,7 @@ const MAX_RERUNS: usize = 48;
 /// causes on every frame of a drag, so this budget is a few milliseconds of work.
 const MAX_WORK: usize = 60_000;
 /// The length in bytes beyond which the headline names no further causes.
-const MAX_LEAD_LENGTH: usize = 125;
+const MAX_CLAUSE_LENGTH: usize = 125;
 
 impl Scenario {
     /// Like [`Scenario::run`], but also finds the causes of any harm or long wait.
@@ -45,27 +45,28 @@ impl Run {
         // Removing a fault must not move the default end of the run.
         let scenario = &Scenario { until: Some(self.plan.until()), ..scenario.clone() };
         let mut reruns = Reruns::new(&self, problem.finding);
-        let faults = faults::all(scenario, &self);
-        // A constant clock error is not an event that a reader would blame.
-        let has_events = faults.iter().any(|fault| fault.at > Instant::ZERO);
+        let faults = faults::suspects(scenario, &self);
+        // Ignore faults that apply from time zero, such as clock drift: readers do not see them as
+        // events.
+        let has_timed_faults = faults.iter().any(|fault| fault.at > Instant::ZERO);
         let (reduced, mut causes) = reruns.reduce_faults(scenario, faults);
-        let is_fault_free = causes.is_empty() && !reruns.has_skipped;
-        let suspects = settings::all(&reduced, &self, &problem.finding, is_fault_free);
+        let is_fault_free = causes.is_empty() && !reruns.has_untested_suspects;
+        let suspects = settings::suspects(&reduced, &self, &problem.finding, is_fault_free);
         causes.extend(reruns.try_settings(&reduced, suspects));
         causes.extend(program::flaw(&self.plan, &self.report, &problem.finding, &causes));
 
         let report = &mut self.report;
-        report.cause_clause = lead(&causes);
-        if let Some(lead) = &report.cause_clause {
-            let clause = format!("{lead}, so {}", problem.consequence);
+        report.cause_clause = join_causes(&causes);
+        if let Some(cause_clause) = &report.cause_clause {
+            let clause = format!("{cause_clause}, so {}", problem.consequence);
             report.sentence = report.sentence.replacen(&problem.clause, &clause, 1);
         }
         if let Some(cause) = causes.iter().find(|cause| cause.kind == CauseKind::Aggravating) {
             report.sentence += &format!(" Worse, {cause}.");
-        } else if is_fault_free && has_events {
+        } else if is_fault_free && has_timed_faults {
             report.sentence += " This happens even without faults.";
         }
-        (report.causes, report.has_untested_causes) = (causes, reruns.has_skipped);
+        (report.causes, report.has_untested_causes) = (causes, reruns.has_untested_suspects);
         self
     }
 }
@@ -95,23 +96,24 @@ struct Reruns {
     count: usize,
     work: usize,
     /// Whether a suspect went untested because a limit was reached.
-    has_skipped: bool,
+    has_untested_suspects: bool,
 }
 
 impl Reruns {
     fn new(run: &Run, finding: RawFinding) -> Self {
         let similar = run.report.findings.iter().filter(|other| {
             other.id == finding.id
-                && (!blames_client(&finding) || finding.clients.iter().eq(other.clients.clone()))
+                && (!is_client_specific(&finding)
+                    || finding.clients.iter().eq(other.clients.clone()))
         });
         Self {
             finding,
-            size: size(similar.map(|other| other.duration)),
+            size: problem_size(similar.map(|other| other.duration)),
             simulator: Simulator::default(),
             monitors: Monitors::default(),
             count: 0,
             work: run.trace.records.len(),
-            has_skipped: false,
+            has_untested_suspects: false,
         }
     }
 
@@ -119,7 +121,7 @@ impl Reruns {
     /// cannot be run to its end within the limits.
     fn measure(&mut self, scenario: &Scenario) -> Option<u64> {
         if self.count == MAX_RERUNS || self.work > MAX_WORK {
-            self.has_skipped = true;
+            self.has_untested_suspects = true;
             return None;
         }
         self.count += 1;
@@ -129,19 +131,20 @@ impl Reruns {
         self.work += plan.clients.iter().map(|client| client.program.len()).sum::<usize>();
         self.monitors.finish();
         if self.monitors.findings().iter().any(|other| other.id == FindingId::RunCutShort) {
-            self.has_skipped = true;
+            self.has_untested_suspects = true;
             return None;
         }
         let finding = &self.finding;
         let similar = self.monitors.findings().iter().filter(|other| {
-            other.id == finding.id && (!blames_client(finding) || other.clients == finding.clients)
+            other.id == finding.id
+                && (!is_client_specific(finding) || other.clients == finding.clients)
         });
-        Some(size(similar.map(|other| other.duration)))
+        Some(problem_size(similar.map(|other| other.duration)))
     }
 
     /// Returns whether a rerun's `size` means that the problem is gone. A wait counts as gone if it
     /// is at least a quarter shorter, because the headline explains the length of the wait.
-    fn is_gone(&self, size: u64) -> bool {
+    fn is_resolved(&self, size: u64) -> bool {
         size == 0 || self.is_wait() && size <= self.size / 4 * 3
     }
 
@@ -149,7 +152,7 @@ impl Reruns {
         self.finding.duration.is_some()
     }
 
-    /// Returns the scenario without its irrelevant faults, and the other faults in order of time.
+    /// Returns the scenario without its irrelevant faults, and the remaining faults in time order.
     fn reduce_faults(
         &mut self,
         scenario: &Scenario,
@@ -165,7 +168,9 @@ impl Reruns {
             let removed = (0..faults.len()).rev().filter(|n| *n == index || is_removed[*n]);
             removed.for_each(|n| (faults[n].remove)(&mut trial));
             match self.measure(&trial) {
-                Some(size) if self.is_gone(size) => causes.insert(0, faults[index].cause.clone()),
+                Some(size) if self.is_resolved(size) => {
+                    causes.insert(0, faults[index].cause.clone())
+                }
                 Some(size) => (is_removed[index], reduced, self.size) = (true, trial, size),
                 None => {}
             }
@@ -179,7 +184,7 @@ impl Reruns {
             let mut trial = scenario.clone();
             remove(&mut trial);
             match self.measure(&trial)? {
-                size if self.is_gone(size) => Some(cause),
+                size if self.is_resolved(size) => Some(cause),
                 size if size <= self.size / 2 => {
                     Some(Cause { kind: CauseKind::Aggravating, ..cause })
                 }
@@ -192,18 +197,18 @@ impl Reruns {
 
 /// Returns whether the same kind of finding about another client is a different problem. A lost
 /// update or a duplicate is the same problem whichever client comes second.
-fn blames_client(finding: &RawFinding) -> bool {
+fn is_client_specific(finding: &RawFinding) -> bool {
     finding.id == FindingId::StaleWriteAccepted
 }
 
 /// Returns the longest of the findings' durations in microseconds, or the number of findings if
 /// they are instantaneous.
-fn size(durations: impl Iterator<Item = Option<Duration>>) -> u64 {
+fn problem_size(durations: impl Iterator<Item = Option<Duration>>) -> u64 {
     durations.fold(0, |size, duration| duration.map_or(size + 1, |wait| size.max(wait.micros())))
 }
 
 /// Joins the causes into one clause that is short enough for a headline.
-fn lead(causes: &[Cause]) -> Option<String> {
+fn join_causes(causes: &[Cause]) -> Option<String> {
     let is_partition = |cause: &&Cause| cause.predicate.starts_with(faults::CUT_OFF);
     let has_many_partitions = causes.iter().filter(is_partition).count() > 1;
     let mut groups: Vec<(&str, Vec<&str>)> = Vec::new();
@@ -219,7 +224,9 @@ fn lead(causes: &[Cause]) -> Option<String> {
         }
         length += subject.len() + predicate.len();
         match group {
-            _ if length > MAX_LEAD_LENGTH && !groups.is_empty() => suffix = " (among other causes)",
+            _ if length > MAX_CLAUSE_LENGTH && !groups.is_empty() => {
+                suffix = " (among other causes)"
+            }
             Some(index) => groups[index].1.push(predicate),
             None => groups.push((subject, vec![predicate])),
         }

@@ -6,13 +6,13 @@ use crate::protocol::{BeliefEnd, LossDetection, Note};
 use crate::scenario::Plan;
 use crate::trace::history::Operation;
 
-/// Returns the flaw behind a harmful write, if there is one. `known` lists the faults and settings
-/// that the reruns confirmed.
+/// Returns the flaw behind a harmful write, if there is one. `confirmed_causes` lists the faults
+/// and settings that the reruns confirmed.
 pub(super) fn flaw(
     plan: &Plan,
     report: &Report,
     finding: &RawFinding,
-    known: &[Cause],
+    confirmed_causes: &[Cause],
 ) -> Option<Cause> {
     use FindingId::{DuplicateEffect, LostUpdate, StaleWriteAccepted};
     let (run_info, history) = (&plan.run_info, &report.history);
@@ -43,14 +43,16 @@ pub(super) fn flaw(
         (read.client, read.resource) == (write.client, write.resource)
             && Some(read.record) < write.sent_record
     });
-    let is_oblivious = write.late
+    let missed_lease_loss = write.late
         && history.pauses_of(write.client).next().is_none()
         && plan.clients[write.client.index()].lease.loss.detection == LossDetection::Never;
     match finding.id {
         LostUpdate if last_read?.record < history.grant(grant)?.record => {
             cause(write, "did not reread after acquiring the lock")
         }
-        DuplicateEffect if known.iter().all(|cause| cause.kind == CauseKind::Aggravating) => {
+        DuplicateEffect
+            if confirmed_causes.iter().all(|cause| cause.kind == CauseKind::Aggravating) =>
+        {
             let rival = rival?;
             let (first, second) =
                 if rival.grant < write.grant { (rival, write) } else { (write, rival) };
@@ -58,7 +60,8 @@ pub(super) fn flaw(
             cause(second, &format!("got the lock after {first} and did the same work"))
         }
         StaleWriteAccepted
-            if is_oblivious && known.iter().all(|cause| cause.predicate != NEVER_NOTICED) =>
+            if missed_lease_loss
+                && confirmed_causes.iter().all(|cause| cause.predicate != NEVER_NOTICED) =>
         {
             cause(write, NEVER_NOTICED)
         }

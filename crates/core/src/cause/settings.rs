@@ -23,28 +23,28 @@ pub(super) const NEVER_NOTICED: &str = "never noticed losing its lease";
 
 /// Returns the settings that may have caused `finding`. If it happens without any fault, then
 /// ordinary choices, such as not renewing the lease, are suspects too.
-pub(super) fn all(
+pub(super) fn suspects(
     scenario: &Scenario,
     run: &Run,
     finding: &RawFinding,
     is_fault_free: bool,
 ) -> Vec<Suspect> {
     let mut suspects = Suspects { scenario, run, list: Vec::new() };
-    let has_held =
+    let has_held_lock =
         |client: &ProcessId| run.report.history.grants.iter().any(|grant| grant.client == *client);
     for client in run.plan.run_info.clients() {
         match finding.duration {
-            _ if !has_held(&client) => {}
-            Some(wait) => suspects.add_blocking(client, finding, wait),
-            None => suspects.add_holding(client, is_fault_free),
+            _ if !has_held_lock(&client) => {}
+            Some(wait) => suspects.add_blocking_settings(client, finding, wait),
+            None => suspects.add_lease_loss_settings(client, is_fault_free),
         }
-        suspects.add_ownership(client);
+        suspects.add_ownership_settings(client);
     }
-    suspects.add_service();
-    suspects.add_group(finding);
-    suspects.add_resources(finding);
+    suspects.add_service_settings();
+    suspects.add_group_settings(finding);
+    suspects.add_resource_settings(finding);
     if is_fault_free {
-        suspects.add_links();
+        suspects.add_slow_links();
     }
     suspects.list
 }
@@ -68,14 +68,14 @@ impl Suspects<'_> {
     }
 
     /// Adds a client's lease setting, with the value to try instead.
-    fn add_lease(
+    fn add_lease_setting(
         &mut self,
         client: ProcessId,
         key: &'static str,
-        safer: impl SettingType,
+        safer_value: impl SettingType,
         predicate: &str,
     ) {
-        let (index, value) = (client.index(), safer.to_value());
+        let (index, value) = (client.index(), safer_value.to_value());
         let (path, name) =
             (format!("clients[{index}].lease.{key}"), self.run.plan.run_info.name(client));
         self.add(path, name, predicate, move |scenario| {
@@ -84,7 +84,7 @@ impl Suspects<'_> {
     }
 
     /// Adds the settings that let a client lose its lease, or keep working after the loss.
-    fn add_holding(&mut self, client: ProcessId, is_fault_free: bool) {
+    fn add_lease_loss_settings(&mut self, client: ProcessId, is_fault_free: bool) {
         let history = &self.run.report.history;
         let grants = history.grants.iter().filter(|grant| grant.client == client);
         let ends: Vec<_> = grants.filter_map(|grant| grant.first_period().ended).collect();
@@ -92,7 +92,7 @@ impl Suspects<'_> {
             return;
         }
         // Renewals matter only if the lease ran out while the client was running its program.
-        let ran_out = ends.iter().any(|(at, cause)| {
+        let expired_while_running = ends.iter().any(|(at, cause)| {
             let activity = history.activity_at(client, *at);
             matches!(cause, GrantEnd::Expiry | GrantEnd::Takeover)
                 && activity.pause.is_none()
@@ -104,8 +104,8 @@ impl Suspects<'_> {
         let lease = self.run.plan.clients[client.index()].lease;
         let (deadline, loss) = (lease.deadline, lease.loss);
         let notes = || history.clients[client.index()].notes.iter().map(|entry| entry.note);
-        if let Some(ttl) = lease.ttl.duration().filter(|_| ran_out) {
-            let third = Duration::from_micros(ttl.micros() / 3);
+        if let Some(ttl) = lease.ttl.duration().filter(|_| expired_while_running) {
+            let third_of_ttl = Duration::from_micros(ttl.micros() / 3);
             let predicate = match lease.renew_every {
                 None if is_fault_free => Some(format!("did not renew its {} lease", duration(ttl))),
                 Some(interval) if interval.times(2) > ttl => {
@@ -114,25 +114,35 @@ impl Suspects<'_> {
                 _ => None,
             };
             if let Some(predicate) = predicate {
-                self.add_lease(client, "renew_every", third, &predicate);
+                self.add_lease_setting(client, "renew_every", third_of_ttl, &predicate);
             }
         }
         if lease.renewal.sender == RenewedBy::Worker {
-            self.add_lease(client, "renewed_by", RenewedBy::Thread, "renewed only between steps");
+            self.add_lease_setting(
+                client,
+                "renewed_by",
+                RenewedBy::Thread,
+                "renewed only between steps",
+            );
         }
         if loss.detection == LossDetection::Never {
-            let standard = self.scenario.service.default_client(lease.ttl).loss.detection;
-            let safer = standard.max(LossDetection::Reply);
-            self.add_lease(client, "learns_of_loss", safer, NEVER_NOTICED);
+            let default_detection = self.scenario.service.default_client(lease.ttl).loss.detection;
+            let safer_value = default_detection.max(LossDetection::Reply);
+            self.add_lease_setting(client, "learns_of_loss", safer_value, NEVER_NOTICED);
         }
         if notes().any(|note| matches!(note, Note::LossDetected { .. })) {
             if loss.action == OnLoss::Ignore {
-                self.add_lease(client, "on_loss", OnLoss::Stop, "ignored the loss of its lease");
+                self.add_lease_setting(
+                    client,
+                    "on_loss",
+                    OnLoss::Stop,
+                    "ignored the loss of its lease",
+                );
             } else if loss.stop_delay > Duration::ZERO {
                 let predicate = format!("took {} to stop", duration(loss.stop_delay));
-                self.add_lease(client, "stop_after", Duration::ZERO, &predicate);
+                self.add_lease_setting(client, "stop_after", Duration::ZERO, &predicate);
             } else if loss.in_flight == InFlight::Finish {
-                self.add_lease(
+                self.add_lease_setting(
                     client,
                     "in_flight",
                     InFlight::Cancel,
@@ -141,12 +151,18 @@ impl Suspects<'_> {
             }
         }
         if loss.after_restart == AfterRestart::Believe {
-            self.add_lease(client, "after_restart", AfterRestart::Forget, "restored its old lease");
+            self.add_lease_setting(
+                client,
+                "after_restart",
+                AfterRestart::Forget,
+                "restored its old lease",
+            );
         }
         if loss.detection >= LossDetection::Deadline {
-            self.add_deadline(client);
-        } else if loss.detection == LossDetection::Reply && ran_out && !is_fault_free {
-            self.add_lease(
+            self.add_deadline_settings(client);
+        } else if loss.detection == LossDetection::Reply && expired_while_running && !is_fault_free
+        {
+            self.add_lease_setting(
                 client,
                 "learns_of_loss",
                 LossDetection::Deadline,
@@ -156,17 +172,22 @@ impl Suspects<'_> {
         if deadline.on_doubt == OnDoubt::Ignore
             && notes().any(|note| matches!(note, Note::InDoubt { .. }))
         {
-            self.add_lease(client, "on_doubt", OnDoubt::Loss, "kept working while in doubt");
+            self.add_lease_setting(
+                client,
+                "on_doubt",
+                OnDoubt::Loss,
+                "kept working while in doubt",
+            );
         }
     }
 
     /// Adds the settings that make a client's own deadline too late.
-    fn add_deadline(&mut self, client: ProcessId) {
+    fn add_deadline_settings(&mut self, client: ProcessId) {
         let deadline = self.run.plan.clients[client.index()].lease.deadline;
         if deadline.grace_period != Some(Duration::ZERO) {
             let extra = deadline.grace_period.map_or(String::new(), |extra| duration(extra) + " ");
             let predicate = format!("trusted its lease {extra}past the TTL");
-            self.add_lease(client, "overtime", Duration::ZERO, &predicate);
+            self.add_lease_setting(client, "overtime", Duration::ZERO, &predicate);
         }
         let start = match deadline.counted_from {
             CountedFrom::Reply => Some("the response"),
@@ -175,10 +196,10 @@ impl Suspects<'_> {
         };
         if let Some(start) = start {
             let predicate = format!("counted its deadline from {start}");
-            self.add_lease(client, "counted_from", CountedFrom::Request, &predicate);
+            self.add_lease_setting(client, "counted_from", CountedFrom::Request, &predicate);
         }
         if deadline.clock == ClockKind::Wall {
-            self.add_lease(
+            self.add_lease_setting(
                 client,
                 "deadline_clock",
                 ClockKind::Monotonic,
@@ -188,23 +209,28 @@ impl Suspects<'_> {
         if deadline.poll_interval > Duration::ZERO {
             let predicate =
                 format!("checked its deadline only every {}", duration(deadline.poll_interval));
-            self.add_lease(client, "looks_every", Duration::ZERO, &predicate);
+            self.add_lease_setting(client, "looks_every", Duration::ZERO, &predicate);
         }
     }
 
     /// Adds the settings that keep an unused lease alive.
-    fn add_blocking(&mut self, client: ProcessId, finding: &RawFinding, wait: Duration) {
+    fn add_blocking_settings(&mut self, client: ProcessId, finding: &RawFinding, wait: Duration) {
         let lease = self.run.plan.clients[client.index()].lease;
         if lease.ttl == Ttl::Never {
             let ttl = Duration::from_micros(wait.micros() / 2);
-            self.add_lease(client, "ttl", ttl, "held a lock with no TTL");
+            self.add_lease_setting(client, "ttl", ttl, "held a lock with no TTL");
         }
         if lease.renewal.until == RenewsUntil::Forever {
-            self.add_lease(client, "renews_until", RenewsUntil::Exit, "never stopped renewing");
+            self.add_lease_setting(
+                client,
+                "renews_until",
+                RenewsUntil::Exit,
+                "never stopped renewing",
+            );
         }
         if finding.id == FindingId::HeldByAStuckWorker && lease.renewal.sender == RenewedBy::Thread
         {
-            self.add_lease(
+            self.add_lease_setting(
                 client,
                 "renewed_by",
                 RenewedBy::Worker,
@@ -213,12 +239,12 @@ impl Suspects<'_> {
         }
         if lease.deadline.counted_from == CountedFrom::FirstRequest {
             let predicate = "counted its deadline from its first attempt";
-            self.add_lease(client, "counted_from", CountedFrom::Request, predicate);
+            self.add_lease_setting(client, "counted_from", CountedFrom::Request, predicate);
         }
     }
 
     /// Adds the settings that let a client take or free a lock that another client holds.
-    fn add_ownership(&mut self, client: ProcessId) {
+    fn add_ownership_settings(&mut self, client: ProcessId) {
         let (Run { plan, trace, report, .. }, index) = (self.run, client.index());
         let (lease, name) = (plan.clients[index].lease, plan.run_info.name(client));
         let victim = report.history.grants.iter().find(|grant| {
@@ -227,10 +253,10 @@ impl Suspects<'_> {
         if let Some(victim) = victim {
             let predicate =
                 format!("freed {}'s lock with a late release", plan.run_info.name(victim.client));
-            self.add_lease(client, "release_checks", ReleaseChecks::Grant, &predicate);
+            self.add_lease_setting(client, "release_checks", ReleaseChecks::Grant, &predicate);
         }
         if lease.renewal.mode == RenewAs::Overwrite {
-            self.add_lease(
+            self.add_lease_setting(
                 client,
                 "renew_as",
                 RenewAs::Grant,
@@ -239,11 +265,11 @@ impl Suspects<'_> {
         }
         if lease.ownership.takeover_ttl == TakeoverTtl::Own {
             let predicate = "judged the holder's lease by its own TTL";
-            self.add_lease(client, "judges_by", TakeoverTtl::Record, predicate);
+            self.add_lease_setting(client, "judges_by", TakeoverTtl::Record, predicate);
         }
-        let own = &plan.clients[index];
+        let settings = &plan.clients[index];
         if let Some(twin) =
-            plan.clients[..index].iter().position(|other| other.identity == own.identity)
+            plan.clients[..index].iter().position(|other| other.identity == settings.identity)
         {
             let predicate = format!("had the same identity as {}", plan.run_info.names[twin]);
             self.add(format!("clients[{index}].identity"), name, &predicate, move |scenario| {
@@ -251,7 +277,7 @@ impl Suspects<'_> {
                 scenario.clients[twin].identity = None;
             });
         }
-        if self.scenario.group.is_none() && own.node != plan.clients[0].node {
+        if self.scenario.group.is_none() && settings.node != plan.clients[0].node {
             let predicate =
                 format!("took the lock on a different node than {}", plan.run_info.names[0]);
             self.add(format!("clients[{index}].connects_to"), name, &predicate, move |scenario| {
@@ -261,7 +287,7 @@ impl Suspects<'_> {
     }
 
     /// Adds the lock service's settings that differ from their defaults.
-    fn add_service(&mut self) {
+    fn add_service_settings(&mut self) {
         let service = &self.scenario.service;
         for (index, (key, value)) in service.settings.iter().enumerate() {
             let mut defaults = service.system.settings.iter();
@@ -288,7 +314,7 @@ impl Suspects<'_> {
         has_tokens(&self.run.plan) && compile(&scenario).is_ok_and(|new| !has_tokens(&new.plan))
     }
 
-    fn add_group(&mut self, finding: &RawFinding) {
+    fn add_group_settings(&mut self, finding: &RawFinding) {
         let Some(group) = self.scenario.group.as_ref().filter(|_| finding.duration.is_none())
         else {
             return;
@@ -317,7 +343,7 @@ impl Suspects<'_> {
         }
     }
 
-    fn add_resources(&mut self, finding: &RawFinding) {
+    fn add_resource_settings(&mut self, finding: &RawFinding) {
         let run_info = &self.run.plan.run_info;
         for (resource, id) in self.scenario.resources.iter().zip(run_info.resources()) {
             let index = run_info.resource_index(id);
@@ -338,7 +364,7 @@ impl Suspects<'_> {
     }
 
     /// Adds the links that are slower than the rest of the network.
-    fn add_links(&mut self) {
+    fn add_slow_links(&mut self) {
         let network = &self.scenario.network;
         let links = network.links.iter().enumerate();
         for (index, link) in links.filter(|(_, link)| Some(link.one_way) > network.one_way) {

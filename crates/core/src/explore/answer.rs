@@ -3,7 +3,7 @@
 use crate::explore::counterexample::Counterexample;
 use crate::explore::describe::Describer;
 use crate::explore::search::{Baseline, Search};
-use crate::explore::{Assumed, Coverage, Remedy, Task as _};
+use crate::explore::{Coverage, Remedy, Task as _, TestedAssumption};
 use crate::guarantee::{Assumption, Breach, Gap};
 use crate::property::{Answer, FindingId, RawFinding};
 use crate::scenario::Scenario;
@@ -17,7 +17,7 @@ pub struct Conclusion {
     /// The reason for the answer, in one or two sentences.
     pub sentence: String,
     /// The assumptions of a protected design. Empty for every other answer.
-    pub assumes: Vec<Assumed>,
+    pub assumes: Vec<TestedAssumption>,
     /// The extent of the search.
     pub coverage: Coverage,
     /// The harmful schedule closest to the scenario, as a scenario of its own.
@@ -27,7 +27,7 @@ pub struct Conclusion {
 }
 
 /// The role that a scenario's own pauses and faults play in its harm.
-pub(super) enum Cause {
+pub(super) enum HarmSource {
     /// The fault-free run does the same harm. Contains that run's summary.
     Design(String),
     /// The fault-free run does a different harm. Contains that run's summary.
@@ -45,19 +45,20 @@ impl Search {
             truncated: self.stats.truncated,
             bounds: self.bounds,
             races: self.stats.races,
+            races_cut_short: self.stats.races_cut_short,
             pairs: self.stats.pairs,
             is_raft: self.original().scenario.group.is_some(),
         }
     }
 
-    /// Returns an assumption of the design that the bounds refuse to make.
-    fn refused_assumption(&self) -> Option<&Assumption> {
+    /// Returns an assumption of the design that the search is allowed to break.
+    fn disallowed_assumption(&self) -> Option<&Assumption> {
         self.guarantee.assumptions.iter().find(|assumption| self.bounds.allows(assumption.breach))
     }
 
     /// Returns whether the analysis rules out harm within the bounds.
     pub(super) fn is_proven(&self) -> bool {
-        self.guarantee.is_covered() && self.refused_assumption().is_none()
+        self.guarantee.is_covered() && self.disallowed_assumption().is_none()
     }
 
     /// Returns the answer so far.
@@ -83,7 +84,9 @@ impl Search {
         Conclusion {
             answer,
             sentence: self.sentence(answer, example.as_ref()),
-            assumes: assumptions.map(|assumption| self.assumed(assumption, None)).collect(),
+            assumes: assumptions
+                .map(|assumption| self.describe_assumption(assumption, None))
+                .collect(),
             coverage: self.coverage(),
             counterexample: example.map(|example| example.scenario(self.harness_of(&example))),
             remedies: Vec::new(),
@@ -97,7 +100,7 @@ impl Search {
         let gap = self.guarantee.gaps().next().map(|(_, gap)| gap);
         match (answer, example, self.blocked) {
             (Answer::Unsafe, Some(example), _) => {
-                let cause = describer.cause(&self.cause(example));
+                let cause = describer.harm_source(&self.harm_source(example));
                 let clauses: Vec<_> =
                     broken.iter().map(|broken| broken.sentence.as_str()).collect();
                 if clauses.is_empty() {
@@ -135,9 +138,10 @@ impl Search {
                 }
             }
             _ => {
-                let gap = match self.refused_assumption().filter(|_| self.guarantee.is_covered()) {
-                    Some(refused) => {
-                        format!("The design is protected only if {}.", refused.sentence)
+                let gap = match self.disallowed_assumption().filter(|_| self.guarantee.is_covered())
+                {
+                    Some(assumption) => {
+                        format!("The design is protected only if {}.", assumption.sentence)
                     }
                     None => reason.clone(),
                 };
@@ -173,7 +177,7 @@ impl Search {
     }
 
     /// Finds the cause of the harm by running the scenario without some or all of its faults.
-    fn cause(&self, example: &Counterexample) -> Cause {
+    fn harm_source(&self, example: &Counterexample) -> HarmSource {
         let fault_free = self.harness(Baseline::FaultFree);
         let summary = || {
             fault_free
@@ -182,12 +186,12 @@ impl Search {
                 .unwrap_or_default()
         };
         if !self.has_faults() || example.baseline == Baseline::FaultFree {
-            return Cause::Design(summary());
+            return HarmSource::Design(summary());
         }
         if self.baseline_run(Baseline::FaultFree).harm.is_some() {
-            return Cause::OtherHarm(summary());
+            return HarmSource::OtherHarm(summary());
         }
-        Cause::Faults(
+        HarmSource::Faults(
             self.original().scenario.explain().ok().and_then(|run| run.report.cause_clause),
         )
     }

@@ -10,7 +10,7 @@ use crate::time::HORIZON;
 
 /// An assumption of a protected design, and what happens if the assumption is false.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Assumed {
+pub struct TestedAssumption {
     /// A stable identifier, such as `durable-fence`.
     pub id: &'static str,
     /// A lowercase clause that can follow "Assumes that".
@@ -35,7 +35,7 @@ impl Bounds {
 
 impl Search {
     /// Returns the races that look for harm when only `assumption` is broken.
-    pub(super) fn breach(&self, assumption: &Assumption, budget: Budget) -> Races {
+    pub(super) fn races_breaking(&self, assumption: &Assumption, budget: Budget) -> Races {
         let mut bounds = Bounds { max_race_duration: HORIZON, ..self.bounds };
         match assumption.breach {
             Breach::ClockDrift { allowance_ppm } => {
@@ -49,15 +49,19 @@ impl Search {
             &self.guarantee,
             bounds,
             vec![assumption.breach],
-            budget.races(),
+            budget.race_records(),
         )
     }
 
-    /// Describes an assumption with the result of its [`Search::breach`], if that has started.
-    pub(super) fn assumed(&self, assumption: &Assumption, races: Option<&Races>) -> Assumed {
-        let example = races.and_then(|races| races.found.as_ref());
+    /// Describes an assumption, including any counterexample that its `races` have found so far.
+    pub(super) fn describe_assumption(
+        &self,
+        assumption: &Assumption,
+        races: Option<&Races>,
+    ) -> TestedAssumption {
+        let example = races.and_then(|races| races.counterexample.as_ref());
         let original = &self.original().scenario;
-        Assumed {
+        TestedAssumption {
             id: assumption.id,
             sentence: assumption.sentence.clone(),
             counterexample: example.map(|example| example.scenario(self.harness_of(example))),

@@ -28,7 +28,7 @@ impl Counterexample {
     }
 
     /// Removes each move that the harm does not depend on.
-    pub(super) fn drop_needless_moves(&mut self, runner: &mut Runner, harness: &mut Harness) {
+    pub(super) fn remove_unneeded_moves(&mut self, runner: &mut Runner, harness: &mut Harness) {
         for index in (0..self.moves.len()).rev() {
             let mut moves = self.moves.clone();
             moves.remove(index);
@@ -53,8 +53,8 @@ impl Counterexample {
         let magnitude = self.moves.iter().fold(Duration::ZERO, |sum, mv| sum + mv.magnitude());
         let is_new = |mv: &&Move| !matches!(mv, Move::Resize { .. });
         let new_count = self.moves.iter().filter(is_new).count();
-        let faults_service = self.moves.iter().any(|mv| matches!(mv, Move::Service { .. }));
-        (faults_service, change_count, rarity, new_count, magnitude, &self.moves)
+        let has_service_fault = self.moves.iter().any(|mv| matches!(mv, Move::Service { .. }));
+        (has_service_fault, change_count, rarity, new_count, magnitude, &self.moves)
     }
 
     /// Returns whether a move shortens one of the scenario's pauses. Sweeps find the shortest

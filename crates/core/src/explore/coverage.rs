@@ -16,9 +16,11 @@ pub struct Coverage {
     pub truncated: u64,
     /// The limits on the injected faults.
     pub bounds: Bounds,
-    /// The number of schedules that were races, and whether the budget cut the races short.
-    pub(super) races: (u64, bool),
-    /// The number of schedules that combined two moves blindly.
+    /// The number of schedules that were races.
+    pub(super) races: u64,
+    /// Whether the budget ran out before every race was tried.
+    pub(super) races_cut_short: bool,
+    /// The number of schedules with two moves, not counting races.
     pub(super) pairs: u64,
     pub(super) is_raft: bool,
 }
@@ -46,12 +48,12 @@ impl Coverage {
         if self.pairs > 0 {
             lines.push(format!("Sampled pairs of these: {}", format_count(self.pairs)));
         }
-        if let (races @ 1.., is_cut_short) = self.races {
-            let limit = if is_cut_short { " (stopped at the search limit)" } else { "" };
+        if self.races > 0 {
+            let limit = if self.races_cut_short { " (stopped at the search limit)" } else { "" };
             lines.push(format!(
                 "Races between a late request and a rival, which may change start times, add an \
                  instance and combine faults: {}{limit}",
-                format_count(races)
+                format_count(self.races)
             ));
         }
         if self.truncated > 0 {

@@ -1,6 +1,6 @@
 //! Formats the results of a search as English sentences.
 
-use crate::explore::answer::Cause;
+use crate::explore::answer::HarmSource;
 use crate::explore::counterexample::Counterexample;
 use crate::explore::harness::Harness;
 use crate::explore::moves::{Move, Start};
@@ -32,21 +32,21 @@ impl<'a> Describer<'a> {
         self.plan.run_info.name(process)
     }
 
-    pub(super) fn cause(&self, cause: &Cause) -> String {
+    pub(super) fn harm_source(&self, source: &HarmSource) -> String {
         let (faults, verb, pronoun) = self.fault_phrase().unwrap_or_default();
         let faults = describe::capitalized(faults);
-        match cause {
-            Cause::Design(summary) if faults.is_empty() => {
+        match source {
+            HarmSource::Design(summary) if faults.is_empty() => {
                 format!("This happens without any pause or fault: {summary}")
             }
-            Cause::Design(summary) => {
+            HarmSource::Design(summary) => {
                 format!(
                     "{faults} {verb} not the cause. It happens without {pronoun}, too: {summary}"
                 )
             }
-            Cause::OtherHarm(summary) => format!("Even a fault-free run does harm: {summary}"),
-            Cause::Faults(Some(lead)) => format!("This run does harm because {lead}."),
-            Cause::Faults(None) => {
+            HarmSource::OtherHarm(summary) => format!("Even a fault-free run does harm: {summary}"),
+            HarmSource::Faults(Some(clause)) => format!("This run does harm because {clause}."),
+            HarmSource::Faults(None) => {
                 format!("{faults} {verb} the cause: without {pronoun}, this run does no harm.")
             }
         }
@@ -71,21 +71,21 @@ impl<'a> Describer<'a> {
     }
 
     /// Describes the changes that lead to harm.
-    pub(super) fn counterexample(&self, nearest: &Counterexample) -> String {
-        let mut changes = self.staging();
-        changes.extend(nearest.moves.iter().map(|mv| self.change(mv)));
-        let harm = self.harm(&nearest.harm, nearest.moves.last());
+    pub(super) fn counterexample(&self, example: &Counterexample) -> String {
+        let mut changes = self.staging_changes();
+        changes.extend(example.moves.iter().map(|mv| self.move_clause(mv)));
+        let harm = self.harm(&example.harm, example.moves.last());
         match changes.as_slice() {
             [] => format!(
                 "If the run continues until {}, {harm}.",
-                self.plan.run_info.time.instant(nearest.harm.at)
+                self.plan.run_info.time.instant(example.harm.at)
             ),
             changes => format!("If {}, {harm}.", describe::list(changes)),
         }
     }
 
     /// Describes how the staged scenario differs from the original, as clauses that can follow "if".
-    fn staging(&self) -> Vec<String> {
+    fn staging_changes(&self) -> Vec<String> {
         let Self { scenario, staged, .. } = *self;
         let mut changes = Vec::new();
         if let Some((faults, verb, _)) = self.fault_phrase()
@@ -122,7 +122,7 @@ impl<'a> Describer<'a> {
     }
 
     /// Describes a move as a clause that can follow "if".
-    fn change(&self, mv: &Move) -> String {
+    fn move_clause(&self, mv: &Move) -> String {
         let duration = describe::duration(mv.duration().unwrap_or_default());
         let at = |at| self.plan.run_info.time.instant(at);
         match *mv {
@@ -157,11 +157,11 @@ impl<'a> Describer<'a> {
                 let [a, b] = between.map(|replica| self.name(replica));
                 format!("the link between {a} and {b} is cut for {duration} at {}", at(start))
             }
-            Move::Slow { between, .. } => {
+            Move::SlowLink { between, .. } => {
                 let [a, b] = between.map(|process| self.name(process));
                 format!("messages from {a} to {b} take {duration}")
             }
-            Move::Forget { resource, at: start } => {
+            Move::ForgetFence { resource, at: start } => {
                 format!("a restart of {} erases its fence at {}", self.name(resource), at(start))
             }
             Move::Isolate { replica, at: start, .. } => {

@@ -29,7 +29,7 @@ pub struct Explorer {
     search: Search,
     shards: Vec<Search>,
     /// The search for a counterexample to each assumption of a protected design.
-    breaches: Vec<Races>,
+    assumption_races: Vec<Races>,
     trials: Vec<Trial>,
 }
 
@@ -66,8 +66,8 @@ impl Explorer {
     /// Returns the validation errors of an invalid scenario.
     pub fn new(scenario: &Scenario, options: Options) -> Result<Self, Errors> {
         let search = Search::new(scenario, options.bounds(scenario)?, options.budget)?;
-        let (shards, breaches, trials) = Default::default();
-        Ok(Self { options, phase: Phase::Search, search, shards, breaches, trials })
+        let (shards, assumption_races, trials) = Default::default();
+        Ok(Self { options, phase: Phase::Search, search, shards, assumption_races, trials })
     }
 
     /// Simulates about `records` more records on this thread. Returns whether work remains.
@@ -78,11 +78,11 @@ impl Explorer {
     /// Passes the current phase's unfinished tasks, if any, to `execute`, which may advance them in
     /// any order or in parallel. Returns whether work remains.
     pub fn step_with(&mut self, execute: impl FnOnce(&mut [&mut dyn Task])) -> bool {
-        let mut tasks = self.tasks();
+        let mut tasks = self.unfinished_tasks();
         if !tasks.is_empty() {
             execute(&mut tasks);
         }
-        while self.phase != Phase::Done && self.tasks().is_empty() {
+        while self.phase != Phase::Done && self.unfinished_tasks().is_empty() {
             self.next_phase();
         }
         self.phase != Phase::Done
@@ -103,24 +103,24 @@ impl Explorer {
         self.search.answer()
     }
 
-    /// Returns the results so far. Pairs are included once the search has ended.
+    /// Returns the results so far. Two-move schedules count only after the search has ended.
     pub fn conclusion(&self) -> Conclusion {
         let mut conclusion = self.search.conclusion();
         conclusion.remedies.extend(self.trials.iter().filter_map(|trial| trial.result.clone()));
         conclusion.remedies.sort_by_key(Remedy::rank);
-        let breaches = self.search.guarantee.assumptions.iter().zip(&self.breaches);
-        for (assumed, (assumption, races)) in conclusion.assumes.iter_mut().zip(breaches) {
-            *assumed = self.search.assumed(assumption, Some(races));
+        let assumption_races = self.search.guarantee.assumptions.iter().zip(&self.assumption_races);
+        for (assumed, (assumption, races)) in conclusion.assumes.iter_mut().zip(assumption_races) {
+            *assumed = self.search.describe_assumption(assumption, Some(races));
         }
         conclusion
     }
 
-    fn tasks(&mut self) -> Vec<&mut dyn Task> {
+    fn unfinished_tasks(&mut self) -> Vec<&mut dyn Task> {
         let searches = [&mut self.search].into_iter().chain(&mut self.shards);
         let trials = self.trials.iter_mut().map(|trial| trial as &mut dyn Task);
         searches
             .map(|search| search as &mut dyn Task)
-            .chain(self.breaches.iter_mut().map(|races| races as &mut dyn Task))
+            .chain(self.assumption_races.iter_mut().map(|races| races as &mut dyn Task))
             .chain(trials)
             .filter(|task| !task.is_done())
             .collect()
@@ -140,8 +140,9 @@ impl Explorer {
                 }
                 if search.answer() == Answer::Protected {
                     let assumptions = search.guarantee.assumptions.iter();
-                    self.breaches =
-                        assumptions.map(|assumption| search.breach(assumption, budget)).collect();
+                    self.assumption_races = assumptions
+                        .map(|assumption| search.races_breaking(assumption, budget))
+                        .collect();
                 }
                 self.phase = Phase::Assumptions;
             }

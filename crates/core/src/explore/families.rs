@@ -18,9 +18,9 @@ pub(super) struct Family {
     pub(super) from: Instant,
     /// The time of the last affected event. A queueing lock service responds to one request several
     /// times, and a fault affects every response.
-    pub(super) last: Instant,
+    pub(super) last_event_at: Instant,
     /// The shortest move of the family.
-    pub(super) first: Move,
+    pub(super) shortest_move: Move,
     /// The maximum duration in microseconds, or `None` for a single move.
     pub(super) max_duration: Option<u64>,
 }
@@ -39,37 +39,39 @@ pub(super) fn families(
     let mut collector =
         Collector { families: Vec::new(), max_duration: bounds.max_duration.micros().max(1) };
     for &(pause, at) in &points.pauses {
-        collector.resize(harness, pause, at);
+        collector.add_resize(harness, pause, at);
     }
     let names: Vec<_> = harness.scenario.clients.iter().map(step_names).collect();
     for &(client, step, at) in &points.steps {
         if names[client.index()].get(step.index()).is_some_and(Option::is_some) {
-            collector.pause(client, Start::After(step), at);
+            collector.add_pause(client, Start::After(step), at);
         }
     }
     for &(client, at, _) in &points.client_events {
-        collector.pause(client, Start::At(at), at);
+        collector.add_pause(client, Start::At(at), at);
         if harness.strategy.checks_progress {
-            collector.crash(client, at);
+            collector.add_crashes(client, at);
         }
     }
-    for &(message, at, last) in &points.messages {
+    for &(message, at, last_event_at) in &points.messages {
         let first_new = collector.families.len();
-        collector.message(message, at);
-        collector.families[first_new..].iter_mut().for_each(|family| family.last = last);
+        collector.add_message_faults(message, at);
+        collector.families[first_new..]
+            .iter_mut()
+            .for_each(|family| family.last_event_at = last_event_at);
     }
     match &harness.plan.coordinator {
-        Coordinator::Raft(_) => collector.replicas(&harness.plan, &points, bounds.clocks),
+        Coordinator::Raft(_) => collector.add_replica_moves(&harness.plan, &points, bounds.clocks),
         Coordinator::Lock(service) => {
             let faults = service.system.faults();
             for fault in faults.filter(|fault| bounds.resets_tokens || service.is_ordinary(fault)) {
                 for &(node, at, _) in &points.node_events {
-                    collector.service(fault, node, at);
+                    collector.add_service_fault(fault, node, at);
                 }
             }
         }
     }
-    collector.families.retain(|family| family.last >= from);
+    collector.families.retain(|family| family.last_event_at >= from);
     // The search pops families off the end.
     collector.families.reverse();
     collector.families
@@ -81,17 +83,18 @@ struct Collector {
 }
 
 impl Collector {
-    fn add_single(&mut self, from: Instant, first: Move) {
-        self.families.push(Family { from, last: from, first, max_duration: None });
+    fn add_single(&mut self, from: Instant, shortest_move: Move) {
+        self.families.push(Family { from, last_event_at: from, shortest_move, max_duration: None });
     }
 
-    fn add_sweep(&mut self, from: Instant, first: Move) {
-        let (first, max_duration) = (first.with_duration(1), Some(self.max_duration));
-        self.families.push(Family { from, last: from, first, max_duration });
+    fn add_sweep(&mut self, from: Instant, shortest_move: Move) {
+        let (shortest_move, max_duration) =
+            (shortest_move.with_duration(1), Some(self.max_duration));
+        self.families.push(Family { from, last_event_at: from, shortest_move, max_duration });
     }
 
     /// Resizes one of the scenario's own pauses, unless an earlier move already did.
-    fn resize(&mut self, harness: &Harness, pause: u16, at: Instant) {
+    fn add_resize(&mut self, harness: &Harness, pause: u16, at: Instant) {
         let setup = &harness.plan.kernel.pauses[usize::from(pause)];
         let index = harness.plan.run_info.pauses[usize::from(pause)].index;
         let (process, original) = (setup.process, setup.duration);
@@ -104,18 +107,18 @@ impl Collector {
         }
     }
 
-    fn pause(&mut self, process: ProcessId, start: Start, at: Instant) {
+    fn add_pause(&mut self, process: ProcessId, start: Start, at: Instant) {
         self.add_sweep(at, Move::Pause { process, start, duration: Duration::ZERO });
     }
 
-    fn replicas(&mut self, plan: &Plan, points: &InjectionPoints, clocks: Clocks) {
+    fn add_replica_moves(&mut self, plan: &Plan, points: &InjectionPoints, clocks: Clocks) {
         let mut replica_events: Vec<_> =
             points.node_events.iter().map(|(replica, at, _)| (*replica, *at)).collect();
         replica_events.sort_by_key(|(replica, at)| (*at, *replica));
         replica_events.dedup();
         for &(replica, at) in &replica_events {
-            self.pause(replica, Start::At(at), at);
-            self.crash(replica, at);
+            self.add_pause(replica, Start::At(at), at);
+            self.add_crashes(replica, at);
         }
         for (at, mv) in raft::moves(plan, &replica_events, &points.leaders, clocks) {
             match mv.duration() {
@@ -125,13 +128,13 @@ impl Collector {
         }
     }
 
-    fn crash(&mut self, process: ProcessId, at: Instant) {
+    fn add_crashes(&mut self, process: ProcessId, at: Instant) {
         let crash = Move::Crash { process, at, restart_after: None };
         self.add_single(at, crash);
         self.add_sweep(at, crash);
     }
 
-    fn message(&mut self, message: MessageName, at: Instant) {
+    fn add_message_faults(&mut self, message: MessageName, at: Instant) {
         self.add_single(at, Move::Drop { message });
         self.add_sweep(at, Move::Delay { message, by: Duration::ZERO });
         // Clients ignore duplicate responses.
@@ -140,7 +143,7 @@ impl Collector {
         }
     }
 
-    fn service(&mut self, fault: &ServiceFault, node: ProcessId, at: Instant) {
+    fn add_service_fault(&mut self, fault: &ServiceFault, node: ProcessId, at: Instant) {
         let fault_move = |by| Move::Service { fault: fault.keyword, node, at, duration: None, by };
         match fault.effect {
             FaultEffect::Stall => self.add_sweep(at, fault_move(None)),
@@ -187,7 +190,7 @@ mod tests {
         let bounds = Options::default().bounds(&scenario).unwrap();
         let dropped_responses = |harness: &mut Harness, from| {
             let all = families(&mut Runner::default(), harness, &[], from, &bounds);
-            let drops = all.into_iter().filter_map(|family| match family.first {
+            let drops = all.into_iter().filter_map(|family| match family.shortest_move {
                 Move::Drop { message }
                     if message.reply
                         && is_acquire_request(&MessageName { reply: false, ..message }) =>

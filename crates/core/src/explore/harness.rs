@@ -3,7 +3,7 @@
 
 use crate::client::OpKind;
 use crate::explore::moves::{Move, Start, cut_links};
-use crate::explore::runner::Starved;
+use crate::explore::runner::PendingGoals;
 use crate::explore::strategy::Strategy;
 use crate::id::ProcessId;
 use crate::kernel::{FaultKind, FaultSetup, Label, MessageFault, PauseSetup, Thread};
@@ -25,7 +25,7 @@ pub(super) struct Harness {
     pub(super) end: Instant,
     pub(super) strategy: Strategy,
     /// The progress that clients are expected to make.
-    pub(super) goals: Starved,
+    pub(super) goals: PendingGoals,
     snapshot: Snapshot,
 }
 
@@ -171,11 +171,11 @@ impl Harness {
                     self.add_fault(FaultSetup { at, duration: Some(duration), kind });
                 }
             }
-            Move::Slow { between: [a, b], at, one_way } => {
+            Move::SlowLink { between: [a, b], at, one_way } => {
                 let kind = FaultKind::Slow(vec![(a, b), (b, a)], one_way);
                 self.add_fault(FaultSetup { at, duration: None, kind });
             }
-            Move::Forget { resource, at } => {
+            Move::ForgetFence { resource, at } => {
                 self.add_fault(FaultSetup {
                     at,
                     duration: None,
@@ -258,8 +258,8 @@ fn fault_end(fault: &FaultSetup) -> Instant {
 }
 
 /// Returns the clients whose programs acquire the lock or write.
-fn goals(plan: &Plan) -> Starved {
-    let mut goals = Starved::default();
+fn goals(plan: &Plan) -> PendingGoals {
+    let mut goals = PendingGoals::default();
     for (client, settings) in plan.run_info.clients().zip(&plan.clients) {
         for op in &settings.program {
             match op.kind {
@@ -359,8 +359,8 @@ mod tests {
                 for pair in all.chunks(2).step_by(all.len() / 16 + 1).chain(all.rchunks(2).take(1))
                 {
                     let resize = |(family, micros): (&Family, u64)| match family.max_duration {
-                        Some(_) => family.first.with_duration(micros),
-                        None => family.first,
+                        Some(_) => family.shortest_move.with_duration(micros),
+                        None => family.shortest_move,
                     };
                     let mut moves: Vec<_> =
                         pair.iter().zip([1_700_000, 2_100_000]).map(resize).collect();

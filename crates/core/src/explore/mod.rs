@@ -1,4 +1,4 @@
-//! Tells a safe design from a lucky run.
+//! Distinguishes a safe design from a lucky run.
 //!
 //! Only the [guarantee analysis](crate::guarantee) can call a design protected. The search supplies
 //! counterexamples for the other designs, and cross-checks the analysis.
@@ -35,7 +35,7 @@ mod sweep;
 
 pub use crate::property::Answer;
 pub use answer::Conclusion;
-pub use assumption::Assumed;
+pub use assumption::TestedAssumption;
 pub use coverage::{Coverage, format_count};
 pub use driver::{Explorer, Phase, Task};
 pub use map::{Cell, MapTarget, safety_map};

@@ -38,9 +38,9 @@ pub(super) enum Move {
     /// Changes a replica's clock rate, in parts per million relative to true time.
     Drift { replica: ProcessId, original: i32, rate_ppm: i32 },
     /// Slows a link down for the rest of the run.
-    Slow { between: [ProcessId; 2], at: Instant, one_way: Duration },
+    SlowLink { between: [ProcessId; 2], at: Instant, one_way: Duration },
     /// Restarts a resource, which forgets its fence.
-    Forget { resource: ProcessId, at: Instant },
+    ForgetFence { resource: ProcessId, at: Instant },
     /// Transfers leadership.
     Transfer { at: Instant, from: ProcessId, to: ProcessId },
 }
@@ -74,11 +74,11 @@ impl Move {
             | Self::Delay { .. }
             | Self::Drop { .. }
             | Self::Cut { .. }
-            | Self::Slow { .. }
+            | Self::SlowLink { .. }
             | Self::Isolate { .. } => 0,
             Self::Duplicate { .. } | Self::Crash { .. } | Self::Transfer { .. } => 1,
             Self::Suspend { .. } | Self::Drift { .. } => 2,
-            Self::Service { .. } | Self::Forget { .. } => 3,
+            Self::Service { .. } | Self::ForgetFence { .. } => 3,
         }
     }
 
@@ -89,7 +89,7 @@ impl Move {
             | Self::Delay { by: duration, .. }
             | Self::Duplicate { after: duration, .. }
             | Self::Cut { duration, .. }
-            | Self::Slow { one_way: duration, .. }
+            | Self::SlowLink { one_way: duration, .. }
             | Self::Isolate { duration, .. }
             | Self::Suspend { duration, .. } => Some(duration),
             Self::Crash { restart_after: duration, .. } | Self::Service { duration, .. } => {
@@ -97,7 +97,7 @@ impl Move {
             }
             Self::Drop { .. }
             | Self::Drift { .. }
-            | Self::Forget { .. }
+            | Self::ForgetFence { .. }
             | Self::Transfer { .. } => None,
         }
     }
@@ -111,7 +111,7 @@ impl Move {
             | Self::Delay { by: duration, .. }
             | Self::Duplicate { after: duration, .. }
             | Self::Cut { duration, .. }
-            | Self::Slow { one_way: duration, .. }
+            | Self::SlowLink { one_way: duration, .. }
             | Self::Isolate { duration, .. }
             | Self::Suspend { duration, .. } => *duration = new,
             Self::Crash { restart_after: duration, .. } | Self::Service { duration, .. } => {
@@ -119,7 +119,7 @@ impl Move {
             }
             Self::Drop { .. }
             | Self::Drift { .. }
-            | Self::Forget { .. }
+            | Self::ForgetFence { .. }
             | Self::Transfer { .. } => {}
         }
         self
@@ -171,7 +171,7 @@ impl Move {
                     faults.push(Fault::Partition { cut, at, duration: Some(duration) });
                 }
             }
-            Self::Slow { between, at, one_way } => {
+            Self::SlowLink { between, at, one_way } => {
                 faults.push(Fault::Slow {
                     between: between.map(name),
                     one_way,
@@ -179,7 +179,7 @@ impl Move {
                     duration: None,
                 });
             }
-            Self::Forget { resource, at } => {
+            Self::ForgetFence { resource, at } => {
                 faults.push(Fault::ForgetFence { resource: name(resource), at })
             }
             Self::Drift { replica, rate_ppm, .. } => {

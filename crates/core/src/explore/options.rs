@@ -11,8 +11,8 @@ pub struct Options {
     /// The longest pause or delay to inject. Defaults to three TTLs or election timeouts, or more
     /// if the scenario itself has longer pauses, delays or work.
     pub max_duration: Option<Duration>,
-    /// The maximum number of moves to combine blindly: 1 or 2 (the default). A race around
-    /// an access uses as many moves as it needs.
+    /// The maximum number of moves per schedule in the unguided search: 1 or 2 (the default). The
+    /// guided search, which stages races, uses as many moves as it needs.
     pub moves: u8,
     /// Whether to inject the token-resetting faults that are normally assumed not to happen.
     pub resets_tokens: bool,
@@ -46,7 +46,7 @@ pub struct Bounds {
     pub max_duration: Duration,
     /// The maximum number of moves per schedule.
     pub moves: u8,
-    /// Whether token-resetting faults are injected even if they are not ordinary.
+    /// Whether token-resetting faults are injected even if normal operation excludes them.
     pub resets_tokens: bool,
     /// The clock faults of Raft replicas.
     pub clocks: Clocks,
@@ -92,8 +92,8 @@ impl Budget {
         Self { singles: self.singles / divisor, pairs: self.pairs / divisor, ..self }
     }
 
-    /// Returns the records for races that are expected to find harm. Few races use them all.
-    pub(super) const fn races(self) -> u64 {
+    /// Returns the record budget for races that are expected to find harm. It is rarely used up.
+    pub(super) const fn race_records(self) -> u64 {
         self.singles.saturating_mul(5)
     }
 }

@@ -21,7 +21,7 @@ pub(super) struct EventOrder {
     lanes: Vec<Lane>,
     /// Reads of clients' cached copies, and responses to writes, across all clients. Their order
     /// decides whether a read is stale.
-    copies: Lane,
+    cache_lane: Lane,
     client_count: usize,
     node_count: usize,
     is_raft: bool,
@@ -30,19 +30,19 @@ pub(super) struct EventOrder {
     /// Pending timers, indexed by process and slot.
     timers: Vec<Option<Instant>>,
     /// Timers that never fired, as (cancellation time, deadline).
-    canceled: Vec<(Instant, Instant)>,
+    canceled_timers: Vec<(Instant, Instant)>,
     now: Instant,
 }
 
 clone_in_place!(EventOrder {
     lanes,
-    copies,
+    cache_lane,
     client_count,
     node_count,
     is_raft,
     leadership,
     timers,
-    canceled,
+    canceled_timers,
     now
 });
 
@@ -92,19 +92,19 @@ impl EventOrder {
         self.is_raft = run_info.group.is_some();
         self.leadership = 0;
         self.lanes.resize_with(run_info.names.len(), Lane::default);
-        for lane in self.lanes.iter_mut().chain([&mut self.copies]) {
+        for lane in self.lanes.iter_mut().chain([&mut self.cache_lane]) {
             lane.events.clear();
             *lane = Lane { events: std::mem::take(&mut lane.events), ..Lane::default() };
         }
         self.timers.clear();
         self.timers.resize(run_info.names.len() * SLOTS, None);
-        self.canceled.clear();
+        self.canceled_timers.clear();
         self.now = Instant::ZERO;
     }
 
     /// Returns a hash of the event order.
     pub(super) fn signature(&self) -> u64 {
-        self.lanes.iter().fold(self.copies.change_hash, |sum, lane| mix(sum, lane.change_hash))
+        self.lanes.iter().fold(self.cache_lane.change_hash, |sum, lane| mix(sum, lane.change_hash))
     }
 
     /// Returns a coarser hash that covers only the decisions of the lock service and the resources,
@@ -121,20 +121,22 @@ impl EventOrder {
     /// shifting event reaches a fixed event.
     pub(super) fn slack(&self, longer: &Self) -> Option<u64> {
         let lane_slack = |(this, other): (&Lane, &Lane)| this.slack(other);
-        let copies = [(&self.copies, &longer.copies)];
+        let cache_lane = [(&self.cache_lane, &longer.cache_lane)];
         let events =
-            self.lanes.iter().zip(&longer.lanes).chain(copies).filter_map(lane_slack).min();
-        let canceled = self.canceled.iter().zip(&longer.canceled).filter(
-            |((at, due), (longer_at, longer_due))| longer_at.since(*at) > longer_due.since(*due),
+            self.lanes.iter().zip(&longer.lanes).chain(cache_lane).filter_map(lane_slack).min();
+        let canceled_timers = self.canceled_timers.iter().zip(&longer.canceled_timers).filter(
+            |((at, deadline), (longer_at, longer_deadline))| {
+                longer_at.since(*at) > longer_deadline.since(*deadline)
+            },
         );
-        let timers = canceled.map(|((at, due), _)| due.since(*at).micros()).min();
+        let timers = canceled_timers.map(|((at, deadline), _)| deadline.since(*at).micros()).min();
         events.into_iter().chain(timers).min()
     }
 
     /// Treats the timers still pending at the end of the run as canceled.
     pub(super) fn finish(&mut self) {
-        let pending = self.timers.iter().flatten().filter(|due| **due >= self.now);
-        self.canceled.extend(pending.map(|due| (self.now, *due)));
+        let pending = self.timers.iter().flatten().filter(|deadline| **deadline >= self.now);
+        self.canceled_timers.extend(pending.map(|deadline| (self.now, *deadline)));
     }
 
     fn role(&self, record: &Record) -> Role {
@@ -191,10 +193,12 @@ impl Lane {
 }
 
 impl Observer<Payload, Note> for EventOrder {
-    fn timer_changed(&mut self, process: ProcessId, slot: u8, due: Option<Instant>) {
+    fn timer_changed(&mut self, process: ProcessId, slot: u8, deadline: Option<Instant>) {
         let timer = &mut self.timers[process.index() * SLOTS + usize::from(slot)];
-        if let Some(canceled) = std::mem::replace(timer, due).filter(|due| *due >= self.now) {
-            self.canceled.push((self.now, canceled));
+        if let Some(canceled_timers) =
+            std::mem::replace(timer, deadline).filter(|deadline| *deadline >= self.now)
+        {
+            self.canceled_timers.push((self.now, canceled_timers));
         }
     }
 
@@ -228,13 +232,13 @@ impl Observer<Payload, Note> for EventOrder {
                 }
             }
             RecordKind::Note { note: Note::CacheRead { .. }, .. } => {
-                self.copies.add(record.at, hash, Effect::Mutating);
+                self.cache_lane.add(record.at, hash, Effect::Mutating);
             }
             RecordKind::Delivered { label, .. }
                 if role == Role::Client
                     && MessageName::from_label(label).kind == RequestKind::Write =>
             {
-                self.copies.add(record.at, hash, Effect::Deferred);
+                self.cache_lane.add(record.at, hash, Effect::Deferred);
             }
             _ => {}
         }

@@ -6,7 +6,7 @@
 use crate::client::OpKind;
 use crate::explore::harness::{Harness, idle_timeout, takeover_time};
 use crate::explore::moves::Move;
-use crate::explore::runner::{Runner, Starved};
+use crate::explore::runner::{PendingGoals, Runner};
 use crate::explore::staging::with_lineup;
 use crate::id::ProcessId;
 use crate::property::ClientSet;
@@ -15,12 +15,12 @@ use crate::scenario::{Action, Scenario, Step};
 use crate::time::{Duration, Instant};
 use crate::trace::RecordKind;
 
-const MOMENT: Duration = Duration::from_millis(1);
+const MIN_WORK: Duration = Duration::from_millis(1);
 
 /// Clients that can never make progress.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Blocked {
-    pub(super) starved: Starved,
+    pub(super) starved: PendingGoals,
     /// The client whose crash blocks them, or `None` if they are blocked regardless.
     pub(super) after_crash_of: Option<ProcessId>,
     /// Whether only a second instance of each of these clients is blocked.
@@ -28,7 +28,7 @@ pub(super) struct Blocked {
 }
 
 /// Returns the clients that the design blocks, if there are any.
-pub(super) fn blocked(original: &Harness) -> Option<Blocked> {
+pub(super) fn find_blocked(original: &Harness) -> Option<Blocked> {
     if !original.strategy.checks_progress {
         return None;
     }
@@ -39,28 +39,32 @@ pub(super) fn blocked(original: &Harness) -> Option<Blocked> {
     scenario.service.nodes.iter_mut().for_each(|node| node.clock.steps.clear());
     for client in &mut scenario.clients {
         client.clock.steps.clear();
-        shorten(&mut client.steps);
+        shorten_program(&mut client.steps);
     }
     let design = Harness::new(scenario).ok()?;
     let by_crash = design.goals.lock.iter().find_map(|holder| blocked_by_crash(&design, holder));
     by_crash.or_else(|| {
-        let first = starved_in_turns(&design);
-        let starved = first.or_else(|| starved_second_instances(&design))?;
-        Some(Blocked { starved, after_crash_of: None, is_second_instance: first.is_none() })
+        let first_instances = starved_in_turns(&design);
+        let starved = first_instances.or_else(|| starved_second_instances(&design))?;
+        Some(Blocked {
+            starved,
+            after_crash_of: None,
+            is_second_instance: first_instances.is_none(),
+        })
     })
 }
 
 /// Removes nearly all work and waiting from a program. Also removes `fence_out`, which stops one
 /// instance on purpose.
-fn shorten(steps: &mut [Step]) {
+fn shorten_program(steps: &mut [Step]) {
     for step in steps {
         match &mut step.action {
             Action::Work(_) | Action::Wait(_) | Action::WaitUntil(_) | Action::FenceOut { .. } => {
-                step.action = Action::Work(MOMENT);
+                step.action = Action::Work(MIN_WORK);
             }
             Action::Repeat { every, steps, .. } => {
                 *every = None;
-                shorten(steps);
+                shorten_program(steps);
             }
             _ => {}
         }
@@ -69,15 +73,16 @@ fn shorten(steps: &mut [Step]) {
 
 /// Crashes `holder` as soon as it has the lock, and checks whether a waiting client takes over.
 fn blocked_by_crash(design: &Harness, holder: ProcessId) -> Option<Blocked> {
-    let waits = |client: &ProcessId| {
+    let waits_for_lock = |client: &ProcessId| {
         let mut program = design.plan.clients[client.index()].program.iter();
         program.any(|op| matches!(op.kind, OpKind::Acquire { give_up_after: None, .. }))
     };
     let others = design.plan.run_info.clients().filter(|client| *client != holder);
-    let successor = others.chain([holder]).find(waits)?;
-    let later = Instant::ZERO + takeover_time(&design.plan);
-    let lineup = [(holder.index(), Instant::ZERO), (successor.index(), later)];
-    let mut harness = patient_harness(design, with_lineup(&design.scenario, &lineup), later)?;
+    let successor = others.chain([holder]).find(waits_for_lock)?;
+    let successor_start = Instant::ZERO + takeover_time(&design.plan);
+    let lineup = [(holder.index(), Instant::ZERO), (successor.index(), successor_start)];
+    let mut harness =
+        extended_harness(design, with_lineup(&design.scenario, &lineup), successor_start)?;
     let (mut runner, process) = (Runner::default(), ProcessId(0));
     let granted = runner.trace(&mut harness, &[]).into_iter().find(|record| {
         record.process == process
@@ -85,7 +90,7 @@ fn blocked_by_crash(design: &Harness, holder: ProcessId) -> Option<Blocked> {
     })?;
     let crash = Move::Crash { process, at: granted.at, restart_after: None };
     let summary = runner.run(&mut harness, &[crash]);
-    let starved = Starved { lock: ClientSet::only(successor), ..Starved::default() };
+    let starved = PendingGoals { lock: ClientSet::only(successor), ..PendingGoals::default() };
     (summary.starved.lock.contains(ProcessId(1)) && !summary.is_truncated).then_some(Blocked {
         starved,
         after_crash_of: Some(holder),
@@ -95,7 +100,7 @@ fn blocked_by_crash(design: &Harness, holder: ProcessId) -> Option<Blocked> {
 
 /// Runs the clients one at a time, and returns those that still make no progress. Each client is
 /// stopped after its turn, because a leader would otherwise renew its lease forever.
-fn starved_in_turns(design: &Harness) -> Option<Starved> {
+fn starved_in_turns(design: &Harness) -> Option<PendingGoals> {
     let turn = takeover_time(&design.plan) + idle_timeout(&design.plan);
     let (mut scenario, mut crashes, mut now) = (design.scenario.clone(), Vec::new(), Instant::ZERO);
     for process in design.plan.run_info.clients() {
@@ -103,12 +108,12 @@ fn starved_in_turns(design: &Harness) -> Option<Starved> {
         crashes.push(Move::Crash { process, at: now + turn, restart_after: None });
         now += turn.times(2);
     }
-    let summary = Runner::default().run(&mut patient_harness(design, scenario, now)?, &crashes);
+    let summary = Runner::default().run(&mut extended_harness(design, scenario, now)?, &crashes);
     (!summary.starved.clients().is_empty() && !summary.is_truncated).then_some(summary.starved)
 }
 
 /// Returns the clients whose second instance makes no progress after everyone has had a turn.
-fn starved_second_instances(design: &Harness) -> Option<Starved> {
+fn starved_second_instances(design: &Harness) -> Option<PendingGoals> {
     let count = design.plan.clients.len();
     let lineup: Vec<_> = (0..2 * count).map(|index| (index % count, Instant::ZERO)).collect();
     let starved = starved_in_turns(&Harness::new(with_lineup(&design.scenario, &lineup)).ok()?)?;
@@ -116,7 +121,7 @@ fn starved_second_instances(design: &Harness) -> Option<Starved> {
         let clients = instances.iter().map(|instance| ProcessId((instance.index() % count) as u8));
         clients.map(ClientSet::only).fold(ClientSet::EMPTY, ClientSet::union)
     };
-    Some(Starved {
+    Some(PendingGoals {
         lock: originals(starved.lock),
         write: originals(starved.write),
         swallowed: originals(starved.swallowed),
@@ -124,10 +129,10 @@ fn starved_second_instances(design: &Harness) -> Option<Starved> {
 }
 
 /// Returns a harness that keeps running well past `last_start`.
-fn patient_harness(design: &Harness, scenario: Scenario, last_start: Instant) -> Option<Harness> {
-    let patience = idle_timeout(&design.plan).times(3);
+fn extended_harness(design: &Harness, scenario: Scenario, last_start: Instant) -> Option<Harness> {
+    let timeout = idle_timeout(&design.plan).times(3);
     let mut harness =
-        Harness::new(Scenario { until: Some(last_start + patience), ..scenario }).ok()?;
-    harness.quiescence.timeout = patience;
+        Harness::new(Scenario { until: Some(last_start + timeout), ..scenario }).ok()?;
+    harness.quiescence.timeout = timeout;
     Some(harness)
 }

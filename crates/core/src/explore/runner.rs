@@ -22,14 +22,14 @@ pub(super) struct RunSummary {
     pub(super) outcome: u64,
     /// The first harm done.
     pub(super) harm: Option<RawFinding>,
-    pub(super) starved: Starved,
+    pub(super) starved: PendingGoals,
     /// Whether the run hit the record limit.
     pub(super) is_truncated: bool,
 }
 
 /// Clients that have yet to make progress.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Starved {
+pub(super) struct PendingGoals {
     /// Clients that have not acquired the lock.
     pub(super) lock: ClientSet,
     /// Clients that have not had a write accepted.
@@ -76,11 +76,11 @@ clone_in_place!(Observers { monitors, order, progress });
 #[derive(Clone, Copy, Debug, Default)]
 struct Progress {
     /// Clients that acquired the lock.
-    granted: ClientSet,
+    holders: ClientSet,
     /// Clients that had a write accepted or deduplicated.
-    wrote: ClientSet,
+    writers: ClientSet,
     /// Clients that chose not to wait for the lock.
-    declined: ClientSet,
+    gave_up: ClientSet,
     /// Clients that the lock service granted the lock to, whether or not they found out.
     grantees: ClientSet,
     has_second_grant: bool,
@@ -89,10 +89,10 @@ struct Progress {
 impl Runner {
     /// Returns a runner that reports harm within the design's assumptions, except for `breaches`.
     pub(super) fn new(guarantee: &Guarantee, breaches: &[Breach]) -> Self {
-        let shows_order = matches!(breaches, [Breach::OwnWritesReordered(_)]);
+        let tests_write_order = matches!(breaches, [Breach::OwnWritesReordered(_)]);
         let mut assumed = guarantee.assumptions.iter().map(|assumption| assumption.breach);
         Self {
-            extra_harm: shows_order.then_some(FindingId::OwnWritesReordered),
+            extra_harm: tests_write_order.then_some(FindingId::OwnWritesReordered),
             assumes_one_grant: guarantee.is_covered()
                 && assumed.any(|breach| breach == Breach::IdentityReused)
                 && !breaches.contains(&Breach::IdentityReused),
@@ -220,16 +220,16 @@ impl Observer<Payload, Note> for Observers {
                 self.progress.has_second_grant |= self.progress.grantees.contains(*client);
                 self.progress.grantees.insert(*client);
             }
-            Note::BeliefStarted { .. } => self.progress.granted.insert(record.process),
+            Note::BeliefStarted { .. } => self.progress.holders.insert(record.process),
             Note::Decided(decision)
                 if decision.is_write && decision.outcome != Outcome::Rejected =>
             {
-                self.progress.wrote.insert(decision.client);
+                self.progress.writers.insert(decision.client);
             }
             Note::Exited {
                 reason: ExitCause::NotGranted | ExitCause::GaveUp | ExitCause::Step,
             } => {
-                self.progress.declined.insert(record.process);
+                self.progress.gave_up.insert(record.process);
             }
             _ => {}
         }
@@ -237,20 +237,20 @@ impl Observer<Payload, Note> for Observers {
 }
 
 impl Progress {
-    fn starved(&self, harness: &Harness, monitors: &Monitors) -> Starved {
+    fn starved(&self, harness: &Harness, monitors: &Monitors) -> PendingGoals {
         let goals = harness.goals;
         let swallowed =
             monitors.findings().iter().filter(|finding| finding.id == FindingId::WriteSwallowed);
-        Starved {
+        PendingGoals {
             swallowed: swallowed
                 .fold(ClientSet::default(), |all, finding| all.union(finding.clients)),
-            lock: goals.lock.difference(self.granted).difference(self.declined),
-            write: goals.write.difference(self.wrote).difference(self.declined),
+            lock: goals.lock.difference(self.holders).difference(self.gave_up),
+            write: goals.write.difference(self.writers).difference(self.gave_up),
         }
     }
 }
 
-impl Starved {
+impl PendingGoals {
     /// Returns the clients in any of the sets.
     pub(super) fn clients(&self) -> ClientSet {
         self.lock.union(self.write).union(self.swallowed)
@@ -292,7 +292,7 @@ mod tests {
             for family in all.iter().filter(|family| family.max_duration.is_some()).step_by(3) {
                 runner.clear_checkpoint();
                 for duration in [70_000, 1, 9_000_000, 2_500_000] {
-                    let moves = [family.first.with_duration(duration)];
+                    let moves = [family.shortest_move.with_duration(duration)];
                     full.run(&mut harness, &moves);
                     runner.run_from(&mut harness, &moves, family.from);
                     let state = |runner: &Runner| format!("{:?}", runner.observers);

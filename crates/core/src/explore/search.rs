@@ -61,9 +61,11 @@ pub(super) struct SearchStats {
     pub(super) nearest: Option<Counterexample>,
     /// The search is complete for schedules with up to this many moves.
     pub(super) depth: u8,
-    /// The number of schedules that were races, and whether the budget cut the races short.
-    pub(super) races: (u64, bool),
-    /// The number of schedules that combined two moves blindly.
+    /// The number of schedules that were races.
+    pub(super) races: u64,
+    /// Whether the budget ran out before every race was tried.
+    pub(super) races_cut_short: bool,
+    /// The number of schedules with two moves, not counting races.
     pub(super) pairs: u64,
 }
 
@@ -79,7 +81,7 @@ enum Stage {
 #[derive(Clone, Copy, Debug)]
 struct Seed {
     baseline: Baseline,
-    first: Move,
+    first_move: Move,
     /// The start of the first move. The second move need not start earlier, because that would
     /// give the same pair in the opposite order.
     from: Instant,
@@ -105,16 +107,20 @@ impl Search {
             (harness, summary)
         });
         let mut search = Self::idle(baselines, guarantee, bounds, budget.singles);
-        search.record(Baseline::Original, &[], search.baseline_run(Baseline::Original));
+        search.record_result(Baseline::Original, &[], search.baseline_run(Baseline::Original));
         if search.has_faults() {
-            search.record(Baseline::FaultFree, &[], search.baseline_run(Baseline::FaultFree));
+            search.record_result(
+                Baseline::FaultFree,
+                &[],
+                search.baseline_run(Baseline::FaultFree),
+            );
         }
         if search.stats.nearest.is_none() {
-            search.blocked = progress::blocked(search.original());
+            search.blocked = progress::find_blocked(search.original());
             search.races = Some(search.new_races(budget));
         }
-        let first = if search.has_faults() { Baseline::Original } else { Baseline::FaultFree };
-        search.enter(Stage::Singles(first));
+        let baseline = if search.has_faults() { Baseline::Original } else { Baseline::FaultFree };
+        search.enter_stage(Stage::Singles(baseline));
         Ok(search)
     }
 
@@ -125,9 +131,9 @@ impl Search {
 
     fn new_races(&self, budget: Budget) -> Races {
         let Guarantee { assumptions, broken, .. } = &self.guarantee;
-        let refused = assumptions.iter().filter(|assumed| self.bounds.allows(assumed.breach));
-        let breaches = refused.chain(broken).map(|assumption| assumption.breach).collect();
-        let records = if self.is_proven() { budget.singles / 4 } else { budget.races() };
+        let disallowed = assumptions.iter().filter(|assumed| self.bounds.allows(assumed.breach));
+        let breaches = disallowed.chain(broken).map(|assumption| assumption.breach).collect();
+        let records = if self.is_proven() { budget.singles / 4 } else { budget.race_records() };
         Races::new(self.original(), &self.guarantee, self.bounds, breaches, records)
     }
 
@@ -201,7 +207,7 @@ impl Search {
             );
             shard.stats.depth = 1;
             shard.seeds = self.seeds.iter().skip(index).step_by(count).copied().collect();
-            shard.enter(Stage::Pairs(0));
+            shard.enter_stage(Stage::Pairs(0));
             shard
         };
         (0..count).map(shard).collect()
@@ -225,7 +231,7 @@ impl Search {
 
     /// Returns the shortest harmful duration of the scenario's only pause, provided that a shorter
     /// pause is harmless and the budget suffices to find it.
-    pub(super) fn pause_limit(&self) -> Option<Duration> {
+    pub(super) fn min_harmful_pause(&self) -> Option<Duration> {
         let Harness { scenario, plan, strategy, .. } = self.original();
         let processes = plan.run_info.clients().chain(plan.run_info.nodes());
         let mut pauses = processes.flat_map(|process| {
@@ -233,9 +239,13 @@ impl Search {
         });
         let (process, original) = pauses.next().filter(|_| pauses.next().is_none())?;
         let max_duration = Some(self.bounds.max_duration.micros());
-        let first = Move::Resize { process, index: 0, original, duration: original };
-        let mut sweep =
-            Sweep::new(Family { from: Instant::ZERO, last: Instant::ZERO, first, max_duration });
+        let resize = Move::Resize { process, index: 0, original, duration: original };
+        let mut sweep = Sweep::new(Family {
+            from: Instant::ZERO,
+            last_event_at: Instant::ZERO,
+            shortest_move: resize,
+            max_duration,
+        });
         let (mut runner, mut harness) = (Runner::default(), self.original().clone());
         while runner.record_count < self.max_records {
             let (resize, summary) = sweep.next(&mut runner, &mut harness, &[])?;
@@ -253,7 +263,7 @@ impl Search {
         match self.stage {
             Stage::Singles(baseline) => Some((baseline, None, Instant::ZERO)),
             Stage::Pairs(index) => {
-                self.seeds.get(index).map(|seed| (seed.baseline, Some(seed.first), seed.from))
+                self.seeds.get(index).map(|seed| (seed.baseline, Some(seed.first_move), seed.from))
             }
             Stage::Done => None,
         }
@@ -261,18 +271,18 @@ impl Search {
 
     /// Runs the next schedule, or advances to the next family or stage.
     fn advance(&mut self) {
-        let (Some((baseline, first, _)), Some(&family)) = (self.prefix(), self.pending.last())
+        let (Some((baseline, first_move, _)), Some(&family)) = (self.prefix(), self.pending.last())
         else {
             return self.finish_stage();
         };
         let (harness, _) = &mut self.baselines[baseline as usize];
-        let schedule = |last| first.into_iter().chain([last]).collect::<Vec<_>>();
+        let schedule = |last| first_move.into_iter().chain([last]).collect::<Vec<_>>();
         let next = if family.max_duration.is_some() {
             let sweep = self.sweep.get_or_insert_with(|| Sweep::new(family));
-            sweep.next(&mut self.runner, harness, first.as_slice())
+            sweep.next(&mut self.runner, harness, first_move.as_slice())
         } else {
             self.pending.pop();
-            Some((family.first, self.runner.run(harness, &schedule(family.first))))
+            Some((family.shortest_move, self.runner.run(harness, &schedule(family.shortest_move))))
         };
         let Some((last, summary)) = next else {
             self.sweep = None;
@@ -280,23 +290,23 @@ impl Search {
             self.pending.pop();
             return;
         };
-        self.record(baseline, &schedule(last), summary);
-        if first.is_none() {
-            self.keep_seed(Seed { baseline, first: last, from: family.from }, summary.outcome);
+        self.record_result(baseline, &schedule(last), summary);
+        if first_move.is_none() {
+            self.keep_seed(Seed { baseline, first_move: last, from: family.from }, summary.outcome);
         }
     }
 
     /// Keeps `seed` if it is the best of its class so far.
     fn keep_seed(&mut self, seed: Seed, outcome: u64) {
-        let class = match seed.first {
-            Move::Drift { .. } => SeedClass::Drift(seed.first),
+        let class = match seed.first_move {
+            Move::Drift { .. } => SeedClass::Drift(seed.first_move),
             _ if outcome != self.baseline_run(seed.baseline).outcome => SeedClass::Outcome(outcome),
             Move::Cut { between, .. } => SeedClass::Cut(between),
             _ => return,
         };
         let index = *self.seed_indices.entry((seed.baseline, class)).or_insert(self.seeds.len());
         let Some(old) = self.seeds.get(index) else { return self.seeds.push(seed) };
-        let extent = |seed: &Seed| (Reverse(seed.from), seed.first.duration());
+        let extent = |seed: &Seed| (Reverse(seed.from), seed.first_move.duration());
         let is_better = match class {
             SeedClass::Cut(_) => extent(&seed) > extent(old),
             _ if self.original().strategy.prefers_late_seeds => seed.from > old.from,
@@ -322,26 +332,26 @@ impl Search {
             Stage::Pairs(index) if is_harmless => Stage::Pairs(index + 1),
             Stage::Pairs(_) | Stage::Done => Stage::Done,
         };
-        self.enter(next);
+        self.enter_stage(next);
     }
 
-    fn enter(&mut self, stage: Stage) {
+    fn enter_stage(&mut self, stage: Stage) {
         self.stage = stage;
-        if let Some((baseline, first, from)) = self.prefix() {
+        if let Some((baseline, first_move, from)) = self.prefix() {
             let (harness, _) = &mut self.baselines[baseline as usize];
             self.pending =
-                families(&mut self.runner, harness, first.as_slice(), from, &self.bounds);
+                families(&mut self.runner, harness, first_move.as_slice(), from, &self.bounds);
             // The budget may end the stage early, so shuffle the families to get a fair sample. The
             // scenario's own pauses are tried first, because they give the nearest counterexamples.
             let mut draws = (0..).map(|index| splitmix64(0, index));
             self.pending.sort_by_cached_key(|family| {
-                (matches!(family.first, Move::Resize { .. }), draws.next())
+                (matches!(family.shortest_move, Move::Resize { .. }), draws.next())
             });
         }
     }
 
     /// Adds the result of one schedule to the statistics.
-    fn record(&mut self, baseline: Baseline, moves: &[Move], summary: RunSummary) {
+    fn record_result(&mut self, baseline: Baseline, moves: &[Move], summary: RunSummary) {
         let (harness, _) = &mut self.baselines[baseline as usize];
         let stats = &mut self.stats;
         stats.schedules += 1;
@@ -365,10 +375,11 @@ impl Task for Search {
             let before = races.schedules();
             races.step(records);
             self.stats.schedules += races.schedules() - before;
-            self.stats.races = (races.schedules(), races.is_cut_short());
+            self.stats.races = races.schedules();
+            self.stats.races_cut_short = races.is_cut_short();
             if let Some(races) = self.races.take_if(|races| races.is_done()) {
-                self.stats.harmful += u64::from(races.found.is_some());
-                self.stats.nearest = races.found;
+                self.stats.harmful += u64::from(races.counterexample.is_some());
+                self.stats.nearest = races.counterexample;
             }
             return;
         }
@@ -403,14 +414,14 @@ mod tests {
     use crate::scenario::{DEFAULT_SCENARIO, Document, gallery_entry};
 
     #[test]
-    fn pause_limit_respects_the_budget() {
+    fn min_harmful_pause_respects_the_budget() {
         let json = gallery_entry(DEFAULT_SCENARIO).unwrap().json;
         let mut scenario = Document::parse(json).unwrap().scenario;
         scenario.resources[0].check = None;
         let bounds = Options::default().bounds(&scenario).unwrap();
         let limit = |records| {
             let budget = Budget { singles: records, pairs: records, shards: 1 };
-            Search::new(&scenario, bounds, budget).unwrap().pause_limit()
+            Search::new(&scenario, bounds, budget).unwrap().min_harmful_pause()
         };
         assert!(limit(1_000_000).is_some());
         assert_eq!(limit(1), None);

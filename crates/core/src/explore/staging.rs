@@ -34,15 +34,15 @@ pub(super) fn with_lineup(scenario: &Scenario, lineup: &[(usize, Instant)]) -> S
         }
         staged.clients.push(client);
     }
-    for absent in &clients {
-        if staged.clients.iter().any(|client| client.name == absent.name) {
+    for original in &clients {
+        if staged.clients.iter().any(|client| client.name == original.name) {
             continue;
         }
-        if staged.clients.iter().any(|client| fences_out(&client.steps, &absent.name)) {
+        if staged.clients.iter().any(|client| fences_out(&client.steps, &original.name)) {
             // A `fence_out` step must name a client that exists.
-            staged.clients.push(Client { name: absent.name.clone(), ..Client::default() });
+            staged.clients.push(Client { name: original.name.clone(), ..Client::default() });
         } else {
-            staged.network.links.retain(|link| !link.between.contains(&absent.name));
+            staged.network.links.retain(|link| !link.between.contains(&original.name));
         }
     }
     staged
@@ -57,14 +57,14 @@ fn instance_name(name: &str, scenarios: [&Scenario; 2]) -> ProcessName {
     /// Leaves room for the suffix within the limit on the length of names.
     const MAX_STEM_CHARS: usize = 36;
     let stem: String = name.chars().take(MAX_STEM_CHARS).collect();
-    let is_free = |name: &String| {
+    let is_unused = |name: &String| {
         scenarios.iter().all(|scenario| {
             scenario.clients.iter().all(|client| client.name != *name && identity(client) != name)
                 && scenario.nodes().iter().all(|node| node.name != *name)
                 && scenario.resources.iter().all(|resource| resource.name != *name)
         })
     };
-    (2..1000).map(|n| format!("{stem}-{n}")).find(is_free).unwrap_or_default().into()
+    (2..1000).map(|n| format!("{stem}-{n}")).find(is_unused).unwrap_or_default().into()
 }
 
 fn copy_links(links: &mut Vec<Link>, original: &ProcessName, copy: &ProcessName) {

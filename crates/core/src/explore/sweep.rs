@@ -14,7 +14,7 @@ use crate::explore::runner::{RunSummary, Runner};
 pub(super) struct Sweep {
     family: Family,
     /// The next duration in microseconds, or `None` when the sweep is done.
-    next: Option<u64>,
+    next_duration: Option<u64>,
     /// The event order at the current duration.
     current_order: EventOrder,
     /// The previous run's signature, when sweeping on a grid.
@@ -30,7 +30,7 @@ impl Sweep {
         let (current_order, lookahead_order) = Default::default();
         Self {
             family,
-            next: Some(1),
+            next_duration: Some(1),
             current_order,
             last_signature: None,
             lookahead: None,
@@ -45,13 +45,13 @@ impl Sweep {
         harness: &mut Harness,
         prefix: &[Move],
     ) -> Option<(Move, RunSummary)> {
-        let duration = self.next?;
+        let duration = self.next_duration?;
         let max_duration = self.family.max_duration.unwrap_or(0);
         if let Some(step) = harness.strategy.grid_step {
             return self.next_on_grid(runner, harness, prefix, step);
         }
         let mut moves = prefix.to_vec();
-        moves.push(self.family.first);
+        moves.push(self.family.shortest_move);
         let from = self.family.from;
         let mut run = |runner: &mut Runner, duration| {
             if let Some(last) = moves.last_mut() {
@@ -69,18 +69,18 @@ impl Sweep {
                 summary
             };
         let (lookahead, lookahead_order) = (&mut self.lookahead, &mut self.lookahead_order);
-        let mut is_same = |runner: &mut Runner, duration| {
+        let mut has_same_order = |runner: &mut Runner, duration| {
             let other = run(runner, duration);
-            let is_same = other.signature == summary.signature;
-            if !is_same {
+            let has_same_order = other.signature == summary.signature;
+            if !has_same_order {
                 *lookahead = Some((duration, other));
                 runner.swap_order(lookahead_order);
             }
-            is_same
+            has_same_order
         };
-        self.next = if duration >= max_duration {
+        self.next_duration = if duration >= max_duration {
             None
-        } else if !is_same(runner, duration + 1) {
+        } else if !has_same_order(runner, duration + 1) {
             Some(duration + 1)
         } else {
             let slack = self.current_order.slack(runner.order());
@@ -88,11 +88,11 @@ impl Sweep {
                 .map_or(max_duration, |slack| duration.saturating_add(slack))
                 .clamp(duration + 1, max_duration);
             let interval_end = last_with_same_order(duration + 1, guess, &mut |duration| {
-                is_same(runner, duration)
+                has_same_order(runner, duration)
             });
             Some(interval_end + 1).filter(|next| *next <= max_duration)
         };
-        Some((self.family.first.with_duration(duration), summary))
+        Some((self.family.shortest_move.with_duration(duration), summary))
     }
 
     /// Advances by `step` microseconds, or by 10% if that is more, until the event order changes.
@@ -105,12 +105,12 @@ impl Sweep {
     ) -> Option<(Move, RunSummary)> {
         let max_duration = self.family.max_duration.unwrap_or(0);
         let mut moves = prefix.to_vec();
-        moves.push(self.family.first);
-        while let Some(duration) = self.next {
+        moves.push(self.family.shortest_move);
+        while let Some(duration) = self.next_duration {
             let duration = duration.max(harness.strategy.min_duration);
             let next = (duration + step.max(duration / 10)) / step * step;
-            self.next = Some(next).filter(|next| *next <= max_duration);
-            let mv = self.family.first.with_duration(duration);
+            self.next_duration = Some(next).filter(|next| *next <= max_duration);
+            let mv = self.family.shortest_move.with_duration(duration);
             if let Some(last) = moves.last_mut() {
                 *last = mv;
             }
@@ -124,8 +124,12 @@ impl Sweep {
 }
 
 /// Returns the greatest duration up to `guess` that has the same order as `low`.
-fn last_with_same_order(mut low: u64, guess: u64, is_same: &mut dyn FnMut(u64) -> bool) -> u64 {
-    if low >= guess || is_same(guess) {
+fn last_with_same_order(
+    mut low: u64,
+    guess: u64,
+    has_same_order: &mut dyn FnMut(u64) -> bool,
+) -> u64 {
+    if low >= guess || has_same_order(guess) {
         return guess.max(low);
     }
     // Two events coincide at `guess` and may already have swapped, so the answer is usually
@@ -133,7 +137,7 @@ fn last_with_same_order(mut low: u64, guess: u64, is_same: &mut dyn FnMut(u64) -
     let mut high = guess;
     let mut middle = guess - 1;
     while middle > low {
-        if is_same(middle) {
+        if has_same_order(middle) {
             low = middle;
         } else {
             high = middle;

@@ -118,14 +118,14 @@ impl Breach {
             Self::ServiceFault(keyword) => Gap::TokensReset(keyword),
             Self::ResourceRestart(_) => Gap::FenceForgotten,
             Self::KeysExpire(_) => Gap::KeysExpire,
-            Self::OwnWritesReordered(_) => Gap::Repeats,
+            Self::OwnWritesReordered(_) => Gap::OwnWritesUnordered,
             Self::IdentityReused => Gap::ComparesIdentity,
             Self::ClockDrift { .. } => Gap::ClockDrift,
             Self::ClockStops => Gap::ClockStops,
         }
     }
 
-    /// Returns whether the scenario provides for the event at any time, even after its run ends.
+    /// Returns whether the scenario includes the event at any time, even after its run ends.
     pub(super) fn occurs_in(self, scenario: &Scenario, plan: &Plan) -> bool {
         let mut faults = scenario.faults.iter();
         match self {

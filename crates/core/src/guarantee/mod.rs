@@ -1,6 +1,6 @@
 //! Decides from a design alone whether a guard covers every read and write.
 //!
-//! The analysis runs no simulation. It supposes that any number of instances of each client start
+//! The analysis runs no simulation. It assumes that any number of instances of each client start
 //! at any time, that processes pause, crash and restart, that a lease can end at any moment, and
 //! that messages are lost, delayed or delivered twice. It is conservative: a pattern that it does
 //! not recognize is not covered. The scenario's own faults matter only if they contradict an
@@ -13,7 +13,7 @@ mod reason;
 mod rules;
 
 pub use assumption::{Assumption, Breach, assumption_ids};
-pub(crate) use reason::durability_limit;
+pub(crate) use reason::durability_caveat;
 
 use crate::id::{ProcessId, ResourceId, StepId};
 use crate::protocol::{MessageName, SafetyRule};
@@ -137,7 +137,7 @@ pub enum Gap {
     /// The resource forgets its fence.
     FenceForgotten,
     /// A late or repeated write can undo another write made under the same grant.
-    Repeats,
+    OwnWritesUnordered,
     /// The client reads its own copy.
     CachedRead,
     /// A replica serves the read without knowing that it is the leader.
@@ -170,13 +170,13 @@ impl Guarantee {
         let analysis = Analysis::new(scenario, plan, &sites);
         let (mut accesses, mut assumed, mut broken) = (Vec::new(), Vec::new(), Vec::new());
         for site in &sites {
-            let cover = analysis.argue(site).and_then(|argument| {
-                if let Some(breach) = analysis.contradiction(&argument) {
+            let cover = analysis.best_claim(site).and_then(|claim| {
+                if let Some(breach) = analysis.contradiction(&claim) {
                     add_distinct(&mut broken, [breach]);
                     return Err(breach.gap());
                 }
-                add_distinct(&mut assumed, argument.unless);
-                Ok(argument.guard)
+                add_distinct(&mut assumed, claim.unless);
+                Ok(claim.guard)
             });
             accesses.push(Access {
                 client: site.client,

@@ -9,7 +9,7 @@ use crate::protocol::{AfterRestart, MessageName, OnLoss, RenewAs, RequestKind};
 use crate::scenario::Plan;
 
 /// A read or write, with the facts that hold on every path that leads to it.
-pub(super) struct Site<'a> {
+pub(super) struct AccessSite<'a> {
     pub(super) client: ProcessId,
     pub(super) step: StepId,
     pub(super) message: Option<MessageName>,
@@ -26,10 +26,10 @@ pub(super) struct Site<'a> {
     /// Whether another step can write to the resource under the same grant.
     pub(super) shares_grant: bool,
     /// Whether a restart or a later step's loop can run this step twice under the same grant.
-    pub(super) reruns: bool,
+    pub(super) can_rerun: bool,
 }
 
-/// The program's last dealing with the lock.
+/// The state of the lock after the program's latest acquire or release step.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum LockState {
     NotRequested,
@@ -40,11 +40,11 @@ pub(super) enum LockState {
 }
 
 /// Returns the reachable reads and writes of all clients.
-pub(super) fn sites(plan: &Plan) -> Vec<Site<'_>> {
+pub(super) fn sites(plan: &Plan) -> Vec<AccessSite<'_>> {
     plan.run_info.clients().flat_map(|client| client_sites(plan, client)).collect()
 }
 
-fn client_sites(plan: &Plan, client: ProcessId) -> Vec<Site<'_>> {
+fn client_sites(plan: &Plan, client: ProcessId) -> Vec<AccessSite<'_>> {
     let settings = &plan.clients[client.index()];
     let lease = &settings.lease;
     let program = settings.program.split(|op| op.kind == OpKind::Exit).next().unwrap_or_default();
@@ -58,9 +58,9 @@ fn client_sites(plan: &Plan, client: ProcessId) -> Vec<Site<'_>> {
     // grant when it asks again.
     let keeps_grant =
         plan.coordinator.lock().is_some_and(|service| service.system.owner == Owner::Session);
-    let reruns = lease.loss.after_restart == AfterRestart::Believe || (restarts && keeps_grant);
+    let can_rerun = lease.loss.after_restart == AfterRestart::Believe || (restarts && keeps_grant);
 
-    let mut sites: Vec<Site<'_>> = Vec::new();
+    let mut sites: Vec<AccessSite<'_>> = Vec::new();
     let mut lock = LockState::NotRequested;
     let mut is_read = vec![false; plan.resources.len() + 1];
     // The index in `sites` of the last write to each resource under the current grant.
@@ -82,7 +82,7 @@ fn client_sites(plan: &Plan, client: ProcessId) -> Vec<Site<'_>> {
         if let Some(earlier) = earlier_write {
             sites[earlier].shares_grant = true;
         }
-        sites.push(Site {
+        sites.push(AccessSite {
             client,
             step: StepId(index as u16),
             message: request.map(|kind| MessageName::new(client, kind, op.n)),
@@ -93,7 +93,7 @@ fn client_sites(plan: &Plan, client: ProcessId) -> Vec<Site<'_>> {
             acquires_again,
             changes_grant,
             shares_grant: earlier_write.is_some(),
-            reruns: reruns || in_loop[index],
+            can_rerun: can_rerun || in_loop[index],
         });
         is_read[resource.index()] |= request == Some(RequestKind::Read);
     }

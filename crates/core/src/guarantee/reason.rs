@@ -30,12 +30,12 @@ pub(super) fn sentence(scenario: &Scenario, plan: &Plan, accesses: &[Access]) ->
         [harm] => harm,
         _ => "do harm",
     };
-    let limit = durability_limit(plan, accesses);
+    let limit = durability_caveat(plan, accesses);
     format!("{}, so no pause or delay can {harm}{limit}.", capitalized(&mechanisms.join(", and ")))
 }
 
 /// Returns a closing clause if the data lives in a lock service that can lose confirmed writes.
-pub(crate) fn durability_limit(plan: &Plan, accesses: &[Access]) -> &'static str {
+pub(crate) fn durability_caveat(plan: &Plan, accesses: &[Access]) -> &'static str {
     let loses_writes = accesses.iter().any(|access| access.cover == Ok(Guard::Transaction))
         && plan.coordinator.lock().is_some_and(|service| service.promises().loses_writes);
     if loses_writes { "; a crash or failover can still lose the data itself" } else { "" }
@@ -121,7 +121,7 @@ fn describe_gap(scenario: &Scenario, plan: &Plan, access: &Access, gap: Gap) -> 
             )
         }
         Gap::FenceForgotten => format!("{check} works only until a restart erases the fence."),
-        Gap::Repeats => format!("{check} does not order one holder's own writes."),
+        Gap::OwnWritesUnordered => format!("{check} does not order one holder's own writes."),
         Gap::CachedRead => format!("{client}'s own copy of {resource} can be out of date."),
         Gap::UnconfirmedRead => {
             format!("{client}'s read can be served by a replica that is not the current leader.")

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::client::{TokenChoice, WriteElse, WriteOp};
 use crate::guarantee::assumption::counter_resets;
-use crate::guarantee::program::{LockState, Site};
+use crate::guarantee::program::{AccessSite, LockState};
 use crate::guarantee::{Breach, Gap, Guard, Pattern, group};
 use crate::id::{KeyId, ValueId};
 use crate::lease::{self, ComparedValue, Owner, Tokens};
@@ -15,13 +15,13 @@ use crate::protocol::RenewAs;
 use crate::resource::{self, Check, Kind};
 use crate::scenario::{Plan, Scenario};
 
-/// The claim that a guard covers an access unless one of some events happens.
-pub(super) struct Argument {
+/// The claim that a guard covers an access unless one of the listed breaches occurs.
+pub(super) struct Claim {
     pub(super) guard: Guard,
     pub(super) unless: Vec<Breach>,
 }
 
-impl From<Guard> for Argument {
+impl From<Guard> for Claim {
     fn from(guard: Guard) -> Self {
         Self { guard, unless: Vec::new() }
     }
@@ -29,7 +29,7 @@ impl From<Guard> for Argument {
 
 /// A summary of all writes to one resource.
 #[derive(Clone, Default)]
-struct Writes {
+struct WriteSummary {
     keys_by_value: BTreeMap<ValueId, BTreeSet<Option<KeyId>>>,
     values_by_key: BTreeMap<KeyId, BTreeSet<ValueId>>,
     has_overwrite: bool,
@@ -40,12 +40,12 @@ pub(super) struct Analysis<'a> {
     scenario: &'a Scenario,
     plan: &'a Plan,
     /// The writes to each resource, followed by those to the Raft register.
-    writes: Vec<Writes>,
+    writes: Vec<WriteSummary>,
 }
 
 impl<'a> Analysis<'a> {
-    pub(super) fn new(scenario: &'a Scenario, plan: &'a Plan, sites: &[Site<'_>]) -> Self {
-        let mut writes = vec![Writes::default(); plan.resources.len() + 1];
+    pub(super) fn new(scenario: &'a Scenario, plan: &'a Plan, sites: &[AccessSite<'_>]) -> Self {
+        let mut writes = vec![WriteSummary::default(); plan.resources.len() + 1];
         for write in sites.iter().filter_map(|site| site.write) {
             let summary = &mut writes[write.store.index()];
             summary.has_overwrite |= !write.depends_on_read;
@@ -57,7 +57,7 @@ impl<'a> Analysis<'a> {
         Self { scenario, plan, writes }
     }
 
-    pub(super) fn pattern(&self, site: &Site<'_>) -> Pattern {
+    pub(super) fn pattern(&self, site: &AccessSite<'_>) -> Pattern {
         let kind = self.plan.resources.get(site.resource.index()).map(|resource| resource.kind);
         match site.write {
             None if site.message.is_none() => Pattern::CachedRead,
@@ -68,29 +68,29 @@ impl<'a> Analysis<'a> {
         }
     }
 
-    /// Returns an event in the scenario that defeats `argument`.
-    pub(super) fn contradiction(&self, argument: &Argument) -> Option<Breach> {
-        argument.unless.iter().copied().find(|breach| breach.occurs_in(self.scenario, self.plan))
+    /// Returns an event in the scenario that defeats `claim`.
+    pub(super) fn contradiction(&self, claim: &Claim) -> Option<Breach> {
+        claim.unless.iter().copied().find(|breach| breach.occurs_in(self.scenario, self.plan))
     }
 
-    /// Returns the best argument that an access is safe.
-    pub(super) fn argue(&self, site: &Site<'_>) -> Result<Argument, Gap> {
+    /// Returns the strongest claim that an access is safe.
+    pub(super) fn best_claim(&self, site: &AccessSite<'_>) -> Result<Claim, Gap> {
         let is_register = site.resource.index() == self.plan.resources.len();
         let is_constant = self.writes[site.resource.index()].keys_by_value.is_empty();
         match (site.write, self.plan.coordinator.raft()) {
-            (Some(write), _) if is_register => group::write(write),
-            (Some(write), _) => self.write(site, write),
+            (Some(write), _) if is_register => group::write_claim(write),
+            (Some(write), _) => self.write_claim(site, write),
             (None, _) if site.message.is_none() && !is_constant => Err(Gap::CachedRead),
-            (None, Some(settings)) if is_register && !is_constant => group::read(settings),
+            (None, Some(settings)) if is_register && !is_constant => group::read_claim(settings),
             (None, _) => Ok(Guard::NotNeeded.into()),
         }
     }
 
-    fn resource(&self, site: &Site<'_>) -> &resource::Settings {
+    fn resource(&self, site: &AccessSite<'_>) -> &resource::Settings {
         &self.plan.resources[site.resource.index()]
     }
 
-    fn write(&self, site: &Site<'_>, write: &WriteOp) -> Result<Argument, Gap> {
+    fn write_claim(&self, site: &AccessSite<'_>, write: &WriteOp) -> Result<Claim, Gap> {
         let resource = self.resource(site);
         if let Some(key) = write.key.filter(|_| resource.checks.contains(Check::IdempotencyKey)) {
             let values = &self.writes[site.resource.index()].values_by_key[&key];
@@ -100,50 +100,50 @@ impl<'a> Analysis<'a> {
         let can_lose_update =
             write.depends_on_read && self.writes[site.resource.index()].keys_by_value.len() > 1;
         let is_effect = match resource.kind {
-            Kind::Effects if !can_lose_update => return self.at_most_once(site, write),
+            Kind::Effects if !can_lose_update => return self.at_most_once_claim(site, write),
             Kind::Effects => true,
             // A key on a log entry declares that a second copy of the entry is harmful.
             Kind::Log => write.key.is_some(),
             Kind::Register => false,
         };
-        let mut argument = self.in_order(site, write)?;
+        let mut claim = self.ordering_claim(site, write)?;
         if is_effect {
-            argument.unless.extend(self.at_most_once(site, write)?.unless);
+            claim.unless.extend(self.at_most_once_claim(site, write)?.unless);
         }
-        Ok(argument)
+        Ok(claim)
     }
 
-    /// Argues that an effect is not repeated. No lock can ensure that, because even the current
+    /// Claims that an effect is not repeated. No lock can ensure that, because even the current
     /// holder's request can arrive twice.
-    fn at_most_once(&self, site: &Site<'_>, write: &WriteOp) -> Result<Argument, Gap> {
+    fn at_most_once_claim(&self, site: &AccessSite<'_>, write: &WriteOp) -> Result<Claim, Gap> {
         require(self.resource(site).checks.contains(Check::IdempotencyKey), Gap::NotDeduplicated)?;
         require(write.key.is_some(), Gap::NoKey)?;
         let keys = &self.writes[site.resource.index()].keys_by_value[&write.value];
         require(keys.len() == 1, Gap::KeysDiffer)?;
         let unless = vec![Breach::KeysExpire(site.resource)];
-        Ok(Argument { guard: Guard::IdempotencyKey, unless })
+        Ok(Claim { guard: Guard::IdempotencyKey, unless })
     }
 
-    /// Argues that a write destroys no newer data, using the check that assumes the least.
-    fn in_order(&self, site: &Site<'_>, write: &WriteOp) -> Result<Argument, Gap> {
+    /// Claims that a write destroys no newer data, using the check that assumes the least.
+    fn ordering_claim(&self, site: &AccessSite<'_>, write: &WriteOp) -> Result<Claim, Gap> {
         let checks = self.resource(site).checks.as_slice();
         let attempts = checks.iter().map(|check| match check {
             Check::None | Check::External | Check::IdempotencyKey => Err(Gap::Unchecked),
             Check::TokenEqual => Err(Gap::LocksOut),
-            Check::Version => self.version(site, write),
-            Check::Token | Check::TokenOneWriter => self.fence(site, write),
-            Check::LockKey => self.transaction(site, write),
+            Check::Version => self.version_claim(site, write),
+            Check::Token | Check::TokenOneWriter => self.fence_claim(site, write),
+            Check::LockKey => self.transaction_claim(site, write),
         });
         // `Ok` sorts before `Err`, and a specific gap before `Unchecked`.
         let best = attempts.min_by_key(|attempt| match attempt {
-            Ok(argument) => Ok((self.contradiction(argument).is_some(), argument.unless.len())),
+            Ok(claim) => Ok((self.contradiction(claim).is_some(), claim.unless.len())),
             Err(gap) => Err(*gap == Gap::Unchecked),
         });
         best.unwrap_or(Err(Gap::Unchecked))
     }
 
     /// An accepted compare-and-set has seen every earlier write, with or without a lock.
-    fn version(&self, site: &Site<'_>, write: &WriteOp) -> Result<Argument, Gap> {
+    fn version_claim(&self, site: &AccessSite<'_>, write: &WriteOp) -> Result<Claim, Gap> {
         require(write.depends_on_read, Gap::BlindVersion)?;
         // Overwrites rely on every accepted write raising the fence to its writer's own token.
         let needs_fence = self.writes[site.resource.index()].has_overwrite
@@ -153,11 +153,11 @@ impl<'a> Analysis<'a> {
     }
 
     /// A fence accepts requests in token order, which is grant order if tokens only increase.
-    fn fence(&self, site: &Site<'_>, write: &WriteOp) -> Result<Argument, Gap> {
+    fn fence_claim(&self, site: &AccessSite<'_>, write: &WriteOp) -> Result<Claim, Gap> {
         let mut unless = if let Some(service) = self.plan.coordinator.lock() {
-            self.uses_own_grant(service, site, write)?;
+            self.require_own_grant(service, site, write)?;
             require(write.token == TokenChoice::Own, Gap::NoToken)?;
-            self.tokens_increase(service, site)?
+            self.require_increasing_tokens(service, site)?
         } else {
             // A Raft leader adds its term to the writes that it forwards. It forwards no reads.
             require(write.to != write.store, Gap::NoToken)?;
@@ -165,27 +165,27 @@ impl<'a> Analysis<'a> {
             Vec::new()
         };
         if write.depends_on_read {
-            reads_under_same_grant(site)?;
+            require_read_under_same_grant(site)?;
             require(self.resource(site).fence_on_reads, Gap::ReadNotFenced)?;
         }
         unless.push(Breach::ResourceRestart(site.resource));
-        unless.extend(self.own_order(site, write)?);
+        unless.extend(self.own_write_order_breach(site, write)?);
         let guard = if write.depends_on_read { Guard::TokenOnReads } else { Guard::Token };
-        Ok(Argument { guard, unless })
+        Ok(Claim { guard, unless })
     }
 
     /// A transaction that finds its own grant current proves that no later holder has written,
     /// provided that a replaced grant never becomes current again.
-    fn transaction(&self, site: &Site<'_>, write: &WriteOp) -> Result<Argument, Gap> {
+    fn transaction_claim(&self, site: &AccessSite<'_>, write: &WriteOp) -> Result<Claim, Gap> {
         let service = self.plan.coordinator.lock().ok_or(Gap::NoLock)?;
-        self.uses_own_grant(service, site, write)?;
-        let revives = self.plan.clients.iter().any(|client| {
+        self.require_own_grant(service, site, write)?;
+        let can_revive_grant = self.plan.clients.iter().any(|client| {
             client.lease.renew_every.is_some() && client.lease.renewal.mode == RenewAs::Overwrite
         });
-        require(!revives, Gap::GrantRevived)?;
+        require(!can_revive_grant, Gap::GrantRevived)?;
         let mut unless = match service.promises().lock_key {
             ComparedValue::Grant => Vec::new(),
-            ComparedValue::Token => self.tokens_increase(service, site)?,
+            ComparedValue::Token => self.require_increasing_tokens(service, site)?,
             ComparedValue::Identity => {
                 // Some stores accept a write without an owner ID whenever the lock is free.
                 require(site.lock == LockState::Granted, Gap::NoLock)?;
@@ -196,21 +196,22 @@ impl<'a> Analysis<'a> {
             ComparedValue::Membership => return Err(Gap::ComparesMembership),
         };
         if write.depends_on_read {
-            reads_under_same_grant(site)?;
+            require_read_under_same_grant(site)?;
         }
         // Unlike a session, an expired record can become valid again if nobody has taken over. A
         // rejected addition can then run a second time under the same grant.
-        let reruns = write.on_failure == WriteElse::Again && service.system.owner != Owner::Session;
-        require(write.add.is_none() || !reruns, Gap::Repeats)?;
-        unless.extend(self.own_order(site, write)?);
-        Ok(Argument { guard: Guard::Transaction, unless })
+        let can_rerun =
+            write.on_failure == WriteElse::Again && service.system.owner != Owner::Session;
+        require(write.add.is_none() || !can_rerun, Gap::OwnWritesUnordered)?;
+        unless.extend(self.own_write_order_breach(site, write)?);
+        Ok(Claim { guard: Guard::Transaction, unless })
     }
 
     /// Requires that a write presents a grant that belongs to its client alone.
-    fn uses_own_grant(
+    fn require_own_grant(
         &self,
         service: &lease::Settings,
-        site: &Site<'_>,
+        site: &AccessSite<'_>,
         write: &WriteOp,
     ) -> Result<(), Gap> {
         let is_granted_or_rejected = match site.lock {
@@ -226,10 +227,10 @@ impl<'a> Analysis<'a> {
     }
 
     /// Requires that later grants have higher tokens. Returns the faults to assume away.
-    fn tokens_increase(
+    fn require_increasing_tokens(
         &self,
         service: &lease::Settings,
-        site: &Site<'_>,
+        site: &AccessSite<'_>,
     ) -> Result<Vec<Breach>, Gap> {
         // Each node has a counter of its own.
         let node = self.plan.clients[site.client.index()].node;
@@ -245,29 +246,36 @@ impl<'a> Analysis<'a> {
         }
     }
 
-    /// Returns the assumption needed because a grant does not order the writes made under it. For
-    /// an addition, the wrong order loses an update, which is harm and is not assumed away.
-    fn own_order(&self, site: &Site<'_>, write: &WriteOp) -> Result<Option<Breach>, Gap> {
+    /// Returns the breach to assume away if several writes share a grant, which does not order
+    /// them. Reordered additions lose an update, so they are reported as a gap instead.
+    fn own_write_order_breach(
+        &self,
+        site: &AccessSite<'_>,
+        write: &WriteOp,
+    ) -> Result<Option<Breach>, Gap> {
         if self.resource(site).checks.contains(Check::Version) {
             return Ok(None);
         }
-        require(write.add.is_none() || !(site.shares_grant || site.reruns), Gap::Repeats)?;
+        require(
+            write.add.is_none() || !(site.shares_grant || site.can_rerun),
+            Gap::OwnWritesUnordered,
+        )?;
         Ok(site.shares_grant.then_some(Breach::OwnWritesReordered(site.resource)))
     }
 
-    fn shares_identity(&self, site: &Site<'_>) -> bool {
+    fn shares_identity(&self, site: &AccessSite<'_>) -> bool {
         let identity = self.plan.clients[site.client.index()].identity;
         self.plan.clients.iter().filter(|client| client.identity == identity).count() > 1
     }
 
     /// Returns whether the design requests several grants under the client's owner ID.
-    fn reuses_identity(&self, site: &Site<'_>) -> bool {
+    fn reuses_identity(&self, site: &AccessSite<'_>) -> bool {
         let survives_restart = !self.plan.clients[site.client.index()].new_identity_on_restart;
         survives_restart || site.acquires_again || self.shares_identity(site)
     }
 }
 
-fn reads_under_same_grant(site: &Site<'_>) -> Result<(), Gap> {
+fn require_read_under_same_grant(site: &AccessSite<'_>) -> Result<(), Gap> {
     require(site.follows_read, Gap::ReadOutsideLock)?;
     require(!site.changes_grant, Gap::TokenChanges)
 }

@@ -14,7 +14,7 @@ pub struct Attack {
     pub feedback: String,
     /// The student's design under a schedule that does harm.
     pub replay: Option<Scenario>,
-    /// The scenario that the student goes on editing. It is the replay only if one of the task's own
+    /// The scenario that the student keeps editing. It is the replay only if one of the task's own
     /// schedules solved the task, because the search may remove the values that controls point to.
     pub next: Scenario,
 }
@@ -69,9 +69,10 @@ impl From<Conclusion> for SearchResult {
 ///
 /// Returns `None` if the result depends on a search of the attempt and `search` is `None`.
 pub fn attack(task: &Task, attempt: &Scenario, search: Option<&SearchResult>) -> Option<Attack> {
-    let named = task.attack.iter().flatten().filter_map(|schedule| schedule.apply(attempt).ok());
-    for schedule in named.chain([attempt.clone()]) {
-        if let Some(feedback) = harm(&schedule) {
+    let task_schedules =
+        task.attack.iter().flatten().filter_map(|schedule| schedule.apply(attempt).ok());
+    for schedule in task_schedules.chain([attempt.clone()]) {
+        if let Some(feedback) = describe_harm(&schedule) {
             let passed = !task.wants_protection();
             let next = if passed { &schedule } else { attempt }.clone();
             return Some(Attack { passed, feedback, replay: Some(schedule), next });
@@ -79,13 +80,13 @@ pub fn attack(task: &Task, attempt: &Scenario, search: Option<&SearchResult>) ->
     }
     let SearchResult { answer, sentence, counterexample, assumes } = search?;
     let allowed = task.expect.protected.as_ref().and_then(|protection| protection.assumes.as_ref());
-    let refused: Vec<_> = assumes
+    let disallowed: Vec<_> = assumes
         .iter()
         .filter(|assumed| allowed.is_some_and(|ids| !ids.contains(&assumed.id)))
         .collect();
-    let refused =
-        refused.iter().find(|assumed| assumed.counterexample.is_some()).or(refused.first());
-    let (passed, feedback, replay) = match refused {
+    let disallowed =
+        disallowed.iter().find(|assumed| assumed.counterexample.is_some()).or(disallowed.first());
+    let (passed, feedback, replay) = match disallowed {
         Some(Assumption { sentence, counterexample, .. }) => {
             (false, format!("This design is safe only if {sentence}."), counterexample)
         }
@@ -98,7 +99,7 @@ pub fn attack(task: &Task, attempt: &Scenario, search: Option<&SearchResult>) ->
 }
 
 /// Describes the harm that a scenario does, if any.
-pub(super) fn harm(scenario: &Scenario) -> Option<String> {
+pub(super) fn describe_harm(scenario: &Scenario) -> Option<String> {
     let report = scenario.run().ok()?.report;
     (report.verdict == Verdict::Violated).then(|| capitalized(&report.sentence))
 }

@@ -24,7 +24,7 @@ pub(super) fn explain(goal: &Goal, run: &Run) -> Option<String> {
         Goal { without_faults: true, .. } => "When nothing goes wrong",
         _ => "Right now",
     };
-    let actual = actual(&part, run).map_or_else(
+    let actual = describe_actual(&part, run).map_or_else(
         || capitalized(&run.report.sentence),
         |clause| format!("{context}, {clause}."),
     );
@@ -105,7 +105,7 @@ fn requirements(expect: &Expectation, time: TimeFormat) -> Vec<(String, Expectat
 
 /// Describes the part of a run that a single requirement is about. Returns `None` if the run's
 /// summary is the best description.
-fn actual(part: &Expectation, run: &Run) -> Option<String> {
+fn describe_actual(part: &Expectation, run: &Run) -> Option<String> {
     let (history, run_info) = (&run.report.history, &run.plan.run_info);
     let resource = |name: &str| run_info.resources().find(|id| run_info.name(*id) == name);
     let event = |process, action: &str, at| {
@@ -113,13 +113,13 @@ fn actual(part: &Expectation, run: &Run) -> Option<String> {
     };
     Some(if part.grants.is_some() {
         let grants = history.grants.iter();
-        events(
+        join_first_events(
             grants.map(|grant| event(grant.client, " gets the lock", grant.at)),
             "nobody gets the lock",
         )
     } else if part.leaders.is_some() {
         let leaders = history.group.iter().flat_map(GroupHistory::leaders);
-        events(
+        join_first_events(
             leaders.map(|role| format!("{} leads term {}", run_info.name(role.replica), role.term)),
             "nobody leads",
         )
@@ -131,9 +131,12 @@ fn actual(part: &Expectation, run: &Run) -> Option<String> {
             }
             (name, None) => format!("{name} gets no answer"),
         };
-        events(history.group.iter().flat_map(GroupHistory::reads).map(describe), "nobody reads")
+        join_first_events(
+            history.group.iter().flat_map(GroupHistory::reads).map(describe),
+            "nobody reads",
+        )
     } else if part.writes.as_ref().is_some_and(|writes| is_only_a_count(writes)) {
-        arrivals(history.writes.len())
+        write_count_text(history.writes.len())
     } else if part.writes.is_some() {
         let describe = |write: &Operation| {
             event(
@@ -142,7 +145,7 @@ fn actual(part: &Expectation, run: &Run) -> Option<String> {
                 write.decided_at,
             )
         };
-        events(history.writes.iter().map(describe), "nobody writes")
+        join_first_events(history.writes.iter().map(describe), "nobody writes")
     } else if let Some((name, _)) = part.data.first() {
         data_text(name, &history.data_at(resource(name)?, Instant::MAX))
     } else if let Some((name, effects)) = part.tallies.first_key_value() {
@@ -160,12 +163,12 @@ fn actual(part: &Expectation, run: &Run) -> Option<String> {
     })
 }
 
-fn events(mut clauses: impl Iterator<Item = String>, fallback: &str) -> String {
-    let text = sequence(clauses.by_ref().take(MAX_EVENTS), fallback);
+fn join_first_events(mut clauses: impl Iterator<Item = String>, fallback: &str) -> String {
+    let text = join_with_then(clauses.by_ref().take(MAX_EVENTS), fallback);
     if clauses.next().is_some() { format!("{text}, and so on") } else { text }
 }
 
-fn sequence(clauses: impl Iterator<Item = String>, fallback: &str) -> String {
+fn join_with_then(clauses: impl Iterator<Item = String>, fallback: &str) -> String {
     clauses
         .reduce(|text, clause| format!("{text}, then {clause}"))
         .unwrap_or_else(|| fallback.to_owned())
@@ -195,7 +198,7 @@ fn leaders_text(leaders: &[ExpectedLeader], time: TimeFormat) -> String {
         let term = leader.term.map(|term| format!(" {}", term.describe(|n| format!("term {n}"))));
         format!("{name} leads{}{}", term.unwrap_or_default(), time_phrase(leader.at, time))
     });
-    sequence(clauses, "nobody leads")
+    join_with_then(clauses, "nobody leads")
 }
 
 fn reads_text(reads: &[ExpectedRead], time: TimeFormat) -> String {
@@ -206,17 +209,17 @@ fn reads_text(reads: &[ExpectedRead], time: TimeFormat) -> String {
             Some(None) => "gets no answer".to_owned(),
             None => "reads".to_owned(),
         };
-        let takes = read.latency.map(|takes| format!(" in {}", takes.describe(duration)));
-        format!("{name} {action}{}{}", takes.unwrap_or_default(), time_phrase(read.at, time))
+        let latency = read.latency.map(|latency| format!(" in {}", latency.describe(duration)));
+        format!("{name} {action}{}{}", latency.unwrap_or_default(), time_phrase(read.at, time))
     });
-    sequence(clauses, "nobody reads")
+    join_with_then(clauses, "nobody reads")
 }
 
 fn is_only_a_count(writes: &[ExpectedWrite]) -> bool {
     writes.iter().all(|write| *write == ExpectedWrite::default())
 }
 
-fn arrivals(writes: usize) -> String {
+fn write_count_text(writes: usize) -> String {
     format!("{} {}", count(writes), if writes == 1 { "write arrives" } else { "writes arrive" })
 }
 
@@ -226,12 +229,12 @@ fn grants_text(grants: &[ExpectedGrant], time: TimeFormat) -> String {
         let object = if index == 0 { "the lock" } else { "it" };
         format!("{name} gets {object}{}", time_phrase(grant.at, time))
     });
-    sequence(clauses, "nobody gets the lock")
+    join_with_then(clauses, "nobody gets the lock")
 }
 
 fn writes_text(writes: &[ExpectedWrite], time: TimeFormat) -> String {
     if is_only_a_count(writes) {
-        return arrivals(writes.len());
+        return write_count_text(writes.len());
     }
     let clauses = writes.iter().map(|write| {
         let name = write.client.as_deref().unwrap_or("somebody");
@@ -243,7 +246,7 @@ fn writes_text(writes: &[ExpectedWrite], time: TimeFormat) -> String {
             Some(Outcome::Deduplicated) => format!("{name}'s write is deduplicated{time_suffix}"),
         }
     });
-    sequence(clauses, "nobody writes")
+    join_with_then(clauses, "nobody writes")
 }
 
 fn time_phrase(at: Option<Bounds<Instant>>, time: TimeFormat) -> String {

@@ -14,27 +14,27 @@ mod verify;
 
 pub use attack::{Assumption, Attack, SearchResult, attack};
 pub use progress::requires_progress;
-pub use verify::{verify_lesson, verify_lesson_within};
+pub use verify::{verify_lesson, verify_lesson_with_budget};
 
 use crate::scenario::{Errors, Goal, Scenario, Task};
 use crate::time::Instant;
 
 /// The first goal that an attempt misses.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Unmet {
+pub struct UnmetGoal {
     /// An explanation for the student.
     pub feedback: String,
     /// The scenario that misses the goal, if that scenario is not the attempt itself.
     pub example: Option<Box<Scenario>>,
 }
 
-impl Unmet {
+impl UnmetGoal {
     fn new(feedback: impl Into<String>) -> Self {
         Self { feedback: feedback.into(), example: None }
     }
 }
 
-impl From<Errors> for Unmet {
+impl From<Errors> for UnmetGoal {
     fn from(errors: Errors) -> Self {
         Self::new(format!("This scenario cannot run: {errors}"))
     }
@@ -46,7 +46,7 @@ impl From<Errors> for Unmet {
 /// # Errors
 ///
 /// Returns the first goal that the attempt misses.
-pub fn judge(task: &Task, attempt: &Scenario, playhead: Option<Instant>) -> Result<(), Unmet> {
+pub fn judge(task: &Task, attempt: &Scenario, playhead: Option<Instant>) -> Result<(), UnmetGoal> {
     let (expect, feedback) = (task.expect.clone(), task.feedback.clone());
     judge_goal(&Goal { expect, feedback, ..Goal::default() }, attempt)?;
     task.goals.iter().try_for_each(|goal| judge_goal(goal, attempt))?;
@@ -55,26 +55,30 @@ pub fn judge(task: &Task, attempt: &Scenario, playhead: Option<Instant>) -> Resu
         if is_early || target.max.is_some_and(|max| playhead > Some(max)) {
             let direction =
                 if is_early { "Look later in the run." } else { "Look earlier in the run." };
-            return Err(Unmet::new(task.feedback.as_deref().unwrap_or(direction)));
+            return Err(UnmetGoal::new(task.feedback.as_deref().unwrap_or(direction)));
         }
     }
     if requires_progress(task) { progress::check(attempt) } else { Ok(()) }
 }
 
-fn judge_goal(goal: &Goal, attempt: &Scenario) -> Result<(), Unmet> {
+fn judge_goal(goal: &Goal, attempt: &Scenario) -> Result<(), UnmetGoal> {
     if goal.required_values.as_ref().is_some_and(|values| !values.is_applied_to(attempt)) {
-        return Err(Unmet::new(
+        return Err(UnmetGoal::new(
             goal.feedback.as_deref().unwrap_or("That is not the setting that the task asks for."),
         ));
     }
-    let base = if goal.without_faults { progress::healthy(attempt) } else { attempt.clone() };
+    let base = if goal.without_faults {
+        progress::without_faults_or_clock_steps(attempt)
+    } else {
+        attempt.clone()
+    };
     let scenarios = match &goal.sweep {
         Some(range) => range.scenarios(&base)?,
         None => vec![base],
     };
     for scenario in scenarios {
         if let Some(explanation) = feedback::explain(goal, &scenario.run()?) {
-            return Err(Unmet {
+            return Err(UnmetGoal {
                 feedback: goal.feedback.clone().unwrap_or(explanation),
                 example: (scenario != *attempt).then(|| Box::new(scenario)),
             });

@@ -2,13 +2,13 @@
 
 use crate::explore::without_faults;
 use crate::id::ProcessId;
-use crate::judge::Unmet;
+use crate::judge::UnmetGoal;
 use crate::property::FindingId;
 use crate::protocol::{ExitCause, Note, Outcome};
 use crate::scenario::{Changes, Run, Scenario, Task};
 
 /// Returns whether a task requires every client to finish its work when nothing goes wrong. By
-/// default, a task asks no more of the student than of its own answer.
+/// default, it does if the task asks for protection or if its own answer makes progress.
 pub fn requires_progress(task: &Task) -> bool {
     task.progress.unwrap_or_else(|| {
         // The answer of a later task may not apply until the earlier tasks are solved.
@@ -20,7 +20,7 @@ pub fn requires_progress(task: &Task) -> bool {
 }
 
 /// Returns a scenario without its pauses, faults and clock steps.
-pub(super) fn healthy(scenario: &Scenario) -> Scenario {
+pub(super) fn without_faults_or_clock_steps(scenario: &Scenario) -> Scenario {
     let mut scenario = without_faults(scenario);
     let replicas = scenario.group.iter_mut().flat_map(|group| &mut group.replicas);
     (scenario.service.nodes.iter_mut().chain(replicas).map(|node| &mut node.clock))
@@ -31,26 +31,28 @@ pub(super) fn healthy(scenario: &Scenario) -> Scenario {
     scenario
 }
 
-/// Checks that each client finishes its work in a healthy run. Each client runs alone, because a
+/// Checks that each client finishes its work without faults. Each client runs alone, because a
 /// standby that rightly waits or skips its turn would otherwise look stuck.
-pub(super) fn check(attempt: &Scenario) -> Result<(), Unmet> {
-    let mut idle = Scenario { until: None, ..healthy(attempt) };
+pub(super) fn check(attempt: &Scenario) -> Result<(), UnmetGoal> {
+    let mut idle = Scenario { until: None, ..without_faults_or_clock_steps(attempt) };
     idle.clients.iter_mut().for_each(|client| client.steps.clear());
     for (index, client) in attempt.clients.iter().enumerate() {
-        let mut alone = idle.clone();
-        alone.clients[index].steps.clone_from(&client.steps);
-        if let Some(shortfall) = shortfall(&alone.run()?, ProcessId(index as u8)) {
+        let mut solo_scenario = idle.clone();
+        solo_scenario.clients[index].steps.clone_from(&client.steps);
+        if let Some(unfinished_work) =
+            unfinished_work(&solo_scenario.run()?, ProcessId(index as u8))
+        {
             let feedback = format!(
-                "The work still has to get done. Even when nothing goes wrong, {shortfall}."
+                "The work still has to get done. Even when nothing goes wrong, {unfinished_work}."
             );
-            return Err(Unmet { feedback, example: Some(Box::new(alone)) });
+            return Err(UnmetGoal { feedback, example: Some(Box::new(solo_scenario)) });
         }
     }
     Ok(())
 }
 
 /// Describes the work that the only active client of a run fails to do.
-fn shortfall(run: &Run, client: ProcessId) -> Option<String> {
+fn unfinished_work(run: &Run, client: ProcessId) -> Option<String> {
     let (history, name) = (&run.report.history, run.plan.run_info.name(client));
     let mut notes = history.clients[client.index()].notes.iter().map(|entry| entry.note);
     let finishes = notes.find_map(|note| match note {

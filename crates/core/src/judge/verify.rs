@@ -4,7 +4,7 @@ use std::fmt::Display;
 
 use crate::explore::{self, Budget, Explorer, Options, Phase};
 use crate::guarantee::assumption_ids;
-use crate::judge::attack::harm;
+use crate::judge::attack::describe_harm;
 use crate::judge::reach::unreachable_parts;
 use crate::judge::{SearchResult, attack, judge};
 use crate::property::compare;
@@ -21,11 +21,11 @@ const STEP_RECORDS: u64 = 20_000;
 
 /// Plays each step of a document's lesson and returns the problems found, each with its path.
 pub fn verify_lesson(document: &Document) -> Vec<String> {
-    verify_lesson_within(document, Options::default().budget)
+    verify_lesson_with_budget(document, Options::default().budget)
 }
 
 /// Works like [`verify_lesson`], but gives each search `budget` instead of the workbench's budget.
-pub fn verify_lesson_within(document: &Document, budget: Budget) -> Vec<String> {
+pub fn verify_lesson_with_budget(document: &Document, budget: Budget) -> Vec<String> {
     let options = Options { budget, remedies: false, ..Options::default() };
     let mut verifier = Verifier { document, options, searches: Vec::new(), problems: Vec::new() };
     let mut solution = None;
@@ -33,9 +33,9 @@ pub fn verify_lesson_within(document: &Document, budget: Budget) -> Vec<String> 
         let (path, start) = (format!("lesson.steps[{n}]"), step.start(solution.as_ref()));
         // A student who follows a link to the step has no values to keep.
         if start != step.scenario {
-            verifier.step(step, step.scenario.clone(), &path);
+            verifier.check_step(step, step.scenario.clone(), &path);
         }
-        solution = verifier.step(step, start, &path);
+        solution = verifier.check_step(step, start, &path);
     }
     verifier.problems
 }
@@ -49,31 +49,37 @@ struct Verifier<'a> {
 }
 
 /// The end of a task: the scenario on display, and the scenario that the next task starts with.
-struct Ending {
+struct TaskOutcome {
     shown: Scenario,
     next: Scenario,
 }
 
 impl Verifier<'_> {
-    fn add(&mut self, path: &str, message: impl Display) {
+    fn report(&mut self, path: &str, message: impl Display) {
         let problem = plain(&format!("{path}: {message}"));
         if !self.problems.contains(&problem) {
             self.problems.push(problem);
         }
     }
 
-    fn valid<T>(&mut self, result: Result<T, Errors>, path: &str) -> Option<T> {
+    fn ok_or_report<T>(&mut self, result: Result<T, Errors>, path: &str) -> Option<T> {
         result
-            .map_err(|errors| self.add(path, format!("makes the scenario invalid: {errors}")))
+            .map_err(|errors| self.report(path, format!("makes the scenario invalid: {errors}")))
             .ok()
     }
 
     /// Plays a step, and returns its solution if the step's answers lead to one.
-    fn step(&mut self, step: &LessonStep, mut scenario: Scenario, path: &str) -> Option<Scenario> {
-        self.claim(step.claim.as_ref(), &scenario, path);
-        self.question(&step.ask, &scenario, path);
-        for (i, _) in step.recap.iter().enumerate().filter(|(_, recap)| !exists(recap)) {
-            self.add(&format!("{path}.recap[{i}]"), "must name a step of a built-in lesson");
+    fn check_step(
+        &mut self,
+        step: &LessonStep,
+        mut scenario: Scenario,
+        path: &str,
+    ) -> Option<Scenario> {
+        self.check_claim(step.claim.as_ref(), &scenario, path);
+        self.check_question(&step.ask, &scenario, path);
+        for (i, _) in step.recap.iter().enumerate().filter(|(_, recap)| !recap_target_exists(recap))
+        {
+            self.report(&format!("{path}.recap[{i}]"), "must name a step of a built-in lesson");
         }
         for (i, pointer) in step.keep.iter().enumerate() {
             self.check_pointer(pointer, &scenario, &format!("{path}.keep[{i}]"));
@@ -81,31 +87,34 @@ impl Verifier<'_> {
         if let (Some([from, _]), Some(end)) = (step.window, scenario.until)
             && from >= end
         {
-            self.add(&format!("{path}.window"), format!("must start before the run ends at {end}"));
+            self.report(
+                &format!("{path}.window"),
+                format!("must start before the run ends at {end}"),
+            );
         }
         let mut shown = vec![scenario.clone()];
         for (i, task) in step.tasks().enumerate() {
             let path =
                 if i == 0 { format!("{path}.task") } else { format!("{path}.then[{}]", i - 1) };
-            let run = self.valid(scenario.run(), &path)?;
+            let run = self.ok_or_report(scenario.run(), &path)?;
             for (key, reason) in unreachable_parts(step, task, &scenario, &run) {
-                self.add(&format!("{path}.{key}"), reason);
+                self.report(&format!("{path}.{key}"), reason);
             }
-            let ending = self.task(task, &scenario, &path)?;
-            self.claim(task.claim.as_ref(), &ending.shown, &path);
-            shown.push(ending.shown);
-            scenario = ending.next;
+            let outcome = self.check_task(task, &scenario, &path)?;
+            self.check_claim(task.claim.as_ref(), &outcome.shown, &path);
+            shown.push(outcome.shown);
+            scenario = outcome.next;
         }
-        self.links(step, &shown, path);
+        self.check_links(step, &shown, path);
         Some(scenario)
     }
 
     /// Checks that each link's target appears in one of the scenarios that a step shows.
-    fn links(&mut self, step: &LessonStep, shown: &[Scenario], path: &str) {
+    fn check_links(&mut self, step: &LessonStep, shown: &[Scenario], path: &str) {
         let runs: Vec<_> =
-            shown.iter().filter_map(|scenario| self.valid(scenario.run(), path)).collect();
-        let Some(first) = runs.first() else { return };
-        let until = step.task.is_none().then(|| step.until.unwrap_or(first.plan.until()));
+            shown.iter().filter_map(|scenario| self.ok_or_report(scenario.run(), path)).collect();
+        let Some(first_run) = runs.first() else { return };
+        let until = step.task.is_none().then(|| step.until.unwrap_or(first_run.plan.until()));
         let end =
             until.into_iter().chain(step.window.map(|[_, to]| to)).min().unwrap_or(Instant::MAX);
         for (key, text) in [("say", &step.say), ("done", &step.done)] {
@@ -116,7 +125,7 @@ impl Verifier<'_> {
                     Some(at) if at > end => format!("at {at}, but the step ends at {end}"),
                     Some(_) => continue,
                 };
-                self.add(
+                self.report(
                     &format!("{path}.{key}"),
                     format!("[{label}] refers to an event {problem}"),
                 );
@@ -125,62 +134,71 @@ impl Verifier<'_> {
     }
 
     /// Tries every answer, and returns the scenario of the first right answer.
-    fn question(&mut self, answers: &[Answer], start: &Scenario, path: &str) -> Option<Scenario> {
+    fn check_question(
+        &mut self,
+        answers: &[Answer],
+        start: &Scenario,
+        path: &str,
+    ) -> Option<Scenario> {
         let mut right = None;
         for (i, answer) in answers.iter().enumerate() {
             let path = format!("{path}.ask[{i}]");
-            let Some(scenario) = self.valid(answer.scenario(self.document, start), &path) else {
+            let Some(scenario) = self.ok_or_report(answer.scenario(self.document, start), &path)
+            else {
                 continue;
             };
-            self.claim(answer.claim.as_ref(), &scenario, &path);
+            self.check_claim(answer.claim.as_ref(), &scenario, &path);
             right = right.or(answer.right.then_some(scenario));
         }
         right
     }
 
-    fn task(&mut self, task: &Task, start: &Scenario, path: &str) -> Option<Ending> {
+    fn check_task(&mut self, task: &Task, start: &Scenario, path: &str) -> Option<TaskOutcome> {
         // The controls that stand for the values in `change` come last, and are not in the file.
         let declared_count = task.controls.len().saturating_sub(task.change.len());
         for (i, control) in task.controls.iter().enumerate().take(declared_count) {
-            self.control(control, start, &format!("{path}.controls[{i}]"));
+            self.check_control(control, start, &format!("{path}.controls[{i}]"));
         }
         if !task.ask.is_empty() {
             return self
-                .question(&task.ask, start, path)
-                .map(|next| Ending { shown: next.clone(), next });
+                .check_question(&task.ask, start, path)
+                .map(|next| TaskOutcome { shown: next.clone(), next });
         }
         let needs_edit = !task.controls.is_empty() && (task.has_goals() || !task.has_attack());
         if (needs_edit || task.playhead.is_some())
-            && self.play(task, start, Some(Instant::ZERO)).is_ok()
+            && self.submit(task, start, Some(Instant::ZERO)).is_ok()
         {
-            self.add(path, "is already solved");
+            self.report(path, "is already solved");
         }
         let (attempt, failure) = match &task.answer {
             Some(answer) => (
-                self.answer(task, answer, start, path)?,
+                self.apply_answer(task, answer, start, path)?,
                 (format!("{path}.answer"), "does not solve the task"),
             ),
             None if needs_edit => {
                 if task.claim.is_some() {
-                    self.add(&format!("{path}.claim"), "cannot be verified without an \"answer\"");
+                    self.report(
+                        &format!("{path}.claim"),
+                        "cannot be verified without an \"answer\"",
+                    );
                 }
                 return None;
             }
             None => (start.clone(), (path.to_owned(), "cannot be solved")),
         };
-        self.schedules(task, &attempt, path);
+        self.check_attack(task, &attempt, path);
         let playhead = task.playhead.and_then(|target| target.min.or(target.max));
         if playhead.zip(attempt.until).is_some_and(|(at, end)| at > end) {
-            self.add(&format!("{path}.playhead"), "is after the end of the run");
+            self.report(&format!("{path}.playhead"), "is after the end of the run");
         }
         let (path, problem) = failure;
-        self.play(task, &attempt, playhead)
-            .map_err(|reason| self.add(&path, format!("{problem}. {reason}")))
+        self.submit(task, &attempt, playhead)
+            .map_err(|reason| self.report(&path, format!("{problem}. {reason}")))
             .ok()
     }
 
     /// Applies a task's answer, and checks that the student could make the same change.
-    fn answer(
+    fn apply_answer(
         &mut self,
         task: &Task,
         answer: &Changes,
@@ -188,104 +206,116 @@ impl Verifier<'_> {
         path: &str,
     ) -> Option<Scenario> {
         let path = format!("{path}.answer");
-        let solution = self.valid(answer.apply(start), &path)?;
+        let solution = self.ok_or_report(answer.apply(start), &path)?;
         if let Some(i) =
             task.controls.iter().position(|control| !control.can_reach(start, &solution))
         {
-            self.add(&path, format!("has a value that controls[{i}] does not offer; check its options, limits and step"));
+            self.report(&path, format!("has a value that controls[{i}] does not offer; check its options, limits and step"));
         }
         if task.change.is_empty() {
             let (before, after) = (print(start), print(&solution));
             let is_changed = |pointer: &&str| before.pointer(pointer) != after.pointer(pointer);
             let controlled: Vec<_> = task.controls.iter().flat_map(Control::paths).collect();
             if !controlled.iter().any(is_changed) {
-                self.add(&path, "changes no value that has a control");
+                self.report(&path, "changes no value that has a control");
             }
             for pointer in answer.paths().into_iter().filter(is_changed) {
                 if !controlled.iter().any(|other| pointers_overlap(pointer, other)) {
-                    self.add(&path, format!("changes {pointer:?}, which has no control"));
+                    self.report(&path, format!("changes {pointer:?}, which has no control"));
                 }
             }
         }
         Some(solution)
     }
 
-    fn control(&mut self, control: &Control, start: &Scenario, path: &str) {
+    fn check_control(&mut self, control: &Control, start: &Scenario, path: &str) {
         for i in 0..control.options.len() {
-            self.valid(control.select(i, start), &format!("{path}.options[{i}]"));
+            self.ok_or_report(control.select(i, start), &format!("{path}.options[{i}]"));
         }
         if control.is_switch() && control.selected_index(start).is_none() {
-            self.add(path, "has no option that matches the start of the task");
+            self.report(path, "has no option that matches the start of the task");
         }
         let Some(pointer) = control.path.as_ref().filter(|_| !control.is_switch()) else { return };
         if self.check_pointer(pointer, start, &format!("{path}.path")) {
             for (key, limit) in [("min", &control.min), ("max", &control.max)] {
                 let Some(limit) = limit.clone() else { continue };
-                self.valid(Changes::single(pointer, limit).apply(start), &format!("{path}.{key}"));
+                self.ok_or_report(
+                    Changes::single(pointer, limit).apply(start),
+                    &format!("{path}.{key}"),
+                );
             }
         }
     }
 
     /// Returns whether a scenario can have a value at a JSON Pointer, and adds a problem if not.
     fn check_pointer(&mut self, pointer: &str, scenario: &Scenario, path: &str) -> bool {
-        Changes::check_target(pointer, scenario).map_err(|errors| self.add(path, errors)).is_ok()
+        Changes::check_target(pointer, scenario).map_err(|errors| self.report(path, errors)).is_ok()
     }
 
     /// Checks a task's own attack schedules and the assumptions that the task allows.
-    fn schedules(&mut self, task: &Task, attempt: &Scenario, path: &str) {
-        let named = task.attack.iter().flatten().enumerate();
-        let named: Vec<_> = named
-            .filter_map(|(i, set)| self.valid(set.apply(attempt), &format!("{path}.attack[{i}]")))
+    fn check_attack(&mut self, task: &Task, attempt: &Scenario, path: &str) {
+        let schedules = task.attack.iter().flatten().enumerate();
+        let schedules: Vec<_> = schedules
+            .filter_map(|(i, set)| {
+                self.ok_or_report(set.apply(attempt), &format!("{path}.attack[{i}]"))
+            })
             .collect();
-        if !task.wants_protection() && !named.is_empty() && named.iter().find_map(harm).is_none() {
-            self.add(&format!("{path}.attack"), "has no schedule that does harm");
+        if !task.wants_protection()
+            && !schedules.is_empty()
+            && schedules.iter().find_map(describe_harm).is_none()
+        {
+            self.report(&format!("{path}.attack"), "has no schedule that does harm");
         }
-        let known = assumption_ids();
+        let known_ids = assumption_ids();
         let allowed = task.expect.protected.iter().flat_map(|protection| &protection.assumes);
-        for id in allowed.flatten().filter(|id| !known.contains(&id.as_str())) {
-            let message = format!("must list only {} (found {id:?})", known.join(", "));
-            self.add(&format!("{path}.expect.protected.assumes"), message);
+        for id in allowed.flatten().filter(|id| !known_ids.contains(&id.as_str())) {
+            let message = format!("must list only {} (found {id:?})", known_ids.join(", "));
+            self.report(&format!("{path}.expect.protected.assumes"), message);
         }
     }
 
     /// Submits an attempt as the page does. The error is the feedback that the student would get.
-    fn play(
+    fn submit(
         &mut self,
         task: &Task,
         attempt: &Scenario,
         playhead: Option<Instant>,
-    ) -> Result<Ending, String> {
+    ) -> Result<TaskOutcome, String> {
         judge(task, attempt, playhead).map_err(|unmet| unmet.feedback)?;
         if !task.has_attack() {
-            return Ok(Ending { shown: attempt.clone(), next: attempt.clone() });
+            return Ok(TaskOutcome { shown: attempt.clone(), next: attempt.clone() });
         }
         let result = attack(task, attempt, None)
             .or_else(|| attack(task, attempt, self.search(attempt).ok()))
             .ok_or("The search cannot run.")?;
         let shown = result.replay.unwrap_or_else(|| attempt.clone());
-        if result.passed { Ok(Ending { shown, next: result.next }) } else { Err(result.feedback) }
+        if result.passed {
+            Ok(TaskOutcome { shown, next: result.next })
+        } else {
+            Err(result.feedback)
+        }
     }
 
-    fn claim(&mut self, claim: Option<&Claim>, scenario: &Scenario, path: &str) {
+    fn check_claim(&mut self, claim: Option<&Claim>, scenario: &Scenario, path: &str) {
         let Some(Claim { run: expected, design }) = claim else { return };
         if let Some(expected) = expected
-            && let Some(run) = self.valid(scenario.run(), path)
+            && let Some(run) = self.ok_or_report(scenario.run(), path)
         {
             for mismatch in compare(expected, &run.report, &run.plan.run_info) {
-                self.add(&format!("{path}.claim.run"), mismatch);
+                self.report(&format!("{path}.claim.run"), mismatch);
             }
         }
         let Some(expected) = design else { return };
-        let actual = self.design(scenario);
-        if let Some(actual) = self.valid(actual, path).filter(|actual| actual != expected) {
+        let actual = self.design_answer(scenario);
+        if let Some(actual) = self.ok_or_report(actual, path).filter(|actual| actual != expected) {
             let message = format!("expected {}, found {}", expected.keyword(), actual.keyword());
-            self.add(&format!("{path}.claim.design"), message);
+            self.report(&format!("{path}.claim.design"), message);
         }
     }
 
     /// Returns the workbench's answer. The first harmful schedule settles it.
-    fn design(&self, scenario: &Scenario) -> Result<explore::Answer, Errors> {
-        if let Some(index) = self.searched(scenario) {
+    fn design_answer(&self, scenario: &Scenario) -> Result<explore::Answer, Errors> {
+        if let Some(index) = self.cached_search_index(scenario) {
             return Ok(self.searches[index].1.answer);
         }
         let mut explorer = Explorer::new(scenario, self.options)?;
@@ -296,14 +326,14 @@ impl Verifier<'_> {
     }
 
     fn search(&mut self, scenario: &Scenario) -> Result<&SearchResult, Errors> {
-        let index = self.searched(scenario).unwrap_or(self.searches.len());
+        let index = self.cached_search_index(scenario).unwrap_or(self.searches.len());
         if index == self.searches.len() {
             self.searches.push((scenario.clone(), scenario.explore(self.options)?.into()));
         }
         Ok(&self.searches[index].1)
     }
 
-    fn searched(&self, scenario: &Scenario) -> Option<usize> {
+    fn cached_search_index(&self, scenario: &Scenario) -> Option<usize> {
         self.searches.iter().position(|(searched, _)| searched == scenario)
     }
 }
@@ -314,7 +344,7 @@ fn pointers_overlap(first: &str, second: &str) -> bool {
 }
 
 /// Returns whether the course has the lesson step that a takeaway links to.
-fn exists(recap: &Recap) -> bool {
+fn recap_target_exists(recap: &Recap) -> bool {
     let lesson =
         course_lesson(&recap.lesson).and_then(|entry| Document::parse(entry.json).ok()?.lesson);
     lesson.is_some_and(|lesson| (1..=lesson.steps.len()).contains(&recap.step.unwrap_or(1)))

@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 use fastrand::Rng;
 use leaseline::explore::{Budget, Options};
-use leaseline::judge::verify_lesson_within;
+use leaseline::judge::verify_lesson_with_budget;
 use leaseline::property::{ReportHeader, compare};
 use leaseline::scenario::{link, print};
 use leaseline::trace::{ascii, listing};
@@ -49,7 +49,7 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
     };
     let document = parse(&input(seed, |text| parse(text).is_some()))?;
     stage("lesson");
-    verify_lesson_within(&document, Budget::QUICK.divided_by(1000));
+    verify_lesson_with_budget(&document, Budget::QUICK.divided_by(1000));
 
     let rng = &mut Rng::with_seed(!seed);
     let Document { scenario, expect, .. } = match rng.choice(&document.variants) {

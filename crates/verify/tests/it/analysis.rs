@@ -118,7 +118,7 @@ fn only_a_version_orders_two_additions_under_one_grant() {
         file["resources"][0]["initial"] = json!(100);
         cover(&file).err()
     };
-    assert_eq!(gap("lock-key", "acquire read add add"), Some(Gap::Repeats));
+    assert_eq!(gap("lock-key", "acquire read add add"), Some(Gap::OwnWritesUnordered));
     assert_eq!(gap("lock-key", "acquire read add acquire read add"), None);
     assert_eq!(gap("version", "acquire read add add"), None);
 }

@@ -3,7 +3,7 @@
 use crate::client::OpKind;
 use crate::explore::harness::{Harness, idle_timeout};
 use crate::explore::moves::{Move, Start};
-use crate::explore::race::{MOMENT, Race, Races};
+use crate::explore::race::{FAULT_OFFSET, Race, Races};
 use crate::explore::staging::{with_lineup, without_faults};
 use crate::guarantee::{Access, Breach, Gap, Guard, Pattern};
 use crate::id::{ProcessId, StepId};
@@ -13,8 +13,9 @@ use crate::scenario::{Scenario, step_names};
 use crate::time::{Duration, Instant};
 use crate::trace::{Record, RecordKind};
 
-/// The number of the rival's operations that an access is aimed at, besides the rival's last.
-const MAX_AIMS: usize = 3;
+/// The maximum number of conflicting events after which a delayed access is timed to arrive. The
+/// last conflicting event is always tried as well.
+const MAX_CONFLICTS: usize = 3;
 const SECOND: Duration = Duration::from_seconds(1);
 
 /// An access as it happens in an undisturbed run.
@@ -24,10 +25,10 @@ struct Target {
     message: Option<MessageName>,
     resource: ProcessId,
     /// The time at which the client starts the access.
-    sent: Instant,
+    sent_at: Instant,
     /// The time of the client's latest grant before the access.
-    granted: Option<Instant>,
-    /// Whether only a version guards a value that was not computed from the read.
+    granted_at: Option<Instant>,
+    /// Whether the access is a blind write whose only guard is a version check.
     is_blind: bool,
 }
 
@@ -38,33 +39,42 @@ impl Races {
         if access.pattern == Pattern::Read || !is_external {
             return None;
         }
-        let design = self.design();
+        let design = self.base_scenario();
         let Some(rival) = *rival else { return self.hold_back(design, access, access.client, &[]) };
-        let (holder, first) = ((access.client.index(), Instant::ZERO), ProcessId(0));
-        let mut alone = self.stage(with_lineup(&design, &[holder]))?;
-        let Target { sent, granted, .. } = self.locate(&mut alone, access, first, &[])?;
+        let (holder, holder_id) = ((access.client.index(), Instant::ZERO), ProcessId(0));
+        let mut solo_harness = self.stage(with_lineup(&design, &[holder]))?;
+        let Target { sent_at, granted_at, .. } =
+            self.locate_access(&mut solo_harness, access, holder_id, &[])?;
         let expiry = idle_timeout(&self.original.plan);
-        // The rival waits for the lock, arrives after the lease has expired, or starts in step.
-        let mut start_times = [next_second(sent), next_second(sent + expiry), Instant::ZERO];
+        // The rival waits for the lock, arrives after the lease expires, or starts simultaneously.
+        let mut start_times = [next_second(sent_at), next_second(sent_at + expiry), Instant::ZERO];
         let program = &self.original.plan.clients[rival].program;
         if program.iter().any(|op| matches!(op.kind, OpKind::TryAcquire { .. })) {
             start_times.swap(0, 1);
         }
         for starts in start_times {
-            self.hold_back(with_lineup(&design, &[holder, (rival, starts)]), access, first, &[]);
+            self.hold_back(
+                with_lineup(&design, &[holder, (rival, starts)]),
+                access,
+                holder_id,
+                &[],
+            );
         }
         // A reset counter issues a lower token only if the holder's token was not the first, so
         // another instance takes the first token and crashes.
         self.token_resets(access).first()?;
-        let crash =
-            Move::Crash { process: ProcessId(2), at: granted? + MOMENT, restart_after: None };
-        let second = (holder.0, next_second(granted? + expiry));
-        let third = (rival, next_second(sent + second.1.since(Instant::ZERO) + expiry.times(2)));
-        self.hold_back(with_lineup(&design, &[second, third, holder]), access, first, &[crash])
+        let crash = Move::Crash {
+            process: ProcessId(2),
+            at: granted_at? + FAULT_OFFSET,
+            restart_after: None,
+        };
+        let second = (holder.0, next_second(granted_at? + expiry));
+        let third = (rival, next_second(sent_at + second.1.since(Instant::ZERO) + expiry.times(2)));
+        self.hold_back(with_lineup(&design, &[second, third, holder]), access, holder_id, &[crash])
     }
 
     /// Returns the fault-free scenario, with the settings that the allowed breaches call for.
-    fn design(&self) -> Scenario {
+    fn base_scenario(&self) -> Scenario {
         let mut design = without_faults(&self.original.scenario);
         for breach in &self.breaches {
             if let Breach::KeysExpire(resource) = breach {
@@ -94,18 +104,18 @@ impl Races {
     }
 
     /// Finds the access in a run with only the moves in `setup`.
-    fn locate(
+    fn locate_access(
         &mut self,
         harness: &mut Harness,
         access: &Access,
         client: ProcessId,
         setup: &[Move],
     ) -> Option<Target> {
-        let mut granted = None;
+        let mut granted_at = None;
         for Record { at, process, kind, .. } in self.runner.trace(harness, setup) {
             let RecordKind::Note { note, .. } = kind else { continue };
             match note {
-                Note::Granted { client: holder, .. } if holder == client => granted = Some(at),
+                Note::Granted { client: holder, .. } if holder == client => granted_at = Some(at),
                 Note::StepStarted { step, .. } if (process, step) == (client, access.step) => {
                     let message = access.message.map(|message| MessageName { client, ..message });
                     let resource = harness.plan.run_info.resource(access.resource);
@@ -115,8 +125,8 @@ impl Races {
                         step,
                         message,
                         resource,
-                        sent: at,
-                        granted,
+                        sent_at: at,
+                        granted_at,
                         is_blind,
                     });
                 }
@@ -137,27 +147,30 @@ impl Races {
         let mut harness = self.stage(scenario)?;
         let last_start = harness.plan.clients.iter().map(|client| client.starts_at).max()?;
         let completion = harness.plan.until().since(Instant::ZERO);
-        let long = self.capped(completion.max(self.bounds.max_duration));
-        let target = self.locate(&mut harness, access, client, setup)?;
+        let hold_duration = self.cap_duration(completion.max(self.bounds.max_duration));
+        let target = self.locate_access(&mut harness, access, client, setup)?;
         let mut resets = vec![None];
         for fault in self.token_resets(access) {
-            let before_rival = (last_start > target.sent + MOMENT).then(|| last_start - MOMENT);
-            let midway = target.granted.map(|at| at + target.sent.since(at).divided_by(2));
-            let times =
-                [midway, target.granted.map(|at| at + MOMENT), before_rival].into_iter().flatten();
+            let before_rival =
+                (last_start > target.sent_at + FAULT_OFFSET).then(|| last_start - FAULT_OFFSET);
+            let midway = target.granted_at.map(|at| at + target.sent_at.since(at).divided_by(2));
+            let times = [midway, target.granted_at.map(|at| at + FAULT_OFFSET), before_rival]
+                .into_iter()
+                .flatten();
             resets.extend(times.map(|at| Some(service_fault(&harness, fault, at))));
         }
-        for (ouster, hold) in holds(&harness, &target, long) {
+        for (lease_loss, hold) in ways_to_hold_back(&harness, &target, hold_duration) {
             for reset in &resets {
-                let faults: Vec<_> = setup.iter().copied().chain(*reset).chain(ouster).collect();
-                self.aim(&mut harness, &target, &faults, hold);
+                let faults: Vec<_> =
+                    setup.iter().copied().chain(*reset).chain(lease_loss).collect();
+                self.try_arrival_times(&mut harness, &target, &faults, hold);
             }
         }
         if self.breaches.contains(&Breach::OwnWritesReordered(access.resource)) {
             // A session whose release is lost keeps its grant for the next round of writes.
             let release = Move::Drop { message: MessageName::new(client, RequestKind::Release, 1) };
-            let delay = Move::Delay { message: target.message?, by: long };
-            self.aim(&mut harness, &target, &[release], delay);
+            let delay = Move::Delay { message: target.message?, by: hold_duration };
+            self.try_arrival_times(&mut harness, &target, &[release], delay);
         }
         let compares_identity = matches!(
             access.cover,
@@ -165,106 +178,133 @@ impl Races {
                 | Err(Gap::ComparesIdentity | Gap::ComparesMembership | Gap::TokensRepeat)
         );
         if compares_identity {
-            self.return_as_holder(&mut harness, &target, last_start, long);
+            self.try_reacquiring(&mut harness, &target, last_start, hold_duration);
         }
         Some(())
     }
 
     /// Restarts the client after its rivals are done, so that the client holds the lock again when
     /// its old write arrives. That defeats a check of the holder's identity.
-    fn return_as_holder(
+    fn try_reacquiring(
         &mut self,
         harness: &mut Harness,
         target: &Target,
         last_start: Instant,
-        long: Duration,
+        hold_duration: Duration,
     ) -> Option<()> {
-        let at = target.sent + MOMENT;
-        target.granted?;
+        let at = target.sent_at + FAULT_OFFSET;
+        target.granted_at?;
         let crash = |process| match process == target.client {
-            true => Move::Crash { process, at, restart_after: Some(long) },
-            false => Move::Crash { process, at: (at + long).max(last_start), restart_after: None },
+            true => Move::Crash { process, at, restart_after: Some(hold_duration) },
+            false => Move::Crash {
+                process,
+                at: (at + hold_duration).max(last_start),
+                restart_after: None,
+            },
         };
         let faults: Vec<_> = harness.plan.run_info.clients().map(crash).collect();
-        let hold = Move::Delay { message: target.message?, by: self.capped(long.times(3)) };
-        self.aim(harness, target, &faults, hold);
+        let hold =
+            Move::Delay { message: target.message?, by: self.cap_duration(hold_duration.times(3)) };
+        self.try_arrival_times(harness, target, &faults, hold);
         // A restart may change the client's identity, but a repeated lock request does not.
         let message = MessageName { kind: RequestKind::Acquire, n: 1, ..target.message? };
-        self.aim(harness, target, &[Move::Duplicate { message, after: long }], hold);
+        self.try_arrival_times(
+            harness,
+            target,
+            &[Move::Duplicate { message, after: hold_duration }],
+            hold,
+        );
         Some(())
     }
 
     /// Shortens `hold` so that the access lands soon after each event that it could conflict with.
-    fn aim(&mut self, harness: &mut Harness, target: &Target, faults: &[Move], hold: Move) {
+    fn try_arrival_times(
+        &mut self,
+        harness: &mut Harness,
+        target: &Target,
+        faults: &[Move],
+        hold: Move,
+    ) {
         if self.should_stop() {
             return;
         }
-        let longest = [faults, &[hold]].concat();
-        let arrival = target.sent + harness.one_way(target.client, target.resource);
+        let longest_schedule = [faults, &[hold]].concat();
+        let arrival = target.sent_at + harness.one_way(target.client, target.resource);
         let window = arrival..arrival + hold.duration().unwrap_or_default();
         let is_conflict = |record: &Record| match record.kind {
             RecordKind::Note { note: Note::Decided(_), .. } => record.process == target.resource,
             RecordKind::Note { note: Note::Granted { client, .. }, .. } => client == target.client,
             _ => false,
         };
-        let conflicts = self.runner.trace(harness, &longest).into_iter().filter(is_conflict);
+        let conflicts =
+            self.runner.trace(harness, &longest_schedule).into_iter().filter(is_conflict);
         let mut times: Vec<_> =
             conflicts.map(|record| record.at).filter(|at| window.contains(at)).collect();
-        if times.len() > MAX_AIMS {
-            times.drain(MAX_AIMS..times.len() - 1);
+        if times.len() > MAX_CONFLICTS {
+            times.drain(MAX_CONFLICTS..times.len() - 1);
         }
         // A client that pauses before its read needs longer to fall behind the rival.
-        if let Some(granted) = target.granted.filter(|_| target.is_blind) {
-            times = times.into_iter().flat_map(|at| [at, at + arrival.since(granted)]).collect();
+        if let Some(granted_at) = target.granted_at.filter(|_| target.is_blind) {
+            times = times.into_iter().flat_map(|at| [at, at + arrival.since(granted_at)]).collect();
             times.sort_unstable();
         }
         // Leave room between the events, so that a drawing of the schedule is readable.
-        let room = harness.strategy.time_scale.map_or(SECOND, |scale| scale.divided_by(5));
+        let max_margin = harness.strategy.time_scale.map_or(SECOND, |scale| scale.divided_by(5));
         for (index, &at) in times.iter().enumerate() {
             let gap = times.get(index + 1).map(|next| next.since(at).divided_by(2));
-            for margin in [gap.unwrap_or(room).min(room), Duration::from_micros(2)] {
+            for margin in [gap.unwrap_or(max_margin).min(max_margin), Duration::from_micros(2)] {
                 let hold = hold.with_duration((at + margin).since(arrival).micros().max(1));
-                self.attempt(harness, &[faults, &[hold]].concat());
-                if self.may_restart(harness, target.resource) {
-                    let restart =
-                        Move::Forget { resource: target.resource, at: at + margin.divided_by(2) };
-                    self.attempt(harness, &[faults, &[hold, restart]].concat());
+                self.try_schedule(harness, &[faults, &[hold]].concat());
+                if self.may_erase_fence(harness, target.resource) {
+                    let restart = Move::ForgetFence {
+                        resource: target.resource,
+                        at: at + margin.divided_by(2),
+                    };
+                    self.try_schedule(harness, &[faults, &[hold, restart]].concat());
                 }
             }
         }
-        self.attempt(harness, &longest);
+        self.try_schedule(harness, &longest_schedule);
     }
 }
 
-/// Returns the ways to hold an access back for `long`, simplest first. A delayed message does not
-/// stop its sender from renewing, so some ways include a move that costs the sender its lease.
-fn holds(harness: &Harness, target: &Target, long: Duration) -> Vec<(Option<Move>, Move)> {
-    let Target { client: process, sent, .. } = *target;
+/// Returns the ways to hold an access back, simplest first. A delayed message does not stop its
+/// sender from renewing, so some ways include a move that costs the sender its lease.
+fn ways_to_hold_back(
+    harness: &Harness,
+    target: &Target,
+    hold_duration: Duration,
+) -> Vec<(Option<Move>, Move)> {
+    let Target { client: process, sent_at, .. } = *target;
     let names = step_names(&harness.scenario.clients[process.index()]);
     let pause_before = |step: usize| {
         let previous = StepId(names[..step].iter().rposition(Option::is_some)? as u16);
-        Some((None, Move::Pause { process, start: Start::After(previous), duration: long }))
+        Some((
+            None,
+            Move::Pause { process, start: Start::After(previous), duration: hold_duration },
+        ))
     };
     // An old holder that pauses before its read gets a current version for its write.
-    let earlier = &harness.plan.clients[process.index()].program[..target.step.index()];
-    let read = earlier.iter().rposition(|op| {
+    let earlier_ops = &harness.plan.clients[process.index()].program[..target.step.index()];
+    let read = earlier_ops.iter().rposition(|op| {
         matches!(op.kind, OpKind::Read { from, .. }
             if harness.plan.run_info.resource(from) == target.resource)
     });
     let mut holds: Vec<_> =
-        [earlier.len()].into_iter().chain(read).filter_map(pause_before).collect();
+        [earlier_ops.len()].into_iter().chain(read).filter_map(pause_before).collect();
     let Some(message) = target.message else { return holds };
-    let delay = Move::Delay { message, by: long };
-    let crash = Move::Crash { process, at: sent + MOMENT, restart_after: None };
+    let delay = Move::Delay { message, by: hold_duration };
+    let crash = Move::Crash { process, at: sent_at + FAULT_OFFSET, restart_after: None };
     holds.extend([(None, delay), (Some(crash), delay)]);
-    holds.push((None, Move::Duplicate { message, after: long }));
+    holds.push((None, Move::Duplicate { message, after: hold_duration }));
     let service = harness.plan.coordinator.lock();
     let faults = service.into_iter().flat_map(|service| service.system.faults());
     for fault in
         faults.filter(|fault| fault.effect == FaultEffect::Notify && !fault.resets_tokens())
     {
         // The service can end a lease that never expires, or end a lease before its holder's deadline.
-        let revoke = target.granted.map(|at| service_fault(harness, fault.keyword, at + MOMENT));
+        let revoke =
+            target.granted_at.map(|at| service_fault(harness, fault.keyword, at + FAULT_OFFSET));
         holds.extend(harness.plan.ttl.is_none().then_some((revoke, delay)));
         let early_pause = read.filter(|_| target.is_blind).and_then(pause_before);
         holds.extend(early_pause.map(|(_, pause)| (revoke, pause)));

@@ -2,7 +2,7 @@
 //!
 //! A race holds one access back and runs a rival in the gap. A first run shows when the rival acts,
 //! and the following runs aim the access at those instants. A race therefore takes dozens of runs,
-//! where a blind search for the same combination of faults would take millions.
+//! where an unguided search for the same combination of faults would take millions.
 
 mod lock;
 mod raft;
@@ -25,7 +25,7 @@ const MAX_TARGETS: usize = 32;
 /// The maximum number of other clients that race against one access.
 const MAX_RIVALS: usize = 2;
 /// The time between an event and a fault that must come just before or after that event.
-const MOMENT: Duration = Duration::from_millis(1);
+const FAULT_OFFSET: Duration = Duration::from_millis(1);
 
 /// A resumable series of races, which ends at the first harm.
 #[derive(Debug)]
@@ -39,14 +39,14 @@ pub(super) struct Races {
     runner: Runner,
     max_records: u64,
     schedules: u64,
-    pub(super) found: Option<Counterexample>,
+    pub(super) counterexample: Option<Counterexample>,
 }
 
 #[derive(Clone, Debug)]
 struct Race {
     access: Access,
     /// The index of the only other client that runs, or `None` to keep the scenario's clients and
-    /// start times. The index of the access's own client stands for a second instance.
+    /// start times. If this is the access's own client, the rival is a second instance of it.
     rival: Option<usize>,
 }
 
@@ -60,30 +60,42 @@ impl Races {
     ) -> Self {
         let mut pending = Vec::new();
         for access in targets(guarantee) {
-            let own = access.client.index();
-            let writes = |client: &usize| {
+            let own_index = access.client.index();
+            let writes_to_resource = |client: &usize| {
                 original.plan.clients[*client].program.iter().any(
                     |op| matches!(&op.kind, OpKind::Write(write) if write.store == access.resource),
                 )
             };
-            let others = (0..original.plan.clients.len()).filter(|client| *client != own);
-            let rivals = others.filter(writes).take(MAX_RIVALS).chain(Some(own).filter(writes));
+            let others = (0..original.plan.clients.len()).filter(|client| *client != own_index);
+            let rivals = others
+                .filter(writes_to_resource)
+                .take(MAX_RIVALS)
+                .chain(Some(own_index).filter(writes_to_resource));
             let rivals = [None].into_iter().chain(rivals.map(Some));
             pending.extend(rivals.map(|rival| Race { access: *access, rival }));
         }
         pending.reverse();
         let runner = Runner::new(guarantee, &breaches);
         let original = original.clone();
-        Self { original, bounds, breaches, pending, runner, max_records, schedules: 0, found: None }
+        Self {
+            original,
+            bounds,
+            breaches,
+            pending,
+            runner,
+            max_records,
+            schedules: 0,
+            counterexample: None,
+        }
     }
 
     /// Returns whether the budget ran out before every race was tried.
     pub(super) fn is_cut_short(&self) -> bool {
-        self.found.is_none() && self.should_stop()
+        self.counterexample.is_none() && self.should_stop()
     }
 
     fn should_stop(&self) -> bool {
-        self.found.is_some() || self.runner.record_count >= self.max_records
+        self.counterexample.is_some() || self.runner.record_count >= self.max_records
     }
 
     /// Compiles a staged scenario, unless the search is over or the scenario exceeds a limit.
@@ -92,18 +104,18 @@ impl Races {
     }
 
     /// Shortens a pause or delay to the limit that the user set, if any.
-    fn capped(&self, duration: Duration) -> Duration {
+    fn cap_duration(&self, duration: Duration) -> Duration {
         self.bounds.max_race_duration.min(duration)
     }
 
     /// Returns whether the races may make `resource` forget its fence.
-    fn may_restart(&self, harness: &Harness, resource: ProcessId) -> bool {
+    fn may_erase_fence(&self, harness: &Harness, resource: ProcessId) -> bool {
         let index = harness.plan.run_info.resource_index(resource);
         self.breaches.contains(&Breach::ResourceRestart(ResourceId(index as u8)))
     }
 
     /// Runs a schedule, and keeps a simplified copy if the schedule does harm.
-    fn attempt(&mut self, harness: &mut Harness, moves: &[Move]) {
+    fn try_schedule(&mut self, harness: &mut Harness, moves: &[Move]) {
         let is_too_long = |mv: &Move| mv.duration() > Some(self.bounds.max_race_duration);
         if self.should_stop() || moves.iter().any(is_too_long) {
             return;
@@ -112,13 +124,13 @@ impl Races {
         let Some(harm) = self.runner.run(harness, moves).harm else { return };
         let is_staged = harness.scenario != without_faults(&self.original.scenario);
         let mut example = Counterexample::new(Baseline::FaultFree, moves, harm);
-        example.drop_needless_moves(&mut self.runner, harness);
+        example.remove_unneeded_moves(&mut self.runner, harness);
         // The shortest pause would crowd the broken assumption and the harm into one instant.
         if self.breaches.is_empty() {
             example.shrink(&mut self.runner, harness);
         }
         example.staged = is_staged.then(|| Box::new(harness.clone()));
-        self.found = Some(example);
+        self.counterexample = Some(example);
     }
 }
 
@@ -150,7 +162,8 @@ fn targets(guarantee: &Guarantee) -> Vec<&Access> {
     let gaps = guarantee.accesses.iter().filter(|access| access.cover.is_err());
     let mut targets: Vec<&Access> = Vec::new();
     for first in gaps.chain(&guarantee.accesses) {
-        if targets.len() < MAX_TARGETS && targets.iter().all(|known| class(known) != class(first)) {
+        if targets.len() < MAX_TARGETS && targets.iter().all(|target| class(target) != class(first))
+        {
             let last = guarantee.accesses.iter().rfind(|other| class(other) == class(first));
             targets.push(first);
             targets.extend(last.filter(|last| last.step != first.step));

@@ -2,7 +2,7 @@
 
 use crate::explore::harness::Harness;
 use crate::explore::moves::{Move, Start};
-use crate::explore::race::{MOMENT, Race, Races};
+use crate::explore::race::{FAULT_OFFSET, Race, Races};
 use crate::explore::raft::rate_limits;
 use crate::explore::staging::with_lineup;
 use crate::guarantee::{Access, Pattern};
@@ -15,7 +15,7 @@ use crate::trace::{Record, RecordKind};
 /// The staged clients: the access's client, the rival, and an instance that opens a batch of reads.
 const CLIENT: ProcessId = ProcessId(0);
 const RIVAL: ProcessId = ProcessId(1);
-const OPENER: ProcessId = ProcessId(2);
+const BATCH_OPENER: ProcessId = ProcessId(2);
 
 impl Races {
     /// Tries the race with different leaders and successors. Returns `None` if it ends early.
@@ -23,7 +23,7 @@ impl Races {
         let plan = &self.original.plan;
         let group = plan.coordinator.raft()?;
         if access.pattern != Pattern::Read && group.writes_to.is_none() {
-            return self.update_in_step(access);
+            return self.race_simultaneous_updates(access);
         }
         let Some(rival) = *rival else {
             let mut harness = self.original.clone();
@@ -40,24 +40,24 @@ impl Races {
         // A leader checks its quorum once per election timeout, so the phase of a fault matters.
         for quarters in [2, 3, 5] {
             let at = Instant::ZERO + timeout.times(quarters).divided_by(4);
-            self.depose(access, rival, replicas, at);
+            self.race_deposed_leader(access, rival, replicas, at);
         }
         Some(())
     }
 
     /// Runs two instances of an unguarded update together, so that both read before either writes.
-    fn update_in_step(&mut self, access: &Access) -> Option<()> {
+    fn race_simultaneous_updates(&mut self, access: &Access) -> Option<()> {
         access.cover.err()?;
         let client = access.client.index();
         let instance = (client, self.original.plan.clients[client].starts_at);
         let mut harness = self.stage(with_lineup(&self.original.scenario, &[instance; 2]))?;
-        self.attempt(&mut harness, &[]);
+        self.try_schedule(&mut harness, &[]);
         Some(())
     }
 
-    /// Stages the race so that the leader is deposed from `at`, plus the time that the clients need
-    /// to reach their requests.
-    fn depose(
+    /// Stages the race so that the client starts at `at`, and the leader is deposed when the
+    /// client sends its request.
+    fn race_deposed_leader(
         &mut self,
         access: &Access,
         rival: usize,
@@ -87,52 +87,52 @@ impl Races {
             client.connects_to = Some(names[replica].clone());
         }
         let mut harness = self.stage(scenario.clone())?;
-        let sent = step_start(&self.runner.trace(&mut harness, &[]), access, CLIENT)?;
-        scenario.clients[RIVAL.index()].starts = Some(sent + timeout.divided_by(4));
+        let sent_at = step_start(&self.runner.trace(&mut harness, &[]), access, CLIENT)?;
+        scenario.clients[RIVAL.index()].starts = Some(sent_at + timeout.divided_by(4));
         if !settings.enforces(SafetyRule::MonotonicClock) {
             let by = Offset::from_micros(-(timeout.micros() as i64));
             let clock = &mut scenario.group.as_mut()?.replicas[leader].clock;
-            clock.steps = vec![ClockStep { at: sent + timeout.divided_by(4), by }];
+            clock.steps = vec![ClockStep { at: sent_at + timeout.divided_by(4), by }];
         }
         let mut harness = self.stage(scenario)?;
-        let first = harness.plan.run_info.client_count;
-        let replicas = [leader, successor].map(|index| ProcessId((first + index) as u8));
-        for moves in self.ousters(&harness, replicas, sent)? {
+        let first_replica = harness.plan.run_info.client_count;
+        let replicas = [leader, successor].map(|index| ProcessId((first_replica + index) as u8));
+        for moves in self.ways_to_depose(&harness, replicas, sent_at)? {
             match access.pattern {
                 Pattern::Read => _ = self.read_after_write(&mut harness, access, CLIENT, &moves),
-                _ => self.attempt(&mut harness, &moves),
+                _ => self.try_schedule(&mut harness, &moves),
             }
         }
         Some(())
     }
 
     /// Returns the ways to replace a leader without its knowledge, starting at `at`.
-    fn ousters(
+    fn ways_to_depose(
         &self,
         harness: &Harness,
         [leader, successor]: [ProcessId; 2],
         at: Instant,
     ) -> Option<Vec<Vec<Move>>> {
         let (plan, group) = (&harness.plan, harness.plan.coordinator.raft()?);
-        let duration = self.capped(group.election_timeout.times(3));
-        let outage = self.capped(group.election_timeout.times(3).divided_by(2));
-        let early = at - group.election_timeout.times(2).divided_by(5);
+        let duration = self.cap_duration(group.election_timeout.times(3));
+        let outage = self.cap_duration(group.election_timeout.times(3).divided_by(2));
+        let cut_at = at - group.election_timeout.times(2).divided_by(5);
         let isolate = |at| Move::Isolate { replica: leader, at, duration };
-        let cut = |node| Move::Cut { between: [leader, node], at: early, duration };
+        let cut = |node| Move::Cut { between: [leader, node], at: cut_at, duration };
         let voters = plan.run_info.nodes().filter(|node| ![leader, successor].contains(node));
         let voters: Vec<_> = voters.take(plan.run_info.node_count / 2).collect();
         // Voters that lost contact early are free to vote as soon as the successor campaigns.
         let with_free_voters = |moves: &[Move]| -> Vec<_> {
             voters.iter().copied().map(cut).chain(moves.iter().copied()).collect()
         };
-        let restart = |&process| Move::Crash { process, at, restart_after: Some(MOMENT) };
-        let sender = if plan.clients.len() > OPENER.index() { OPENER } else { CLIENT };
-        let in_batch = at + harness.one_way(sender, leader) + group.read_time.divided_by(2);
-        let pause = Move::Pause { process: leader, start: Start::At(in_batch), duration: outage };
-        let mut ousters = vec![
+        let restart = |&process| Move::Crash { process, at, restart_after: Some(FAULT_OFFSET) };
+        let sender = if plan.clients.len() > BATCH_OPENER.index() { BATCH_OPENER } else { CLIENT };
+        let mid_batch = at + harness.one_way(sender, leader) + group.read_time.divided_by(2);
+        let pause = Move::Pause { process: leader, start: Start::At(mid_batch), duration: outage };
+        let mut schedules = vec![
             vec![isolate(at)],
             vec![cut(successor)],
-            with_free_voters(&[pause, isolate(in_batch)]),
+            with_free_voters(&[pause, isolate(mid_batch)]),
             vec![
                 Move::Transfer { at, from: leader, to: successor },
                 isolate(at + harness.one_way(leader, successor) + Duration::from_micros(1)),
@@ -143,7 +143,7 @@ impl Races {
         let clocks = self.bounds.clocks;
         if clocks.may_stop {
             let suspend = Move::Suspend { replica: leader, at, duration: outage };
-            ousters.push(with_free_voters(&[suspend, isolate(at)]));
+            schedules.push(with_free_voters(&[suspend, isolate(at)]));
         }
         let [slowest, _] = rate_limits(plan, leader, clocks.drift_ppm);
         let [_, fastest] = rate_limits(plan, successor, clocks.drift_ppm);
@@ -152,18 +152,23 @@ impl Races {
             Move::Drift { replica, original, rate_ppm }
         };
         for drift in [drift(leader, slowest), drift(successor, fastest)] {
-            ousters.push(with_free_voters(&[drift, isolate(at)]));
+            schedules.push(with_free_voters(&[drift, isolate(at)]));
         }
         if let Some(resource) = group.writes_to {
             let between = [leader, resource];
-            let slow = Move::Slow { between, at, one_way: duration };
-            let forwarded = isolate(at + group.heartbeat.min(group.election_timeout.divided_by(8)));
-            ousters.push(vec![slow, forwarded]);
-            if self.may_restart(harness, resource) {
-                ousters.push(vec![slow, forwarded, Move::Forget { resource, at: at + duration }]);
+            let slow = Move::SlowLink { between, at, one_way: duration };
+            let isolate_after_forwarding =
+                isolate(at + group.heartbeat.min(group.election_timeout.divided_by(8)));
+            schedules.push(vec![slow, isolate_after_forwarding]);
+            if self.may_erase_fence(harness, resource) {
+                schedules.push(vec![
+                    slow,
+                    isolate_after_forwarding,
+                    Move::ForgetFence { resource, at: at + duration },
+                ]);
             }
         }
-        Some(ousters)
+        Some(schedules)
     }
 
     /// Shifts `reader` so that its read starts just after another client's write is acknowledged.
@@ -186,13 +191,13 @@ impl Races {
             }
             _ => None,
         });
-        for acknowledged in acknowledgments.take(2) {
-            let starts = acknowledged.micros().saturating_sub(lead_time.micros()) + 1;
+        for acknowledged_at in acknowledgments.take(2) {
+            let starts = acknowledged_at.micros().saturating_sub(lead_time.micros()) + 1;
             let mut scenario = harness.scenario.clone();
             scenario.clients[reader.index()].starts =
-                Some(Instant::from_micros(starts.next_multiple_of(MOMENT.micros())));
+                Some(Instant::from_micros(starts.next_multiple_of(FAULT_OFFSET.micros())));
             let mut shifted = self.stage(scenario)?;
-            self.attempt(&mut shifted, moves);
+            self.try_schedule(&mut shifted, moves);
         }
         Some(())
     }

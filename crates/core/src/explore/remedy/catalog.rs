@@ -1,11 +1,11 @@
 //! The list of design changes.
 
-use crate::explore::remedy::site::Site;
+use crate::explore::remedy::editor::Editor;
 use crate::explore::remedy::{guard, lock, raft};
 
 /// Edits a scenario the way its author would and returns a title. If the change does not apply,
 /// the function returns `None` and the caller discards the edited scenario.
-type Edit = fn(&mut Site<'_>) -> Option<String>;
+type Edit = fn(&mut Editor<'_>) -> Option<String>;
 
 /// A design change that may prevent harm or unblock a client.
 #[derive(Clone, Copy)]

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::explore::remedy::catalog::{self, Candidate, Role};
-use crate::explore::remedy::site::{Site, preserve_kinds, uses_lock};
+use crate::explore::remedy::editor::{Editor, preserve_kinds, uses_lock};
 use crate::scenario::Scenario;
 use crate::time::{Duration, HORIZON, Instant};
 
@@ -44,15 +44,17 @@ impl Planner<'_> {
     /// first. A proposal includes the other changes that its main change needs.
     pub(super) fn proposals(&self, roles: &[Role]) -> Vec<Proposal> {
         let mut proposals: Vec<(usize, Proposal)> = Vec::new();
-        for main in self.changes(roles) {
-            let id = self.catalog()[main.candidate].id;
-            let is_taken = proposals.iter().any(|(_, other)| other.id == id);
-            if is_taken || self.apply(&[main].into()).1.is_empty() {
+        for main_change in self.changes(roles) {
+            let id = self.catalog()[main_change.candidate].id;
+            let is_proposed = proposals.iter().any(|(_, other)| other.id == id);
+            if is_proposed || self.apply(&[main_change].into()).1.is_empty() {
                 continue;
             }
-            let alone =
-                (self.is_blocked || main.resource == self.resources[0]).then(|| [main].into());
-            for changes in self.complete(main).into_iter().chain(alone) {
+            let main_change_only = (self.is_blocked || main_change.resource == self.resources[0])
+                .then(|| [main_change].into());
+            for changes in
+                self.minimal_covering_set(main_change).into_iter().chain(main_change_only)
+            {
                 let (scenario, titles) = self.apply(&changes);
                 if proposals.iter().all(|(_, other)| other.scenario != scenario) {
                     let mut titles: Vec<_> = titles.into_values().collect();
@@ -70,23 +72,25 @@ impl Planner<'_> {
     /// Returns the catalog index of the least desirable change. Repairs to the existing design do
     /// not count, so they come before new guards.
     fn rank(&self, changes: &Changes) -> usize {
-        let counts =
+        let affects_rank =
             |change: &&Change| matches!(self.role(**change), Role::Guard | Role::Mitigation);
-        changes.iter().rfind(counts).map_or(0, |change| change.candidate)
+        changes.iter().rfind(affects_rank).map_or(0, |change| change.candidate)
     }
 
-    /// Returns a minimal set of changes that covers the design and in which `main` plays a part.
-    fn complete(&self, main: Change) -> Option<Changes> {
-        if self.role(main) == Role::Mitigation {
+    /// Returns a minimal set of changes that covers the design and depends on `main_change`.
+    fn minimal_covering_set(&self, main_change: Change) -> Option<Changes> {
+        if self.role(main_change) == Role::Mitigation {
             return None;
         }
         let (_, applied) = [&[][..], &[Role::Support], &[Role::Support, Role::Guard]]
             .into_iter()
-            .map(|roles| self.apply(&self.changes(roles).into_iter().chain([main]).collect()))
+            .map(|roles| {
+                self.apply(&self.changes(roles).into_iter().chain([main_change]).collect())
+            })
             .find(|(scenario, _)| is_covered(scenario))?;
-        let mut changes: Changes = applied.into_keys().chain([main]).collect();
+        let mut changes: Changes = applied.into_keys().chain([main_change]).collect();
         let mut extras: Vec<_> =
-            changes.iter().rev().copied().filter(|extra| *extra != main).collect();
+            changes.iter().rev().copied().filter(|extra| *extra != main_change).collect();
         extras.sort_by_key(|extra| self.role(*extra) != Role::Guard);
         for extra in extras {
             changes.remove(&extra);
@@ -94,8 +98,8 @@ impl Planner<'_> {
                 changes.insert(extra);
             }
         }
-        let others = &changes - &[main].into();
-        (self.role(main) == Role::Progress || !self.covers(&others)).then_some(changes)
+        let others = &changes - &[main_change].into();
+        (self.role(main_change) == Role::Progress || !self.covers(&others)).then_some(changes)
     }
 
     fn covers(&self, changes: &Changes) -> bool {
@@ -109,8 +113,8 @@ impl Planner<'_> {
         let (mut scenario, mut titles) = (original.clone(), BTreeMap::new());
         for &Change { candidate, resource } in changes {
             let mut edited = scenario.clone();
-            let mut site = Site { original, scenario: &mut edited, resource, ttl, is_blocked };
-            if let Some(title) = (self.catalog()[candidate].apply)(&mut site) {
+            let mut editor = Editor { original, scenario: &mut edited, resource, ttl, is_blocked };
+            if let Some(title) = (self.catalog()[candidate].apply)(&mut editor) {
                 titles.insert(Change { candidate, resource }, title);
                 scenario = edited;
             }

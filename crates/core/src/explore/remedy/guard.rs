@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use crate::client::{Else, TokenChoice};
-use crate::explore::remedy::site::{
-    Site, all_steps, any_step, as_write, checks, flatten, holders, is_acquire, is_blind,
+use crate::explore::remedy::editor::{
+    Editor, all_steps, any_step, as_write, checks, flatten, holders, is_acquire, is_blind,
     remove_checks, uses_lock,
 };
 use crate::lease::Vocabulary;
@@ -30,11 +30,12 @@ pub(super) fn check_title(
 }
 
 /// Adds a check to the resource and returns a title, or `None` if it already has that check.
-pub(super) fn add_check(site: &mut Site<'_>, check: Check) -> Option<String> {
-    let vocabulary = site.vocabulary();
-    // A token check that blocks clients would go on blocking them next to the new check.
-    let replaces_token = site.is_blocked && site.checks_tokens() && check != Check::IdempotencyKey;
-    let resource = site.resource().filter(|resource| !checks(resource).contains(&check))?;
+pub(super) fn add_check(editor: &mut Editor<'_>, check: Check) -> Option<String> {
+    let vocabulary = editor.vocabulary();
+    // A token check that blocks clients would still block them after the new check is added.
+    let replaces_token =
+        editor.is_blocked && editor.checks_tokens() && check != Check::IdempotencyKey;
+    let resource = editor.resource().filter(|resource| !checks(resource).contains(&check))?;
     let mut title = match check {
         Check::LockKey => vocabulary.own_store_advice.to_owned(),
         _ => check_title(resource, check, vocabulary)?,
@@ -48,20 +49,20 @@ pub(super) fn add_check(site: &mut Site<'_>, check: Check) -> Option<String> {
     Some(title)
 }
 
-pub(super) fn check_token(site: &mut Site<'_>) -> Option<String> {
-    let token = site.vocabulary().token?;
-    if !site.is_own_storage() || !uses_lock(site.scenario) || site.checks_tokens() {
+pub(super) fn check_token(editor: &mut Editor<'_>) -> Option<String> {
+    let token = editor.vocabulary().token?;
+    if !editor.can_add_checks() || !uses_lock(editor.scenario) || editor.checks_tokens() {
         return None;
     }
-    let title = add_check(site, Check::Token)?;
-    configure(&mut site.scenario.service, token.settings);
+    let title = add_check(editor, Check::Token)?;
+    configure(&mut editor.scenario.service, token.settings);
     Some(token.name.map(|name| format!("{title}: {name}")).unwrap_or(title))
 }
 
-pub(super) fn use_best_token(site: &mut Site<'_>) -> Option<String> {
-    let token = site.vocabulary().token.filter(|_| site.checks_tokens())?;
+pub(super) fn use_best_token(editor: &mut Editor<'_>) -> Option<String> {
+    let token = editor.vocabulary().token.filter(|_| editor.checks_tokens())?;
     let name = token.name?;
-    configure(&mut site.scenario.service, token.settings)
+    configure(&mut editor.scenario.service, token.settings)
         .then(|| format!("Use {name} as the token"))
 }
 
@@ -72,65 +73,65 @@ fn configure(service: &mut Service, settings: &[(&'static str, &'static str)]) -
     for &(key, keyword) in settings {
         let defaults = declared.iter().map(|(setting, value)| (setting.key, *value));
         let current = service.settings.iter().copied().chain(defaults).find(|entry| entry.0 == key);
-        let wanted = (key, Value::Keyword(keyword));
-        if current != Some(wanted) {
+        let new_entry = (key, Value::Keyword(keyword));
+        if current != Some(new_entry) {
             service.settings.retain(|entry| entry.0 != key);
-            service.settings.push(wanted);
+            service.settings.push(new_entry);
             changed = true;
         }
     }
     changed
 }
 
-pub(super) fn fence_reads(site: &mut Site<'_>) -> Option<String> {
-    if !site.checks_tokens() || site.writes().iter().all(|write| is_blind(write)) {
+pub(super) fn fence_reads(editor: &mut Editor<'_>) -> Option<String> {
+    if !editor.checks_tokens() || editor.writes().iter().all(|write| is_blind(write)) {
         return None;
     }
-    let old = site.resource()?.fence_on.replace(FenceOn::ReadsAndWrites);
+    let old = editor.resource()?.fence_on.replace(FenceOn::ReadsAndWrites);
     (old != Some(FenceOn::ReadsAndWrites)).then(|| "Fence reads too".to_owned())
 }
 
-pub(super) fn accept_newer_tokens(site: &mut Site<'_>) -> Option<String> {
+pub(super) fn accept_newer_tokens(editor: &mut Editor<'_>) -> Option<String> {
     let resource =
-        site.resource().filter(|resource| checks(resource).contains(&Check::TokenEqual))?;
+        editor.resource().filter(|resource| checks(resource).contains(&Check::TokenEqual))?;
     let relax = |check| if check == Check::TokenEqual { Check::Token } else { check };
     resource.check = Some(checks(resource).iter().copied().map(relax).collect::<Vec<_>>().into());
     Some(format!("{} also accepts newer tokens", leading_name(&resource.name)))
 }
 
-pub(super) fn compare_and_set(site: &mut Site<'_>) -> Option<String> {
-    if !site.is_own_storage() || site.writes().iter().any(|write| is_blind(write)) {
+pub(super) fn compare_and_set(editor: &mut Editor<'_>) -> Option<String> {
+    if !editor.can_add_checks() || editor.writes().iter().any(|write| is_blind(write)) {
         return None;
     }
-    add_check(site, Check::Version)
+    add_check(editor, Check::Version)
 }
 
 /// Applies compare-and-set to blind writes. The check alone would not protect them, because a
 /// former holder can read the current version and then write its old value.
-pub(super) fn rewrite_for_compare_and_set(site: &mut Site<'_>) -> Option<String> {
+pub(super) fn rewrite_for_compare_and_set(editor: &mut Editor<'_>) -> Option<String> {
     const REWRITE: &str = "Compute every write from a read";
-    if !site.is_own_storage() || !site.target()?.base_writes_on_reads(site.scenario) {
+    if !editor.can_add_checks() || !editor.target()?.base_writes_on_reads(editor.scenario) {
         return None;
     }
-    let check = add_check(site, Check::Version);
+    let check = add_check(editor, Check::Version);
     Some(check.map_or_else(|| REWRITE.to_owned(), |check| format!("{REWRITE}. {check}")))
 }
 
-pub(super) fn keep_in_lock_store(site: &mut Site<'_>) -> Option<String> {
-    let has_store = site.scenario.service.system.supports_lock_key;
-    if !has_store || !site.is_own_storage() || !uses_lock(site.scenario) {
+pub(super) fn keep_in_lock_store(editor: &mut Editor<'_>) -> Option<String> {
+    let has_store = editor.scenario.service.system.supports_lock_key;
+    if !has_store || !editor.can_add_checks() || !uses_lock(editor.scenario) {
         return None;
     }
-    let vocabulary = site.vocabulary();
-    let is_reconfigured = configure(&mut site.scenario.service, vocabulary.own_store_settings);
-    add_check(site, Check::LockKey)
+    let vocabulary = editor.vocabulary();
+    let is_reconfigured = configure(&mut editor.scenario.service, vocabulary.own_store_settings);
+    add_check(editor, Check::LockKey)
         .or_else(|| is_reconfigured.then(|| vocabulary.own_store_advice.to_owned()))
 }
 
-pub(super) fn use_idempotency_keys(site: &mut Site<'_>) -> Option<String> {
-    let kind = site.kind()?;
-    let checks_keys = checks(site.resource()?).contains(&Check::IdempotencyKey);
-    let mut writes = site.writes();
+pub(super) fn use_idempotency_keys(editor: &mut Editor<'_>) -> Option<String> {
+    let kind = editor.kind()?;
+    let checks_keys = checks(editor.resource()?).contains(&Check::IdempotencyKey);
+    let mut writes = editor.writes();
     let pairs: BTreeSet<_> =
         writes.iter().map(|write| (&write.value, write.idempotency_key.as_ref())).collect();
     let values: BTreeSet<_> = pairs.iter().map(|(value, _)| value).collect();
@@ -139,49 +140,50 @@ pub(super) fn use_idempotency_keys(site: &mut Site<'_>) -> Option<String> {
         return None;
     }
     if keys.len() == pairs.len() && values.len() == pairs.len() {
-        return add_check(site, Check::IdempotencyKey);
+        return add_check(editor, Check::IdempotencyKey);
     }
     for write in &mut writes {
         write.idempotency_key = Some(write.value.clone());
     }
-    add_check(site, Check::IdempotencyKey);
-    Some(format!("Send {} an idempotency key that names the work", site.resource()?.name))
+    add_check(editor, Check::IdempotencyKey);
+    Some(format!("Send {} an idempotency key that names the work", editor.resource()?.name))
 }
 
-pub(super) fn keep_keys(site: &mut Site<'_>) -> Option<String> {
+pub(super) fn keep_keys(editor: &mut Editor<'_>) -> Option<String> {
     let resource =
-        site.resource().filter(|resource| checks(resource).contains(&Check::IdempotencyKey))?;
+        editor.resource().filter(|resource| checks(resource).contains(&Check::IdempotencyKey))?;
     resource.retention.take()?;
     Some(format!("{} never forgets an idempotency key", leading_name(&resource.name)))
 }
 
-pub(super) fn send_own_token(site: &mut Site<'_>) -> Option<String> {
+pub(super) fn send_own_token(editor: &mut Editor<'_>) -> Option<String> {
     let mut changed = false;
-    for write in site.writes() {
+    for write in editor.writes() {
         changed |= write.token.take_if(|token| *token != TokenChoice::Own).is_some();
     }
-    (changed && site.is_own_storage()).then(|| "Send the token that came with the lock".to_owned())
+    (changed && editor.can_add_checks())
+        .then(|| "Send the token that came with the lock".to_owned())
 }
 
-pub(super) fn use_own_identities(site: &mut Site<'_>) -> Option<String> {
+pub(super) fn use_own_identities(editor: &mut Editor<'_>) -> Option<String> {
     let mut changed = false;
-    for client in holders(site.scenario) {
+    for client in holders(editor.scenario) {
         changed |= client.identity.take().is_some();
     }
     changed.then(|| "Give each process its own identity".to_owned())
 }
 
-pub(super) fn use_one_node(site: &mut Site<'_>) -> Option<String> {
+pub(super) fn use_one_node(editor: &mut Editor<'_>) -> Option<String> {
     let mut changed = false;
-    for client in holders(site.scenario) {
+    for client in holders(editor.scenario) {
         changed |= client.connects_to.take().is_some();
     }
     changed.then(|| "Take every lock on the same server".to_owned())
 }
 
-pub(super) fn exit_if_denied(site: &mut Site<'_>) -> Option<String> {
+pub(super) fn exit_if_denied(editor: &mut Editor<'_>) -> Option<String> {
     let mut changed = false;
-    for step in all_steps(site.scenario) {
+    for step in all_steps(editor.scenario) {
         if let Action::TryAcquire { on_failure } = &mut step.action {
             changed |= on_failure.take_if(|on_failure| *on_failure == Else::Continue).is_some();
         }
@@ -190,12 +192,12 @@ pub(super) fn exit_if_denied(site: &mut Site<'_>) -> Option<String> {
 }
 
 /// Makes each writer acquire the lock before its first write and release it after its last.
-pub(super) fn write_under_lock(site: &mut Site<'_>) -> Option<String> {
-    let target = site.target().filter(|_| uses_lock(site.scenario))?;
+pub(super) fn write_under_lock(editor: &mut Editor<'_>) -> Option<String> {
+    let target = editor.target().filter(|_| uses_lock(editor.scenario))?;
     let writes =
         |step: &Step| any_step(std::slice::from_ref(step), &|step| target.is_written_by(step));
     let mut changed = false;
-    for steps in site.scenario.clients.iter_mut().map(|client| &mut client.steps) {
+    for steps in editor.scenario.clients.iter_mut().map(|client| &mut client.steps) {
         let Some(last) = steps.iter().rposition(writes) else { continue };
         if !any_step(steps, &is_acquire) {
             let acquire = Action::Acquire { retry_every: None, give_up_after: None };
@@ -213,10 +215,10 @@ pub(super) fn write_under_lock(site: &mut Site<'_>) -> Option<String> {
     changed.then(|| "Hold the lock for every write".to_owned())
 }
 
-pub(super) fn read_under_lock(site: &mut Site<'_>) -> Option<String> {
-    let target = site.target()?;
+pub(super) fn read_under_lock(editor: &mut Editor<'_>) -> Option<String> {
+    let target = editor.target()?;
     let mut changed = false;
-    for client in holders(site.scenario) {
+    for client in holders(editor.scenario) {
         let steps = flatten(&mut client.steps).into_iter();
         let mut writes = steps.filter(|step| target.is_written_by(step)).filter_map(as_write);
         if writes.any(|write| !is_blind(write)) {
@@ -226,14 +228,14 @@ pub(super) fn read_under_lock(site: &mut Site<'_>) -> Option<String> {
     changed.then(|| "Read after acquiring the lock".to_owned())
 }
 
-pub(super) fn bypass_cache(site: &mut Site<'_>) -> Option<String> {
-    let target = site.target()?;
+pub(super) fn bypass_cache(editor: &mut Editor<'_>) -> Option<String> {
+    let target = editor.target()?;
     let mut changed = false;
-    for step in all_steps(site.scenario).filter(|step| target.is_read_by(step)) {
+    for step in all_steps(editor.scenario).filter(|step| target.is_read_by(step)) {
         if let Action::Read { served_by, .. } = &mut step.action {
             changed |= served_by.take_if(|source| *source == ServedBy::OwnCopy).is_some();
         }
     }
-    let name = &site.resource()?.name;
+    let name = &editor.resource()?.name;
     changed.then(|| format!("Read from {name}, not from a local copy"))
 }

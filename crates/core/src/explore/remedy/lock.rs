@@ -1,6 +1,6 @@
 //! Remedies that change how clients hold the lock.
 
-use crate::explore::remedy::site::{Site, any_step, holders, uses_lock};
+use crate::explore::remedy::editor::{Editor, any_step, holders, uses_lock};
 use crate::protocol::{
     AfterRestart, CountedFrom, InFlight, LeaseOverrides, LeaseSettings, LossDetection, OnLoss,
     ReleaseChecks, RenewAs, Ttl,
@@ -21,24 +21,24 @@ fn allowed_ttls(service: &Service) -> impl Iterator<Item = Duration> {
     })
 }
 
-pub(super) fn add_ttl(site: &mut Site<'_>) -> Option<String> {
-    if site.ttl.is_some() || !uses_lock(site.scenario) {
+pub(super) fn add_ttl(editor: &mut Editor<'_>) -> Option<String> {
+    if editor.ttl.is_some() || !uses_lock(editor.scenario) {
         return None;
     }
-    let Ttl::After(ttl) = site.scenario.service.system.ttl else { return None };
-    site.scenario.set_ttl(Ttl::After(ttl));
+    let Ttl::After(ttl) = editor.scenario.service.system.ttl else { return None };
+    editor.scenario.set_ttl(Ttl::After(ttl));
     Some(format!("Leases expire after {}", describe::duration(ttl)))
 }
 
-pub(super) fn longer_ttl(site: &mut Site<'_>) -> Option<String> {
-    let (name, old) = (site.vocabulary().ttl?, site.ttl?);
-    let longer: Vec<_> = allowed_ttls(&site.scenario.service).filter(|ttl| *ttl > old).collect();
+pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
+    let (name, old) = (editor.vocabulary().ttl?, editor.ttl?);
+    let longer: Vec<_> = allowed_ttls(&editor.scenario.service).filter(|ttl| *ttl > old).collect();
     let ttl = *longer.iter().find(|ttl| **ttl >= old.times(4)).or(longer.last())?;
-    site.scenario.set_ttl(Ttl::After(ttl));
+    editor.scenario.set_ttl(Ttl::After(ttl));
     // Some client libraries renew automatically only with their default TTL.
-    if site.scenario.service.default_client(Ttl::After(ttl)).renew_every.is_none() {
-        for (client, old) in site.scenario.clients.iter_mut().zip(&site.original.clients) {
-            if let Some(every) = lease_settings(site.original, &old.lease).renew_every {
+    if editor.scenario.service.default_client(Ttl::After(ttl)).renew_every.is_none() {
+        for (client, old) in editor.scenario.clients.iter_mut().zip(&editor.original.clients) {
+            if let Some(every) = lease_settings(editor.original, &old.lease).renew_every {
                 client.lease.renew_every = Some(Some(every));
             }
         }
@@ -46,10 +46,10 @@ pub(super) fn longer_ttl(site: &mut Site<'_>) -> Option<String> {
     Some(format!("Longer {name}: {}", describe::duration(ttl)))
 }
 
-/// Makes every holder release the lock. Returns the end of a title, which is empty if all did so.
-fn add_releases(site: &mut Site<'_>) -> &'static str {
+/// Makes every holder release the lock. Returns a title suffix, which is empty if nothing changed.
+fn add_releases(editor: &mut Editor<'_>) -> &'static str {
     let mut changed = false;
-    for client in holders(site.scenario) {
+    for client in holders(editor.scenario) {
         if !any_step(&client.steps, &|step| step.action == Action::Release) {
             let end = client.steps.iter().take_while(|step| step.action != Action::Exit).count();
             client.steps.insert(end, Step { label: None, action: Action::Release });
@@ -59,11 +59,11 @@ fn add_releases(site: &mut Site<'_>) -> &'static str {
     if changed { " and release after the last step" } else { "" }
 }
 
-pub(super) fn renew(site: &mut Site<'_>) -> Option<String> {
-    let every = renewal_interval(site.ttl?);
+pub(super) fn renew(editor: &mut Editor<'_>) -> Option<String> {
+    let every = renewal_interval(editor.ttl?);
     let mut changed = false;
-    for client in holders(site.scenario) {
-        let renews = lease_settings(site.original, &client.lease)
+    for client in holders(editor.scenario) {
+        let renews = lease_settings(editor.original, &client.lease)
             .renew_every
             .is_some_and(|old| old <= every);
         if !renews {
@@ -71,33 +71,33 @@ pub(super) fn renew(site: &mut Site<'_>) -> Option<String> {
         }
         changed |= !renews;
     }
-    let ending = add_releases(site);
-    changed.then(|| format!("Renew every {}{ending}", describe::duration(every)))
+    let title_suffix = add_releases(editor);
+    changed.then(|| format!("Renew every {}{title_suffix}", describe::duration(every)))
 }
 
-pub(super) fn check_before_write(site: &mut Site<'_>) -> Option<String> {
-    let target = site.target()?;
+pub(super) fn check_before_write(editor: &mut Editor<'_>) -> Option<String> {
+    let target = editor.target()?;
     let writes = |step: &Step| target.is_written_by(step);
     let check = Action::Check(CheckStep { method: CheckMethod::Service, on_failure: None });
     let mut changed = false;
-    for client in holders(site.scenario) {
+    for client in holders(editor.scenario) {
         changed |= insert_before(&mut client.steps, &writes, &check);
     }
     changed.then(|| "Check the lease right before writing".to_owned())
 }
 
-pub(super) fn stop_before_expiry(site: &mut Site<'_>) -> Option<String> {
-    let ttl = site.ttl?;
+pub(super) fn stop_before_expiry(editor: &mut Editor<'_>) -> Option<String> {
+    let ttl = editor.ttl?;
     let margin = Duration::from_micros(ttl.micros() / 5);
-    let target = site.target()?;
+    let target = editor.target()?;
     let writes = |step: &Step| target.is_written_by(step);
     let check = Action::Check(CheckStep { method: CheckMethod::Local, on_failure: None });
     let mut changed = false;
-    for client in holders(site.scenario) {
+    for client in holders(editor.scenario) {
         let old = client.lease;
         client.lease.safety_margin = old.safety_margin.max(Some(margin));
         client.lease.counted_from = Some(CountedFrom::Request);
-        let settings = lease_settings(site.original, &old);
+        let settings = lease_settings(editor.original, &old);
         cancel_work(&mut client.lease, &settings, LossDetection::Deadline);
         if settings.deadline.grace_period != Some(Duration::ZERO) {
             client.lease.overtime = Some(Some(Duration::ZERO));
@@ -107,18 +107,20 @@ pub(super) fn stop_before_expiry(site: &mut Site<'_>) -> Option<String> {
         changed |= client.lease != old;
         changed |= insert_before(&mut client.steps, &writes, &check);
     }
-    let ending = add_releases(site);
-    changed.then(|| format!("Renew{ending}, and stop {} before expiry", describe::duration(margin)))
+    let title_suffix = add_releases(editor);
+    changed.then(|| {
+        format!("Renew{title_suffix}, and stop {} before expiry", describe::duration(margin))
+    })
 }
 
-pub(super) fn cancel_on_loss(site: &mut Site<'_>) -> Option<String> {
-    let has_events = site.scenario.service.features().has_events;
+pub(super) fn cancel_on_loss(editor: &mut Editor<'_>) -> Option<String> {
+    let has_events = editor.scenario.service.features().has_events;
     let detection = if has_events { LossDetection::Event } else { LossDetection::Reply };
     let mut changed = false;
-    for client in holders(site.scenario) {
-        let old = lease_settings(site.original, &client.lease);
+    for client in holders(editor.scenario) {
+        let old = lease_settings(editor.original, &client.lease);
         cancel_work(&mut client.lease, &old, detection);
-        changed |= lease_settings(site.original, &client.lease) != old;
+        changed |= lease_settings(editor.original, &client.lease) != old;
     }
     changed.then(|| "Cancel the work on learning that the lease is lost".to_owned())
 }
@@ -133,26 +135,26 @@ fn cancel_work(lease: &mut LeaseOverrides, old: &LeaseSettings, detection: LossD
     }
 }
 
-pub(super) fn release_only_if_held(site: &mut Site<'_>) -> Option<String> {
+pub(super) fn release_only_if_held(editor: &mut Editor<'_>) -> Option<String> {
     let mut changed = false;
-    for client in holders(site.scenario) {
+    for client in holders(editor.scenario) {
         let checks = &mut client.lease.release_checks;
         changed |= checks.take_if(|checks| *checks == ReleaseChecks::Nothing).is_some();
     }
     changed.then(|| "Release the lease only if the client still holds it".to_owned())
 }
 
-pub(super) fn renew_only_if_held(site: &mut Site<'_>) -> Option<String> {
+pub(super) fn renew_only_if_held(editor: &mut Editor<'_>) -> Option<String> {
     let mut changed = false;
-    for client in holders(site.scenario) {
+    for client in holders(editor.scenario) {
         changed |= client.lease.renew_as.take_if(|mode| *mode != RenewAs::Grant).is_some();
     }
     changed.then(|| "Renew the lease only if the client still holds it".to_owned())
 }
 
-pub(super) fn forget_on_restart(site: &mut Site<'_>) -> Option<String> {
+pub(super) fn forget_on_restart(editor: &mut Editor<'_>) -> Option<String> {
     let mut changed = false;
-    for client in holders(site.scenario) {
+    for client in holders(editor.scenario) {
         let mode = &mut client.lease.after_restart;
         changed |= mode.take_if(|mode| *mode == AfterRestart::Believe).is_some();
     }

@@ -2,16 +2,16 @@
 
 mod catalog;
 mod combine;
+mod editor;
 mod guard;
 mod lock;
 mod patch;
 mod raft;
 mod safeguard;
-mod site;
 
 use crate::explore::search::{Baseline, Search};
 use crate::explore::{Answer, Bounds, Budget, Conclusion, Options, Task};
-use crate::guarantee::durability_limit;
+use crate::guarantee::durability_caveat;
 use crate::scenario::{Scenario, compile};
 use crate::time::Duration;
 use crate::trace::describe;
@@ -62,8 +62,8 @@ pub(super) struct Trial {
 
 #[derive(Clone, Copy, Debug)]
 enum Purpose {
-    /// Prevent harm. `pause_limit` is the shortest harmful pause before the change.
-    Prevent { pause_limit: Option<Duration> },
+    /// Prevent harm. `min_harmful_pause` is the shortest harmful pause before the change.
+    Prevent { min_harmful_pause: Option<Duration> },
     /// Let a blocked client make progress.
     Unblock,
     /// Show that a safeguard is needed. `condition` opens the resulting sentence.
@@ -84,7 +84,7 @@ impl Search {
         }
         let purpose = match answer {
             Answer::Blocked => Purpose::Unblock,
-            _ => Purpose::Prevent { pause_limit: self.pause_limit() },
+            _ => Purpose::Prevent { min_harmful_pause: self.min_harmful_pause() },
         };
         let warning_count = |scenario: &Scenario| Some(compile(scenario).ok()?.warnings.len());
         let old_warning_count = warning_count(scenario);
@@ -177,9 +177,14 @@ impl Trial {
             Purpose::Prevent { .. } if answer == Answer::NotKnown && self.search.loses_work() => {
                 return None;
             }
-            Purpose::Prevent { pause_limit } => self.effect(conclusion, pause_limit),
+            Purpose::Prevent { min_harmful_pause } => {
+                self.describe_effect(conclusion, min_harmful_pause)
+            }
             Purpose::Unblock => {
-                format!("Every client can make progress. {}", self.effect(conclusion, None))
+                format!(
+                    "Every client can make progress. {}",
+                    self.describe_effect(conclusion, None)
+                )
             }
             Purpose::Weaken { condition } => match answer {
                 Answer::Unsafe => format!("{condition}, this run does harm."),
@@ -192,11 +197,11 @@ impl Trial {
         Some(Remedy { id: self.id, title: self.title.clone(), scenario, answer, sentence })
     }
 
-    fn effect(&self, conclusion: Conclusion, old_limit: Option<Duration>) -> String {
+    fn describe_effect(&self, conclusion: Conclusion, old_limit: Option<Duration>) -> String {
         let Conclusion { answer, sentence, assumes, .. } = conclusion;
         if answer.is_harmful()
             && let Some(old) = old_limit
-            && let Some(new) = self.search.pause_limit().filter(|new| *new > old)
+            && let Some(new) = self.search.min_harmful_pause().filter(|new| *new > old)
         {
             let (old, new) = (describe::duration(old), describe::duration(new));
             return format!("Only raises the limit for this pause, from {old} to {new}.");
@@ -219,7 +224,7 @@ impl Trial {
                     ""
                 };
                 let Search { guarantee, .. } = &self.search;
-                let limit = durability_limit(&self.search.original().plan, &guarantee.accesses);
+                let limit = durability_caveat(&self.search.original().plan, &guarantee.accesses);
                 format!("Protects against any pause or delay{assumptions}{limit}.{caveat}{cost}")
             }
             Answer::Blocked => format!("Leaves a client blocked: {sentence}"),

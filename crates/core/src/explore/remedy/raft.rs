@@ -1,7 +1,7 @@
 //! Remedies and safeguards for Raft groups.
 
+use crate::explore::remedy::editor::Editor;
 use crate::explore::remedy::guard::add_check;
-use crate::explore::remedy::site::Site;
 use crate::protocol::{ReadMode, SafetyRule};
 use crate::resource::Check;
 use crate::scenario::{Group, MAX_RATE_PPM, Scenario};
@@ -10,17 +10,17 @@ const READ_INDEX_TITLE: &str = "The leader asks a majority before each answer";
 const LEASE_TITLE: &str = "The leader answers only while its own clock says the lease is valid";
 
 /// Returns the group if clients read from its register.
-fn register_group<'a>(site: &'a mut Site<'_>) -> Option<&'a mut Group> {
-    site.scenario.group.as_mut().filter(|group| group.writes_to.is_none())
+fn register_group<'a>(editor: &'a mut Editor<'_>) -> Option<&'a mut Group> {
+    editor.scenario.group.as_mut().filter(|group| group.writes_to.is_none())
 }
 
-pub(super) fn use_read_index(site: &mut Site<'_>) -> Option<String> {
-    let group = register_group(site)?;
+pub(super) fn use_read_index(editor: &mut Editor<'_>) -> Option<String> {
+    let group = register_group(editor)?;
     if matches!(group.reads.unwrap_or_default(), ReadMode::ReadIndex | ReadMode::Log) {
         return None;
     }
     group.reads = Some(ReadMode::ReadIndex);
-    // The settings of the lease would be left without effect.
+    // Remove the lease settings, which no longer have any effect.
     group.drift_allowance_ppm = None;
     group
         .disabled_rules
@@ -28,8 +28,8 @@ pub(super) fn use_read_index(site: &mut Site<'_>) -> Option<String> {
     Some(READ_INDEX_TITLE.to_owned())
 }
 
-pub(super) fn use_lease(site: &mut Site<'_>) -> Option<String> {
-    let group = register_group(site)?;
+pub(super) fn use_lease(editor: &mut Editor<'_>) -> Option<String> {
+    let group = register_group(editor)?;
     if !matches!(group.reads, Some(ReadMode::LeaseWithoutClock | ReadMode::Local)) {
         return None;
     }
@@ -37,16 +37,16 @@ pub(super) fn use_lease(site: &mut Site<'_>) -> Option<String> {
     Some(LEASE_TITLE.to_owned())
 }
 
-pub(super) fn check_each_read(site: &mut Site<'_>) -> Option<String> {
-    let group = site.scenario.group.as_mut()?;
+pub(super) fn check_each_read(editor: &mut Editor<'_>) -> Option<String> {
+    let group = editor.scenario.group.as_mut()?;
     let old_len = group.disabled_rules.len();
     group.disabled_rules.retain(|rule| *rule != SafetyRule::CheckForEachRead);
     (group.disabled_rules.len() < old_len)
         .then(|| rule_title(SafetyRule::CheckForEachRead).to_owned())
 }
 
-pub(super) fn enable_all_rules(site: &mut Site<'_>) -> Option<String> {
-    let group = site.scenario.group.as_mut()?;
+pub(super) fn enable_all_rules(editor: &mut Editor<'_>) -> Option<String> {
+    let group = editor.scenario.group.as_mut()?;
     // If `CheckForEachRead` is the only disabled rule, `check_each_read` offers the same remedy.
     if group.disabled_rules.iter().all(|rule| *rule == SafetyRule::CheckForEachRead) {
         return None;
@@ -71,10 +71,10 @@ const fn rule_title(rule: SafetyRule) -> &'static str {
     }
 }
 
-pub(super) fn allow_more_drift(site: &mut Site<'_>) -> Option<String> {
+pub(super) fn allow_more_drift(editor: &mut Editor<'_>) -> Option<String> {
     let max = MAX_RATE_PPM.unsigned_abs();
     let group =
-        site.scenario.group.as_mut().filter(|group| group.reads == Some(ReadMode::Lease))?;
+        editor.scenario.group.as_mut().filter(|group| group.reads == Some(ReadMode::Lease))?;
     if group.drift_allowance_ppm.is_some_and(|allowed| allowed >= max) {
         return None;
     }
@@ -82,15 +82,15 @@ pub(super) fn allow_more_drift(site: &mut Site<'_>) -> Option<String> {
     Some("The lease allows for 50 % drift, and is shorter".to_owned())
 }
 
-pub(super) fn check_term(site: &mut Site<'_>) -> Option<String> {
-    site.scenario.group.as_ref()?.writes_to.as_ref()?;
-    if !site.is_own_storage() || site.checks_tokens() {
+pub(super) fn check_term(editor: &mut Editor<'_>) -> Option<String> {
+    editor.scenario.group.as_ref()?.writes_to.as_ref()?;
+    if !editor.can_add_checks() || editor.checks_tokens() {
         return None;
     }
-    add_check(site, Check::Token)?;
+    add_check(editor, Check::Token)?;
     Some(format!(
         "{} checks the term",
-        crate::trace::describe::leading_name(&site.resource()?.name)
+        crate::trace::describe::leading_name(&editor.resource()?.name)
     ))
 }
 

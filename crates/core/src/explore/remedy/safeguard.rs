@@ -1,9 +1,11 @@
 //! Weakens a design, to find out which safeguards it depends on.
 
 use crate::explore::remedy::combine::{Proposal, is_covered};
+use crate::explore::remedy::editor::{
+    Target, checks, checks_tokens, preserve_kinds, remove_checks,
+};
 use crate::explore::remedy::guard::check_title;
 use crate::explore::remedy::raft;
-use crate::explore::remedy::site::{Target, checks, checks_tokens, preserve_kinds, remove_checks};
 use crate::resource::{Check, Kind};
 use crate::scenario::{FenceOn, Scenario};
 

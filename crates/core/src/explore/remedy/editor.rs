@@ -6,7 +6,7 @@ use crate::scenario::{Action, Client, ProcessName, Resource, Scenario, Step, Wri
 use crate::time::Duration;
 
 /// A scenario to edit and the resource to protect.
-pub(super) struct Site<'a> {
+pub(super) struct Editor<'a> {
     /// The scenario before any change.
     pub(super) original: &'a Scenario,
     pub(super) scenario: &'a mut Scenario,
@@ -25,7 +25,7 @@ pub(super) struct Target {
     is_default: bool,
 }
 
-impl Site<'_> {
+impl Editor<'_> {
     pub(super) fn resource(&mut self) -> Option<&mut Resource> {
         self.scenario.resources.get_mut(self.resource)
     }
@@ -44,7 +44,7 @@ impl Site<'_> {
     }
 
     /// Returns whether the resource is storage to which the user can add checks.
-    pub(super) fn is_own_storage(&self) -> bool {
+    pub(super) fn can_add_checks(&self) -> bool {
         self.kind().is_some_and(|kind| kind != Kind::Effects)
             && !checks(&self.original.resources[self.resource]).contains(&Check::External)
     }
@@ -87,7 +87,7 @@ impl Target {
         let changed = self.insert_reads_after_acquires(steps);
         let is_blind = self.writes_first(steps);
         if is_blind {
-            steps.insert(0, self.read());
+            steps.insert(0, self.read_step());
         }
         changed || is_blind
     }
@@ -98,7 +98,7 @@ impl Target {
             if let Action::Repeat { steps: inner, .. } = &mut steps[index].action {
                 changed |= self.insert_reads_after_acquires(inner);
             } else if is_acquire(&steps[index]) && self.writes_first(&mut steps[index..]) {
-                steps.insert(index + 1, self.read());
+                steps.insert(index + 1, self.read_step());
                 changed = true;
             }
         }
@@ -112,7 +112,7 @@ impl Target {
         first.is_some_and(|step| self.is_written_by(step))
     }
 
-    fn read(&self) -> Step {
+    fn read_step(&self) -> Step {
         let from = (!self.is_default).then(|| self.name.clone());
         Step { label: None, action: Action::Read { from, served_by: None } }
     }
@@ -132,7 +132,7 @@ impl Target {
     }
 }
 
-/// States the kind of each resource whose implied kind an edit would otherwise change.
+/// Explicitly sets the kind of each resource whose implied kind an edit would otherwise change.
 pub(super) fn preserve_kinds(original: &Scenario, changed: &mut Scenario) {
     for index in 0..original.resources.len() {
         let kind = original.resource_kind(index);
