@@ -131,6 +131,16 @@ fn harmless_runs_that_miss_the_point_solve_nothing() {
     }
 }
 
+#[test]
+fn a_guided_fix_names_what_is_missing_before_any_attack() {
+    let causes = [("5.4", "fence"), ("8.2", "counter"), ("8.3", "tokens"), ("9.5", "ReadIndex")];
+    for (number, cause) in causes {
+        let step = step(number);
+        let unmet = judge(step.task.as_ref().unwrap(), &step.scenario, None).expect_err(number);
+        assert!(unmet.feedback.contains(cause), "{number}: {}", unmet.feedback);
+    }
+}
+
 /// Tries every combination of a step's switches, and returns the labels of those that solve it.
 fn solving_switches(number: &str, values: Value) -> Vec<Vec<&'static str>> {
     let task = step(number).task.as_ref().expect("a task");
