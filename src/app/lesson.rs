@@ -302,7 +302,9 @@ impl TaskState {
         let summary = fence_explanation.or_else(actual);
         Some(Self {
             checks: checks.into_iter().map(|(text, part)| (text, is_met(&part))).collect(),
-            summary: summary.unwrap_or_else(|| describe::capitalized(&run.report.sentence)),
+            // The run's own headline names the causes, which would give away the answer.
+            summary: summary
+                .unwrap_or_else(|| describe::capitalized(&run.plan.clone().run().report.sentence)),
         })
     }
 
