@@ -258,8 +258,8 @@ impl OpenLesson {
     pub(crate) fn allows(&self, before: &Scenario, after: &Scenario) -> bool {
         let [mut before, mut after] = [print(before), print(after)];
         for path in self.controls().iter().flat_map(Control::paths) {
-            remove_pointer(&mut before, &path);
-            remove_pointer(&mut after, &path);
+            remove_pointer(&mut before, path);
+            remove_pointer(&mut after, path);
         }
         before == after
     }

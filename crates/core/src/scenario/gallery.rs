@@ -100,10 +100,10 @@ mod tests {
     fn assert_lists(prefix: &str, entries: &[Entry]) {
         let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scenarios").join(prefix);
         let files: BTreeSet<String> = std::fs::read_dir(directory)
-            .unwrap()
-            .map(|file| file.unwrap().path())
+            .expect("the directory exists")
+            .map(|file| file.expect("the entry is readable").path())
             .filter(|path| path.extension().is_some_and(|extension| extension == "json"))
-            .map(|path| format!("{prefix}{}", path.file_stem().unwrap().display()))
+            .map(|path| format!("{prefix}{}", path.file_stem().unwrap_or_default().display()))
             .collect();
         let listed: BTreeSet<String> = entries.iter().map(|e| e.name.to_owned()).collect();
         assert_eq!(files, listed);

@@ -20,7 +20,7 @@ pub enum Span {
     /// A label that links to the drawing.
     Mark(String, Mark),
     /// The instruction.
-    Strong(Vec<Span>),
+    Strong(Vec<Self>),
     /// A label and its address, which starts with `https://`.
     Link(String, String),
 }
