@@ -131,24 +131,7 @@ impl Suspects<'_> {
             self.add_lease_setting(client, "learns_of_loss", safer_value, NEVER_NOTICED);
         }
         if notes().any(|note| matches!(note, Note::LossDetected { .. })) {
-            if loss.action == OnLoss::Ignore {
-                self.add_lease_setting(
-                    client,
-                    "on_loss",
-                    OnLoss::Stop,
-                    "ignored the loss of its lease",
-                );
-            } else if loss.stop_delay > Duration::ZERO {
-                let predicate = format!("took {} to stop", duration(loss.stop_delay));
-                self.add_lease_setting(client, "stop_after", Duration::ZERO, &predicate);
-            } else if loss.in_flight == InFlight::Finish {
-                self.add_lease_setting(
-                    client,
-                    "in_flight",
-                    InFlight::Cancel,
-                    "did not cancel its work in progress",
-                );
-            }
+            self.add_stopping_settings(client);
         }
         if loss.after_restart == AfterRestart::Believe {
             self.add_lease_setting(
@@ -177,6 +160,29 @@ impl Suspects<'_> {
                 "on_doubt",
                 OnDoubt::Loss,
                 "kept working while in doubt",
+            );
+        }
+    }
+
+    /// Adds the setting that keeps a client working after it has detected the loss of its lease.
+    fn add_stopping_settings(&mut self, client: ProcessId) {
+        let loss = self.run.plan.clients[client.index()].lease.loss;
+        if loss.action == OnLoss::Ignore {
+            self.add_lease_setting(
+                client,
+                "on_loss",
+                OnLoss::Stop,
+                "ignored the loss of its lease",
+            );
+        } else if loss.stop_delay > Duration::ZERO {
+            let predicate = format!("took {} to stop", duration(loss.stop_delay));
+            self.add_lease_setting(client, "stop_after", Duration::ZERO, &predicate);
+        } else if loss.in_flight == InFlight::Finish {
+            self.add_lease_setting(
+                client,
+                "in_flight",
+                InFlight::Cancel,
+                "did not cancel its work in progress",
             );
         }
     }
