@@ -139,15 +139,15 @@ pub(super) fn describe_group_edit(
     let replicas = &group.replicas;
     let percent = value.as_i64()? / i64::from(PPM_PER_PERCENT);
     if *path == rate_path(RateSetting::Allowance) {
-        return Some(format!("The lease allows for clocks that differ by {percent} %."));
+        return Some(format!("The lease allows for clocks that differ by {percent}%."));
     }
     let mut candidates = replicas.iter().enumerate();
     let (_, replica) =
         candidates.find(|(index, _)| *path == rate_path(RateSetting::Clock(*index)))?;
     let drift = match percent {
         0 => "exact".to_owned(),
-        1.. => format!("{percent} % fast"),
-        _ => format!("{} % slow", -percent),
+        1.. => format!("{percent}% fast"),
+        _ => format!("{}% slow", -percent),
     };
     Some(format!("{}'s clock is {drift}.", replica.name))
 }
@@ -239,9 +239,9 @@ mod tests {
     fn describes_clock_rate_edits() {
         let mut app = page(PAUSED);
         for (setting, percent, sentence) in [
-            (RateSetting::Clock(1), 30, "B's clock is 30 % fast."),
-            (RateSetting::Clock(1), -5, "B's clock is 5 % slow."),
-            (RateSetting::Allowance, 20, "The lease allows for clocks that differ by 20 %."),
+            (RateSetting::Clock(1), 30, "B's clock is 30% fast."),
+            (RateSetting::Clock(1), -5, "B's clock is 5% slow."),
+            (RateSetting::Allowance, 20, "The lease allows for clocks that differ by 20%."),
         ] {
             app.apply(Command::Edit(set_rate(setting, percent)));
             assert_eq!(app.document.last_change(), sentence);

@@ -81,7 +81,7 @@ fn slider(
             <span class="label">{ label }</span>
             <input type="range" min={min.to_string()} max={max.to_string()} step="1"
                 value={percent.to_string()} {oninput} {onchange} />
-            <span class="unit">{ format!("{sign}{percent}\u{a0}%") }</span>
+            <span class="unit">{ format!("{sign}{percent}%") }</span>
         </label>
     }
 }

@@ -78,7 +78,7 @@ impl Coverage {
             format!("Replica crashes, permanent or for up to {max_duration}"),
             format!("Each client message lost, duplicated, or delayed by up to {max_duration}"),
             "Leader transfers".to_owned(),
-            format!("Clock drift of up to {} % between replicas", describe::percent(drift_ppm)),
+            format!("Clock drift of up to {}% between replicas", describe::percent(drift_ppm)),
         ];
         if may_stop {
             lines.push("Pauses in which the replica's clock stops".to_owned());

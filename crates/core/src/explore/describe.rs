@@ -175,7 +175,7 @@ impl<'a> Describer<'a> {
             Move::Drift { replica, rate_ppm, .. } => {
                 let percent = describe::percent(rate_ppm.unsigned_abs().next_multiple_of(1000));
                 let direction = if rate_ppm < 0 { "slow" } else { "fast" };
-                format!("{}'s clock runs {percent} % {direction}", self.name(replica))
+                format!("{}'s clock runs {percent}% {direction}", self.name(replica))
             }
             Move::Transfer { at: start, from, to } => {
                 format!(

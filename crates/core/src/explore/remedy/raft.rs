@@ -79,7 +79,7 @@ pub(super) fn allow_more_drift(editor: &mut Editor<'_>) -> Option<String> {
         return None;
     }
     group.drift_allowance_ppm = Some(max);
-    Some("The lease allows for 50 % drift, and is shorter".to_owned())
+    Some("The lease allows for 50% drift, and is shorter".to_owned())
 }
 
 pub(super) fn check_term(editor: &mut Editor<'_>) -> Option<String> {

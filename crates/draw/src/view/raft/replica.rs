@@ -18,9 +18,9 @@ pub(super) fn begin_lane(canvas: &mut Canvas<'_>, replica: &Replica, exceeds_all
     let name = canvas.info.name(process);
     let drift = describe::percent(replica.rate_ppm.unsigned_abs());
     let (long, short) = match replica.rate_ppm {
-        ..0 => (format!("clock {drift} % slow"), format!("−{drift} %")),
+        ..0 => (format!("clock {drift}% slow"), format!("−{drift}%")),
         0 => ("clock exact".to_owned(), "exact".to_owned()),
-        1.. => (format!("clock {drift} % fast"), format!("+{drift} %")),
+        1.. => (format!("clock {drift}% fast"), format!("+{drift}%")),
     };
     let heading = Heading {
         lane: replica.lane,
