@@ -166,7 +166,7 @@ fn gallery_choices() -> Vec<Choice> {
     let mut choices: Vec<_> = entries
         .map(|entry| {
             let (name, title) = (entry.name, entry_title(entry));
-            let suffix = if LESSONS.contains(&name) { " · lesson" } else { "" };
+            let suffix = if name == LESSONS[0] { " · lesson" } else { "" };
             Choice::new(name, format!("{title}{suffix}")).in_group(entry.group)
         })
         .collect();
