@@ -1,9 +1,9 @@
 //! Attacks a student's attempt with a task's own schedules, and then with the search.
 
 use crate::explore::{Answer, Conclusion, Options};
-use crate::property::Verdict;
-use crate::scenario::{Errors, Scenario, Task};
-use crate::trace::describe::capitalized;
+use crate::property::{FindingId, Verdict};
+use crate::scenario::{Errors, Run, Scenario, Task};
+use crate::trace::describe::{capitalized, quoted};
 
 /// The result of an attack.
 #[derive(Clone, Debug, PartialEq)]
@@ -65,18 +65,30 @@ impl From<Conclusion> for SearchResult {
     }
 }
 
-/// Attacks an attempt that [`judge`](super::judge) has accepted.
+/// Attacks an attempt that [`judge`](super::judge) has accepted. An attempt never counts as
+/// protected if one of the task's schedules cannot be applied to the attempt.
 ///
 /// Returns `None` if the result depends on a search of the attempt and `search` is `None`.
 pub fn attack(task: &Task, attempt: &Scenario, search: Option<&SearchResult>) -> Option<Attack> {
-    let task_schedules =
-        task.attack.iter().flatten().filter_map(|schedule| schedule.apply(attempt).ok());
-    for schedule in task_schedules.chain([attempt.clone()]) {
+    let task_schedules = task.attack.iter().flatten().map(|schedule| schedule.apply(attempt));
+    let mut first_errors = None;
+    for schedule in task_schedules.chain([Ok(attempt.clone())]) {
+        let schedule = match schedule {
+            Ok(schedule) => schedule,
+            Err(errors) => {
+                first_errors.get_or_insert(errors);
+                continue;
+            }
+        };
         if let Some(feedback) = describe_harm(&schedule) {
             let passed = !task.wants_protection();
             let next = if passed { &schedule } else { attempt }.clone();
             return Some(Attack { passed, feedback, replay: Some(schedule), next });
         }
+    }
+    if let Some(errors) = first_errors.filter(|_| task.wants_protection()) {
+        let feedback = format!("One of the attacks cannot run against this design: {errors}");
+        return Some(Attack { passed: false, feedback, replay: None, next: attempt.clone() });
     }
     let SearchResult { answer, sentence, counterexample, assumes } = search?;
     let allowed = task.expect.protected.as_ref().and_then(|protection| protection.assumes.as_ref());
@@ -100,6 +112,18 @@ pub fn attack(task: &Task, attempt: &Scenario, search: Option<&SearchResult>) ->
 
 /// Describes the harm that a scenario does, if any.
 pub(super) fn describe_harm(scenario: &Scenario) -> Option<String> {
-    let report = scenario.run().ok()?.report;
-    (report.verdict == Verdict::Violated).then(|| capitalized(&report.sentence))
+    let run = scenario.run().ok().filter(|run| run.report.verdict == Verdict::Violated)?;
+    Some(describe_repeat(&run).unwrap_or_else(|| capitalized(&run.report.sentence)))
+}
+
+/// Describes the first duplicate effect in a student's words.
+fn describe_repeat(run: &Run) -> Option<String> {
+    let mut findings = run.report.findings.iter();
+    let finding = findings.find(|finding| finding.id == FindingId::DuplicateEffect)?;
+    let history = &run.report.history;
+    let write = history.writes.iter().find(|write| {
+        write.decided_at == finding.at && history.tally(write.resource, &write.value) > 1
+    })?;
+    let (effect, client) = (quoted(&write.value), run.plan.run_info.name(write.client));
+    Some(format!("{effect} had already gone through, and {client} sent it again."))
 }

@@ -309,3 +309,25 @@ fn steps_do_not_repeat_the_errors_of_the_base_scenario() {
     });
     assert_eq!(Document::from_value(file).unwrap_err().0.len(), 1);
 }
+
+#[test]
+fn a_schedule_that_cannot_be_applied_is_not_survived() {
+    let mut task = task(json!({ "expect": { "protected": true } }));
+    task.attack = serde_json::from_value(json!([{ PAUSE: "15s" }])).unwrap();
+    let search = SearchResult {
+        answer: Answer::Protected,
+        sentence: String::new(),
+        counterexample: None,
+        assumes: Vec::new(),
+    };
+    let passes = |changes| attack(&task, &attempt(changes), Some(&search)).unwrap().passed;
+    assert!(passes(json!({ CHECK: "token" })));
+    assert!(!passes(json!({ CHECK: "token", "/clients/0/pauses": [] })));
+}
+
+#[test]
+fn an_attack_describes_a_duplicate_effect_in_plain_words() {
+    let repeat = attempt(json!({ "/resources/0/kind": "effects", "/clients/1/steps/1/write": "a" }));
+    let result = attack(&task(json!({ "expect": { "protected": true } })), &repeat, None).unwrap();
+    assert_eq!(result.feedback, "“a” had already gone through, and A sent it again.");
+}
