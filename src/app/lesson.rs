@@ -5,7 +5,7 @@ use crate::app::lesson_progress::{StepProgress, TaskStatus};
 use crate::app::run::ShownScenario;
 use crate::app::version::{Source, Version};
 use leaseline::scenario::{
-    Answer, AnswerStyle, Control, LessonStep, Mark, Scenario, Span, Task, print,
+    Answer, AnswerStyle, Control, LessonStep, Mark, Scenario, Span, Task, ViewMode, print,
 };
 use leaseline::time::Instant;
 use leaseline_draw::Shared;
@@ -129,6 +129,20 @@ impl OpenLesson {
     /// Returns the current step.
     pub(crate) fn step(&self) -> &LessonStep {
         &self.steps()[self.index]
+    }
+
+    /// Returns the view in which the current step is drawn.
+    pub(crate) fn view(&self) -> ViewMode {
+        self.step().view.unwrap_or(ViewMode::Simple)
+    }
+
+    /// Returns `false` if the step hides tokens, or if a later step is the first to point at them.
+    /// Solving a step reveals the tokens if the step's `done` text points at them.
+    pub(crate) fn shows_tokens(&self) -> bool {
+        let has_mark = |text: &[Vec<Span>]| marks_in(text.iter().flatten()).contains(&Mark::Tokens);
+        let introduction = self.steps().iter().position(|step| has_mark(&step.say));
+        (self.is_solved() && has_mark(&self.step().done))
+            || (!self.step().hides("tokens") && introduction <= Some(self.index))
     }
 
     /// Returns the index of the current step.

@@ -1,7 +1,7 @@
 use crate::app::form::{new_item, new_object};
 use crate::app::lesson::{LESSONS, LessonCommand};
 use crate::app::{App, Command, Draft, Edit, Path, PauseEdit, PauseRef, Route, ValueEdit, page};
-use leaseline::scenario::link;
+use leaseline::scenario::{ViewMode, link};
 use leaseline::time::Duration;
 
 fn at_step(name: &str, step: usize) -> App {
@@ -145,4 +145,19 @@ fn custom_lesson_url_includes_the_step() {
         2,
         "the URL takes precedence"
     );
+}
+
+#[test]
+fn the_workbench_keeps_the_view_of_the_step() {
+    let mut app = at_step("two-holders", 1);
+    send(&mut app, LessonCommand::Leave);
+    assert_eq!(app.settings.view, ViewMode::Simple);
+}
+
+#[test]
+fn solving_a_step_reveals_the_tokens_that_answer_its_question() {
+    let mut app = at_step("old-leader", 2);
+    assert!(!app.lesson().unwrap().shows_tokens());
+    send(&mut app, LessonCommand::Advance);
+    assert!(app.lesson().unwrap().shows_tokens());
 }

@@ -91,7 +91,7 @@ impl App {
         self.apply_task_command(TaskCommand::Animate(1.0));
     }
 
-    /// Leaves the lesson and keeps the run on display.
+    /// Leaves the lesson and keeps the run on display, in the same view.
     fn open_in_workbench(&mut self) {
         self.finish_interaction();
         let scenario = self.drawn_scenario().scenario.clone();
@@ -103,6 +103,9 @@ impl App {
         });
         if let Ok(document) = document {
             self.document = document;
+        }
+        if let Some(lesson) = self.lesson() {
+            self.settings.view = lesson.view();
         }
         self.leave_lesson();
         self.reset_view();

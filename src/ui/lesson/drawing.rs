@@ -82,10 +82,10 @@ impl LessonDrawing {
             targets: AnswerTarget::all(lesson),
             animate_from: lesson.animate_from(),
             question_message: question_message(lesson, run),
-            view: step.view.unwrap_or(ViewMode::Simple),
+            view: lesson.view(),
             window: TimeRange::new(from, to),
             layers: Layers {
-                tokens: shows_tokens(lesson),
+                tokens: lesson.shows_tokens(),
                 beliefs: marks.contains(&Mark::Beliefs),
                 remarks: false,
                 folds: Folding::Denials,
@@ -119,13 +119,6 @@ impl LessonDrawing {
         };
         Scene::with_options(run, &layout.with_view(self.view), options)
     }
-}
-
-/// Returns `false` if the step hides tokens, or if a later step is the first to point at them.
-fn shows_tokens(lesson: &OpenLesson) -> bool {
-    let mut marks = lesson.steps().iter().map(|step| marks_in(step.say.iter().flatten()));
-    let introduction = marks.position(|marks| marks.contains(&Mark::Tokens));
-    !lesson.step().hides("tokens") && introduction <= Some(lesson.index())
 }
 
 /// Returns the end of the previous step if the current step continues the same run.

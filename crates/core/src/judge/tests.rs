@@ -327,7 +327,8 @@ fn a_schedule_that_cannot_be_applied_is_not_survived() {
 
 #[test]
 fn an_attack_describes_a_duplicate_effect_in_plain_words() {
-    let repeat = attempt(json!({ "/resources/0/kind": "effects", "/clients/1/steps/1/write": "a" }));
+    let repeat =
+        attempt(json!({ "/resources/0/kind": "effects", "/clients/1/steps/1/write": "a" }));
     let result = attack(&task(json!({ "expect": { "protected": true } })), &repeat, None).unwrap();
     assert_eq!(result.feedback, "“a” had already gone through, and A sent it again.");
 }
