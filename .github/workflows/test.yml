@@ -24,7 +24,7 @@ jobs:
             ~/.cargo/bin
             .tools
             target
-          key: tests-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml', 'dev') }}
+          key: tests-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml', 'scripts/dev/tools.sh') }}
           restore-keys: tests-${{ runner.os }}-
       # Installs missing tools, then lints and tests every package.
       - run: ./dev test

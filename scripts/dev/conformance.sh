@@ -1,0 +1,85 @@
+# shellcheck shell=bash
+# `./dev conformance`
+
+# as_root COMMAND…: runs a command as root without prompting.
+as_root() {
+  if [ "$(id -u)" = 0 ]; then "$@"; else sudo -n "$@"; fi
+}
+
+# install_servers PACKAGE…: installs Debian packages without starting their services.
+install_servers() {
+  local policy=/usr/sbin/policy-rc.d
+  if [ -e "$policy" ]; then
+    apt_install "$@"
+    return
+  fi
+  printf '#!/bin/sh\nexit 101\n' | as_root tee "$policy" >/dev/null || return 1
+  as_root chmod +x "$policy"
+  local code=0
+  apt_install "$@" || code=$?
+  as_root rm "$policy"
+  return "$code"
+}
+
+# Bullseye is the last Debian release with Consul. Fetches its package index from the configured
+# mirror into a temporary directory, leaving the system's index untouched.
+install_consul() {
+  local mirror release apt_dir
+  release=$(. /etc/os-release && echo "$VERSION_CODENAME")
+  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' "Codename: $release" | head -n1)
+  [ -n "$mirror" ] || return 1
+  apt_dir=$(mktemp -d)
+  chmod 755 "$apt_dir"
+  mkdir -p "$apt_dir/parts" "$apt_dir/lists/partial"
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror bullseye main" >"$apt_dir/sources.list"
+  local options=(-o "Dir::Etc::sourcelist=$apt_dir/sources.list" -o "Dir::Etc::sourceparts=$apt_dir/parts"
+    -o "Dir::State::lists=$apt_dir/lists") code=0
+  start_step "Installing Consul from Debian's older release" "apt-get's error is shown above."
+  { as_root apt-get "${options[@]}" update -q >/dev/null &&
+    as_root env DEBIAN_FRONTEND=noninteractive apt-get "${options[@]}" install -y -q --no-install-recommends consul; } || code=$?
+  as_root rm -r "$apt_dir"
+  return "$code"
+}
+
+need_server() {
+  case $1 in
+    etcd) on_path etcd || install_servers etcd-server ;;
+    zookeeper) [ -e /usr/share/java/zookeeper.jar ] || install_servers zookeeper ;;
+    consul) on_path consul || install_consul ;;
+    redis | redlock) on_path redis-server || install_servers redis-server ;;
+    database | advisory-lock) [ -d /usr/lib/postgresql ] || install_servers postgresql ;;
+    *) fail "unknown system \`$1\`; expected one of etcd, zookeeper, consul, redis, redlock, database, advisory-lock." ;;
+  esac || fail "$1 could not be installed. This needs Debian, and root or sudo without a password."
+}
+
+# Installs the client libraries used by the page's code samples.
+need_clients() {
+  local libraries=(redis kazoo etcd3gw py-consul 'psycopg[binary]' pottery) venv=.tools/conformance
+  if ! "$venv/bin/python" -c 'import redis, kazoo, etcd3gw, consul, psycopg, pottery' 2>/dev/null; then
+    on_path python3 && python3 -c 'import ensurepip' 2>/dev/null || apt_install python3 python3-venv ||
+      fail "this needs Python 3 with the venv module."
+    start_step "Installing client libraries into $venv (under a minute)" "pip's error is shown above; if it is a network error, try again."
+    python3 -m venv "$venv"
+    "$venv/bin/pip" install --quiet --disable-pip-version-check "${libraries[@]}"
+  fi
+  local go=(golang-go golang-etcd-server-dev golang-github-samuel-go-zookeeper-dev
+    golang-github-gomodule-redigo-dev golang-github-lib-pq-dev)
+  dpkg-query -W "${go[@]}" >/dev/null 2>&1 || apt_install "${go[@]}" || fail "these packages are missing: ${go[*]}"
+}
+
+conformance() {
+  local systems=("$@") system
+  [ $# -gt 0 ] || systems=(etcd zookeeper consul redis redlock database advisory-lock)
+  need_rust
+  # Every system's late-write test uses a PostgreSQL table.
+  for system in "${systems[@]}" database; do need_server "$system"; done
+  need_clients
+  start_step "Building the conformance runner" "See the compiler output above."
+  cargo build --quiet --package leaseline-conformance
+  start_step "Recording ${systems[*]}" "See the errors above."
+  cargo run --quiet --package leaseline-conformance -- record "${systems[@]}"
+  start_step "Comparing the models, and writing docs/conformance.md" ""
+  cargo run --quiet --package leaseline-conformance -- report
+  end_step
+  heading "Look at the changes in crates/conformance/answers/ and docs/conformance.md"
+}

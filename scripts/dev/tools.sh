@@ -1,0 +1,112 @@
+# shellcheck shell=bash
+# Installs the tools that build and test the page.
+
+TRUNK_VERSION=0.21.14
+
+on_path() { command -v "$1" >/dev/null 2>&1; }
+
+# apt_install PACKAGE…: installs Debian packages if that is possible without a password prompt.
+apt_install() {
+  local sudo=()
+  on_path apt-get || return 1
+  if [ "$(id -u)" != 0 ]; then
+    sudo -n true 2>/dev/null || return 1
+    sudo=(sudo -n)
+  fi
+  start_step "Installing with apt-get: $*" "apt-get's error is shown above. Install these packages yourself and run ./dev again: $*"
+  "${sudo[@]}" env DEBIAN_FRONTEND=noninteractive apt-get update -q >/dev/null || true
+  "${sudo[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 install -y -q --no-install-recommends "$@"
+}
+
+need_rust() {
+  on_path cc || on_path gcc || on_path clang || apt_install gcc libc6-dev ||
+    fail "no C compiler found (Rust needs one for linking). Debian, Ubuntu: apt-get install gcc libc6-dev. macOS: xcode-select --install."
+  on_path cargo || fail "Rust is not installed. Install it from https://rustup.rs and run ./dev again."
+  if on_path rustup && ! rustc --version >/dev/null 2>&1; then
+    start_step "Installing the stable Rust toolchain (about a minute)" "Try: rustup toolchain install stable"
+    rustup toolchain install stable --profile minimal --component rustfmt --component clippy
+  fi
+  local have want
+  have=$(rustc --version | cut -d' ' -f2)
+  want=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
+  [ "$(printf '%s\n' "$want" "${have%%-*}" | sort -V | head -n1)" = "$want" ] ||
+    fail "Rust $have is too old, at least $want is needed. Run: rustup update stable"
+}
+
+need_wasm_target() {
+  if [ ! -d "$(rustc --print target-libdir --target wasm32-unknown-unknown)" ]; then
+    on_path rustup || fail "this Rust has no WebAssembly target and no rustup to add one. Install Rust from https://rustup.rs, or your distribution's package of the standard library for wasm32."
+    start_step "Adding Rust's WebAssembly target (under a minute)" "Try: rustup target add wasm32-unknown-unknown"
+    rustup target add wasm32-unknown-unknown
+  fi
+}
+
+# cargo_tool COMMAND VERSION CRATE MINUTES [CARGO OPTIONS]: installs a tool globally, or into
+# .tools/ if another version is already installed.
+cargo_tool() {
+  local command=$1 version=$2 crate=$3 minutes=$4 root=()
+  shift 4
+  [ "$("$command" --version 2>/dev/null | cut -d' ' -f2)" = "$version" ] && return
+  if on_path "$command"; then root=(--root .tools); fi
+  if on_path cargo-binstall; then
+    start_step "Downloading $crate $version with cargo binstall" ""
+    if cargo binstall --no-confirm --disable-strategies compile "${root[@]}" "$crate@$version"; then
+      hash -r
+      return
+    fi
+    echo "The download failed. Building from source instead."
+  fi
+  start_step "Building $crate $version from source (about $minutes minutes, once)" \
+    "Try again; a download may have failed. By hand: cargo install $crate --version $version"
+  # An unoptimized build compiles in a third of the time and is fast enough.
+  env -u CARGO_TARGET_DIR CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_LTO=false \
+    CARGO_PROFILE_RELEASE_CODEGEN_UNITS=16 CARGO_PROFILE_RELEASE_DEBUG=false \
+    cargo install "$crate" --version "$version" --no-default-features "${root[@]}" "$@"
+  hash -r
+}
+
+need_page_tools() {
+  need_rust
+  need_wasm_target
+  on_path node || apt_install nodejs npm || fail "Node is not installed (20 or newer). Get it from https://nodejs.org and run ./dev again."
+  on_path npm || apt_install npm || fail "npm is not installed; it comes with Node (https://nodejs.org)."
+  [ "$(node -p 'parseInt(process.versions.node) >= 20')" = true ] ||
+    fail "Node $(node --version) is too old, 20 or newer is needed: https://nodejs.org"
+  if ! cmp -s package-lock.json node_modules/.locked; then
+    start_step "Installing the npm packages of package-lock.json (under a minute)" "npm's error is shown above; if it is a network error, try again."
+    npm ci --no-audit --no-fund
+    cp package-lock.json node_modules/.locked
+  fi
+  cargo_tool trunk "$TRUNK_VERSION" trunk 3 --locked
+  local bindgen
+  bindgen=$(sed -n '/^name = "wasm-bindgen"$/{n;s/^version = "\(.*\)"/\1/p;}' Cargo.lock)
+  # No --locked, because its lock file lists yanked versions. Optimizing the crates that process
+  # WebAssembly cuts each rebuild from 6 s to 2 s.
+  local overrides=() crate
+  for crate in walrus wasmparser wasm-bindgen-cli-support; do
+    overrides+=(--config "profile.release.package.$crate.opt-level=1")
+  done
+  cargo_tool wasm-bindgen "$bindgen" wasm-bindgen-cli 2 "${overrides[@]}"
+}
+
+first_on_path() {
+  local name
+  for name in "$@"; do command -v "$name" 2>/dev/null && return; done
+  return 1
+}
+
+need_browser() {
+  local browsers=(chromium chromium-browser google-chrome-stable google-chrome)
+  if [ -z "${CHROMIUM:-}" ] && ! first_on_path "${browsers[@]}" >/dev/null; then apt_install chromium || true; fi
+  if [ -z "${CHROMEDRIVER:-}" ] && ! on_path chromedriver; then apt_install chromium-driver || true; fi
+  # The headless shell is optional. It runs the end-to-end tests with about 40% less CPU time.
+  if [ -z "${CHROMIUM:-}" ] && { on_path chromium-headless-shell || apt_install chromium-headless-shell; }; then
+    HEADLESS_SHELL=$(command -v chromium-headless-shell)
+    export HEADLESS_SHELL
+  fi
+  CHROMIUM=${CHROMIUM:-$(first_on_path "${browsers[@]}")} ||
+    fail "the tests need Chromium or Chrome. Install it (Debian: apt-get install chromium), or set CHROMIUM."
+  CHROMEDRIVER=${CHROMEDRIVER:-$(command -v chromedriver)} ||
+    fail "the tests need a chromedriver that matches the browser. Install it (Debian: apt-get install chromium-driver), or set CHROMEDRIVER."
+  export CHROMIUM CHROMEDRIVER
+}
