@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { writeCases } from "./cases.mjs";
 import { writeCards } from "./cards.mjs";
-import { setPreviewUrls, hashExplorerFiles, injectGallery, addContentSecurityPolicy, writeServiceWorker } from "./hosting.mjs";
+import { setPreviewUrls, hashExplorerFiles, injectGallery, addContentSecurityPolicy, writeServiceWorker, writeStandaloneManifest } from "./hosting.mjs";
 
 const SCENARIO = "paused-holder";
 
@@ -65,5 +65,6 @@ const page = hashExplorerFiles(injectGallery(html, gallery), staging);
 writeFileSync(file, addContentSecurityPolicy(setPreviewUrls(page, process.env.LEASELINE_HOME)));
 writeCases(staging, leaseline);
 writeCards(staging);
+writeStandaloneManifest(staging);
 // Must run last, because the service worker's version is a hash of the files that it caches.
 writeServiceWorker(staging);

@@ -45,17 +45,42 @@ export function setPreviewUrls(html, home) {
   return html.replace(image, () => `<meta property="og:url" content="${url.href}">\n  ${image}${url.href}`);
 }
 
+/** Lists the files that www/standalone.js packs into a single HTML file. */
+export function writeStandaloneManifest(dir) {
+  const html = readFileSync(path.join(dir, "index.html"), "utf8");
+  const linked = (pattern) => [...html.matchAll(pattern)].map(([, url]) => path.posix.basename(url));
+  const files = listFiles(dir);
+  const find = (pattern) => {
+    const found = files.filter((file) => pattern.test(file));
+    if (found.length === 0) throw new Error(`the build has no file that matches ${pattern}`);
+    return found;
+  };
+  const manifest = {
+    icon: find(/^icon.*\.svg$/)[0],
+    styles: linked(/<link rel="stylesheet" href="([^"]+)"/g),
+    scripts: linked(/<script src="([^"]+)"/g),
+    // Each program is its script followed by its WebAssembly.
+    programs: { page: find(/^leaseline-web-\w+\.(js|wasm)$/), explorer: find(/^explorer-\w+_bg\.(js|wasm)$/) },
+    data: [/^icon.*\.svg$/, /^standalone\.js$/, /^cards\//, /^pictures\/.*\.css$/].flatMap(find),
+  };
+  writeFileSync(path.join(dir, "standalone.json"), JSON.stringify(manifest));
+}
+
+/** Returns the sorted paths of all files under `dir`, relative to `dir`. */
+function listFiles(dir) {
+  return readdirSync(dir, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => path.relative(dir, path.join(entry.parentPath, entry.name)).replaceAll(path.sep, "/"))
+    .sort();
+}
+
 /**
  * Writes the service worker with its list of files to precache. Call this last, because the
  * worker's version is a hash of those files.
  */
 export function writeServiceWorker(dir) {
-  const isPrecached = (file) => /\.(wasm|js|css|webmanifest)$|^icon|favicon|^cards\//.test(file) && file !== "embed.js" && file !== "sw.js";
-  const files = readdirSync(dir, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => path.relative(dir, path.join(entry.parentPath, entry.name)).replaceAll(path.sep, "/"))
-    .filter(isPrecached)
-    .sort();
+  const isPrecached = (file) => /\.(wasm|js|json|css|webmanifest)$|^icon|favicon/.test(file) && file !== "embed.js" && file !== "sw.js";
+  const files = listFiles(dir).filter(isPrecached);
   const content = createHash("sha256");
   for (const file of ["index.html", ...files]) content.update(file).update(readFileSync(path.join(dir, file)));
   const worker = readFileSync(path.join(dir, "sw.js"), "utf8");

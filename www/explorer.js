@@ -2,7 +2,12 @@
 // Returns a function that sends a request. `onResponse` receives each response, or null if the
 // search crashes or fails to load.
 window.leaselineExplorer = (onResponse) => {
-  const scriptUrl = new URL(document.querySelector("meta[name=explorer]").content, document.baseURI).href;
+  const scriptUrl = () => new URL(document.querySelector("meta[name=explorer]").content, document.baseURI).href;
+  // A single HTML file starts the search from its archive (standalone.js).
+  const explorer = window.leaselineFile?.explorer ?? {
+    spawn: () => new Worker(scriptUrl(), { type: "module" }),
+    runHere: () => import(scriptUrl()),
+  };
   const queue = [];
   let send = (request) => queue.push(request);
   const connect = (port) => {
@@ -16,13 +21,13 @@ window.leaselineExplorer = (onResponse) => {
     const { port1: pagePort, port2: workerPort } = new MessageChannel();
     window.leaselinePort = workerPort;
     connect(pagePort);
-    import(scriptUrl).catch(() => {
+    explorer.runHere().catch(() => {
       delete window.leaselinePort;
       onResponse(null);
     });
   };
   try {
-    const worker = new Worker(scriptUrl, { type: "module" });
+    const worker = explorer.spawn();
     worker.onerror = (event) => {
       event.preventDefault();
       runOnMainThread();

@@ -1,5 +1,6 @@
 // Saves the Export dialog's drawing with the selected theme (pictures/*.css). The output matches
 // `leaseline svg`. This is rarely used, so it stays out of the WebAssembly bundle.
+// Also saves the page as one HTML file.
 (() => {
   const SVG = "http://www.w3.org/2000/svg";
   const PNG_SCALE = 2; // keeps the image sharp on slides
@@ -48,13 +49,43 @@
     const svg = card.querySelector("svg.ll").cloneNode(true);
     let picture = await toSvg(card, svg);
     if (kind === "png") picture = await toPng(picture, svg);
+    download(picture, `${card.dataset.export}.${kind}`);
+  }
+
+  function download(blob, name) {
     URL.revokeObjectURL(objectUrl);
-    objectUrl = URL.createObjectURL(picture);
+    objectUrl = URL.createObjectURL(blob);
     const link = document.createElement("a");
     link.href = objectUrl;
-    link.download = `${card.dataset.export}.${kind}`;
+    link.download = name;
     link.click();
   }
+
+  async function readSiteFile(name) {
+    const response = await fetch(name);
+    if (!response.ok) throw new Error(`${name} could not be loaded (${response.status})`);
+    return response.blob();
+  }
+
+  /** Saves the single HTML file that a button's data describes, and returns a message for the user. */
+  async function saveHtml({ standalone: contents, title, query, scenario }) {
+    const { pack } = await import(window.leaselineFile?.moduleUrl("standalone.js") ?? "./standalone.js");
+    const file = await pack(readSiteFile, { title: title || undefined, query, scenario });
+    const words = title.toLowerCase().slice(0, 60).match(/[\p{L}\p{M}\p{N}]+/gu) ?? ["leaseline", contents];
+    const name = `${words.join("-")}.html`;
+    download(file, name);
+    return `Saved ${name} (${(file.size / 1e6).toFixed(1)}\u00a0MB).`;
+  }
+
+  document.addEventListener("click", async (event) => {
+    const button = event.target.closest?.("[data-standalone]:not([aria-busy])");
+    if (!button) return;
+    const status = button.closest(".standalone").querySelector("[aria-live]");
+    status.textContent = "Preparing the file…";
+    button.setAttribute("aria-busy", "true");
+    status.textContent = await saveHtml(button.dataset).catch((error) => `Could not create the file: ${error.message}.`);
+    button.removeAttribute("aria-busy");
+  });
 
   document.addEventListener("click", (event) => {
     const kind = event.target.closest?.("[data-picture]")?.dataset.picture;

@@ -73,7 +73,7 @@ function collectErrors(page, origin) {
   page.on("pageerror", (error) => errors.push(`uncaught: ${error}`));
   page.on("request", (request) => {
     const url = new URL(request.url());
-    if (url.origin !== origin && !["blob:", "data:"].includes(url.protocol)) errors.push(`request to ${url}`);
+    if (url.origin !== origin && !["blob:", "data:", "file:"].includes(url.protocol)) errors.push(`request to ${url}`);
   });
   page.on("response", (response) => {
     if (response.status() >= 400) errors.push(`${response.status()} for ${response.url()}`);

@@ -70,6 +70,8 @@ impl Draft {
         if app.lesson().is_some_and(|lesson| lesson.source.document == version.source.document) {
             // Reopening the lesson would discard its answers.
             app.apply(Command::Lesson(LessonCommand::GoTo(index)));
+        } else if app.is_confined_to_lesson() {
+            return;
         } else {
             if self.lesson.is_none() {
                 app.open(version);

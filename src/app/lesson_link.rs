@@ -20,6 +20,12 @@ impl Source {
         if let (Some(name), true) = (self.lesson_name(), include_answers) {
             return Ok(LinkTarget::Lesson((name.to_owned(), first_step + 1)));
         }
+        let value = self.lesson_json(first_step, include_answers);
+        link::encode_lesson(&Document::from_value(value)?).map(LinkTarget::Link)
+    }
+
+    /// Returns the document with a lesson that starts at step index `first_step`.
+    pub(super) fn lesson_json(&self, first_step: usize, include_answers: bool) -> Value {
         let mut value = self.document.value.clone();
         if let Some(lesson) = &self.document.lesson
             && let Some(steps) = value.pointer_mut("/lesson/steps").and_then(Value::as_array_mut)
@@ -33,7 +39,7 @@ impl Source {
             }
             drop_steps_before(lesson, steps, first_step);
         }
-        link::encode_lesson(&Document::from_value(value)?).map(LinkTarget::Link)
+        value
     }
 }
 

@@ -40,6 +40,7 @@ pub(crate) mod snippet;
 #[cfg(test)]
 mod snippet_tests;
 mod source;
+mod standalone;
 mod state;
 #[cfg(test)]
 mod state_tests;
@@ -75,6 +76,7 @@ pub(crate) use selection::{
     Selection, editable_processes, fault_target, gesture_edit, item_span, process_name,
 };
 pub(crate) use source::{Problem, SourceText};
+pub(crate) use standalone::{FileContents, StandaloneFile};
 pub(crate) use state::App;
 pub(crate) use status::announcement;
 pub(crate) use systems::SystemRun;

@@ -7,6 +7,7 @@ use crate::app::event::{EventKind, Row};
 use crate::app::route::{Settings, Ui};
 use crate::app::snippet::Tool;
 use crate::app::source::SourceText;
+use crate::app::standalone::FileContents;
 use crate::app::version::Version;
 use leaseline::id::ProcessId;
 use leaseline::setting::keyword_enums;
@@ -96,6 +97,8 @@ pub(crate) struct PanelState {
     pub presenting: bool,
     /// The options of the Embed card.
     pub embed: Embed,
+    /// The contents of a single HTML file. `None` chooses them automatically.
+    pub file_contents: Option<FileContents>,
     /// Whether a shared link includes a custom lesson. `None` decides automatically.
     pub share_lesson: Option<bool>,
     /// The most recently copied text, and whether copying succeeded.
@@ -153,6 +156,8 @@ pub(crate) enum Card {
     Embed,
     /// Image and scenario file downloads.
     Export,
+    /// The download of a single HTML file.
+    Standalone,
     /// The timeline's legend.
     Legend,
     /// A comparison of the scenario across all lock services.
@@ -209,6 +214,7 @@ impl Default for PanelState {
                 step: None,
                 answers: true,
             },
+            file_contents: None,
             share_lesson: None,
             copied: None,
         }

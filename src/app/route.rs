@@ -43,6 +43,8 @@ pub struct Settings {
     pub ui: Ui,
     /// Whether the scenario can be edited.
     pub edit: bool,
+    /// Whether a lesson can be left for the workbench, which gives away its answers.
+    pub workbench: bool,
     /// The view of the timeline. Lesson steps choose their own view.
     pub view: ViewMode,
 }
@@ -52,6 +54,8 @@ pub struct Settings {
 pub(crate) struct Route {
     /// The encoded scenario in the fragment. It takes precedence over the query.
     pub link: Option<String>,
+    /// The JSON of the document that a single HTML file was saved with.
+    pub document: Option<String>,
     /// The gallery scenario's name.
     pub scenario: Option<String>,
     /// The variant's name.
@@ -68,7 +72,13 @@ pub(crate) struct Route {
 
 impl Default for Settings {
     fn default() -> Self {
-        Self { theme: Theme::Auto, ui: Ui::Full, edit: true, view: ViewMode::Detailed }
+        Self {
+            theme: Theme::Auto,
+            ui: Ui::Full,
+            edit: true,
+            workbench: true,
+            view: ViewMode::Detailed,
+        }
     }
 }
 
@@ -104,8 +114,20 @@ impl Theme {
 impl Route {
     /// Returns `true` if the URL specifies more than display options.
     pub(crate) fn has_target(&self) -> bool {
-        let names = [&self.link, &self.scenario, &self.variant];
+        let names = [&self.link, &self.document, &self.scenario, &self.variant];
         names.iter().any(|name| name.is_some()) || self.lesson.is_some() || self.at.is_some()
+    }
+
+    /// Combines the URL of a single HTML file with the route that the file was saved with.
+    ///
+    /// The URL can name another target, unless the file is limited to one lesson.
+    pub(crate) fn in_file(self, saved: Self) -> Self {
+        let workbench = saved.settings.workbench && self.settings.workbench;
+        let settings = Settings { workbench, ..self.settings };
+        let (at, step) = (self.at, self.step);
+        let url = Self { at: None, ..self };
+        let target = if saved.settings.workbench && url.has_target() { url } else { saved };
+        Self { at, step, settings, ..target }
     }
 
     /// Parses a query string, given a function that looks up its parameters.
@@ -116,6 +138,7 @@ impl Route {
         let step = query("step").and_then(|step| step.parse().ok());
         Self {
             link: None,
+            document: None,
             scenario: query("scenario").filter(|name| !name.is_empty()),
             variant: query("variant").filter(|name| !name.is_empty()),
             lesson: query("lesson")
@@ -129,6 +152,7 @@ impl Route {
                 theme: parse_keyword(query("theme")),
                 ui: parse_keyword(query("ui")),
                 edit: query("edit").as_deref() != Some("0"),
+                workbench: query("workbench").as_deref() != Some("0"),
                 view: query("view")
                     .and_then(|text| ViewMode::from_keyword(&text))
                     .unwrap_or(ViewMode::Detailed),
@@ -168,6 +192,7 @@ mod tests {
             ],
             Route {
                 link: None,
+                document: None,
                 scenario: Some("paused-holder".to_owned()),
                 variant: Some("fencing off".to_owned()),
                 lesson: None,
@@ -177,6 +202,7 @@ mod tests {
                     theme: Theme::Dark,
                     ui: Ui::Minimal,
                     edit: false,
+                    workbench: true,
                     view: ViewMode::Simple,
                 },
             },

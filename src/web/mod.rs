@@ -5,9 +5,11 @@
 
 mod panic;
 pub(crate) mod session;
+mod standalone;
 pub(crate) mod url;
 
 pub(crate) use panic::install_panic_hook;
+pub(crate) use standalone::is_standalone;
 
 use js_sys::{Function, Object, Promise, Reflect};
 use wasm_bindgen::prelude::*;

@@ -8,7 +8,7 @@
 //! Both storage writes are synchronous, so saving never depends on a timer or an unload event.
 
 use crate::app::{App, Draft, Navigation};
-use crate::web::url;
+use crate::web::{is_standalone, url};
 use gloo_timers::callback::Timeout;
 use leaseline_draw::Shared;
 use serde::{Deserialize, Serialize};
@@ -42,7 +42,7 @@ thread_local! {
 
 /// Restores the state for this page load.
 pub(crate) fn open() -> Shared<App> {
-    let latest = read(local_storage(), LATEST_DRAFT_KEY);
+    let latest = read(local_storage(), &latest_draft_key());
     let app =
         Shared::new(App::from_page_load(&url::parse(), entry_draft().as_ref(), latest.as_ref()));
     LAST_SAVED.set(Some(app.clone()));
@@ -72,7 +72,7 @@ pub(crate) fn save(app: &Shared<App>, navigation: Navigation) {
         return;
     }
     let draft = Draft::new(app);
-    write(local_storage(), LATEST_DRAFT_KEY, &draft);
+    write(local_storage(), &latest_draft_key(), &draft);
     // If the current entry has no draft, the browser has just created it for a link pasted into
     // the address bar. Fill in that entry instead of pushing another.
     if navigation == Navigation::Push && entry_draft().is_some_and(|current| current != draft) {
@@ -99,7 +99,7 @@ pub(super) fn close() -> Option<Shared<App>> {
     if app.document.is_previewing() && !app.settings.is_embedded() {
         PENDING_UPDATE.set(None);
         let draft = Draft::committed(&app);
-        write(local_storage(), LATEST_DRAFT_KEY, &draft);
+        write(local_storage(), &latest_draft_key(), &draft);
         write(session_storage(), &entry_key(), &draft);
     }
     Some(app)
@@ -163,6 +163,15 @@ fn entry() -> Option<Entry> {
 /// derived from its URL.
 fn entry_key() -> String {
     entry().map_or_else(|| format!("leaseline.entry.{}", url::href()), |entry| entry.key)
+}
+
+/// Returns the key of the latest draft. Single files can share an origin, so each has its own key.
+fn latest_draft_key() -> String {
+    if is_standalone() {
+        format!("{LATEST_DRAFT_KEY} {}", url::base_url())
+    } else {
+        LATEST_DRAFT_KEY.to_owned()
+    }
 }
 
 fn local_storage() -> Option<Storage> {

@@ -2,6 +2,7 @@
 
 use crate::app::snippet::LinkTarget;
 use crate::app::{App, Route};
+use crate::web::{is_standalone, standalone};
 use web_sys::{UrlSearchParams, window};
 
 /// Parses the current URL.
@@ -11,13 +12,27 @@ pub(crate) fn parse() -> Route {
     };
     let query = location.search().and_then(|query| UrlSearchParams::new_with_str(&query)).ok();
     let link = location.hash().ok().filter(|fragment| fragment.len() > 1);
-    Route { link, ..Route::from_query(|name| query.as_ref()?.get(name)) }
+    let mut route = Route { link, ..Route::from_query(|name| query.as_ref()?.get(name)) };
+    let Some(Ok(saved)) = standalone::query().map(|query| UrlSearchParams::new_with_str(&query))
+    else {
+        return route;
+    };
+    let saved =
+        Route { document: standalone::scenario(), ..Route::from_query(|name| saved.get(name)) };
+    if !query.is_some_and(|query| query.has("view")) {
+        route.settings.view = saved.settings.view;
+    }
+    route.in_file(saved)
 }
 
 /// Returns the URL for `app`, keeping the current display options.
 ///
 /// A scenario that is too large for a link is left out. Only its draft can restore it.
+/// A single file keeps its URL, because a learning platform may have signed that URL.
 pub(super) fn format(app: &App) -> Option<String> {
+    if is_standalone() {
+        return None;
+    }
     let location = window()?.location();
     let query = UrlSearchParams::new_with_str(&location.search().ok()?).ok()?;
     for key in ["scenario", "variant", "lesson", "step"] {
@@ -56,9 +71,21 @@ pub(super) fn href() -> String {
     window().and_then(|window| window.location().href().ok()).unwrap_or_default()
 }
 
-/// Returns the URL of the page's directory, with a trailing slash.
+/// Returns the URL of the page's directory, with a trailing slash, or the URL of a single file.
+///
+/// For a local file, returns only its name, so that links do not disclose the user's directories.
 pub(crate) fn base_url() -> String {
     let href = href();
     let path = href.split(['?', '#']).next().unwrap_or_default();
-    path.rsplit_once('/').map_or_else(String::new, |(directory, _)| format!("{directory}/"))
+    match path.rsplit_once('/') {
+        Some((directory, _)) if !is_standalone() => format!("{directory}/"),
+        Some(_) if path.starts_with("http") => path.to_owned(),
+        Some((_, name)) if path.starts_with("file:") => name.to_owned(),
+        _ => String::new(),
+    }
+}
+
+/// Returns the link to the site's start page. A single file has no such page.
+pub(crate) fn home() -> Option<&'static str> {
+    (!is_standalone()).then_some("./")
 }

@@ -95,6 +95,9 @@ impl App {
 
     /// Opens a version in the workbench as one undo step.
     pub(in crate::app) fn open(&mut self, version: Version) {
+        if self.is_confined_to_lesson() {
+            return;
+        }
         self.commit();
         let description = version.description();
         match self.document.replace(version, description) {
@@ -114,7 +117,7 @@ impl App {
     }
 
     /// Opens a scenario from JSON. Invalid input opens in the text editor instead.
-    fn load(&mut self, text: &str) {
+    pub(super) fn load(&mut self, text: &str) {
         match Document::parse(text).and_then(Version::from_document) {
             Ok(version) => {
                 self.panels.text = None;

@@ -15,6 +15,11 @@ impl App {
         self.lesson.as_ref().filter(|lesson| !lesson.is_suspended)
     }
 
+    /// Returns `true` if the user can open neither the workbench nor another lesson.
+    pub(crate) fn is_confined_to_lesson(&self) -> bool {
+        !self.settings.workbench && self.lesson().is_some()
+    }
+
     /// Returns the lesson that the user left, if the workbench still shows its document.
     pub(crate) fn suspended_lesson(&self) -> Option<&OpenLesson> {
         let is_same =
@@ -93,6 +98,9 @@ impl App {
 
     /// Leaves the lesson and keeps the run on display, in the same view.
     fn open_in_workbench(&mut self) {
+        if self.is_confined_to_lesson() {
+            return;
+        }
         self.finish_interaction();
         let scenario = self.drawn_scenario().scenario.clone();
         let Version { source, variant, .. } = self.document.version().clone();
@@ -122,6 +130,9 @@ impl App {
 
     /// Opens a lesson at a step, keeping its progress if it is already open.
     fn open_lesson(&mut self, name: Option<String>, index: usize) {
+        if self.is_confined_to_lesson() {
+            return;
+        }
         self.commit();
         if self
             .lesson

@@ -54,6 +54,14 @@ impl App {
         let document = OpenDocument::new(version).expect("gallery scenarios compile");
         let viewport = Viewport::new(document.shown(), Speed::default());
         let mut app = Self { document, viewport, panels, settings: route.settings, lesson: None };
+        if let Some(json) = &route.document {
+            app.load(json);
+            if !route.settings.workbench {
+                let index = route.step.unwrap_or(1).saturating_sub(1);
+                app.apply_lesson_command(LessonCommand::Open(None, index));
+            }
+            app.document.clear_history();
+        }
         if let Some(link) = &route.link {
             app.open_link(link);
             if let Some(step) = route.step {

@@ -4,6 +4,7 @@
 //! The style sheets are separate build outputs to keep the WebAssembly binary small.
 
 use crate::app::{App, Command, Run, Version};
+use crate::ui::control::standalone::standalone_form;
 use crate::ui::control::{dialog, keyword_menu};
 use crate::ui::panel::{Icon, icon};
 use leaseline::explore::Answer;
@@ -88,7 +89,7 @@ pub(crate) fn export_card(
         "sheet",
         dispatch,
         app.panels.layout.update(|panels| panels.card = None),
-        children,
+        html! { <>{ standalone_form(app, dispatch) }{ children }</> },
     )
 }
 

@@ -33,7 +33,7 @@ pub(crate) fn header(
     let share = app.panels.layout.update(|panels| (panels.card, panels.copied) = (share, None));
     html! {
         <header class="top">
-            <a class="brand" href="./" aria-label="Leaseline">{ logo() }<span>{ "Leaseline" }</span></a>
+            <a class="brand" href={web::url::home()} aria-label="Leaseline">{ logo() }<span>{ "Leaseline" }</span></a>
             { menus }
             { lesson_menu("Lessons".to_owned(), None, dispatch) }
             <span class="grow" />
@@ -81,7 +81,7 @@ fn more_menu(app: &App, dispatch: &Callback<Command>, onpick: Callback<Event>) -
                 <button type="button" class="plain phone-only" popovertarget="more-menu" data-testid="share-on-phone"
                     onclick={click(dispatch, card(Card::Share))}>{ icon(Icon::SHARE) }{ "Share" }</button>
                 { item("embed", "Embed in course notes".into(), Icon::EMBED, card(Card::Embed)) }
-                { item("export", "Export: file, image, CI check".into(), Icon::EXPORT, card(Card::Export)) }
+                { item("export", "Export: HTML, JSON, image, CI check".into(), Icon::EXPORT, card(Card::Export)) }
                 { item("present", "Present".into(), Icon::PRESENT, panels.update(|panels| panels.presenting = true)) }
                 { item("colors", theme_label, Icon::THEME, Command::SetTheme(theme.next())) }
                 { item("keys", "Keyboard shortcuts".into(), Icon::HELP, panels.update(|panels| panels.help = !panels.help)) }
@@ -172,7 +172,10 @@ fn gallery_choices() -> Vec<Choice> {
         .collect();
     let lessons_label = format!("All {} lessons", describe::count(LESSONS.len()));
     choices.insert(1, Choice::new(ALL_LESSONS, lessons_label).in_group(gallery()[0].group));
-    choices.push(Choice::new(INCIDENTS, "Public reports, simulated").in_group("Real incidents"));
+    if !web::is_standalone() {
+        choices
+            .push(Choice::new(INCIDENTS, "Public reports, simulated").in_group("Real incidents"));
+    }
     choices
 }
 

@@ -15,6 +15,7 @@ mod map;
 mod menu;
 mod playback;
 mod share;
+mod standalone;
 mod switch;
 mod systems;
 mod text;
@@ -36,6 +37,7 @@ pub(crate) use playback::{
     CurrentEventProps, current_event, play_button, playback_controls, view_menu,
 };
 pub(crate) use share::{embed_card, share_card};
+pub(crate) use standalone::standalone_card;
 pub(crate) use switch::{fencing_switch, option_switch, view_switch};
 pub(crate) use systems::{system_card, system_comparison};
 pub(crate) use text::{TEXT_FIELD_ID, text_card};

@@ -16,7 +16,7 @@ use yew::prelude::*;
 /// The "Show" menu's value for a lesson.
 const LESSON: &str = "lesson";
 
-/// Renders the Share dialog. `base_url` is the page's URL, ending in `/`.
+/// Renders the Share dialog. `base_url` is the page's URL.
 pub(crate) fn share_card(app: &App, base_url: &str, dispatch: &Callback<Command>) -> Html {
     let children = match app.shared_link() {
         Err(error) => {
@@ -24,11 +24,15 @@ pub(crate) fn share_card(app: &App, base_url: &str, dispatch: &Callback<Command>
         }
         Ok(link) => {
             let url = LinkTarget::Link(link).url(base_url, &app.settings.shared_query());
+            let usage = if crate::web::is_standalone() {
+                "Anyone who pastes this link onto a Leaseline page sees what you see."
+            } else {
+                "Anyone who opens this link sees what you see."
+            };
             let char_count = url.chars().count();
             html! {
                 <>
-                    <p>{ "Anyone who opens this link sees what you see. Nothing is uploaded: \
-                          the link contains the scenario." }</p>
+                    <p>{ usage }{ " Nothing is uploaded: the link contains the scenario." }</p>
                     { for app.shares_lesson().map(|included| lesson_checkbox(&app.panels.layout, included, dispatch)) }
                     <input type="text" readonly=true class="copy" aria-label="Link"
                         data-testid="share-link" value={url.clone()} onfocus={select_on_focus()} />
@@ -58,11 +62,7 @@ fn lesson_checkbox(panels: &PanelState, included: bool, dispatch: &Callback<Comm
 /// Renders the Embed dialog, which generates a snippet for the scenario or its lesson.
 pub(crate) fn embed_card(app: &App, base_url: &str, dispatch: &Callback<Command>) -> Html {
     let Embed { tool, settings, step, answers, .. } = app.panels.layout.embed;
-    // Exclude edits made while solving a task.
-    let source = match app.lesson() {
-        Some(lesson) => Some(lesson.source.clone()),
-        None => app.document.version().lesson_source(),
-    };
+    let source = app.lesson_source();
     let lesson = source.as_ref().and_then(|source| source.document.lesson.as_ref());
     let current_step = app.lesson().map_or(0, OpenLesson::index);
     let first_step =

@@ -21,8 +21,10 @@ pub(crate) fn lesson_frame(
             { figure }
             <footer>
                 { task_panel(app, lesson, dispatch) }
-                <a class="open" href={full_page_url} target="_blank" data-testid="open"
-                    aria-label="Open in Leaseline">{ logo() }{ "Leaseline" }</a>
+                if app.settings.workbench {
+                    <a class="open" href={full_page_url} target="_blank" data-testid="open"
+                        aria-label="Open in Leaseline">{ logo() }{ "Leaseline" }</a>
+                }
             </footer>
         </main>
     }

@@ -14,7 +14,7 @@ struct MenuProps {
 }
 
 /// Renders the lesson list popover and its button. Pass `panels` while a lesson is open to add the
-/// Present and Embed actions.
+/// actions for teachers.
 pub(crate) fn lesson_menu(
     label: String,
     panels: Option<&PanelState>,
@@ -50,6 +50,7 @@ fn menu(props: &MenuProps) -> Html {
 fn teacher_actions(panels: &PanelState, dispatch: &Callback<Command>) -> Html {
     let present = panels.update(|panels| panels.presenting = true);
     let embed = panels.update(|panels| panels.card = Some(Card::Embed));
+    let download = panels.update(|panels| panels.card = Some(Card::Standalone));
     let button = |testid: &'static str, symbol: Icon, label: &str, command: Command| {
         let onclick = dispatch.reform(move |_: MouseEvent| command.clone());
         html! {
@@ -62,6 +63,7 @@ fn teacher_actions(panels: &PanelState, dispatch: &Callback<Command>) -> Html {
         <div class="for-teachers">
             { button("present-lesson", Icon::PRESENT, "Present this lesson", present) }
             { button("embed-lesson", Icon::EMBED, "Embed in course notes", embed) }
+            { button("download-lesson", Icon::EXPORT, "Download as one HTML file", download) }
         </div>
     }
 }

@@ -6,6 +6,7 @@ use crate::ui::lesson::lesson_menu;
 use crate::ui::lesson::task::task_panel;
 use crate::ui::lesson::text::step_text;
 use crate::ui::panel::{click, logo};
+use crate::web;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
@@ -58,16 +59,18 @@ fn top_bar(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
     });
     html! {
         <header class="lesson-top">
-            <a class="brand" href="./" aria-label="Leaseline">{ logo() }<span>{ "Leaseline" }</span></a>
-            { lesson_menu(menu_label, Some(panels), dispatch) }
+            <a class="brand" href={web::url::home().filter(|_| app.settings.workbench)} aria-label="Leaseline">{ logo() }<span>{ "Leaseline" }</span></a>
+            if app.settings.workbench { { lesson_menu(menu_label, Some(panels), dispatch) } }
             <nav class="lesson-steps" aria-label="Steps">{ for steps }</nav>
             if lesson.is_resumed() {
                 <button type="button" class="quiet-button" data-testid="restart-lesson"
                     onclick={click(dispatch, Command::Lesson(LessonCommand::Restart))}>{ "Start over" }</button>
             }
-            <button type="button" class="quiet-button leave" data-testid="leave-lesson" onclick={click(dispatch, leave)}>
-                if panels.presenting { { "Stop presenting" } } else { { "Workbench" }<span aria-hidden="true">{ " →" }</span> }
-            </button>
+            if app.settings.workbench {
+                <button type="button" class="quiet-button leave" data-testid="leave-lesson" onclick={click(dispatch, leave)}>
+                    if panels.presenting { { "Stop presenting" } } else { { "Workbench" }<span aria-hidden="true">{ " →" }</span> }
+                </button>
+            }
         </header>
     }
 }

@@ -136,7 +136,7 @@ fn buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
         add("attack", class, "Attack", Command::Task(TaskCommand::Attack));
     }
     // An embedded lesson does not link to the next one.
-    let has_next = !(is_last && is_embedded);
+    let has_next = !is_last || (!is_embedded && app.settings.workbench);
     if has_next && !needs_solution {
         let label = match lesson.gallery_index() {
             _ if !is_last => "Next",

@@ -49,7 +49,10 @@ pub fn Page() -> Html {
     use_region_keys();
     use_popstate(&dispatch);
     use_parent_messages(app, &dispatch);
-    use_drop_and_paste(app.settings.edit && !app.settings.is_embedded(), &dispatch);
+    use_drop_and_paste(
+        app.settings.edit && !app.settings.is_embedded() && !app.is_confined_to_lesson(),
+        &dispatch,
+    );
     use_card_focus(&app.panels.layout, app.panels.text.is_some());
     use_playback(app.viewport.playback, app.viewport.playhead, app.viewport.end, &dispatch);
     let comparison = (app.document.version().clone(), app.panels.layout.compare.clone());

@@ -4,7 +4,7 @@ use crate::app::{App, Card, Command, ComparedRun, Run, SystemRun, Ui};
 use crate::ui::control::{
     checklist, design_panel, dialog, embed_card, export_card, group_fields, header, help,
     play_button, playback_controls, read_modes, safety_map, scenario_menus, share_card,
-    system_card, system_comparison, view_switch,
+    standalone_card, system_card, system_comparison, view_switch,
 };
 use crate::ui::page::effects::PanelSnapshots;
 use crate::ui::page::explorer::ExplorerResults;
@@ -192,6 +192,9 @@ pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
     let (panels, dispatch) = (&app.panels.layout, &context.dispatch);
     let card = match panels.card {
         Some(Card::Share) => share_card(app, &context.base_url, dispatch),
+        Some(Card::Standalone) => standalone_card(app, dispatch),
+        // Snippets refer to a hosted site, so a single file offers another file instead.
+        Some(Card::Embed) if web::is_standalone() => standalone_card(app, dispatch),
         Some(Card::Embed) => embed_card(app, &context.base_url, dispatch),
         Some(Card::Export) => {
             let answer = context.explorer.design.as_ref().and_then(|design| design.answer);

@@ -1,0 +1,116 @@
+//! The contents of a single HTML file. `www/standalone.js` packs the file itself.
+
+use crate::app::snippet::LinkTarget;
+use crate::app::state::App;
+use crate::app::version::Source;
+use leaseline::setting::keyword_enums;
+use std::rc::Rc;
+
+keyword_enums! {
+    /// The part of the site that a single file opens.
+    pub enum FileContents {
+        /// The current lesson or exercise, without the workbench.
+        Lesson = "lesson",
+        /// The current scenario in the workbench.
+        Scenario = "scenario",
+        /// All lessons and the workbench.
+        Course = "course",
+    }
+}
+
+/// The state that a single file starts in.
+#[derive(Debug, Default)]
+pub(crate) struct StandaloneFile {
+    /// The page's title. It is empty for the course and for an untitled scenario.
+    pub title: String,
+    /// The URL parameters.
+    pub query: String,
+    /// The document as JSON, unless it is built in. A link would limit its size.
+    pub scenario: Option<String>,
+}
+
+impl App {
+    /// Returns the current document if it has a lesson, without edits made while solving a task.
+    pub(crate) fn lesson_source(&self) -> Option<Rc<Source>> {
+        match self.lesson() {
+            Some(lesson) => Some(lesson.source.clone()),
+            None => self.document.version().lesson_source(),
+        }
+    }
+}
+
+impl StandaloneFile {
+    /// Describes a file that opens a lesson and keeps students out of the workbench.
+    pub(crate) fn lesson(source: &Source, include_answers: bool) -> Self {
+        Self {
+            title: source.document.scenario.title.clone(),
+            query: "workbench=0".to_owned(),
+            scenario: Some(source.lesson_json(0, include_answers).to_string()),
+        }
+    }
+
+    /// Describes a file that opens the current scenario in the current view.
+    pub(crate) fn scenario(app: &App) -> Self {
+        let (version, settings) = (app.document.version(), app.settings.shared_query());
+        let (query, scenario) = match version.link_target() {
+            Ok(target @ LinkTarget::Gallery { .. }) => (target.url("", &settings), None),
+            _ => (settings.join("&"), Some(version.to_json().to_string())),
+        };
+        Self { title: version.scenario.title.clone(), query, scenario }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::app::version::built_in;
+    use crate::app::{Command, Draft, LessonCommand, Route};
+
+    /// Opens `file` at a URL that has the route `url`.
+    fn open(file: &StandaloneFile, url: Route) -> App {
+        let saved = Route::from_query(|name| {
+            let mut pairs = file.query.split(['?', '&']).filter_map(|pair| pair.split_once('='));
+            pairs.find(|(key, _)| *key == name).map(|(_, value)| value.to_owned())
+        });
+        let route = url.in_file(Route { document: file.scenario.clone(), ..saved });
+        App::from_page_load(&route, None, None)
+    }
+
+    fn other_scenario() -> Route {
+        Route { scenario: Some("leader-paused".to_owned()), ..Route::default() }
+    }
+
+    #[test]
+    fn scenario_file_opens_its_scenario_unless_the_url_names_another() {
+        let mut app = App::new(&Route::default());
+        let custom = built_in("paused-holder").text();
+        let variant = Command::SelectVariant(Some("fencing off".to_owned()));
+        for command in [Command::Reset, Command::New, Command::Load(custom), variant] {
+            app.apply(command);
+            let file = StandaloneFile::scenario(&app);
+            assert_eq!(open(&file, Route::default()).scenario(), app.scenario());
+            assert_ne!(open(&file, other_scenario()).scenario(), app.scenario());
+        }
+    }
+
+    #[test]
+    fn lesson_file_never_reaches_the_workbench() {
+        let file = StandaloneFile::lesson(&built_in("course/two-holders").source, false);
+        let mut app = open(&file, other_scenario());
+        let (source, other) = (app.lesson_source().unwrap(), App::new(&other_scenario()));
+        let steps = &source.document.lesson.as_ref().unwrap().steps;
+        assert!(steps.iter().flat_map(|step| step.tasks()).all(|task| task.answer.is_none()));
+        for command in [
+            Command::Lesson(LessonCommand::Leave),
+            Command::Lesson(LessonCommand::GoTo(steps.len() - 1)),
+            Command::Lesson(LessonCommand::Next),
+            Command::Lesson(LessonCommand::Open(Some("two-holders".to_owned()), 0)),
+            Command::Load(other.document.version().text()),
+            Command::OpenLink(other.shared_link().unwrap()),
+            Command::OpenDraft(Box::new(Draft::new(&other))),
+        ] {
+            app.apply(command);
+            assert!(Rc::ptr_eq(&app.lesson().unwrap().source, &source));
+        }
+    }
+}
