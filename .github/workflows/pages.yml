@@ -1,64 +1,71 @@
-# Publishes each release to the FOLDER directory. Other versions are preserved, so existing links
-# and embeds keep working.
-#
-# Bump FOLDER only for changes that break URLs, such as dropping a parameter or a link format.
+# Publishes the main branch if GitHub Pages is turned on. See docs/hosting.md.
 name: pages
 on:
   push:
-    tags: ["v*"]
+    branches: [main]
+  workflow_dispatch:
 permissions:
-  contents: write
-  pages: write
-  id-token: write
+  contents: read
+  pages: read
 concurrency:
   group: pages
   cancel-in-progress: false
 env:
+  # Bump FOLDER only for changes that break URLs, such as dropping a parameter or a link format.
   FOLDER: v1
+  # Earlier folders and the releases they keep serving, as in "v1=v0.9.0 v2=v1.4.0".
+  EARLIER_FOLDERS: ""
 jobs:
-  publish:
+  settings:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      url: ${{ steps.pages.outputs.base_url }}
+    steps:
+      # This step fails if Pages is off. After a push, that only skips the other jobs.
+      - id: pages
+        uses: actions/configure-pages@v5
+        continue-on-error: ${{ github.event_name == 'push' }}
+  build:
+    needs: settings
+    if: needs.settings.outputs.url != ''
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    environment:
-      name: github-pages
-      url: ${{ steps.deploy.outputs.page_url }}
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
           node-version: 22
       - run: ./dev test
-      # Link previews need absolute URLs.
       - run: ./dev build
         env:
-          LEASELINE_HOME: https://${{ github.repository_owner }}.github.io/${{ github.event.repository.name }}/${{ env.FOLDER }}/
-      # Attach the build to the release so that later deployments can restore it.
-      - run: tar --sort=name --owner=0 --group=0 --numeric-owner -czf "leaseline-$FOLDER.tar.gz" -C dist .
-      - run: gh release create "$GITHUB_REF_NAME" --generate-notes "leaseline-$FOLDER.tar.gz"
-        env:
-          GH_TOKEN: ${{ github.token }}
-      # Download the latest build of every version.
-      - run: |
-          set -o pipefail
-          mkdir -p builds
-          gh release list --exclude-drafts --limit 1000 --json tagName --jq '.[].tagName' |
-            while read -r tag; do
-              # A failed download must stop this: it would take a version off the site.
-              if gh release view "$tag" --json assets --jq '.assets[].name' | grep -q '^leaseline-v'; then
-                gh release download "$tag" --pattern 'leaseline-v*.tar.gz' --dir builds --skip-existing
-              fi
-            done
-          for build in builds/leaseline-v*.tar.gz; do
-            folder=$(basename "$build" .tar.gz)
-            mkdir -p "unpacked/${folder#leaseline-}"
-            tar -xzf "$build" -C "unpacked/${folder#leaseline-}"
+          # Link previews need absolute URLs.
+          LEASELINE_HOME: ${{ needs.settings.outputs.url }}/${{ env.FOLDER }}/
+      - name: Assemble the site
+        run: |
+          mkdir builds
+          mv dist "builds/$FOLDER"
+          for entry in $EARLIER_FOLDERS; do
+            gh release download "${entry#*=}" --pattern '*-site.zip' --output earlier.zip --clobber
+            unzip -q earlier.zip
+            mv leaseline "builds/${entry%=*}"
           done
-          node scripts/site.mjs site "$FOLDER" unpacked/*
+          node scripts/site.mjs site "$FOLDER" builds/*
         env:
           GH_TOKEN: ${{ github.token }}
-      - uses: actions/configure-pages@v5
       - uses: actions/upload-pages-artifact@v3
         with:
           path: site
+  deploy:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      pages: write
+      id-token: write
+    environment:
+      name: github-pages
+      url: ${{ steps.deploy.outputs.page_url }}
+    steps:
       - id: deploy
         uses: actions/deploy-pages@v4

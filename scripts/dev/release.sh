@@ -1,0 +1,41 @@
+# shellcheck shell=bash
+# `./dev release` and `./dev images`
+
+SHARP_VERSION=0.35.6
+TYPESCRIPT_VERSION=7.1.2
+
+# need_npm_package NAME VERSION: installs an npm package into .tools/NAME.
+need_npm_package() {
+  grep -qsF "\"version\": \"$2\"" ".tools/$1/node_modules/$1/package.json" && return
+  start_step "Installing $1 $2 into .tools/$1 (under a minute)" "npm's error is shown above; if it is a network error, try again."
+  npm install --no-audit --no-fund --prefix ".tools/$1" "$1@$2"
+}
+
+build_release() {
+  need_page_tools
+  need_browser
+  need_npm_package typescript "$TYPESCRIPT_VERSION"
+  { on_path zip && on_path unzip; } || apt_install zip unzip || fail "a release needs zip and unzip."
+  start_step "Building the page (a few minutes)" "See the compiler output above."
+  build_page
+  start_step "Building the command line tool (a few minutes)" "See the compiler output above."
+  cargo build --release --locked --package leaseline-cli
+  start_step "Packaging the library" "See Cargo's output above."
+  cargo package --locked --allow-dirty --package leaseline
+  start_step "Writing release/" "See the errors above."
+  node scripts/release/pack.mjs
+  start_step "Trying each file in an empty directory, without Rust" "The files in release/ are not fit to publish."
+  node --test --test-reporter=spec scripts/release/check-cli.mjs scripts/release/check-web.mjs
+  end_step
+  heading "The files are in release/. Nothing was published."
+}
+
+generate_images() {
+  need_page_tools
+  need_browser
+  need_npm_package sharp "$SHARP_VERSION"
+  cargo run --quiet --bin leaseline -- svg paused-holder --theme auto --at verdict -o docs/paused-holder.svg
+  node scripts/images.mjs
+  build_page
+  node scripts/animation.mjs
+}
