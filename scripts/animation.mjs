@@ -31,10 +31,12 @@ try {
   await ready(page);
   await page.evaluate(showPointer);
 
+  const timeline = await page.getByTestId("timeline").boundingBox();
+  const clip = { x: 0, y: 0, width: VIEWPORT.width, height: timeline.y + timeline.height };
   const [frames, delay] = [[], []];
   const record = async (milliseconds) => {
     await idle(page);
-    frames.push(await page.screenshot());
+    frames.push(await page.screenshot({ clip }));
     delay.push(milliseconds);
   };
   const { x, y } = await center(handle(page, "/clients/0/pauses/0/for"));
@@ -46,6 +48,7 @@ try {
     await record(90);
   }
   await page.mouse.up();
+  await page.mouse.move(VIEWPORT.width - 60, y); // Uncover the labels.
   await record(3500);
   assert.equal(await taskState(page), "solved", "the drag must lose a deposit");
 
