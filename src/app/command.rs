@@ -7,6 +7,7 @@ use crate::app::panels::PanelState;
 use crate::app::playback::Speed;
 use crate::app::route::Theme;
 use crate::app::selection::Selection;
+use crate::app::state::ExerciseCommand;
 use leaseline::id::RecordId;
 use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline_draw::view::{Folding, ViewMode};
@@ -84,6 +85,8 @@ pub(crate) enum Command {
     Lesson(LessonCommand),
     /// Acts on the current task of a lesson.
     Task(TaskCommand),
+    /// Writes, tries or grades an exercise.
+    Exercise(ExerciseCommand),
     /// Shows a notice.
     ShowNotice(String),
     /// Closes the notice.

@@ -4,6 +4,7 @@ use crate::app::lesson_animation::Animation;
 use crate::app::lesson_progress::{StepProgress, TaskStatus};
 use crate::app::run::ShownScenario;
 use crate::app::version::{Source, Version};
+use leaseline::scenario::link::Solution;
 use leaseline::scenario::{
     Answer, AnswerStyle, Control, LessonStep, Mark, Scenario, Span, Task, ViewMode, print,
 };
@@ -119,6 +120,20 @@ impl OpenLesson {
             .filter(|progress| progress.start == initial.start);
         self.progress = saved_progress.unwrap_or(initial);
         (self.demo, self.animation, self.highlighted) = (None, None, None);
+    }
+
+    /// Returns the student's work on every step. As in [`Self::go_to`], a step's work no longer
+    /// counts if a new solution to the previous step has changed the start state.
+    pub(crate) fn solution(&self) -> Solution {
+        let mut previous = None;
+        let steps = self.steps().iter().zip(&self.saved_progress).enumerate();
+        let attempts = steps.map(|(index, (step, saved))| {
+            let progress = if index == self.index { Some(&self.progress) } else { saved.as_ref() };
+            let progress = progress.filter(|progress| *progress.start == step.start(previous));
+            previous = progress.and_then(|progress| progress.solution.as_deref());
+            progress.map(|progress| progress.attempts(step)).unwrap_or_default()
+        });
+        attempts.collect()
     }
 
     /// Returns all steps.

@@ -1,6 +1,7 @@
 //! The student's progress at one step of a lesson.
 
-use leaseline::scenario::{Paragraph, Scenario, Span};
+use leaseline::scenario::link::Attempt;
+use leaseline::scenario::{Changes, Control, LessonStep, Paragraph, Scenario, Span};
 use leaseline::time::Instant;
 use std::rc::Rc;
 
@@ -48,6 +49,8 @@ pub(crate) struct StepProgress {
     pub(super) playhead: Instant,
     /// The latest attempt that solved the step. It survives later attempts that fail.
     pub(super) solution: Option<Rc<Scenario>>,
+    /// The latest attempt that solved each of the tasks so far.
+    solved_attempts: Vec<Rc<Attempt>>,
 }
 
 impl TaskStatus {
@@ -72,12 +75,48 @@ impl StepProgress {
             start,
             playhead,
             solution: None,
+            solved_attempts: Vec::new(),
         }
     }
 
     /// Returns `true` if the student has not changed anything in the current task.
     pub(crate) fn is_untouched(&self) -> bool {
         self.status == TaskStatus::Unattempted && self.attempt == self.task_start
+    }
+
+    /// Records that `scenario` solves the current task of `step`.
+    pub(super) fn record_solution(&mut self, step: &LessonStep, scenario: &Scenario) {
+        let mut attempt = self.to_attempt(step, scenario);
+        // A successful attack leaves its schedule in the scenario. If the student then solves the
+        // task again, that schedule must not look like a change to locked values.
+        if let Some(earlier) = self.solved_attempts.get(self.task_index)
+            && let Some(task) = step.tasks().nth(self.task_index)
+            && task.has_attack()
+            && !task.wants_protection()
+        {
+            let edits =
+                Changes::copied_from(scenario, task.controls.iter().flat_map(Control::paths));
+            let Ok(rebased) = edits.apply(&earlier.scenario) else { return };
+            attempt.scenario = rebased;
+        }
+        self.solved_attempts.truncate(self.task_index);
+        self.solved_attempts.push(Rc::new(attempt));
+    }
+
+    /// Returns the solution of each solved task, followed by any failed attempt at the next task.
+    pub(super) fn attempts(&self, step: &LessonStep) -> Vec<Attempt> {
+        let has_failed = self.solution.is_none() && matches!(self.status, TaskStatus::Failed(_));
+        let failed = has_failed.then(|| self.to_attempt(step, &self.attempt));
+        self.solved_attempts.iter().map(|attempt| Attempt::clone(attempt)).chain(failed).collect()
+    }
+
+    fn to_attempt(&self, step: &LessonStep, scenario: &Scenario) -> Attempt {
+        let target = step.tasks().nth(self.task_index).and_then(|task| task.playhead);
+        Attempt {
+            scenario: scenario.clone(),
+            choice: self.chosen_answers.last().copied(),
+            playhead: target.map(|_| self.playhead),
+        }
     }
 
     /// Starts the next task from the current attempt.
@@ -88,6 +127,7 @@ impl StepProgress {
             is_protected: self.is_protected,
             attack_run: self.attack_run.take(),
             start: self.start.clone(),
+            solved_attempts: std::mem::take(&mut self.solved_attempts),
             ..Self::new(self.attempt.clone(), self.playhead)
         };
     }

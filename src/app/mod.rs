@@ -77,7 +77,7 @@ pub(crate) use selection::{
 };
 pub(crate) use source::{Problem, SourceText};
 pub(crate) use standalone::{FileContents, StandaloneFile};
-pub(crate) use state::App;
+pub(crate) use state::{App, ExerciseCommand};
 pub(crate) use status::announcement;
 pub(crate) use systems::SystemRun;
 pub(crate) use version::{Version, entry_title};

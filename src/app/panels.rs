@@ -11,6 +11,7 @@ use crate::app::standalone::FileContents;
 use crate::app::version::Version;
 use leaseline::id::ProcessId;
 use leaseline::setting::keyword_enums;
+use std::rc::Rc;
 
 /// The state of everything around the timeline.
 #[derive(Clone, Debug, Default)]
@@ -23,6 +24,8 @@ pub(crate) struct Panels {
     pub field_error: Option<FieldError>,
     /// The contents of the text editor while it is open.
     pub text: Option<SourceText>,
+    /// The names and links to grade. They are never saved.
+    pub submissions: Rc<str>,
     /// Text that was closed without being run, and the version it was based on.
     stashed_text: Option<(SourceText, Version)>,
 }
@@ -162,6 +165,10 @@ pub(crate) enum Card {
     Legend,
     /// A comparison of the scenario across all lock services.
     Systems,
+    /// A link to the exercise without its answers.
+    StudentLink,
+    /// The grades of students' solutions.
+    Grade,
 }
 
 /// The options for an embed snippet.

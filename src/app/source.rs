@@ -1,6 +1,6 @@
 //! The contents of the text editor, with the locations of any errors.
 
-use leaseline::scenario::{Document, Error};
+use leaseline::scenario::{Document, Error, json};
 use std::ops::Range;
 
 /// A scenario's source text and its errors.
@@ -33,15 +33,31 @@ impl SourceText {
         problems.sort_by_key(|problem| problem.range.start);
         Self { text: text.to_owned(), problems }
     }
+
+    /// Returns `true` if the text seems to have a lesson. The text does not have to parse.
+    pub(crate) fn mentions_lesson(&self) -> bool {
+        self.text.contains("\"lesson\"")
+    }
+}
+
+impl Problem {
+    /// Locates a message that starts with a path and a colon.
+    pub(crate) fn locate(text: &str, message: &str) -> Self {
+        let range = message.split_once(": ").and_then(|(path, _)| json::locate(text, path));
+        problem_at(text, range.unwrap_or_default(), message.to_owned())
+    }
 }
 
 fn problem(text: &str, error: &Error) -> Problem {
-    let range = error.range.clone().unwrap_or_default();
+    problem_at(text, error.range.clone().unwrap_or_default(), error.without_line_number())
+}
+
+fn problem_at(text: &str, range: Range<usize>, message: String) -> Problem {
     let utf16_offset = |end: usize| text[..end].encode_utf16().count();
     Problem {
         line: text[..range.start].matches('\n').count() + 1,
         range: utf16_offset(range.start)..utf16_offset(range.end),
-        message: error.without_line_number(),
+        message,
     }
 }
 

@@ -7,6 +7,8 @@ pub(crate) mod control;
 mod page;
 mod pending;
 pub(crate) mod setup;
+mod teacher;
+mod worker;
 
 pub(crate) use page::Page;
 pub(crate) use pending::is_idle;

@@ -6,6 +6,7 @@ use std::io::{self, Read};
 
 use crate::{Error, Result};
 use clap::builder::{PossibleValuesParser, TypedValueParser};
+use leaseline::judge::MAX_SUBMISSIONS_BYTES;
 use leaseline::scenario::link::{self, LinkError};
 use leaseline::scenario::{self, Variant};
 use leaseline::setting::Keyword;
@@ -143,6 +144,22 @@ pub(crate) fn read_editable(name: &str) -> Result<String> {
 
 pub(crate) fn read_stdin() -> Result<String> {
     read("standard input", io::stdin().lock())
+}
+
+/// Reads a list of submissions from a file, or from standard input for `-`. Spreadsheets often save
+/// names in a legacy encoding, which leaves the links intact, so invalid UTF-8 is not an error.
+pub(crate) fn read_submissions(name: &str) -> Result<String> {
+    let (mut bytes, limit) = (Vec::new(), MAX_SUBMISSIONS_BYTES as u64 + 1);
+    let result = match name {
+        "-" => io::stdin().take(limit).read_to_end(&mut bytes),
+        _ => File::open(name).and_then(|file| file.take(limit).read_to_end(&mut bytes)),
+    };
+    let name = display_name(name);
+    result.map_err(|error| Error(format!("{name}: cannot be read: {error}")))?;
+    if bytes.contains(&0) {
+        return Err(Error(format!("{name}: not UTF-8 text; save the list as \"CSV UTF-8\"")));
+    }
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
 fn not_in_gallery(name: &str) -> String {

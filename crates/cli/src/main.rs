@@ -6,6 +6,7 @@
 mod cases;
 mod check;
 mod explore;
+mod grade;
 mod input;
 mod link;
 mod list;
@@ -31,6 +32,7 @@ Examples:
   leaseline run paused-holder --variant \"fencing off\"
   leaseline run my-scenario.json --json | jq .verdict
   leaseline check scenarios/*.json
+  leaseline grade exercise.json submissions.txt --csv
   leaseline explore billing-twice
   leaseline sweep paused-holder --over ttl=5s..60s --over pause=0s..90s
   leaseline svg paused-holder -o paused-holder.svg
@@ -52,6 +54,8 @@ enum Command {
     Run(run::Arguments),
     /// Run scenarios and their variants, and check their expectations.
     Check(check::Arguments),
+    /// Rerun students' solution links against an exercise, and print a row for each.
+    Grade(grade::Arguments),
     /// Search a scenario's other schedules for harm, and suggest remedies.
     Explore(explore::Arguments),
     /// Vary a scenario's durations to see where its outcome changes.
@@ -109,6 +113,7 @@ fn main() -> ExitCode {
     let result = match &arguments.command {
         Command::Run(arguments) => run::run(arguments),
         Command::Check(arguments) => check::check(arguments),
+        Command::Grade(arguments) => grade::grade(arguments),
         Command::Explore(arguments) => explore::explore(arguments),
         Command::Sweep(arguments) => sweep::sweep(arguments),
         Command::List(arguments) => list::list(arguments),

@@ -3,6 +3,7 @@
 //! The worker is a separate WebAssembly module, optimized for speed and loaded on demand. This
 //! library holds its messages and the logic that needs no browser.
 
+mod exercise;
 mod message;
 
 use std::rc::Rc;
@@ -24,6 +25,8 @@ pub struct Worker {
     options: Options,
     map: Option<(RequestId, MapRequest)>,
     job: Option<Job>,
+    unverified: Option<(RequestId, String)>,
+    grading: Option<exercise::Grading>,
     is_paused: bool,
 }
 
@@ -36,11 +39,15 @@ struct Job {
 }
 
 impl Worker {
-    /// Accepts a request. A request with an invalid scenario gets no response.
+    /// Accepts a request. A request to explore or map an invalid scenario gets no response.
     pub fn handle(&mut self, request: WorkerRequest) {
         match request {
             WorkerRequest::SetPaused(is_paused) => self.is_paused = is_paused,
             WorkerRequest::Map(id, map) => self.map = Some((id, map)),
+            WorkerRequest::Verify(id, exercise) => self.unverified = Some((id, exercise)),
+            WorkerRequest::Grade { id, exercise, submissions } => {
+                self.grading = Some(exercise::Grading::new(id, &exercise, &submissions));
+            }
             WorkerRequest::Design(id, scenario) => {
                 let explorer = Explorer::new(&scenario, self.options).ok();
                 self.job = explorer.map(|explorer| Job { id, explorer, reported_phase: None });
@@ -50,11 +57,21 @@ impl Worker {
 
     /// Returns whether [`Worker::step`] has work to do.
     pub fn is_busy(&self) -> bool {
-        self.map.is_some() || self.job.is_some() && !self.is_paused
+        self.map.is_some()
+            || self.unverified.is_some()
+            || self.grading.is_some()
+            || self.job.is_some() && !self.is_paused
     }
 
     /// Does a small amount of work and passes any responses to `send`.
     pub fn step(&mut self, mut send: impl FnMut(WorkerResponse)) {
+        if let Some((id, exercise)) = self.unverified.take() {
+            send(WorkerResponse::Problems(id, exercise::verify(&exercise)));
+        }
+        if let Some(response) = self.grading.as_mut().and_then(exercise::Grading::step) {
+            self.grading = None;
+            send(response);
+        }
         // Explore before computing the map: the first `Design` response is faster to produce, and
         // the page needs it sooner.
         if let Some(job) = self.job.as_mut().filter(|_| !self.is_paused) {

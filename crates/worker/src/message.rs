@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use leaseline::explore::{Cell, MapTarget};
+use leaseline::judge::Grade;
 use leaseline::time::{Duration, Instant};
 use leaseline::{Answer, Scenario};
 use serde::de::DeserializeOwned;
@@ -20,6 +21,17 @@ pub enum WorkerRequest {
     Map(RequestId, MapRequest),
     /// Pauses or resumes the exploration, to keep drags and playback smooth.
     SetPaused(bool),
+    /// Verifies the lesson in a scenario file, given as JSON.
+    Verify(RequestId, String),
+    /// Grades solutions.
+    Grade {
+        /// The number of the request.
+        id: RequestId,
+        /// The teacher's scenario file, as JSON.
+        exercise: String,
+        /// The pasted names and links.
+        submissions: String,
+    },
 }
 
 /// A message from the worker.
@@ -29,6 +41,10 @@ pub enum WorkerResponse {
     Design(RequestId, DesignState),
     /// The cells of a safety map.
     Map(RequestId, Vec<Cell>),
+    /// The problems of a lesson, each starting with its path.
+    Problems(RequestId, Vec<String>),
+    /// A grade for each submission, or the reason that nothing can be graded.
+    Grades(RequestId, Result<Vec<Grade>, String>),
 }
 
 /// The parameters of a [safety map](leaseline::explore::safety_map).

@@ -22,6 +22,7 @@ const NEW_SCENARIO: &str = r#"{
 impl App {
     /// Executes a command. Failures are reported in a notice.
     pub(crate) fn apply(&mut self, command: Command) {
+        let before = self.document.version().clone();
         let Self { document, viewport, panels, .. } = self;
         match command {
             Command::SelectScenario(name) => match Version::gallery(&name) {
@@ -36,6 +37,7 @@ impl App {
             Command::OpenDraft(draft) => draft.open(self),
             Command::Lesson(command) => self.apply_lesson_command(command),
             Command::Task(command) => self.apply_task_command(command),
+            Command::Exercise(command) => self.apply_exercise_command(command),
 
             Command::Edit(Edit::Value(path, edit)) if path.is_in_lesson() => {
                 self.edit_lesson(path, edit);
@@ -91,6 +93,7 @@ impl App {
             Command::SetTheme(theme) => self.settings.theme = theme,
             Command::SetView(view) => self.settings.view = view,
         }
+        self.sync_exercise_text(&before);
     }
 
     /// Opens a version in the workbench as one undo step.

@@ -101,6 +101,9 @@ impl App {
         if self.is_confined_to_lesson() {
             return;
         }
+        if self.is_trying_exercise() {
+            return self.resume_editing();
+        }
         self.finish_interaction();
         let scenario = self.drawn_scenario().scenario.clone();
         let Version { source, variant, .. } = self.document.version().clone();

@@ -1,6 +1,9 @@
 //! The application state.
 
 mod apply;
+mod exercise;
+#[cfg(test)]
+mod exercise_tests;
 mod lesson;
 mod task;
 #[cfg(test)]
@@ -13,11 +16,14 @@ use crate::app::playback::Speed;
 use crate::app::route::{Route, Settings};
 use crate::app::run::ShownScenario;
 use crate::app::selection::Selection;
+use crate::app::source::SourceText;
 use crate::app::version::{Version, built_in};
 use crate::app::viewport::Viewport;
 use leaseline::scenario::{DEFAULT_SCENARIO, Scenario};
 use leaseline_draw::Shared;
 use std::rc::Rc;
+
+pub(crate) use exercise::ExerciseCommand;
 
 /// The state of the page.
 ///
@@ -34,6 +40,8 @@ pub(crate) struct App {
     /// The display options from the URL.
     pub settings: Settings,
     lesson: Option<OpenLesson>,
+    /// The document and the text to return to after trying an exercise.
+    editor: Option<(OpenDocument, Option<SourceText>)>,
 }
 
 impl App {
@@ -53,7 +61,14 @@ impl App {
         }
         let document = OpenDocument::new(version).expect("gallery scenarios compile");
         let viewport = Viewport::new(document.shown(), Speed::default());
-        let mut app = Self { document, viewport, panels, settings: route.settings, lesson: None };
+        let mut app = Self {
+            document,
+            viewport,
+            panels,
+            settings: route.settings,
+            lesson: None,
+            editor: None,
+        };
         if let Some(json) = &route.document {
             app.load(json);
             if !route.settings.workbench {

@@ -118,6 +118,8 @@ impl TaskRunner<'_> {
     }
 
     fn judge(&self, task: &Task) -> Result<(), judge::UnmetGoal> {
+        // A handle stops at its limits, but an input field does not.
+        judge::check_limits(task, &self.lesson.progress.task_start, &self.attempt())?;
         judge::judge(task, &self.attempt(), Some(*self.playhead))
     }
 
@@ -199,6 +201,7 @@ impl TaskRunner<'_> {
     /// Advances to the step's next task, or marks the step as solved.
     fn complete_task(&mut self, solution: Rc<Scenario>) {
         let lesson = &mut *self.lesson;
+        lesson.progress.record_solution(&lesson.step().clone(), &solution);
         if lesson.progress.task_index + 1 >= lesson.step().tasks().count() {
             lesson.progress.solution = Some(solution);
             return self.set_status(TaskStatus::Solved);

@@ -1,6 +1,8 @@
 //! The page header: scenario menus, undo and redo, theme and file actions.
 
-use crate::app::{App, Card, Command, LESSONS, LessonCommand, Version, describe, entry_title};
+use crate::app::{
+    App, Card, Command, ExerciseCommand, LESSONS, LessonCommand, Version, describe, entry_title,
+};
 use crate::ui::control::{Choice, compact_menu, compare_menu};
 use crate::ui::lesson::lesson_menu;
 use crate::ui::panel::{Icon, click, icon, icon_button, logo};
@@ -70,6 +72,7 @@ fn more_menu(app: &App, dispatch: &Callback<Command>, onpick: Callback<Event>) -
             <div id="more-menu" popover="auto" class="card more-menu">
                 if app.settings.edit {
                     { item("new", "New scenario".into(), Icon::PLUS, Command::New) }
+                    { item("new-exercise", "New exercise".into(), Icon::PLUS, Command::Exercise(ExerciseCommand::New)) }
                     <label class="plain">
                         { icon(Icon::OPEN) }{ "Open a file…" }
                         <input type="file" accept=".json,application/json" data-testid="open-file"

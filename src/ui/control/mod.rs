@@ -36,9 +36,9 @@ pub(crate) use menu::{Choice, compact_menu, filtered_keyword_menu, keyword_menu,
 pub(crate) use playback::{
     CurrentEventProps, current_event, play_button, playback_controls, view_menu,
 };
-pub(crate) use share::{embed_card, share_card};
+pub(crate) use share::{copy, embed_card, select_on_focus, share_card, student_link_card};
 pub(crate) use standalone::standalone_card;
 pub(crate) use switch::{fencing_switch, option_switch, view_switch};
 pub(crate) use systems::{system_card, system_comparison};
-pub(crate) use text::{TEXT_FIELD_ID, text_card};
+pub(crate) use text::{TEXT_FIELD_ID, problem_item, text_card};
 pub(crate) use truncation::cut_off_notice;

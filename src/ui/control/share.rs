@@ -48,6 +48,28 @@ pub(crate) fn share_card(app: &App, base_url: &str, dispatch: &Callback<Command>
     dialog("Link to this scenario", "sheet", dispatch, close(&app.panels.layout), children)
 }
 
+/// Renders the dialog with a link that opens the exercise without its answers or the workbench.
+pub(crate) fn student_link_card(app: &App, base_url: &str, dispatch: &Callback<Command>) -> Html {
+    let children = match app.exercise().map(|source| source.lesson_target(0, false)) {
+        None => html! { <p>{ "This scenario has no exercise." }</p> },
+        Some(Err(error)) => html! { <p>{ capitalized(&error.to_string()) }{ "." }</p> },
+        Some(Ok(target)) => {
+            let url = target.url(base_url, &["workbench=0".to_owned()]);
+            html! {
+                <>
+                    <p>{ "This link contains the exercise without your answer. Keep it: you can grade \
+                          against it later. If you change the exercise, hand out a new link." }</p>
+                    <input type="text" readonly=true class="copy" aria-label="Link"
+                        data-testid="student-link" value={url.clone()} onfocus={select_on_focus()} />
+                    { copy_button(&app.panels.layout, dispatch, url, "student-link-copy") }
+                    <p>{ "Exercises are for practice, because the answer can always be computed." }</p>
+                </>
+            }
+        }
+    };
+    dialog("Link for students", "sheet", dispatch, close(&app.panels.layout), children)
+}
+
 /// Renders the checkbox that includes the lesson in the link.
 fn lesson_checkbox(panels: &PanelState, included: bool, dispatch: &Callback<Command>) -> Html {
     let toggle = panels.update(|panels| panels.share_lesson = Some(!included));
@@ -211,7 +233,7 @@ fn embed_setter<T: 'static>(
 }
 
 /// Returns a focus handler that selects the field's contents.
-fn select_on_focus() -> Callback<FocusEvent> {
+pub(crate) fn select_on_focus() -> Callback<FocusEvent> {
     Callback::from(|event: FocusEvent| {
         event.target_unchecked_into::<HtmlInputElement>().select();
     })
@@ -219,7 +241,7 @@ fn select_on_focus() -> Callback<FocusEvent> {
 
 /// Copies `text` to the clipboard and reports whether it succeeded. The clipboard is unavailable in
 /// insecure contexts and may be blocked in frames.
-fn copy(text: String, on_result: Callback<bool>) {
+pub(crate) fn copy(text: String, on_result: Callback<bool>) {
     let pending = Pending::start();
     spawn_local(async move {
         let navigator = web_sys::window().map(|window| window.navigator());

@@ -25,10 +25,12 @@ pub(crate) fn text_card((source, dispatch): &(SourceText, Callback<Command>)) ->
                     aria-invalid={(!problems.is_empty()).then_some("true")} value={text.clone()}
                     {oninput} />
                 <div class="problems" role="region" aria-label="Errors in the text">
-                    if problems.is_empty() {
+                    if problems.is_empty() && source.mentions_lesson() {
+                        { exercise_guide() }
+                    } else if problems.is_empty() {
                         <p>{ "No errors." }</p>
                     } else {
-                        <ol>{ for problems.iter().map(problem) }</ol>
+                        <ol>{ for problems.iter().map(problem_item) }</ol>
                     }
                 </div>
             </div>
@@ -41,8 +43,35 @@ pub(crate) fn text_card((source, dispatch): &(SourceText, Callback<Command>)) ->
     }
 }
 
+/// Explains the keys of a task.
+fn exercise_guide() -> Html {
+    let keys = [
+        (
+            "clients",
+            "Each client’s program and pauses. Click “Run it” to see them on the timeline.",
+        ),
+        ("say", "What students should change and achieve."),
+        (
+            "expect",
+            "The goal, such as \"verdict\": \"violated\", \"stale_writes_accepted\": 0 or \"protected\": true.",
+        ),
+        (
+            "answer",
+            "Values that solve the task, such as \"/service/ttl\": \"20s\". Lists count from 0. \
+                    Students can edit only these values.",
+        ),
+        ("hint", "Shown when a student asks for it."),
+        ("done", "Shown when the task is solved."),
+    ];
+    html! {
+        <dl class="exercise-guide">
+            { for keys.map(|(key, meaning)| html! { <><dt>{ key }</dt><dd>{ meaning }</dd></> }) }
+        </dl>
+    }
+}
+
 /// Renders an error as a button that selects the offending text.
-fn problem(problem: &Problem) -> Html {
+pub(crate) fn problem_item(problem: &Problem) -> Html {
     let range = problem.range.clone();
     let onclick =
         Callback::from(move |_: MouseEvent| select_range(range.start as u32, range.end as u32));

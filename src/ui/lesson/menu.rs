@@ -1,6 +1,9 @@
 //! The list of lessons.
 
-use crate::app::{App, Card, Command, LESSONS, LessonCommand, OpenLesson, PanelState, entry_title};
+use crate::app::{
+    App, Card, Command, ExerciseCommand, LESSONS, LessonCommand, OpenLesson, PanelState,
+    entry_title,
+};
 use crate::ui::panel::{Icon, icon};
 use leaseline::scenario::course;
 use leaseline_draw::part::part;
@@ -41,16 +44,13 @@ fn menu(props: &MenuProps) -> Html {
             <button type="button" class="quiet-button" popovertarget="lesson-list" data-testid="lessons">{ &props.label }</button>
             <div id="lesson-list" popover="auto" class="card lesson-list">
                 <ol>{ for lessons }</ol>
-                { for props.panels.iter().map(|panels| teacher_actions(panels, &props.dispatch)) }
+                { teacher_actions(props.panels.as_ref(), &props.dispatch) }
             </div>
         </>
     }
 }
 
-fn teacher_actions(panels: &PanelState, dispatch: &Callback<Command>) -> Html {
-    let present = panels.update(|panels| panels.presenting = true);
-    let embed = panels.update(|panels| panels.card = Some(Card::Embed));
-    let download = panels.update(|panels| panels.card = Some(Card::Standalone));
+fn teacher_actions(panels: Option<&PanelState>, dispatch: &Callback<Command>) -> Html {
     let button = |testid: &'static str, symbol: Icon, label: &str, command: Command| {
         let onclick = dispatch.reform(move |_: MouseEvent| command.clone());
         html! {
@@ -61,9 +61,13 @@ fn teacher_actions(panels: &PanelState, dispatch: &Callback<Command>) -> Html {
     };
     html! {
         <div class="for-teachers">
-            { button("present-lesson", Icon::PRESENT, "Present this lesson", present) }
-            { button("embed-lesson", Icon::EMBED, "Embed in course notes", embed) }
-            { button("download-lesson", Icon::EXPORT, "Download as one HTML file", download) }
+            if let Some(panels) = panels {
+                { button("present-lesson", Icon::PRESENT, "Present this lesson", panels.update(|panels| panels.presenting = true)) }
+                { button("embed-lesson", Icon::EMBED, "Embed in course notes", panels.update(|panels| panels.card = Some(Card::Embed))) }
+                { button("download-lesson", Icon::EXPORT, "Download as one HTML file", panels.update(|panels| panels.card = Some(Card::Standalone))) }
+            }
+            { button("write-exercise", Icon::TEXT, "Write an exercise", Command::Exercise(ExerciseCommand::New)) }
+            { button("grade-solutions", Icon::CHECK, "Grade solutions", Command::Exercise(ExerciseCommand::Show(Card::Grade))) }
         </div>
     }
 }

@@ -12,6 +12,7 @@ mod prerender;
 mod present;
 mod question;
 mod recap;
+mod solution;
 mod targets;
 mod task;
 mod text;

@@ -68,7 +68,9 @@ fn top_bar(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
             }
             if app.settings.workbench {
                 <button type="button" class="quiet-button leave" data-testid="leave-lesson" onclick={click(dispatch, leave)}>
-                    if panels.presenting { { "Stop presenting" } } else { { "Workbench" }<span aria-hidden="true">{ " →" }</span> }
+                    if panels.presenting { { "Stop presenting" } }
+                    else if app.is_trying_exercise() { { "Back to editing" } }
+                    else { { "Workbench" }<span aria-hidden="true">{ " →" }</span> }
                 </button>
             }
         </header>

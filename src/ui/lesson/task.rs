@@ -8,6 +8,7 @@ use crate::app::{
 };
 use crate::ui::control::{Choice, TimeField, menu, time_field};
 use crate::ui::lesson::question::{answers, earlier_answers};
+use crate::ui::lesson::solution::solution_button;
 use crate::ui::lesson::text::MarkupRenderer;
 use crate::ui::panel::click;
 use leaseline::scenario::{Paragraph, Span, Task};
@@ -135,8 +136,9 @@ fn buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
         let class = if is_ready { "attack is-ready" } else { "attack" };
         add("attack", class, "Attack", Command::Task(TaskCommand::Attack));
     }
-    // An embedded lesson does not link to the next one.
-    let has_next = !is_last || (!is_embedded && app.settings.workbench);
+    // An embedded lesson does not link to the next one, and an exercise ends with handing it in.
+    let is_exercise = lesson.gallery_index().is_none() && lesson.source.document.task_count() > 0;
+    let has_next = !is_last || (!is_exercise && !is_embedded && app.settings.workbench);
     if has_next && !needs_solution {
         let label = match lesson.gallery_index() {
             _ if !is_last => "Next",
@@ -164,7 +166,7 @@ fn buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
     if lesson.demo.is_some() && lesson.animation.is_none() {
         add("my-run", quiet, "Show my run", Command::Task(TaskCommand::ShowAttempt));
     }
-    html! { <div class="lesson-buttons">{ for buttons }</div> }
+    html! { <div class="lesson-buttons"><>{ for buttons }</>{ solution_button(app, lesson) }</div> }
 }
 
 fn field(field: TaskField, dispatch: &Callback<Command>) -> Html {

@@ -1,7 +1,8 @@
 //! Connects the page to the worker that explores the current scenario.
 
 use crate::app::{App, MapPosition, OpenLesson, SafetyMap};
-use js_sys::{Function, Reflect};
+use crate::ui::worker::{self, Listener};
+use js_sys::Function;
 use leaseline::scenario::Scenario;
 use leaseline_draw::Shared;
 use leaseline_worker::{
@@ -27,6 +28,8 @@ pub(super) struct ExplorerResults {
 struct Connection {
     /// Sends a message. `None` until the worker is started.
     post: Option<Function>,
+    /// Keeps the subscription to the worker's messages alive.
+    listener: Option<Rc<Listener>>,
     last_id: RequestId,
     design: Option<(RequestId, Rc<Scenario>)>,
     map: Option<(RequestId, MapRequest)>,
@@ -74,7 +77,7 @@ pub(super) fn use_explorer(app: &App) -> ExplorerResults {
             }
             if connection.borrow().post.is_none() && failed_scenario.as_ref() != Some(scenario) {
                 let failed_scenario = setters.failed_scenario.clone();
-                let post = connect(connection.clone(), setters);
+                let post = connect(&connection, setters);
                 if post.is_none() {
                     // The loader script is missing.
                     failed_scenario.set(Some(scenario.clone()));
@@ -102,16 +105,17 @@ struct Setters {
     failed_scenario: UseStateSetter<Option<Rc<Scenario>>>,
 }
 
-/// Starts the worker through `www/explorer.js` and returns the function that sends it messages.
-fn connect(connection: Rc<RefCell<Connection>>, setters: Setters) -> Option<Function> {
-    let on_message = Closure::<dyn Fn(Option<String>)>::new(move |text: Option<String>| {
-        let mut connection = connection.borrow_mut();
+/// Subscribes to the worker and returns the function that sends it messages.
+fn connect(connection: &Rc<RefCell<Connection>>, setters: Setters) -> Option<Function> {
+    let shared = connection.clone();
+    let listener: Rc<Listener> = Rc::new(move |text| {
+        let mut connection = shared.borrow_mut();
         let Some(text) = text else {
             let current = std::mem::take(&mut *connection).design;
             setters.failed_scenario.set(current.map(|(_, scenario)| scenario));
             return;
         };
-        match decode(&text) {
+        match decode(text) {
             Some(WorkerResponse::Design(id, state)) => {
                 if let Some(update) = connection.receive(id, state) {
                     setters.design.set(Some(update));
@@ -125,13 +129,11 @@ fn connect(connection: Rc<RefCell<Connection>>, setters: Setters) -> Option<Func
                         .set(Some(Shared::new(SafetyMap { request: request.clone(), cells })));
                 }
             }
-            None => {}
+            _ => {}
         }
     });
-    let start = Reflect::get(&js_sys::global(), &"leaselineExplorer".into()).ok()?;
-    let post =
-        start.dyn_into::<Function>().ok()?.call1(&JsValue::NULL, &on_message.into_js_value());
-    post.ok()?.dyn_into().ok()
+    connection.borrow_mut().listener = Some(listener.clone());
+    worker::connect(&listener)
 }
 
 impl Connection {

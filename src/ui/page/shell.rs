@@ -4,7 +4,7 @@ use crate::app::{App, Card, Command, ComparedRun, Run, SystemRun, Ui};
 use crate::ui::control::{
     checklist, design_panel, dialog, embed_card, export_card, group_fields, header, help,
     play_button, playback_controls, read_modes, safety_map, scenario_menus, share_card,
-    standalone_card, system_card, system_comparison, view_switch,
+    standalone_card, student_link_card, system_card, system_comparison, view_switch,
 };
 use crate::ui::page::effects::PanelSnapshots;
 use crate::ui::page::explorer::ExplorerResults;
@@ -14,6 +14,7 @@ use crate::ui::page::panels::{
     notices, run_header, setup_card, stage, text_editor, verdict_row, warnings,
 };
 use crate::ui::panel::{click, logo};
+use crate::ui::teacher::{exercise_bar, grade_card};
 use crate::web;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
@@ -63,6 +64,7 @@ pub(super) fn workbench(app: &App, context: &PageContext) -> Html {
         <div class={classes!("app", "workbench", context.phone.then_some("phone"))}>
             { part(field_props.clone(), top_bar) }
             { notices(app, context) }
+            { exercise_bar(app, dispatch) }
             { text_editor(app, context) }
             <main>
                 <section class="run" aria-label="This run">
@@ -180,7 +182,10 @@ pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
 /// Returns the URL that opens the current lesson or edited scenario in the full app.
 pub(super) fn full_page_url(app: &App, context: &PageContext) -> String {
     let base_url = context.base_url.to_string();
-    let edited = app.document.is_edited().then(|| app.document.version().link_target());
+    // The workbench would give away the answer to a teacher's exercise.
+    let is_exercise = app.lesson().is_some_and(|lesson| lesson.gallery_index().is_none());
+    let edited =
+        (app.document.is_edited() && !is_exercise).then(|| app.document.version().link_target());
     match edited.unwrap_or_else(|| app.link_target()) {
         Ok(target) => target.url(&base_url, &app.settings.shared_query()),
         Err(_) => base_url,
@@ -199,6 +204,12 @@ pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
         Some(Card::Export) => {
             let answer = context.explorer.design.as_ref().and_then(|design| design.answer);
             export_card(app, answer, &context.file, dispatch)
+        }
+        Some(Card::StudentLink) => student_link_card(app, &context.base_url, dispatch),
+        Some(Card::Grade) => {
+            let file_dispatch = dispatch.clone();
+            let onpick = Callback::from(move |event| open_selected_file(&event, &file_dispatch));
+            grade_card(app, onpick, dispatch)
         }
         Some(Card::Legend) => {
             let close = panels.update(|panels| panels.card = None);

@@ -1,4 +1,4 @@
-//! Judges a student's attempt at a lesson's task, and verifies whole lessons.
+//! Judges a student's attempt at a lesson's task, verifies whole lessons, and grades solutions.
 //!
 //! The page and `leaseline check` call the same two functions: [`judge`] for a task's goals, and
 //! then [`attack`] if the task has an attack. Neither function searches, so both are fast enough
@@ -6,6 +6,7 @@
 
 mod attack;
 mod feedback;
+mod grade;
 mod progress;
 mod reach;
 #[cfg(test)]
@@ -13,6 +14,10 @@ mod tests;
 mod verify;
 
 pub use attack::{Assumption, Attack, SearchResult, attack};
+pub use grade::{
+    Grade, GradeStatus, Grader, MAX_SUBMISSIONS_BYTES, Submission, grades_to_csv,
+    parse_submissions, summarize_grades,
+};
 pub use progress::requires_progress;
 pub use verify::{verify_lesson, verify_lesson_with_budget};
 
@@ -59,6 +64,18 @@ pub fn judge(task: &Task, attempt: &Scenario, playhead: Option<Instant>) -> Resu
         }
     }
     if requires_progress(task) { progress::check(attempt) } else { Ok(()) }
+}
+
+/// Checks the values that an attempt has changed since `start` against the limits of their handles.
+///
+/// # Errors
+///
+/// Returns the first limit that the attempt exceeds.
+pub fn check_limits(task: &Task, start: &Scenario, attempt: &Scenario) -> Result<(), UnmetGoal> {
+    task.controls.iter().try_for_each(|control| match control.exceeded_limit(start, attempt) {
+        Some(limit) => Err(UnmetGoal::new(format!("{} must be {limit}.", control.name()))),
+        None => Ok(()),
+    })
 }
 
 fn judge_goal(goal: &Goal, attempt: &Scenario) -> Result<(), UnmetGoal> {

@@ -339,7 +339,7 @@ impl Verifier<'_> {
 }
 
 /// Returns whether two JSON Pointers name the same value, or a value and a part of that value.
-fn pointers_overlap(first: &str, second: &str) -> bool {
+pub(super) fn pointers_overlap(first: &str, second: &str) -> bool {
     first.split('/').zip(second.split('/')).all(|(a, b)| a == b)
 }
 

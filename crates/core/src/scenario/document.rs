@@ -81,6 +81,12 @@ impl Document {
         errors.into_result(Self { value, scenario, variants, expect, lesson })
     }
 
+    /// Returns the number of tasks and questions in the lesson.
+    pub fn task_count(&self) -> usize {
+        let steps = self.lesson.iter().flat_map(|lesson| &lesson.steps);
+        steps.map(lesson::LessonStep::task_count).sum()
+    }
+
     /// Returns a variant and its expectation as a standalone document.
     ///
     /// # Errors

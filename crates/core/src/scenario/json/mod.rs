@@ -35,6 +35,12 @@ pub(super) fn parse(text: &str) -> Result<Parsed, Errors> {
     Ok(Parsed { value, position, errors })
 }
 
+/// Returns the byte range of the value at a path such as `clients[0].name`, or of that value's
+/// nearest ancestor. Returns `None` if `text` is not JSON.
+pub fn locate(text: &str, path: &str) -> Option<std::ops::Range<usize>> {
+    Some(parse(text).ok()?.position.find(path))
+}
+
 /// Converts an error in `json`, which starts at byte `start` of the file.
 fn syntax_error(json: &str, start: usize, error: &serde_json::Error) -> Errors {
     // serde_json counts columns in bytes; editors count characters.

@@ -47,6 +47,13 @@ impl Changes {
         Self::Values(vec![(pointer.into(), value)])
     }
 
+    /// Returns the changes that set each of `pointers` to its value in `source`.
+    pub fn copied_from<'a>(source: &Scenario, pointers: impl Iterator<Item = &'a str>) -> Self {
+        let json = print(source);
+        let value = |pointer| json.pointer(pointer).cloned().unwrap_or_default();
+        Self::Values(pointers.map(|pointer| (pointer.to_owned(), value(pointer))).collect())
+    }
+
     /// Returns the JSON Pointers of the changed values.
     pub fn paths(&self) -> Vec<&str> {
         match self {

@@ -93,7 +93,6 @@ impl Control {
     }
 
     /// Returns whether the control can get from its value in `start` to its value in `scenario`.
-    /// A keyword, such as `never`, is within every handle's limits.
     pub(crate) fn can_reach(&self, start: &Scenario, scenario: &Scenario) -> bool {
         if self.is_switch() {
             return self.selected_index(scenario).is_some();
@@ -101,10 +100,28 @@ impl Control {
         let value_in = |scenario| to_integer(print(scenario).pointer(self.path.as_ref()?)?);
         let step = self.step.as_ref().and_then(to_integer).unwrap_or(1).max(1);
         let [min, max] = self.limits();
-        value_in(scenario).is_none_or(|value| {
-            let is_stop = value % step == 0 || value == min || value == max;
-            (min..=max).contains(&value) && (is_stop || value_in(start) == Some(value))
-        })
+        self.exceeded_limit(start, scenario).is_none()
+            && value_in(scenario).is_none_or(|value| {
+                let is_stop = value % step == 0 || value == min || value == max;
+                (min..=max).contains(&value) && (is_stop || value_in(start) == Some(value))
+            })
+    }
+
+    /// Returns the label, or else the JSON Pointer.
+    pub(crate) fn name(&self) -> &str {
+        self.label.as_deref().or(self.path.as_deref()).unwrap_or("Switch")
+    }
+
+    /// Describes the limit that a handle's new value exceeds, as in `at most "15s"`.
+    pub(crate) fn exceeded_limit(&self, start: &Scenario, scenario: &Scenario) -> Option<String> {
+        let value_in = |scenario| print(scenario).pointer(self.path.as_ref()?).cloned();
+        let value = value_in(scenario).filter(|value| value_in(start).as_ref() != Some(value))?;
+        let [min, max] = self.limits();
+        match to_integer(&value).or((value == "never").then_some(i64::MAX))? {
+            value if value < min => Some(format!("at least {}", self.min.as_ref()?)),
+            value if value > max => Some(format!("at most {}", self.max.as_ref()?)),
+            _ => None,
+        }
     }
 
     fn limits(&self) -> [i64; 2] {

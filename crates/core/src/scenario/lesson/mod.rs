@@ -23,7 +23,7 @@ pub use text::{Mark, Paragraph, Span};
 
 use crate::codec::pairs;
 use crate::protocol::MessageName;
-use crate::scenario::{Names, Scenario, print};
+use crate::scenario::{Names, Scenario};
 use crate::setting::keyword_enums;
 use crate::time::Instant;
 
@@ -130,10 +130,10 @@ impl LessonStep {
     /// Returns the scenario that the step starts with, given the student's solution of the previous
     /// step. Kept values that would make the scenario invalid are ignored.
     pub fn start(&self, previous: Option<&Scenario>) -> Scenario {
-        let kept = previous.filter(|_| !self.keep.is_empty()).map(print).and_then(|previous| {
-            let value = |path| previous.pointer(path).cloned().unwrap_or_default();
-            let values = self.keep.iter().map(|path| (path.clone(), value(path)));
-            Changes::Values(values.collect()).apply(&self.scenario).ok()
+        let kept = previous.filter(|_| !self.keep.is_empty()).and_then(|previous| {
+            Changes::copied_from(previous, self.keep.iter().map(String::as_str))
+                .apply(&self.scenario)
+                .ok()
         });
         kept.unwrap_or_else(|| self.scenario.clone())
     }
@@ -141,6 +141,11 @@ impl LessonStep {
     /// Returns the tasks in the order in which the student solves them.
     pub fn tasks(&self) -> impl Iterator<Item = &Task> {
         self.task.iter().chain(&self.then)
+    }
+
+    /// Returns the number of tasks. A question in a step without tasks counts as one task.
+    pub fn task_count(&self) -> usize {
+        self.tasks().count().max(usize::from(!self.ask.is_empty()))
     }
 
     /// Returns whether the step hides `tokens`, the `badge`, or the process with this name.

@@ -4,6 +4,8 @@
 //! has samples from every release. Links are untrusted input, so their length and decompressed size
 //! are limited, and the JSON is validated like any file.
 
+mod solution;
+
 use std::fmt;
 
 use base64::Engine as _;
@@ -13,6 +15,8 @@ use miniz_oxide::inflate::TINFLStatus;
 use miniz_oxide::inflate::core::inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
 use miniz_oxide::inflate::core::{DecompressorOxide, decompress};
 use percent_encoding::percent_decode_str;
+
+pub use solution::{Attempt, Solution, decode_solution, encode_solution};
 
 use crate::scenario::json::MAX_FILE_BYTES;
 use crate::scenario::{Document, Errors, Scenario, print};
@@ -109,6 +113,11 @@ fn encode_json(value: &serde_json::Value) -> Result<String, LinkError> {
 ///
 /// Fails if the link is malformed, exceeds a size limit or contains an invalid scenario.
 pub fn decode(link: &str) -> Result<Document, LinkError> {
+    Ok(solution::split(&unpack(link)?)?.0)
+}
+
+/// Returns the JSON text in a link.
+fn unpack(link: &str) -> Result<String, LinkError> {
     let fragment = fragment(link)?;
     let char_count = fragment.chars().take(MAX_LINK_LEN + 1).count();
     if char_count > MAX_LINK_LEN {
@@ -121,9 +130,7 @@ pub fn decode(link: &str) -> Result<Document, LinkError> {
     }
     // All characters are valid base64url, so decoding can fail only at the end of the payload.
     let bytes = URL_SAFE_NO_PAD.decode(payload).map_err(|_| LinkError::Truncated)?;
-    let json = inflate(&bytes)?;
-    let json = str::from_utf8(&json).map_err(|_| LinkError::Damaged)?;
-    Ok(Document::parse(json)?)
+    String::from_utf8(inflate(&bytes)?).map_err(|_| LinkError::Damaged)
 }
 
 /// Strips surrounding whitespace and trailing punctuation, which often come along when a link is

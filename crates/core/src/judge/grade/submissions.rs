@@ -1,0 +1,195 @@
+//! Finds names and links in text that was pasted from a spreadsheet, a chat or an email.
+
+use std::ops::Range;
+
+use crate::scenario::Errors;
+use crate::scenario::link::{self, LinkError, MAX_LINK_LEN};
+
+/// The maximum size of a list of submissions, in bytes.
+pub const MAX_SUBMISSIONS_BYTES: usize = 8 << 20;
+
+const MAX_SUBMISSIONS: usize = 5_000;
+
+/// The length from which a run of base64 characters counts as a part of a link and not as a name.
+const MIN_PAYLOAD_LEN: usize = 30;
+
+/// A name and the link that was handed in under that name.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Submission {
+    /// The text next to the link, or the line number if there is no such text.
+    pub name: String,
+    /// The link's fragment with its `#`, a URL without a fragment, or an empty string.
+    pub link: String,
+    /// Whether another submission has the same name.
+    pub is_repeated: bool,
+}
+
+/// Returns a submission for each link and for each name without a link. Only blank lines and a
+/// header row are skipped. A name may be on the same line as its link or on the line above.
+///
+/// # Errors
+///
+/// Fails if the text exceeds [`MAX_SUBMISSIONS_BYTES`] or has more than 5,000 submissions.
+pub fn parse_submissions(text: &str) -> Result<Vec<Submission>, Errors> {
+    let too_large = |limit| Errors::single("", format!("the list must have at most {limit}"));
+    if text.len() > MAX_SUBMISSIONS_BYTES {
+        return Err(too_large(format!("{MAX_SUBMISSIONS_BYTES} bytes")));
+    }
+    let text = text.replace("\r\n", "\n").replace(['\u{feff}', '\u{200b}', '\u{ad}'], "");
+    let lines: Vec<_> =
+        text.split(['\n', '\r']).map(|line| line.trim_start_matches(['>', ' ']).trim()).collect();
+    let (mut rows, mut line_count) = (Vec::<(String, String)>::new(), 0);
+    while let Some(line) = lines.get(line_count) {
+        line_count += 1;
+        let (mut name, mut links) = split_line(line);
+        if let Some(last) = links.last_mut() {
+            if name.is_empty() {
+                let above = rows.pop_if(|(_, link)| link.is_empty());
+                name = above.map_or_else(|| format!("Line {line_count}"), |(name, _)| name);
+            }
+            line_count += rejoin(last, &lines[line_count..]);
+        } else if !(name.is_empty() || rows.is_empty() && is_header(&name)) {
+            links.push(String::new());
+        }
+        if rows.len() + links.len() > MAX_SUBMISSIONS {
+            return Err(too_large(format!("{MAX_SUBMISSIONS} submissions")));
+        }
+        rows.extend(links.into_iter().map(|link| (name.clone(), link)));
+    }
+    let submissions = rows.iter().map(|(name, link)| Submission {
+        name: name.clone(),
+        link: link.clone(),
+        is_repeated: rows.iter().filter(|(other, _)| other == name).nth(1).is_some(),
+    });
+    Ok(submissions.collect())
+}
+
+/// Separates a line's links from the rest of its text.
+fn split_line(line: &str) -> (String, Vec<String>) {
+    let is_delimiter = |c: char| c.is_whitespace() || ",;|\"<>()[]".contains(c);
+    let (mut rest, mut links) = (String::new(), Vec::new());
+    for piece in line.split_inclusive(is_delimiter) {
+        let word = piece.trim_end_matches(is_delimiter);
+        let url_start = ["https://", "http://", "file://"].iter().find_map(|url| word.find(url));
+        let (start, link) = match (find_fragment(word), url_start) {
+            (Some(range), _) => {
+                // A link from a single-file exercise starts with the name of that file.
+                let prefix = &word[..range.start];
+                let is_path = prefix.contains(".htm") || prefix.contains(['/', '?']);
+                let path_start = is_path.then(|| prefix.find(':').unwrap_or(0));
+                (url_start.or(path_start).unwrap_or(range.start), format!("#{}", &word[range]))
+            }
+            (None, Some(start)) => (start, word[start..].to_owned()),
+            (None, None) => {
+                rest.push_str(piece);
+                continue;
+            }
+        };
+        rest.push_str(word[..start].trim_end_matches('#'));
+        rest.truncate(rest.trim_end_matches(['<', '(', '[', '\'', '`']).len());
+        links.push(link::trimmed(&link).to_owned());
+    }
+    // A row from a learning platform may also link to the student's profile.
+    if links.iter().any(|link| link.starts_with('#')) {
+        links.retain(|link| link.starts_with('#'));
+    }
+    links.dedup();
+    (clean_name(&rest), links)
+}
+
+/// Locates a fragment, without its `#`. Mail filters wrap links and turn the `#` into `%23`.
+fn find_fragment(word: &str) -> Option<Range<usize>> {
+    let after = |marker: &str| word.find(marker).map(|index| index + marker.len());
+    let is_long = word.len() >= MIN_PAYLOAD_LEN;
+    let start = (after("#1.").or_else(|| after("%231.")).map(|end| end - "1.".len()))
+        .or_else(|| after("#").filter(|_| is_long))
+        .or_else(|| (is_long && word.starts_with("1.")).then_some(0))?;
+    Some(start..word[start..].find('&').map_or(word.len(), |length| start + length))
+}
+
+/// Removes quotes and separators from the text around a link.
+fn clean_name(text: &str) -> String {
+    const MAX_CHARS: usize = 200;
+    let is_separator = |c: char| c.is_whitespace() || ",;:|".contains(c);
+    let text = text.replace('\t', ", ").replace(char::is_control, " ");
+    // Within a quoted CSV cell, two quotes stand for one.
+    let parts: Vec<_> = text.split("\"\"").map(|part| part.replace('"', "")).collect();
+    let text = parts.join("\"");
+    let text = text.strip_suffix(",\"").unwrap_or(&text);
+    let text = text.trim_start_matches(is_separator).trim_start_matches("- ");
+    let text = text.trim_end_matches(|c| is_separator(c) || "-–—".contains(c));
+    text.chars().take(MAX_CHARS).collect()
+}
+
+fn is_header(line: &str) -> bool {
+    let line = line.to_ascii_lowercase();
+    let has = |words: &[&str]| line.split(|c: char| !c.is_alphabetic()).any(|w| words.contains(&w));
+    has(&["name", "student", "email"]) && has(&["link", "url", "solution", "submission"])
+}
+
+/// Completes a link that an email client has wrapped, and returns the number of lines used. The
+/// lines are used only if the result decodes, so a cut-off link never swallows the next name.
+fn rejoin(link: &mut String, following: &[&str]) -> usize {
+    let is_base64 = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
+    let mut joined = link.clone();
+    for (index, line) in following.iter().map(|line| link::trimmed(line)).enumerate() {
+        if line.is_empty() || !line.chars().all(is_base64) || joined.len() > MAX_LINK_LEN {
+            break;
+        }
+        joined.push_str(line);
+        match link::decode(&joined) {
+            Ok(_) => {
+                *link = joined;
+                return index + 1;
+            }
+            Err(LinkError::Truncated) if line.len() >= MIN_PAYLOAD_LEN => {}
+            Err(_) => break,
+        }
+    }
+    0
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::Document;
+
+    /// Asserts the rows of `text`, in which `LINK` stands for a valid fragment.
+    #[track_caller]
+    fn check(text: &str, expected: &[(&str, &str)]) {
+        let json = r#"{ "leaseline": 1, "title": "A title that makes the link a few lines long",
+            "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }] }"#;
+        let link = link::encode(&Document::parse(json).unwrap().scenario).unwrap();
+        let wrapped = format!("{}\n> {}\n> {}", &link[..20], &link[20..90], &link[90..]);
+        let rows = parse_submissions(&text.replace("LINK", &link).replace("WRAPPED", &wrapped));
+        let rows = rows.unwrap().into_iter().map(|row| (row.name, row.link.replace(&link, "LINK")));
+        let expected = expected.iter().map(|&(name, link)| (name.to_owned(), link.to_owned()));
+        assert_eq!(rows.collect::<Vec<_>>(), expected.collect::<Vec<_>>(), "{text}");
+    }
+
+    #[test]
+    fn finds_the_name_in_common_layouts() {
+        for text in [
+            "Ng, Zoë https://a.example/?ui=min&step=1#LINK",
+            "\u{feff}Name,Link\r\n\"Ng, Zoë\",\"https://a.example/#LINK\"\r\n\r\n",
+            "Ng\tZoë\t#LINK\thttps://a.example/profile",
+            "Ng, Zoë exercise.html#LINK",
+            "LINK; Ng, Zoë",
+            "- Ng, Zoë:https://a.example/#LINK.",
+            "Ng, Zoë:\n\n<file:///exercise.html#LINK>",
+            "| Ng, Zoë | [https://a.example/#LINK](https://a.example/#LINK) |",
+            "Ng, Zoë - https://filter.example/?url=https%3A%2F%2Fa.example%2F%23LINK&data=1",
+            "> Ng, Zoë https://a.example/#WRAPPED",
+        ] {
+            check(text, &[("Ng, Zoë", "#LINK")]);
+        }
+    }
+
+    #[test]
+    fn no_student_is_dropped() {
+        let rows = [("Ada", "#1.q1bK"), ("Bo", ""), ("Cy", "#LINK"), ("Line 4", "#LINK")];
+        check("Ada #1.q1bK\nBo\nCy #LINK\n#LINK", &rows);
+        check("Ada #1.a #1.b", &[("Ada", "#1.a"), ("Ada", "#1.b")]);
+        assert!(parse_submissions(&"Ada\n".repeat(MAX_SUBMISSIONS + 1)).is_err());
+    }
+}

@@ -1,0 +1,128 @@
+use super::exercise::TEMPLATE;
+use crate::app::snippet::LinkTarget;
+use crate::app::{
+    App, Command, Edit, ExerciseCommand, LESSONS, LessonCommand, Problem, Route, TaskCommand,
+};
+use leaseline::judge::{Grade, GradeStatus, Grader, parse_submissions, verify_lesson};
+use leaseline::scenario::link::{Solution, encode_solution};
+use leaseline::scenario::{Changes, Document};
+use leaseline_verify::files;
+use std::rc::Rc;
+
+const PAUSE: &str = "/clients/0/pauses/0/for";
+
+fn guide_example(index: usize) -> String {
+    let guide = files::read("docs/exercises.md");
+    guide.split("```json\n").nth(index + 1).unwrap().split("```").next().unwrap().to_owned()
+}
+
+fn try_exercise(text: &str) -> App {
+    let mut app = App::new(&Route::default());
+    app.apply(Command::Exercise(ExerciseCommand::New));
+    app.apply(Command::CheckText(text.to_owned()));
+    app.apply(Command::Exercise(ExerciseCommand::Try));
+    app
+}
+
+fn set(app: &mut App, pointer: &str, value: &str) {
+    let scenario = Changes::single(pointer, value.into()).apply(app.scenario()).unwrap();
+    app.apply(Command::Edit(Edit::Replace(Rc::new(scenario), String::new())));
+}
+
+fn perform(app: &mut App, command: TaskCommand) {
+    app.apply(Command::Task(command));
+    app.apply(Command::Task(TaskCommand::Animate(1.0)));
+}
+
+fn solution(app: &App) -> Solution {
+    app.lesson().unwrap().solution()
+}
+
+fn grade(teacher: &App, solution: &Solution) -> Grade {
+    let rows = parse_submissions(&encode_solution(solution).unwrap()).unwrap();
+    Grader::new(teacher.exercise().unwrap().document.clone()).unwrap().grade(&rows[0])
+}
+
+#[test]
+fn template_is_the_example_that_the_guide_verifies() {
+    assert_eq!(TEMPLATE, guide_example(0));
+}
+
+#[test]
+fn wrong_answer_is_located_in_the_text() {
+    let text = TEMPLATE.replace("\"9s\"", "\"4s\"");
+    let problem = Problem::locate(&text, &verify_lesson(&Document::parse(&text).unwrap())[0]);
+    assert_eq!(text[problem.range], format!("{{ \"{PAUSE}\": \"4s\" }}"));
+}
+
+#[test]
+fn trying_an_exercise_does_not_change_it_but_editing_does() {
+    let text = TEMPLATE.replace("from A", "mine");
+    let mut app = try_exercise(&text);
+    set(&mut app, PAUSE, "9s");
+    app.apply(Command::Lesson(LessonCommand::Leave));
+    assert_eq!(app.panels.text.as_ref().unwrap().text, text);
+    assert_eq!(app.exercise().unwrap().document, Document::parse(&text).unwrap());
+    set(&mut app, PAUSE, "2s");
+    let edited = Document::parse(&app.panels.text.as_ref().unwrap().text).unwrap();
+    assert_eq!(edited.scenario, **app.scenario());
+}
+
+/// Plays each task of the course that needs no search.
+#[test]
+fn grader_agrees_with_the_page_on_the_course() {
+    for name in LESSONS {
+        let mut app = App::new(&Route { lesson: Some((name.to_owned(), 1)), ..Route::default() });
+        for index in 0..app.lesson().unwrap().steps().len() {
+            app.apply(Command::Lesson(LessonCommand::GoTo(index)));
+            for _ in 0..2 * app.lesson().unwrap().step().task_count() {
+                if app.lesson().unwrap().needs_solution() {
+                    perform(&mut app, TaskCommand::ShowMe);
+                }
+            }
+        }
+        let solved = solution(&app).iter().flatten().count();
+        if solved > 0 {
+            let grade = grade(&app, &solution(&app));
+            assert_eq!(grade.solved, solved, "{name}: {}", grade.details);
+        }
+    }
+}
+
+#[test]
+fn attacking_twice_is_not_tampering() {
+    let mut app = try_exercise(&guide_example(1));
+    app.apply(Command::Lesson(LessonCommand::Next));
+    perform(&mut app, TaskCommand::ShowMe);
+    perform(&mut app, TaskCommand::Attack);
+    perform(&mut app, TaskCommand::Attack);
+    let grade = grade(&app, &solution(&app));
+    assert_eq!((grade.status, grade.solved), (GradeStatus::PartlySolved, 1), "{grade:?}");
+}
+
+#[test]
+fn design_is_graded_from_an_embed_that_starts_at_a_later_step() {
+    let teacher = try_exercise(&guide_example(1));
+    let Ok(LinkTarget::Link(link)) = teacher.exercise().unwrap().lesson_target(1, false) else {
+        panic!("a custom exercise is encoded in its link");
+    };
+    let mut student = App::new(&Route { link: Some(link), ..Route::default() });
+    set(&mut student, "/service/ttl", "26s");
+    assert!(grade(&teacher, &solution(&student)).details.contains("at most \"25s\""));
+    set(&mut student, "/service/ttl", "21s");
+    perform(&mut student, TaskCommand::Attack);
+    student.apply(Command::Lesson(LessonCommand::Next));
+    perform(&mut student, TaskCommand::Attack);
+    for (pointer, value, expected) in [
+        ("/resources/0/check", "none", (GradeStatus::PartlySolved, 1)),
+        ("/resources/0/check", "token", (GradeStatus::PartlySolved, 2)),
+        ("/resources/0/check", "version", (GradeStatus::Tampered, 0)),
+        ("/service/ttl", "22s", (GradeStatus::Tampered, 0)),
+    ] {
+        let mut solution = solution(&student);
+        let design = &mut solution[1][0].scenario;
+        *design = Changes::single(pointer, value.into()).apply(design).unwrap();
+        let grade = grade(&teacher, &solution);
+        assert_eq!((grade.status, grade.solved), expected, "{value}: {}", grade.details);
+    }
+}
