@@ -43,6 +43,28 @@ test("a frame of the default size shows the whole verdict", async (t) => {
   assert.ok(hidden <= 0, `${hidden} px are below the frame`);
 });
 
+test("on a slide, clicker keys go to the deck instead of the handle that was just dragged", async (t) => {
+  const page = await open(t);
+  const frame = await mountFrame(page, "?ui=min&scenario=paused-holder", { width: "900" });
+  await page.evaluate(() => {
+    window.calls = [];
+    addEventListener("message", ({ data }) => typeof data === "string" && calls.push(JSON.parse(data)));
+    frames[0].postMessage("slide:start", "*");
+  });
+  const handle = frame.getByTestId("pause-A-1-end");
+  const value = () => settle(frame).then(() => handle.getAttribute("aria-valuenow"));
+  const before = await value();
+  for (const [key, code] of [["PageDown", 34], ["ArrowLeft", 37]]) {
+    await handle.click();
+    await page.keyboard.press(key);
+    assert.equal(await value(), before, key);
+    await page.waitForFunction((code) => calls.some(({ method, args }) => method === "triggerKey" && args[0] === code), code);
+  }
+  await handle.press("Tab");
+  await handle.press("ArrowLeft");
+  assert.notEqual(await value(), before, "keyboard users can still move the handle");
+});
+
 test("a frame in an opaque sandbox works, without storage", async (t) => {
   const page = await open(t);
   const frame = await mountFrame(page, "?ui=min&scenario=paused-holder", { sandbox: "allow-scripts" });

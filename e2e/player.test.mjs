@@ -83,6 +83,7 @@ test("a presented lesson has larger text, and a clicker plays each task before i
   await press(page, "lessons");
   await press(page, "present-lesson");
   assert.ok((await size()) > 1.2 * before);
+  await page.getByRole("slider").first().focus(); // as after a drag
   for (const [name, ...expected] of [["PageDown", 1, "solved"], [" ", 2, "open"], ["ArrowRight", 2, "solved"], ["PageUp", 1, "solved"]]) {
     await key(page, name);
     assert.deepEqual([await step(page), await taskState(page)], expected, name);

@@ -143,6 +143,8 @@
         clearInterval(this.#timer);
         this.toggleAttribute("live", true);
         this.syncTheme();
+        // reveal.js sends this message to its frames, but cannot see a frame in a shadow root.
+        if (this.closest(".reveal .slides")) event.source.postMessage("slide:start", "*");
       } else if (data.type === "resize" && Number.isFinite(data.height)) {
         this.#frame.style.height = `${Math.min(MAX_HEIGHT, Math.max(MIN_HEIGHT, Math.ceil(data.height)))}px`;
       } else if (data.type === "change" && typeof data.verdict === "string" && Array.isArray(data.findings)) {

@@ -4,7 +4,7 @@ use crate::app::{App, Command, LessonCommand, PanelState};
 use crate::ui::lesson::focus::focus_text;
 use crate::ui::pending::Pending;
 use crate::web;
-use gloo_events::{EventListener, EventListenerOptions};
+use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
 use js_sys::{Function, Promise, Reflect};
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
@@ -33,6 +33,17 @@ pub fn use_clicker(app: &App, dispatch: &Callback<Command>) {
         let listeners = document.zip(panels.clone()).map(|(document, panels)| {
             let (on_exit, stop, page) =
                 (dispatch.clone(), stop_presenting(&panels), document.clone());
+            // A handle keeps the focus after a drag, so capture the page keys before they reach it.
+            let on_page_key = dispatch.reform(Command::Lesson);
+            let capture = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
+            let page_key_listener =
+                EventListener::new_with_options(&document, "keydown", capture, move |event| {
+                    if let Some(command) = event.dyn_ref().and_then(page_key_command) {
+                        event.prevent_default();
+                        event.stop_propagation();
+                        on_page_key.emit(command);
+                    }
+                });
             let options = EventListenerOptions::enable_prevent_default();
             let key_listener =
                 EventListener::new_with_options(&document, "keydown", options, move |event| {
@@ -49,16 +60,28 @@ pub fn use_clicker(app: &App, dispatch: &Callback<Command>) {
                         on_exit.emit(stop.clone());
                     }
                 });
-            (key_listener, fullscreen_listener)
+            (page_key_listener, key_listener, fullscreen_listener)
         });
         move || drop(listeners)
     });
 }
 
+fn has_modifier(event: &KeyboardEvent) -> bool {
+    event.ctrl_key() || event.meta_key() || event.alt_key()
+}
+
+fn page_key_command(event: &KeyboardEvent) -> Option<LessonCommand> {
+    match event.key().as_str() {
+        _ if has_modifier(event) => None,
+        "PageDown" => Some(LessonCommand::Advance),
+        "PageUp" => Some(LessonCommand::Back),
+        _ => None,
+    }
+}
+
 fn key_command(event: &KeyboardEvent, panels: &PanelState) -> Option<Command> {
-    let has_modifier = event.ctrl_key() || event.meta_key() || event.alt_key();
     // The lesson or a drag handle may have handled the key already.
-    if has_modifier || event.default_prevented() {
+    if has_modifier(event) || event.default_prevented() {
         return None;
     }
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
@@ -69,8 +92,8 @@ fn key_command(event: &KeyboardEvent, panels: &PanelState) -> Option<Command> {
     }
     match event.key().as_str() {
         "Escape" => Some(stop_presenting(panels)),
-        "ArrowRight" | "PageDown" => Some(Command::Lesson(LessonCommand::Advance)),
-        "ArrowLeft" | "PageUp" => Some(Command::Lesson(LessonCommand::Back)),
+        "ArrowRight" => Some(Command::Lesson(LessonCommand::Advance)),
+        "ArrowLeft" => Some(Command::Lesson(LessonCommand::Back)),
         // Leave the keys below to a focused button: Space clicks, Up and Down move between answers.
         _ if target_matches("button,a,[role=button]") => None,
         "ArrowDown" | " " => Some(Command::Lesson(LessonCommand::Advance)),
