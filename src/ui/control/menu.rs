@@ -111,10 +111,12 @@ fn labeled_select(
         }
         html! { <optgroup key={group.to_string()} label={group}>{ for options }</optgroup> }
     });
+    // Browsers without `field-sizing` size the menu from this label (see `workbench.css`).
+    let selected = choices.iter().find(|choice| *choice.value == *value);
     html! {
         <label class="menu">
             <span class={label_class}>{ label }</span>
-            <span class="select">
+            <span class="select" data-label={selected.map(|choice| choice.label.clone())}>
                 <select ~value={value} data-testid={testid} {onchange}>{ for options }</select>
                 { icon(Icon::DOWN) }
             </span>
