@@ -1,17 +1,17 @@
-// Tests the embed snippets in sites built by mdBook, MkDocs, MyST and Hugo: opens each in Chromium
-// and drags the pause until the verdict changes. `./dev embeds` installs the tools.
+// Tests the embed snippets in the tools they are written for: opens each result in Chromium and
+// drags the pause until the verdict changes. `./dev embeds` installs the tools.
 //
 //   node scripts/embeds.mjs [TOOL]…      for example: mdbook hugo
 //
-// The snippets for plain HTML, Docusaurus and Quarto are not covered.
+// The snippet for Docusaurus is not covered.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
 import { launch, ready } from "../e2e/support/browser.mjs";
-import { drag, pixelsPerSecond, verdict } from "../e2e/support/leaseline.mjs";
+import { center, drag, verdict } from "../e2e/support/leaseline.mjs";
 import { serve } from "../e2e/support/server.mjs";
 
 const TOOLS = path.resolve(".tools");
@@ -35,7 +35,7 @@ function write(dir, files) {
   }
 }
 
-// Each builder returns the output directory, the page to open and the tool's version.
+// Each builder returns the output directory, the pages to open and the tool's version.
 
 async function mdbook(dir, snippets) {
   write(dir, {
@@ -45,7 +45,7 @@ async function mdbook(dir, snippets) {
   });
   const command = path.join(TOOLS, "bin/mdbook");
   await run(command, ["build"], dir);
-  return { site: "book", page: "leases.html", by: await run(command, ["--version"]) };
+  return { site: "book", pages: ["leases.html"], by: await run(command, ["--version"]) };
 }
 
 async function mkdocs(dir, snippets) {
@@ -55,7 +55,7 @@ async function mkdocs(dir, snippets) {
   });
   const command = path.join(TOOLS, "mkdocs/bin/mkdocs");
   await run(command, ["build", "--strict", "--quiet"], dir);
-  return { site: "site", page: "", by: (await run(command, ["--version"])).replace(/ from .*/, "").replace(", version", "") };
+  return { site: "site", pages: ["index.html"], by: (await run(command, ["--version"])).replace(/ from .*/, "").replace(", version", "") };
 }
 
 async function hugo(dir, snippets) {
@@ -70,7 +70,7 @@ async function hugo(dir, snippets) {
     [file]: shortcode,
   });
   await run("hugo", ["--quiet", "--disableKinds", "taxonomy,term,RSS,sitemap"], dir);
-  return { site: "public", page: "", by: /^hugo v[\d.]+/.exec(await run("hugo", ["version"]))[0] };
+  return { site: "public", pages: ["index.html"], by: /^hugo v[\d.]+/.exec(await run("hugo", ["version"]))[0] };
 }
 
 /**
@@ -104,31 +104,91 @@ async function myst(dir, snippets) {
   };
   write(dir, { "site/index.html": `<!doctype html><meta charset="utf-8"><title>Notes</title>${html(content.mdast)}` });
   const version = await run(command, ["--version"]);
-  return { site: "site", page: "", by: `MyST ${version.trim()}, content only, without its theme` };
+  return { site: "site", pages: ["index.html"], by: `MyST ${version.trim()}, content only, without its theme` };
 }
 
-const BUILDS = { mdbook, mkdocs, myst, hugo };
+async function quarto(dir, snippets) {
+  write(dir, {
+    "notes.qmd": `---\ntitle: Leases\n---\n\n${BEFORE}${snippets.Quarto}${AFTER}`,
+    "slides.qmd": `---\nformat: revealjs\n---\n\n## Leases\n\n${snippets.Quarto}\n## Tokens\n\n## Fences\n`,
+  });
+  // Quarto finds Pandoc and Deno through variables that its environment sets.
+  const runQuarto = (...args) => run("micromamba", ["run", "--prefix", path.join(TOOLS, "quarto"), "quarto", ...args], dir);
+  for (const file of ["notes.qmd", "slides.qmd"]) await runQuarto("render", file);
+  return { site: ".", pages: ["notes.html", "slides.html"], by: `Quarto ${await runQuarto("--version")}` };
+}
 
-/** Opens the site, drags the embedded pause and returns the verdicts before and after. */
-async function testEmbed(browser, url, home) {
+/** Runs the cell in a Python kernel and exports the notebook with its output. */
+async function jupyter(dir, snippets) {
+  const cell = { id: "timeline", cell_type: "code", source: snippets["Jupyter notebook"], metadata: {}, outputs: [], execution_count: null };
+  write(dir, { "leases.ipynb": JSON.stringify({ nbformat: 4, nbformat_minor: 5, metadata: {}, cells: [cell] }) });
+  const command = path.join(TOOLS, "jupyter/bin/jupyter-nbconvert");
+  await run(command, ["--execute", "--to", "html", "leases.ipynb"], dir);
+  return { site: ".", pages: ["leases.html"], by: `nbconvert ${await run(command, ["--version"])}` };
+}
+
+/** Builds decks with the iframe and with the element, loaded from the same origin and from another. */
+async function reveal(dir, snippets, home) {
+  const library = path.join(TOOLS, "reveal/node_modules/reveal.js");
+  cpSync(path.join(library, "dist"), path.join(dir, "reveal"), { recursive: true });
+  symlinkSync(path.resolve("dist"), path.join(dir, "leaseline"));
+  const deck = (slide) => `<!doctype html><meta charset="utf-8"><title>Slides</title>
+    <link rel="stylesheet" href="reveal/reveal.css"><link rel="stylesheet" href="reveal/theme/white.css">
+    <div class="reveal"><div class="slides">${slide}<section>Tokens</section><section>Fences</section></div></div>
+    <script src="reveal/reveal.js"></script><script>Reveal.initialize({ transition: "none" })</script>`;
+  const slides = { iframe: snippets["reveal.js"], element: `<section>${snippets["Plain HTML: custom element"]}</section>` };
+  const files = Object.fromEntries(Object.entries(slides).flatMap(([name, slide]) => [
+    [`${name}-cross-origin.html`, deck(slide)],
+    [`${name}-same-origin.html`, deck(slide.replaceAll(home, "leaseline/"))],
+  ]));
+  write(dir, files);
+  const { version } = JSON.parse(readFileSync(path.join(library, "package.json"), "utf8"));
+  return { site: ".", pages: Object.keys(files), by: `reveal.js ${version}` };
+}
+
+const BUILDS = { mdbook, mkdocs, myst, hugo, quarto, jupyter, reveal };
+
+/** Goes from the first slide to the third and back. */
+async function clickThrough(page, next, previous) {
+  for (const [key, slide] of [[next, 1], [next, 2], [previous, 1], [previous, 0]]) {
+    await page.keyboard.press(key);
+    await page.waitForFunction((slide) => Reveal.getIndices().h === slide, slide);
+  }
+}
+
+/** Opens a page, drags the embedded pause and returns a summary of what was checked. */
+async function testEmbed(browser, url) {
   const page = await browser.newPage({ viewport: { width: 1200, height: 900 } });
   try {
+    // Some themes load fonts and MathJax from other hosts, which the test must not depend on.
+    await page.route(/^https:/, (route) => route.abort());
     await page.goto(url);
     const iframe = page.locator("iframe").first();
     await iframe.scrollIntoViewIfNeeded();
     const frame = await (await iframe.elementHandle()).contentFrame();
-    await frame.waitForURL(`${home}**`);
+    await frame.waitForURL(/scenario=/);
     await ready(frame);
     await page.locator("lease-timeline:not([live])").waitFor({ state: "detached" });
-    const before = await verdict(frame);
-    assert.equal(before, "violated", "without fencing, A's late write is accepted");
-    const scale = await pixelsPerSecond(frame, "pause-A-1", 11);
+    assert.equal(await verdict(frame), "violated", "without fencing, A's late write is accepted");
+    const handle = frame.getByTestId("pause-A-1-end");
+    // Measure in the page's pixels, because a deck scales its slides.
+    const [start, end] = [await center(frame.getByTestId("pause-A-1-start")), await center(handle)];
     // Scripts run in the frame, but the mouse belongs to the page.
     const input = { mouse: page.mouse, evaluate: (script) => frame.evaluate(script) };
-    await drag(input, frame.getByTestId("pause-A-1-end"), { x: -8 * scale.x, y: -8 * scale.y });
-    const after = await verdict(frame);
-    assert.equal(after, "safe", "A wakes before its lease runs out");
-    return `${before}, dragged, ${after}`;
+    await drag(input, handle, { x: 0.75 * (start.x - end.x), y: 0.75 * (start.y - end.y) });
+    assert.equal(await verdict(frame), "safe", "A wakes before its lease runs out");
+    if (!(await page.evaluate(() => "Reveal" in window))) return "the drag works";
+
+    const dragged = await handle.getAttribute("aria-valuenow");
+    for (const keys of [["ArrowRight", "ArrowLeft"], ["PageDown", "PageUp"], ["Space", "PageUp"]]) {
+      await clickThrough(page, ...keys);
+      await handle.click();
+      assert.equal(await handle.getAttribute("aria-valuenow"), dragged, `${keys} edited the pause`);
+    }
+    await page.reload();
+    await ready(await (await iframe.elementHandle()).contentFrame());
+    await clickThrough(page, "PageDown", "PageUp");
+    return "the drag works, and so does the clicker, with or without a drag";
   } finally {
     await page.close();
   }
@@ -146,9 +206,9 @@ try {
   for (const name of chosen.length > 0 ? chosen : Object.keys(BUILDS)) {
     let notes;
     try {
-      const { site, page, by } = await BUILDS[name](path.join(dir, name), snippets);
+      const { site, pages, by } = await BUILDS[name](path.join(dir, name), snippets, leaseline.url);
       notes = await serve(path.join(dir, name, site) + path.sep);
-      console.log(`${name}: ${await testEmbed(browser, notes.url + page, leaseline.url)} (${by.trim()})`);
+      for (const page of pages) console.log(`${name}, ${page}: ${await testEmbed(browser, notes.url + page)} (${by.trim()})`);
     } catch (error) {
       failed += 1;
       console.error(`${name}: FAILED: ${error.message}`);

@@ -4,6 +4,10 @@
 MDBOOK_VERSION=0.5.4
 MKDOCS_VERSION=1.6.1
 MYST_VERSION=1.8.3
+QUARTO_VERSION=1.9.38
+NBCONVERT_VERSION=7.18.0
+IPYKERNEL_VERSION=7.4.0
+REVEAL_VERSION=6.0.2
 
 # need_site_generator NAME: installs a site generator into .tools/ (Hugo comes from Debian).
 need_site_generator() {
@@ -15,31 +19,21 @@ need_site_generator() {
         env -u CARGO_TARGET_DIR cargo install mdbook --version "$MDBOOK_VERSION" --locked --root .tools --no-default-features --debug
       fi
       ;;
-    mkdocs)
-      if ! .tools/mkdocs/bin/mkdocs --version 2>/dev/null | grep -qF "version $MKDOCS_VERSION "; then
-        on_path python3 && python3 -c 'import ensurepip' 2>/dev/null || apt_install python3 python3-venv ||
-          fail "MkDocs needs Python 3 with the venv module."
-        start_step "Installing MkDocs $MKDOCS_VERSION into .tools/mkdocs (under a minute)" "pip's error is shown above; if it is a network error, try again."
-        python3 -m venv .tools/mkdocs
-        .tools/mkdocs/bin/pip install --quiet --disable-pip-version-check "mkdocs==$MKDOCS_VERSION"
-      fi
-      ;;
-    myst)
-      if [ "$(.tools/myst/node_modules/.bin/myst --version 2>/dev/null)" != "v$MYST_VERSION" ]; then
-        start_step "Installing MyST $MYST_VERSION into .tools/myst (under a minute)" "npm's error is shown above; if it is a network error, try again."
-        npm install --no-audit --no-fund --prefix .tools/myst "mystmd@$MYST_VERSION"
-      fi
-      ;;
+    mkdocs) pip_tool mkdocs "mkdocs==$MKDOCS_VERSION" ;;
+    myst) npm_tool myst mystmd "$MYST_VERSION" ;;
+    quarto) conda_tool quarto "$QUARTO_VERSION" ;;
+    jupyter) pip_tool jupyter "nbconvert==$NBCONVERT_VERSION" "ipykernel==$IPYKERNEL_VERSION" ;;
+    reveal) npm_tool reveal reveal.js "$REVEAL_VERSION" ;;
     hugo)
       on_path hugo || apt_install hugo || fail "Hugo is not installed. Debian, Ubuntu: apt-get install hugo. macOS: brew install hugo."
       ;;
-    *) fail "unknown tool \`$1\`; expected one of mdbook, mkdocs, myst, hugo." ;;
+    *) fail "unknown tool \`$1\`; expected one of mdbook, mkdocs, myst, hugo, quarto, jupyter, reveal." ;;
   esac
 }
 
 test_embeds() {
   local tools=("$@") tool
-  [ $# -gt 0 ] || tools=(mdbook mkdocs myst hugo)
+  [ $# -gt 0 ] || tools=(mdbook mkdocs myst hugo quarto jupyter reveal)
   need_page_tools
   need_browser
   for tool in "${tools[@]}"; do need_site_generator "$tool"; done

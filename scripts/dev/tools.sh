@@ -110,3 +110,30 @@ need_browser() {
     fail "the tests need a chromedriver that matches the browser. Install it (Debian: apt-get install chromium-driver), or set CHROMEDRIVER."
   export CHROMIUM CHROMEDRIVER
 }
+
+# npm_tool DIRECTORY PACKAGE VERSION: installs an npm package into .tools/DIRECTORY.
+npm_tool() {
+  grep -qsF "\"version\": \"$3\"" ".tools/$1/node_modules/$2/package.json" && return
+  start_step "Installing $2 $3 into .tools/$1 (under a minute)" "npm's error is shown above; if it is a network error, try again."
+  npm install --no-audit --no-fund --prefix ".tools/$1" "$2@$3"
+}
+
+# pip_tool DIRECTORY REQUIREMENT…: installs Python packages into .tools/DIRECTORY.
+pip_tool() {
+  local venv=.tools/$1
+  shift
+  "$venv/bin/pip" install --no-index "$@" >/dev/null 2>&1 && return
+  on_path python3 && python3 -c 'import ensurepip' 2>/dev/null || apt_install python3 python3-venv ||
+    fail "$1 needs Python 3 with the venv module."
+  start_step "Installing $* into $venv (about a minute)" "pip's error is shown above; if it is a network error, try again."
+  python3 -m venv "$venv"
+  "$venv/bin/pip" install --quiet --disable-pip-version-check "$@"
+}
+
+# conda_tool PACKAGE VERSION: installs a package from conda-forge into .tools/PACKAGE.
+conda_tool() {
+  compgen -G ".tools/$1/conda-meta/$1-$2-*" >/dev/null && return
+  on_path micromamba || fail "$1 is installed from conda-forge, which needs micromamba: https://mamba.readthedocs.io"
+  start_step "Installing $1 $2 into .tools/$1 (about a minute)" "micromamba's error is shown above; if it is a network error, try again."
+  micromamba create --yes --quiet --prefix "$PWD/.tools/$1" --channel conda-forge "$1=$2"
+}

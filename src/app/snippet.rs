@@ -27,6 +27,10 @@ keyword_enums! {
         Quarto = "Quarto",
         /// Hugo.
         Hugo = "Hugo",
+        /// A reveal.js slide.
+        Reveal = "reveal.js",
+        /// A code cell of a Jupyter notebook.
+        Jupyter = "Jupyter notebook",
     }
 }
 
@@ -133,6 +137,8 @@ impl Snippet {
             Tool::Myst => self.myst(),
             Tool::Quarto => self.quarto(),
             Tool::Hugo => self.hugo(),
+            Tool::Reveal => format!("<section>\n{}</section>\n", self.render(Tool::Iframe)),
+            Tool::Jupyter => format!("%%html\n{}", self.render(Tool::Iframe)),
         }
     }
 
