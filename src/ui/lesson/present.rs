@@ -35,7 +35,8 @@ pub fn use_clicker(app: &App, dispatch: &Callback<Command>) {
                 (dispatch.clone(), stop_presenting(&panels), document.clone());
             // A handle keeps the focus after a drag, so capture the page keys before they reach it.
             let on_page_key = dispatch.reform(Command::Lesson);
-            let capture = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
+            let capture =
+                EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
             let page_key_listener =
                 EventListener::new_with_options(&document, "keydown", capture, move |event| {
                     if let Some(command) = event.dyn_ref().and_then(page_key_command) {
