@@ -12,7 +12,7 @@
     if (source === parent && data === "slide:start") isOnSlide = true;
   });
   // The deck may have sent `slide:start` before this script ran, so ask for the message again.
-  addEventListener("focus", () => isOnSlide || callDeck("startEmbeddedContent"), { once: true });
+  callDeck("startEmbeddedContent");
   addEventListener("pointerdown", () => (usesPointer = true), true);
 
   const belongsToHost = ({ key, target, ctrlKey, metaKey, altKey, shiftKey }) => {
