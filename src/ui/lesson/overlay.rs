@@ -23,7 +23,7 @@ impl LessonDrawing {
                     { for self.question_mark(scene) }
                     { for self.highlighted.iter().map(|mark| highlight(scene, mark, run_info)) }
                 </g>
-                { for self.targets.iter().filter_map(|target| target.view(scene, run_info, dispatch)) }
+                { for self.targets.iter().filter_map(|target| target.view(&self.targets, scene, run_info, dispatch)) }
             </svg>
         }
     }

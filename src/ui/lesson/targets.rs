@@ -7,12 +7,14 @@ use crate::ui::panel::click;
 use crate::web;
 use leaseline::scenario::Answer;
 use leaseline::trace::RunInfo;
-use leaseline_draw::view::{Area, Scene, px};
+use leaseline_draw::view::{Area, Px, Scene, px};
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 /// The outline of the shield, centered on the origin.
 const SHIELD_PATH: &str = "M0-9 7.5-6.5V0C7.5 5 3.5 8 0 9.5-3.5 8-7.5 5-7.5 0V-6.5Z";
+/// The minimum distance between the centers of two pins' heads.
+const PIN_SPACING: Px = px(20);
 
 /// An answer with a lane or an instant.
 #[derive(Clone, PartialEq)]
@@ -37,9 +39,10 @@ impl AnswerTarget {
             .collect()
     }
 
-    /// Renders the target. An instant is not focusable, because it also has an answer button.
+    /// Renders one of `all` targets. An instant is not focusable, because it also has a button.
     pub(super) fn view(
         &self,
+        all: &[Self],
         scene: &Scene,
         run_info: &RunInfo,
         dispatch: &Callback<Command>,
@@ -50,10 +53,17 @@ impl AnswerTarget {
         // Keep the press from reaching the timeline, which would capture the pointer and the click.
         let onpointerdown = |event: PointerEvent| event.stop_propagation();
         if let Some(at) = self.answer.at {
-            let (from, to) = frame.line_at(at, frame.lanes);
+            let mut pins: Vec<_> =
+                all.iter().filter_map(|pin| Some((pin.answer.at?, pin.index))).collect();
+            pins.sort_unstable();
+            let positions: Vec<_> = pins.iter().map(|(at, _)| frame.along(*at)).collect();
+            let rank = pins.iter().position(|(_, index)| *index == self.index)?;
+            let to = frame.orientation.point(head_position(&positions, rank), frame.lanes.1);
+            let (from, bend) = frame.line_at(at, (frame.lanes.0, frame.lanes.1 - px(10)));
             return Some(html! {
                 <g class={classes!("pin", correctness)} aria-hidden="true">
-                    <line x1={from.x} y1={from.y} x2={to.x} y2={to.y} />
+                    <line x1={from.x} y1={from.y} x2={bend.x} y2={bend.y} />
+                    <line class="neck" x1={bend.x} y1={bend.y} x2={to.x} y2={to.y} />
                     <circle cx={to.x} cy={to.y} r="5" data-testid={format!("instant-{}", self.index + 1)}
                         {onclick} {onpointerdown}><title>{ name }</title></circle>
                 </g>
@@ -78,6 +88,14 @@ impl AnswerTarget {
             </g>
         })
     }
+}
+
+/// Returns the position of a pin's head, given the sorted positions of all pins. Heads that are too
+/// close move apart: each lies midway between where its earlier and later neighbors would push it.
+fn head_position(pins: &[Px], index: usize) -> Px {
+    let forward = pins[..=index].iter().copied().reduce(|head, pin| pin.max(head + PIN_SPACING));
+    let back = pins[index..].iter().copied().rev().reduce(|head, pin| pin.min(head - PIN_SPACING));
+    forward.zip(back).map_or(pins[index], |(forward, back)| Px(forward.0.midpoint(back.0)))
 }
 
 /// Properties of [`Shield`].
@@ -152,5 +170,17 @@ impl ShieldDrag {
         let lane = self.lane.take()?;
         lane.remove_attribute("data-over").ok()?;
         Some(lane)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_crowded_pins_move_apart() {
+        let pins = [100, 106, 200, 300, 300, 300].map(px);
+        let heads: Vec<_> = (0..pins.len()).map(|index| head_position(&pins, index)).collect();
+        assert_eq!(heads, [93, 113, 200, 280, 300, 320].map(px));
     }
 }

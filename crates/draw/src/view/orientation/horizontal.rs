@@ -51,7 +51,9 @@ impl Strategy for Horizontal {
         let width = layout.width as i32 * 100 / layout.zoom();
         let is_narrow = layout.is_simple() && px(width) < NARROW_WIDTH;
         let (width, gutter, chart) = if layout.is_simple() {
-            let (min, max) = if is_narrow { (70, 78) } else { (120, width / 4) };
+            // A narrow drawing has smaller margins, and long names get what the axis can spare.
+            let spare = (content.heading_width.0 / 10 - 18).min(width - 340);
+            let (min, max) = if is_narrow { (70, spare.max(78)) } else { (120, width / 4) };
             (width, content.heading_width.max(px(min)).min(px(max)), chart)
         } else if content.replica_count > 0 {
             (width.max(700), px(150), raft_chart)

@@ -189,13 +189,11 @@ pub(super) fn draw_last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tra
     }
     let (at, tone) =
         (Point::new(from.x, leader.lease_bar.1 + px(12)), Tone::Holder(leader.appearance().hue));
-    label_beside(
-        canvas,
-        Priority::Event,
-        &[at],
-        tone,
-        texts!["last heartbeat a majority answered", "last heartbeat"],
-    );
+    let mut texts = texts!["last heartbeat a majority answered", "last heartbeat"];
+    if frame.is_narrow() {
+        texts.remove(0);
+    }
+    label_beside(canvas, Priority::Event, &[at], tone, texts);
 }
 
 /// Shades the time in which both the old and the new leader would answer reads without a quorum.

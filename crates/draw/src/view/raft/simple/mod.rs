@@ -30,6 +30,7 @@ const CLIENT_ROW_HEIGHT: Px = px(24);
 const ROLE_BAR_HEIGHT: Px = px(26);
 const LEASE_BAR_HEIGHT: Px = px(22);
 const VALUE_BAR_HEIGHT: Px = px(28);
+const SHORT_AXIS: Px = px(400);
 
 /// The positions of the visible lanes across the time axis.
 pub(in crate::view) struct Tracks {
@@ -68,13 +69,17 @@ impl Tracks {
             })
         };
 
+        // Labels that would sit side by side on a long axis need rows of their own on a short one.
+        let is_short = metrics.scale.end() - metrics.scale.start() < SHORT_AXIS;
         let mut replicas = Vec::<Replica>::new();
         for (index, process) in drawing_order(run).into_iter().filter(|(_, id)| is_visible(id)) {
             let gap = match replicas.len() {
                 0 if clients.is_empty() => 44,
+                0 if is_short && explains_reads => 40,
                 0 => 32,
                 _ if settings.writes_externally => 46,
                 _ if !explains_reads => 78,
+                1 if is_short => 62,
                 1 => 44,
                 _ => 34,
             };
