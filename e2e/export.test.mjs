@@ -49,20 +49,24 @@ for (const theme of ["light", "dark", "print"]) {
     const svg = bytes.toString("utf8");
     assert.match(svg, /^<svg xmlns="http:\/\/www\.w3\.org\/2000\/svg" /);
     assert.doesNotMatch(svg, /var\(/);
-    const expected = renderWithCli("paused-holder", "--variant", "fencing off", "--theme", theme);
+    const expected = renderWithCli("paused-holder", "--variant", "fencing off", "--theme", theme, "--width", "12cm");
     assert.deepEqual(await flattenSvg(page, svg), await flattenSvg(page, expected));
   });
 }
 
-test("the PNG is twice the size of the drawing", async (t) => {
+test("the PNG is a magnified figure of the chosen width", async (t) => {
   const page = await open(t, { query: "?scenario=tokens-33-34" });
   await press(page, "export");
+  await page.getByTestId("export-width").fill("wide");
+  assert.match(await page.getByTestId("export-width-problem").innerText(), /such as 12cm/);
+  assert.equal(await page.locator("[data-picture=png]").isDisabled(), true);
+  await page.getByTestId("export-width").fill("6.5 in");
   const size = await page.locator(".picture svg").evaluate((svg) => [svg.width.baseVal.value, svg.height.baseVal.value]);
   const { name, bytes } = await clickAndDownload(page, page.locator("[data-picture=png]"));
   assert.equal(name, "tokens-33-34.png");
   assert.deepEqual([...bytes.subarray(0, 8)], PNG);
-  assert.deepEqual([bytes.readUInt32BE(16), bytes.readUInt32BE(20)], size.map((length) => Math.round(length * 2)));
-  assert.equal(await page.locator("[data-export] [role=status]").innerText(), "Saved.");
+  assert.deepEqual([bytes.readUInt32BE(16), bytes.readUInt32BE(20)], [6.5 * 96 * 4, size[1] * 4]);
+  assert.equal(await page.locator(".figure-export [role=status]").innerText(), "Saved.");
 });
 
 test("exports the edited scenario as JSON and as a check", async (t) => {

@@ -3,7 +3,8 @@
 // Also saves the page as one HTML file.
 (() => {
   const SVG = "http://www.w3.org/2000/svg";
-  const PNG_SCALE = 2; // keeps the image sharp on slides
+  // A PNG is magnified to at least this many pixels across, which keeps it sharp in print.
+  const MIN_PNG_WIDTH = 2000;
   // XML 1.0 forbids these characters (section 2.2), but XMLSerializer passes them through.
   const NOT_XML = /[^\t\n\r -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu;
   let objectUrl = "";
@@ -17,7 +18,7 @@
 
   /** Returns the drawing as a self-contained SVG file. */
   async function toSvg(card, svg) {
-    const response = await fetch(`pictures/${card.querySelector("select").value}.css`);
+    const response = await fetch(`pictures/${card.querySelector("[name=theme]").value}.css`);
     if (!response.ok) throw new Error(`its colors could not be loaded (${response.status})`);
     svg.prepend(
       element("title", card.dataset.title),
@@ -36,8 +37,9 @@
     image.src = source;
     await image.decode();
     const canvas = document.createElement("canvas");
-    canvas.width = svg.getAttribute("width") * PNG_SCALE;
-    canvas.height = svg.getAttribute("height") * PNG_SCALE;
+    const scale = Math.ceil(MIN_PNG_WIDTH / svg.getAttribute("width"));
+    canvas.width = svg.getAttribute("width") * scale;
+    canvas.height = svg.getAttribute("height") * scale;
     canvas.getContext("2d").drawImage(image, 0, 0, canvas.width, canvas.height);
     URL.revokeObjectURL(source);
     return new Promise((resolve, reject) => {
@@ -91,7 +93,7 @@
     const kind = event.target.closest?.("[data-picture]")?.dataset.picture;
     if (!kind) return;
     const card = event.target.closest("[data-export]");
-    const setStatus = (text) => (card.querySelector("[role=status]").textContent = text);
+    const setStatus = (text) => (card.querySelector(".figure-export [role=status]").textContent = text);
     save(card, kind).then(
       () => setStatus("Saved."),
       (error) => setStatus(`Could not export the image: ${error.message}.`),

@@ -9,12 +9,9 @@ use crate::{Error, Result};
 use leaseline::Run;
 use leaseline::scenario::{self, Scenario};
 use leaseline::time::{Duration, Instant};
+use leaseline_draw::Width;
 use leaseline_draw::pictures::{self, Picture, Theme};
-use leaseline_draw::view::{Layout, Scene, SceneOptions, ViewMode};
-
-/// The default width, which matches the page's timeline on a large screen.
-const DEFAULT_WIDTH: u32 = 1034;
-const WIDTH_RANGE: std::ops::RangeInclusive<u32> = 240..=8000;
+use leaseline_draw::view::ViewMode;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
@@ -26,9 +23,10 @@ pub(crate) struct Arguments {
     /// How much to draw: `simple` omits replies and the messages of the lock service.
     #[arg(long, value_parser = crate::input::keyword::<ViewMode>(), default_value = "detailed")]
     view: ViewMode,
-    /// The width in pixels. Up to 640, time runs from top to bottom in the detailed view.
-    #[arg(long, value_name = "PIXELS", default_value_t = DEFAULT_WIDTH, value_parser = parse_width)]
-    width: u32,
+    /// The width on paper (12cm, 120mm, 4.8in, 345pt) or in pixels. Labels are at least 8 pt at
+    /// this width. In a narrow figure, time runs from top to bottom in the detailed view.
+    #[arg(long, default_value = "1034")]
+    width: Width,
     /// Dim everything after this time: a duration such as 15.3s, a time of day such as 03:00:07 if
     /// the scenario sets `began`, or `verdict` for the deciding moment.
     #[arg(long, value_name = "TIME", value_parser = parse_playhead)]
@@ -65,15 +63,6 @@ impl Playhead {
     }
 }
 
-fn parse_width(text: &str) -> Result<u32, String> {
-    let width: u32 = text.parse().map_err(|_| "must be a whole number".to_owned())?;
-    if WIDTH_RANGE.contains(&width) {
-        Ok(width)
-    } else {
-        Err(format!("must be from {} to {}", WIDTH_RANGE.start(), WIDTH_RANGE.end()))
-    }
-}
-
 fn parse_playhead(text: &str) -> Result<Playhead, String> {
     if text == "verdict" {
         return Ok(Playhead::Verdict);
@@ -87,7 +76,7 @@ fn parse_playhead(text: &str) -> Result<Playhead, String> {
 pub(crate) fn svg(arguments: &Arguments) -> Result<Output> {
     let Arguments { view, width, theme, at, .. } = *arguments;
     let input = arguments.input.load()?;
-    let mut output = draw(&input, &Layout::full(width).with_view(view), theme, at)?;
+    let mut output = draw(&input, width, view, theme, at)?;
     if let Some(file) = &arguments.output {
         write_file(file, &std::mem::take(&mut output.stdout))?;
     }
@@ -96,25 +85,32 @@ pub(crate) fn svg(arguments: &Arguments) -> Result<Output> {
 
 /// Draws a scenario with the playhead at the moment that decides its verdict.
 pub(crate) fn preview(input: &Input<'_>) -> Result<String> {
-    Ok(draw(input, &Layout::full(DEFAULT_WIDTH), Theme::Auto, Some(Playhead::Verdict))?.stdout)
+    Ok(draw(input, Width::SCREEN, ViewMode::Detailed, Theme::Auto, Some(Playhead::Verdict))?.stdout)
 }
 
-fn draw(input: &Input<'_>, layout: &Layout, theme: Theme, at: Option<Playhead>) -> Result<Output> {
+fn draw(
+    input: &Input<'_>,
+    width: Width,
+    view: ViewMode,
+    theme: Theme,
+    at: Option<Playhead>,
+) -> Result<Output> {
     let scenario = &input.document.scenario;
     let run = input.run(scenario)?;
     let variants = scenario.with_each_read_mode();
     let runs =
         variants.iter().map(|(_, variant)| input.run(variant)).collect::<Result<Vec<_>>>()?;
-    let options =
-        SceneOptions { read_modes: &runs, shows_summary: true, ..SceneOptions::default() };
+    let scene = width.lay_out(&run, &runs, view);
+    let warning = width.warning(&scene);
     let mut output = Output::text(pictures::svg(&Picture {
-        scene: Rc::new(Scene::with_options(&run, layout, options)),
+        scene: Rc::new(scene),
         playhead: at.map(|at| at.resolve(scenario, &run)).transpose()?,
         title: &input.title(),
         description: &run.report.description(),
         theme,
     }));
     output.warn(input.name, &run.warnings);
+    output.warn(input.name, warning.as_slice());
     Ok(output)
 }
 

@@ -9,5 +9,7 @@ pub mod pictures;
 pub mod render;
 mod shared;
 pub mod view;
+mod width;
 
 pub use shared::Shared;
+pub use width::Width;

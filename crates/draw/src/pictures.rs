@@ -13,6 +13,9 @@ use leaseline::time::Instant;
 
 const THEME_CSS: &str = include_str!("../../../www/tokens.css");
 const DRAWING_CSS: &str = include_str!("../../../www/drawing.css");
+/// The fonts of a file. Some converters try only the first font, so the most common one leads.
+const FONTS: &str =
+    r#"Arial, "Liberation Sans", Helvetica, Roboto, "DejaVu Sans Condensed", sans-serif"#;
 
 keyword_enums! {
     /// The color scheme of a picture.
@@ -45,7 +48,7 @@ pub struct Picture<'a> {
 /// Renders a picture as an SVG document.
 pub fn svg(picture: &Picture<'_>) -> String {
     let scene = Rc::clone(&picture.scene);
-    let drawing = TimelineProps::picture(scene, unique_id(picture));
+    let drawing = TimelineProps::file(scene, unique_id(picture));
     let props = TimelineProps { playhead: picture.playhead, ..drawing };
     // Yew escapes text for HTML, which allows some characters that XML forbids.
     let body: String = render_to_string(props, timeline).chars().map(xml_char).collect();
@@ -104,6 +107,7 @@ pub fn style(theme: Theme) -> String {
 
 /// Replaces the CSS variables in `rules` with a theme's values.
 pub fn apply_theme(rules: &str, theme: Theme) -> String {
+    let rules = &rules.replace("var(--sans)", FONTS);
     let (light, dark) = (":root {", ":root[data-theme=\"dark\"] {");
     match theme {
         Theme::Light => resolve_variables(rules, light, false),
@@ -155,7 +159,7 @@ fn resolve_variables(rules: &str, block: &str, colors_only: bool) -> String {
 mod tests {
     use super::*;
     use crate::view::Layout;
-    use crate::view::tests::{gallery_runs, paused_holder, stress_runs};
+    use crate::view::tests::{gallery_run, gallery_runs, paused_holder, stress_runs};
     use leaseline::Run;
 
     fn picture(run: &Run, layout: Layout, theme: Theme) -> String {
@@ -200,6 +204,27 @@ mod tests {
             // One theme is enough here, because themes differ only in color.
             for (width, layout) in [layouts[0], layouts[2]] {
                 check(format!("{name} {width}"), picture(&run, layout, Theme::Light));
+            }
+        }
+    }
+
+    #[test]
+    fn no_label_depends_on_paint_order() {
+        let rules = DRAWING_CSS.lines().filter(|rule| rule.contains("paint-order"));
+        let halos: Vec<_> = rules.map(|rule| &rule.split(' ').nth(1).unwrap()[1..]).collect();
+        for run in [paused_holder(true), gallery_run("leader-paused")] {
+            let svg = picture(&run, Layout::full(1034), Theme::Light);
+            let document = roxmltree::Document::parse(&svg).unwrap();
+            let classes: Vec<_> =
+                (document.descendants().filter_map(|node| node.attribute("class")))
+                    .filter(|class| class.split(' ').any(|name| halos.contains(&name)))
+                    .collect();
+            assert!(!classes.is_empty());
+            for pair in classes.chunks(2) {
+                assert!(
+                    pair[0].ends_with("stroke-only") && pair[1].ends_with("fill-only"),
+                    "{pair:?}"
+                );
             }
         }
     }

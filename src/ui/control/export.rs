@@ -1,24 +1,14 @@
 //! The dialog that exports the scenario as JSON or as an image.
-//!
-//! The dialog renders the SVG; `www/export.js` adds the theme's style sheet and saves the file.
-//! The style sheets are separate build outputs to keep the WebAssembly binary small.
 
-use crate::app::{App, Command, Run, Version};
+use crate::app::{App, Command, Version};
+use crate::ui::control::dialog;
+use crate::ui::control::figure::FigureExport;
 use crate::ui::control::standalone::standalone_form;
-use crate::ui::control::{dialog, keyword_menu};
-use crate::ui::panel::{Icon, icon};
 use leaseline::explore::Answer;
-use leaseline_draw::part::part;
-use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::{Layout, Scene, SceneOptions, ViewMode};
-use std::rc::Rc;
 use yew::prelude::*;
 
 /// The repository URL from `Cargo.toml`. May be empty.
 const REPOSITORY: &str = env!("CARGO_PKG_REPOSITORY");
-
-/// The image width in pixels, matching the CLI's default.
-const WIDTH: u32 = 1034;
 
 /// Encodes JSON as a `data:` URL.
 pub(crate) fn data_url(text: &str) -> String {
@@ -59,8 +49,6 @@ pub(crate) fn export_card(
                         { "As a check (JSON)" }
                     </a>
                 }) }
-                <button type="button" class="button" data-picture="svg">{ "Image (SVG)" }</button>
-                <button type="button" class="button" data-picture="png">{ "Image (PNG)" }</button>
             </p>
             <p class="about-check" data-testid="about-check">{ explanation }{ " Commit the file with your code and have CI run " }
                 <code>{ format!("leaseline check {name}-check.json") }</code>
@@ -70,18 +58,7 @@ pub(crate) fn export_card(
                     { ". Replace REPO_URL with the Leaseline repository’s URL, which this site’s owner can give you" }
                 }
                 { "." }</p>
-            <p class="row"><label class="menu"><span class="label">{ "Image theme" }</span>
-                <span class="select"><select data-testid="export-theme">
-                    // Yew inserts options in reverse, and browsers select the first one inserted.
-                    <option value="light" selected=true>{ "light" }</option>
-                    <option value="dark">{ "dark" }</option>
-                    <option value="print">{ "black and white, for print" }</option>
-                </select>{ icon(Icon::DOWN) }</span>
-            </label>
-                { keyword_menu("View", "export-view", app.settings.view, |view| view.keyword().into(), dispatch.reform(Command::SetView)) }
-            </p>
-            <p role="status" />
-            <div class="preview picture">{ part(timeline_props(run, app.settings.view), timeline) }</div>
+            <FigureExport shown={app.shown().clone()} view={app.settings.view} {dispatch} />
         </div>
     };
     dialog(
@@ -91,13 +68,6 @@ pub(crate) fn export_card(
         app.panels.layout.update(|panels| panels.card = None),
         html! { <>{ standalone_form(app, dispatch) }{ children }</> },
     )
-}
-
-/// Lays out the whole run without drag handles.
-fn timeline_props(run: &Run, view: ViewMode) -> TimelineProps {
-    let options = SceneOptions { shows_summary: true, ..SceneOptions::default() };
-    let scene = Scene::with_options(run, &Layout::full(WIDTH).with_view(view), options);
-    TimelineProps::picture(Rc::new(scene), "picture")
 }
 
 fn title(version: &Version) -> String {

@@ -6,6 +6,7 @@ mod dialog;
 mod drop_down;
 mod export;
 mod field;
+mod figure;
 mod filter;
 mod group;
 mod header;

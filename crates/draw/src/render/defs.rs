@@ -1,7 +1,8 @@
 //! SVG definitions of the hatched fills.
 
-use yew::{AttrValue, Html, html};
+use yew::{Html, html};
 
+use super::shape::Renderer;
 use crate::view::Hatch;
 
 impl Hatch {
@@ -23,9 +24,6 @@ impl Hatch {
 }
 
 /// Parallel stripes. `bands` holds the start and end of each stripe within one `period`, in pixels.
-///
-/// These are gradients because browsers paint SVG patterns several times more slowly, which costs
-/// about 2 ms per frame during a drag.
 struct Stripes {
     hatch: Hatch,
     period: f32,
@@ -45,13 +43,34 @@ const STRIPES: [Stripes; 6] = [
 /// The blur on each side of a stripe's edge, in pixels. Gradients are not antialiased.
 const FEATHER: f32 = 0.3;
 
-/// Renders the `<defs>` element. `drawing` is an id prefix that is unique within the page.
-pub(super) fn hatches(drawing: &AttrValue) -> Html {
-    html! { <defs>{ for STRIPES.iter().map(|stripes| stripes.draw(drawing)) }</defs> }
+/// Renders the `<defs>` element.
+///
+/// The page uses gradients, because patterns cost about 2 ms per frame during a drag. Files use
+/// patterns, because PDF viewers sample a repeating gradient too coarsely.
+pub(super) fn hatches(renderer: &Renderer) -> Html {
+    let draw = if renderer.portable { Stripes::pattern } else { Stripes::gradient };
+    html! { <defs>{ for STRIPES.iter().map(|stripes| draw(stripes, &renderer.id)) }</defs> }
 }
 
 impl Stripes {
-    fn draw(&self, drawing: &str) -> Html {
+    fn pattern(&self, drawing: &str) -> Html {
+        let (name, period) = (self.hatch.name(), self.period);
+        let band = |(from, to): (f32, f32), suffix| {
+            html! {
+                <path class={format!("h-{name}{suffix}")} d={format!("M{from} 0H{to}V{period}H{from}Z")} />
+            }
+        };
+        html! {
+            <pattern id={format!("{drawing}-{name}")} patternUnits="userSpaceOnUse"
+                width={period.to_string()} height={period.to_string()}
+                patternTransform={format!("rotate({})", self.angle)}>
+                { band((0.0, period), "-between") }
+                { for self.bands.iter().map(|stripe| band(*stripe, "")) }
+            </pattern>
+        }
+    }
+
+    fn gradient(&self, drawing: &str) -> Html {
         let name = self.hatch.name();
         let stop = |(position, class): (f32, String)| {
             html! { <stop class={class} offset={format!("{:.3}", position / self.period)} /> }

@@ -56,6 +56,9 @@ pub struct TimelineProps {
     pub editable: bool,
     /// Whether the scene's knobs are the only handles, as in a lesson.
     pub knobs_only: bool,
+    /// Whether to avoid the SVG features that converters and PDF viewers get wrong. The result
+    /// looks the same, but browsers paint it more slowly.
+    pub portable: bool,
     /// A prefix for element ids that is unique within the document.
     pub id: AttrValue,
 }
@@ -74,8 +77,14 @@ impl TimelineProps {
             original: Rc::default(),
             editable: false,
             knobs_only: false,
+            portable: false,
             id: id.into(),
         }
+    }
+
+    /// Returns the properties of a picture that is saved as a file.
+    pub fn file(scene: Rc<Scene>, id: impl Into<AttrValue>) -> Self {
+        Self { portable: true, ..Self::picture(scene, id) }
     }
 }
 
@@ -88,7 +97,7 @@ pub fn timeline(props: &TimelineProps) -> Html {
     let TimelineProps { scene, playhead, original, editable, id, .. } = props;
     let (frame, w, h) = (&scene.frame, scene.frame.size.x, scene.frame.size.y);
     let size = frame.pixel_size();
-    let renderer = Renderer { id: id.clone(), editable: *editable };
+    let renderer = Renderer { id: id.clone(), editable: *editable, portable: props.portable };
     let draw = |depths| -> Html {
         sections(scene, depths)
             .map(|(key, shapes)| keyed(key, (shapes, renderer.clone()), section))
@@ -101,7 +110,7 @@ pub fn timeline(props: &TimelineProps) -> Html {
         <svg class={frame.svg_class()} data-testid="timeline" width={size.x} height={size.y}
             viewBox={format!("0 0 {w} {h}")} role={if *editable { "group" } else { "img" }}
             aria-label={scene.summary.clone()}>
-            { part(id.clone(), defs::hatches) }
+            { part(renderer.clone(), defs::hatches) }
             <g>{ draw(&[Grid, Backdrop, Heading, Shading]) }</g>
             if let Some(at) = *playhead { { playhead::line(frame, at) } }
             <g>{ draw(&[Activity, BackLines, Bars, Lines, BarText, Pauses, Marks]) }</g>

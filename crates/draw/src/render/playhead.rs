@@ -45,7 +45,7 @@ pub(super) fn veil(scene: &Scene, playhead: Instant) -> Html {
 /// Redraws the text and badges of solid bars in a color that is legible on the veil.
 pub(super) fn dimmed_text(shapes: &Shared<Vec<Shape>>) -> Html {
     let dimmed = shapes.iter().flat_map(Shape::parts).filter_map(|shape| match shape {
-        Shape::Text(label) => Some(text(label, label.class.dimmed()?)),
+        Shape::Text(label) => Some(text(label, &label.class.dimmed()?)),
         Shape::Badge { at, appearance, class } => {
             Some(plain(&[badge(*appearance, *at, class.dimmed()?)]))
         }
@@ -59,7 +59,7 @@ pub(super) fn tick_labels((labels, chip): &(Rc<Vec<Label>>, Option<Area>)) -> Ht
     let is_clear =
         |label: &&Label| chip.is_none_or(|chip| !chip.grown(px(3)).overlaps(label.area()));
     let visible = labels.iter().filter(is_clear);
-    html! { <g class="quiet">{ for visible.map(|label| text(label, label.class)) }</g> }
+    html! { <g class="quiet">{ for visible.map(|label| text(label, &label.class)) }</g> }
 }
 
 pub(super) fn chip((frame, at, editable): &(Frame, Instant, bool)) -> Html {

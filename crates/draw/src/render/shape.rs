@@ -1,6 +1,6 @@
 //! Renders shapes as SVG elements.
 
-use std::fmt::Write as _;
+use std::fmt::{Display, Write as _};
 
 use leaseline::trace::describe::typeset;
 use yew::html::IntoPropValue;
@@ -8,7 +8,7 @@ use yew::html::IntoPropValue;
 use yew::{AttrValue, Html, html};
 
 use super::glyphs;
-use crate::view::{Anchor, Area, Class, Figure, Label, Point, Px, Shape, Subject, Tone};
+use crate::view::{Anchor, Area, Figure, Label, Point, Px, Shape, Subject, Tone};
 
 impl IntoPropValue<Option<AttrValue>> for Px {
     fn into_prop_value(self) -> Option<AttrValue> {
@@ -22,6 +22,8 @@ pub(super) struct Renderer {
     /// The prefix of the ids that hatches refer to.
     pub id: AttrValue,
     pub editable: bool,
+    /// See [`super::TimelineProps::portable`].
+    pub portable: bool,
 }
 
 impl Renderer {
@@ -54,7 +56,8 @@ impl Renderer {
                 self.shape(&glyphs::badge(*appearance, *at, *class))
             }
             Shape::Sign { at, radius, sign } => self.shapes(&glyphs::sign(*sign, *at, *radius)),
-            Shape::Text(label) => text(label, label.class),
+            Shape::Text(label) if self.portable => portable_text(label),
+            Shape::Text(label) => text(label, &label.class),
             Shape::Figure(figure) => self.figure(figure),
         }
     }
@@ -106,7 +109,22 @@ fn path(points: &[Point]) -> String {
     d
 }
 
-pub(super) fn text(label: &Label, class: Class) -> Html {
+/// Renders a label's halo as a separate element behind the label. Converters that ignore
+/// `paint-order` would otherwise paint the halo over the letters.
+fn portable_text(label: &Label) -> Html {
+    let class = label.class.to_string();
+    if !class.split(' ').any(|name| name == "halo" || name.starts_with("on-")) {
+        return text(label, &class);
+    }
+    html! {
+        <>
+            { text(&Label { full: None, ..label.clone() }, &format!("{class} stroke-only")) }
+            { text(label, &format!("{class} fill-only")) }
+        </>
+    }
+}
+
+pub(super) fn text(label: &Label, class: &dyn Display) -> Html {
     let tone = match label.tone {
         Tone::Plain => "t",
         Tone::Faint => "t-faint",

@@ -91,7 +91,7 @@ pub(super) struct LabelRequest {
 }
 
 impl Tone {
-    pub(super) const fn font(self) -> Font {
+    pub(crate) const fn font(self) -> Font {
         match self {
             Self::Strong | Self::BadStrong | Self::FenceStrong => Font::STRONG,
             Self::Outcome => Font::OUTCOME,

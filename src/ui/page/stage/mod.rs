@@ -149,6 +149,7 @@ pub(super) fn Stage(props: &StageProps) -> Html {
         differing: (*comparison).as_ref().map_or_else(Rc::default, |(_, ours, _)| ours.clone()),
         editable: props.edit,
         knobs_only: props.lesson.is_some(),
+        portable: false,
         id: AttrValue::Static("ll"),
     };
     let drawing = html! {

@@ -1,0 +1,136 @@
+//! The width of an exported figure, and the layout that fits that width.
+//!
+//! A figure is laid out for its width instead of being scaled to it. At the 96 pixels per inch
+//! that SVG assumes, its smallest labels measure 8.25 pt.
+
+use std::ops::RangeInclusive;
+use std::str::FromStr;
+
+use leaseline::Run;
+
+use crate::view::{Font, Layout, Orientation, Scene, SceneOptions, ViewMode};
+
+const PIXELS_PER_INCH: f64 = 96.0;
+const POINTS_PER_INCH: f64 = 72.0;
+/// The units of length, each with its count per inch.
+const UNITS: [(&str, f64); 4] = [("cm", 2.54), ("mm", 25.4), ("in", 1.0), ("pt", POINTS_PER_INCH)];
+const PIXEL_RANGE: RangeInclusive<u32> = 240..=8000;
+/// The size below which printed labels are hard to read, in points.
+const MIN_LABEL_POINTS: f64 = 8.0;
+/// The width from which time runs to the right in the Detailed view on paper, in pixels (14 cm).
+const MIN_HORIZONTAL_WIDTH: u32 = 529;
+/// The length of a vertical time axis on paper, in pixels. The figure and a caption fit on a page.
+const PAPER_AXIS_LENGTH: u32 = 520;
+
+/// The width of a figure, parsed from a length such as `12cm` or from a number of pixels.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Width {
+    pixels: u32,
+    is_on_paper: bool,
+}
+
+impl Width {
+    /// The width of the page's timeline on a large screen.
+    pub const SCREEN: Self = Self { pixels: 1034, is_on_paper: false };
+
+    /// Lays out a whole run and its summary. The scene is wider than requested only if its lanes
+    /// fit in neither orientation. For `read_modes`, see [`SceneOptions::read_modes`].
+    pub fn lay_out(self, run: &Run, read_modes: &[Run], view: ViewMode) -> Scene {
+        let mut layout = Layout::full(self.pixels).with_view(view);
+        if self.is_on_paper {
+            layout.axis_length = Some(PAPER_AXIS_LENGTH);
+            if self.pixels >= MIN_HORIZONTAL_WIDTH {
+                layout.orientation = Orientation::Horizontal;
+            }
+        }
+        let options = SceneOptions { read_modes, shows_summary: true, ..SceneOptions::default() };
+        let preferred = Scene::with_options(run, &layout, options);
+        if layout.is_simple() || self.label_points(&preferred) >= MIN_LABEL_POINTS {
+            return preferred;
+        }
+        layout.orientation = match layout.orientation {
+            Orientation::Horizontal => Orientation::Vertical,
+            Orientation::Vertical => Orientation::Horizontal,
+        };
+        let rotated = Scene::with_options(run, &layout, options);
+        if rotated.frame.size.x < preferred.frame.size.x { rotated } else { preferred }
+    }
+
+    /// Returns the size of the smallest labels, in points, when `scene` is shown at this width.
+    pub fn label_points(self, scene: &Scene) -> f64 {
+        let scale = f64::from(self.pixels) / scene.frame.size.x.get();
+        Font::SMALL.size.get() * scale * POINTS_PER_INCH / PIXELS_PER_INCH
+    }
+
+    /// Returns a warning if `scene` is hard to read at this width.
+    pub fn warning(self, scene: &Scene) -> Option<String> {
+        let points = self.label_points(scene);
+        (points < MIN_LABEL_POINTS).then(|| {
+            format!(
+                "The lanes need a wider figure. Scaled to this width, its labels are only {:.1} pt.",
+                (points * 10.0).floor() / 10.0
+            )
+        })
+    }
+}
+
+impl FromStr for Width {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let text = text.trim().to_ascii_lowercase().replace(',', ".");
+        let length =
+            UNITS.iter().find_map(|(unit, count)| Some((text.strip_suffix(unit)?, *count)));
+        let (number, per_inch) =
+            length.unwrap_or((text.strip_suffix("px").unwrap_or(&text), PIXELS_PER_INCH));
+        let number: f64 = (number.trim().parse())
+            .map_err(|_| "must be a number with the unit cm, mm, in, pt or px, such as 12cm")?;
+        // Round down, so that the figure never extends into the margin.
+        let pixels = (number * PIXELS_PER_INCH / per_inch) as u32;
+        if !PIXEL_RANGE.contains(&pixels) {
+            return Err("must be from 240 to 8000 pixels, or from 6.4cm to 211cm");
+        }
+        Ok(Self { pixels, is_on_paper: length.is_some() })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::view::px;
+    use crate::view::tests::{gallery_run, gallery_runs};
+
+    #[test]
+    fn lengths_are_converted_to_pixels() {
+        for text in ["480", "480px", "5in", "360pt", "127.1mm", " 12,71 CM "] {
+            assert_eq!(text.parse::<Width>().unwrap().pixels, 480, "{text}");
+        }
+        for text in ["", "cm", "12", "12em", "-12cm", "NaNcm", "inf", "6.3cm", "212cm"] {
+            assert!(text.parse::<Width>().is_err(), "{text}");
+        }
+    }
+
+    #[test]
+    fn the_gallery_is_readable_at_text_width() {
+        for (name, run) in gallery_runs() {
+            for (text, points) in [("12cm", 340.0), ("16cm", 453.0)] {
+                for view in [ViewMode::Simple, ViewMode::Detailed] {
+                    let scene = text.parse::<Width>().unwrap().lay_out(&run, &[], view);
+                    let size = scene.frame.size;
+                    let font = scene.labels().map(|label| label.tone.font().size).min().unwrap();
+                    let case = format!("{name}, {view:?}, {text}: {size:?}");
+                    assert!(font.get() * points / size.x.get() >= 8.0, "{case}");
+                    assert!(size.y <= px((points * 2.1) as i32), "too tall for a page: {case}");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn a_figure_that_does_not_fit_gets_a_warning() {
+        let (run, width) = (gallery_run("leader-paused"), "6.5cm".parse::<Width>().unwrap());
+        let warning = |view| width.warning(&width.lay_out(&run, &[], view));
+        assert!(warning(ViewMode::Detailed).is_some());
+        assert_eq!(warning(ViewMode::Simple), None);
+    }
+}
