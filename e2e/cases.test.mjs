@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { test } from "node:test";
-import { axeViolations } from "./support/axe.mjs";
+import { axeViolationsInBothThemes } from "./support/axe.mjs";
 import { PHONE, ready, useBrowser } from "./support/browser.mjs";
 import { verdict } from "./support/leaseline.mjs";
 
@@ -23,11 +23,9 @@ test("the menu links to the incidents page, whose cases open as timelines", asyn
   assert.match(await opened.textContent(), /^Cleaning up deletes/);
 });
 
-for (const colorScheme of ["light", "dark"]) {
-  test(`the incidents page passes axe and fits a phone: ${colorScheme}`, async (t) => {
-    const page = await open(t, { colorScheme, viewport: PHONE });
-    await page.goto(new URL("cases.html", page.url()).href);
-    assert.deepEqual(await axeViolations(page), []);
-    assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
-  });
-}
+test("the incidents page passes axe and fits a phone", async (t) => {
+  const page = await open(t, { viewport: PHONE });
+  await page.goto(new URL("cases.html", page.url()).href);
+  assert.deepEqual(await axeViolationsInBothThemes(page), []);
+  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
+});

@@ -1,7 +1,8 @@
 // The page as a whole: layout, accessibility, first paint.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { axeViolations } from "./support/axe.mjs";
+import { axeViolationsInBothThemes } from "./support/axe.mjs";
 import { DESKTOP, PHONE, useBrowser } from "./support/browser.mjs";
 import { edit, press, verdict } from "./support/leaseline.mjs";
 
@@ -32,60 +33,59 @@ test("each public test id appears exactly once", async (t) => {
   assert.equal(await page.getByTestId("verdict").getAttribute("data-verdict"), "violated");
 });
 
-for (const colorScheme of ["light", "dark"]) {
-  for (const [device, viewport] of [["desktop", DESKTOP], ["phone", PHONE]]) {
-    test(`axe reports no violations: ${device}, ${colorScheme}`, async (t) => {
-      const page = await open(t, { viewport, colorScheme, searches: true });
-      const violations = async () => {
-        await fitViewport(page);
-        return axeViolations(page);
-      };
-      assert.deepEqual(await violations(), []);
-      await press(page, "fencing");
-      assert.equal(await verdict(page), "violated");
-      assert.deepEqual(await violations(), [], "when unsafe");
-    });
-  }
-}
-
-for (const colorScheme of ["light", "dark"]) {
-  test(`axe reports no violations in any panel: ${colorScheme}`, async (t) => {
-    const page = await open(t, { colorScheme });
-    const assertAccessible = async (where) => assert.deepEqual(await axeViolations(page), [], where);
-    await press(page, "open-setup");
-    await page.locator("details.fold").evaluateAll((folds) => folds.forEach((fold) => (fold.open = true)));
-    await assertAccessible("setup");
-    await press(page, "open-setup");
-    await press(page, "more");
-    await assertAccessible("more");
-    await press(page, "open-text");
-    await page.getByTestId("text").getByRole("textbox").fill("{");
-    await assertAccessible("text");
-    await page.getByTestId("text").getByRole("button", { name: "Close" }).click();
-    await page.getByTestId("add").selectOption("slow");
-    await assertAccessible("a fault is selected");
-    await page.getByTestId("hold-B-3").click({ force: true });
-    await assertAccessible("a step is selected");
-    await page.getByTestId("head-B.write#1").click({ force: true });
-    await assertAccessible("a message is selected");
-    for (const card of ["share", "embed"]) {
-      await press(page, card);
-      await assertAccessible(card);
-      await page.getByTestId("sheet").getByRole("button", { name: "Close" }).click();
-    }
-    await press(page, "present");
-    await assertAccessible("presenting");
-  });
-
-  test(`axe reports no violations in any tab on a phone: ${colorScheme}`, async (t) => {
-    const page = await open(t, { viewport: PHONE, colorScheme });
-    for (const tab of ["Code", "State", "Events", "Findings"]) {
-      await page.getByRole("tab", { name: tab }).click();
+for (const [device, viewport] of [["desktop", DESKTOP], ["phone", PHONE]]) {
+  test(`axe reports no violations: ${device}`, async (t) => {
+    const page = await open(t, { viewport, searches: true });
+    const violations = async () => {
       await fitViewport(page);
-      assert.deepEqual(await axeViolations(page), [], tab);
-    }
+      return axeViolationsInBothThemes(page);
+    };
+    assert.deepEqual(await violations(), []);
+    await press(page, "fencing");
+    assert.equal(await verdict(page), "violated");
+    assert.deepEqual(await violations(), [], "when unsafe");
   });
 }
+
+test("axe reports no violations in any panel", async (t) => {
+  const page = await open(t);
+  const assertAccessible = async (where) => assert.deepEqual(await axeViolationsInBothThemes(page), [], where);
+  await press(page, "open-setup");
+  await page.locator("details.fold").evaluateAll((folds) => folds.forEach((fold) => (fold.open = true)));
+  await assertAccessible("setup");
+  await press(page, "open-setup");
+  await press(page, "more");
+  await assertAccessible("more");
+  await press(page, "open-text");
+  await page.getByTestId("text").getByRole("textbox").fill("{");
+  await assertAccessible("text");
+  await page.getByTestId("text").getByRole("button", { name: "Close" }).click();
+  await page.getByTestId("add").selectOption("slow");
+  await assertAccessible("a fault is selected");
+  await page.getByTestId("hold-B-3").click({ force: true });
+  await assertAccessible("a step is selected");
+  await page.getByTestId("head-B.write#1").click({ force: true });
+  await assertAccessible("a message is selected");
+  for (const card of ["share", "embed"]) {
+    await press(page, card);
+    await assertAccessible(card);
+    await page.getByTestId("sheet").getByRole("button", { name: "Close" }).click();
+  }
+  await press(page, "present");
+  await assertAccessible("presenting");
+
+  await page.evaluate(() => (document.querySelector("h1").style.color = "black"));
+  assert.match((await axeViolationsInBothThemes(page)).join(), /^dark theme: color-contrast/, "black on dark is detected");
+});
+
+test("axe reports no violations in any tab on a phone", async (t) => {
+  const page = await open(t, { viewport: PHONE });
+  for (const tab of ["Code", "State", "Events", "Findings"]) {
+    await page.getByRole("tab", { name: tab }).click();
+    await fitViewport(page);
+    assert.deepEqual(await axeViolationsInBothThemes(page), [], tab);
+  }
+});
 
 for (const width of [1440, 1024, 390, 320]) {
   test(`nothing is wider than a window of ${width} px`, async (t) => {
@@ -112,9 +112,8 @@ for (const width of [1440, 1024, 390, 320]) {
   });
 }
 
-test("the HTML contains a prerendered timeline", async (t) => {
-  const page = await open(t);
-  const html = await (await page.request.get(page.url())).text();
+test("the HTML contains a prerendered timeline", () => {
+  const html = readFileSync("dist/index.html", "utf8");
   assert.doesNotMatch(html, /<!-- first-paint -->/);
   assert.match(html, /<svg[\s\S]*?33[\s\S]*?34[\s\S]*?<\/svg>/);
   assert.doesNotMatch(html, /\sstyle=/, "no inline style: a strict content security policy forbids it");

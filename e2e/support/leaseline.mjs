@@ -29,15 +29,13 @@ export async function pixelsPerSecond(page, pause, duration) {
   return { x: (end.x - start.x) / duration, y: (end.y - start.y) / duration };
 }
 
-/** Drags an element with the mouse, in small steps; `during` runs before the release. */
+/** Drags an element with the mouse; `during` runs before the release. */
 export async function drag(page, locator, by, during = async () => {}) {
   const from = await center(locator);
   await page.mouse.move(from.x, from.y);
   await page.mouse.down();
-  const steps = 12;
-  for (let step = 1; step <= steps; step++) {
-    await page.mouse.move(from.x + (by.x * step) / steps, from.y + (by.y * step) / steps);
-  }
+  // Every move costs a frame, so three moves stand for the start, the middle and the end.
+  for (const part of [0.1, 0.5, 1]) await page.mouse.move(from.x + by.x * part, from.y + by.y * part);
   await idle(page);
   await during();
   await page.mouse.up();
