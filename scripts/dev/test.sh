@@ -2,6 +2,7 @@
 # `./dev test` and `./dev quick`
 
 LOG=target/dev.log
+PAGE_LOG=target/page-build.log
 
 # step TITLE COMMAND…: runs one test stage and logs its output for the summary.
 step() {
@@ -19,16 +20,27 @@ summary() {
     grep -E '^test result: |^(# |ℹ )(tests|pass|fail|cancelled|skipped)' || true
 }
 
-browser_unit_tests() {
-  # Otherwise the driver may pick a browser other than $CHROMIUM.
-  node -e '
-    const fs = require("node:fs");
-    const driver = JSON.parse(fs.readFileSync("crates/verify/webdriver.json"));
-    driver["goog:chromeOptions"].binary = process.env.CHROMIUM;
-    fs.writeFileSync("target/webdriver.json", JSON.stringify(driver));'
-  WASM_BINDGEN_TEST_WEBDRIVER_JSON=$PWD/target/webdriver.json \
-    WASM_BINDGEN_TEST_TIMEOUT=${WASM_BINDGEN_TEST_TIMEOUT:-120} WASM_BINDGEN_TEST_DRIVER_TIMEOUT=30 \
-    cargo test --target wasm32-unknown-unknown --package leaseline-verify --test web
+# Builds the page in the background. Linking and wasm-opt use only one processor, so tests can run
+# in the meantime.
+start_page_build() {
+  # Job control gives the build its own process group, so that stop_page_build reaches its children.
+  set -m
+  (trap - ERR && build_page) </dev/null >"$PAGE_LOG" 2>&1 &
+  page_build=$!
+  set +m
+}
+
+finish_page_build() {
+  start_step "Release build" "To rerun only the failed stage: ./dev build"
+  local code=0
+  wait "$page_build" || code=$?
+  page_build=""
+  tee -a "$LOG" <"$PAGE_LOG"
+  return "$code"
+}
+
+stop_page_build() {
+  [ -z "${page_build:-}" ] || kill -- "-$page_build" 2>/dev/null || true
 }
 
 # Skips the command-line tests, the doctests, the fuzzer, and the tests that search many schedules.
@@ -42,22 +54,26 @@ run_tests() {
   need_browser
   mkdir -p target
   : >"$LOG"
-  trap summary EXIT
+  trap 'stop_page_build; summary' EXIT
   step "Formatting" cargo fmt --all --check
   # Includes the page, which also compiles natively.
-  step "Lints" cargo clippy --workspace --all-targets -- -D warnings
-  step "Native build" cargo build --workspace --bins --tests
-  step "Native tests of every package, including the comparison with raft-rs" cargo test --workspace
-  step "Trace determinism in WebAssembly" browser_unit_tests
+  local cargo=(env "RUSTC_WORKSPACE_WRAPPER=$PWD/scripts/dev/rustc-with-lints" cargo)
+  step "Native build and lints" "${cargo[@]}" build --workspace --all-targets
   local target_dir
   target_dir=$(cargo metadata --no-deps --format-version 1 | node -p 'JSON.parse(fs.readFileSync(0)).target_directory')
   export LEASELINE_PROGRAM_DIR=$target_dir/debug
-  step "Release build" build_page
-  # Each file runs its own browser, which is idle about half the time.
+  start_page_build
+  # A low priority keeps these steps from delaying the release build, which takes longer.
+  step "Native tests of every package, including the comparison with raft-rs" \
+    nice "${cargo[@]}" test --workspace
+  step "Trace determinism in WebAssembly" \
+    nice cargo test --target wasm32-unknown-unknown --package leaseline-verify --test web
+  finish_page_build
+  # Each file runs its own browser, which often waits for a frame or a timer.
   local processors
   processors=$(getconf _NPROCESSORS_ONLN)
   step "End-to-end tests" node --test --test-reporter=spec \
-    --test-concurrency=$((processors > 3 ? processors - 1 : 2)) e2e/*.test.mjs
+    --test-concurrency=$((processors > 3 ? processors - 1 : 3)) e2e/*.test.mjs
   end_step
   heading "All passed"
 }

@@ -65,6 +65,17 @@ cargo_tool() {
   hash -r
 }
 
+# Downloads conda-forge's build of Trunk if this version is missing and micromamba is installed.
+download_trunk() {
+  if [ "$(trunk --version 2>/dev/null)" = "trunk $TRUNK_VERSION" ] || ! on_path micromamba; then return; fi
+  start_step "Downloading trunk $TRUNK_VERSION from conda-forge into .tools/" ""
+  if micromamba create --quiet --yes --prefix "$PWD/.tools/trunk" --override-channels \
+    --channel conda-forge "trunk=$TRUNK_VERSION"; then
+    mkdir -p .tools/bin
+    ln -sf ../trunk/bin/trunk .tools/bin/trunk
+  fi
+}
+
 need_page_tools() {
   need_rust
   need_wasm_target
@@ -77,6 +88,7 @@ need_page_tools() {
     npm ci --no-audit --no-fund
     cp package-lock.json node_modules/.locked
   fi
+  download_trunk
   cargo_tool trunk "$TRUNK_VERSION" trunk 3 --locked
   local bindgen
   bindgen=$(sed -n '/^name = "wasm-bindgen"$/{n;s/^version = "\(.*\)"/\1/p;}' Cargo.lock)
@@ -98,7 +110,6 @@ first_on_path() {
 need_browser() {
   local browsers=(chromium chromium-browser google-chrome-stable google-chrome)
   if [ -z "${CHROMIUM:-}" ] && ! first_on_path "${browsers[@]}" >/dev/null; then apt_install chromium || true; fi
-  if [ -z "${CHROMEDRIVER:-}" ] && ! on_path chromedriver; then apt_install chromium-driver || true; fi
   # The headless shell is optional. It runs the end-to-end tests with about 40% less CPU time.
   if [ -z "${CHROMIUM:-}" ] && { on_path chromium-headless-shell || apt_install chromium-headless-shell; }; then
     HEADLESS_SHELL=$(command -v chromium-headless-shell)
@@ -106,9 +117,7 @@ need_browser() {
   fi
   CHROMIUM=${CHROMIUM:-$(first_on_path "${browsers[@]}")} ||
     fail "the tests need Chromium or Chrome. Install it (Debian: apt-get install chromium), or set CHROMIUM."
-  CHROMEDRIVER=${CHROMEDRIVER:-$(command -v chromedriver)} ||
-    fail "the tests need a chromedriver that matches the browser. Install it (Debian: apt-get install chromium-driver), or set CHROMEDRIVER."
-  export CHROMIUM CHROMEDRIVER
+  export CHROMIUM
 }
 
 # npm_tool DIRECTORY PACKAGE VERSION: installs an npm package into .tools/DIRECTORY.

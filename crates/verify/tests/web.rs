@@ -1,12 +1,10 @@
-//! Browser tests. `./dev test` runs them in Chromium. To run them directly, use
+//! WebAssembly tests. `./dev test` runs them in Node. To run them directly, use
 //! `cargo test --target wasm32-unknown-unknown --test web`.
 #![cfg(target_arch = "wasm32")]
 
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use leaseline_verify::fingerprints;
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 /// The snapshot of the native test: a header, a line of dashes, the fingerprints.
 const NATIVE: &str = include_str!("it/snapshots/it__fingerprints__gallery.snap");

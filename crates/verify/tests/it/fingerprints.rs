@@ -1,5 +1,5 @@
 //! Snapshots a hash of every gallery trace. `crates/verify/tests/web.rs` checks the same hashes in
-//! a browser.
+//! WebAssembly.
 
 use leaseline_verify::fingerprints;
 
