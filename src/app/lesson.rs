@@ -181,6 +181,11 @@ impl OpenLesson {
         LESSONS.iter().position(|name| self.source.lesson_name() == Some(name))
     }
 
+    /// Returns `true` if the lesson is not built in and has something to solve.
+    pub(crate) fn is_exercise(&self) -> bool {
+        self.gallery_index().is_none() && self.source.document.task_count() > 0
+    }
+
     /// Returns the gallery name, if any, and the one-based step number.
     pub(crate) fn route(&self) -> (Option<String>, usize) {
         (self.source.lesson_name().map(str::to_owned), self.index + 1)

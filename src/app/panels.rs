@@ -10,6 +10,7 @@ use crate::app::source::SourceText;
 use crate::app::standalone::FileContents;
 use crate::app::version::Version;
 use leaseline::id::ProcessId;
+use leaseline::scenario::json::pretty_print;
 use leaseline::setting::keyword_enums;
 use std::rc::Rc;
 
@@ -64,6 +65,9 @@ impl Panels {
     pub(super) fn open_text(&mut self, version: &Version) {
         self.text = Some(match self.stashed_text.take() {
             Some((text, base)) if base == *version => text,
+            _ if version.source.document.lesson.is_some() => {
+                SourceText::new(&pretty_print(&version.to_json(), 0, 0))
+            }
             _ => SourceText::new(&version.text()),
         });
     }

@@ -29,10 +29,7 @@ pub(crate) enum ExerciseCommand {
 impl App {
     /// Returns the open exercise, without the edits that were made to solve its tasks.
     pub(crate) fn exercise(&self) -> Option<Rc<Source>> {
-        match self.lesson().or(self.suspended_lesson()) {
-            Some(lesson) => Some(lesson.source.clone()),
-            None => self.document.version().lesson_source(),
-        }
+        self.suspended_lesson().map(|lesson| lesson.source.clone()).or_else(|| self.lesson_source())
     }
 
     /// Returns `true` if the workbench or its text editor holds a lesson of the user's own.

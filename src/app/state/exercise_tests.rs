@@ -4,8 +4,8 @@ use crate::app::{
     App, Command, Edit, ExerciseCommand, LESSONS, LessonCommand, Problem, Route, TaskCommand,
 };
 use leaseline::judge::{Grade, GradeStatus, Grader, parse_submissions, verify_lesson};
-use leaseline::scenario::link::{Solution, encode_solution};
-use leaseline::scenario::{Changes, Document};
+use leaseline::scenario::link::{Attempt, Solution, encode_solution};
+use leaseline::scenario::{Changes, Document, Lesson, LessonStep, Task, course};
 use leaseline_verify::files;
 use std::rc::Rc;
 
@@ -124,5 +124,31 @@ fn design_is_graded_from_an_embed_that_starts_at_a_later_step() {
         *design = Changes::single(pointer, value.into()).apply(design).unwrap();
         let grade = grade(&teacher, &solution);
         assert_eq!((grade.status, grade.solved), expected, "{value}: {}", grade.details);
+    }
+}
+
+#[test]
+fn flipping_the_switches_of_the_course_is_not_tampering() {
+    for entry in course() {
+        let mut document = Document::parse(entry.json).unwrap();
+        for step in document.lesson.take().unwrap().steps {
+            // Without goals, every permitted attempt solves the task.
+            let mut task = Task::default();
+            task.controls = step.task.iter().flat_map(|task| task.controls.clone()).collect();
+            let (controls, mut scenario) = (task.controls.clone(), step.scenario.clone());
+            let steps = vec![LessonStep { task: Some(task), then: Vec::new(), ..step }];
+            document.lesson = Some(Lesson { steps, ..Lesson::default() });
+            let mut grader = Grader::new(document.clone()).unwrap();
+            for option in [1, 2, 3, 0] {
+                for control in controls.iter().rev() {
+                    let Ok(next) = control.select(option, &scenario) else { continue };
+                    scenario = next.clone();
+                    let attempt = Attempt { scenario: next, choice: None, playhead: None };
+                    let link = encode_solution(&vec![vec![attempt]]).unwrap();
+                    let grade = grader.grade(&parse_submissions(&link).unwrap()[0]);
+                    assert_eq!(grade.solved, 1, "{}: {}", entry.name, grade.details);
+                }
+            }
+        }
     }
 }

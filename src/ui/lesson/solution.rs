@@ -20,7 +20,7 @@ struct CopyProps {
 /// Renders the button once there is something to hand in. The built-in course offers the button
 /// only for a solved task, and on the full page only for the last task of a lesson.
 pub(super) fn solution_button(app: &App, lesson: &OpenLesson) -> Html {
-    let is_custom = lesson.gallery_index().is_none();
+    let is_custom = lesson.is_exercise();
     let is_last = lesson.steps()[lesson.index() + 1..].iter().all(|step| step.task_count() == 0);
     let is_offered = is_custom || lesson.is_solved() && (is_last || app.settings.is_embedded());
     if !is_offered || app.panels.layout.presenting {

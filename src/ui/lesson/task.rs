@@ -137,8 +137,7 @@ fn buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
         add("attack", class, "Attack", Command::Task(TaskCommand::Attack));
     }
     // An embedded lesson does not link to the next one, and an exercise ends with handing it in.
-    let is_exercise = lesson.gallery_index().is_none() && lesson.source.document.task_count() > 0;
-    let has_next = !is_last || (!is_exercise && !is_embedded && app.settings.workbench);
+    let has_next = !is_last || (!lesson.is_exercise() && !is_embedded && app.settings.workbench);
     if has_next && !needs_solution {
         let label = match lesson.gallery_index() {
             _ if !is_last => "Next",

@@ -1,6 +1,6 @@
 //! Page layouts: desktop, phone, embedded and presentation.
 
-use crate::app::{App, Card, Command, ComparedRun, Run, SystemRun, Ui};
+use crate::app::{App, Card, Command, ComparedRun, OpenLesson, Run, SystemRun, Ui};
 use crate::ui::control::{
     checklist, design_panel, dialog, embed_card, export_card, group_fields, header, help,
     play_button, playback_controls, read_modes, safety_map, scenario_menus, share_card,
@@ -183,11 +183,13 @@ pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
 pub(super) fn full_page_url(app: &App, context: &PageContext) -> String {
     let base_url = context.base_url.to_string();
     // The workbench would give away the answer to a teacher's exercise.
-    let is_exercise = app.lesson().is_some_and(|lesson| lesson.gallery_index().is_none());
+    let is_exercise = app.lesson().is_some_and(OpenLesson::is_exercise);
     let edited =
         (app.document.is_edited() && !is_exercise).then(|| app.document.version().link_target());
+    let mut query = app.settings.shared_query();
+    query.extend(is_exercise.then(|| "workbench=0".to_owned()));
     match edited.unwrap_or_else(|| app.link_target()) {
-        Ok(target) => target.url(&base_url, &app.settings.shared_query()),
+        Ok(target) => target.url(&base_url, &query),
         Err(_) => base_url,
     }
 }
