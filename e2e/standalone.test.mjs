@@ -44,12 +44,14 @@ test("a downloaded scenario works offline, and its exercise works in a sandbox",
   await download(page, directory, "lesson");
 
   const platform = path.join(directory, "platform.html");
-  await writeFile(platform, '<iframe sandbox="allow-scripts" src="lesson.html?lesson=42" width="1300" height="900"></iframe>');
+  await writeFile(platform, '<iframe sandbox="allow-scripts" allow="clipboard-write *" src="lesson.html?lesson=42" width="1300" height="900"></iframe>');
   await page.goto(pathToFileURL(platform).href);
   const frame = page.frames()[1];
   await ready(frame);
   const input = { mouse: page.mouse, evaluate: (script) => frame.evaluate(script) };
-  await drag(input, frame.locator('[data-control="/clients/0/pauses/0/for"]'), { x: 400, y: 0 });
+  await drag(input, frame.locator('[data-control="/clients/0/pauses/0/for"]'), { x: 250, y: 0 });
   assert.equal(await taskState(frame), "solved");
   assert.equal(await frame.getByText(/workbench/i).count(), 0);
+  await press(frame, "copy-solution");
+  assert.match(await frame.getByTestId("solution-link").inputValue(), /^lesson\.html#1\./);
 });

@@ -58,7 +58,7 @@ export function writeStandaloneManifest(dir) {
   const manifest = {
     icon: find(/^icon.*\.svg$/)[0],
     styles: linked(/<link rel="stylesheet" href="([^"]+)"/g),
-    scripts: linked(/<script src="([^"]+)"/g),
+    scripts: ["slides.js", ...linked(/<script src="([^"]+)"/g)],
     // Each program is its script followed by its WebAssembly.
     programs: { page: find(/^leaseline-web-\w+\.(js|wasm)$/), explorer: find(/^explorer-\w+_bg\.(js|wasm)$/) },
     data: [/^icon.*\.svg$/, /^standalone\.js$/, /^cards\//, /^pictures\/.*\.css$/].flatMap(find),

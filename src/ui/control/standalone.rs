@@ -51,10 +51,6 @@ pub(super) fn standalone_form(app: &App, dispatch: &Callback<Command>) -> Html {
     html! {
         <div class="standalone">
             <div class="fields">
-                <button type="button" class="button" data-testid="export-html" data-standalone={contents.keyword()}
-                    data-title={file.title} data-query={file.query} data-scenario={file.scenario}>
-                    { "Download as one HTML file" }
-                </button>
                 { menu("Contents", "export-contents", contents.keyword(), choices.collect(), choose) }
                 if contents == FileContents::Lesson && has_answers {
                     <label class="check">
@@ -62,6 +58,10 @@ pub(super) fn standalone_form(app: &App, dispatch: &Callback<Command>) -> Html {
                         { "Omit the answer" }
                     </label>
                 }
+                <button type="button" class="button" data-testid="export-html" data-standalone={contents.keyword()}
+                    data-title={file.title} data-query={file.query} data-scenario={file.scenario}>
+                    { "Download as one HTML file" }
+                </button>
             </div>
             <p>{ "The file is interactive and works offline or as an upload to a learning platform. " }{ summary }
                 { " " }<strong aria-live="polite" data-testid="export-html-result" /></p>

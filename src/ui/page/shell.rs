@@ -200,8 +200,10 @@ pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
     let card = match panels.card {
         Some(Card::Share) => share_card(app, &context.base_url, dispatch),
         Some(Card::Standalone) => standalone_card(app, dispatch),
-        // Snippets refer to a hosted site, so a single file offers another file instead.
-        Some(Card::Embed) if web::is_standalone() => standalone_card(app, dispatch),
+        // Snippets and student links need a hosted site, so a single file offers another file.
+        Some(Card::Embed | Card::StudentLink) if web::is_standalone() => {
+            standalone_card(app, dispatch)
+        }
         Some(Card::Embed) => embed_card(app, &context.base_url, dispatch),
         Some(Card::Export) => {
             let answer = context.explorer.design.as_ref().and_then(|design| design.answer);
