@@ -27,13 +27,27 @@ need_site_generator() {
     hugo)
       on_path hugo || apt_install hugo || fail "Hugo is not installed. Debian, Ubuntu: apt-get install hugo. macOS: brew install hugo."
       ;;
-    *) fail "unknown tool \`$1\`; expected one of mdbook, mkdocs, myst, hugo, quarto, jupyter, reveal." ;;
+    *) fail "unknown tool \`$1\`; expected one of mdbook, mkdocs, myst, hugo, quarto, jupyter, reveal, latex." ;;
   esac
 }
 
+test_latex() {
+  local packages=(texlive-latex-base librsvg2-bin cairosvg poppler-utils) program
+  need_page_tools
+  for program in pdflatex rsvg-convert cairosvg pdftohtml; do
+    on_path "$program" || apt_install "${packages[@]}" || fail "$program is not installed. Debian, Ubuntu: apt-get install ${packages[*]}."
+  done
+  start_step "Testing figures in a LaTeX handout" "See the error above."
+  node scripts/latex.mjs
+}
+
 test_embeds() {
-  local tools=("$@") tool
-  [ $# -gt 0 ] || tools=(mdbook mkdocs myst hugo quarto jupyter reveal)
+  local tools=() tool
+  [ $# -gt 0 ] || set -- mdbook mkdocs myst hugo quarto jupyter reveal latex
+  for tool in "$@"; do
+    if [ "$tool" = latex ]; then test_latex; else tools+=("$tool"); fi
+  done
+  [ ${#tools[@]} -gt 0 ] || return 0
   need_page_tools
   need_browser
   for tool in "${tools[@]}"; do need_site_generator "$tool"; done
