@@ -17,13 +17,14 @@ const { DriverService } = require("selenium-webdriver/remote");
 
 const OUTPUT = path.resolve("target/browsers");
 const TIMEOUT_MS = 120_000;
+const POLL_MS = 1000;
 const ENGINES = {
   firefox: { command: "geckodriver", capabilities: { browserName: "firefox", "moz:firefoxOptions": { args: ["-headless"] } } },
   webkit: { command: "WebKitWebDriver", capabilities: { browserName: "MiniBrowser" } },
 };
 
 const testId = (id) => `[data-testid=${id}]`;
-const find = (driver, css) => driver.wait(until.elementLocated({ css }), TIMEOUT_MS);
+const find = (driver, css) => driver.wait(until.elementLocated({ css }), TIMEOUT_MS, undefined, POLL_MS);
 const idle = (driver) => driver.executeScript(() => window.leaseline.idle());
 const verdict = (driver) => find(driver, testId("verdict")).getAttribute("data-verdict");
 
@@ -154,7 +155,9 @@ async function runChecks(driver, group, checks) {
 async function testEngine(name, home) {
   const { command, capabilities } = ENGINES[name];
   const port = await require("selenium-webdriver/net/portprober").findFreePort("127.0.0.1");
-  const service = new DriverService(command, { hostname: "127.0.0.1", port, args: [`--port=${port}`] });
+  // Compositing without a GPU takes processor time from the search.
+  const env = { ...process.env, WEBKIT_DISABLE_COMPOSITING_MODE: "1" };
+  const service = new DriverService(command, { hostname: "127.0.0.1", port, env, args: [`--port=${port}`] });
   let driver;
   try {
     driver = await new Builder().usingServer(await service.start()).withCapabilities(capabilities).build();
