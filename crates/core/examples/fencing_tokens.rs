@@ -4,6 +4,7 @@
 //! Run it with `cargo run --example fencing_tokens`.
 
 use leaseline::protocol::Outcome;
+use leaseline::scenario::gallery_entry;
 use leaseline::trace::history::Operation;
 use leaseline::{Document, Errors};
 
@@ -14,7 +15,8 @@ fn main() -> Result<(), Errors> {
 
 /// Returns the output of the lesson.
 pub(crate) fn output() -> Result<String, Errors> {
-    let document = Document::parse(include_str!("../../../scenarios/tokens-33-34.json"))?;
+    let entry = gallery_entry("tokens-33-34").expect("a built-in scenario");
+    let document = Document::parse(entry.json)?;
     Ok(document.scenario.run()?.report.history.writes.iter().map(format_write).collect())
 }
 

@@ -5,6 +5,7 @@
 
 use leaseline::id::ResourceId;
 use leaseline::protocol::{Outcome, Reason};
+use leaseline::scenario::gallery_entry;
 use leaseline::time::Instant;
 use leaseline::{Document, Errors, Report, Run};
 
@@ -15,7 +16,8 @@ fn main() -> Result<(), Errors> {
 
 /// Returns the output of the lab.
 pub(crate) fn output() -> Result<String, Errors> {
-    let document = Document::parse(include_str!("../../../scenarios/paused-holder.json"))?;
+    let entry = gallery_entry("paused-holder").expect("a built-in scenario");
+    let document = Document::parse(entry.json)?;
     let unfenced = document.variant("fencing off")?.scenario.run()?.report;
     let Run { plan, report: fenced, .. } = document.scenario.run()?;
     let run_info = &plan.run_info;

@@ -7,7 +7,7 @@
 //! of runs in thousands, which is useful under a profiler.
 
 use leaseline::property::Monitors;
-use leaseline::scenario::{Plan, Simulator, compile};
+use leaseline::scenario::{Plan, Simulator, compile, gallery_entry};
 use leaseline::time::{Duration, Instant};
 use leaseline::{Document, Errors};
 use std::num::NonZero;
@@ -18,7 +18,8 @@ const DURATION_COUNT: u64 = 1000;
 // A benchmark needs the real clock.
 #[allow(clippy::disallowed_types)]
 fn main() -> Result<(), Errors> {
-    let document = Document::parse(include_str!("../../../scenarios/paused-holder.json"))?;
+    let entry = gallery_entry("paused-holder").expect("a built-in scenario");
+    let document = Document::parse(entry.json)?;
     let start_count = std::env::args().nth(1).and_then(|arg| arg.parse().ok()).unwrap_or(1000);
     for (name, scenario) in [
         ("with a fence", document.scenario.clone()),

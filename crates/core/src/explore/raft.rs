@@ -87,7 +87,8 @@ mod tests {
 
     #[test]
     fn drift_uses_the_whole_allowance() {
-        let text = include_str!("../../../../scenarios/drift-within-allowance.json");
+        let text =
+            include_str!(concat!("../../", env!("SCENARIO_DIR"), "/drift-within-allowance.json"));
         let scenario = Document::parse(text).unwrap().scenario;
         let plan = compile(&scenario).unwrap().plan;
         let nodes: Vec<ProcessId> = plan.run_info.nodes().collect();

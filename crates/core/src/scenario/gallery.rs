@@ -23,7 +23,7 @@ macro_rules! entries {
     };
 }
 
-const ENTRIES: &[Entry] = include!("../../../../scenarios/gallery.in");
+const ENTRIES: &[Entry] = include!(concat!("../../", env!("SCENARIO_DIR"), "/gallery.in"));
 
 /// Defines the course from the names of the files in `scenarios/course/`.
 macro_rules! course {
@@ -34,7 +34,7 @@ macro_rules! course {
         const COURSE: &[Entry] = &[$(Entry {
             name: concat!("course/", $name),
             group: "Lessons",
-            json: include_str!(concat!("../../../../scenarios/course/", $name, ".json")),
+            json: include_str!(concat!("../../", env!("SCENARIO_DIR"), "/course/", $name, ".json")),
         }),*];
     };
 }
@@ -98,7 +98,8 @@ mod tests {
     }
 
     fn assert_lists(prefix: &str, entries: &[Entry]) {
-        let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scenarios").join(prefix);
+        let directory =
+            Path::new(env!("CARGO_MANIFEST_DIR")).join(env!("SCENARIO_DIR")).join(prefix);
         let files: BTreeSet<String> = std::fs::read_dir(directory)
             .expect("the directory exists")
             .map(|file| file.expect("the entry is readable").path())

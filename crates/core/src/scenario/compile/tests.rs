@@ -30,7 +30,7 @@ fn numbers_and_sources(program: &[Op]) -> Vec<(u16, u16)> {
 #[test]
 fn compiles_the_paused_holder() {
     let Compiled { plan, warnings } =
-        compiled(include_str!("../../../../../scenarios/paused-holder.json"));
+        compiled(include_str!(concat!("../../../", env!("SCENARIO_DIR"), "/paused-holder.json")));
     assert!(warnings.is_empty());
     assert_eq!(plan.run_info.names, ["A", "B", "service", "storage"]);
     assert_eq!((plan.run_info.client_count, plan.run_info.node_count), (2, 1));
