@@ -4,8 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Top-level directories that are never committed.
-const IGNORED_DIRS: [&str; 7] =
-    [".git", ".tools", "dist", "node_modules", "site", "target", "test-results"];
+const IGNORED_DIRS: [&str; 8] =
+    [".git", ".tools", "dist", "node_modules", "release", "site", "target", "test-results"];
 
 /// Returns the workspace root.
 pub fn root() -> PathBuf {
