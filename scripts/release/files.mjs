@@ -8,7 +8,7 @@ import path from "node:path";
 const IS_WINDOWS = process.platform === "win32";
 const SYSTEM = { darwin: "macos", win32: "windows" }[process.platform] ?? process.platform;
 
-export const VERSION = readFileSync("Cargo.toml", "utf8").match(/^version = "(.+)"/m)[1];
+export const VERSION = readFileSync("Cargo.toml", "utf8").match(/^\[workspace\.package\]\s+version = "(.+)"/m)[1];
 export const RELEASE_DIR = path.resolve("release");
 export const CLI_FOLDER = `leaseline-${VERSION}-${SYSTEM}-${process.arch}`;
 export const EXECUTABLE = IS_WINDOWS ? "leaseline.exe" : "leaseline";
