@@ -85,6 +85,9 @@ test("a TypeScript program that uses the npm package compiles and runs", async (
     <script type="importmap">{ "imports": { "lease-timeline": "./node_modules/lease-timeline/index.js" } }</script>
     <script type="module" src="consumer.js"></script>`);
   await visit(await host(t, cwd), async (page) => {
+    // Like a bundler's development server, refuse to serve the site's directory URL.
+    await page.route(({ pathname }) => pathname.endsWith("/site/"), (route) => route.abort());
+    await page.reload();
     await page.locator("lease-timeline[live]").frameLocator("iframe").getByTestId("fencing").click();
     await page.waitForFunction(() => document.title === "violated");
   });
