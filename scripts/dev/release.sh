@@ -4,17 +4,10 @@
 SHARP_VERSION=0.35.6
 TYPESCRIPT_VERSION=7.1.2
 
-# need_npm_package NAME VERSION: installs an npm package into .tools/NAME.
-need_npm_package() {
-  grep -qsF "\"version\": \"$2\"" ".tools/$1/node_modules/$1/package.json" && return
-  start_step "Installing $1 $2 into .tools/$1 (under a minute)" "npm's error is shown above; if it is a network error, try again."
-  npm install --no-audit --no-fund --prefix ".tools/$1" "$1@$2"
-}
-
 build_release() {
   need_page_tools
   need_browser
-  need_npm_package typescript "$TYPESCRIPT_VERSION"
+  npm_tool typescript typescript "$TYPESCRIPT_VERSION"
   { on_path zip && on_path unzip; } || apt_install zip unzip || fail "a release needs zip and unzip."
   start_step "Building the page (a few minutes)" "See the compiler output above."
   build_page
@@ -33,7 +26,7 @@ build_release() {
 generate_images() {
   need_page_tools
   need_browser
-  need_npm_package sharp "$SHARP_VERSION"
+  npm_tool sharp sharp "$SHARP_VERSION"
   cargo run --quiet --bin leaseline -- svg paused-holder --theme auto --at verdict -o docs/paused-holder.svg
   node scripts/images.mjs
   build_page
