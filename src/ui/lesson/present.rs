@@ -42,6 +42,7 @@ pub fn use_clicker(app: &App, dispatch: &Callback<Command>) {
                     if let Some(command) = event.dyn_ref().and_then(page_key_command) {
                         event.prevent_default();
                         event.stop_propagation();
+                        focus_text();
                         on_page_key.emit(command);
                     }
                 });
