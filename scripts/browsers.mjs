@@ -155,9 +155,7 @@ async function runChecks(driver, group, checks) {
 async function testEngine(name, home) {
   const { command, capabilities } = ENGINES[name];
   const port = await require("selenium-webdriver/net/portprober").findFreePort("127.0.0.1");
-  // Compositing without a GPU takes processor time from the search.
-  const env = { ...process.env, WEBKIT_DISABLE_COMPOSITING_MODE: "1" };
-  const service = new DriverService(command, { hostname: "127.0.0.1", port, env, args: [`--port=${port}`] });
+  const service = new DriverService(command, { hostname: "127.0.0.1", port, args: [`--port=${port}`] });
   let driver;
   try {
     driver = await new Builder().usingServer(await service.start()).withCapabilities(capabilities).build();
