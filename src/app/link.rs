@@ -17,7 +17,9 @@ impl Version {
         if document.lesson.is_some() {
             return Self::from_document(document);
         }
-        for entry in scenario::gallery() {
+        // Parsing and running the whole gallery would delay the first render.
+        let title = serde_json::Value::from(document.scenario.title.as_str()).to_string();
+        for entry in scenario::gallery().iter().filter(|entry| entry.json.contains(&title)) {
             let Ok(version) = Self::gallery(entry.name) else { continue };
             let source = version.source;
             if source.document.scenario == document.scenario {

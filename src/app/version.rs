@@ -145,8 +145,11 @@ impl Version {
 
 /// Returns the title of a built-in scenario or lesson without validating its file.
 pub(crate) fn entry_title(entry: &scenario::Entry) -> String {
-    let file: Value = serde_json::from_str(entry.json).unwrap_or_default();
-    file["title"].as_str().unwrap_or_default().to_owned()
+    #[derive(serde::Deserialize)]
+    struct Titled {
+        title: String,
+    }
+    serde_json::from_str(entry.json).map(|file: Titled| file.title).unwrap_or_default()
 }
 
 /// Loads a gallery scenario. Panics if it is missing or invalid.

@@ -11,6 +11,8 @@ use super::{FLATTEN, describe_value, quoted_list, unknown};
 
 type Keys = &'static [&'static str];
 type Result<T> = std::result::Result<T, Error>;
+/// Boxing the error keeps the derived deserializers small, and the page downloads all of them.
+type Error = Box<ShapeError>;
 
 /// Deserializes a value of the scenario format, stopping at the first error.
 pub(crate) fn from_value<T: DeserializeOwned>(value: &Value) -> Result<T> {
@@ -27,21 +29,21 @@ pub(crate) enum Segment {
 /// A value of the wrong shape.
 #[derive(Debug, thiserror::Error)]
 #[error("{message}")]
-pub(crate) struct Error {
+pub(crate) struct ShapeError {
     pub(crate) path: Vec<Segment>,
     pub(crate) message: String,
     /// The allowed keys, if the error is an unknown key.
     allowed: Option<Keys>,
 }
 
-impl Error {
-    fn prepend_key(mut self, key: &str) -> Self {
+impl ShapeError {
+    fn prepend_key(mut self: Box<Self>, key: &str) -> Box<Self> {
         self.path.insert(0, Segment::Key(key.to_owned()));
         self
     }
 
     /// Adds the enclosing object's keys to the suggestions for an unknown key in a flattened field.
-    fn with_siblings(mut self, siblings: Keys) -> Self {
+    fn with_siblings(mut self: Box<Self>, siblings: Keys) -> Box<Self> {
         if let ([Segment::Key(key)], Some(allowed)) = (&self.path[..], self.allowed) {
             let mut keys = [allowed, siblings].concat();
             keys.retain(|key| *key != FLATTEN);
@@ -53,12 +55,13 @@ impl Error {
 
 impl de::Error for Error {
     fn custom<T: fmt::Display>(message: T) -> Self {
-        Self { path: Vec::new(), message: message.to_string(), allowed: None }
+        Self::new(ShapeError { path: Vec::new(), message: message.to_string(), allowed: None })
     }
 
     fn unknown_field(key: &str, allowed: Keys) -> Self {
-        Self { allowed: Some(allowed), ..Self::custom(unknown(key, "key", allowed)) }
-            .prepend_key(key)
+        let mut error = Self::custom(unknown(key, "key", allowed));
+        error.allowed = Some(allowed);
+        error.prepend_key(key)
     }
 
     fn missing_field(key: &'static str) -> Self {
