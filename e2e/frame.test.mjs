@@ -162,7 +162,7 @@ test("the Embed dialog offers a snippet per tool and a working preview", async (
 
 /** Returns the placeholder content shown while the WebAssembly is loading. */
 async function loadingPlaceholder(page, query, hash = "") {
-  await page.route("**/*.wasm", () => {}); // never responds
+  await page.route(/\.wasm/, () => {}); // never responds
   await page.goto("about:blank");
   await page.goto(new URL(`${query}${hash}`, page.home).href, { waitUntil: "domcontentloaded" });
   const first = page.locator("#first-paint");

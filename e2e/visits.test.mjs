@@ -32,7 +32,7 @@ test("the first lesson step is prerendered without a layout shift", async (t) =>
   const text = page.locator(".lesson-text > p").first();
   const snapshot = async () => [await heading(page), await text.innerText(), await text.boundingBox()];
   const drawn = await snapshot();
-  await page.route("**/*.wasm", () => {}); // never responds
+  await page.route(/\.wasm/, () => {}); // never responds
   await page.reload({ waitUntil: "domcontentloaded" });
   assert.deepEqual(await snapshot(), drawn);
 });

@@ -60,7 +60,12 @@ inject("first-paint", `<div class="ll-wide">${draw(1034)}</div><div class="ll-na
 inject("first-lesson", run(executable("first-lesson"), []).trim());
 
 const gallery = JSON.parse(leaseline("pictures", path.join(staging, "pictures")));
-const page = hashExplorerFiles(injectGallery(html, gallery), staging);
+let page = hashExplorerFiles(injectGallery(html, gallery), staging);
+// Splitting needs Chromium and the npm packages, so only `./dev` asks for it.
+if (process.env.LEASELINE_SPLIT) {
+  const { splitPage } = await import("./split/index.mjs");
+  page = await splitPage(page, staging, Object.keys(gallery));
+}
 // Only link previews need the public URL.
 writeFileSync(file, addContentSecurityPolicy(setPreviewUrls(page, process.env.LEASELINE_HOME)));
 writeCases(staging, leaseline);

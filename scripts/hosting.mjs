@@ -80,7 +80,9 @@ function listFiles(dir) {
  */
 export function writeServiceWorker(dir) {
   const isPrecached = (file) => /\.(wasm|js|json|css|webmanifest)$|^icon|favicon/.test(file) && file !== "embed.js" && file !== "sw.js";
-  const files = listFiles(dir).filter(isPrecached);
+  const files = listFiles(dir).filter(isPrecached)
+    // Visits that the worker serves use the complete module instead of its parts.
+    .filter((file) => !/^start\/.*\.wasm$/.test(file));
   const content = createHash("sha256");
   for (const file of ["index.html", ...files]) content.update(file).update(readFileSync(path.join(dir, file)));
   const worker = readFileSync(path.join(dir, "sw.js"), "utf8");

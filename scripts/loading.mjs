@@ -1,11 +1,16 @@
 // Measures load time in Chromium with and without throttling (1.6 Mbit/s, 150 ms round trip, 4x CPU
 // slowdown). Prints the timings without asserting on them. Build the page first.
 //
-//   node scripts/loading.mjs [QUERY]…      e.g. "?scenario=paused-holder"
+//   node scripts/loading.mjs [--baseline DIST] [QUERY]…      e.g. "?scenario=paused-holder"
+//
+// With a baseline, visits alternate between the two builds, so that both see the same machine load.
+import path from "node:path";
+import { parseArgs } from "node:util";
 import { DESKTOP, launch } from "../e2e/support/browser.mjs";
 import { serve } from "../e2e/support/server.mjs";
 
 const VISITS = 5;
+const QUERIES = ["", "?scenario=paused-holder&ui=min", "?scenario=paused-holder"];
 const SLOW = { offline: false, latency: 150, downloadThroughput: 1_638_400 / 8, uploadThroughput: 750_000 / 8 };
 
 /** Loads the page uncached and returns the milliseconds until first paint and until ready. */
@@ -32,16 +37,22 @@ async function visit(browser, url, slow) {
 }
 
 const median = (values) => [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)];
-const queries = process.argv.slice(2);
-const server = await serve(undefined, { gzip: true });
+const seconds = (milliseconds) => `${(milliseconds / 1000).toFixed(1)} s`;
+
+const { values: options, positionals: queries } = parseArgs({ options: { baseline: { type: "string" } }, allowPositionals: true });
+const servers = [await serve(undefined, { gzip: true })];
+if (options.baseline) servers.push(await serve(path.resolve(options.baseline), { gzip: true }));
 const browser = await launch();
-for (const query of queries.length > 0 ? queries : ["", "?scenario=paused-holder"]) {
+for (const query of queries.length > 0 ? queries : QUERIES) {
   for (const slow of [true, false]) {
-    const visits = [];
-    for (let n = 0; n < VISITS; n++) visits.push(await visit(browser, server.url + query, slow));
-    const [seen, ready] = ["seen", "ready"].map((key) => (median(visits.map((times) => times[key])) / 1000).toFixed(1));
-    console.log(`${query || "first visit"}, ${slow ? "slow" : "fast"}: first paint after ${seen} s, ready after ${ready} s`);
+    const visits = servers.map(() => []);
+    for (let n = 0; n < VISITS; n++) {
+      for (const [index, { url }] of servers.entries()) visits[index].push(await visit(browser, url + query, slow));
+    }
+    const [[seen], [ready, baseline]] = ["seen", "ready"].map((key) => visits.map((all) => median(all.map((times) => times[key]))));
+    const comparison = baseline ? `, ${(ready / baseline).toFixed(2)} of the baseline's ${seconds(baseline)}` : "";
+    console.log(`${query || "first visit"}, ${slow ? "slow" : "fast"}: first paint after ${seconds(seen)}, ready after ${seconds(ready)}${comparison}`);
   }
 }
 await browser.close();
-await server.close();
+for (const server of servers) await server.close();

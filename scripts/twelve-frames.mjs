@@ -51,7 +51,7 @@ async function measure(server, loading, callback) {
     await cdp.send("Performance.enable", { timeDomain: "threadTicks" });
     let wasmFetches = 0;
     page.on("response", (response) => {
-      wasmFetches += response.url().endsWith(".wasm") ? 1 : 0;
+      wasmFetches += response.url().endsWith(".wasm.xz") ? 1 : 0;
     });
     await page.route("**/notes.html", (route) => route.fulfill({ contentType: "text/html", body: notes(loading) }));
     await page.goto(`${server.url}notes.html`, { waitUntil: "commit" });

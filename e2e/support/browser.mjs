@@ -27,7 +27,7 @@ export function launch() {
 }
 
 /** Init script that stubs out the schedule search, which would keep a CPU busy. */
-function disableSearch() {
+export function disableSearch() {
   const send = () => {};
   Object.defineProperty(window, "leaselineExplorer", { get: () => () => send, set: () => {} });
 }

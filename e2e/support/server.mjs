@@ -20,16 +20,19 @@ const TYPES = {
   ".webmanifest": "application/manifest+json",
 };
 
-/** Serves `root` on a free loopback port and returns `{ url, close }`. */
-export async function serve(root = DIST, { gzip = false } = {}) {
+/** Serves `root` on a free loopback port and returns `{ url, close }`. `overrides` maps relative
+    paths to contents that are served in place of the files. */
+export async function serve(root = DIST, { gzip = false, overrides = {} } = {}) {
+  const compressed = new Map();
   const server = createServer(async (request, response) => {
     const { pathname } = new URL(request.url, "http://localhost");
     const relativePath = pathname.startsWith(BASE_PATH) ? decodeURIComponent(pathname.slice(BASE_PATH.length)) : null;
     const file = relativePath === null ? null : path.join(root, /(^|\/)$/.test(relativePath) ? `${relativePath}index.html` : relativePath);
     try {
       if (!file?.startsWith(root)) throw new Error("outside");
-      const plain = await readFile(file);
-      const body = gzip ? gzipSync(plain, { level: 9 }) : plain;
+      const plain = overrides[relativePath] ?? (await readFile(file));
+      if (gzip && !compressed.has(file)) compressed.set(file, gzipSync(plain, { level: 9 }));
+      const body = compressed.get(file) ?? plain;
       // Send the same CORS header as GitHub Pages. A sandboxed frame has an opaque origin, so all
       // of its requests are cross-origin.
       response.writeHead(200, { "access-control-allow-origin": "*", "content-type": TYPES[path.extname(file)] ?? "application/octet-stream", ...(gzip && { "content-encoding": "gzip" }) });

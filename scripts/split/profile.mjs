@@ -1,0 +1,122 @@
+// Finds the functions that each kind of visit calls up to the end of its first drag, by running the
+// page in Chromium. A function that is missed here only makes a visitor wait for the secondary module.
+import { DESKTOP, PHONE, disableSearch, idle, launch, ready } from "../../e2e/support/browser.mjs";
+import { COURSE } from "../../e2e/support/course.mjs";
+import { swipe } from "../../e2e/support/input.mjs";
+import { center } from "../../e2e/support/leaseline.mjs";
+import { serve } from "../../e2e/support/server.mjs";
+
+const firstHandle = (page) => page.locator("[data-control], [data-place][data-grip=end]").first();
+
+/** Drags a handle far in both directions, so that the verdict changes. */
+async function drag(page, handle = firstHandle(page)) {
+  const box = (await handle.count()) > 0 && (await handle.boundingBox());
+  if (!box) return;
+  const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
+  await page.mouse.move(x, y);
+  await page.mouse.down();
+  for (const offset of [-400, -200, -50, 100, 200, 300, 400, 600]) {
+    await page.mouse.move(x + offset, y);
+    await page.evaluate(() => new Promise(requestAnimationFrame));
+  }
+  await page.mouse.up();
+  await idle(page);
+}
+
+const dragPause = (page) => drag(page, page.getByTestId("pause-A-1-body"));
+
+/** Steps the first handle through its values, because some explanations apply only in a narrow range. */
+async function sweep(page) {
+  await firstHandle(page).evaluate(async (handle) => {
+    for (const key of ["Home", ...Array(140).fill("ArrowRight")]) {
+      handle.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true }));
+      await new Promise((resolve) => setTimeout(resolve));
+    }
+  });
+  await idle(page);
+}
+
+/** Points at one mark of each kind. */
+async function hover(page) {
+  await page.evaluate(async () => {
+    for (const element of document.querySelectorAll("[data-testid$=A-1], [data-testid=grant-1], [data-testid^=mark-], [data-testid$='A.write#1']")) {
+      for (const type of ["pointerover", "pointerenter", "mouseenter", "pointermove", "mouseleave", "pointerleave"]) {
+        element.dispatchEvent(new PointerEvent(type, { bubbles: true, pointerType: "mouse" }));
+        await new Promise((resolve) => setTimeout(resolve));
+      }
+    }
+  });
+}
+
+/** Does what visitors do in passing: hovers, scrolls, presses a key, and touches the phone layout. */
+async function browse(page) {
+  await hover(page);
+  await firstHandle(page).hover();
+  await page.mouse.move(0, 0);
+  await firstHandle(page).hover();
+  await page.mouse.wheel(0, 1);
+  await firstHandle(page).press("ArrowRight");
+  await page.setViewportSize(PHONE);
+  await idle(page);
+  await firstHandle(page).scrollIntoViewIfNeeded();
+  await swipe(page, await center(firstHandle(page)), { x: 10, y: 10 });
+  await page.setViewportSize(DESKTOP);
+  await page.evaluate(() => postMessage("a message for another script"));
+  await idle(page);
+}
+
+/** Makes timers fire at once, so that their code is recorded however soon the visit ends. */
+const rushTimers = (page) => page.evaluate(() => {
+  const { setTimeout } = window;
+  window.setTimeout = (callback) => setTimeout(callback);
+});
+
+/** Runs in the page, and reads the flags that `instrument` added. */
+function calledFunctions() {
+  const flags = Object.entries(window.wasmExports).filter(([name, flag]) => name.startsWith("called:") && flag.value);
+  return flags.map(([name]) => name.slice("called:".length)).join();
+}
+
+async function profileVisits(page, home, scenarios) {
+  const record = async (navigation, ...actions) => {
+    await navigation;
+    await ready(page);
+    for (const action of actions) await action(page);
+    return (await page.evaluate(calledFunctions)).split(",");
+  };
+  const visit = (query, ...actions) => record(page.goto(home + query), ...actions);
+  const visitThoroughly = async (query, ...actions) =>
+    [await visit(query), await record(page.reload(), browse, drag, sweep, rushTimers, ...actions)].flat();
+  const firstLesson = [await visitThoroughly("", drag), await visit(`?lesson=${COURSE[0].name}&ui=min`, drag)].flat();
+  const bare = await visit("?scenario=paused-holder&ui=none&theme=dark&t=5s&edit=0");
+  const defaultEmbed = [await visitThoroughly("?ui=min", dragPause), bare].flat();
+  const defaultWorkbench = await visitThoroughly("?scenario=paused-holder", dragPause);
+  // The drag has left a draft behind.
+  const draft = await visit("");
+
+  const lesson = [...firstLesson];
+  for (const { name } of COURSE.slice(1)) lesson.push(...(await visit(`?lesson=${name}`, hover, drag)));
+  const embed = [...defaultEmbed, ...(await visit("?ui=min&view=simple", drag))];
+  const link = new URL(await page.getByTestId("open").getAttribute("href")).hash;
+  for (const name of scenarios) embed.push(...(await visit(`?scenario=${name}&ui=min`)));
+  const any = [defaultWorkbench, draft, lesson, embed, await visit(link), await visit("?scenario=leader-paused")].flat();
+  return { "first-lesson": firstLesson, "default-embed": defaultEmbed, "default-workbench": defaultWorkbench, lesson, embed, any };
+}
+
+/**
+ * Returns the names of the called functions for each kind of visit in www/start/choose.js.
+ * `overrides` replaces files of the site in `dir`, and must include the instrumented module.
+ */
+export async function profile(dir, overrides, scenarios) {
+  const browser = await launch();
+  const server = await serve(dir, { overrides });
+  try {
+    const page = await browser.newPage({ viewport: DESKTOP, serviceWorkers: "block" });
+    await page.addInitScript(disableSearch);
+    await page.addInitScript(() => addEventListener("TrunkApplicationStarted", ({ detail }) => (window.wasmExports = detail.wasm)));
+    return await profileVisits(page, server.url, scenarios);
+  } finally {
+    await browser.close();
+    await server.close();
+  }
+}
