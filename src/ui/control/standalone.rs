@@ -5,7 +5,7 @@
 use crate::app::{App, Command, FileContents, StandaloneFile};
 use crate::ui::control::{Choice, dialog, menu};
 use leaseline::scenario::LessonStep;
-use leaseline::setting::Keyword;
+use leaseline::setting::Keyword as _;
 use yew::prelude::*;
 
 /// Renders the form as a dialog of its own.
