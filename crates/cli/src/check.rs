@@ -179,6 +179,10 @@ fn check_one(name: &str, strict: bool) -> Result<CheckResult> {
                 Err(shortfalls) => differences.extend(shortfalls),
             }
         }
+        if let Some(expect) = expect.filter(|expect| !expect.availability.is_empty()) {
+            let availability = scenario.availability().map_err(|errors| input.invalid(&errors))?;
+            differences.extend(availability.shortfalls(&expect.availability));
+        }
         if !differences.is_empty() {
             result.failures.push((label.to_owned(), differences));
         }

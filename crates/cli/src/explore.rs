@@ -1,4 +1,4 @@
-//! `leaseline explore`: decides whether a design is protected.
+//! `leaseline explore`: decides whether a design is protected, and whether work continues.
 
 use std::fmt::Write as _;
 use std::io::ErrorKind;
@@ -10,9 +10,10 @@ use serde_json::Value;
 use crate::input::ScenarioArgs;
 use crate::output::Output;
 use crate::progress::Progress;
-use crate::{Error, Result};
+use crate::{Error, Result, availability};
+use leaseline::availability::{Availability, Design, Metric};
 use leaseline::explore::{Budget, Clocks, Explorer, Phase};
-use leaseline::scenario::parse_duration;
+use leaseline::scenario::{Keyword as _, parse_duration};
 use leaseline::time::Duration;
 use leaseline::trace::describe;
 use leaseline::{Answer, Conclusion, Options, Scenario};
@@ -39,8 +40,9 @@ pub(crate) struct Arguments {
     /// the length of the search.
     #[arg(long)]
     thorough: bool,
-    /// Print a scenario that shows what happens if the assumption with this id does not hold.
-    #[arg(long, value_name = "ASSUMPTION", conflicts_with = "json")]
+    /// Print a scenario that shows what happens if the assumption with this id does not hold,
+    /// or the schedule behind an availability figure, such as failover.
+    #[arg(long, value_name = "ID", conflicts_with = "json")]
     why: Option<String>,
     /// Print the result as a JSON object.
     #[arg(long)]
@@ -60,6 +62,7 @@ struct ConclusionJson {
     nearest: Option<Scenario>,
     remedies: Vec<RemedyJson>,
     assumes: Vec<AssumptionJson>,
+    availability: Value,
 }
 
 #[derive(Serialize)]
@@ -91,6 +94,13 @@ pub(crate) fn explore(arguments: &Arguments) -> Result<Output> {
     };
     let mut output = Output::default();
     output.warn(input.name, &input.run(scenario)?.warnings);
+    let design = Design::of(scenario).map_err(|errors| input.invalid(&errors))?;
+    if let Some(metric) = arguments.why.as_deref().and_then(Metric::from_keyword) {
+        let figure = design.figure(metric);
+        let missing = || input.error(format!("there is no schedule to show. {}", figure.sentence));
+        let schedule = figure.schedule.as_ref().ok_or_else(missing)?;
+        return Ok(Output { stderr: output.stderr, ..Output::json(schedule) });
+    }
     let mut explorer = Explorer::new(scenario, options).map_err(|errors| input.invalid(&errors))?;
     if let Some(id) = &arguments.why {
         let conclusion = finish_phase(&mut explorer, Phase::Assumptions);
@@ -101,10 +111,10 @@ pub(crate) fn explore(arguments: &Arguments) -> Result<Output> {
     let needs_remedies = conclusion.answer != Answer::Protected;
     if arguments.json {
         let last_phase = if needs_remedies { Phase::Remedies } else { Phase::Assumptions };
-        let json = to_json(scenario, &finish_phase(&mut explorer, last_phase));
+        let json = to_json(scenario, &finish_phase(&mut explorer, last_phase), &design.measure());
         return Ok(Output { stderr: output.stderr, ..Output::json(&json) });
     }
-    output.stdout = describe::plain(&answer_text(&conclusion));
+    output.stdout = describe::plain(&answer_text(&conclusion, &design.measure()));
     if !needs_remedies {
         return Ok(output);
     }
@@ -147,17 +157,21 @@ fn counterexample<'a>(conclusion: &'a Conclusion, id: &str) -> Result<&'a Scenar
     let ids: Vec<_> = conclusion.assumes.iter().map(|assumed| assumed.id).collect();
     let mut matching = conclusion.assumes.iter().filter(|assumed| assumed.id == id);
     matching.find_map(|assumed| assumed.counterexample.as_ref()).ok_or_else(|| {
+        let figures = Metric::keywords().join(", ");
         if ids.contains(&id) {
             format!("the search found no counterexample for {id:?}; try --thorough")
         } else if ids.is_empty() {
-            format!("the answer is {} and rests on no assumptions", conclusion.answer.title())
+            format!(
+                "the answer is {} and rests on no assumptions; --why also accepts {figures}",
+                conclusion.answer.title()
+            )
         } else {
-            format!("--why must be one of these assumptions: {} (found {id:?})", ids.join(", "))
+            format!("--why must be one of {}, {figures} (found {id:?})", ids.join(", "))
         }
     })
 }
 
-fn to_json(scenario: &Scenario, conclusion: &Conclusion) -> ConclusionJson {
+fn to_json(scenario: &Scenario, conclusion: &Conclusion, figures: &Availability) -> ConclusionJson {
     let remedies = conclusion.remedies.iter().map(|remedy| RemedyJson {
         id: remedy.id,
         answer: remedy.answer,
@@ -179,10 +193,11 @@ fn to_json(scenario: &Scenario, conclusion: &Conclusion) -> ConclusionJson {
         nearest: conclusion.counterexample.clone(),
         remedies: remedies.collect(),
         assumes: assumes.collect(),
+        availability: availability::to_json(figures),
     }
 }
 
-fn answer_text(conclusion: &Conclusion) -> String {
+fn answer_text(conclusion: &Conclusion, figures: &Availability) -> String {
     let mut text = format!("{}: {}\n", conclusion.answer.title(), conclusion.sentence);
     if !conclusion.assumes.is_empty() {
         let _ = writeln!(text, "\nAssumes that");
@@ -197,7 +212,7 @@ fn answer_text(conclusion: &Conclusion) -> String {
     if conclusion.answer == Answer::NotKnown {
         let _ = writeln!(text, "  Use --thorough or --within to search further.");
     }
-    text
+    text + &availability::text(figures)
 }
 
 fn remedies_text(conclusion: &Conclusion) -> String {

@@ -3,6 +3,7 @@
 //! A command prints its result to standard output when it is complete, and everything else to
 //! standard error. The exit code is 0 on success, 1 if an expectation fails, and 2 for bad input.
 
+mod availability;
 mod cases;
 mod check;
 mod explore;

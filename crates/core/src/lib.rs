@@ -44,6 +44,7 @@
 //! | [`trace`] | Recorded runs and the history derived from them |
 //! | [`property`] | Monitors, findings, verdicts and explanations |
 //! | [`guarantee`] | The analysis that decides whether a design is safe under any timing |
+//! | [`availability`] | Failover time, outage and pause tolerance, and stuck locks |
 //! | [`cause`] | Reruns that find the faults and settings behind a harmful run |
 //! | [`explore`] | The search for harmful schedules and for remedies |
 //! | [`judge`] | Judging attempts at a lesson's tasks, and verifying lessons |
@@ -51,6 +52,7 @@
 
 #![warn(clippy::missing_errors_doc)]
 
+pub mod availability;
 pub mod cause;
 pub mod client;
 mod codec;

@@ -74,3 +74,31 @@ fn run_that_hits_the_record_limit_fails() {
         String::from_utf8_lossy(&sweep.stderr).contains("2 of the runs reached the record limit")
     );
 }
+
+#[test]
+fn explore_reports_availability_with_its_schedules() {
+    let file = design("token", &json!({}));
+    let explore = |extra: &[&str]| run(&[&["explore", "--moves", "1"], extra].concat(), &file);
+    let text = stdout(&explore(&[]), 0);
+    assert!(text.contains("up to 1.5 s (--why failover)"), "{text}");
+    let figures = &json(&explore(&["--json"]))["availability"];
+    assert_eq!(figures["failover"]["time_us"], 1_500_000);
+    assert_eq!(figures["stuck_lock"]["value"], "no");
+    assert_eq!(figures["failover"]["schedule"], json(&explore(&["--why", "failover"])));
+}
+
+#[test]
+fn check_enforces_availability_limits() {
+    let file = |limits: Value| design("token", &json!({ "availability": limits }));
+    let met = json!({
+        "failover": "2s", "clean_failover": "1s", "outage_tolerance": "1h",
+        "pause_tolerance": "900ms", "stuck_lock": false
+    });
+    stdout(&run(&["check", "--strict"], &file(met.clone())), 0);
+    assert_check_fails(&file(json!({ "failover": "1s" })), "failover: expected at most 1s");
+    assert_check_fails(&file(json!({ "pause_tolerance": "1s" })), "expected at least 1s");
+    let mut without_ttl = file(met);
+    without_ttl["service"]["ttl"] = json!("never");
+    assert_check_fails(&without_ttl, "failover: expected at most 2s, found never");
+    assert_check_fails(&without_ttl, "stuck_lock: expected no, found yes");
+}

@@ -45,6 +45,7 @@ fn requirements(expect: &Expectation, time: TimeFormat) -> Vec<(String, Expectat
         findings,
         holder_at,
         protected: _,
+        availability: _,
     } = expect.clone();
     let (mut parts, empty) = (Vec::new(), Expectation::default);
     if let Some(expected) = verdict {

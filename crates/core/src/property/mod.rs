@@ -16,8 +16,8 @@ pub(crate) mod trace_builder;
 
 pub use answer::Answer;
 pub use expectation::{
-    Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader, ExpectedRead,
-    ExpectedWrite, Mismatch, Protection, compare,
+    AvailabilityLimits, Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader,
+    ExpectedRead, ExpectedWrite, Mismatch, Protection, compare,
 };
 pub use explain::LeaderChange;
 pub(crate) use monitors::ClientSet;

@@ -20,8 +20,8 @@ fn may_use(module: &str, dependency: &str) -> bool {
         "trace" => BASE.contains(&dependency) || dependency == "resource",
         // Findings come from the trace, never from the state of a process.
         "property" => may_use("trace", dependency) || dependency == "trace",
-        "scenario" => !["cause", "guarantee", "explore"].contains(&dependency),
-        "cause" | "guarantee" => dependency != "explore",
+        "scenario" => !["availability", "cause", "guarantee", "explore"].contains(&dependency),
+        "availability" | "cause" | "guarantee" => dependency != "explore",
         "explore" => true,
         _ => panic!("add the module `{module}` to the layers in {}", file!()),
     }

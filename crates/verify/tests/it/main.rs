@@ -3,6 +3,7 @@
 mod allocations;
 mod analysis;
 mod answers;
+mod availability;
 mod cards;
 mod causes;
 mod conformance;

@@ -5,8 +5,8 @@ mod model;
 use std::fmt;
 
 pub use model::{
-    Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader, ExpectedRead,
-    ExpectedWrite, Protection,
+    AvailabilityLimits, Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader,
+    ExpectedRead, ExpectedWrite, Protection,
 };
 
 use crate::id::{FencingToken, ProcessId};

@@ -57,6 +57,37 @@ pub struct Expectation {
     #[serde(default, deserialize_with = "protection", skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "protection_schema")]
     pub protected: Option<Protection>,
+    /// Limits on the design's worst-case availability.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub availability: AvailabilityLimits,
+}
+
+/// Limits on the worst-case availability of a design. Omitted keys are not compared.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct AvailabilityLimits {
+    /// The maximum time from the holder's crash until a successor has the lock.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failover: Option<Duration>,
+    /// The maximum time from the holder's clean shutdown until a successor has the lock.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub clean_failover: Option<Duration>,
+    /// The length of a lock service outage that the holder must always survive.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outage_tolerance: Option<Duration>,
+    /// The length of a pause that the holder must always survive.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub pause_tolerance: Option<Duration>,
+    /// Whether one crash or lost message can block everyone until an operator steps in.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stuck_lock: Option<bool>,
+}
+
+impl AvailabilityLimits {
+    /// Returns whether no limit is set.
+    pub fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
 }
 
 /// The expected findings.

@@ -3,7 +3,7 @@
 use crate::id::{FencingToken, ProcessId};
 use crate::lease;
 use crate::protocol::{LeaseOverrides, LeaseSettings, LossDetection, OnDoubt, Ttl};
-use crate::scenario::{Pause, PauseCause, Scenario, Service};
+use crate::scenario::{Network, Pause, PauseCause, Scenario, Service};
 use crate::setting::{Setting, Value};
 use crate::time::Duration;
 
@@ -18,6 +18,13 @@ pub(super) const READ_TIME: Duration = Duration::from_millis(1);
 pub(super) const ONE_WAY: Duration = Duration::from_millis(1);
 const THROTTLE_RUN: Duration = Duration::from_millis(10);
 const THROTTLE_STALL: Duration = Duration::from_millis(90);
+
+impl Network {
+    /// Returns the one-way delay of links that are not listed.
+    pub(crate) fn default_one_way(&self) -> Duration {
+        self.one_way.unwrap_or(ONE_WAY)
+    }
+}
 
 /// Returns the alternating run and stall times of a `cpu-throttle` pause.
 pub(in crate::scenario) fn throttle_slices(pause: &Pause) -> Option<(Duration, Duration)> {
@@ -53,15 +60,19 @@ impl Service {
         LeaseSettings { ttl, ..(self.system.client_defaults)(self.granted_ttl(ttl)) }
     }
 
+    /// Returns the settings with defaults filled in, for queries that do not depend on the nodes.
+    pub(crate) fn resolved(&self) -> lease::Settings {
+        service(self, ProcessId(0), 1)
+    }
+
     /// Returns the capabilities of the service as it is configured.
     pub(crate) fn features(&self) -> lease::Features {
-        (self.system.machine)().features(&service(self, ProcessId(0), 1))
+        (self.system.machine)().features(&self.resolved())
     }
 
     /// Returns the TTL that the service grants to a client that requests `ttl`.
     pub(crate) fn granted_ttl(&self, ttl: Ttl) -> Ttl {
-        // The node IDs do not affect the TTL.
-        (self.system.machine)().granted_ttl(&service(self, ProcessId(0), 1), ttl)
+        (self.system.machine)().granted_ttl(&self.resolved(), ttl)
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::id::ProcessId;
 use crate::resource::Check;
 use crate::scenario::Resource;
-use crate::scenario::compile::{Compiler, defaults};
+use crate::scenario::compile::Compiler;
 use crate::scenario::names::SERVICE;
 
 /// Returns whether a resource lives in the lock service's own store.
@@ -19,7 +19,7 @@ impl Compiler<'_> {
     pub(super) fn compile_network(&mut self) {
         let n = self.run_info.names.len();
         let network = &self.scenario.network;
-        self.kernel.one_way = vec![network.one_way.unwrap_or(defaults::ONE_WAY); n * n];
+        self.kernel.one_way = vec![network.default_one_way(); n * n];
         // The second pass lets a hosted resource's own link override the inherited one.
         for include_hosted in [true, false] {
             for link in &network.links {

@@ -272,7 +272,18 @@ impl<'a> Resolver<'a> {
             let message = "is not a property of one run; claim \"design\": \"protected\" instead";
             self.errors.add(parent.key("claim").key("run").key("protected"), message);
         }
+        if let Some(Claim { run: Some(expect), .. }) = &claim {
+            self.reject_availability(expect, &parent.key("claim").key("run"));
+        }
         claim
+    }
+
+    /// Reports availability limits, which the judge would otherwise ignore.
+    fn reject_availability(&mut self, expect: &Expectation, path: &Path<'_>) {
+        if !expect.availability.is_empty() {
+            let message = "is allowed only in the \"expect\" of a scenario or variant";
+            self.errors.add(path.key("availability"), message);
+        }
     }
 
     fn resolve_task(&mut self, task: Task<String>, path: &Path<'_>) -> Task {
@@ -293,6 +304,7 @@ impl<'a> Resolver<'a> {
             claim: self.check_claim(task.claim, path),
             original: Arc::clone(&self.scenario),
         };
+        self.reject_availability(&task.expect, &path.key("expect"));
         validate::expectation(&task.expect, &path.key("expect"), &self.scenario, self.errors);
         if task
             .expect
@@ -329,6 +341,7 @@ impl<'a> Resolver<'a> {
     }
 
     fn check_goal(&mut self, goal: &Goal, path: &Path<'_>) {
+        self.reject_availability(&goal.expect, &path.key("expect"));
         validate::expectation(&goal.expect, &path.key("expect"), &self.scenario, self.errors);
         if goal.expect.protected.is_some() {
             self.errors

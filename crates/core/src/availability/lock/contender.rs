@@ -1,0 +1,123 @@
+//! Reduces clients to the facts that affect availability.
+
+use crate::client::{MAX_REPEAT_DEPTH, OpKind};
+use crate::id::ProcessId;
+use crate::protocol::RenewedBy;
+use crate::scenario::{Client, Clock, Plan, ProcessName, Scenario};
+use crate::time::{Duration, Instant};
+
+/// A kind of client that acquires the lock.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Contender {
+    /// The lease settings, clock and node, without a name or a program.
+    pub(super) client: Client,
+    /// The one-way delay to each node of the lock service.
+    pub(super) delays: Vec<(ProcessName, Duration)>,
+    pub(super) usage: Usage,
+}
+
+/// The way a program uses the lock.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Usage {
+    /// The longest interval between attempts to acquire the lock, without jitter.
+    pub(super) retry_every: Duration,
+    /// Whether the program can stop trying before it gets the lock.
+    pub(super) gives_up: bool,
+    pub(super) releases: bool,
+    /// The longest stretch of work without a chance to renew: the whole critical section of a
+    /// client that never renews, or the longest step of a worker that renews between steps.
+    pub(super) busy_for: Duration,
+}
+
+impl Contender {
+    /// Returns the scenario's contenders. Clients with equal settings become one contender, which
+    /// has the worst traits of their programs.
+    pub(super) fn all(scenario: &Scenario, plan: &Plan) -> Vec<Self> {
+        let mut contenders: Vec<Self> = Vec::new();
+        for (id, client) in plan.run_info.clients().zip(&scenario.clients) {
+            let Some(usage) = Usage::of(plan, id) else { continue };
+            let client = Client {
+                connects_to: client.connects_to.clone(),
+                clock: Clock { steps: Vec::new(), ..client.clock.clone() },
+                lease: client.lease,
+                ..Client::default()
+            };
+            let delay = |node| (plan.run_info.name(node).into(), one_way(plan, id, node));
+            let delays: Vec<_> = plan.run_info.nodes().map(delay).collect();
+            match contenders
+                .iter_mut()
+                .find(|other| other.client == client && other.delays == delays)
+            {
+                Some(Self { usage: known, .. }) => {
+                    known.retry_every = known.retry_every.max(usage.retry_every);
+                    known.gives_up |= usage.gives_up;
+                    known.releases &= usage.releases;
+                    known.busy_for = known.busy_for.max(usage.busy_for);
+                }
+                None => contenders.push(Self { client, delays, usage }),
+            }
+        }
+        contenders
+    }
+
+    /// Returns the one-way delay to the most distant node.
+    pub(super) fn one_way(&self) -> Duration {
+        self.delays.iter().map(|(_, delay)| *delay).max().unwrap_or_default()
+    }
+}
+
+impl Usage {
+    /// Summarizes a client's program. Returns `None` if the program never acquires the lock.
+    fn of(plan: &Plan, client: ProcessId) -> Option<Self> {
+        let settings = &plan.clients[client.index()];
+        let lease = &settings.lease;
+        let round_trip = |to| one_way(plan, client, to).times(2);
+        let to_resource = |resource| round_trip(plan.run_info.resource(resource));
+        let (mut usage, mut now, mut held_since) = (Self::default(), settings.starts_at, None);
+        let mut repeat_starts = [Instant::ZERO; MAX_REPEAT_DEPTH];
+        for op in &settings.program {
+            let step_start = now;
+            match op.kind {
+                OpKind::Acquire { retry_every, give_up_after } => {
+                    usage.retry_every =
+                        usage.retry_every.max(retry_every.unwrap_or(lease.retry.interval));
+                    usage.gives_up |= give_up_after.is_some();
+                    held_since = Some(now);
+                }
+                OpKind::TryAcquire { .. } => {
+                    usage.retry_every = usage.retry_every.max(lease.retry.interval);
+                    usage.gives_up = true;
+                    held_since = Some(now);
+                }
+                OpKind::Release => (usage.releases, held_since) = (true, None),
+                OpKind::Work(duration) | OpKind::Wait(duration) => now += duration,
+                OpKind::WaitUntil(at) => now = now.max(at),
+                OpKind::Read { from, cached: false } => now += to_resource(from),
+                OpKind::Write(ref write) => now += to_resource(write.to),
+                OpKind::CheckService { .. } => now += round_trip(settings.node),
+                OpKind::RepeatStart { slot } => repeat_starts[usize::from(slot)] = now,
+                OpKind::AwaitIteration { slot, after } => {
+                    now = now.max(repeat_starts[usize::from(slot)] + after);
+                }
+                OpKind::Exit => break,
+                _ => {}
+            }
+            // A sleep needs the lock only if more work follows under the same grant.
+            let is_sleep = matches!(
+                op.kind,
+                OpKind::Wait(_) | OpKind::WaitUntil(_) | OpKind::AwaitIteration { .. }
+            );
+            let busy_since = match (lease.renew_every, lease.renewal.sender) {
+                (None, _) => held_since.filter(|_| !is_sleep),
+                (Some(_), RenewedBy::Worker) => held_since.and(Some(step_start)),
+                (Some(_), RenewedBy::Thread) => None,
+            };
+            usage.busy_for = usage.busy_for.max(now.since(busy_since.unwrap_or(now)));
+        }
+        (usage.retry_every > Duration::ZERO).then_some(usage)
+    }
+}
+
+fn one_way(plan: &Plan, from: ProcessId, to: ProcessId) -> Duration {
+    plan.kernel.one_way[from.index() * plan.kernel.processes.len() + to.index()]
+}

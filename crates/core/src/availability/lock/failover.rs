@@ -1,0 +1,274 @@
+//! Experiments in which the holder stops: failover times and stuck locks.
+
+use crate::availability::lock::pair::{HOLDER, Pair, open_ended, repeat};
+use crate::availability::search::{GRAIN, Result, Runner, peak, upper_bound};
+use crate::availability::watch::Watch;
+use crate::availability::{Figure, Metric, Value};
+use crate::client::Else;
+use crate::protocol::{GrantEnd, RenewsUntil};
+use crate::scenario::{Action, Cut, Fault, Scenario};
+use crate::time::{Duration, Instant};
+use crate::trace::describe;
+
+/// An experiment in which a successor waits for a holder that has stopped.
+struct Handover {
+    scenario: Scenario,
+    /// The same experiment without the successor.
+    alone: Watch,
+    /// The time from the stop until the takeover, or `None` if there is no takeover.
+    time: Option<Duration>,
+}
+
+impl Handover {
+    fn score(&self) -> u64 {
+        self.time.map_or(u64::MAX, Duration::micros)
+    }
+
+    /// Returns whether the holder's release left nothing to take over, as with a finished job.
+    const fn is_unnecessary(&self) -> bool {
+        self.time.is_none() && matches!(self.alone.freed, Some((_, GrantEnd::Release)))
+    }
+}
+
+impl Pair<'_> {
+    pub(super) fn failover(&self, metric: Metric, runner: &mut Runner) -> Result<Figure> {
+        let releases = metric == Metric::CleanFailover && self.holder.usage.releases;
+        // A lease has the most time left just after it was renewed or granted.
+        let renewed = self.baseline.round_times(1).first().map(|at| at.since(self.acquired_at));
+        let mut worst = self.slowest_handover(GRAIN, releases, runner)?;
+        if let Some(held_for) = renewed.or((releases || self.ttl.is_none()).then(|| self.margin()))
+        {
+            let later = self.slowest_handover(held_for + GRAIN, releases, runner)?;
+            if later.score().div_ceil(1000) >= worst.score().div_ceil(1000) {
+                worst = later;
+            }
+        }
+        let stop = match metric {
+            _ if releases => "The holder releases the lock",
+            Metric::CleanFailover => "The holder exits without releasing the lock",
+            _ => "The holder's process crashes",
+        };
+        let (value, sentence) = match worst.time.map(upper_bound) {
+            Some(time) => {
+                let (time_text, reason) = (metric.format(time), self.explain(&worst.alone));
+                let sentence =
+                    format!("{stop}, and a successor takes over up to {time_text} later.{reason}");
+                (Value::Time(time), sentence)
+            }
+            None if worst.is_unnecessary() => {
+                (Value::NotApplicable, format!("{stop}, which leaves nothing to take over."))
+            }
+            None => (Value::Never, format!("{stop}, and no successor ever takes over.")),
+        };
+        Ok(Figure::new(metric, value, sentence, open_ended(worst.scenario)))
+    }
+
+    /// Returns sentences about the parts of a failover time, each with a leading space.
+    fn explain(&self, alone: &Watch) -> String {
+        let retry = describe::duration(self.slowest_retry());
+        let wait = match alone.freed.zip(alone.stopped_at) {
+            Some(((at, GrantEnd::Expiry), stop)) => {
+                format!(" The lease takes {} to expire.", describe::duration(at.since(stop)))
+            }
+            None if self.has_client_side_expiry => format!(
+                " The successor must see no renewal for a full TTL, and its attempts are up to {retry} apart."
+            ),
+            None if self.ttl.is_none() => {
+                " This assumes that the successor starts immediately.".to_owned()
+            }
+            _ => String::new(),
+        };
+        if self.successor.usage.gives_up {
+            return format!(
+                "{wait} A client here can give up; this time assumes a new attempt every {retry}."
+            );
+        }
+        wait
+    }
+
+    /// Returns an experiment in which the holder releases the lock or crashes after `held_for`.
+    fn stopping(&self, offset: Duration, held_for: Duration, releases: bool) -> Scenario {
+        let at = self.acquired_at + offset + held_for;
+        if !releases {
+            return Scenario {
+                faults: vec![crash(at)],
+                ..self.holding(offset, held_for.times(2) + self.margin(), false)
+            };
+        }
+        let mut scenario = self.holding(offset, held_for, true);
+        if self.lease.renewal.until == RenewsUntil::Forever {
+            // These renewals end only with the process.
+            scenario.faults.push(crash(
+                at + self.holder.usage.busy_for + self.holder.one_way().times(2) + GRAIN,
+            ));
+        }
+        scenario
+    }
+
+    /// Finds the worst phase of the lock service's expiry scan and of the successor's attempts.
+    fn slowest_handover(
+        &self,
+        held_for: Duration,
+        releases: bool,
+        runner: &mut Runner,
+    ) -> Result<Handover> {
+        let range = if releases { Duration::ZERO } else { self.scan_interval };
+        let stopping = |earlier| self.stopping(range.saturating_sub(earlier), held_for, releases);
+        let earlier = peak(range, GRAIN, &mut |earlier| {
+            let watch = runner.run(&stopping(earlier), &|watch| watch.freed.is_some())?;
+            let times = watch.freed.zip(watch.stopped_at);
+            Ok(times.map_or(0, |((freed, _), stopped)| freed.since(stopped).micros()))
+        })?;
+        let scenario = stopping(earlier);
+        let alone = runner.run(&scenario, &|_| false)?;
+        let (first, range) = self.successor_starts(&alone);
+        let mut run = |starts, prelude| self.handover(&scenario, &alone, starts, prelude, runner);
+        let earliest = run(first, Vec::new())?;
+        if earliest.time.is_none() {
+            return Ok(earliest);
+        }
+        let starts =
+            first + peak(range, GRAIN, &mut |later| Ok(run(first + later, Vec::new())?.score()))?;
+        let steady = run(starts, Vec::new())?;
+        if self.has_client_side_expiry && alone.freed.is_none() && self.jitter > Duration::ZERO {
+            return self.with_worst_jitter(steady, starts, &mut run);
+        }
+        Ok(steady)
+    }
+
+    /// Returns the start and length of a range of start times that covers every phase of a waiting
+    /// successor's attempts. Attempts long before the lock is free do not need to be simulated.
+    fn successor_starts(&self, alone: &Watch) -> (Instant, Duration) {
+        let acquired = alone.acquired_at.unwrap_or(self.acquired_at);
+        let stopped = alone.stopped_at.unwrap_or(acquired);
+        let period = self.retry_period();
+        match alone.freed {
+            Some((freed, _)) => {
+                let nearest = self.successor.delays.iter().map(|(_, delay)| *delay).min();
+                let last = freed - nearest.unwrap_or_default() - GRAIN;
+                let first = (last - period).max(acquired);
+                (first, last.since(first))
+            }
+            None if self.ttl.is_none() => (stopped, Duration::ZERO),
+            None => {
+                // The last renewal may still be in flight when the holder stops.
+                let last = stopped + self.holder.one_way() - self.successor.one_way();
+                let granted = acquired - self.holder.one_way() - self.successor.one_way() + GRAIN;
+                ((last - period).max(granted), period.saturating_sub(GRAIN))
+            }
+        }
+    }
+
+    /// Returns the longest time between two of the successor's requests.
+    fn retry_period(&self) -> Duration {
+        self.slowest_retry() + self.successor.one_way().times(2)
+    }
+
+    /// Shortens the successor's intervals so that one attempt comes just too early.
+    ///
+    /// A successor that times the lease itself can lose a full interval twice: before it sees the
+    /// last renewal, and after the TTL. Almost no seed produces that jitter, so the attempts are
+    /// written out as steps.
+    fn with_worst_jitter(
+        &self,
+        steady: Handover,
+        starts: Instant,
+        run: &mut dyn FnMut(Instant, Vec<Action>) -> Result<Handover>,
+    ) -> Result<Handover> {
+        const MAX_SHORTENED: u64 = 100;
+        let Some((stopped, time)) = steady.alone.stopped_at.zip(steady.time) else {
+            return Ok(steady);
+        };
+        let (slowest, period) = (self.slowest_retry(), self.retry_period());
+        let renewed = stopped + self.holder.one_way() - self.successor.one_way();
+        let before = renewed.since(starts).micros().div_ceil(period.micros());
+        let total = (stopped + time).since(starts).micros() / period.micros();
+        let needed = period.micros().div_ceil(self.jitter.micros()).min(MAX_SHORTENED);
+        let count = total.saturating_sub(before).min(needed);
+        if count == 0 {
+            return Ok(steady);
+        }
+        let range = self.jitter.min(period.divided_by(count));
+        let prelude = |longer| {
+            let attempt = Action::TryAcquire { on_failure: Some(Else::Continue) };
+            let parts = [(before, slowest), (count, slowest.saturating_sub(range) + longer)];
+            let parts = parts.into_iter().filter(|(times, _)| *times > 0);
+            parts
+                .map(|(times, wait)| repeat(times, vec![attempt.clone(), Action::Wait(wait)]))
+                .collect()
+        };
+        let longer = peak(range, GRAIN.divided_by(count), &mut |longer| {
+            Ok(run(starts, prelude(longer))?.score())
+        })?;
+        let jittered = run(starts, prelude(longer))?;
+        Ok(if jittered.score() > steady.score() { jittered } else { steady })
+    }
+
+    fn handover(
+        &self,
+        scenario: &Scenario,
+        alone: &Watch,
+        starts: Instant,
+        prelude: Vec<Action>,
+        runner: &mut Runner,
+    ) -> Result<Handover> {
+        let scenario = self.with_successor(scenario, starts, prelude, self.slowest_retry());
+        let takeover = runner.run(&scenario, &|watch| watch.takeover_at.is_some())?.takeover_at;
+        let time = takeover.map(|at| at.since(alone.stopped_at.unwrap_or(at)));
+        Ok(Handover { scenario, alone: alone.clone(), time })
+    }
+
+    pub(super) fn stuck_lock(&self, runner: &mut Runner) -> Result<Figure> {
+        let mut recovery = None;
+        for (cause, scenario) in self.single_faults() {
+            let alone = runner.run(&scenario, &|_| false)?;
+            let earliest = self.acquired_at + self.margin();
+            let starts = self.successor_starts(&alone).0.max(earliest);
+            let handover = self.handover(&scenario, &alone, starts, Vec::new(), runner)?;
+            if handover.time.is_none() && !handover.is_unnecessary() {
+                let sentence =
+                    format!("If {cause}, nobody gets the lock until an operator steps in.");
+                return Ok(Figure::new(Metric::StuckLock, Value::Yes, sentence, handover.scenario));
+            }
+            recovery.get_or_insert(handover.scenario);
+        }
+        let sentence = "Work resumes without an operator after a crash or a lost message.";
+        let schedule = open_ended(recovery.unwrap_or_default());
+        Ok(Figure::new(Metric::StuckLock, Value::No, sentence.to_owned(), schedule))
+    }
+
+    /// Returns an experiment for each fault that might orphan the lock, with a clause about it.
+    fn single_faults(&self) -> Vec<(&'static str, Scenario)> {
+        let crashed = self.stopping(Duration::ZERO, self.margin(), false);
+        let mut vanished = crashed.clone();
+        let at = self.acquired_at + self.margin() - GRAIN;
+        vanished.faults.push(Fault::Partition { cut: Cut::All(HOLDER.into()), at, duration: None });
+        let mut experiments = vec![
+            ("the holder crashes", crashed),
+            ("the holder's machine dies without closing its connection", vanished),
+        ];
+        // A client that times the lease itself reads the lock record before it writes the record.
+        let grant =
+            if self.has_client_side_expiry { "acquire#1.try2.reply" } else { "acquire#1.reply" };
+        let losses =
+            [("the response to a lock request is lost", grant), ("a release is lost", "release#1")];
+        for (cause, message) in losses.into_iter().filter(|_| self.holder.usage.releases) {
+            let mut scenario = self.holding(Duration::ZERO, self.margin(), true);
+            scenario.clients[0].steps[0].action = if self.holder.usage.gives_up {
+                Action::TryAcquire { on_failure: None }
+            } else {
+                // More frequent attempts would only make the run longer.
+                Action::Acquire { retry_every: Some(self.margin()), give_up_after: None }
+            };
+            // The holder may have to wait for its own orphaned lease before it can work.
+            scenario.until = scenario.until.map(|until| until + self.horizon);
+            scenario.faults.push(Fault::Drop { message: format!("{HOLDER}.{message}") });
+            experiments.push((cause, scenario));
+        }
+        experiments
+    }
+}
+
+fn crash(at: Instant) -> Fault {
+    Fault::Crash { process: HOLDER.into(), restart_after: None, at }
+}

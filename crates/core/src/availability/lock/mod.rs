@@ -1,0 +1,90 @@
+//! The availability of a lock service and its clients.
+
+mod contender;
+mod failover;
+mod pair;
+mod tolerance;
+
+use crate::availability::search::{Result, Runner};
+use crate::availability::{Figure, Metric, clear_faults, scaled};
+use crate::protocol::Ttl;
+use crate::scenario::{Client, Network, Plan, Scenario, compile, lease_settings};
+use crate::time::{Duration, Instant};
+
+use contender::Contender;
+use pair::Pair;
+
+/// A lock service and the distinct kinds of client that compete for its lock.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct LockDesign {
+    /// The lock service and the network, without clients.
+    base: Scenario,
+    contenders: Vec<Contender>,
+}
+
+impl LockDesign {
+    pub(super) fn new(scenario: &Scenario, plan: &Plan) -> Self {
+        let mut service = scenario.service.clone();
+        service.clock.steps.clear();
+        clear_faults(&mut service.nodes);
+        let network = Network { links: Vec::new(), ..scenario.network.clone() };
+        let base = Scenario { service, network, ..Scenario::default() };
+        Self { base, contenders: Contender::all(scenario, plan) }
+    }
+
+    /// Measures `metric` with each kind of client as the holder and as the successor.
+    pub(super) fn measure(&self, metric: Metric, runner: &mut Runner) -> Result<Vec<Figure>> {
+        let mut figures = Vec::new();
+        for holder in &self.contenders {
+            for successor in &self.contenders {
+                let pair = Pair::new(&self.base, holder, successor, runner)?;
+                figures.push(match metric {
+                    Metric::Failover | Metric::CleanFailover => pair.failover(metric, runner)?,
+                    Metric::OutageTolerance | Metric::PauseTolerance => {
+                        pair.tolerance(metric, runner)?
+                    }
+                    Metric::StuckLock => pair.stuck_lock(runner)?,
+                });
+            }
+        }
+        Ok(figures)
+    }
+
+    pub(super) fn ttl(&self) -> Option<Duration> {
+        let ttl = |contender: &Contender| {
+            lease_settings(&self.base, &contender.client.lease).ttl.duration()
+        };
+        self.contenders
+            .iter()
+            .filter_map(ttl)
+            .max()
+            .filter(|_| self.base.service.features().has_ttl)
+    }
+
+    /// Scales every TTL so that the longest is `ttl`. Returns `None` if the result is invalid.
+    pub(super) fn with_ttl(&self, ttl: Duration) -> Option<Self> {
+        let longest = self.ttl()?;
+        let granted = |ttl| self.base.service.granted_ttl(Ttl::After(ttl)).duration();
+        let mut design = self.clone();
+        for Contender { client, .. } in &mut design.contenders {
+            let old = lease_settings(&self.base, &client.lease);
+            let Some(old_ttl) = old.ttl.duration() else { continue };
+            let new_ttl = scaled(old_ttl, longest, ttl);
+            let (from, to) = (granted(old_ttl)?, granted(new_ttl)?);
+            let scale = |duration| scaled(duration, from, to);
+            let lease = &mut client.lease;
+            lease.ttl = Some(Ttl::After(new_ttl));
+            lease.renew_every = Some(old.renew_every.map(scale));
+            lease.renews_for = Some(old.retry.renewal_window.map(scale));
+            lease.renew_deadline = Some(old.deadline.limit.map(scale));
+            lease.safety_margin = Some(scale(old.deadline.safety_margin));
+            lease.doubts_after = Some(old.deadline.doubt_timeout.map(scale));
+            // An explicit deadline would otherwise change the way the client detects a loss.
+            lease.learns_of_loss = Some(old.loss.detection);
+            let clients = vec![Client { name: pair::HOLDER.into(), ..client.clone() }];
+            compile(&Scenario { clients, until: Some(Instant::ZERO + ttl), ..self.base.clone() })
+                .ok()?;
+        }
+        Some(design)
+    }
+}

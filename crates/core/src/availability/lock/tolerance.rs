@@ -1,0 +1,240 @@
+//! Experiments in which the holder tries to keep its lease through an outage or a pause.
+
+use crate::availability::lock::pair::{HOLDER, Pair, open_ended};
+use crate::availability::search::{GRAIN, Result, Runner, Threshold, around, peak};
+use crate::availability::watch::{Loss, Watch};
+use crate::availability::{Figure, Metric, Value};
+use crate::scenario::{Cut, Fault, Pause, PauseStart, SERVICE, Scenario};
+use crate::time::{Duration, Instant};
+use crate::trace::describe;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Disruption {
+    None,
+    /// The holder's process pauses while its clocks keep running.
+    Pause,
+    /// The holder cannot reach the lock service.
+    Partition,
+    /// The lock service is down, and comes back with its stored state.
+    Restart,
+}
+
+/// The parameters of one experiment.
+#[derive(Clone, Copy, Debug)]
+struct Trial {
+    disruption: Disruption,
+    /// The start of the disruption on the baseline's timeline.
+    at: Instant,
+    duration: Duration,
+    /// A shift of the whole experiment against periodic expiry and deadline checks.
+    offset: Duration,
+}
+
+/// The outcome of an experiment in which the holder lost its lease.
+#[derive(Clone, Copy, Debug)]
+struct Failure {
+    at: Instant,
+    loss: Loss,
+    /// The start time and retry interval of a successor that takes advantage of the loss.
+    successor: (Instant, Duration),
+}
+
+impl Trial {
+    fn end(self) -> Instant {
+        self.at + self.offset + self.duration
+    }
+}
+
+impl Pair<'_> {
+    /// Measures the pause tolerance or the outage tolerance.
+    pub(super) fn tolerance(&self, metric: Metric, runner: &mut Runner) -> Result<Figure> {
+        let disruptions: &[_] = match metric {
+            Metric::PauseTolerance => &[Disruption::Pause],
+            _ => &[Disruption::Partition, Disruption::Restart],
+        };
+        let (at, zero) = (self.acquired_at + GRAIN, Duration::ZERO);
+        let calm = Trial { disruption: Disruption::None, at, duration: zero, offset: zero };
+        if let Some(failure) = self.failure(calm, runner)? {
+            let sentence =
+                format!("Even without a fault, {}.{}", consequence(failure.loss), self.work_note());
+            return Ok(Figure::new(
+                metric,
+                Value::Never,
+                sentence,
+                self.schedule(calm, Some(failure)),
+            ));
+        }
+        let endless = Trial { disruption: disruptions[0], duration: self.horizon, ..calm };
+        let phases = self.phases(endless, runner)?;
+        let (mut threshold, mut worst) = (Threshold::new(self.horizon), endless);
+        let mut without_restart = None;
+        for &disruption in disruptions {
+            without_restart =
+                (worst.duration == threshold.fatal()).then_some(threshold.tolerance());
+            for &phase in &phases {
+                let trial = |duration| Trial { disruption, duration, ..phase };
+                if threshold
+                    .lower(&mut |duration| Ok(self.failure(trial(duration), runner)?.is_some()))?
+                {
+                    worst = trial(threshold.fatal());
+                }
+            }
+        }
+        let failure = self.failure(worst, runner)?;
+        let (value, sentence) = match failure {
+            Some(Failure { loss, .. }) => {
+                let time = threshold.tolerance();
+                let condition = match worst.disruption {
+                    Disruption::Partition => "the lock service does not respond",
+                    Disruption::Restart => "the lock service restarts and is down",
+                    Disruption::Pause | Disruption::None => "the holder pauses",
+                };
+                let length = match time {
+                    Duration::ZERO => "even briefly".to_owned(),
+                    _ => format!("for more than {}", metric.format(time)),
+                };
+                let aside = match without_restart.filter(|other| *other > time) {
+                    Some(other) => {
+                        format!(" The holder survives a partition of {}.", metric.format(other))
+                    }
+                    None => String::new(),
+                };
+                (
+                    Value::Time(time),
+                    format!("If {condition} {length}, {}.{aside}", consequence(loss)),
+                )
+            }
+            None if metric == Metric::PauseTolerance => (
+                Value::Unlimited,
+                "The lock does not expire while its holder is paused.".to_owned(),
+            ),
+            None => (
+                Value::Unlimited,
+                "The holder can keep working without the lock service.".to_owned(),
+            ),
+        };
+        Ok(Figure::new(metric, value, sentence + &self.work_note(), self.schedule(worst, failure)))
+    }
+
+    /// Returns a sentence, with a leading space, if the holder's work counts against its lease.
+    fn work_note(&self) -> String {
+        let busy_for = self.holder.usage.busy_for;
+        if busy_for == Duration::ZERO || self.ttl.is_none() {
+            return String::new();
+        }
+        format!(" The holder works for {} without renewing.", describe::duration(busy_for))
+    }
+
+    /// Returns the candidates for the worst start of a disruption. Between two messages, a later
+    /// start is always worse, so the candidates are next to the messages of the first renewals.
+    fn phases(&self, endless: Trial, runner: &mut Runner) -> Result<Vec<Trial>> {
+        let mut rounds: Vec<Vec<Instant>> = Vec::new();
+        if self.lease.renew_every.is_some() {
+            rounds.extend([1, 0].map(|round| around(self.baseline.round_times(round)).collect()));
+            rounds.retain(|starts| !starts.is_empty());
+        }
+        if rounds.is_empty() {
+            rounds.push(vec![endless.at]);
+        }
+        let range = self.scan_interval.max(self.lease.deadline.poll_interval);
+        let mut phases = Vec::new();
+        for starts in rounds {
+            // The worst offset is the offset at which an endless disruption is noticed soonest.
+            let offset = peak(range, GRAIN, &mut |offset| {
+                let (_, watch) =
+                    self.run_alone(Trial { at: starts[0], offset, ..endless }, runner)?;
+                Ok(watch.loss.map_or(0, |(at, _)| Instant::MAX.since(at - offset).micros()))
+            })?;
+            phases.extend(starts.into_iter().map(|at| Trial { at, offset, ..endless }));
+        }
+        Ok(phases)
+    }
+
+    /// Returns the experiment for `trial`, in which a holder that renews works for `length`.
+    fn disrupted(&self, trial: Trial, length: Duration) -> Scenario {
+        let mut scenario = self.working(trial.offset, length);
+        let (at, duration) = (trial.at + trial.offset, Some(trial.duration));
+        match trial.disruption {
+            Disruption::None => {}
+            Disruption::Pause => {
+                let pause = Pause {
+                    start: PauseStart::At(at),
+                    duration: trial.duration,
+                    ..Pause::default()
+                };
+                scenario.clients[0].pauses.push(pause);
+            }
+            Disruption::Partition => {
+                let cut = Cut::Between([HOLDER.into(), SERVICE.into()]);
+                scenario.faults.push(Fault::Partition { cut, at, duration });
+            }
+            Disruption::Restart => {
+                let (fault, node) = ("restart".to_owned(), self.holder.client.connects_to.clone());
+                scenario.faults.push(Fault::Service { fault, node, at, duration, by: None });
+            }
+        }
+        scenario
+    }
+
+    fn run_alone(&self, trial: Trial, runner: &mut Runner) -> Result<(Scenario, Watch)> {
+        let scenario = self.disrupted(trial, trial.end().since(Instant::ZERO) + self.horizon);
+        let watch = runner.run(&scenario, &|watch| watch.is_settled(trial.end()))?;
+        Ok((scenario, watch))
+    }
+
+    /// Runs `trial`, first without a successor and then with the best-timed successor.
+    fn failure(&self, trial: Trial, runner: &mut Runner) -> Result<Option<Failure>> {
+        let (scenario, alone) = self.run_alone(trial, runner)?;
+        let (since, silence) = alone.longest_silence().unwrap_or_default();
+        if let Some((at, loss)) = alone.loss {
+            let starts = if self.has_client_side_expiry { since.min(at) } else { at };
+            return Ok(Some(Failure { at, loss, successor: (starts, self.slowest_retry()) }));
+        }
+        // No clock is fast enough to mistake half a TTL for a full TTL.
+        if self.ttl.is_none_or(|ttl| silence < ttl.divided_by(2)) {
+            return Ok(None);
+        }
+        let successor @ (starts, interval) = self.best_timed_successor(since, silence);
+        let contested = self.with_successor(&scenario, starts, Vec::new(), interval);
+        let watch = runner.run(&contested, &|watch| watch.is_settled(trial.end()))?;
+        Ok(watch.loss.map(|(at, loss)| Failure { at, loss, successor }))
+    }
+
+    /// Returns the start time and retry interval with which the successor makes an attempt as late
+    /// as possible within a period in which the holder does not renew.
+    fn best_timed_successor(&self, since: Instant, silence: Duration) -> (Instant, Duration) {
+        let (one_way, slowest) = (self.successor.one_way(), self.slowest_retry());
+        if !self.has_client_side_expiry {
+            return (since + silence - one_way - GRAIN, slowest);
+        }
+        // The successor must see the last renewal first, and needs a round trip to take over.
+        let round_trip = one_way.times(2);
+        let span = silence.saturating_sub(round_trip + GRAIN.times(2));
+        let attempts = span.micros().div_ceil((slowest + round_trip).micros()).max(1);
+        let interval = span.divided_by(attempts).saturating_sub(round_trip);
+        let is_possible = interval >= self.successor.usage.retry_every;
+        (since + GRAIN - one_way, if is_possible { interval } else { slowest })
+    }
+
+    /// Returns the experiment for display, in which the holder's work ends soon after the outcome.
+    fn schedule(&self, trial: Trial, failure: Option<Failure>) -> Scenario {
+        let end = failure.map_or(trial.end(), |failure| failure.at.max(trial.end()));
+        let paused =
+            if trial.disruption == Disruption::Pause { trial.duration } else { Duration::ZERO };
+        let length = end.since(self.acquired_at + trial.offset + paused) + self.margin();
+        let mut scenario = self.disrupted(trial, length);
+        scenario.until = Some(end + self.margin());
+        if let Some(Failure { successor: (starts, interval), .. }) = failure {
+            scenario = self.with_successor(&scenario, starts, Vec::new(), interval);
+        }
+        open_ended(scenario)
+    }
+}
+
+const fn consequence(loss: Loss) -> &'static str {
+    match loss {
+        Loss::StepDown => "the holder can step down",
+        Loss::Ended => "the lock can be lost",
+        Loss::Takeover => "a successor can take over",
+    }
+}

@@ -1,0 +1,276 @@
+//! Checks the availability figures against plain sweeps that share no code with their search.
+
+use leaseline::availability::{Design, Figure, Metric, Value};
+use leaseline::lease::System;
+use leaseline::protocol::{BeliefEnd, Note, RaftNote, ReplicaRole};
+use leaseline::scenario::{compile, print, simulate};
+use leaseline::time::{Duration, Instant};
+use leaseline::trace::{Record, RecordKind};
+use leaseline::{Document, Scenario};
+use serde_json::{Value as Json, json};
+
+const PHASES: u64 = 23;
+
+fn parse(file: &Json) -> Scenario {
+    Document::parse(&file.to_string()).expect("a valid scenario").scenario
+}
+
+fn lock(service: &Json, lease: &Json) -> Json {
+    let steps = json!([{ "acquire": {} }, { "work": "500ms" }, { "release": {} }]);
+    let clients = ["A", "B"].map(|name| json!({ "name": name, "lease": lease, "steps": steps }));
+    json!({ "leaseline": 1, "service": service, "clients": clients })
+}
+
+fn group() -> Json {
+    let replicas = ["A", "B", "C"].map(|name| json!({ "name": name }));
+    json!({
+        "leaseline": 1, "clients": [{ "name": "reader" }],
+        "group": { "replicas": replicas, "start": { "leader": "A" } }
+    })
+}
+
+/// Returns every system on its defaults, some custom clients, and a Raft group.
+fn designs() -> Vec<Json> {
+    let defaults = System::ALL.iter().map(|system| (system.keyword, json!({})));
+    let custom = [
+        ("redis", json!({ "ttl": "9s", "renew_every": "2s", "request_timeout": "700ms" })),
+        (
+            "database",
+            json!({ "ttl": "9s", "renew_every": "3s", "safety_margin": "2s", "retry_jitter": "1s" }),
+        ),
+        ("zookeeper", json!({ "ttl": "10s", "on_doubt": "ignore" })),
+        ("kubernetes", json!({ "ttl": "11s", "request_timeout": "1s" })),
+    ];
+    let locks =
+        defaults.chain(custom).map(|(system, lease)| lock(&json!({ "system": system }), &lease));
+    locks.chain([group()]).collect()
+}
+
+fn design(file: &Json) -> Design {
+    Design::of(&parse(file)).expect("a valid scenario")
+}
+
+fn millis(file: &Json, metric: Metric) -> u64 {
+    design(file).figure(metric).value.duration().expect("a time").micros() / 1000
+}
+
+/// Returns the figure's schedule after a round trip through the file format.
+fn schedule(figure: &Figure) -> Scenario {
+    let text = print(figure.schedule.as_ref().expect("a schedule")).to_string();
+    Document::parse(&text).expect("a valid schedule").scenario
+}
+
+/// The times at which the first holder stops, loses its lease, and is replaced.
+struct Events {
+    stop: Option<Instant>,
+    loss: Option<Instant>,
+    takeover: Option<Instant>,
+}
+
+fn events(scenario: &Scenario) -> Events {
+    let trace = simulate(&compile(scenario).expect("a valid scenario").plan);
+    let holder = usize::from(scenario.group.is_some());
+    let mut events = Events { stop: None, loss: None, takeover: None };
+    for &Record { at, process, kind, .. } in &trace.records {
+        let is_holder = process.index() == holder;
+        let event = match kind {
+            RecordKind::Crashed if is_holder => &mut events.stop,
+            RecordKind::Note { note, .. } => match note {
+                Note::BeliefEnded { reason: BeliefEnd::Released, .. }
+                | Note::Raft(RaftNote::TransferStarted { .. }) => &mut events.stop,
+                Note::BeliefStarted { .. } | Note::Raft(RaftNote::RoundAcked { .. })
+                    if !is_holder =>
+                {
+                    &mut events.takeover
+                }
+                _ if events.stop.is_some() || at == Instant::ZERO => continue,
+                Note::GrantEnded { .. } | Note::BeliefEnded { reason: BeliefEnd::Lost(_), .. } => {
+                    &mut events.loss
+                }
+                Note::Raft(RaftNote::RoleChanged { role: ReplicaRole::Follower, .. })
+                    if is_holder =>
+                {
+                    &mut events.loss
+                }
+                _ => continue,
+            },
+            _ => continue,
+        };
+        event.get_or_insert(at);
+    }
+    events
+}
+
+/// Returns copies of `file` with different seeds and start times, each with a time for a fault.
+fn phases(file: &Json) -> Vec<(Json, Duration)> {
+    let plan = compile(&parse(file)).expect("a valid scenario").plan;
+    let scale = design(file).ttl().unwrap_or(Duration::from_seconds(1));
+    let renews = plan.clients[0].lease.renew_every.is_some() || file["group"].is_object();
+    let window = if renews { scale } else { Duration::from_millis(400) };
+    let phase = |n: u64| {
+        let part =
+            |whole: Duration, stride: u64| whole.times(n * stride % PHASES).divided_by(PHASES);
+        let (mut file, starts) = (file.clone(), part(scale, 7));
+        let acquired = starts + Duration::from_millis(10);
+        file["seed"] = json!(n);
+        file["until"] = json!(scale.times(7));
+        if file["service"].is_object() {
+            file["clients"][0]["starts"] = json!(starts);
+            file["clients"][1]["starts"] = json!(acquired + part(part(window, 1), 5));
+            if renews {
+                file["clients"][0]["steps"][1] = json!({ "work": scale.times(8) });
+            }
+        }
+        (file, acquired + part(window, 1))
+    };
+    (0..PHASES).map(phase).collect()
+}
+
+#[test]
+fn the_holder_survives_each_tolerance_at_every_phase_and_fails_just_above_it() {
+    for file in designs() {
+        for metric in [Metric::OutageTolerance, Metric::PauseTolerance] {
+            let figure = design(&file).figure(metric);
+            let worst = schedule(&figure);
+            let Value::Time(time) = figure.value else {
+                assert_eq!((figure.value, events(&worst).loss), (Value::Unlimited, None), "{file}");
+                continue;
+            };
+            let plan = compile(&worst).expect("a valid schedule").plan;
+            let faults = plan.run_info.faults.iter().filter_map(|fault| fault.duration);
+            let length = faults.chain(plan.kernel.pauses.iter().map(|pause| pause.duration)).max();
+            assert!(
+                length.expect("a fault") < time + Duration::from_millis(2),
+                "{metric:?} {file}"
+            );
+            assert!(events(&worst).loss.is_some(), "{metric:?} {file}");
+            for (mut file, at) in phases(&file).into_iter().filter(|_| time > Duration::ZERO) {
+                let pauses = json!([{ "at": at, "for": time }]);
+                match (metric, file["group"].is_object()) {
+                    (Metric::PauseTolerance, true) => {
+                        file["group"]["replicas"][0]["pauses"] = pauses
+                    }
+                    (Metric::PauseTolerance, false) => file["clients"][0]["pauses"] = pauses,
+                    (_, is_group) => {
+                        let cut = if is_group { "A" } else { "service" };
+                        file["faults"] = json!([{ "at": at, "for": time, "partition": cut }]);
+                    }
+                }
+                assert_eq!(events(&parse(&file)).loss, None, "{file}");
+            }
+        }
+    }
+}
+
+#[test]
+fn each_failover_time_is_reached_but_never_exceeded() {
+    let failover = |scenario: &Scenario| {
+        let Events { stop, takeover, .. } = events(scenario);
+        Some(takeover?.since(stop?))
+    };
+    for file in designs() {
+        for metric in [Metric::Failover, Metric::CleanFailover] {
+            let figure = design(&file).figure(metric);
+            let reached = failover(&schedule(&figure));
+            let rounded = reached.map(|time| Duration::from_millis(time.micros().div_ceil(1000)));
+            assert_eq!(rounded, figure.value.duration(), "{metric:?} {file}");
+            let Value::Time(bound) = figure.value else { continue };
+            for (mut file, at) in phases(&file) {
+                if metric == Metric::Failover {
+                    file["faults"] = json!([{ "at": at, "crash": { "process": "A" } }]);
+                } else if file["group"].is_object() {
+                    file["group"]["transfers"] = json!([{ "at": at, "from": "A", "to": "B" }]);
+                } else {
+                    file["clients"][0]["steps"][1] = json!({ "wait_until": at });
+                }
+                let time = failover(&parse(&file));
+                assert!(time.is_some_and(|time| time <= bound), "{time:?} > {bound}: {file}");
+            }
+        }
+    }
+}
+
+#[test]
+fn the_kubernetes_failover_bound_covers_the_measured_times() {
+    // A real API server took 15.9 s to 20.5 s. The bound is the lease plus two intervals of 4.4 s.
+    let file = lock(&json!({ "system": "kubernetes" }), &json!({}));
+    assert_eq!(millis(&file, Metric::Failover) / 100, 238);
+}
+
+#[test]
+fn the_openshift_tolerance_depends_on_the_deadline_and_the_request_timeout() {
+    for (counted_from, timeout, expected) in
+        [("reply", "1s", 78_000), ("renewal", "1s", 104_000), ("renewal", "53500ms", 53_500)]
+    {
+        let lease = json!({
+            "ttl": "137s", "renew_deadline": "107s", "renew_every": "26s", "retry_every": "26s",
+            "counted_from": counted_from, "request_timeout": timeout
+        });
+        let found =
+            millis(&lock(&json!({ "system": "kubernetes" }), &lease), Metric::OutageTolerance);
+        assert!(found.abs_diff(expected) < 5, "{found} with {lease}");
+    }
+}
+
+#[test]
+fn a_stuck_lock_comes_with_its_cause() {
+    let leaked_renewals = json!({ "renew_every": "1s", "renews_until": "for-ever" });
+    for (service, lease, value, cause) in [
+        (json!({}), json!({}), Value::No, "resumes"),
+        (json!({ "ttl": "24h" }), json!({}), Value::No, "resumes"),
+        (json!({ "ttl": "never" }), json!({}), Value::Yes, "crashes"),
+        (json!({ "system": "advisory-lock" }), json!({}), Value::Yes, "machine dies"),
+        (json!({}), leaked_renewals, Value::Yes, "release is lost"),
+    ] {
+        let figure = design(&lock(&service, &lease)).figure(Metric::StuckLock);
+        assert!(figure.value == value && figure.sentence.contains(cause), "{figure:?}");
+        assert_eq!(events(&schedule(&figure)).takeover.is_none(), value == Value::Yes);
+    }
+}
+
+#[test]
+fn a_design_without_a_number_says_why() {
+    let pause_tolerance = |file: &Json| design(file).figure(Metric::PauseTolerance).value;
+    for (lease, expected) in [
+        (json!({ "ttl": "400ms" }), Value::Never),
+        (json!({ "ttl": "5s", "renew_every": "5s" }), Value::Never),
+        (json!({ "ttl": "never" }), Value::Unlimited),
+        (json!({ "ttl": "700h" }), Value::NotKnown),
+    ] {
+        assert_eq!(pause_tolerance(&lock(&json!({}), &lease)), expected, "{lease}");
+    }
+    let no_lock = json!({ "leaseline": 1, "clients": [{ "name": "A" }] });
+    assert_eq!(pause_tolerance(&no_lock), Value::NotApplicable);
+}
+
+#[test]
+fn the_worst_client_decides() {
+    let mut file = lock(&json!({ "ttl": "10s" }), &json!({}));
+    file["clients"][0]["lease"] = json!({ "ttl": "20s" });
+    file["clients"][1]["lease"] = json!({ "retry_every": "3s" });
+    assert_eq!(millis(&file, Metric::Failover), 23_000);
+    assert_eq!(millis(&file, Metric::PauseTolerance) / 10, 949);
+}
+
+#[test]
+fn the_schedule_is_not_part_of_the_design() {
+    let file = lock(&json!({}), &json!({}));
+    for (mut other, at) in phases(&file) {
+        other["faults"] = json!([{ "at": at, "crash": { "process": "A" } }]);
+        other["clients"][1]["pauses"] = json!([{ "at": at, "for": "1s" }]);
+        assert_eq!(design(&other), design(&file));
+    }
+}
+
+#[test]
+fn a_longer_ttl_trades_failover_time_for_tolerance() {
+    for file in [lock(&json!({ "system": "kubernetes" }), &json!({})), group()] {
+        let (design, series) = (design(&file), design(&file).ttl_series());
+        assert_eq!(series.len(), 5);
+        assert_eq!(series[2].failover, design.figure(Metric::Failover).value);
+        for pair in series.windows(2) {
+            assert!(pair[0].failover.duration() < pair[1].failover.duration());
+            assert!(pair[0].pause_tolerance.duration() < pair[1].pause_tolerance.duration());
+        }
+    }
+}
